@@ -55,51 +55,51 @@ export interface PluginDependencies {
   readonly turn: Turn;
   readonly kinds: KindCatalog;
   readonly directory: Asks;
-  readonly rights: AdmissionAuthorizer;
+  readonly authorizer: AdmissionAuthorizer;
   readonly choice?: PluginSelection | undefined;
   /** Calls a webhook. */
   readonly post: PostJson;
   /** Records what would be denied in a cluster that does not enforce limits and policies yet. */
-  readonly refusals?: DenialReport;
+  readonly denials?: DenialReport;
 }
 
 export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlugin[] {
-  const { caches, clock, random, turn, kinds, directory, rights, choice } = deps;
-  const known = new ObjectLookup(caches);
-  const asks = new ObjectAsks({ directory, random, repeats: false }, 'system');
+  const { caches, clock, random, turn, kinds, directory, authorizer, choice } = deps;
+  const lookup = new ObjectLookup(caches);
+  const asks = new ObjectAsks({ directory, random, mayRetransmit: false }, 'system');
   const webhooks = new WebhookCaller(deps);
-  const rehearsal = deps.refusals && new PluginDryRun(deps.refusals);
-  const enforced = (plugin: AdmissionPlugin) => whenEnforced(known, plugin, rehearsal);
+  const rehearsal = deps.denials && new PluginDryRun(deps.denials);
+  const enforced = (plugin: AdmissionPlugin) => whenEnforced(lookup, plugin, rehearsal);
   const all = [
     namespaceLifecycle,
     enforced(limitRanger(caches)),
     certificateRequester,
-    serviceAccountPlugin(known, clock, random),
-    enforced(nodeRestriction(known, rights)),
+    serviceAccountPlugin(lookup, clock, random),
+    enforced(nodeRestriction(lookup, authorizer)),
     taintNodesByCondition,
     enforced(podSecurity(caches, clock, choice?.podSecurity)),
-    priorityPlugin(known),
-    defaultPriorityClass(known),
+    priorityPlugin(lookup),
+    defaultPriorityClass(lookup),
     defaultTolerationSeconds,
-    defaultStorageClass(known),
+    defaultStorageClass(lookup),
     storageObjectInUseProtection,
-    persistentVolumeClaimResize(known),
-    runtimeClassPlugin(known),
+    persistentVolumeClaimResize(lookup),
+    runtimeClassPlugin(lookup),
     certificateSubjectRestriction,
-    defaultIngressClass(known),
-    podTopologyLabels(known),
-    nodeDeclaredFeatureValidator(known),
-    podResizeValidator(known),
-    deviceAdminAccess(known),
-    unenforcedPolicyWarning(known),
-    unservedIngressWarning(known),
-    enforced(mutatingAdmissionPolicy(caches, { known, kinds, rights, turn })),
-    enforced(mutatingAdmissionWebhook({ caches, known, kinds, rights }, webhooks)),
-    enforced(validatingAdmissionPolicy(caches, { known, kinds, rights, turn })),
-    enforced(validatingAdmissionWebhook({ caches, known, kinds, rights }, webhooks)),
+    defaultIngressClass(lookup),
+    podTopologyLabels(lookup),
+    nodeDeclaredFeatureValidator(lookup),
+    podResizeValidator(lookup),
+    deviceAdminAccess(lookup),
+    unenforcedPolicyWarning(lookup),
+    unservedIngressWarning(lookup),
+    enforced(mutatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn })),
+    enforced(mutatingAdmissionWebhook({ caches, lookup, kinds, authorizer }, webhooks)),
+    enforced(validatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn })),
+    enforced(validatingAdmissionWebhook({ caches, lookup, kinds, authorizer }, webhooks)),
     serviceAllocation(caches, random),
     disruptionBudgets(caches, clock),
     enforced(resourceQuotaPlugin(caches, asks, choice?.limitedResources)),
   ];
-  return choice?.arranged(all, { known, kinds, clock, rights }) ?? all;
+  return choice?.arrange(all, { lookup, kinds, clock, authorizer }) ?? all;
 }

@@ -24,7 +24,7 @@ export class DerivedValue<T> {
   ) {}
 
   /** Undefined until the objects are loaded. The first access starts the load. */
-  get known(): T | undefined {
+  get current(): T | undefined {
     if (this.#current !== undefined) return this.#current;
     const loaded = this.caches.loaded(this.type);
     if (loaded && !this.#loading) return this.#follow(loaded);

@@ -62,7 +62,7 @@ const OPTIONAL: readonly OptionalPlugin[] = [
     before: 'Priority',
     configured: (document) => {
       const selectors = parseNodeSelectors(document);
-      return ({ known }) => podNodeSelector(known, selectors);
+      return ({ lookup }) => podNodeSelector(lookup, selectors);
     },
   },
   {
@@ -70,7 +70,7 @@ const OPTIONAL: readonly OptionalPlugin[] = [
     before: 'DefaultStorageClass',
     configured: (document) => {
       const rules = document === undefined ? { default: [], whitelist: [] } : parseTolerationRules(document);
-      return ({ known }) => podTolerationRestriction(known, rules);
+      return ({ lookup }) => podTolerationRestriction(lookup, rules);
     },
   },
   {
@@ -87,8 +87,8 @@ const OPTIONAL: readonly OptionalPlugin[] = [
     before: 'PersistentVolumeClaimResize',
     configured:
       () =>
-      ({ kinds, rights }) =>
-        ownerReferencesPermissionEnforcement(kinds, rights),
+      ({ kinds, authorizer }) =>
+        ownerReferencesPermissionEnforcement(kinds, authorizer),
   },
   simplePlugin(denyServiceExternalIps, 'PodTopologyLabels'),
 ];
@@ -170,7 +170,7 @@ export function plugInChoice({ enabled, disabled, configurationOf, reviewsBy }: 
     limitedResources:
       quota === undefined ? undefined : withPluginName('ResourceQuota', () => parseLimitedResources(quota)),
     provideNamespace: enabled.includes(AUTO_PROVISION) ? provideNamespace : undefined,
-    arranged: (byDefault, deps) =>
+    arrange: (byDefault, deps) =>
       byDefault.flatMap((plugin) => [
         ...chosen.filter(({ before }) => before === plugin.name).map(({ make }) => make(deps)),
         ...(disabled.includes(plugin.name) ? [] : [plugin]),

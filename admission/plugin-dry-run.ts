@@ -12,26 +12,26 @@ import type { ResourceClient } from '../runtime/writes/resource-client.js';
 export class PluginDryRun {
   #inFlight = 0;
 
-  constructor(private readonly book: DenialReport) {}
+  constructor(private readonly denials: DenialReport) {}
 
   /** Runs only webhooks and policies. Plugins that merely set defaults deny nothing. */
   change(plugin: AdmissionPlugin, request: AdmissionRequest, round: 1 | 2): void {
-    if (!plugin.isForeign || round === 2) return;
+    if (!plugin.isExternal || round === 2) return;
     // A copy, because the real write keeps modifying the draft.
     const object = request.object && cloneJson(request.object);
-    this.#try(request, async (dry) => void (await plugin.change!({ ...dry, object }, round)));
+    this.#rehearse(request, async (dry) => void (await plugin.change!({ ...dry, object }, round)));
   }
 
   check(plugin: AdmissionPlugin, request: AdmissionRequest): void {
-    this.#try(request, async (dry) => plugin.check!(dry));
+    this.#rehearse(request, async (dry) => plugin.check!(dry));
   }
 
   reserve(plugin: AdmissionPlugin, request: AdmissionRequest, cluster: ResourceClient): void {
-    this.#try(request, async (dry) => void (await plugin.reserve!(dry, cluster).take()));
+    this.#rehearse(request, async (dry) => void (await plugin.reserve!(dry, cluster).acquire()));
   }
 
   /** Skips the rehearsal if too many are running, so that a hanging webhook cannot pile them up. */
-  #try(request: AdmissionRequest, act: (dry: AdmissionRequest) => Promise<void>): void {
+  #rehearse(request: AdmissionRequest, act: (dry: AdmissionRequest) => Promise<void>): void {
     if (request.dryRun || this.#inFlight >= limits.rehearsalsMax) return;
     this.#inFlight++;
     act({ ...request, dryRun: true, warnings: [], options: { ...request.options } })
@@ -44,7 +44,7 @@ export class PluginDryRun {
     const resource = subresource ? `${definition.plural}/${subresource}` : definition.plural;
     const where = definition.namespaced ? ` in ${key.slice(0, key.indexOf('/'))}` : '';
     const what = `${operation.toLowerCase()} ${resource}${where}`;
-    this.book.note({ who: originator.username, what, why: summarizeDenial(error.message) });
+    this.denials.record({ who: originator.username, what, why: summarizeDenial(error.message) });
   }
 }
 

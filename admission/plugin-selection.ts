@@ -9,10 +9,10 @@ import type { PodSecuritySettings } from './configuration/pod-security-settings.
 import type { AdmissionAuthorizer } from './permissions/process-authorizer.js';
 
 export interface OptionalPluginDependencies {
-  readonly known: ObjectLookup;
+  readonly lookup: ObjectLookup;
   readonly kinds: KindCatalog;
   readonly clock: Clock;
-  readonly rights: AdmissionAuthorizer;
+  readonly authorizer: AdmissionAuthorizer;
 }
 
 export interface PluginSelection {
@@ -21,5 +21,5 @@ export interface PluginSelection {
   /** Creates the namespace of a user's new object. Absent unless NamespaceAutoProvision is enabled. */
   readonly provideNamespace?: ((cluster: ResourceClient, name: string) => Promise<void>) | undefined;
   /** Inserts the enabled plugins among the default ones, and removes the disabled ones. */
-  arranged(byDefault: readonly AdmissionPlugin[], deps: OptionalPluginDependencies): readonly AdmissionPlugin[];
+  arrange(byDefault: readonly AdmissionPlugin[], deps: OptionalPluginDependencies): readonly AdmissionPlugin[];
 }

@@ -68,7 +68,7 @@ export class MessageTooLargeError extends Error {
 
 export interface Subscription {
   /** Unsubscribes. Idempotent. */
-  end(): void;
+  unsubscribe(): void;
   /** Whether the server currently denies this subscription. Absent on a bus that has no permissions. */
   isRefused?(): boolean;
 }

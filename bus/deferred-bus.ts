@@ -66,10 +66,10 @@ export class DeferredBus implements Bus {
   }
 
   onConnection(listener: (isConnected: boolean) => void): Subscription {
-    const isLate = this.#bus === undefined;
+    const isExceeded = this.#bus === undefined;
     return this.#subscribeWhenAttached((bus) => {
       const subscription = bus.onConnection(listener);
-      if (isLate && bus.isConnected()) listener(true);
+      if (isExceeded && bus.isConnected()) listener(true);
       return subscription;
     });
   }
@@ -90,9 +90,9 @@ export class DeferredBus implements Bus {
     };
     this.#waiting.add(join);
     return {
-      end: () => {
+      unsubscribe: () => {
         this.#waiting.delete(join);
-        subscription?.end();
+        subscription?.unsubscribe();
       },
       isRefused: () => subscription?.isRefused?.() ?? false,
     };

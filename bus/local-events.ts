@@ -20,7 +20,7 @@ export class LocalEvents {
     const handlers = registry.get(subject) ?? new Set();
     registry.set(subject, handlers.add(own));
     return {
-      end: () => {
+      unsubscribe: () => {
         handlers.delete(own);
         if (handlers.size === 0 && registry.get(subject) === handlers) registry.delete(subject);
       },

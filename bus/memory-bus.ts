@@ -57,7 +57,7 @@ export class MemoryBus implements Bus {
   serveGather(subject: string, handler: AskHandler): Subscription {
     const handlers = this.#gatherers.get(subject) ?? new Set();
     this.#gatherers.set(subject, handlers.add(handler));
-    return { end: () => void handlers.delete(handler) };
+    return { unsubscribe: () => void handlers.delete(handler) };
   }
 
   gatherers(subject: string): readonly AskHandler[] {
@@ -93,11 +93,11 @@ export class MemoryBus implements Bus {
   }
 
   onConnection(): Subscription {
-    return { end() {} };
+    return { unsubscribe() {} };
   }
 
   onGap(): Subscription {
-    return { end() {} };
+    return { unsubscribe() {} };
   }
 
   roundTrip(): Promise<void> {
@@ -116,7 +116,7 @@ export class MemoryBus implements Bus {
 function register<T>(registry: Map<string, T>, subject: string, served: T): Subscription {
   registry.set(subject, served);
   return {
-    end: () => {
+    unsubscribe: () => {
       if (registry.get(subject) === served) registry.delete(subject);
     },
   };

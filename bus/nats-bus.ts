@@ -201,9 +201,9 @@ export class NatsBus implements Bus {
 
 function combine(first: Subscription, other: Subscription): Subscription {
   return {
-    end: () => {
-      first.end();
-      other.end();
+    unsubscribe: () => {
+      first.unsubscribe();
+      other.unsubscribe();
     },
     isRefused: () => other.isRefused?.() ?? false,
   };

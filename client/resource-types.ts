@@ -72,7 +72,7 @@ export class ResourceTypes {
   }
 
   /** Like `find`, but throws kubectl's error if there is no such type. */
-  ofObject(apiVersion: string, kind: string): ResourceType {
+  requireForObject(apiVersion: string, kind: string): ResourceType {
     const found = this.find(apiVersion, kind);
     if (!found) throw new Error(`no matches for kind "${kind}" in version "${apiVersion}"`);
     return found;

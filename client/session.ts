@@ -42,7 +42,7 @@ export interface Session {
   /** Returns an API path in the session's namespace. */
   readonly at: (type: ResourceType, name?: string) => string;
   /** Writes a line to stdout. */
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
 }
 
 export async function openSession(options: CommonOptions): Promise<Session> {
@@ -54,6 +54,6 @@ export async function openSession(options: CommonOptions): Promise<Session> {
     types,
     namespace,
     at: (type, name) => pathOf(type, namespace, name),
-    say: (line) => process.stdout.write(`${line}\n`),
+    print: (line) => process.stdout.write(`${line}\n`),
   };
 }

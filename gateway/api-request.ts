@@ -26,7 +26,7 @@ export interface LiveRequest {
   /** Undefined if the request has no body. */
   readonly body: Readable | undefined;
   /** Calls `fn` once, when the client has disconnected or the response is complete. */
-  onLeft(fn: () => void): void;
+  onDisconnect(fn: () => void): void;
 }
 
 /** The destination of a streamed response. */
@@ -82,9 +82,9 @@ export interface RequestHandler {
    */
   upgrade(request: ApiRequest, socket: Duplex, head: Uint8Array): Promise<void>;
   /** Whether the request is proxied to another server, so that its body must be streamed. */
-  isPassedOn?(target: string): boolean;
+  isProxied?(target: string): boolean;
   /** Returns a handler for one client address. Implemented by handlers that need the address. */
-  seenFrom?(address: string): RequestHandler;
+  forClient?(address: string): RequestHandler;
 }
 
 export function headerOf(request: ApiRequest, name: string): string | undefined {

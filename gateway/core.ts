@@ -38,26 +38,26 @@ export class ApiServer implements RequestHandler {
   readonly #access: RequestAccess;
 
   constructor(
-    readonly parts: GatewayDependencies,
+    readonly deps: GatewayDependencies,
     authenticator: Authenticator,
     private readonly discovery: Discovery,
     private readonly metrics: RequestMetrics,
     private readonly aggregator?: Aggregator,
   ) {
-    this.#versions = new Versions(parts);
-    this.#access = new RequestAccess(authenticator, parts.authorizer, parts.anonymous);
+    this.#versions = new Versions(deps);
+    this.#access = new RequestAccess(authenticator, deps.authorizer, deps.anonymous);
   }
 
   /** Never rejects: errors become responses. */
   async handle(request: ApiRequest): Promise<ApiResponse> {
-    const startedMs = this.parts.clock.monotonic();
+    const startedMs = this.deps.clock.monotonic();
     let label = request.method;
     let type = '';
     const warnings: string[] = [];
-    const visit = this.parts.fairness?.visit();
+    const visit = this.deps.fairness?.visit();
     try {
       const { path, query } = splitTarget(request.target);
-      const { accessLease } = this.parts;
+      const { accessLease } = this.deps;
       const renewal = accessLease && !isPublic(request.method, path) ? accessLease.held() : undefined;
       if (renewal) await renewal;
       const remote = this.aggregator?.apiOf(request.target);
@@ -75,7 +75,10 @@ export class ApiServer implements RequestHandler {
       this.#observe(label, type, response.status, startedMs);
       return releaseTicket(visit, response);
     } catch (error) {
-      const response = withWarnings(await encodeErrorResponse(this.#noted(error, request), request), warnings);
+      const response = withWarnings(
+        await encodeErrorResponse(this.#logIfUnexpected(error, request), request),
+        warnings,
+      );
       this.#observe(label, type, response.status, startedMs);
       return releaseTicket(visit, response);
     }
@@ -86,7 +89,7 @@ export class ApiServer implements RequestHandler {
    * respond with.
    */
   async upgrade(request: ApiRequest, socket: Duplex, head: Uint8Array): Promise<void> {
-    await this.parts.accessLease?.held();
+    await this.deps.accessLease?.held();
     const { path, query } = splitTarget(request.target);
     const remote = this.aggregator?.apiOf(request.target);
     if (remote) {
@@ -101,7 +104,7 @@ export class ApiServer implements RequestHandler {
     await action.upgrade(call, socket, head);
   }
 
-  isPassedOn(target: string): boolean {
+  isProxied(target: string): boolean {
     return this.aggregator?.apiOf(target) !== undefined;
   }
 
@@ -122,18 +125,18 @@ export class ApiServer implements RequestHandler {
   }
 
   #observe(verb: string, type: string, code: number, startedMs: number): void {
-    this.metrics.observe(verb, type, code, this.parts.clock.monotonic() - startedMs);
+    this.metrics.observe(verb, type, code, this.deps.clock.monotonic() - startedMs);
   }
 
-  #noted(error: unknown, request: ApiRequest): unknown {
+  #logIfUnexpected(error: unknown, request: ApiRequest): unknown {
     if (!(error instanceof StatusError)) {
-      this.parts.logger.error({ error, method: request.method, target: request.target }, 'request failed unexpectedly');
+      this.deps.logger.error({ error, method: request.method, target: request.target }, 'request failed unexpectedly');
     }
     return error;
   }
 
   async #handleOther(request: ApiRequest, path: string, query: string, visit?: FlowTicket): Promise<ApiResponse> {
-    if (this.parts.anonymous || !isPublic(request.method, path)) {
+    if (this.deps.anonymous || !isPublic(request.method, path)) {
       const attributes = pathAttributes(await this.#access.userOf(request), request.method, path);
       await visit?.enter(attributes);
       await this.#access.authorize(attributes, request.audit);
@@ -191,13 +194,13 @@ export class ApiServer implements RequestHandler {
     query: Query,
     warnings: string[],
   ): Routed | Promise<Routed> {
-    const definition = this.parts.catalog.byResource(path.group, path.version, path.resource);
-    const offered = definition ? undefined : this.parts.offered?.defined(path.group);
+    const definition = this.deps.catalog.byResource(path.group, path.version, path.resource);
+    const offered = definition ? undefined : this.deps.offered?.ensureDefined(path.group);
     if (offered) return offered.then(() => this.#actionFor(user, request, path, query, warnings));
     if (!definition) throw this.#isBuiltIn(path) ? new UnknownPathError() : new NoPageError();
     const action = actionOf(definition, request.method, path, query);
     const call = {
-      parts: this.parts,
+      deps: this.deps,
       request,
       path,
       definition,
@@ -207,22 +210,24 @@ export class ApiServer implements RequestHandler {
       client: this.#clientOf(user, warnings, request),
     };
     const isStored = definition.custom === undefined && definition.conversion === undefined;
-    return isStored ? { call, action } : this.#versions.through(call).then((through) => ({ call: through, action }));
+    return isStored
+      ? { call, action }
+      : this.#versions.withVersion(call).then((through) => ({ call: through, action }));
   }
 
   #isBuiltIn({ group, version }: ResourcePath): boolean {
-    const served = this.parts.catalog.groupVersions.find(
+    const served = this.deps.catalog.groupVersions.find(
       (candidate) => candidate.group === group && candidate.version === version,
     );
     return served?.kinds.some(({ custom }) => custom === undefined) ?? false;
   }
 
   #clientOf({ name: username, uid, groups, extra }: User, warnings: string[], { audit }: ApiRequest): ResourceClient {
-    return this.parts.client.as({ username, uid, groups, extra, class: 'user', warnings, annotate: audit?.annotate });
+    return this.deps.client.as({ username, uid, groups, extra, class: 'user', warnings, annotate: audit?.annotate });
   }
 }
 
-const releaseTicket = (visit: FlowTicket | undefined, response: ApiResponse) => visit?.leave(response) ?? response;
+const releaseTicket = (visit: FlowTicket | undefined, response: ApiResponse) => visit?.release(response) ?? response;
 
 /** Indents a JSON response if the client wants pretty output. */
 function indentIfPretty(response: ApiResponse, request: ApiRequest, query: string): ApiResponse {

@@ -62,7 +62,7 @@ export class GatewayCore {
     const aggregator = aggregation && new Aggregator(aggregation, catalog, clock);
     this.watches = new WatchHubs(clock, options.turn);
     catalog.onChange((type, before) => {
-      if (before && before.versions !== catalog.customType(type)?.versions) this.watches.endOf(type);
+      if (before && before.versions !== catalog.customType(type)?.versions) this.watches.closeType(type);
     });
     this.metrics = metrics ?? new RequestMetrics();
     this.metrics.add(() => this.watches.metricsText());
@@ -82,9 +82,9 @@ export class GatewayCore {
   }
 
   /** Closes watches cleanly and makes /readyz fail, so that load balancers stop sending requests. */
-  end(): void {
+  beginShutdown(): void {
     this.#isStopping = true;
-    this.watches.endAll();
+    this.watches.closeAll();
   }
 
   /** The server address that discovery publishes. */
@@ -123,15 +123,15 @@ export class GatewayServer {
    */
   serverOfNode(node: string): Pick<LazyHttpsServer, 'start'> {
     const { server, authenticator } = this.core;
-    return this.#another(new NodeServer(node, server.parts, authenticator));
+    return this.#addServer(new NodeServer(node, server.deps, authenticator));
   }
 
   /** Creates a server for the same API on another address. The caller starts it; it stops with the gateway. */
   serverForPods(): Pick<LazyHttpsServer, 'start'> {
-    return this.#another(this.#api);
+    return this.#addServer(this.#api);
   }
 
-  #another(handler: RequestHandler): LazyHttpsServer {
+  #addServer(handler: RequestHandler): LazyHttpsServer {
     const made = new LazyHttpsServer(handler, this.#tls);
     this.#others.push(made);
     return made;
@@ -145,7 +145,7 @@ export class GatewayServer {
 
   /** Closes watches cleanly, waits for running requests, then closes the servers. */
   async stop(): Promise<void> {
-    this.core.end();
+    this.core.beginShutdown();
     await Promise.all([this.#https, ...this.#others].map((server) => server.stop()));
   }
 }

@@ -23,7 +23,7 @@ export interface ProxyCall {
   /** The path and query to request from the target, as the client sent them. */
   readonly path: string;
   /** Identity headers such as `x-remote-user`, for a target that trusts the gateway. The client's own are dropped. */
-  readonly asker?: ResponseHeaders;
+  readonly identityHeaders?: ResponseHeaders;
 }
 
 /** Implemented by gateway/streams/proxy. Errors before the response starts are thrown as StatusError. */

@@ -35,7 +35,7 @@ export function decodeBody(
   const decoded = decodeObject(request.body ?? NO_BYTES, format, wanted, mode);
   // A loop, because there may be too many warnings to spread as arguments.
   for (const warning of decoded.warnings) warnings.push(warning);
-  request.audit?.sent(decoded.object);
+  request.audit?.recordRequestObject(decoded.object);
   return decoded.object;
 }
 

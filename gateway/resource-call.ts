@@ -65,7 +65,7 @@ export interface GatewayDependencies {
 }
 
 export interface ResourceCall {
-  readonly parts: GatewayDependencies;
+  readonly deps: GatewayDependencies;
   readonly request: ApiRequest;
   readonly path: ResourcePath;
   readonly definition: KindDefinition;
@@ -89,8 +89,8 @@ export type Verb = (call: ResourceCall) => ApiResponse | Promise<ApiResponse>;
  */
 export type UpgradeVerb = (call: ResourceCall, socket: Duplex, head: Uint8Array) => Promise<void>;
 
-export function cacheOf({ parts, definition, cache }: ResourceCall): ResourceCache | Promise<ResourceCache> {
-  return cache ?? parts.caches.loaded(definition.type) ?? parts.caches.of(definition.type);
+export function cacheOf({ deps, definition, cache }: ResourceCall): ResourceCache | Promise<ResourceCache> {
+  return cache ?? deps.caches.loaded(definition.type) ?? deps.caches.of(definition.type);
 }
 
 /** The key of the object that the path names. */

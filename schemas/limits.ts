@@ -30,7 +30,7 @@ export const pastLists = {
   /** Total for all lists. A list expires if the changes since its revision exceed this. */
   bytesMax: 80 * 1024 * 1024,
   /** How long a list stays cached after a page request. Clients request the next page sooner than that. */
-  keptMs: 30_000,
+  cacheTtlMs: 30_000,
   /** Log entries per store read, few enough not to delay other requests. */
   logPageEntries: 500,
 } as const;
@@ -113,7 +113,7 @@ export const admissionWebhooks = {
   /** Total for all webhooks of one write, as in Kubernetes. Most clients have timed out by then. */
   requestMs: 34_000,
   /** A patch that replaces the largest possible object takes half of this in base64. */
-  answerBytesMax: 8 * 1024 * 1024,
+  responseBytesMax: 8 * 1024 * 1024,
 } as const;
 
 /** Connections to webhooks. */

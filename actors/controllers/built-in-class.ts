@@ -5,7 +5,7 @@ import type { View } from '../../runtime/views/view.js';
 import { isAlreadyExists } from './write-errors.js';
 
 export interface BuiltInClassSpec<Item> {
-  readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>;
+  readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>;
   /** Name of the record that marks the class as created. */
   readonly record: string;
   /** All classes of its kind. */
@@ -23,5 +23,5 @@ export async function createClassOnce<Item>(spec: BuiltInClassSpec<Item>, client
   await client.create(classes.type, made).catch((error: unknown) => {
     if (!isAlreadyExists(error)) throw error;
   });
-  await records.keepRecord(record, Buffer.from(made.metadata.name ?? ''));
+  await records.putRecordIfAbsent(record, Buffer.from(made.metadata.name ?? ''));
 }

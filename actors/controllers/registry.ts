@@ -73,16 +73,16 @@ export interface ControllerRegistryDependencies {
   readonly kinds?: KindCatalog;
   readonly namespaceGuards: NamespaceGuards;
   readonly heartbeats: NodeHeartbeats;
-  readonly folders: Pick<NodeDirectories, 'make' | 'remove'>;
+  readonly directories: Pick<NodeDirectories, 'create' | 'remove'>;
   /** Pod resource usage, for autoscalers. */
   readonly usage: Pick<UsageReader, 'of'>;
   /** Cluster-wide records, which mark one-time actions as done. */
-  readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>;
+  readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>;
   readonly tokens: SecretTokens;
-  readonly authority: CertificateAuthority;
+  readonly ca: CertificateAuthority;
   /** This and the next two: the aggregated APIs, a client for their servers, and the front proxy's certificates. */
   readonly apis: Pick<RemoteApis, 'start' | 'all' | 'of'>;
-  readonly servers: Pick<RemoteServers, 'ask'>;
+  readonly servers: Pick<RemoteServers, 'request'>;
   readonly frontProxy: FrontProxy;
   /** All trusted CAs, as PEM. Read each time a controller is created. */
   readonly caCertificatePem: string;
@@ -98,15 +98,8 @@ export interface ControllerRegistryDependencies {
 
 /** Each controller has its own shard, except for those that must run together. */
 export function controllerShards(dependencies: ControllerRegistryDependencies): readonly ControllerShard[] {
-  const { namespaceGuards, heartbeats, folders, usage, records, tokens, nodeGraceMs } = dependencies;
-  const {
-    apis,
-    servers,
-    frontProxy,
-    authority,
-    balancerPool,
-    rangesSeed = dependencies.caCertificatePem,
-  } = dependencies;
+  const { namespaceGuards, heartbeats, directories, usage, records, tokens, nodeGraceMs } = dependencies;
+  const { apis, servers, frontProxy, ca, balancerPool, rangesSeed = dependencies.caCertificatePem } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
     new ControllerShard(() => [new WorkloadController(replicaSetWorkload)]),
@@ -142,7 +135,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new AttachDetachController()]),
     new ControllerShard(() => [new EphemeralClaimsController()]),
     new ControllerShard(() => [new DefaultClassController(records)]),
-    new ControllerShard(() => [new DirectoryProvisioner(folders)]),
+    new ControllerShard(() => [new DirectoryProvisioner(directories)]),
     new ControllerShard(() => [new EndpointSliceController()]),
     new ControllerShard(() => [new EndpointsController()]),
     new ControllerShard(() => [new MirroringController()]),
@@ -150,7 +143,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new SecretTokensController(tokens, dependencies.caCertificatePem)]),
     new ControllerShard(() => [new UnusedTokensController()]),
     new ControllerShard(() => [new AggregationController()]),
-    new ControllerShard(() => [new CertificateController(authority)]),
+    new ControllerShard(() => [new CertificateController(ca)]),
     new ControllerShard(() => [new BootstrapTokensController()]),
     new ControllerShard(() => [new ClusterAuthenticationController(dependencies.caCertificatePem, frontProxy)]),
     new ControllerShard(() => [new AvailabilityController(servers)]),

@@ -38,7 +38,7 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
     serviceRange,
     pods: new PodsByNode(caches),
     configs: new ConfigWatch(caches),
-    edge: new IngressProxySecrets(views),
+    proxySecrets: new IngressProxySecrets(views),
     ...(tokens ? { tokens } : {}),
   };
   return [

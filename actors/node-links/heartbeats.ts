@@ -15,11 +15,11 @@ export class Heartbeats extends NodeHeartbeats {
     return this.#seen.get(node);
   }
 
-  get inTouchSinceMs(): number {
+  get connectedSinceMs(): number {
     return this.#connectedSinceMs;
   }
 
-  seen(node: string): void {
+  record(node: string): void {
     this.#seen.set(node, this.clock.monotonic());
   }
 
@@ -28,7 +28,7 @@ export class Heartbeats extends NodeHeartbeats {
   }
 
   /** Called when the bus or store is available again, or shards were claimed. Heartbeats may have been missed. */
-  backInTouch(): void {
+  markReconnected(): void {
     this.#connectedSinceMs = this.clock.monotonic();
   }
 }

@@ -44,12 +44,12 @@ export class IngressProxySecrets {
   constructor(private readonly views: Views) {}
 
   /** Whether the node may read the Secret. If some nodes are labelled as proxy nodes, all others may read none. */
-  async isNamedFor(node: string, key: ObjectKey): Promise<boolean> {
+  async mayRead(node: string, key: ObjectKey): Promise<boolean> {
     const labelled = await this.views.of<true>(ingressProxyNodeFeed);
     return isIngressProxyNode(new Map(labelled.all()), node) && this.#isNamed(key);
   }
 
-  /** Like `isNamedFor`, for a ConfigMap with CA certificates. */
+  /** Like `mayRead`, for a ConfigMap with CA certificates. */
   async isTrustedFor(node: string, key: ObjectKey): Promise<boolean> {
     const labelled = await this.views.of<true>(ingressProxyNodeFeed);
     return isIngressProxyNode(new Map(labelled.all()), node) && this.#isIn(caBundlesOfGateways, key);

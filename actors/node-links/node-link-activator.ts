@@ -26,7 +26,7 @@ export class NodeLinkActivator implements Actor {
 
   async start(): Promise<void> {
     this.#subscription = this.self.bus.subscribe(everyNodeHelloSubject, (message, subject) =>
-      this.#hello(message as Partial<NodeHello>, subject),
+      this.#handleHello(message as Partial<NodeHello>, subject),
     );
     const view: View<string> = await this.self.views.of(nodeNames);
     this.#unwatch = view.onChange(({ after, before }) => {
@@ -40,13 +40,13 @@ export class NodeLinkActivator implements Actor {
 
   stop(): void {
     this.#stopped = true;
-    this.#subscription?.end();
+    this.#subscription?.unsubscribe();
     this.#unwatch?.();
     this.#unpublish?.();
   }
 
   /** The subject authenticates the node, so the name in the message must match it. */
-  #hello(message: Partial<NodeHello>, subject: string): void {
+  #handleHello(message: Partial<NodeHello>, subject: string): void {
     const { kind, node } = message ?? {};
     if (kind === 'hello' && typeof node === 'string' && nodeHelloSubject(node) === subject) this.#wake(node);
   }

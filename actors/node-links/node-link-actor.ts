@@ -56,13 +56,13 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   constructor(
     private readonly self: ActorContext,
-    private readonly parts: NodeLinkActorDependencies,
+    private readonly deps: NodeLinkActorDependencies,
   ) {
     const order = new ReportOrder();
-    this.#node = new NodeObject(self, parts.caches);
-    this.#pods = new PodFeed(self, parts.pods, parts.configs, order);
-    this.#reports = new PodReports(self, parts.pods, order);
-    this.#reads = new PodReads(self, parts, this.#pods.config);
+    this.#node = new NodeObject(self, deps.caches);
+    this.#pods = new PodFeed(self, deps.pods, deps.configs, order);
+    this.#reports = new PodReports(self, deps.pods, order);
+    this.#reads = new PodReads(self, deps, this.#pods.config);
     this.#usages = new NodeUsages(self);
   }
 
@@ -75,29 +75,29 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
       const isKnownGood = inProcessAgent in ask && frequent.has(method);
       return handler.call(this, isKnownGood ? ask.message : validateUpMessage(method, ask.message));
     });
-    void this.#greet();
+    void this.#syncIfBehind();
   }
 
   /**
    * If the agent is on an earlier store generation, sends its pods at once instead of after its next heartbeat, because
    * awards wait for its report of what it runs.
    */
-  async #greet(): Promise<void> {
+  async #syncIfBehind(): Promise<void> {
     const pong = await ping(this.self.bus, this.self.name, GREET_MS);
     if (!pong || this.#stopped) return;
-    this.parts.heartbeats.seen(this.self.name);
-    const cache = await this.parts.pods.cache();
+    this.deps.heartbeats.record(this.self.name);
+    const cache = await this.deps.pods.cache();
     await cache.fresh().catch(() => undefined);
-    if (pong.storeGeneration < cache.storeGeneration && !this.#pods.hasBegun) await this.#pods.resend();
+    if (pong.storeGeneration < cache.storeGeneration && !this.#pods.hasSentSnapshot) await this.#pods.resend();
   }
 
   stop(): void {
     this.#stopped = true;
-    this.#subscription?.end();
+    this.#subscription?.unsubscribe();
     this.#pods.stop();
     this.#reports.stop();
-    this.parts.feeds.forget(this.self.name);
-    this.parts.policies.forget(this.self.name);
+    this.deps.feeds.forget(this.self.name);
+    this.deps.policies.forget(this.self.name);
   }
 
   async wake(): Promise<void> {}
@@ -112,9 +112,9 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
     const problem = findAgentVersionSkew(format);
     if (problem !== undefined) throw new ForbiddenError(aboutObject('nodes', name), problem);
-    this.parts.heartbeats.seen(name);
+    this.deps.heartbeats.record(name);
     await this.#node.register(node);
-    const cache = await this.parts.pods.cache();
+    const cache = await this.deps.pods.cache();
     await cache.fresh();
     return { desired: this.#pods.snapshot(cache) };
   }
@@ -125,24 +125,24 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     feeds,
     refusedFeeds,
   }: Message<'heartbeat'>): Promise<{ resend: boolean; wantStatus?: boolean; feeds?: string[] }> {
-    this.parts.heartbeats.seen(this.self.name);
-    const wantStatus = await this.#node.beat(status);
-    const { storeGeneration } = await this.parts.pods.cache();
-    const resend = this.#pods.isMissedBy(desiredRevision, storeGeneration);
+    this.deps.heartbeats.record(this.self.name);
+    const wantStatus = await this.#node.recordHeartbeat(status);
+    const { storeGeneration } = await this.deps.pods.cache();
+    const resend = this.#pods.hasGapAt(desiredRevision, storeGeneration);
     if (resend) await this.#pods.resend();
-    const followed = feeds && (await this.parts.feeds.heard(this.self.name, feeds, refusedFeeds));
+    const followed = feeds && (await this.deps.feeds.handleHeartbeat(this.self.name, feeds, refusedFeeds));
     const policies = feeds?.[policyFeed.name];
-    if (policies !== undefined) await this.parts.policies.heard(this.self.name, policies);
+    if (policies !== undefined) await this.deps.policies.handleHeartbeat(this.self.name, policies);
     return { resend, ...(wantStatus ? { wantStatus } : {}), ...(followed ? { feeds: followed } : {}) };
   }
 
   async report(message: Message<'report'>): Promise<{ outcomes: ReportOutcome[] }> {
-    this.parts.heartbeats.seen(this.self.name);
+    this.deps.heartbeats.record(this.self.name);
     return this.#reports.report(message);
   }
 
   async podGone(message: Message<'podGone'>): Promise<void> {
-    await this.#reports.gone(message);
+    await this.#reports.deleteRemovedPod(message);
   }
 
   async events({ events }: Message<'events'>): Promise<void> {
@@ -162,11 +162,11 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   }
 
   async driverFacts(message: Message<'driverFacts'>): Promise<CsiVolumeInfo> {
-    return (await this.#storage()).facts(message);
+    return (await this.#storage()).getVolumeInfo(message);
   }
 
   async volumeGrown(message: Message<'volumeGrown'>): Promise<void> {
-    await (await this.#storage()).grown(message);
+    await (await this.#storage()).reportResized(message);
   }
 
   async storageDrivers(message: Message<'storageDrivers'>): Promise<void> {
@@ -189,7 +189,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   }
 
   async serviceRange(): Promise<string> {
-    return this.parts.serviceRange;
+    return this.deps.serviceRange;
   }
 
   async connectApi({ id }: Message<'connectApi'>): Promise<void> {

@@ -26,7 +26,7 @@ export class NodeObject {
   }
 
   /** Commits any changes. Returns whether the agent's next heartbeat should include its status. */
-  async beat(status: Node['status'] | undefined): Promise<boolean> {
+  async recordHeartbeat(status: Node['status'] | undefined): Promise<boolean> {
     const isLeaseDue = this.self.clock.monotonic() - this.#leaseMs >= leaseRenewMs;
     const node = await this.#cached(status !== undefined || isLeaseDue);
     if (!node) return false;

@@ -61,13 +61,13 @@ export class PodFeed {
   }
 
   /** Whether this instance has sent the agent a snapshot. */
-  get hasBegun(): boolean {
+  get hasSentSnapshot(): boolean {
     return this.#position.current !== undefined;
   }
 
   /** Whether an agent at this revision has missed a message. */
-  isMissedBy(revision: number, storeGeneration: number): boolean {
-    return !this.hasBegun || this.#generation !== storeGeneration || this.#position.isMissedBy(revision);
+  hasGapAt(revision: number, storeGeneration: number): boolean {
+    return !this.hasSentSnapshot || this.#generation !== storeGeneration || this.#position.hasGapAt(revision);
   }
 
   /** Whether the pod is on this node, or was until recently. */
@@ -94,7 +94,7 @@ export class PodFeed {
 
   readonly #listener: NodeListener = {
     changed: (changes) => this.#onChanges(changes),
-    reloaded: () => void this.resend(),
+    onReloaded: () => void this.resend(),
   };
 
   #onChanges(changes: readonly ChangeEvent[]): void {

@@ -34,14 +34,14 @@ type Message<M extends keyof NodeUpProtocol> = Parameters<NodeUpProtocol[M]>[0];
 export interface PodReadsDependencies {
   readonly caches: ResourceCaches;
   readonly pods: PodsByNode;
-  readonly edge: IngressProxySecrets;
+  readonly proxySecrets: IngressProxySecrets;
   readonly tokens?: TokenIssuer;
 }
 
 export class PodReads {
   constructor(
     private readonly self: ActorContext,
-    private readonly parts: PodReadsDependencies,
+    private readonly deps: PodReadsDependencies,
     private readonly mentioned: ReferencedConfig,
   ) {}
 
@@ -49,7 +49,7 @@ export class PodReads {
     const key = keyOf(namespace, name);
     if (
       !this.mentioned.has('ConfigMap', namespace, name) &&
-      (await this.parts.edge.isTrustedFor(this.self.name, key))
+      (await this.deps.proxySecrets.isTrustedFor(this.self.name, key))
     ) {
       this.mentioned.follow(`ConfigMap/${key}`);
       const configMap = await this.#read<ConfigMap>('configmaps', key);
@@ -61,7 +61,7 @@ export class PodReads {
 
   async secret({ namespace, name }: Message<'getSecret'>): Promise<Secret | undefined> {
     const key = keyOf(namespace, name);
-    if (!this.mentioned.has('Secret', namespace, name) && (await this.parts.edge.isNamedFor(this.self.name, key))) {
+    if (!this.mentioned.has('Secret', namespace, name) && (await this.deps.proxySecrets.mayRead(this.self.name, key))) {
       this.mentioned.follow(`Secret/${key}`);
       const secret = await this.#read<Secret>('secrets', key);
       return secret && proxySecretFields(secret);
@@ -83,7 +83,7 @@ export class PodReads {
     // Two claims may name the same volume, but it is bound to only one of them.
     if (!volume || volume.spec.claimRef?.uid !== claimed?.metadata.uid) return undefined;
     // The pod may have been bound without checking node affinity. On this node, the same path may be another volume.
-    const { labels = {} } = (await this.parts.caches.of('nodes')).get(this.self.name) ?? {};
+    const { labels = {} } = (await this.deps.caches.of('nodes')).get(this.self.name) ?? {};
     const terms = volume.spec.nodeAffinity?.required?.nodeSelectorTerms as readonly NodeTerm[] | undefined;
     if (!isReachable(terms, { labels }))
       throw new ForbiddenError(about, `its volume is not accessible from node ${this.self.name}`);
@@ -101,8 +101,8 @@ export class PodReads {
       const about = aboutObject('serviceaccounts', message.serviceAccount);
       throw new ForbiddenError(about, 'the pod runs as a different service account');
     }
-    if (!this.parts.tokens) throw new ServiceUnavailableError('no service account token issuer is configured');
-    return this.parts.tokens.issue({
+    if (!this.deps.tokens) throw new ServiceUnavailableError('no service account token issuer is configured');
+    return this.deps.tokens.issue({
       ...(await admitTokenRequest(this.self.client, message)),
       nodeName: this.self.name,
     });
@@ -114,7 +114,7 @@ export class PodReads {
 
   /** Throws NotFoundError, or ForbiddenError for another node's pod. */
   async ownPod(namespace: string, { name, uid }: { readonly name: string; readonly uid: string }): Promise<Pod> {
-    const pod = (await this.parts.pods.cache()).get(keyOf(namespace, name))?.object as Pod | undefined;
+    const pod = (await this.deps.pods.cache()).get(keyOf(namespace, name))?.object as Pod | undefined;
     if (!pod || pod.metadata.uid !== uid) throw new NotFoundError(aboutObject('pods', name));
     checkBound(pod.spec.nodeName, this.self.name, name);
     return pod;

@@ -36,7 +36,7 @@ export class PodReports {
     serial,
     storeGeneration = 0,
   }: Parameters<NodeUpProtocol['report']>[0]): Promise<{ outcomes: ReportOutcome[] }> {
-    await this.#reach(storeGeneration);
+    await this.#waitForGeneration(storeGeneration);
     const isNewest = this.order.begin(serial, reports);
     return { outcomes: await Promise.all(reports.map((report) => this.#commit(report, isNewest))) };
   }
@@ -45,7 +45,7 @@ export class PodReports {
    * Waits for the cache to reach the agent's store generation. A cache from before the store lost writes still shows
    * the lost binds and statuses, so nothing would be restored.
    */
-  async #reach(storeGeneration: number): Promise<void> {
+  async #waitForGeneration(storeGeneration: number): Promise<void> {
     const cache = await this.pods.cache();
     if (cache.storeGeneration < storeGeneration) await cache.fresh();
     if (cache.storeGeneration < storeGeneration)
@@ -76,12 +76,12 @@ export class PodReports {
         checkBound(pod.spec.nodeName, this.self.name, name);
         return isNewest() ? mergePodStatus(pod, status) : undefined;
       });
-    if (isNewest()) await this.#takeBack(key, uid);
+    if (isNewest()) await this.#restoreLostBind(key, uid);
     await write().catch(async (error: unknown) => {
       if (!isUnbound || !isNewest()) throw error;
       // The cache still showed a bind that the store has lost. Retry, since a rejection makes the agent stop the pod.
       await (await this.pods.cache()).fresh();
-      await this.#takeBack(key, uid);
+      await this.#restoreLostBind(key, uid);
       await write();
     });
   }
@@ -90,7 +90,7 @@ export class PodReports {
    * Restores a lost bind. If the agent runs a pod that the store shows as unbound, the store has lost its latest
    * writes, and the pod is bound to this node again. Throws StatusError if that is not possible.
    */
-  async #takeBack(key: ObjectKey, uid: string): Promise<void> {
+  async #restoreLostBind(key: ObjectKey, uid: string): Promise<void> {
     const cache = await this.pods.cache();
     const entry = cache.get(key);
     if (cache.storeGeneration === 0 || entry?.uid !== uid || entry.fields?.['spec.nodeName']) return;
@@ -102,7 +102,7 @@ export class PodReports {
   }
 
   /** Deletes a pod from the API once nothing of it remains on the machine. Idempotent. */
-  async gone({ namespace, name, uid }: Parameters<NodeUpProtocol['podGone']>[0]): Promise<void> {
+  async deleteRemovedPod({ namespace, name, uid }: Parameters<NodeUpProtocol['podGone']>[0]): Promise<void> {
     const key = keyOf(namespace, name);
     const cache = await this.pods.cache();
     if (cache.get(key)?.uid !== uid) await cache.fresh();

@@ -7,7 +7,7 @@ export interface NodeListener {
   /** Receives this turn's changes to the node's pods, in revision order. */
   changed(changes: readonly ChangeEvent[]): void;
   /** All pods were reloaded. The store may have lost binds, which produces no change event for the node. */
-  reloaded(): void;
+  onReloaded(): void;
 }
 
 const nodeOf = (entry: CacheEntry | undefined): string | undefined => entry?.fields?.['spec.nodeName'] || undefined;
@@ -52,7 +52,7 @@ export class PodsByNode {
     for (const entry of cache.list()) this.#add(nodeOf(entry), entry.key);
     cache.subscribe((changes, isReload) => {
       const byNode = this.#fold(changes);
-      if (isReload) for (const listener of this.#listeners.values()) listener.reloaded();
+      if (isReload) for (const listener of this.#listeners.values()) listener.onReloaded();
       else for (const [node, own] of byNode) this.#listeners.get(node)?.changed(own);
     });
     return cache;

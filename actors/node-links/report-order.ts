@@ -13,7 +13,7 @@ const LIVES_MAX = 8;
 export class ReportOrder {
   /** The highest serial number received from each agent incarnation. */
   readonly #newest = new Map<string, number>();
-  #speaking: string | undefined;
+  #currentIncarnation: string | undefined;
   /** The last reported status of each pod's Ready condition, by UID. */
   readonly #ready = new Map<string, string | undefined>();
 
@@ -29,8 +29,9 @@ export class ReportOrder {
     const { incarnation, number } = serial;
     const highest = this.#newest.get(incarnation) ?? 0;
     // A duplicate from an earlier incarnation must not displace the current one.
-    if (number > highest || (number === highest && incarnation === this.#speaking)) this.#note(incarnation, number);
-    return () => this.#speaking === incarnation && this.#newest.get(incarnation) === number;
+    if (number > highest || (number === highest && incarnation === this.#currentIncarnation))
+      this.#record(incarnation, number);
+    return () => this.#currentIncarnation === incarnation && this.#newest.get(incarnation) === number;
   }
 
   /** Returns the stored status of the Ready condition if it differs from what the agent reported. */
@@ -43,8 +44,8 @@ export class ReportOrder {
     this.#ready.delete(uid);
   }
 
-  #note(incarnation: string, number: number): void {
-    this.#speaking = incarnation;
+  #record(incarnation: string, number: number): void {
+    this.#currentIncarnation = incarnation;
     this.#newest.delete(incarnation);
     this.#newest.set(incarnation, number);
     for (const oldest of this.#newest.keys()) {

@@ -34,20 +34,20 @@ export class SharedHeartbeats extends Heartbeats {
   start(): void {
     this.#subscriptions.push(
       this.bus.subscribe(heartbeatsSubject, (message) => {
-        for (const node of (message as HeartbeatsMessage).nodes) super.seen(node);
+        for (const node of (message as HeartbeatsMessage).nodes) super.record(node);
       }),
-      this.bus.onConnection((isConnected) => isConnected && this.backInTouch()),
+      this.bus.onConnection((isConnected) => isConnected && this.markReconnected()),
     );
     this.#next();
   }
 
   stop(): void {
     this.#timer?.cancel();
-    for (const subscription of this.#subscriptions.splice(0)) subscription.end();
+    for (const subscription of this.#subscriptions.splice(0)) subscription.unsubscribe();
   }
 
-  override seen(node: string): void {
-    super.seen(node);
+  override record(node: string): void {
+    super.record(node);
     this.#received.add(node);
   }
 
@@ -59,7 +59,7 @@ export class SharedHeartbeats extends Heartbeats {
   /**
    * Pings the nodes directly. Their node-links may be on a partitioned host while the nodes are reachable from here.
    */
-  override async stillSilent(nodes: readonly string[]): Promise<ReadonlySet<string>> {
+  override async confirmSilent(nodes: readonly string[]): Promise<ReadonlySet<string>> {
     const silent = new Set<string>();
     if (!(await this.#isBusReachable())) return silent;
     for (let at = 0; at < nodes.length; at += PINGS_AT_ONCE) {
@@ -74,7 +74,7 @@ export class SharedHeartbeats extends Heartbeats {
   /** Pings the nodes and returns those that do not respond. */
   async #queryNodes(nodes: readonly string[]): Promise<string[]> {
     const pongs = await Promise.all(nodes.map((node) => ping(this.bus, node, PING_MS)));
-    for (const [i, node] of nodes.entries()) if (pongs[i]) this.seen(node);
+    for (const [i, node] of nodes.entries()) if (pongs[i]) this.record(node);
     return nodes.filter((_, i) => !pongs[i]);
   }
 
@@ -83,7 +83,7 @@ export class SharedHeartbeats extends Heartbeats {
       await this.bus.roundTrip(ECHO_MS);
       return true;
     } catch {
-      this.backInTouch(); // This host is the unreachable one, so the nodes' grace period restarts.
+      this.markReconnected(); // This host is the unreachable one, so the nodes' grace period restarts.
       return false;
     }
   }

@@ -40,7 +40,7 @@ export class StorageReads {
   ) {}
 
   /** Throws NotFoundError, or ForbiddenError if the volume does not belong to this node. */
-  async facts(message: PodVolume): Promise<CsiVolumeInfo> {
+  async getVolumeInfo(message: PodVolume): Promise<CsiVolumeInfo> {
     const { inline, claim, persistent } = await this.#find(message);
     if (inline) {
       const secret = { name: inline.nodePublishSecretRef?.name, namespace: message.namespace };
@@ -62,7 +62,7 @@ export class StorageReads {
     };
   }
 
-  async grown(message: PodVolume): Promise<void> {
+  async reportResized(message: PodVolume): Promise<void> {
     const { claim, persistent } = await this.#find(message);
     const storage = persistent?.spec.capacity?.['storage'];
     if (!claim || storage === undefined) return;

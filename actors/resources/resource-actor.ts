@@ -113,7 +113,7 @@ export class ResourceActor implements ResourceBehaviour {
   /**
    * Rebuilds the reply to a repeated request. Warnings are not stored: they concern the message, which the sender has.
    */
-  repeated(method: string, { kind, previousRevision, bytes, ...version }: RepeatedCommit): Written {
+  replayReply(method: string, { kind, previousRevision, bytes, ...version }: RepeatedCommit): Written {
     const resourceVersion = encodeResourceVersion(version);
     const stored = new StoredObject(splice(bytes, findSpliceOffset(bytes), resourceVersion), resourceVersion);
     const isDeletion = method === 'delete' || method === 'evict';

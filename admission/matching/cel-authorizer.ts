@@ -9,7 +9,7 @@ import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
 
 /** Aborts an evaluation that needs a pending decision. */
 class Unanswered {
-  constructor(readonly coming: Promise<unknown>) {}
+  constructor(readonly pending: Promise<unknown>) {}
 }
 
 /** Caches the decisions for one write. Keyed by its options, which are the same object in all stages and attempts. */
@@ -55,7 +55,7 @@ export async function evaluateWithAuthorizer<T>(evaluate: () => T): Promise<T> {
       return evaluate();
     } catch (error) {
       if (!(error instanceof Unanswered)) throw error;
-      await error.coming;
+      await error.pending;
     }
   }
 }

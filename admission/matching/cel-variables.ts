@@ -11,8 +11,8 @@ import { nameAndNamespaceOf } from './write-names.js';
 import type { CelVariables } from './evaluation.js';
 
 export interface CelVariableDependencies {
-  readonly known: ObjectLookup;
-  readonly rights: AdmissionAuthorizer;
+  readonly lookup: ObjectLookup;
+  readonly authorizer: AdmissionAuthorizer;
 }
 
 /**
@@ -21,17 +21,17 @@ export interface CelVariableDependencies {
 export async function buildCelVariables(
   request: AdmissionRequest,
   version: KindDefinition,
-  { known, rights }: CelVariableDependencies,
+  { lookup, authorizer }: CelVariableDependencies,
 ): Promise<CelVariables> {
   const { definition, object, oldObject } = request;
   const { namespace } = definition.namespaced ? nameAndNamespaceOf(request) : {};
-  const found = namespace ? await known.find('namespaces', namespace) : undefined;
+  const found = namespace ? await lookup.find('namespaces', namespace) : undefined;
   return {
     object: object && convertToVersion(version, object, request),
     oldObject: oldObject && convertToVersion(version, oldObject, request),
     namespaceObject: found && namespaceVariable(found.object),
     request: requestVariable(request, version),
-    authorizer: authorizerFor(request, rights),
+    authorizer: authorizerFor(request, authorizer),
   };
 }
 

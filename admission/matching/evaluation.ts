@@ -45,12 +45,12 @@ export class Evaluation {
   }
 
   /** The remaining budget. Evaluation stops when it is negative. */
-  get left(): number {
+  get remainingBudget(): number {
     return this.budget;
   }
 
   /** `known` are the variables that the expression was compiled with. Throws BudgetError. */
-  answer(compiled: Compiled, text: string, known = this.variables.known): EvaluationResult {
+  evaluate(compiled: Compiled, text: string, known = this.variables.known): EvaluationResult {
     if ('error' in compiled) return { error: `compilation error: ${compiled.error}` };
     const result = this.#run(compiled, known);
     if (this.budget < 0) throw new BudgetError();

@@ -33,7 +33,7 @@ export function areConditionsMet({ conditions, variables }: MatchConditions, fac
   const evaluation = new Evaluation({ ...facts, namespaceObject: null }, variables, COST_MAX);
   const errors: string[] = [];
   for (const { text, compiled } of conditions) {
-    const answer = evaluation.answer(compiled, text);
+    const answer = evaluation.evaluate(compiled, text);
     if ('error' in answer) errors.push(answer.error);
     else if (answer.value !== true) return false;
   }

@@ -7,8 +7,8 @@ export interface NodeWrite {
   readonly request: AdmissionRequest;
   /** The name of the requesting node. */
   readonly node: string;
-  readonly known: ObjectLookup;
-  readonly rights: AdmissionAuthorizer;
+  readonly lookup: ObjectLookup;
+  readonly authorizer: AdmissionAuthorizer;
 }
 
 /** Returns Kubernetes' denial message, or undefined to allow. Throws a StatusError if a needed object is missing. */

@@ -25,7 +25,7 @@ export const checkPodWrite: NodeRule = (write) => {
     : `node "${node}" can only delete pods with spec.nodeName set to itself`;
 };
 
-async function checkMirrorPod({ request, node, known }: NodeWrite): Promise<string | undefined> {
+async function checkMirrorPod({ request, node, lookup }: NodeWrite): Promise<string | undefined> {
   const pod = { spec: {}, ...request.object } as Pod;
   const { annotations, ownerReferences: owners = [] } = pod.metadata;
   if (annotations?.[MIRROR] === undefined)
@@ -38,7 +38,7 @@ async function checkMirrorPod({ request, node, known }: NodeWrite): Promise<stri
     return `${prefix} an owner reference set to itself`;
   if (!owner.controller) return `${prefix} a controller owner reference set to itself`;
   if (owner.blockOwnerDeletion) return `node "${node}" must not set blockOwnerDeletion on an owner reference`;
-  const uid = (await known.find('nodes', node))?.uid;
+  const uid = (await lookup.find('nodes', node))?.uid;
   if (uid === undefined) throw new NotFoundError({ group: '', resource: 'nodes', name: node });
   if (owner.uid !== uid) return `node ${node} UID mismatch: expected ${owner.uid} got ${uid}`;
   const needed = findApiReference(pod);
@@ -60,8 +60,8 @@ function checkPodStatus({ request, node }: NodeWrite): string | undefined {
   return undefined;
 }
 
-async function checkEviction({ request, node, known }: NodeWrite): Promise<string | undefined> {
-  const pod = await known.find('pods', request.key);
+async function checkEviction({ request, node, lookup }: NodeWrite): Promise<string | undefined> {
+  const pod = await lookup.find('pods', request.key);
   if (!pod) throw new NotFoundError({ group: '', resource: 'pods', name: splitKey(request.key).name });
   return nodeOf(pod.object) === node ? undefined : `node ${node} can only evict pods with spec.nodeName set to itself`;
 }

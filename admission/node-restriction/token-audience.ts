@@ -38,14 +38,14 @@ async function isFor(audience: string, pod: Pod, volume: Volume, known: ObjectLo
 export async function checkTokenAudience(
   audiences: readonly string[],
   pod: Pod,
-  { request, known, rights }: NodeWrite,
+  { request, lookup, authorizer }: NodeWrite,
 ): Promise<string | undefined> {
   if (audiences.length > 1) return 'node may only request 0 or 1 audiences';
   const [audience = ''] = audiences;
   const errors: string[] = [];
   for (const volume of pod.spec.volumes ?? []) {
     try {
-      if (await isFor(audience, pod, volume, known)) return undefined;
+      if (await isFor(audience, pod, volume, lookup)) return undefined;
     } catch (error) {
       errors.push((error as Error).message);
     }
@@ -53,7 +53,7 @@ export async function checkTokenAudience(
   if (errors.length > 0) return `error validating audience "${audience}": ${errors.join(', ')}`;
   const { username, uid, groups, extra } = request.originator;
   const { namespace, name } = splitKey(request.key);
-  const { allowed } = await rights.authorize({
+  const { allowed } = await authorizer.authorize({
     user: { name: username, uid, groups, extra },
     verb: 'request-serviceaccounts-token-audience',
     group: '',

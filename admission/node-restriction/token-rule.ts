@@ -5,13 +5,13 @@ import type { NodeRule } from './node-rule.js';
 import { checkTokenAudience } from './token-audience.js';
 
 export const checkTokenRequest: NodeRule = async (write) => {
-  const { request, node, known } = write;
+  const { request, node, lookup } = write;
   const { key, operation, subresource, object } = request;
   if (operation !== 'CREATE' || subresource !== 'token') return undefined;
   const { apiVersion, kind, name, uid } = object?.['spec']?.boundObjectRef ?? {};
   if (apiVersion !== 'v1' || kind !== 'Pod' || !name) return 'node requested token not bound to a pod';
   if (!uid) return 'node requested token with a pod binding without a uid';
-  const pod = await known.find('pods', keyOf(splitKey(key).namespace, name));
+  const pod = await lookup.find('pods', keyOf(splitKey(key).namespace, name));
   if (!pod) throw new NotFoundError({ group: '', resource: 'pods', name });
   if (pod.uid !== uid) {
     const reason = 'The object might have been deleted and then recreated';

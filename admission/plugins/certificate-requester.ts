@@ -4,7 +4,7 @@ import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 export const certificateRequester: AdmissionPlugin = {
   name: 'CertificateRequester',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === certificateSigningRequest.type && operation === 'CREATE' && subresource === '',
   change({ object, originator }) {
     if (!object) return undefined;

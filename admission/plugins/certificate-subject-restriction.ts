@@ -12,7 +12,7 @@ const { type, group, plural } = certificateSigningRequest;
 
 export const certificateSubjectRestriction: AdmissionPlugin = {
   name: 'CertificateSubjectRestriction',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === type && operation === 'CREATE' && subresource === '',
   check({ object }) {
     const { signerName, request } = object?.['spec'] ?? {};

@@ -7,7 +7,7 @@ import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 export const defaultIngressClass = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'DefaultIngressClass',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === ingress.type && operation === 'CREATE' && subresource === '',
   change({ object }) {
     if (!object || object['spec']?.ingressClassName !== undefined) return undefined;

@@ -10,7 +10,7 @@ const { type, group, plural } = priorityClass;
 
 export const defaultPriorityClass = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'DefaultPriorityClass',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === type && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'),
   async check({ object }) {
     const { metadata, globalDefault } = object as PriorityClass;

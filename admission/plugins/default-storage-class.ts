@@ -7,7 +7,7 @@ import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 export const defaultStorageClass = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'DefaultStorageClass',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === 'persistentvolumeclaims' && operation === 'CREATE' && subresource === '',
   async change({ object }) {
     if (!object || namesClass(object as PersistentVolumeClaim)) return undefined;

@@ -7,7 +7,7 @@ const EVICTION_SECONDS = 300;
 
 export const defaultTolerationSeconds: AdmissionPlugin = {
   name: 'DefaultTolerationSeconds',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'),
   change: ({ operation, object }) =>
     object && (operation === 'CREATE' ? completePod(object, addDefaultTolerations) : withTolerations(object)),

@@ -10,7 +10,7 @@ const REASON = `admin access to devices requires the \`${LABEL}: true\` label on
 
 export const deviceAdminAccess = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'DeviceAdminAccess',
-  looksAt({ definition: { group, kind }, operation, subresource }) {
+  handles({ definition: { group, kind }, operation, subresource }) {
     if (group !== DEVICE_GROUP) return false;
     if (operation === 'CREATE') return kind === 'ResourceClaim' || kind === 'ResourceClaimTemplate';
     return kind === 'ResourceClaim' && subresource === 'status' && operation === 'UPDATE';

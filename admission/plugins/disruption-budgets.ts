@@ -20,7 +20,7 @@ import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 
 export const disruptionBudgets = (caches: ResourceCaches, clock: Clock): AdmissionPlugin => ({
   name: 'DisruptionBudgets',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && operation === 'CREATE' && subresource === 'eviction',
   reserve: ({ oldObject, dryRun }, client) => new BudgetHold(oldObject as Pod, dryRun, { caches, clock, client }),
 });
@@ -33,20 +33,20 @@ interface BudgetDependencies {
 }
 
 class BudgetHold implements Hold {
-  restsOnVersion = false;
+  dependsOnVersion = false;
 
   constructor(
     private readonly pod: Pod,
     private readonly isDryRun: boolean,
-    private readonly parts: BudgetDependencies,
+    private readonly deps: BudgetDependencies,
   ) {}
 
-  async take(): Promise<undefined> {
+  async acquire(): Promise<undefined> {
     const { pod } = this;
     if (isTerminatingOrFinished(pod)) return;
     const budget = needsNoBudget(pod) ? undefined : await this.#currentBudget();
-    this.restsOnVersion = needsNoBudget(pod) || (budget !== undefined && isExemptFromBudget(budget, pod));
-    if (budget && !this.restsOnVersion) await this.#takeFrom(budget);
+    this.dependsOnVersion = needsNoBudget(pod) || (budget !== undefined && isExemptFromBudget(budget, pod));
+    if (budget && !this.dependsOnVersion) await this.#takeFrom(budget);
   }
 
   /** There is nothing to release: the disruption controller drops an entry whose pod still exists after two minutes. */
@@ -54,7 +54,7 @@ class BudgetHold implements Hold {
 
   /** Throws a 500 StatusError if several budgets cover the pod. */
   async #currentBudget(): Promise<PodDisruptionBudget | undefined> {
-    const { caches } = this.parts;
+    const { caches } = this.deps;
     const cache = caches.loaded(BUDGETS) ?? (await caches.of(BUDGETS));
     await cache.fresh();
     const budgets = cache.list(this.pod.metadata.namespace).map(({ object }) => object as PodDisruptionBudget);
@@ -62,7 +62,7 @@ class BudgetHold implements Hold {
   }
 
   async #takeFrom(first: PodDisruptionBudget): Promise<void> {
-    const { client, clock } = this.parts;
+    const { client, clock } = this.deps;
     let budget = first;
     for (let tries = 1; ; tries++) {
       const status = withDisruption(budget, this.pod.metadata.name, clock.now());

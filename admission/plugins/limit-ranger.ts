@@ -28,9 +28,9 @@ export function limitRanger(caches: ResourceCaches): AdmissionPlugin {
   const rangesOf = ({ metadata }: KubeObject) => known.all<LimitRange>(limitRange.type, metadata.namespace);
   return {
     name: 'LimitRanger',
-    looksAt: (write) => isLimited(write) && (presence.known ?? true),
+    handles: (write) => isLimited(write) && (presence.current ?? true),
     onChange: (listener) => presence.onChange(listener),
-    letsPass: ({ object }) => hasNone(caches, limitRange.type, object?.metadata.namespace),
+    canSkip: ({ object }) => hasNone(caches, limitRange.type, object?.metadata.namespace),
     change({ definition, operation, object, oldObject }) {
       if (!object || definition.type !== 'pods' || oldObject?.metadata.deletionTimestamp) return undefined;
       return andThen(rangesOf(object), (ranges) => withLimits(object, ranges, operation === 'CREATE'));

@@ -16,8 +16,8 @@ export function mutatingAdmissionPolicy(caches: ResourceCaches, deps: PolicyDepe
   const firstRounds = new WeakMap<WriteOptions, ReinvocationTracker>();
   return {
     name: 'MutatingAdmissionPolicy',
-    isForeign: true,
-    looksAt: (write) => write.operation !== 'DELETE' && policies.mayMean(write),
+    isExternal: true,
+    handles: (write) => write.operation !== 'DELETE' && policies.mayMatch(write),
     onChange: (listener) => policies.onChange(listener),
     async change(request, round) {
       const { object, options, operation, subresource } = request;

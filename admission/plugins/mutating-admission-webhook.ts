@@ -31,7 +31,7 @@ export function mutatingAdmissionWebhook(deps: WebhookRegistryDependencies, call
     const calls = (round === 2 && firstRounds.get(request.options)) || new ReinvocationTracker();
     if (round === 1) firstRounds.set(request.options, calls);
     else calls.begin(object);
-    for (const [index, invocation] of (await registered.ruling(request)).entries()) {
+    for (const [index, invocation] of (await registered.matching(request)).entries()) {
       const { id, webhook } = invocation;
       if (round === 2 && !calls.isDue(id)) continue;
       const next = { ...request, object };
@@ -45,14 +45,14 @@ export function mutatingAdmissionWebhook(deps: WebhookRegistryDependencies, call
       }
       if (webhook.reinvocationPolicy === 'IfNeeded') calls.called(id);
     }
-    calls.end(object);
+    calls.finish(object);
     return object;
   }
 
   return {
     name: 'MutatingAdmissionWebhook',
-    isForeign: true,
-    looksAt: (write) => registered.mayMean(write),
+    isExternal: true,
+    handles: (write) => registered.mayMatch(write),
     onChange: (listener) => registered.onChange(listener),
     async change(request, round) {
       const { object, operation, subresource } = request;

@@ -8,7 +8,7 @@ import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 export const namespaceLifecycle: AdmissionPlugin = {
   name: 'NamespaceLifecycle',
-  looksAt: ({ definition, operation }) => definition.type === 'namespaces' && operation === 'DELETE',
+  handles: ({ definition, operation }) => definition.type === 'namespaces' && operation === 'DELETE',
   check({ key }) {
     if (!PROTECTED_NAMESPACES.includes(key)) return;
     throw new ForbiddenError({ group: '', resource: 'namespaces', name: key }, 'this namespace may not be deleted');

@@ -22,7 +22,7 @@ function neededFeatures({ spec: after }: Pod, { spec: before }: Pod): readonly s
 export const nodeDeclaredFeatureValidator = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'NodeDeclaredFeatureValidator',
   // Only `resize` can change resources.
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && operation === 'UPDATE' && subresource === 'resize',
   async check({ object, oldObject }) {
     const pod = object as Pod;

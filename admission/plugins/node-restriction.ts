@@ -6,17 +6,17 @@ import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
 
-export const nodeRestriction = (known: ObjectLookup, rights: AdmissionAuthorizer): AdmissionPlugin => ({
+export const nodeRestriction = (lookup: ObjectLookup, authorizer: AdmissionAuthorizer): AdmissionPlugin => ({
   name: 'NodeRestriction',
   // Writes by a node link are exempt: they come from the control plane, which knows the node's name itself.
   isFor: ({ class: origin, username, groups }) => origin === 'user' && nodeOfUser(username, groups) !== undefined,
-  looksAt: ({ operation }) => operation !== 'CONNECT',
+  handles: ({ operation }) => operation !== 'CONNECT',
   async change(request) {
     const { originator, definition, key } = request;
     const { NODE_WRITE_RULES } = await import('../node-restriction/node-write-rules.js');
     const node = nodeOfUser(originator.username, originator.groups);
     const reason = node
-      ? await NODE_WRITE_RULES[definition.type]?.({ request, node, known, rights })
+      ? await NODE_WRITE_RULES[definition.type]?.({ request, node, lookup, authorizer })
       : `could not determine node from user "${originator.username}"`;
     if (reason === undefined) return undefined;
     const { group, plural: resource } = definition;

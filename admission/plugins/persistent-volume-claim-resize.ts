@@ -14,7 +14,7 @@ const sizeOf = ({ spec }: KubeObject): string => spec?.resources?.requests?.stor
 
 export const persistentVolumeClaimResize = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'PersistentVolumeClaimResize',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === 'persistentvolumeclaims' && operation === 'UPDATE' && subresource === '',
   async check({ definition, object, oldObject }) {
     // Validation already rejects any size change of an unbound claim.

@@ -14,7 +14,7 @@ const COMPARED = ['cpu', 'memory'];
 
 export const podResizeValidator = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'PodResizeValidator',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && operation === 'UPDATE' && subresource === 'resize',
   async check({ object, oldObject }) {
     const { spec, metadata } = object as Pod;

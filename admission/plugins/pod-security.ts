@@ -63,12 +63,12 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
 
   return {
     name: 'PodSecurity',
-    looksAt: (write) =>
+    handles: (write) =>
       write.definition.type === 'namespaces'
         ? isWritten(write)
-        : hasPodTemplate(write) && (isStrict || (labelled.known ?? true)),
+        : hasPodTemplate(write) && (isStrict || (labelled.current ?? true)),
     onChange: (listener) => labelled.onChange(listener),
-    letsPass({ object }) {
+    canSkip({ object }) {
       if (isStrict) return false;
       const namespace = caches.loaded('namespaces')?.get(object?.metadata.namespace ?? '');
       return namespace !== undefined && !hasPolicy(namespace.labels);

@@ -7,7 +7,7 @@ const LABELS = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
 
 export const podTopologyLabels = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'PodTopologyLabels',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && operation === 'CREATE' && (subresource === '' || subresource === 'binding'),
   change({ object, subresource }) {
     const node: string | undefined = subresource === '' ? object?.['spec']?.nodeName : object?.['target']?.name;
@@ -16,9 +16,15 @@ export const podTopologyLabels = (known: ObjectLookup): AdmissionPlugin => ({
   },
 });
 
-function withLabels(object: KubeObject, ofNode: Readonly<Record<string, string>> = {}): KubeObject | undefined {
-  const found = LABELS.filter((name) => ofNode[name] !== undefined);
+function withLabels(
+  object: KubeObject,
+  recordNodeEvent: Readonly<Record<string, string>> = {},
+): KubeObject | undefined {
+  const found = LABELS.filter((name) => recordNodeEvent[name] !== undefined);
   if (found.length === 0) return undefined;
-  const labels = { ...object.metadata.labels, ...Object.fromEntries(found.map((name) => [name, ofNode[name]!])) };
+  const labels = {
+    ...object.metadata.labels,
+    ...Object.fromEntries(found.map((name) => [name, recordNodeEvent[name]!])),
+  };
   return { ...object, metadata: { ...object.metadata, labels } };
 }

@@ -7,7 +7,7 @@ import { completePod, forbidPod, isNewPod } from './completed-pod.js';
 
 export const priorityPlugin = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'Priority',
-  looksAt: (write) =>
+  handles: (write) =>
     isNewPod(write) || (write.definition.type === 'pods' && write.operation === 'UPDATE' && write.subresource === ''),
   change({ object, oldObject }) {
     if (!object) return undefined;

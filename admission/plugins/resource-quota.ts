@@ -38,7 +38,7 @@ function mayTake({ definition, operation, subresource }: WriteKind): boolean {
 }
 
 interface QuotaDependencies {
-  readonly known: ObjectLookup;
+  readonly lookup: ObjectLookup;
   readonly accounts: QuotaAccounts;
   readonly limited: readonly LimitedResource[];
 }
@@ -49,13 +49,13 @@ export function resourceQuotaPlugin(
   asks: ObjectAsks,
   limited: readonly LimitedResource[] = [],
 ): AdmissionPlugin {
-  const deps = { known: new ObjectLookup(caches), accounts: new QuotaAccounts(asks), limited };
+  const deps = { lookup: new ObjectLookup(caches), accounts: new QuotaAccounts(asks), limited };
   const presence = watchPresence(caches, resourceQuota.type);
   return {
     name: 'ResourceQuota',
-    looksAt: (write) => mayTake(write) && (mayNeedQuota(limited, write.definition.type) || (presence.known ?? true)),
+    handles: (write) => mayTake(write) && (mayNeedQuota(limited, write.definition.type) || (presence.current ?? true)),
     onChange: (listener) => presence.onChange(listener),
-    letsPass: ({ definition, object }) =>
+    canSkip: ({ definition, object }) =>
       !mayNeedQuota(limited, definition.type) && hasNone(caches, resourceQuota.type, object?.metadata.namespace),
     reserve: (request) => new QuotaHold(request, deps),
   };
@@ -66,14 +66,14 @@ class QuotaHold implements Hold {
 
   constructor(
     private readonly request: AdmissionRequest,
-    private readonly parts: QuotaDependencies,
+    private readonly deps: QuotaDependencies,
   ) {}
 
   /** Charges the quotas in order of their names. Throws ForbiddenError. */
-  async take(): Promise<undefined> {
+  async acquire(): Promise<undefined> {
     const { object, definition, dryRun } = this.request;
     if (!object || !this.#isCharged()) return;
-    const quotas = await this.parts.known.all<ResourceQuota>(resourceQuota.type, object.metadata.namespace);
+    const quotas = await this.deps.lookup.all<ResourceQuota>(resourceQuota.type, object.metadata.namespace);
     const taken = quotas.map((quota) => [quota, this.#takenFrom(quota, object)] as const);
     this.#denyUncovered(quotas, object);
     for (const [quota, amounts] of taken) {
@@ -88,7 +88,7 @@ class QuotaHold implements Hold {
   async settle(written: Written | undefined): Promise<void> {
     if (written && this.request.operation === 'CREATE') return;
     const settled = { id: this.#id, isUsed: written !== undefined };
-    await Promise.allSettled(this.#charged.map((key) => this.parts.accounts.settle(key, settled)));
+    await Promise.allSettled(this.#charged.map((key) => this.deps.accounts.settle(key, settled)));
   }
 
   get #id(): string {
@@ -99,7 +99,7 @@ class QuotaHold implements Hold {
   async #charge(key: ObjectKey, charge: Charge): Promise<string | undefined> {
     this.#charged.push(key); // Recorded first, because the charge may succeed without a reply.
     try {
-      const reason = await this.parts.accounts.charge(key, charge);
+      const reason = await this.deps.accounts.charge(key, charge);
       if (reason !== undefined) this.#charged.pop();
       return reason;
     } catch (error) {
@@ -110,7 +110,7 @@ class QuotaHold implements Hold {
   }
 
   #denyUncovered(quotas: readonly ResourceQuota[], object: KubeObject): void {
-    const { limited } = this.parts;
+    const { limited } = this.deps;
     const { definition, oldObject } = this.request;
     const { type } = definition;
     if (!mayNeedQuota(limited, type)) return;

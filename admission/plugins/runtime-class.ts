@@ -7,7 +7,7 @@ import { completePod, isNewPod } from './completed-pod.js';
 
 export const runtimeClassPlugin = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'RuntimeClass',
-  looksAt: isNewPod,
+  handles: isNewPod,
   change({ object }) {
     if (!object) return undefined;
     const name: string | undefined = object['spec']?.runtimeClassName;

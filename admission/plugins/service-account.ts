@@ -31,7 +31,7 @@ const isMirror = ({ metadata }: KubeObject): boolean => metadata.annotations?.[M
 
 export const serviceAccountPlugin = (known: ObjectLookup, clock: Clock, random: Random): AdmissionPlugin => ({
   name: 'ServiceAccount',
-  looksAt: (write) =>
+  handles: (write) =>
     isNewPod(write) ||
     (write.definition.type === 'pods' && write.operation === 'UPDATE' && write.subresource === 'ephemeralcontainers'),
   change({ object, operation }) {
@@ -57,7 +57,7 @@ function accountOf(pod: KubeObject, known: ObjectLookup, clock: Clock): ReturnTy
   const name: string = pod['spec']?.serviceAccountName || DEFAULT_SERVICE_ACCOUNT;
   const key = keyOf(pod.metadata.namespace, name);
   return name === DEFAULT_SERVICE_ACCOUNT
-    ? known.findSoon(serviceAccount.type, key, clock, limits.defaultAccountMs)
+    ? known.findOrWait(serviceAccount.type, key, clock, limits.defaultAccountMs)
     : known.find(serviceAccount.type, key);
 }
 

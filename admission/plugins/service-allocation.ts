@@ -27,7 +27,7 @@ import { ServiceAllocator } from '../service-allocation/service-allocator.js';
 
 export const serviceAllocation = (caches: ResourceCaches, random: Random): AdmissionPlugin => ({
   name: 'ServiceAllocation',
-  looksAt: ({ definition: { type }, operation }) => type === definition.type && operation !== 'CONNECT',
+  handles: ({ definition: { type }, operation }) => type === definition.type && operation !== 'CONNECT',
   complete: (request, client) => new ServiceHold(request, { caches, random, client }),
 });
 
@@ -48,27 +48,27 @@ class ServiceHold implements Hold {
 
   constructor(
     private readonly request: AdmissionRequest,
-    private readonly parts: ReservationDependencies,
+    private readonly deps: ReservationDependencies,
   ) {
     this.#next = request.object as Service | undefined;
     this.#previous = request.oldObject as Service | undefined;
   }
 
-  async take(): Promise<Allocation | undefined> {
+  async acquire(): Promise<Allocation | undefined> {
     const next = this.#next;
     const previous = this.#previous;
     if (previous) this.#before = await this.#reservationsOf(previous);
     if (!next || !changesAllocations(next, previous)) return undefined;
     if (!previous) assertValidName(next);
-    this.#reservations = new Reservations(this.parts, next.metadata, this.request.dryRun);
-    const spec = await allocateSpec(next, previous, new ServiceAllocator(this.parts), this.#reservations);
+    this.#reservations = new Reservations(this.deps, next.metadata, this.request.dryRun);
+    const spec = await allocateSpec(next, previous, new ServiceAllocator(this.deps), this.#reservations);
     return { basis: previous?.metadata.resourceVersion ?? '', spec, reservations: this.#reservations.uids };
   }
 
   async settle(written: Written | undefined): Promise<void> {
     const isDeleted = written?.result === 'deleted';
     const held = written && !isDeleted ? allocatedItemsOf(written.stored.object as Service) : [];
-    await this.#reservations?.giveBack(held);
+    await this.#reservations?.releaseReservations(held);
     if (!written || !this.#previous) return;
     if (isDeleted) await this.#cleanUp();
     if (isDeleted || this.#reservations) await this.#release(without(allocatedItemsOf(this.#previous), held));
@@ -76,19 +76,19 @@ class ServiceHold implements Hold {
 
   async #release(former: readonly AllocatedItem[]): Promise<void> {
     const released = this.#before.filter((reservation) => former.some(isSameItem(reservation)));
-    if (released.length > 0) await releaseReservations(this.parts.client, released);
+    if (released.length > 0) await releaseReservations(this.deps.client, released);
   }
 
   /** As in Kubernetes, deletes the Endpoints of the same name, so that a new Service does not inherit them. */
   async #cleanUp(): Promise<void> {
-    const { caches, client } = this.parts;
+    const { caches, client } = this.deps;
     const { key } = this.request;
     const endpoints = (await caches.of('endpoints').catch(() => undefined))?.get(key);
     if (endpoints) await client.delete('endpoints', key, { preconditions: { uid: endpoints.uid } }).catch(() => {});
   }
 
   async #reservationsOf(object: Service): Promise<readonly Reservation[]> {
-    const { caches, client } = this.parts;
+    const { caches, client } = this.deps;
     const held = allocatedItemsOf(object).filter((holding) => !isPermanentReservation(holding, object.metadata));
     const found = held.map(async (holding): Promise<Reservation | undefined> => {
       const { type, name } = holding;

@@ -13,7 +13,7 @@ const FINALIZERS: Readonly<Record<string, string>> = {
 
 export const storageObjectInUseProtection: AdmissionPlugin = {
   name: 'StorageObjectInUseProtection',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     FINALIZERS[definition.type] !== undefined && operation === 'CREATE' && subresource === '',
   change: ({ definition, object }) => object && protectedBy(object, FINALIZERS[definition.type]!),
 };

@@ -6,7 +6,7 @@ const NOT_READY: Taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSched
 
 export const taintNodesByCondition: AdmissionPlugin = {
   name: 'TaintNodesByCondition',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === 'nodes' && operation === 'CREATE' && subresource === '',
   change({ object, originator }) {
     // Troupe's own agents register their nodes only once they are ready.

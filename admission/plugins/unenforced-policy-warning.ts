@@ -12,7 +12,7 @@ const NAMES_MAX = 3;
 
 export const unenforcedPolicyWarning = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'StoredOnly',
-  looksAt: ({ definition: { type }, operation, subresource }) =>
+  handles: ({ definition: { type }, operation, subresource }) =>
     operation === 'CREATE' && subresource === '' && type === POLICY,
   change({ warnings }) {
     return andThen(known.all('nodes'), (nodes) => {

@@ -11,7 +11,7 @@ import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 export const unservedIngressWarning = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'ServedIngress',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === ingressFeed.type && (operation === 'CREATE' || operation === 'UPDATE') && subresource === '',
   async check({ object, operation, warnings }) {
     const item = object && ingressFeed.project(object);
@@ -22,7 +22,7 @@ export const unservedIngressWarning = (known: ObjectLookup): AdmissionPlugin => 
       const { describeAnnotationProblem, ingressSettings } = await import(
         '../../networking/ingress/annotations/ingress-settings.js'
       );
-      for (const problem of ingressSettings(item).flaws)
+      for (const problem of ingressSettings(item).problems)
         warnings.push(`${describeAnnotationProblem(problem)} (docs/guides/ingress-nginx.md)`);
     } else if (operation === 'CREATE' && !classes.some(({ metadata }) => metadata.name === item.className)) {
       warnings.push(

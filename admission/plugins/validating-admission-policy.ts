@@ -13,8 +13,8 @@ export function validatingAdmissionPolicy(caches: ResourceCaches, deps: PolicyDe
   const policies = new BoundPolicies<ValidatingPolicy, ValidatingBinding>(caches, deps.kinds, types);
   return {
     name: 'ValidatingAdmissionPolicy',
-    isForeign: true,
-    looksAt: (write) => policies.mayMean(write),
+    isExternal: true,
+    handles: (write) => policies.mayMatch(write),
     onChange: (listener) => policies.onChange(listener),
     async check(request) {
       const all = await policies.all();

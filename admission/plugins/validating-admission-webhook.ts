@@ -12,17 +12,17 @@ export function validatingAdmissionWebhook(deps: WebhookRegistryDependencies, ca
   const registered = new RegisteredWebhooks(deps, validatingWebhookConfiguration.type);
   return {
     name: 'ValidatingAdmissionWebhook',
-    isForeign: true,
-    looksAt: (write) => registered.mayMean(write),
+    isExternal: true,
+    handles: (write) => registered.mayMatch(write),
     onChange: (listener) => registered.onChange(listener),
     async check(request) {
       const selected: Invocation[] = [];
-      for (const invocation of await registered.ruling(request))
+      for (const invocation of await registered.matching(request))
         if (await registered.selects(invocation, request)) selected.push(invocation);
       const rejections: unknown[] = [];
       const evaluate = (invocation: Invocation, index: number) =>
         caller
-          .patchBy(invocation, request, false, `round_0_index_${index}`)
+          .call(invocation, request, false, `round_0_index_${index}`)
           .catch((error: unknown) => void rejections.push(error));
       await Promise.all(selected.map(evaluate));
       if (rejections.length > 0) throw rejections[0];

@@ -55,11 +55,11 @@ function holdIfEnforced(ifEnforced: IfEnforced, make: () => Hold): Hold {
   const hold = make();
   let isTaken = false;
   return {
-    restsOnVersion: hold.restsOnVersion ?? false,
-    async take() {
+    dependsOnVersion: hold.dependsOnVersion ?? false,
+    async acquire() {
       return ifEnforced(() => {
         isTaken = true;
-        return hold.take();
+        return hold.acquire();
       });
     },
     async settle(written) {

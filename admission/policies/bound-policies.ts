@@ -61,13 +61,13 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
   /**
    * Whether any policy may match such a write. True while the policies are loading, so that the write waits for them.
    */
-  mayMean(write: WriteKind): boolean {
+  mayMatch(write: WriteKind): boolean {
     const { definition } = write;
     const versions = this.kinds.versionsOf(definition.type);
     if (isExemptFromRules(definition, versions) || REVIEWS.includes(definition.group)) return false;
-    const [policies, bindings] = [this.#policies.known, this.#bindings.known];
+    const [policies, bindings] = [this.#policies.current, this.#bindings.current];
     if (!policies || !bindings) return true;
-    return this.#joined(policies, bindings).some(({ policy: { spec } }) => {
+    return this.#joinBindings(policies, bindings).some(({ policy: { spec } }) => {
       const { resourceRules: rules, matchPolicy } = spec.matchConstraints ?? {};
       return findMatchingVersion({ rules, matchPolicy }, write, versions) !== undefined;
     });
@@ -75,10 +75,10 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
 
   async all(): Promise<readonly BoundPolicy<P, B>[]> {
     const [policies, bindings] = await Promise.all([this.#policies.load(), this.#bindings.load()]);
-    return this.#joined(policies, bindings);
+    return this.#joinBindings(policies, bindings);
   }
 
-  #joined(policies: readonly P[], bindings: readonly B[]): readonly BoundPolicy<P, B>[] {
+  #joinBindings(policies: readonly P[], bindings: readonly B[]): readonly BoundPolicy<P, B>[] {
     if (this.#bound) return this.#bound;
     const byPolicy = Map.groupBy(bindings, ({ spec }) => spec.policyName);
     this.#bound = policies.flatMap((policy) => {

@@ -39,10 +39,10 @@ export async function invocationsOf<P extends Policy, B extends Binding>(
   deps: PolicyDependencies,
 ): Promise<{
   readonly invocations: readonly Invocation<P, B>[];
-  readonly mistakes: readonly Misconfiguration<P, B>[];
+  readonly misconfigurations: readonly Misconfiguration<P, B>[];
 }> {
   const invocations: Invocation<P, B>[] = [];
-  const mistakes: Misconfiguration<P, B>[] = [];
+  const misconfigurations: Misconfiguration<P, B>[] = [];
   const attempt = async (policy: P, binding: B | undefined, act: () => Promise<void>) => {
     try {
       await act();
@@ -50,7 +50,7 @@ export async function invocationsOf<P extends Policy, B extends Binding>(
       if (!(error instanceof ConfigurationError)) throw error;
       if (policy.spec.failurePolicy === 'Ignore') return;
       const message = `failed to configure ${binding ? 'binding' : 'policy'}: ${error.message}`;
-      mistakes.push({ policy, ...(binding && { binding }), message });
+      misconfigurations.push({ policy, ...(binding && { binding }), message });
     }
   };
   const { namespace } = nameAndNamespaceOf(request);
@@ -64,20 +64,20 @@ export async function invocationsOf<P extends Policy, B extends Binding>(
         const { matchResources, paramRef } = binding.spec;
         if (!(await matchedVersion(request, matchResources, deps))) continue;
         await attempt(policy, binding, async () => {
-          const objects = await parametersOf(definition, paramRef, namespace, deps.known);
+          const objects = await parametersOf(definition, paramRef, namespace, deps.lookup);
           invocations.push(...objects.map((params) => ({ policy, binding, version, params })));
         });
       }
     });
   }
-  return { invocations, mistakes };
+  return { invocations, misconfigurations };
 }
 
 /** Returns undefined if the write does not match. Absent criteria match everything. */
 async function matchedVersion(
   request: AdmissionRequest,
   match: IMatchResources | undefined,
-  { known, kinds }: PolicyDependencies,
+  { lookup, kinds }: PolicyDependencies,
 ): Promise<KindDefinition | undefined> {
   const { definition } = request;
   if (!match) return definition;
@@ -86,5 +86,5 @@ async function matchedVersion(
   const name = nameAndNamespaceOf(request).name ?? '';
   if (findMatchingVersion({ rules: excludeResourceRules, matchPolicy }, request, versions, name)) return undefined;
   const version = rules?.length ? findMatchingVersion({ rules, matchPolicy }, request, versions, name) : definition;
-  return version && (await matchesSelectors(match as Selectors, request, known)) ? version : undefined;
+  return version && (await matchesSelectors(match as Selectors, request, lookup)) ? version : undefined;
 }

@@ -31,8 +31,8 @@ export async function mutate(
   deps: PolicyDependencies,
   { calls, round }: { readonly calls: ReinvocationTracker; readonly round: 1 | 2 },
 ): Promise<KubeObject> {
-  const { invocations, mistakes } = await invocationsOf(request, all, deps);
-  const failures: Failure[] = [...mistakes];
+  const { invocations, misconfigurations } = await invocationsOf(request, all, deps);
+  const failures: Failure[] = [...misconfigurations];
   let { object } = request;
   if (round === 2) calls.begin(object);
   for (const invocation of invocations) {
@@ -47,7 +47,7 @@ export async function mutate(
     if (policy.spec.reinvocationPolicy === 'IfNeeded') calls.called(id);
     object = next;
   }
-  calls.end(object);
+  calls.finish(object);
   if (failures.length > 0) throw denial(request, failures);
   return object;
 }

@@ -85,7 +85,7 @@ function applyMutation(
   { schema }: ObjectForm,
 ): KubeObject {
   if ('error' in compiled) throw new MutationError(compiled.error);
-  const answer = new Evaluation(facts, variables, COST_MAX).answer(compiled, text);
+  const answer = new Evaluation(facts, variables, COST_MAX).evaluate(compiled, text);
   if ('error' in answer) throw new MutationError(answer.error);
   return isPatch ? applyJsonPatchMutation(object, answer.value) : applyConfiguration(object, answer.value, schema);
 }

@@ -23,8 +23,10 @@ export async function validate(
   all: readonly BoundPolicy<ValidatingPolicy, ValidatingBinding>[],
   deps: PolicyDependencies,
 ): Promise<void> {
-  const { invocations, mistakes } = await invocationsOf(request, all, deps);
-  const rejections = mistakes.map(({ policy, binding, message }) => denial(request, policy, binding, { message }));
+  const { invocations, misconfigurations } = await invocationsOf(request, all, deps);
+  const rejections = misconfigurations.map(({ policy, binding, message }) =>
+    denial(request, policy, binding, { message }),
+  );
   for (const { policy, binding, version, params } of invocations) {
     const facts = { ...(await buildCelVariables(request, version, deps)), params };
     const actions: readonly string[] = binding.spec.validationActions ?? [];

@@ -88,10 +88,10 @@ export async function violationsOf(
     const evaluation = new Evaluation(facts, compiled.variables, COST_MAX);
     const found: Violation[] = [];
     for (const [index, validation] of compiled.validations.entries()) {
-      const before = evaluation.left;
+      const before = evaluation.remainingBudget;
       const failures = await evaluateWithAuthorizer(() => violations(validation, evaluation, compiled, failed));
       found.push(...failures.map((violation) => ({ ...violation, index })));
-      if (before - evaluation.left > LONG_COST) await new Promise<void>((next) => turn.afterThisTurn(next));
+      if (before - evaluation.remainingBudget > LONG_COST) await new Promise<void>((next) => turn.afterThisTurn(next));
     }
     const others = await evaluateWithAuthorizer(() => annotationFailures(compiled, facts, annotate));
     return [...found, ...others.flatMap(failed)];
@@ -108,7 +108,7 @@ function violations(
   failed: (message: string) => readonly Violation[],
 ): readonly Violation[] {
   const { compiled, expression, reason = 'Invalid', message } = validation;
-  const answer = evaluation.answer(compiled, expression);
+  const answer = evaluation.evaluate(compiled, expression);
   if ('error' in answer) return failed(answer.error);
   if (answer.value === true) return [];
   const own = evaluateMessage(validation, evaluation, variables);
@@ -124,7 +124,7 @@ function evaluateMessage(
   { known }: PolicyVariables,
 ): string | undefined {
   if (!compiledMessage) return undefined;
-  const answer = evaluation.answer(compiledMessage, messageExpression, withoutAuthorizer(known));
+  const answer = evaluation.evaluate(compiledMessage, messageExpression, withoutAuthorizer(known));
   if ('error' in answer || typeof answer.value !== 'string') return undefined;
   const text = answer.value.trim();
   return text.includes('\n') || Buffer.byteLength(text) > MESSAGE_BYTES_MAX ? undefined : text;
@@ -139,7 +139,7 @@ function annotationFailures(
   if (annotations.length === 0) return [];
   const evaluation = new Evaluation(facts, variables, COST_MAX);
   return annotations.flatMap(({ key, text, compiled }) => {
-    const answer = evaluation.answer(compiled, text);
+    const answer = evaluation.evaluate(compiled, text);
     if ('error' in answer) return [answer.error];
     if (typeof answer.value === 'string' && answer.value !== '')
       annotate?.(key, answer.value.slice(0, ANNOTATION_LENGTH_MAX));

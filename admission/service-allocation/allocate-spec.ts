@@ -35,14 +35,14 @@ class Allocator {
     private readonly name: string,
     private readonly spec: ServiceSpec,
     private readonly old: ServiceSpec | undefined,
-    private readonly stock: ServiceAllocator,
+    private readonly pool: ServiceAllocator,
     private readonly reservations: Reservations,
   ) {}
 
   async run(): Promise<void> {
     const { spec, old } = this;
     if (hasAddress(spec)) {
-      this.#reject(resolveIpFamilies(spec, old, await this.stock.families()));
+      this.#reject(resolveIpFamilies(spec, old, await this.pool.families()));
       if (!keepsPreference(spec, old)) await this.#takeAddresses();
     }
     if (hasNodePorts(spec)) await (old ? this.#takeNewPorts(old) : this.#takeFirstPorts());
@@ -70,10 +70,10 @@ class Allocator {
   }
 
   async #takeAddress(family: IpFamily, wanted: string | undefined): Promise<string> {
-    const { stock, reservations, name, spec } = this;
+    const { pool, reservations, name, spec } = this;
     try {
-      if (!wanted) return await stock.takeAnyAddress(family, reservations);
-      await stock.takeAddress(wanted, reservations);
+      if (!wanted) return await pool.takeAnyAddress(family, reservations);
+      await pool.takeAddress(wanted, reservations);
       return wanted;
     } catch (error) {
       if (!(error instanceof AllocationError)) throw error;
@@ -92,7 +92,7 @@ class Allocator {
     const ports = spec.ports ?? [];
     const given = new Map<number, number>();
     for (const [i, entry] of ports.entries()) {
-      if (!entry.nodePort && !this.#givesPorts()) continue;
+      if (!entry.nodePort && !this.#allocatesNodePorts()) continue;
       const before = given.get(entry.port);
       if (before !== undefined) {
         if (entry.nodePort && entry.nodePort !== before) await this.#takePort(i, entry.nodePort);
@@ -112,19 +112,19 @@ class Allocator {
       if (entry.nodePort) {
         if (!ours.has(entry.nodePort)) await this.#takePort(i, entry.nodePort);
         ours.add(entry.nodePort);
-      } else if (this.#givesPorts()) {
+      } else if (this.#allocatesNodePorts()) {
         entry.nodePort = await this.#takeAnyPort();
       }
     }
   }
 
-  #givesPorts(): boolean {
+  #allocatesNodePorts(): boolean {
     return this.spec.type === 'NodePort' || this.spec.allocateLoadBalancerNodePorts !== false;
   }
 
   async #takePort(index: number, nodePort: number): Promise<void> {
     try {
-      await this.stock.takePort(nodePort, this.reservations);
+      await this.pool.takePort(nodePort, this.reservations);
     } catch (error) {
       if (error instanceof AllocationError)
         this.#reject([invalid(`spec.ports[${index}].nodePort`, nodePort, error.message)]);
@@ -134,7 +134,7 @@ class Allocator {
 
   async #takeAnyPort(what = 'a nodePort'): Promise<number> {
     try {
-      return await this.stock.takeAnyPort(this.reservations);
+      return await this.pool.takeAnyPort(this.reservations);
     } catch (error) {
       throw error instanceof AllocationError
         ? new InternalError(`failed to allocate ${what}: ${error.message}`)
@@ -150,7 +150,7 @@ class Allocator {
       return;
     }
     try {
-      await this.stock.takePort(wanted, this.reservations);
+      await this.pool.takePort(wanted, this.reservations);
     } catch (error) {
       if (!(error instanceof AllocationError)) throw error;
       throw new InternalError(`failed to allocate requested HealthCheck NodePort ${wanted}: ${error.message}`);

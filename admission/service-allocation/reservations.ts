@@ -29,7 +29,7 @@ export class Reservations {
   readonly #taken: Reservation[] = [];
 
   constructor(
-    private readonly parts: ReservationDependencies,
+    private readonly deps: ReservationDependencies,
     private readonly owner: KubeObject['metadata'],
     readonly isDryRun: boolean,
   ) {}
@@ -43,8 +43,8 @@ export class Reservations {
   }
 
   /** Returns false if it is already taken. A dry run only checks. Throws StatusError. */
-  async take(holding: AllocatedItem): Promise<boolean> {
-    const { caches, client, random } = this.parts;
+  async reserve(holding: AllocatedItem): Promise<boolean> {
+    const { caches, client, random } = this.deps;
     const reservation = { ...holding, uid: random.uuid() };
     if (this.isDryRun) {
       if (this.has(holding) || (await caches.of(holding.type)).get(holding.name)) return false;
@@ -64,17 +64,17 @@ export class Reservations {
   }
 
   async #isOurs({ type, name }: AllocatedItem): Promise<boolean> {
-    const found = await this.parts.client.read(type, name);
+    const found = await this.deps.client.read(type, name);
     const parent = found?.object['spec']?.parentRef as { namespace?: string; name?: string } | undefined;
     return parent?.namespace === this.owner.namespace && parent?.name === this.owner.name;
   }
 
   /** Releases all reservations except `kept`. Call only if the write's outcome is known. */
-  async giveBack(kept: readonly AllocatedItem[] = []): Promise<void> {
+  async releaseReservations(kept: readonly AllocatedItem[] = []): Promise<void> {
     if (this.isDryRun) return;
     const isKept = ({ type, name }: AllocatedItem) => kept.some((held) => held.type === type && held.name === name);
     const unused = this.#taken.filter((taken) => !isKept(taken) && !isPermanentReservation(taken, this.owner));
-    await releaseReservations(this.parts.client, unused);
+    await releaseReservations(this.deps.client, unused);
   }
 }
 

@@ -53,7 +53,7 @@ function isUsable(range: IpRange, ip: Pick<IpAddress, 'family' | 'value'>): bool
 }
 
 export class ServiceAllocator {
-  constructor(private readonly parts: ReservationDependencies) {}
+  constructor(private readonly deps: ReservationDependencies) {}
 
   /** Returns the IP families of the default ServiceCIDR, primary first. Throws InternalError if no range is ready. */
   async families(): Promise<readonly IpFamily[]> {
@@ -69,7 +69,7 @@ export class ServiceAllocator {
     if (!ranges.some((range) => isUsable(range, ip))) {
       throw new AllocationError('the provided network does not match the current range');
     }
-    const isOurs = await reservations.take({ type: ADDRESS_TYPE, name: ipText(ip) });
+    const isOurs = await reservations.reserve({ type: ADDRESS_TYPE, name: ipText(ip) });
     if (!isOurs) throw new AllocationError('provided IP is already allocated');
   }
 
@@ -93,7 +93,7 @@ export class ServiceAllocator {
       const range = `${PORTS.first}-${PORTS.last}`;
       throw new AllocationError(`provided port is not in the valid range. The range of valid ports is ${range}`);
     }
-    const isOurs = await reservations.take({ type: NODE_PORT_TYPE, name: String(port) });
+    const isOurs = await reservations.reserve({ type: NODE_PORT_TYPE, name: String(port) });
     if (!isOurs) throw new AllocationError('provided port is already allocated');
   }
 
@@ -101,7 +101,7 @@ export class ServiceAllocator {
   async takeAnyPort(reservations: Reservations): Promise<number> {
     if (reservations.isDryRun) {
       const port = DRY_RUN_PORT + reservations.uids.length;
-      await reservations.take({ type: NODE_PORT_TYPE, name: String(port) }); // Makes the next call return another port.
+      await reservations.reserve({ type: NODE_PORT_TYPE, name: String(port) }); // Makes the next call return another port.
       return port;
     }
     const numbers = numbersOf(PORTS.first, PORTS.last + 1, 32, 128);
@@ -117,15 +117,15 @@ export class ServiceAllocator {
     nameOf: (number: number) => string,
     reservations: Reservations,
   ): Promise<string | undefined> {
-    const cache = await this.parts.caches.of(type);
+    const cache = await this.deps.caches.of(type);
     const isTaken = (number: number) => cache.get(nameOf(number)) !== undefined;
     for (const [from, to] of [
       [first + band, end],
       [first, first + band],
     ] as const) {
-      for (const number of freeNumbers(from, to, isTaken, this.parts.random)) {
+      for (const number of freeNumbers(from, to, isTaken, this.deps.random)) {
         const name = nameOf(number);
-        if (await reservations.take({ type, name })) return name;
+        if (await reservations.reserve({ type, name })) return name;
       }
     }
     return undefined;
@@ -138,7 +138,7 @@ export class ServiceAllocator {
 
   /** Returns the ready ServiceCIDRs, the default one first. */
   async #cidrs(): Promise<readonly ServiceCidr[]> {
-    const cache = await this.parts.caches.of(CIDR_TYPE);
+    const cache = await this.deps.caches.of(CIDR_TYPE);
     if (cache.size === 0) await cache.fresh();
     const ready = cache.list().map(({ object }) => object as ServiceCidr);
     const isOwn = ({ metadata }: ServiceCidr) => Number(metadata.name === DEFAULT_SERVICE_CIDR);

@@ -18,8 +18,8 @@ export async function callMutatingWebhook(
   invocationKey: string,
 ): Promise<KubeObject | undefined> {
   const { version, webhook } = invocation;
-  const shown = await caller.versions.shown(version, request);
-  const patch = await caller.patchBy(invocation, shown, true, invocationKey);
+  const shown = await caller.versions.toWebhookVersion(version, request);
+  const patch = await caller.call(invocation, shown, true, invocationKey);
   if (patch === undefined || (Array.isArray(patch) && patch.length === 0)) return undefined;
   if (!shown.object) {
     const name = JSON.stringify(webhook.name);
@@ -32,7 +32,7 @@ export async function callMutatingWebhook(
     shown.object,
     request,
   );
-  return deepEqual(patched, shown.object) ? undefined : caller.versions.taken(version, patched, request);
+  return deepEqual(patched, shown.object) ? undefined : caller.versions.fromWebhookVersion(version, patched, request);
 }
 
 const BROKEN_MANAGERS =

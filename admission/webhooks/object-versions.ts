@@ -12,10 +12,10 @@ import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js'
 import { hasOwnKind } from '../matching/write-names.js';
 
 export class ObjectVersions {
-  constructor(private readonly parts: WebhookDependencies & { readonly kinds: KindCatalog }) {}
+  constructor(private readonly deps: WebhookDependencies & { readonly kinds: KindCatalog }) {}
 
   /** Rejects with a StatusError if conversion fails. */
-  async shown(version: KindDefinition, request: AdmissionRequest): Promise<AdmissionRequest> {
+  async toWebhookVersion(version: KindDefinition, request: AdmissionRequest): Promise<AdmissionRequest> {
     const { definition, object, oldObject } = request;
     if (version === definition) return request;
     const turned = (one: KubeObject | undefined) => one && this.#converted(version, one, request);
@@ -23,9 +23,13 @@ export class ObjectVersions {
   }
 
   /**
-   * The inverse of `shown`: converts an object back to the request's version. Rejects with a StatusError on failure.
+   * The inverse of `toWebhookVersion`: converts an object back to the request's version. Rejects with a StatusError on failure.
    */
-  async taken(version: KindDefinition, object: KubeObject, request: AdmissionRequest): Promise<KubeObject> {
+  async fromWebhookVersion(
+    version: KindDefinition,
+    object: KubeObject,
+    request: AdmissionRequest,
+  ): Promise<KubeObject> {
     const { definition, subresource, operation } = request;
     if (version === definition) return object;
     return this.#converted(definition, object, { definition: version, subresource, operation });
@@ -37,10 +41,10 @@ export class ObjectVersions {
     write: Pick<AdmissionRequest, 'definition' | 'subresource' | 'operation'>,
   ): Promise<KubeObject> {
     const { definition, subresource } = write;
-    const type = this.parts.kinds.customType(definition.type)?.definition;
+    const type = this.deps.kinds.customType(definition.type)?.definition;
     if (type?.spec.conversion?.strategy !== 'Webhook' || hasOwnKind(definition, subresource))
       return convertToVersion(version, object, write);
-    const [converted] = await webhookConversion(type, this.parts)([object], apiVersionOf(version));
+    const [converted] = await webhookConversion(type, this.deps)([object], apiVersionOf(version));
     return converted!;
   }
 }

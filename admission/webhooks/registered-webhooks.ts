@@ -11,38 +11,38 @@ import type { Invocation, WebhookConfiguration } from './admission-webhook.js';
 
 export interface WebhookRegistryDependencies {
   readonly caches: ResourceCaches;
-  readonly known: ObjectLookup;
+  readonly lookup: ObjectLookup;
   readonly kinds: KindCatalog;
-  readonly rights: AdmissionAuthorizer;
+  readonly authorizer: AdmissionAuthorizer;
 }
 
 export class RegisteredWebhooks {
   readonly #configurations: DerivedValue<readonly WebhookConfiguration[]>;
 
   constructor(
-    private readonly parts: WebhookRegistryDependencies,
+    private readonly deps: WebhookRegistryDependencies,
     type: string,
   ) {
-    this.#configurations = watchObjects(parts.caches, type);
+    this.#configurations = watchObjects(deps.caches, type);
   }
 
   /** Whether any webhook may match such a write. True while the configurations are loading. */
-  mayMean(write: WriteKind): boolean {
+  mayMatch(write: WriteKind): boolean {
     if (isExemptFromRules(write.definition, this.#versionsOf(write))) return false;
-    const { known } = this.#configurations;
-    return !known || this.#matchRules(known, write).length > 0;
+    const { current } = this.#configurations;
+    return !current || this.#matchRules(current, write).length > 0;
   }
 
-  /** Calls `listener` whenever the result of `mayMean` may have changed. */
+  /** Calls `listener` whenever the result of `mayMatch` may have changed. */
   onChange(listener: () => void): void {
     this.#configurations.onChange(listener);
-    this.parts.kinds.onChange(listener);
+    this.deps.kinds.onChange(listener);
   }
 
   /** Returns the webhooks whose rules match. `selects` checks their selectors and conditions. */
-  async ruling(write: WriteKind): Promise<readonly Invocation[]> {
-    const { known } = this.#configurations;
-    return this.#matchRules(known ?? (await this.#configurations.load()), write);
+  async matching(write: WriteKind): Promise<readonly Invocation[]> {
+    const { current } = this.#configurations;
+    return this.#matchRules(current ?? (await this.#configurations.load()), write);
   }
 
   /**
@@ -51,11 +51,11 @@ export class RegisteredWebhooks {
    */
   async selects(invocation: Invocation, request: AdmissionRequest): Promise<boolean> {
     const { webhook } = invocation;
-    if (!(await matchesSelectors(webhook, request, this.parts.known))) return false;
+    if (!(await matchesSelectors(webhook, request, this.deps.lookup))) return false;
     if (!webhook.matchConditions?.length) return true;
     // Loaded lazily, because most webhooks have no conditions and CEL is a lot of code.
     const { matchesWebhookConditions } = await import('./webhook-conditions.js');
-    return matchesWebhookConditions(invocation, request, this.parts);
+    return matchesWebhookConditions(invocation, request, this.deps);
   }
 
   #matchRules(configurations: readonly WebhookConfiguration[], write: WriteKind): readonly Invocation[] {
@@ -69,6 +69,6 @@ export class RegisteredWebhooks {
   }
 
   #versionsOf({ definition }: WriteKind) {
-    return this.parts.kinds.versionsOf(definition.type);
+    return this.deps.kinds.versionsOf(definition.type);
   }
 }

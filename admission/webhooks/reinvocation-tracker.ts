@@ -18,7 +18,7 @@ export class ReinvocationTracker {
   }
 
   /** Keeps a copy, because other plugins mutate new objects in place. */
-  end(object: KubeObject | undefined): void {
+  finish(object: KubeObject | undefined): void {
     if (this.#called.size > 0) this.#left = cloneJson(object);
   }
 

@@ -32,8 +32,8 @@ export class WebhookCaller {
 
   readonly versions: ObjectVersions;
 
-  constructor(private readonly parts: WebhookCallerDependencies) {
-    this.versions = new ObjectVersions(parts);
+  constructor(private readonly deps: WebhookCallerDependencies) {
+    this.versions = new ObjectVersions(deps);
   }
 
   /**
@@ -42,7 +42,7 @@ export class WebhookCaller {
    *
    * Throws a StatusError if the webhook denies the write, or if the call fails and the failure policy is not Ignore.
    */
-  async patchBy(
+  async call(
     invocation: Invocation,
     request: AdmissionRequest,
     mayChange: boolean,
@@ -52,7 +52,7 @@ export class WebhookCaller {
     const { name, sideEffects, failurePolicy } = webhook;
     if (request.dryRun && !HARMLESS.includes(sideEffects))
       throw new BadRequestError(`admission webhook ${JSON.stringify(name)} does not support dry run`);
-    if (this.#leftMs(request) <= 0) throw timeoutError();
+    if (this.#remainingMs(request) <= 0) throw timeoutError();
     try {
       const answer = await this.#review(invocation, request, mayChange);
       // A loop, because there may be too many warnings to spread as arguments.
@@ -64,7 +64,7 @@ export class WebhookCaller {
       if (error instanceof StatusError) throw error;
       if (failurePolicy !== 'Ignore')
         throw new InternalError(`failed calling webhook ${JSON.stringify(name)}: ${(error as Error).message}`);
-      if (this.#leftMs(request) <= 0) throw timeoutError();
+      if (this.#remainingMs(request) <= 0) throw timeoutError();
       const kind = mayChange ? 'mutation' : 'validating';
       request.originator.annotate?.(`failed-open.${kind}.webhook.admission.k8s.io/${invocationKey}`, name);
       return undefined;
@@ -76,8 +76,8 @@ export class WebhookCaller {
     for (const [key, value] of Object.entries(annotations)) annotate(`${name}/${key}`, String(value));
   }
 
-  #leftMs({ options }: AdmissionRequest): number {
-    const now = this.parts.clock.monotonic();
+  #remainingMs({ options }: AdmissionRequest): number {
+    const now = this.deps.clock.monotonic();
     const endMs = this.#deadlines.get(options) ?? now + limits.requestMs;
     this.#deadlines.set(options, endMs);
     return endMs - now;
@@ -88,9 +88,9 @@ export class WebhookCaller {
     const { admissionReviewVersions, timeoutSeconds, clientConfig } = webhook;
     const reviewVersion = reviewVersionOf(admissionReviewVersions);
     if (!reviewVersion) throw new Error('webhook does not accept known AdmissionReview versions (v1, v1beta1)');
-    const uid = this.parts.random.uuid();
+    const uid = this.deps.random.uuid();
     const review = reviewOf(request, version, uid, reviewVersion);
-    const timeoutMs = Math.min(this.#leftMs(request), (timeoutSeconds ?? limits.timeoutSeconds) * 1_000);
+    const timeoutMs = Math.min(this.#remainingMs(request), (timeoutSeconds ?? limits.timeoutSeconds) * 1_000);
     const response = await this.#post(clientConfig, review, timeoutMs).catch((error: Error) => {
       throw new Error(`failed to call webhook: ${error.message}`);
     });
@@ -98,8 +98,8 @@ export class WebhookCaller {
   }
 
   async #post(config: AdmissionWebhook['clientConfig'], review: unknown, timeoutMs: number): Promise<unknown> {
-    const target = await webhookTarget(config as WebhookClientConfig, this.parts, timeoutMs);
-    return this.parts.post({ ...target, answerBytesMax: limits.answerBytesMax }, review);
+    const target = await webhookTarget(config as WebhookClientConfig, this.deps, timeoutMs);
+    return this.deps.post({ ...target, responseBytesMax: limits.responseBytesMax }, review);
   }
 }
 

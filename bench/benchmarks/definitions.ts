@@ -96,7 +96,7 @@ async function defined({ target }: TroupeServer): Promise<{ createdMs: number; d
   for (let i = 0; i < definitions; i++)
     await post(connection, '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definitionOf(i));
   const createdAt = performance.now();
-  const isThere = async () => {
+  const exists = async () => {
     const { resources = [] } = (await answerOf(connection, `/apis/${definitionGroup}/v1`).catch(() => ({}))) as {
       resources?: { kind: string }[];
     };
@@ -106,7 +106,7 @@ async function defined({ target }: TroupeServer): Promise<{ createdMs: number; d
     };
     return Object.keys(components.schemas).some((name) => name.endsWith(`.Thing${definitions - 1}`));
   };
-  while (!(await isThere())) await pause(10);
+  while (!(await exists())) await pause(10);
   const discoveredMs = performance.now() - createdAt;
   connection.close();
   return { createdMs: createdAt - startedAt, discoveredMs };

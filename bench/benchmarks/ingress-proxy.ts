@@ -108,7 +108,7 @@ async function workerOf(folder: string): Promise<number> {
   try {
     for (;;) {
       // A master that begins anew is deaf for a moment.
-      const processes = await sockets.ask('master.sock', 'show proc').catch(() => '');
+      const processes = await sockets.request('master.sock', 'show proc').catch(() => '');
       const worker = /^(\d+)\s+worker/m.exec(processes)?.[1];
       if (worker) return Number(worker);
       await pause(WARM_MS);

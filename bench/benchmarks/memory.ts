@@ -62,7 +62,7 @@ async function useKubectl(troupe: TroupeServer): Promise<void> {
       '--kubeconfig',
       troupe.kubeconfig,
       '--cache-dir',
-      `${troupe.dataFolder}/kubectl-cache`,
+      `${troupe.dataDirectory}/kubectl-cache`,
       ...args,
     ]);
     running.child.stdin?.end(input);

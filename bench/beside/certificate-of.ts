@@ -9,10 +9,10 @@ import { SystemTurn } from '../../runtime/process/turn.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import { newDataDirectory } from '../harness/troupe-server.js';
 
-/** No server may run in `dataFolder`. A copy of its store is opened, since today's code must not write into another build's data. */
-export async function certificateOf(user: string, dataFolder: string): Promise<CertificateAndKey> {
+/** No server may run in `dataDirectory`. A copy of its store is opened, since today's code must not write into another build's data. */
+export async function certificateOf(user: string, dataDirectory: string): Promise<CertificateAndKey> {
   const directory = newDataDirectory();
-  cpSync(path.join(dataFolder, 'store'), directory, { recursive: true });
+  cpSync(path.join(dataDirectory, 'store'), directory, { recursive: true });
   const clock = new SystemClock();
   const store = await LmdbStore.open({ directory, incarnation: 'signer', clock, turn: new SystemTurn() });
   try {

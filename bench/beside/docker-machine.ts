@@ -44,7 +44,7 @@ export class DockerMachine {
   static async start(root: string): Promise<DockerMachine> {
     if (root !== ownRoot) shareNode(root);
     const own = await startTestEngine();
-    if (own.engine.kind === 'absent') throw new Error(own.engine.why);
+    if (own.engine.kind === 'absent') throw new Error(own.engine.reason);
     const { docker } = own.engine;
     await putBusyboxImage(docker, image, { busybox: '/bin/busybox', files: {}, changes: [command] });
     return new DockerMachine(root, own, [...own.entering, 'env', `DOCKER_HOST=${dockerHostOf(docker)}`]);
@@ -70,7 +70,7 @@ export class DockerMachine {
   async end(): Promise<void> {
     process.off('exit', this.#purge);
     this.#purge();
-    await this.own.end();
+    await this.own.stop();
   }
 
   /** Pods have mounts and cgroups, which the end of their engine would leave. */

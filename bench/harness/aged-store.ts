@@ -10,8 +10,8 @@ const dayMs = 86_400_000;
 const waitSecondsMax = 60;
 
 /** Nobody else may have the folder open. `type` is the one that is waited for. */
-export async function ageStore(dataFolder: string, type: string): Promise<void> {
-  const directory = path.join(dataFolder, 'store');
+export async function ageStore(dataDirectory: string, type: string): Promise<void> {
+  const directory = path.join(dataDirectory, 'store');
   const clock = new TomorrowsClock();
   const store = await LmdbStore.open({ directory, incarnation: 'tomorrow', clock, turn: new SystemTurn() });
   await store.get(type, ''); // Trimming begins once it is known where objects stand.

@@ -32,7 +32,7 @@ export class TroupeServer {
   readyMs = 0;
 
   private constructor(
-    readonly dataFolder: string,
+    readonly dataDirectory: string,
     private readonly isOurs: boolean,
     private readonly child: ChildProcess,
   ) {}
@@ -83,7 +83,7 @@ export class TroupeServer {
   }
 
   get kubeconfig(): string {
-    return path.join(this.dataFolder, 'admin.kubeconfig');
+    return path.join(this.dataDirectory, 'admin.kubeconfig');
   }
 
   /** Where it listens, and who its administrator is. */
@@ -114,7 +114,7 @@ export class TroupeServer {
       this.child.kill('SIGTERM');
       await ended;
     }
-    if (this.isOurs) rmSync(this.dataFolder, { recursive: true, force: true });
+    if (this.isOurs) rmSync(this.dataDirectory, { recursive: true, force: true });
   }
 }
 

@@ -79,7 +79,7 @@ export class KubernetesCluster {
 
   async #untilThereIs(object: string): Promise<void> {
     const endMs = performance.now() + START_MAX_MS;
-    while (!(await isThere(this.target, object))) {
+    while (!(await exists(this.target, object))) {
       for (const [name, child] of this.#children)
         if (hasEnded(child)) throw new Error(`${name} exited: ${readFileSync(this.#logOf(name), 'utf8').slice(-600)}`);
       if (performance.now() > endMs) throw new Error(`Kubernetes has no ${object} after ${START_MAX_MS} ms`);
@@ -98,7 +98,7 @@ export class KubernetesCluster {
 
 const hasEnded = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null;
 
-async function isThere(target: Target, object: string): Promise<boolean> {
+async function exists(target: Target, object: string): Promise<boolean> {
   const connection = await H2Connection.open(target).catch(() => undefined);
   if (!connection) return false;
   const answer = await answerOf(connection, object).catch(() => undefined);

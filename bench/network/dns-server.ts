@@ -14,7 +14,7 @@ const feeds = {
 const resolver = new Resolver({
   zone: { domain: 'cluster.local', addresses: ['127.0.0.1'] },
   records: new FeedRecords(feeds, () => Date.now()),
-  forwarder: { ask: async () => 'nobody' },
+  forwarder: { forward: async () => 'nobody' },
 });
 await DnsServer.start('127.0.0.1', Number(process.argv[2]), (message, overTcp) => resolver.reply(message, overTcp));
 process.stdout.write('ready\n');

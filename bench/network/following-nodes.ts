@@ -78,10 +78,10 @@ async function follow(url: string, name: string, address: string, real?: Service
   void new ServiceFollower({
     feeds: agent.feeds,
     rules: new TimedRules(name, real),
-    place: { node: name, addresses: [address] },
+    context: { node: name, addresses: [address] },
     ports: new MachinePorts(noListeners(address)),
-    checks: { isHealthy: false, note() {}, stop() {} },
-    flows: { end() {}, stop() {} },
+    checks: { isHealthy: false, record() {}, stop() {} },
+    flows: { deleteStale() {}, stop() {} },
     clock: ports.clock,
     logger: silentLogger,
   });

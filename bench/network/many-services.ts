@@ -88,12 +88,12 @@ const rules = new NftServiceRules(
   silentLogger,
 );
 const follower = new ServiceFollower({
-  feeds: { hear: <Item>(feed: NodeFeed<Item>) => heard.find((one) => one.feed === feed) as SubscribedFeed<Item> },
+  feeds: { subscribe: <Item>(feed: NodeFeed<Item>) => heard.find((one) => one.feed === feed) as SubscribedFeed<Item> },
   rules: noticed.of(rules),
-  place: { node: 'a', addresses: ['192.0.2.1'] },
-  ports: new MachinePorts({ addresses: [], listening: async () => new Set(), onTaken() {} }),
-  checks: { isHealthy: false, note() {}, stop() {} },
-  flows: { end() {}, stop() {} },
+  context: { node: 'a', addresses: ['192.0.2.1'] },
+  ports: new MachinePorts({ addresses: [], listening: async () => new Set(), onConflictsChanged() {} }),
+  checks: { isHealthy: false, record() {}, stop() {} },
+  flows: { deleteStale() {}, stop() {} },
   clock,
   logger: silentLogger,
 });
@@ -101,13 +101,13 @@ const follower = new ServiceFollower({
 function tellAll(count: number): void {
   const all = Array.from({ length: count }, (_, i) => i);
   const page = { kind: 'snapshot', page: 0, pages: 1, position: `all ${count}` } as const;
-  ends.hear({
+  ends.receive({
     ...page,
     feed: 'ends',
     replaces: [ends.position],
     items: all.map((i) => [key(i), endpointSliceOf(i, 3)]),
   });
-  services.hear({
+  services.receive({
     ...page,
     feed: 'services',
     replaces: [services.position],
@@ -117,7 +117,7 @@ function tellAll(count: number): void {
 
 function changeOne(i: number): void {
   const changed = [[key(i), endpointSliceOf(i, 2)]] as const;
-  ends.hear({ kind: 'difference', after: ends.position, position: `change ${i}`, changed, gone: [] });
+  ends.receive({ kind: 'difference', after: ends.position, position: `change ${i}`, changed, gone: [] });
 }
 
 await noticed.msOf(() => tellAll(1));
@@ -126,7 +126,8 @@ const loadMs = await noticed.msOf(() => tellAll(SERVICES));
 const changesMs: number[] = [];
 for (let i = 0; i < CHANGES; i++) changesMs.push(await noticed.msOf(() => changeOne(i * 100)));
 const fullMb = memoryMb();
-if (records.service('shop', 'web-5')?.ends.length !== 3) throw new Error('the DNS server did not receive the Services');
+if (records.service('shop', 'web-5')?.endpoints.length !== 3)
+  throw new Error('the DNS server did not receive the Services');
 await follower.stop();
 
 const nft = findExecutable('nft')!;

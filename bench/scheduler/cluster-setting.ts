@@ -73,7 +73,7 @@ export class ClusterSetting {
   }
 
   get #target() {
-    return targetOf(path.join(this.#gateway.dataFolder, 'admin.kubeconfig'));
+    return targetOf(path.join(this.#gateway.dataDirectory, 'admin.kubeconfig'));
   }
 
   #seen(line: Buffer): void {

@@ -40,7 +40,7 @@ export class BusUnusableError extends Error {
   constructor(
     message: string,
     /** Whether a retry may succeed without a configuration change, for example because the server is still starting. */
-    readonly mayComeLater: boolean,
+    readonly isRetryable: boolean,
     cause?: unknown,
   ) {
     super(message, { cause });
@@ -141,7 +141,7 @@ function authOptions(
 
 function toUnusableError(error: Error, where: string): BusUnusableError {
   const cause = `${error.name} ${error.message} ${(error.cause as Error | undefined)?.message ?? ''} ${(error as { code?: string }).code ?? ''}`;
-  const unusable = (text: string, mayComeLater: boolean) => new BusUnusableError(text, mayComeLater, error);
+  const unusable = (text: string, isRetryable: boolean) => new BusUnusableError(text, isRetryable, error);
   if (/authorization|authentication|nkeys|credentials|seed/i.test(cause))
     return unusable(`NATS at ${where} rejected the credentials: check the user and the password, token or key`, false);
   if (/CERT_NOT_YET_VALID|CERT_HAS_EXPIRED|not yet valid|certificate has expired/.test(cause))

@@ -181,7 +181,7 @@ export class Connection {
 
 function addListener<T>(listeners: Set<T>, listener: T): Subscription {
   listeners.add(listener);
-  return { end: () => void listeners.delete(listener) };
+  return { unsubscribe: () => void listeners.delete(listener) };
 }
 
 /**

@@ -31,7 +31,7 @@ export class RetryingSubscription implements DeniedSubscription {
     if (!this.dependencies.nats.isClosed()) this.#current = this.#subscribe();
   }
 
-  end(): void {
+  unsubscribe(): void {
     if (this.#stopRetrying()) return;
     this.#current.unsubscribe();
   }

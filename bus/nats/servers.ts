@@ -27,7 +27,7 @@ export class WireServers {
   serve(subject: string, handler: AskHandler, queue?: string): Subscription {
     const served = this.#served.get(subject) ?? this.#subscribe(subject, queue);
     served.handlers = [handler];
-    return { end: () => this.#removeHandler(subject, served, handler) };
+    return { unsubscribe: () => this.#removeHandler(subject, served, handler) };
   }
 
   /** Adds a handler to the subject. Every handler replies to each request. */
@@ -35,7 +35,7 @@ export class WireServers {
     const served = this.#served.get(subject) ?? this.#subscribe(subject);
     const own: AskHandler = (ask) => handler(ask);
     served.handlers = [...served.handlers, own];
-    return { end: () => this.#removeHandler(subject, served, own) };
+    return { unsubscribe: () => this.#removeHandler(subject, served, own) };
   }
 
   /** Serves this process's home subject, on which each request in a batch names its own shard subject. */

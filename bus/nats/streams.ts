@@ -87,7 +87,7 @@ export class NatsStreams {
       { noResponder: (wire) => this.#handleNoResponders(wire) },
     );
     return {
-      end: () => {
+      unsubscribe: () => {
         served.isOver = true;
         drainIfIdle();
       },

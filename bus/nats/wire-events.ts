@@ -20,12 +20,12 @@ export class WireEvents {
     subscribed.listeners++;
     let isUnsubscribed = false;
     return {
-      end: () => {
+      unsubscribe: () => {
         if (isUnsubscribed) return;
         isUnsubscribed = true;
         if (--subscribed.listeners > 0) return;
         this.#subscriptions.delete(subject);
-        subscribed.subscription.end();
+        subscribed.subscription.unsubscribe();
       },
       isRefused: () => subscribed.subscription.isRefused?.() ?? false,
     };

@@ -26,7 +26,7 @@ export async function backup(name: string, options: BackupOptions): Promise<void
     throw new Error(`${file} already exists and is not a backup: specify another file`);
   const progress = new Progress();
   const lostAddress = describeLostAddress(fleet);
-  if (lostAddress !== undefined) progress.say(`Warning: ${lostAddress}`);
+  if (lostAddress !== undefined) progress.print(`Warning: ${lostAddress}`);
   const own = createPrivateDirectory(file);
   try {
     const copy = path.join(own, 'store.rdb');
@@ -50,7 +50,7 @@ export async function backup(name: string, options: BackupOptions): Promise<void
   } finally {
     rmSync(own, { recursive: true });
   }
-  progress.say(
+  progress.print(
     `Backed up cluster ${fleet.cluster} to ${file} (${Math.ceil(statSync(file).size / 1e6)} MB). The file contains all of the cluster's secrets: store it securely. Pod volumes are not included.`,
   );
 }

@@ -45,17 +45,17 @@ export async function restore(name: string, options: RestoreOptions): Promise<st
     ...options,
     ...fleet,
     newFleet: fleet,
-    folder: directory.directory,
+    directory: directory.directory,
     name: fleet.machine,
     isControl: true,
     hasVoter: fleet.storeAddress !== undefined,
   });
   assertNoProblems(plan.problems);
-  progress.say(
+  progress.print(
     `Restoring cluster ${fleet.cluster} as of ${metadata.made}, with ${fleet.machine} as its first control-plane node:\n${formatPlan(plan)}`,
   );
   if (options.dryRun) {
-    progress.say('No changes were made (--dry-run).');
+    progress.print('No changes were made (--dry-run).');
     return '';
   }
   await prepareMachine(plan, directory.directory, progress);

@@ -51,7 +51,7 @@ export async function rotateCa(step: RotationStep | undefined, options: RotateOp
       throw new Error(
         `the next rotation step is ${nextRotationStep(stored)}, not ${step}: run \`${commandLine('certs', ['rotate-ca'])}\` for instructions`,
       );
-    const days = lifetimesOf(access.fleet?.certificateYears).authority;
+    const days = lifetimesOf(access.fleet?.certificateYears).ca;
     const changed = applyRotationStep(stored, () =>
       issueCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports),
     );
@@ -70,7 +70,7 @@ function assertCanRotate(access: StoreAccess, step: RotationStep | undefined): P
       throw new Error(
         `the cluster's storage format ${format} supports only one CA: run \`${commandLine('upgrade', ['finish'])}\` first`,
       );
-    if (!(await store.users()).some(({ role }) => role === 'host'))
+    if (!(await store.clients()).some(({ role }) => role === 'host'))
       throw new Error('no host is running to distribute the CA to pods: start one first');
   });
 }

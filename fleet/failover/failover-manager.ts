@@ -103,7 +103,7 @@ export class FailoverManager {
       fenceAgeMs: ages.changed('fence', String((view?.number ?? 0) - (store?.kind === 'reign' ? 1 : 0))),
       viewAgeMs: ages.changed('view', String(view?.number)),
       voterBackMs: ages.changed('voter', ''),
-      beatAgeMs: ages.last('beat'),
+      heartbeatAgeMs: ages.last('beat'),
     };
   }
 

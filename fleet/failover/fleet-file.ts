@@ -8,7 +8,7 @@ import { FleetDirectory } from '../state/fleet-directory.js';
 const POLL_INTERVAL_MS = 2_000;
 
 export class FleetFile {
-  readonly #folder: FleetDirectory;
+  readonly #directory: FleetDirectory;
   #fleet: Fleet;
   /** The modification time at the last read. It starts at 0, so the first poll reads the file again. */
   #changedMs = 0;
@@ -19,8 +19,8 @@ export class FleetFile {
     private readonly clock: Clock,
     private readonly logger: Logger,
   ) {
-    this.#folder = new FleetDirectory(file);
-    this.#fleet = this.#folder.read();
+    this.#directory = new FleetDirectory(file);
+    this.#fleet = this.#directory.read();
     this.#schedulePoll();
   }
 
@@ -30,7 +30,7 @@ export class FleetFile {
 
   /** Reads a secret that `init` stored next to the fleet file. Undefined if it does not exist. */
   secret(name: keyof typeof fleetSecretFiles): string | undefined {
-    return existsSync(this.#folder.path(name)) ? this.#folder.secret(name) : undefined;
+    return existsSync(this.#directory.path(name)) ? this.#directory.secret(name) : undefined;
   }
 
   #schedulePoll(): void {
@@ -38,7 +38,10 @@ export class FleetFile {
       try {
         this.#read();
       } catch (error) {
-        this.logger.warn({ file: this.#folder.file, error: (error as Error).message }, 'failed to read the fleet file');
+        this.logger.warn(
+          { file: this.#directory.file, error: (error as Error).message },
+          'failed to read the fleet file',
+        );
       }
       this.#schedulePoll();
     });
@@ -46,9 +49,9 @@ export class FleetFile {
 
   /** The previous configuration stays in effect until the new one can be read. */
   #read(): void {
-    const { mtimeMs } = statSync(this.#folder.file);
+    const { mtimeMs } = statSync(this.#directory.file);
     if (mtimeMs === this.#changedMs) return;
-    this.#fleet = this.#folder.read();
+    this.#fleet = this.#directory.read();
     this.#changedMs = mtimeMs;
   }
 }

@@ -32,7 +32,7 @@ export interface Observation {
   /** How long etcd has responded without interruption. */
   readonly voterBackMs: number;
   /** The time since this manager's last heartbeat. */
-  readonly beatAgeMs: number;
+  readonly heartbeatAgeMs: number;
 }
 
 /** A change to the local Redis. */
@@ -102,7 +102,7 @@ const shouldStepDown = ({ number, members }: FleetView, { isLeaving, server }: O
 
 function lead(view: FleetView, store: PrimaryTerm, observation: Observation): StoreStep {
   const { server } = observation;
-  const isDue = observation.beatAgeMs >= failoverTimings.beatEveryMs;
+  const isDue = observation.heartbeatAgeMs >= failoverTimings.beatEveryMs;
   const beat = { ...store, beat: store.beat + 1 };
   const isFenceOver = observation.fenceAgeMs >= store.fenceMs;
   if (!server) {
@@ -179,10 +179,10 @@ const electionAfter = ({ number }: FleetView, { basis, owner, fenceMs }: Primary
 
 /** Any node with a responding gateway may take the API's virtual IP once no other node holds it. */
 function nextApi(api: OwnerLease | undefined, observation: Observation): OwnerLease | undefined {
-  const { me, isLeaving, apiSilentMs, apiStaleMs, voterBackMs, beatAgeMs } = observation;
+  const { me, isLeaving, apiSilentMs, apiStaleMs, voterBackMs, heartbeatAgeMs } = observation;
   if (api?.owner === me) {
     if (apiSilentMs >= (isLeaving ? failoverTimings.apiLeavesMs : failoverTimings.apiSilentMaxMs)) return undefined;
-    return beatAgeMs >= failoverTimings.beatEveryMs ? { owner: me, beat: api.beat + 1 } : api;
+    return heartbeatAgeMs >= failoverTimings.beatEveryMs ? { owner: me, beat: api.beat + 1 } : api;
   }
   const isFree = !api || (apiStaleMs >= ownerExpiryMs && voterBackMs >= failoverTimings.voterBackMs);
   return isFree && !isLeaving && apiSilentMs === 0 ? { owner: me, beat: 0 } : api;

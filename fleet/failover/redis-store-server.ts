@@ -85,32 +85,32 @@ export class RedisStoreServer implements StoreServer {
   }
 
   detach(): Promise<void> {
-    return this.#do('REPLICAOF', NOWHERE.host, NOWHERE.port);
+    return this.#runCommand('REPLICAOF', NOWHERE.host, NOWHERE.port);
   }
 
   follow(primary: string): Promise<void> {
     const endpoint = this.options.machines().get(primary);
     if (!endpoint) return Promise.reject(new Error(`${primary} is not a control-plane node of this fleet`));
-    return this.#do('REPLICAOF', endpoint.host, endpoint.port);
+    return this.#runCommand('REPLICAOF', endpoint.host, endpoint.port);
   }
 
   promote(): Promise<void> {
-    return this.#do('REPLICAOF', 'NO', 'ONE');
+    return this.#runCommand('REPLICAOF', 'NO', 'ONE');
   }
 
   mark(mark: TermMarker): Promise<void> {
-    return this.#do('SET', MARK_KEY, JSON.stringify(mark));
+    return this.#runCommand('SET', MARK_KEY, JSON.stringify(mark));
   }
 
   guard(isOn: boolean): Promise<void> {
-    return this.#do('CONFIG', 'SET', 'min-replicas-to-write', isOn ? 1 : 0);
+    return this.#runCommand('CONFIG', 'SET', 'min-replicas-to-write', isOn ? 1 : 0);
   }
 
   close(): void {
     this.#redis.disconnect();
   }
 
-  async #do(command: string, ...args: (string | number)[]): Promise<void> {
+  async #runCommand(command: string, ...args: (string | number)[]): Promise<void> {
     await this.#withTimeout(this.#redis.call(command, ...args));
   }
 

@@ -62,15 +62,15 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
     server.close();
     addresses.close();
   });
-  progress.say(`Failover manager on ${machine} is managing the store at ${storeAddress.address}.`);
-  await Promise.race([finished, addresses.ended.then((reason) => Promise.reject(new Error(reason)))]);
+  progress.print(`Failover manager on ${machine} is managing the store at ${storeAddress.address}.`);
+  await Promise.race([finished, addresses.exited.then((reason) => Promise.reject(new Error(reason)))]);
 }
 
 function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, VirtualIp | undefined>>): VirtualIps {
   return {
     renew: async (name, untilMs) =>
       all[name] !== undefined && leased.hold(all[name], untilMs + failoverTimings.addressLifeMs),
-    release: async (name) => all[name] && leased.giveBack(all[name]),
+    release: async (name) => all[name] && leased.releaseAddress(all[name]),
   };
 }
 

@@ -83,23 +83,23 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
     ...options,
     ...fleet,
     newFleet: fleet,
-    folder: directory.directory,
+    directory: directory.directory,
     name: fleet.machine,
     isControl: true,
     hasVoter: fleet.storeAddress !== undefined,
   });
   assertNoProblems([...plan.problems, ...poolProblems(fleet, settings.flags), ...(contents?.problems ?? [])]);
   const [{ address }] = fleet.controlMachines as [Fleet['controlMachines'][0]];
-  progress.say(
+  progress.print(
     `Creating cluster ${fleet.cluster} with ${fleet.machine} (${address}) as its first control-plane node:\n${formatPlan(plan)}`,
   );
-  if (contents) progress.say(contents.notice);
+  if (contents) progress.print(contents.notice);
   const isHalfShared = (fleet.storeAddress === undefined) !== (fleet.apiAddress === undefined);
-  if (isHalfShared) progress.say('Warning: high availability needs both --store-address and --api-address.');
+  if (isHalfShared) progress.print('Warning: high availability needs both --store-address and --api-address.');
   if ((options.certificateYears ?? 1) > 1)
-    progress.say(`Warning: a stolen key of this cluster stays valid for up to ${options.certificateYears} years.`);
+    progress.print(`Warning: a stolen key of this cluster stays valid for up to ${options.certificateYears} years.`);
   if (options.dryRun) {
-    progress.say('No changes were made (--dry-run).');
+    progress.print('No changes were made (--dry-run).');
     return '';
   }
   await prepareMachine(plan, directory.directory, progress);
@@ -135,7 +135,7 @@ function withAuthorizationMode(flags: SettingFlags, { authorizationMode: mode }:
 /** Throws if the Service range overlaps a network of this machine, as the first host would at startup. */
 async function checkServiceRange({ flags }: SettingValues): Promise<void> {
   const requested = parseServiceRangeFlag(flags['--service-cidr']?.at(-1))?.range;
-  if (requested !== undefined) await chooseServiceRange({ requested: requested, progress: { say: () => {} } });
+  if (requested !== undefined) await chooseServiceRange({ requested: requested, progress: { print: () => {} } });
 }
 
 /** The port of `--api`. Throws one line for an address or a port that a fleet cannot use. */

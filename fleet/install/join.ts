@@ -47,7 +47,7 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
     if (options.settings) assertNoProblems([`this machine has already joined: change its settings with \`${change}\``]);
     assertNoProblems(findRejoinProblems(token, directory.read(), target.facts.fleet));
     if (!options.dryRun) return rejoin(target, directory, progress);
-    return progress.say(
+    return progress.print(
       `${directory.read().machine} would reconnect to its cluster at ${target.address} and restart its processes.\n${dryRunNotice}`,
     );
   }
@@ -56,21 +56,21 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
   const own = ownAddress(options.address ?? target.localAddress);
   const plan = await planMachine({
     ...options,
-    folder: directory.directory,
+    directory: directory.directory,
     name: machine,
     ports,
     isControl,
     hasVoter: storeAddress !== undefined,
   });
   assertNoProblems([...plan.problems, ...(await addressProblems(target.facts.fleet, own, token))]);
-  progress.say(`Adding ${machine} to cluster ${cluster}:\n${formatPlan(plan)}`);
+  progress.print(`Adding ${machine} to cluster ${cluster}:\n${formatPlan(plan)}`);
   const controlPlaneNodes = target.facts.fleet.controlMachines.length + (token.isReplacing ? 0 : 1);
   const warning = isControl ? availabilityWarning(target.facts.fleet, controlPlaneNodes) : undefined;
-  if (warning !== undefined) progress.say(`Warning: ${warning}.`);
-  if (options.dryRun) return progress.say(dryRunNotice);
+  if (warning !== undefined) progress.print(`Warning: ${warning}.`);
+  if (options.dryRun) return progress.print(dryRunNotice);
   await prepareMachine(plan, directory.directory, progress);
   const risk = isControl ? natsClusteringWarning(natsVersion()) : undefined;
-  if (risk !== undefined) progress.say(risk);
+  if (risk !== undefined) progress.print(risk);
   const address = isControl ? { address: own } : {};
   const processes = ensureProcessKeys(directory.directory, isControl, options.runtime);
   const answer = await requestJoin(target, {
@@ -100,7 +100,7 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
     for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) directory.writeSecret(name, secrets[name]);
   }
   await startMachine({ ...options, progress }, isControl);
-  progress.say(`${machine} joined cluster ${cluster}${isControl ? ' as a control-plane node' : ''}.`);
+  progress.print(`${machine} joined cluster ${cluster}${isControl ? ' as a control-plane node' : ''}.`);
 }
 
 /** A control-plane node must be able to hold the virtual IPs, and no machine may use one as its own address. */
@@ -140,5 +140,5 @@ async function rejoin({ facts }: JoinTarget, directory: FleetDirectory, progress
   applyFleetFacts(directory, facts);
   const { machine, cluster } = directory.read();
   await restartMachine(directory, progress);
-  progress.say(`${machine} reconnected to cluster ${cluster}.`);
+  progress.print(`${machine} reconnected to cluster ${cluster}.`);
 }

@@ -37,15 +37,15 @@ export interface StartMachineOptions {
 }
 
 /** Installs packages and creates users. Call it before writing the machine's own files. */
-export async function prepareMachine({ made }: MachinePlan, directory: string, progress: Progress): Promise<void> {
+export async function prepareMachine({ manifest }: MachinePlan, directory: string, progress: Progress): Promise<void> {
   // Service users must be able to reach their directories. Secrets are written with explicit modes.
   process.umask(0o022);
-  updateInstallManifest(directory, made);
-  if (made.packages.length > 0) await installDebianPackages(made.packages, progress);
+  updateInstallManifest(directory, manifest);
+  if (manifest.packages.length > 0) await installDebianPackages(manifest.packages, progress);
   // Otherwise Debian's own services would start next to Troupe's at the next boot.
-  const services = made.packages.flatMap((name) => serviceOf[name] ?? []);
+  const services = manifest.packages.flatMap((name) => serviceOf[name] ?? []);
   if (hasSystemd() && services.length > 0) await runVisibly('systemctl', ['disable', '--now', ...services]);
-  for (const user of made.users)
+  for (const user of manifest.users)
     await runVisibly('useradd', ['--system', '--user-group', '--no-create-home', '--shell', '/usr/sbin/nologin', user]);
 }
 

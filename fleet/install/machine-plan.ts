@@ -22,9 +22,9 @@ export const hasSystemd = (): boolean => existsSync('/run/systemd/system');
 export interface PlanOptions {
   /** Set if the cluster is being created on this machine. */
   readonly newFleet?: Fleet;
-  /** Path of the fleet file. `folder` is its directory. */
+  /** Path of the fleet file. `directory` is its directory. */
   readonly fleet: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly data: string;
   readonly ports: FleetPorts;
   readonly isControl: boolean;
@@ -43,7 +43,7 @@ const packagesOf = {
 const memoryMinBytes = 500_000_000;
 
 export interface MachinePlan {
-  readonly made: InstallManifest;
+  readonly manifest: InstallManifest;
   /** One line each, including the fix. */
   readonly problems: readonly string[];
   /** Port numbers by purpose. */
@@ -68,16 +68,16 @@ export function missingPackages(
 }
 
 export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
-  const { folder, data, isControl, newFleet } = options;
+  const { directory, data, isControl, newFleet } = options;
   const packages = missingPackages(options, onPath);
   const users = isControl ? Object.values(serviceUsers).filter((name) => !userExists(name)) : [];
   const units = hasSystemd() ? [unitFile] : [];
   const ports = isControl ? portsOf(options.ports) : {};
-  const earlier = readInstallManifest(folder)?.folders ?? [];
-  const existing = [folder, data].filter((candidate) => existsSync(candidate) && !earlier.includes(candidate));
+  const earlier = readInstallManifest(directory)?.folders ?? [];
+  const existing = [directory, data].filter((candidate) => existsSync(candidate) && !earlier.includes(candidate));
   const addressProblems = newFleet ? await sharedAddressProblems(newFleet, newFleet.controlMachines[0]!.address) : [];
   return {
-    made: { packages, users, units, folders: [folder, data], existing, mounts: { [data]: mountOf(data).point } },
+    manifest: { packages, users, units, folders: [directory, data], existing, mounts: { [data]: mountOf(data).point } },
     ports,
     problems: [...findProblems(options, packages), ...addressProblems, ...(await findPortConflicts(ports))],
   };
@@ -91,7 +91,7 @@ const portsOf = ({ api, join, nats, redis }: FleetPorts) => ({
 });
 
 function findProblems(
-  { fleet, folder, data, name, isControl }: PlanOptions,
+  { fleet, directory, data, name, isControl }: PlanOptions,
   packages: readonly string[],
 ): readonly string[] {
   const reset = commandLine('reset');
@@ -102,8 +102,8 @@ function findProblems(
     // Without the fleet file, an earlier attempt was rejected or interrupted. The next attempt reuses its keys.
     existsSync(fleet)
       ? `this machine already belongs to a cluster: run \`${reset}\` to leave it`
-      : !readInstallManifest(folder) && entriesIn(folder).length > 0
-        ? `${folder} contains files that Troupe did not create: choose another directory with --fleet /etc/NAME/fleet.json`
+      : !readInstallManifest(directory) && entriesIn(directory).length > 0
+        ? `${directory} contains files that Troupe did not create: choose another directory with --fleet /etc/NAME/fleet.json`
         : undefined,
     dataDirectoryProblem(data, isControl),
     isMachineName(name)
@@ -133,12 +133,12 @@ async function findPortConflicts(ports: Readonly<Record<string, number>>): Promi
   return taken;
 }
 
-export function formatPlan({ made, ports }: MachinePlan): string {
+export function formatPlan({ manifest, ports }: MachinePlan): string {
   const rows: readonly (readonly [string, readonly string[]])[] = [
-    ['packages', made.packages],
-    ['users', made.users],
-    ['paths', made.folders],
-    ['units', made.units],
+    ['packages', manifest.packages],
+    ['users', manifest.users],
+    ['paths', manifest.folders],
+    ['units', manifest.units],
     ['ports', Object.entries(ports).map(([what, port]) => `${port} (${what})`)],
   ];
   return rows

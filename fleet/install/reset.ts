@@ -39,7 +39,7 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   const directory = new FleetDirectory(file);
   const made = readInstallManifest(directory.directory);
   if (!made)
-    return progress.say(
+    return progress.print(
       `Nothing to reset: this machine was not set up by \`${commandLine('init')}\` or \`${commandLine('join')}\`.`,
     );
   const fleet = readableFleet(directory);
@@ -50,7 +50,7 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   if (!yes) {
     const question = `This deletes ${loses}, and ${[...made.folders, ...made.units].join(', ')}. Continue?`;
     if (!isInteractive()) throw new Error(`reset would delete ${loses}: pass --yes to confirm`);
-    if (!(await confirm(question, false))) return progress.say('No changes were made.');
+    if (!(await confirm(question, false))) return progress.print('No changes were made.');
   }
   process.chdir('/'); // The current directory may be about to be deleted.
   if (existsSync(directory.kubeconfig)) await removeAndReport(directory.kubeconfig, progress);
@@ -59,7 +59,7 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
     throw new Error(
       `the reset is incomplete. Fix these problems and run \`${commandLine('reset')}\` again:\n${problems.map((problem) => `  - ${problem}`).join('\n')}`,
     );
-  progress.say(formatSummary(made, fleet && !localControlPlaneNode(fleet) ? fleet.machine : undefined));
+  progress.print(formatSummary(made, fleet && !localControlPlaneNode(fleet) ? fleet.machine : undefined));
 }
 
 function readableFleet(directory: FleetDirectory): Fleet | undefined {
@@ -127,7 +127,7 @@ async function removeData(
     made.existing?.includes(data) || lstatSync(data).isSymbolicLink() || isMountPoint(realpathSync(data));
   const foreign = isProvided ? entriesIn(data).filter((name) => !isOwnEntry(name)) : [];
   left.push(...emptyDirectory(data, [...dataEntries, ...foreign]));
-  if (foreign.length > 0) progress.say(`Kept files in ${data} that Troupe did not create: ${foreign.join(', ')}.`);
+  if (foreign.length > 0) progress.print(`Kept files in ${data} that Troupe did not create: ${foreign.join(', ')}.`);
   if (!isProvided) removeIfPossible(data);
   return left;
 }

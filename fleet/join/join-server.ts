@@ -29,7 +29,7 @@ const requestTimeoutMs = 10_000;
 const connectionsMax = 200;
 
 export interface JoinServerDependencies {
-  readonly folder: FleetDirectory;
+  readonly directory: FleetDirectory;
   readonly fleet: () => Fleet;
   /** Rejects while the API is unavailable. */
   readonly records: <T>(work: (records: FleetRecords) => Promise<T>) => Promise<T>;
@@ -81,8 +81,8 @@ export class JoinServer {
   }
 
   #tls() {
-    const { folder } = this.deps;
-    return { cert: folder.secret('certificate'), key: folder.secret('key') };
+    const { directory } = this.deps;
+    return { cert: directory.secret('certificate'), key: directory.secret('key') };
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -94,9 +94,9 @@ export class JoinServer {
         await this.feed.waitForChange(request, response);
         return void respond(200, this.#facts());
       }
-      const { folder, settings } = this.deps;
+      const { directory, settings } = this.deps;
       if (url?.startsWith('/settings'))
-        return void respond(...(await handleSettingsRequest(request, folder, settings)));
+        return void respond(...(await handleSettingsRequest(request, directory, settings)));
       if (method !== 'POST' || url !== '/join')
         return void respond(404, { message: 'not found: this port serves `troupe join`' });
       respond(200, await this.#join(await readJoinRequest(request)));
@@ -112,25 +112,25 @@ export class JoinServer {
   }
 
   #facts(): FleetFacts {
-    return { authorityPem: this.deps.folder.secret('ca'), fleet: this.deps.fleet(), hasSettings: true };
+    return { authorityPem: this.deps.directory.secret('ca'), fleet: this.deps.fleet(), hasSettings: true };
   }
 
   async #join(request: JoinRequest): Promise<JoinResult> {
-    const { records, joined, folder, logger } = this.deps;
+    const { records, joined, directory, logger } = this.deps;
     const { isControl, replaces, machine } = await records((stored) => this.#admit(stored, request));
     await joined();
     const joinsVoters = isControl && replaces !== undefined && hasFailoverManagers(this.deps.fleet());
     if (joinsVoters) await addEtcdMember(machine.name, this.deps);
     logger.info({ machine: machine.name, token: request.id, isControl }, 'machine joined');
-    const settings = folder.readSettings();
+    const settings = directory.readSettings();
     if (!isControl)
       return { ...this.#facts(), settings: workerSettings(settings, this.deps.fleet(), machine.settings) };
     const secrets = {
-      caKey: folder.secret('caKey'),
-      redisAdmin: folder.secret('redisAdmin'),
-      redisReplica: folder.secret('redisReplica'),
-      machines: folder.readMachines(),
-      audit: folder.readAudit(),
+      caKey: directory.secret('caKey'),
+      redisAdmin: directory.secret('redisAdmin'),
+      redisReplica: directory.secret('redisReplica'),
+      machines: directory.readMachines(),
+      audit: directory.readAudit(),
     };
     return { ...this.#facts(), joinsVoters, secrets, settings };
   }
@@ -143,7 +143,7 @@ export class JoinServer {
     const { isControl, replaces } = token.value;
     const { value: all } = await records.machines();
     const machine = recordOf(request, isControl, nextJoinTime(isControl ? all : [], this.deps.clock.now()));
-    const mismatch = findSettingsMismatch(request, isControl, this.deps.folder.readSettings(), this.deps.fleet());
+    const mismatch = findSettingsMismatch(request, isControl, this.deps.directory.readSettings(), this.deps.fleet());
     if (mismatch !== undefined) throw new SettingsMismatchError(mismatch);
     const existing = await records.read<MachineRecord>(machineSecretName(machine.name));
     if (existing) {

@@ -40,7 +40,7 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
     controlPlane && isFixedPrimary(name, controlPlane)
       ? `${name} is drained, but it runs the only Redis primary: while it is off, writes fail and pods are not replaced`
       : `${name} is drained and can be shut down`;
-  progress.say(`${verdict}. To schedule pods on it again, run \`${commandLine('machines', ['uncordon', name])}\`.`);
+  progress.print(`${verdict}. To schedule pods on it again, run \`${commandLine('machines', ['uncordon', name])}\`.`);
 }
 
 /** Resolves once the node has caught up, so that another control-plane node can be shut down. */
@@ -94,7 +94,7 @@ async function evictAllPods(nodes: readonly string[], client: ClusterClient, pro
       });
     if (Date.now() - reportedMs < reportIntervalMs) continue;
     reportedMs = Date.now();
-    progress.say(`  waiting for ${left.map(keyOf).join(', ')} (${reason})`);
+    progress.print(`  waiting for ${left.map(keyOf).join(', ')} (${reason})`);
   }
 }
 

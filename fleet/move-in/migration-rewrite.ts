@@ -8,7 +8,7 @@ export interface MigrationTarget {
   /** The nodes that the first machine will have. */
   readonly nodes: readonly string[];
   /** The directory in which the node agent stores persistent volumes. `volumes` names those that are copied there. */
-  readonly volumesFolder: string;
+  readonly volumesDirectory: string;
   readonly volumes: ReadonlySet<string>;
 }
 
@@ -17,7 +17,7 @@ export const isSimulated = ({ metadata }: Pick<KubeObject, 'metadata'>): boolean
 
 /** Drops the old process's simulated nodes, and points local PersistentVolumes at their new directories. */
 export const createMigrationRewrite =
-  ({ nodes, volumesFolder, volumes }: MigrationTarget): Rewrite =>
+  ({ nodes, volumesDirectory, volumes }: MigrationTarget): Rewrite =>
   (type, { key, bytes }) => {
     const parsed = () => JSON.parse(Buffer.from(bytes).toString());
     if (type === 'nodes') return isSimulated(parsed()) && !nodes.includes(key) ? undefined : bytes;
@@ -25,6 +25,6 @@ export const createMigrationRewrite =
     const volume: PersistentVolume = parsed();
     const name = path.basename(volume.spec.local?.path ?? '');
     if (!directoryOfVolume(volume) || !volumes.has(name)) return bytes;
-    const local = { ...volume.spec.local, path: path.join(volumesFolder, name) };
+    const local = { ...volume.spec.local, path: path.join(volumesDirectory, name) };
     return Buffer.from(JSON.stringify({ ...volume, spec: { ...volume.spec, local } }));
   };

@@ -7,7 +7,7 @@ import type { OldClusterInfo } from './old-cluster.js';
  * Returns one line per problem, including the fix. `nodes` lists the nodes that the fleet's first machine will have.
  */
 export function findMigrationProblems(old: OldClusterInfo, nodes: readonly string[]): readonly string[] {
-  const start = (...flags: readonly string[]) => commandLine('up', [...dataFlag(old.folder), ...flags]);
+  const start = (...flags: readonly string[]) => commandLine('up', [...dataFlag(old.directory), ...flags]);
   return [
     old.isEncrypted
       ? 'its store is encrypted and cannot be copied: decrypt it first (docs/security/encryption-at-rest.md), and pass --encryption-config to `init`'

@@ -33,8 +33,8 @@ const atBoot = { folder: '/var/lib/troupe', link: '/etc/systemd/system/multi-use
 export function migrateToFleet(from: string, options: InitOptions): Promise<string> {
   return withOldCluster(from, async (old) => {
     const requestedRange = parseServiceRangeFlag(options.settings?.['--service-cidr']?.at(-1))?.range;
-    if (!old.facts.isEncrypted) await loadServiceRange(old.store, requestedRange);
-    const { node, apiPort, authorizationMode } = old.facts;
+    if (!old.info.isEncrypted) await loadServiceRange(old.store, requestedRange);
+    const { node, apiPort, authorizationMode } = old.info;
     const fresh = buildFleetConfig({
       ...options,
       name: options.name ?? (node && isMachineName(node) ? node : undefined),
@@ -49,42 +49,45 @@ export function migrateToFleet(from: string, options: InitOptions): Promise<stri
     const isStarted = from === atBoot.folder && existsSync(atBoot.link);
     return createFleet(fleet, options, {
       problems: [
-        ...findMigrationProblems(old.facts, nodes).map((problem) => `${displayPath(from)}: ${problem}`),
+        ...findMigrationProblems(old.info, nodes).map((problem) => `${displayPath(from)}: ${problem}`),
         ...(isStarted
           ? [`the cluster in ${from} would also start at the next boot: run \`systemctl disable troupe\``]
           : []),
       ],
-      notice: noticeOf(old.facts),
+      notice: noticeOf(old.info),
       write: (progress) => copyData(old, fleet, nodes, progress),
     });
   });
 }
 
-function noticeOf({ folder, isOpen }: OldClusterInfo): string {
+function noticeOf({ directory, isOpen }: OldClusterInfo): string {
   const open = `\nWarning: authorization is off, so every authenticated user and every pod has full access. See docs/security/rbac.md to enable RBAC.`;
-  return `The objects, keys and volumes in ${displayPath(folder)} will be migrated, and their pods restarted.${isOpen ? open : ''}`;
+  return `The objects, keys and volumes in ${displayPath(directory)} will be migrated, and their pods restarted.${isOpen ? open : ''}`;
 }
 
 async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[], progress: Progress): Promise<void> {
   const { data, cluster, ports } = fleet;
-  const { folder } = old.facts;
+  const { directory } = old.info;
   // Containers outlive a Ctrl-C, and would keep writing to their volumes.
-  await down({ data: folder, purge: false, yes: false });
-  const [oldVolumes, volumesFolder] = [path.join(folder, claimedVolumes), path.join(data, 'node', claimedVolumes)];
+  await down({ data: directory, purge: false, yes: false });
+  const [oldVolumes, volumesDirectory] = [
+    path.join(directory, claimedVolumes),
+    path.join(data, 'node', claimedVolumes),
+  ];
   const volumes = new Set(existsSync(oldVolumes) ? readdirSync(oldVolumes) : []);
   const executable = findExecutable('redis-server') ?? 'redis-server';
   const redis = { executable, directory: path.join(data, 'redis'), port: ports.redis, cluster };
   ensureDirectory(data, 0o711);
   try {
-    for (const own of [redis.directory, path.dirname(volumesFolder)]) ensureDirectory(own, 0o700);
+    for (const own of [redis.directory, path.dirname(volumesDirectory)]) ensureDirectory(own, 0o700);
     if (volumes.size > 0)
       await progress.step('Copying volumes', () =>
-        run('cp', ['-a', '--reflink=auto', `${oldVolumes}/.`, volumesFolder]),
+        run('cp', ['-a', '--reflink=auto', `${oldVolumes}/.`, volumesDirectory]),
       );
-    const rewrite = createMigrationRewrite({ nodes, volumesFolder, volumes });
+    const rewrite = createMigrationRewrite({ nodes, volumesDirectory, volumes });
     const count = await progress.step('Copying the store', () => fillRedis(redis, old.store, rewrite));
     await run('chown', ['-R', `${serviceUsers.redis}:`, redis.directory]);
-    progress.say(`Migrated ${count} objects.`);
+    progress.print(`Migrated ${count} objects.`);
   } catch (error) {
     emptyDirectory(data); // It was empty before, and may be a mount point.
     const reason = error instanceof Error ? error.message.trim().split('\n').at(-1) : String(error);

@@ -19,7 +19,7 @@ import { runningCluster } from '../../server/process/run-file.js';
 import { isSimulated } from './migration-rewrite.js';
 
 export interface OldClusterInfo extends Pick<PersistedMachine, 'apiPort' | 'authorizationMode'> {
-  readonly folder: string;
+  readonly directory: string;
   /** The node that ran its containers. Absent if all nodes were simulated. */
   readonly node?: string | undefined;
   readonly isEncrypted: boolean;
@@ -30,7 +30,7 @@ export interface OldClusterInfo extends Pick<PersistedMachine, 'apiPort' | 'auth
 }
 
 export interface OldCluster {
-  readonly facts: OldClusterInfo;
+  readonly info: OldClusterInfo;
   readonly store: LmdbStore;
 }
 
@@ -53,7 +53,7 @@ export async function withOldCluster<T>(dir: string, work: (old: OldCluster) => 
       throw new Error(error.message.replace(directory, path.dirname(file)));
     });
     try {
-      return await work({ store, facts: await inspectCluster(dir, store) });
+      return await work({ store, info: await inspectCluster(dir, store) });
     } finally {
       await store.close();
     }
@@ -62,9 +62,9 @@ export async function withOldCluster<T>(dir: string, work: (old: OldCluster) => 
   }
 }
 
-async function inspectCluster(folder: string, store: LmdbStore): Promise<OldClusterInfo> {
-  const { apiPort, authorizationMode } = readPersistedMachine(folder) ?? {};
-  const oldCluster = { folder, apiPort, authorizationMode };
+async function inspectCluster(directory: string, store: LmdbStore): Promise<OldClusterInfo> {
+  const { apiPort, authorizationMode } = readPersistedMachine(directory) ?? {};
+  const oldCluster = { directory, apiPort, authorizationMode };
   if (await isEncrypted(store)) return { ...oldCluster, isEncrypted: true, hasIdlePolicies: false, isOpen: false };
   const real = (await objectsOf(store, 'nodes')).filter((node) => !isSimulated(node)).map(({ metadata }) => metadata);
   const own =

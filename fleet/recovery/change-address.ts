@@ -58,41 +58,42 @@ export async function changeAddress(given: string | undefined, options: ChangeAd
   const follow = commandLine('change-address', [given ?? 'ADDRESS', '--node', fleet.controlMachines[0]!.name]);
   const advice = `${node} is a worker, which detects its own address. If a control-plane node moved, run \`${follow}\``;
   if (given !== undefined && given !== machineAddress()) throw new Error(advice);
-  progress.say(advice);
+  progress.print(advice);
   return '';
 }
 
 /** Returns what the user must do on the other nodes. */
-async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progress: Progress): Promise<string> {
-  const fleet = folder.read();
+async function moveOwnNode(change: AddressChange, directory: FleetDirectory, progress: Progress): Promise<string> {
+  const fleet = directory.read();
   const { address } = change;
   const clock = new SystemClock();
-  const peers = await queryPeers(fleet, folder.secret('ca'));
+  const peers = await queryPeers(fleet, directory.secret('ca'));
   const isOnSubnet = (other: string) => subnetProblem(other, cidrOf(address)) === undefined;
-  const problem = findMoveProblem(fleet, change, peers, isOnSubnet) ?? (await newSharedAddressProblem(change, folder));
+  const problem =
+    findMoveProblem(fleet, change, peers, isOnSubnet) ?? (await newSharedAddressProblem(change, directory));
   if (problem !== undefined) throw new Error(`cannot move ${fleet.machine} to ${address}: ${problem}`);
   const hasStore = isFixedPrimary(fleet.machine, controlPlaneOf(fleet));
   const publish = (hosts: readonly string[]) =>
-    progress.step('Updating the address in the cluster', () => publishAddress(folder, address, hosts, clock));
+    progress.step('Updating the address in the cluster', () => publishAddress(directory, address, hosts, clock));
   // The other nodes must know the address before this one restarts. Without them, only its own API can record it.
   if (!hasStore)
     await publish(fleet.controlMachines.flatMap((member) => (peers.has(member.name) ? member.address : [])));
   else if (peers.size > 0 && isRunning(fleet) && describeLostAddress(fleet) === undefined) await publish([LOOPBACK]);
   if (hasFailoverManagers(fleet))
     await progress.step('Updating the etcd member', () =>
-      moveEtcdMember(address, { folder, fleet: () => fleet, clock }),
+      moveEtcdMember(address, { directory, fleet: () => fleet, clock }),
     );
   const moved = (from: Fleet) => withOwnAddress(from, change, interfaceOf(address));
   if (!isRunning(fleet) || JSON.stringify({ ...moved(fleet), revision: fleet.revision }) !== JSON.stringify(fleet))
-    await restartMachine(folder, progress, () => folder.write(moved(folder.read())));
+    await restartMachine(directory, progress, () => directory.write(moved(directory.read())));
   if (hasStore) await publish([LOOPBACK]);
   const oldServer = `server: https://${hostIn(localControlPlaneNode(fleet)!.address)}:`;
   const isStale = () =>
     address !== localControlPlaneNode(fleet)!.address &&
-    existsSync(folder.kubeconfig) &&
-    readFileSync(folder.kubeconfig, 'utf8').includes(oldServer);
+    existsSync(directory.kubeconfig) &&
+    readFileSync(directory.kubeconfig, 'utf8').includes(oldServer);
   for (const endMs = clock.monotonic() + KUBECONFIG_WAIT_MS; isStale() && clock.monotonic() < endMs; ) await pause(200);
-  return formatMoveInstructions(folder.read(), folder.kubeconfig, isOnSubnet);
+  return formatMoveInstructions(directory.read(), directory.kubeconfig, isOnSubnet);
 }
 
 /** Validates virtual IPs given as flags, as `init` does. */
@@ -137,10 +138,10 @@ async function followOtherNode(
       : void applyFleetFacts(directory, facts);
   if (describeLostAddress(fleet) === undefined) {
     await restartMachine(directory, progress, write);
-    return progress.say(`${fleet.machine} now reaches ${node} at ${address}.`);
+    return progress.print(`${fleet.machine} now reaches ${node} at ${address}.`);
   }
   write();
-  progress.say(`The address of ${fleet.machine} has changed too: run \`${commandLine('change-address')}\` next.`);
+  progress.print(`The address of ${fleet.machine} has changed too: run \`${commandLine('change-address')}\` next.`);
 }
 
 const isRunning = ({ data }: Fleet): boolean => runningCluster(path.join(data, 'machine')) !== undefined;

@@ -51,13 +51,13 @@ export async function recoverStore({ fleet: file, yes, address: given }: Recover
   const missing = isViewLost
     ? `The last write to the copy on ${fleet.machine} was at ${copy.lastWrite.toISOString()}: later writes on other nodes are lost`
     : describeDataLoss(copy);
-  progress.say(
+  progress.print(
     `${lost.join(' and ')} ${lost.length > 1 ? 'are' : 'is'} not responding.\n${missing}.\n${fleet.machine} will continue with this data as the only control-plane node. ${others.join(' and ')} must never start again with the old data: run \`${commandLine('reset')}\` there first.`,
   );
   if (!yes) {
     if (!isInteractive()) throw new Error('no changes were made: pass --yes to confirm the recovery');
     if (!(await confirm(`Continue with ${fleet.machine} as the only control-plane node?`, false))) {
-      progress.say('No changes were made.');
+      progress.print('No changes were made.');
       return '';
     }
   }

@@ -65,14 +65,14 @@ async function changeClusterSettings(
   );
   const values = apply(before);
   const changed = changedFlags(before, values);
-  if (changed.length === 0) return progress.say('These settings are already applied.');
+  if (changed.length === 0) return progress.print('These settings are already applied.');
   await checkSettings(values, options.settings);
   assertNoProblems([
     ...changeProblems(before, values, states.length),
     ...poolProblems(directory.read(), values.flags),
     ...availabilityProblems(states, changed),
   ]);
-  if (options.dryRun) return progress.say(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
+  if (options.dryRun) return progress.print(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
   const next: FleetSettings = { ...values, revision: before.revision + 1, changedOn: directory.read().machine };
   const addressOf = (machine: string) => states.find(({ name }) => name === machine)!.address;
   const reachable = states.flatMap(({ name, status }) => (status ? name : []));
@@ -81,13 +81,13 @@ async function changeClusterSettings(
     pause,
     push: (machine, settings) => pushSettings(directory, addressOf(machine), settings),
     status: (machine) => fetchStatus(directory, addressOf(machine)),
-    say: (line) => progress.say(line),
+    print: (line) => progress.print(line),
   });
-  progress.say(`Changed ${changed.join(', ')} on ${reachable.join(', ')}.`);
+  progress.print(`Changed ${changed.join(', ')} on ${reachable.join(', ')}.`);
   for (const { name, status } of states)
-    if (!status) progress.say(`${name} will apply the change when it is available again.`);
+    if (!status) progress.print(`${name} will apply the change when it is available again.`);
   if (changed.some(isNodeSetting))
-    progress.say(`Workers restart their node agents within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`);
+    progress.print(`Workers restart their node agents within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`);
 }
 
 /**

@@ -37,7 +37,7 @@ export async function checkSettings(settings: SettingValues, typed: SettingFlags
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-settings-'));
   const context: ProcessContext = {
     ...processPorts(silentLogger, new Progress()),
-    dataFolder: directory,
+    dataDirectory: directory,
     cleanups: [],
   };
   try {
@@ -88,7 +88,7 @@ async function checkGateway(options: GatewayOptions, context: ProcessContext): P
     if (isIP(name) === 0 && dns1123Subdomain(name.toLowerCase().replace(/^\*\./, '')).length > 0)
       throw new Error(`--apiserver-cert-extra-sans: ${JSON.stringify(name)} is neither a DNS name nor an IP address`);
   if (options.auditWebhookBatchMaxWait !== undefined) parseBatchMaxWaitMs(options.auditWebhookBatchMaxWait);
-  await loadAccessControls({ ...options, auditLogPath: log && path.join(context.dataFolder, log) }, context);
+  await loadAccessControls({ ...options, auditLogPath: log && path.join(context.dataDirectory, log) }, context);
 }
 
 function checkNode(options: NodeOptions): void {

@@ -24,8 +24,8 @@ export function changeMachineSettings(
 ): Promise<void> {
   const progress = new Progress();
   const directory = new FleetDirectory(options.fleet);
-  const isHere = directory.read().machine === name;
-  const isCheckable = (flag: string) => isHere || settingCatalog().get(flag)?.isPath === false;
+  const isLocal = directory.read().machine === name;
+  const isCheckable = (flag: string) => isLocal || settingCatalog().get(flag)?.isPath === false;
   assertNoProblems(
     flags.flatMap((flag) => {
       if (!isNodeSetting(flag)) return `${flag} applies to all control-plane nodes: omit --machine`;
@@ -37,11 +37,11 @@ export function changeMachineSettings(
     const before = withoutFiles(machine.settings);
     const after = apply(before);
     const changed = changedFlags(before, after);
-    if (changed.length === 0) return progress.say(`${name} already has these settings.`);
+    if (changed.length === 0) return progress.print(`${name} already has these settings.`);
     await checkSettings(pickSettings(after, isCheckable));
     const inEffect = (own: SettingValues) => withoutFiles({ ...directory.readSettings().flags, ...own.flags });
     assertNoProblems(changeProblems(inEffect(before), inEffect(after), 1));
-    if (options.dryRun) return progress.say(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
+    if (options.dryRun) return progress.print(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
     // Update the Node first: until the record changes, a retried command still knows which labels and taints to remove.
     for (const node of nodesOf(machine)) await updateNode(client, node, before.flags, after.flags);
     const secret = machineSecretName(name);
@@ -51,7 +51,7 @@ export function changeMachineSettings(
       changedFlags(before, withoutFiles(stored.value.settings)).length === 0 &&
       (await records.replace(secret, 'machine', { ...stored.value, settings: after.flags }, stored.version));
     if (!isStored) throw new Error(`the record of ${name} was modified concurrently: run the command again`);
-    progress.say(
+    progress.print(
       `Changed ${changed.join(', ')} of ${name}. Its node agent restarts within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`,
     );
   });

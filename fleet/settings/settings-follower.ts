@@ -18,15 +18,15 @@ export class SettingsFollower {
   #isStopped = false;
 
   constructor(
-    private readonly folder: FleetDirectory,
-    private readonly life: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
+    private readonly directory: FleetDirectory,
+    private readonly context: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
     /** Restarts the processes whose arguments or files have changed. */
     private readonly apply: () => Promise<void>,
   ) {}
 
   /** Waits briefly for a first response, so that a machine that missed a change does not start with old settings. */
   async start(): Promise<void> {
-    const { clock, cleanups } = this.life;
+    const { clock, cleanups } = this.context;
     cleanups.push(() => {
       this.#isStopped = true;
     });
@@ -35,13 +35,13 @@ export class SettingsFollower {
   }
 
   status(): SettingsStatus {
-    const fleet = this.folder.read();
+    const fleet = this.directory.read();
     const processStatus = readProcessStatus(fleet.data);
     const isRestarting = this.#applying > 0;
     const roles = processRoles.filter((role) => role !== 'gateway' || servesApi(fleet));
     const pending = roles.filter((role) => isRestarting || !processStatus.ready.includes(role));
     return {
-      settings: this.folder.readSettings(),
+      settings: this.directory.readSettings(),
       era: fleet.era ?? 0,
       knownFlags: [...settingCatalog().keys()],
       pending: Object.fromEntries(pending.map((role) => [role, processStatus.last[role] ?? 'no output'])),
@@ -51,12 +51,12 @@ export class SettingsFollower {
 
   /** Stores settings from another control-plane node if they are newer. Returns before the processes have restarted. */
   accept(settings: FleetSettings): void {
-    if (isNewer(settings, this.folder.readSettings())) this.#adopt(settings);
+    if (isNewer(settings, this.directory.readSettings())) this.#adopt(settings);
   }
 
   #adopt(settings: FleetSettings): void {
-    const { logger } = this.life;
-    this.folder.writeSettings(settings);
+    const { logger } = this.context;
+    this.directory.writeSettings(settings);
     logger.info({ revision: settings.revision }, 'applying new settings');
     const unknown = Object.keys({ ...settings.flags, ...settings.machineFlags }).filter(
       (flag) => !settingCatalog().has(flag),
@@ -70,7 +70,7 @@ export class SettingsFollower {
 
   async #keepPolling(): Promise<void> {
     while (!this.#isStopped) {
-      await sleep(this.life.clock, SETTINGS_POLL_MS);
+      await sleep(this.context.clock, SETTINGS_POLL_MS);
       await this.#poll();
     }
   }
@@ -78,27 +78,27 @@ export class SettingsFollower {
   /** Never rejects. */
   async #poll(): Promise<void> {
     try {
-      const fleet = this.folder.read();
+      const fleet = this.directory.read();
       const isControlPlane = localControlPlaneNode(fleet) !== undefined;
       const others = fleet.controlMachines.filter(({ name }) => name !== fleet.machine).map(({ address }) => address);
       if (isControlPlane) await Promise.allSettled(others.map((address) => this.#pollPeer(address, fleet.era ?? 0)));
       else await this.#pollAsWorker(others);
     } catch (error) {
-      this.life.logger.debug({ error: (error as Error).message }, 'failed to fetch the settings');
+      this.context.logger.debug({ error: (error as Error).message }, 'failed to fetch the settings');
     }
   }
 
   /** Settings propagate only from a node whose control plane is ready with them, so a bad change does not spread. */
   async #pollPeer(address: string, ownEra: number): Promise<void> {
-    const { settings, era, pending } = await fetchStatus(this.folder, address);
+    const { settings, era, pending } = await fetchStatus(this.directory, address);
     const isProven = !('host' in pending || 'gateway' in pending);
     if (era === ownEra && isProven && isFleetSettings(settings)) this.accept(settings);
   }
 
   async #pollAsWorker(addresses: readonly string[]): Promise<void> {
     for (const address of addresses) {
-      const theirs = await fetchNodeSettings(this.folder, address).catch(() => undefined);
-      const own = this.folder.readSettings();
+      const theirs = await fetchNodeSettings(this.directory, address).catch(() => undefined);
+      const own = this.directory.readSettings();
       if (!theirs || isOutdated(theirs, own)) continue;
       if (!deepEqual(theirs, own)) this.#adopt(theirs);
       return;

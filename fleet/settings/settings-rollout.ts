@@ -13,7 +13,7 @@ interface RolloutPorts {
   readonly pause: (ms: number) => Promise<void>;
   readonly push: (machine: string, settings: FleetSettings) => Promise<void>;
   readonly status: (machine: string) => Promise<SettingsStatus>;
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
 }
 
 /** Resolves when all `machines` run with `next`. Rejects with the cause and the state that the cluster is left in. */
@@ -25,7 +25,7 @@ export async function rollOut(
 ): Promise<void> {
   const roles = changedFlags(before, next).flatMap((flag) => settingCatalog().get(flag)?.roles ?? []);
   for (const [index, machine] of machines.entries()) {
-    ports.say(`Applying revision ${next.revision} on ${machine} …`);
+    ports.print(`Applying revision ${next.revision} on ${machine} …`);
     const failure = await applyOn(machine, next, roles, ports);
     if (failure === undefined) continue;
     const restored = { ...before, revision: next.revision + 1, changedOn: next.changedOn };

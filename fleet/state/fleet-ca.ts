@@ -64,7 +64,7 @@ function ensureCa(directory: FleetDirectory, days: Lifetimes, ports: Ports): boo
   if (previousPem !== undefined && !needsRenewal(validityOf(previousPem), 'ca', days, ports.clock.now())) return false;
   const keyPem = previousPem === undefined ? undefined : directory.secret('caKey');
   const request = { commonName: 'troupe-fleet-ca', use: 'ca', keyPem, previousPem } as const;
-  const made = issueCertificate(request, days.authority, ports);
+  const made = issueCertificate(request, days.ca, ports);
   directory.writeSecret('caKey', made.keyPem);
   directory.writeSecret('ca', made.certificatePem);
   return true;

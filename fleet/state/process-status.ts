@@ -33,7 +33,7 @@ export class ProcessStatusFile {
   }
 
   /** Records one line of a process's output. */
-  hear(line: string): void {
+  recordLine(line: string): void {
     const [, program = '', message = ''] = statusLinePattern.exec(line) ?? [];
     if (program === '') return;
     const { ready, last, failed = {} } = this.#status;

@@ -11,7 +11,7 @@ const timeoutMs = 30_000;
 const retryMs = 500;
 
 interface EtcdMemberDependencies {
-  readonly folder: FleetDirectory;
+  readonly directory: FleetDirectory;
   readonly fleet: () => Fleet;
   readonly clock: Clock;
 }
@@ -27,8 +27,11 @@ export const toFleetSource = (directory: FleetDirectory, fleet: () => Fleet = ()
  * Adds the machine's etcd member and removes members that are no longer control-plane nodes. Rejects if no quorum
  * accepts the change in time.
  */
-export async function addEtcdMember(machine: string, { folder, fleet, clock }: EtcdMemberDependencies): Promise<void> {
-  const register = createEtcdRegister(toFleetSource(folder, fleet), clock);
+export async function addEtcdMember(
+  machine: string,
+  { directory, fleet, clock }: EtcdMemberDependencies,
+): Promise<void> {
+  const register = createEtcdRegister(toFleetSource(directory, fleet), clock);
   const { controlMachines, ports } = fleet();
   const urlOf = ({ address }: Fleet['controlMachines'][0]) => etcdPeerUrl(address, ports);
   const newMember = urlOf(controlMachines.find(({ name }) => name === machine)!);
@@ -36,8 +39,8 @@ export async function addEtcdMember(machine: string, { folder, fleet, clock }: E
 }
 
 /** Changes the address of this node's etcd member. Idempotent. Rejects if etcd has no quorum. */
-export function moveEtcdMember(address: string, { folder, fleet, clock }: EtcdMemberDependencies): Promise<void> {
-  const register = createEtcdRegister(toFleetSource(folder, fleet), clock);
+export function moveEtcdMember(address: string, { directory, fleet, clock }: EtcdMemberDependencies): Promise<void> {
+  const register = createEtcdRegister(toFleetSource(directory, fleet), clock);
   const { machine, ports } = fleet();
   return retry(clock, () => register.moveMember(machine, etcdPeerUrl(address, ports))).catch((error: Error) => {
     throw new Error(`cannot update the etcd member ${machine}: ${error.message}. Run the command again`);

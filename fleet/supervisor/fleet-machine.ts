@@ -50,40 +50,48 @@ export class FleetMachine {
   #isExcluded = false;
 
   constructor(
-    private readonly folder: FleetDirectory,
+    private readonly directory: FleetDirectory,
     private readonly supervisor: Supervisor,
     private readonly runtime: string | undefined,
-    private readonly life: ProcessContext,
+    private readonly context: ProcessContext,
   ) {
-    this.#fleet = folder.read();
-    this.#machines = localControlPlaneNode(this.#fleet) ? folder.readMachines() : [];
+    this.#fleet = directory.read();
+    this.#machines = localControlPlaneNode(this.#fleet) ? directory.readMachines() : [];
   }
 
   /** Resolves when the machine's processes have been started. */
   async start(): Promise<void> {
-    const { life, folder } = this;
-    life.cleanups.push(async () => {
+    const { context, directory } = this;
+    context.cleanups.push(async () => {
       this.#isStopping = true;
       await this.#queue;
       await this.supervisor.stop();
     });
     if (localControlPlaneNode(this.#fleet)) {
       // A running peer responds immediately, so do not wait long for the others.
-      await Promise.race([this.#checkPeers(), sleep(life.clock, peerResponseMs)]);
+      await Promise.race([this.#checkPeers(), sleep(context.clock, peerResponseMs)]);
       void this.#watchPeers();
     }
-    const settings = new SettingsFollower(folder, life, () => this.#reconcile());
+    const settings = new SettingsFollower(directory, context, () => this.#reconcile());
     await settings.start();
     await this.#reconcile();
-    life.cleanups.push(runDaily(life.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
+    context.cleanups.push(runDaily(context.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
     void this.#watchClockAndAddress();
     if (!localControlPlaneNode(this.#fleet)) return void this.#watchControlPlane();
-    const { clock, logger } = life;
+    const { clock, logger } = context;
     const joined = async () => void (await this.#withRecords((records) => this.#syncRecords(records)));
     const records = <T>(work: (stored: FleetRecords) => Promise<T>) => this.#withRecords(work);
-    this.#joinServer = new JoinServer({ folder, fleet: () => this.#fleet, records, joined, settings, clock, logger });
+    this.#joinServer = new JoinServer({
+      directory,
+      fleet: () => this.#fleet,
+      records,
+      joined,
+      settings,
+      clock,
+      logger,
+    });
     await this.#joinServer.start();
-    life.cleanups.push(() => this.#joinServer?.stop());
+    context.cleanups.push(() => this.#joinServer?.stop());
     void this.#watchRecords();
     void this.#watchKubeconfig();
   }
@@ -92,23 +100,25 @@ export class FleetMachine {
   #reconcile(): Promise<void> {
     return this.#enqueue(async () => {
       const isControlPlane = localControlPlaneNode(this.#fleet) !== undefined;
-      const wasInvalid = isControlPlane && hasInvalidCertificate(this.folder, this.life.clock.now());
-      if (isControlPlane && ensureFleetCertificates(this.folder, this.#fleet, this.life))
+      const wasInvalid = isControlPlane && hasInvalidCertificate(this.directory, this.context.clock.now());
+      if (isControlPlane && ensureFleetCertificates(this.directory, this.#fleet, this.context))
         this.#joinServer?.reloadCertificate();
       this.#joinServer?.feed.notify();
       if (wasInvalid) {
-        this.life.progress.say("This machine's certificate had expired or was not yet valid, and has been renewed.");
+        this.context.progress.print(
+          "This machine's certificate had expired or was not yet valid, and has been renewed.",
+        );
         // The reload command reaches Redis over TLS, which fails while it serves the invalid certificate.
         await this.supervisor.stop();
       }
       if (this.#isExcluded) return this.supervisor.stop();
-      await this.supervisor.run(buildProcessSpecs(this.folder, this.#fleet, this.#machines, this.runtime));
+      await this.supervisor.run(buildProcessSpecs(this.directory, this.#fleet, this.#machines, this.runtime));
     });
   }
 
   #enqueue(work: () => Promise<void>): Promise<void> {
     const next = this.#queue.then(() => (this.#isStopping ? undefined : work()));
-    this.#queue = next.catch((error: Error) => this.life.progress.say(`troupe: ${error.message}`));
+    this.#queue = next.catch((error: Error) => this.context.progress.print(`troupe: ${error.message}`));
     return next;
   }
 
@@ -117,19 +127,19 @@ export class FleetMachine {
    * would then cause a split brain.
    */
   async #checkPeers(): Promise<void> {
-    await queryPeers(this.#fleet, this.folder.secret('ca'), (answers) => {
+    await queryPeers(this.#fleet, this.directory.secret('ca'), (answers) => {
       const by = findExcludingPeer(this.#fleet, answers);
       if (by === undefined || this.#isExcluded) return;
       this.#isExcluded = true;
       const fix = 'no processes will run here until you run `troupe reset` and `troupe join`';
-      this.life.progress.say(`${by} reports that this node is no longer part of the cluster: ${fix}`);
+      this.context.progress.print(`${by} reports that this node is no longer part of the cluster: ${fix}`);
       this.#reconcile().catch(() => {}); // Already logged.
     });
   }
 
   async #watchPeers(): Promise<void> {
     while (!this.#isStopping && !this.#isExcluded) {
-      await sleep(this.life.clock, peerCheckIntervalMs);
+      await sleep(this.context.clock, peerCheckIntervalMs);
       await this.#checkPeers();
     }
   }
@@ -137,34 +147,37 @@ export class FleetMachine {
   /** The node agent is restarted whenever the list of servers changes. Its pods keep running. */
   async #watchControlPlane(): Promise<void> {
     const stop = new AbortController();
-    this.life.cleanups.push(() => stop.abort());
+    this.context.cleanups.push(() => stop.abort());
     while (!stop.signal.aborted) {
       try {
-        await nextControlPlaneChange(this.folder, this.life, stop.signal);
-        this.#fleet = this.folder.read();
+        await nextControlPlaneChange(this.directory, this.context, stop.signal);
+        this.#fleet = this.directory.read();
         await this.#reconcile();
       } catch (error) {
         if (stop.signal.aborted) return;
-        this.life.logger.warn({ error: (error as Error).message }, 'failed to update the list of control-plane nodes');
-        await sleep(this.life.clock, checkEveryMs);
+        this.context.logger.warn(
+          { error: (error as Error).message },
+          'failed to update the list of control-plane nodes',
+        );
+        await sleep(this.context.clock, checkEveryMs);
       }
     }
   }
 
   /** Polls for changes that raise no event: jumps of the machine's clock and a new IP address. */
   async #watchClockAndAddress(): Promise<void> {
-    const { clock, progress, logger } = this.life;
+    const { clock, progress, logger } = this.context;
     let agentAddress = machineAddress();
     for (; !this.#isStopping; await sleep(clock, checkEveryMs)) {
       try {
         const lostAddress = describeLostAddress(this.#fleet);
-        if (lostAddress !== undefined) progress.say(`troupe: ${lostAddress}`);
-        if (localControlPlaneNode(this.#fleet) && hasInvalidCertificate(this.folder, clock.now()))
+        if (lostAddress !== undefined) progress.print(`troupe: ${lostAddress}`);
+        if (localControlPlaneNode(this.#fleet) && hasInvalidCertificate(this.directory, clock.now()))
           await this.#reconcile();
         const address = machineAddress();
         if (address === undefined || address === agentAddress) continue;
         agentAddress = address;
-        progress.say(`This machine's IP address is now ${address}: restarting the node agent.`);
+        progress.print(`This machine's IP address is now ${address}: restarting the node agent.`);
         await this.#enqueue(() => this.supervisor.restart('node'));
       } catch (error) {
         logger.warn({ error: (error as Error).message }, 'failed to check the certificates and the IP address');
@@ -180,8 +193,8 @@ export class FleetMachine {
           await records.waitForChange(version, watchSeconds);
         });
       } catch (error) {
-        this.life.logger.debug({ error: (error as Error).message }, 'failed to watch the machine records');
-        await sleep(this.life.clock, retryMs);
+        this.context.logger.debug({ error: (error as Error).message }, 'failed to watch the machine records');
+        await sleep(this.context.clock, retryMs);
       }
     }
   }
@@ -193,22 +206,22 @@ export class FleetMachine {
   async #watchKubeconfig(): Promise<void> {
     const own = path.join(this.#fleet.data, 'gateway', 'admin.kubeconfig');
     while (!this.#isStopping) {
-      await sleep(this.life.clock, CA_POLL_MS / 2);
+      await sleep(this.context.clock, CA_POLL_MS / 2);
       try {
         if (servesApi(this.#fleet) && existsSync(own)) this.#publishKubeconfig(own);
       } catch (error) {
-        this.life.logger.debug({ error: String(error) }, 'failed to publish the admin kubeconfig');
+        this.context.logger.debug({ error: String(error) }, 'failed to publish the admin kubeconfig');
       }
     }
   }
 
   async #syncRecords(records: FleetRecords): Promise<Versioned<readonly MachineRecord[]>> {
-    if (this.folder.isAuthoritative) {
+    if (this.directory.isAuthoritative) {
       // The failover managers that marked this data no longer exist. New ones would mistake it for the data of another
       // active fleet.
-      await runRedisCommand(this.folder, '127.0.0.1', ['DEL', MARK_KEY]);
+      await runRedisCommand(this.directory, '127.0.0.1', ['DEL', MARK_KEY]);
       await records.setControlMachines(this.#machines.filter(({ address }) => address !== undefined));
-      this.folder.isAuthoritative = false;
+      this.directory.isAuthoritative = false;
     }
     const found = await records.machines();
     if (found.value.length === 0) {
@@ -220,7 +233,7 @@ export class FleetMachine {
     }
     const own = localControlPlaneNode(this.#fleet);
     if (own && found.value.some((member) => isSameMachine(own, member))) await this.#applyRecords(found);
-    else this.life.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
+    else this.context.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
     return found;
   }
 
@@ -232,16 +245,16 @@ export class FleetMachine {
     );
     // Dropping out of failover mode could make this node serve stale data as the primary.
     if (hasFailoverManagers(this.#fleet) && controlMachines.length < this.#fleet.controlMachines.length)
-      return this.life.logger.error(
+      return this.context.logger.error(
         { controlMachines },
         'ignoring the machine records because control-plane nodes are missing from them',
       );
     const primary = storeHost(this.#fleet);
     this.#machines = machines;
-    this.folder.writeMachines(machines);
+    this.directory.writeMachines(machines);
     if (!hasRevision || JSON.stringify(controlMachines) !== JSON.stringify(this.#fleet.controlMachines)) {
       this.#fleet = { ...this.#fleet, controlMachines, revision: Number(version) };
-      this.folder.write(this.#fleet);
+      this.directory.write(this.#fleet);
     }
     await this.#reconcile();
     // Without failover managers, a replica reads the address of its primary only at startup.
@@ -251,7 +264,7 @@ export class FleetMachine {
 
   async #withRecords<T>(work: (records: FleetRecords) => Promise<T>): Promise<T> {
     const data = path.join(this.#fleet.data, 'gateway');
-    const { kubeconfig } = this.folder;
+    const { kubeconfig } = this.directory;
     const isOwn = servesApi(this.#fleet);
     const client = await ClusterClient.connect(isOwn ? { data } : { kubeconfig });
     if (isOwn) this.#publishKubeconfig(path.join(data, 'admin.kubeconfig'));
@@ -271,7 +284,7 @@ export class FleetMachine {
     const { address } = shared ?? localControlPlaneNode(this.#fleet)!;
     const server = `server: https://${hostIn(address)}:${ports.api}`;
     const text = readFileSync(own, 'utf8').replace(/server: https:\S+/, server);
-    const file = this.folder.kubeconfig;
+    const file = this.directory.kubeconfig;
     if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileAtomicSync(file, text, 0o600);
   }
 }

@@ -26,13 +26,13 @@ const reloadDeadlineMs = 10_000;
 export class ProcessLauncher implements Launcher {
   constructor(
     /** Each process has a subdirectory of this directory, named after it. */
-    private readonly folder: string,
+    private readonly directory: string,
     private readonly log: (line: string) => void,
     private readonly onReady: (name: string) => void,
   ) {}
 
   writeFiles({ name, user, files }: ProcessSpec): void {
-    const own = path.join(this.folder, name);
+    const own = path.join(this.directory, name);
     mkdirSync(own, { recursive: true, mode: 0o700 });
     const owner = user === undefined ? undefined : lookupUser(user);
     // The file of a setting that was removed may hold a key.
@@ -60,7 +60,7 @@ export class ProcessLauncher implements Launcher {
     }
     const [command, ...args] = withUser(spec);
     const child = spawn(command!, args, {
-      cwd: path.join(this.folder, spec.name),
+      cwd: path.join(this.directory, spec.name),
       detached: true, // Ctrl-C must reach only this process, which stops the others in order.
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       env: { ...process.env, [READY_FD_VARIABLE]: '3' },

@@ -100,7 +100,7 @@ function natsSpec(directory: FleetDirectory, fleet: Fleet, machines: readonly Ma
 function redisSpec(directory: FleetDirectory, fleet: Fleet, machines: readonly MachineRecord[]): ProcessSpec {
   const own = path.join(fleet.data, 'redis');
   const passwords = { admin: directory.secret('redisAdmin'), replica: directory.secret('redisReplica') };
-  const location = { folder: own, data: own, memoryBytes: Math.floor(totalmem() / memoryShare) };
+  const location = { directory: own, data: own, memoryBytes: Math.floor(totalmem() / memoryShare) };
   const redisCli = `redis-cli --no-auth-warning --user troupe.admin --tls --cacert ${own}/${tlsFiles.ca} -p ${fleet.ports.redis}`;
   // Applies the failover settings to a server that was started before the cluster became highly available.
   const changes = Object.entries(redisSettings).filter(([name]) => /^(repl|min)-/.test(name));

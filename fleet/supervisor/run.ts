@@ -39,13 +39,13 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
     context.cleanups.push(() => removeRunFile(own));
     keepOutputRotated([path.join(data, 'run.log')]);
     const statusFile = new ProcessStatusFile(data);
-    const say = (line: string) => {
-      statusFile.hear(line);
-      context.progress.say(line);
+    const print = (line: string) => {
+      statusFile.recordLine(line);
+      context.progress.print(line);
     };
-    const launcher = new ProcessLauncher(data, say, (name) => statusFile.markReady(name));
-    const supervisor = new Supervisor({ launcher, clock: context.clock, say });
+    const launcher = new ProcessLauncher(data, print, (name) => statusFile.markReady(name));
+    const supervisor = new Supervisor({ launcher, clock: context.clock, print });
     await new FleetMachine(directory, supervisor, runtime, context).start();
-    context.progress.say(`Started the processes of ${machine} in cluster ${cluster}.`);
+    context.progress.print(`Started the processes of ${machine} in cluster ${cluster}.`);
   });
 }

@@ -72,7 +72,7 @@ export function redisUsers({ cluster }: Fleet, machines: readonly MachineRecord[
 
 export interface RedisResources {
   /** The directory that contains the certificate and the ACL file. */
-  readonly folder: string;
+  readonly directory: string;
   readonly data: string;
   readonly memoryBytes: number;
 }
@@ -80,22 +80,22 @@ export interface RedisResources {
 /** The same configuration as in deploy/systemd, plus TLS. */
 export function redisConfig(
   fleet: Fleet,
-  { folder, data, memoryBytes }: RedisResources,
+  { directory, data, memoryBytes }: RedisResources,
   passwords: ServerPasswords,
 ): string {
   const settings: Readonly<Record<string, string>> = {
     bind: '0.0.0.0',
     port: '0',
     'tls-port': String(fleet.ports.redis),
-    'tls-ca-cert-file': `${folder}/${tlsFiles.ca}`,
-    'tls-cert-file': `${folder}/${tlsFiles.certificate}`,
-    'tls-key-file': `${folder}/${tlsFiles.key}`,
+    'tls-ca-cert-file': `${directory}/${tlsFiles.ca}`,
+    'tls-cert-file': `${directory}/${tlsFiles.certificate}`,
+    'tls-key-file': `${directory}/${tlsFiles.key}`,
     // Clients authenticate with passwords.
     'tls-auth-clients': 'no',
     'tls-replication': 'yes',
     'protected-mode': 'no',
     dir: data,
-    aclfile: `${folder}/users.acl`,
+    aclfile: `${directory}/users.acl`,
     'auto-aof-rewrite-percentage': '100',
     'auto-aof-rewrite-min-size': '256mb',
     maxmemory: String(memoryBytes),

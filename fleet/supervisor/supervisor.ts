@@ -41,7 +41,7 @@ const stopDeadlineMs = 35_000;
 interface Ports {
   readonly launcher: Launcher;
   readonly clock: Clock;
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
 }
 
 export class Supervisor {
@@ -90,10 +90,10 @@ class SupervisedProcess {
     const before = this.spec;
     this.spec = spec;
     if (isSame(before, spec)) return;
-    const { launcher, say } = this.ports;
+    const { launcher, print } = this.ports;
     if (this.#running && spec.reload && isSame({ ...before, files: spec.files }, spec)) {
       launcher.writeFiles(spec);
-      return this.#running.reload(spec).catch((error: Error) => say(`${spec.name}: ${error.message}`));
+      return this.#running.reload(spec).catch((error: Error) => print(`${spec.name}: ${error.message}`));
     }
     await this.restart();
   }
@@ -115,7 +115,7 @@ class SupervisedProcess {
   }
 
   #start(): void {
-    const { launcher, clock, say } = this.ports;
+    const { launcher, clock, print } = this.ports;
     const running = launcher.start(this.spec);
     const startedMs = clock.monotonic();
     this.#running = running;
@@ -124,7 +124,7 @@ class SupervisedProcess {
       this.#running = undefined;
       if (clock.monotonic() - startedMs >= stableRunMs) this.#backOff.reset();
       const delayMs = this.#backOff.next();
-      say(`${this.spec.name} exited (${exit}); restarting in ${delayMs / 1000} s`);
+      print(`${this.spec.name} exited (${exit}); restarting in ${delayMs / 1000} s`);
       this.#restartTimer = clock.after(delayMs, () => this.#start());
     });
   }

@@ -13,9 +13,9 @@ export async function finishUpgrade(options: StoreOptions): Promise<string> {
     const before = await store.inUse();
     if (before >= release.format) return `already uses storage format ${before}: there is nothing to finish`;
     const machines = access.fleet?.controlMachines.map(({ name }) => name) ?? [];
-    const problem = findUpgradeBlocker(release.format, await store.users(), machines);
+    const problem = findUpgradeBlocker(release.format, await store.clients(), machines);
     if (problem !== undefined) throw new Error(`cannot finish the upgrade from storage format ${before}: ${problem}`);
-    await store.raiseTo(release.format);
+    await store.upgradeTo(release.format);
     return `now uses storage format ${release.format}. To return to a version that supports only format ${before}, you must restore a backup`;
   });
   return `Cluster ${access.cluster} ${outcome}.\n`;

@@ -36,7 +36,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   if (to === undefined || selection === undefined)
     throw new Error(`cannot roll back: ${fleet.machine} has no previous version`);
   const from = selection.current;
-  if (to === from) return progress.say(`${fleet.machine} already runs ${from}.`);
+  if (to === from) return progress.print(`${fleet.machine} already runs ${from}.`);
   const { flags } = settingsInEffect(directory, fleet, localControlPlaneNode(fleet) ? directory.readMachines() : []);
   const unknown = unsupportedFlags(flags, fleet, versions.knownFlagsOf(to));
   // A setting that its process persists cannot be unset, so rejecting it would block rollback permanently.
@@ -45,7 +45,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
     throw new Error(
       `no changes were made: version ${to} would ignore ${ignored.join(', ')}. Remove these with \`${commandLine('settings', ['unset'])}\` first`,
     );
-  if (unknown.length > 0) progress.say(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
+  if (unknown.length > 0) progress.print(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
   if (localControlPlaneNode(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
   if (localControlPlaneNode(fleet) && hasFailoverManagers(fleet)) await handOver(fleet.machine, options);
   const run = async (choose: () => void) => {
@@ -60,7 +60,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
       `rolled ${fleet.machine} back to ${from}, because ${to} failed to start: ${(error as Error).message}`,
     );
   }
-  progress.say(
+  progress.print(
     `${fleet.machine} runs ${to}. Repeat this on each remaining machine, one at a time.\n\`${commandLine('upgrade', ['back'])}\` returns to ${from}, until \`${commandLine('upgrade', ['finish'])}\` switches the cluster to a newer storage format.`,
   );
 }

@@ -22,7 +22,7 @@ const TYPES = [
 ];
 
 interface Renewal {
-  readonly begunMs: number;
+  readonly startedMs: number;
   readonly over: Promise<void>;
 }
 
@@ -49,26 +49,26 @@ export class AccessLease {
   }
 
   /** Resolves when all leases that began before the call have expired. */
-  outlasted(): Promise<void> {
+  waitForExpiry(): Promise<void> {
     return sleep(this.clock, LEASE_MS);
   }
 
   #renewalWithin(usefulMs: number, nowMs: number): Renewal {
-    if (!this.#renewal || nowMs - this.#renewal.begunMs >= usefulMs)
-      this.#renewal = { begunMs: nowMs, over: this.#renew(nowMs) };
+    if (!this.#renewal || nowMs - this.#renewal.startedMs >= usefulMs)
+      this.#renewal = { startedMs: nowMs, over: this.#renew(nowMs) };
     return this.#renewal;
   }
 
-  #renew(begunMs: number): Promise<void> {
+  #renew(startedMs: number): Promise<void> {
     return new Promise((resolve) => {
       const giveUp = () => {
-        if (this.#sinceMs < begunMs) this.#unavailableUntilMs = this.clock.monotonic() + 2 * TIMEOUT_MS;
+        if (this.#sinceMs < startedMs) this.#unavailableUntilMs = this.clock.monotonic() + 2 * TIMEOUT_MS;
         resolve();
       };
       const patience = this.clock.after(TIMEOUT_MS, giveUp);
       const confirmed = () => {
         patience.cancel();
-        this.#sinceMs = Math.max(this.#sinceMs, begunMs);
+        this.#sinceMs = Math.max(this.#sinceMs, startedMs);
         this.#unavailableUntilMs = Number.NEGATIVE_INFINITY;
         resolve();
       };

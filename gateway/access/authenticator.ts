@@ -15,7 +15,7 @@ export class Authenticator {
 
   constructor(
     private readonly tokens: TokenVerifier | undefined,
-    private readonly validity?: Pick<CertificateValidity, 'isGood'>,
+    private readonly validity?: Pick<CertificateValidity, 'isValid'>,
   ) {}
 
   /** Synchronous fast path: returns the user of a connection whose certificate was already authenticated. */
@@ -40,7 +40,7 @@ export class Authenticator {
   }
 
   #isValid(identity: User): boolean {
-    return this.validity?.isGood(identity) ?? true;
+    return this.validity?.isValid(identity) ?? true;
   }
 }
 

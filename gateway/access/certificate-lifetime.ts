@@ -8,8 +8,8 @@ import { type CertificateAndKey, type CertificateRequest, makeCertificate } from
 export interface Lifetimes {
   readonly leaf: number;
   readonly renewLeaf: number;
-  readonly authority: number;
-  readonly renewAuthority: number;
+  readonly ca: number;
+  readonly renewCa: number;
 }
 
 /**
@@ -17,8 +17,8 @@ export interface Lifetimes {
  * time to copy a new kubeconfig. The CA outlives them.
  */
 export function lifetimesOf(years = 1): Lifetimes {
-  const authority = Math.max(10, 2 * years) * 365;
-  return { leaf: years * 365, renewLeaf: years * 120, authority, renewAuthority: authority / 2 };
+  const ca = Math.max(10, 2 * years) * 365;
+  return { leaf: years * 365, renewLeaf: years * 120, ca, renewCa: ca / 2 };
 }
 
 const HOUR_MS = 3_600_000;
@@ -44,7 +44,7 @@ export const isValidAt = ({ notBeforeMs, notAfterMs }: Validity, nowMs: number):
 export function needsRenewal(validity: Validity, kind: 'ca' | 'leaf', days: Lifetimes, nowMs: number): boolean {
   if (!isValidAt(validity, nowMs)) return true;
   const leftDays = (validity.notAfterMs - nowMs) / DAY_MS;
-  return kind === 'ca' ? leftDays < days.renewAuthority : leftDays < days.renewLeaf || leftDays > days.leaf + 1;
+  return kind === 'ca' ? leftDays < days.renewCa : leftDays < days.renewLeaf || leftDays > days.leaf + 1;
 }
 
 interface IssueRequest extends Omit<CertificateRequest, 'notBeforeMs' | 'notAfterMs' | 'serial'> {

@@ -15,7 +15,7 @@ export class CertificateValidity {
     private readonly caches: Pick<ResourceCaches, 'loaded'>,
   ) {}
 
-  isGood({ name, groups, certificate }: User): boolean {
+  isValid({ name, groups, certificate }: User): boolean {
     if (!certificate) return true;
     if (this.clock.now() >= certificate.untilMs) return false;
     this.#check();

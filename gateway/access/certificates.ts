@@ -22,14 +22,14 @@ import {
 import { firstPemOf, type StoredCa, clientSigner } from './stored-ca.js';
 
 /** The record methods of a SnapshotStore. */
-export type RecordStore = Pick<SnapshotStore, 'getRecord' | 'putRecord' | 'keepRecord'>;
+export type RecordStore = Pick<SnapshotStore, 'getRecord' | 'putRecord' | 'putRecordIfAbsent'>;
 
 export interface ClusterCertificates {
   readonly ca: StoredCa;
   readonly server: CertificateAndKey;
   readonly admin: CertificateAndKey;
   /** The same certificates, with those replaced that are due for renewal. */
-  renewed(): Promise<ClusterCertificates>;
+  renew(): Promise<ClusterCertificates>;
 }
 
 export interface ServerNames {
@@ -43,7 +43,7 @@ interface StoredCertificateSpec {
   /** Which lifetime applies. */
   readonly kind: 'ca' | 'leaf';
   /** Receives the stored certificate, if there is one. */
-  readonly make: (stored: CertificateAndKey | undefined) => CertificateAndKey;
+  readonly create: (stored: CertificateAndKey | undefined) => CertificateAndKey;
   readonly fits?: (certificate: X509Certificate) => boolean;
 }
 
@@ -94,15 +94,15 @@ export class Certificates {
     const { leaf } = this.#days;
     const server = await this.#ensureStored('server', {
       kind: 'leaf',
-      make: (stored) => this.#make({ commonName: 'troupe-apiserver', use: 'server', ...names }, leaf, ca, stored),
+      create: (stored) => this.#create({ commonName: 'troupe-apiserver', use: 'server', ...names }, leaf, ca, stored),
       fits: (certificate) => isIssuedBy(certificate, ca) && covers(certificate, names),
     });
     const admin = await this.#ensureStored('admin', {
       kind: 'leaf',
-      make: (stored) => this.#make(ADMIN, leaf, clientSigner(ca), stored),
+      create: (stored) => this.#create(ADMIN, leaf, clientSigner(ca), stored),
       fits: (certificate) => isIssuedBy(certificate, clientSigner(ca)),
     });
-    return { ca, server, admin, renewed: () => this.ensure(names) };
+    return { ca, server, admin, renew: () => this.ensure(names) };
   }
 
   /** The front proxy has a CA that signs nothing else, because any certificate from it can act as any user. */
@@ -110,7 +110,7 @@ export class Certificates {
     const ca = await this.#requireCa('front-proxy-ca', 'front-proxy-ca');
     const client = await this.#ensureStored('front-proxy-client', {
       kind: 'ca', // It lasts as long as its CA.
-      make: (stored) => this.#make({ commonName: FRONT_PROXY_USER, use: 'client' }, this.#days.authority, ca, stored),
+      create: (stored) => this.#create({ commonName: FRONT_PROXY_USER, use: 'client' }, this.#days.ca, ca, stored),
       fits: (certificate) => isIssuedBy(certificate, ca),
     });
     return { caPem: ca.certificatePem, ...client };
@@ -121,7 +121,7 @@ export class Certificates {
     request: Pick<CertificateRequest, 'commonName' | 'organizations' | 'dnsNames' | 'addresses' | 'use'>,
   ): CertificateAndKey {
     if (!this.#ca) throw new Error('the CA is not loaded yet: call ensure first');
-    return this.#make(request, this.#days.leaf, request.use === 'client' ? clientSigner(this.#ca) : this.#ca);
+    return this.#create(request, this.#days.leaf, request.use === 'client' ? clientSigner(this.#ca) : this.#ca);
   }
 
   /** The user becomes the common name, and the groups become the organizations. */
@@ -129,7 +129,7 @@ export class Certificates {
     return this.issue({ commonName: user, organizations: groups, use: 'client' });
   }
 
-  #make(
+  #create(
     request: Omit<CertificateRequest, 'notBeforeMs' | 'notAfterMs' | 'serial'>,
     days: number,
     issuer?: CertificateAndKey,
@@ -143,25 +143,25 @@ export class Certificates {
   #requireCa(name: string, commonName: string): Promise<StoredCa> {
     return this.#ensureStored(name, {
       kind: 'ca',
-      make: (stored) => ({
+      create: (stored) => ({
         ...(stored && { ...stored, firstPem: firstPemOf(stored) }),
-        ...this.#make({ commonName, use: 'ca', keyPem: stored?.keyPem }, this.#days.authority, undefined, stored),
+        ...this.#create({ commonName, use: 'ca', keyPem: stored?.keyPem }, this.#days.ca, undefined, stored),
       }),
     });
   }
 
   async #ensureStored(
     name: string,
-    { kind, make, fits = () => true }: StoredCertificateSpec,
+    { kind, create, fits = () => true }: StoredCertificateSpec,
   ): Promise<CertificateAndKey> {
     const record = `certificates/${name}`;
     const bytes = await this.records.getRecord(record);
-    if (!bytes) return readBack(await this.records.keepRecord(record, written(make(undefined))));
+    if (!bytes) return readBack(await this.records.putRecordIfAbsent(record, written(create(undefined))));
     const stored = readBack(bytes);
     const isFitting = fits(new X509Certificate(stored.certificatePem));
     const validity = validityOf(stored.certificatePem);
     if (isFitting && !needsRenewal(validity, kind, this.#days, this.clock.now())) return stored;
-    const made = make(stored);
+    const made = create(stored);
     try {
       await this.records.putRecord(record, written(made));
     } catch (error) {

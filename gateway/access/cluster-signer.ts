@@ -59,20 +59,21 @@ function usesOf(usages: readonly string[]): Buffer | undefined {
 }
 
 export class ClusterSigner {
-  readonly #endMs: number;
+  readonly #caExpiresAtMs: number;
 
   constructor(
     private readonly ca: CertificateAndKey,
     private readonly clock: Pick<Clock, 'now'>,
     private readonly random: Pick<Random, 'bytes'>,
   ) {
-    this.#endMs = Date.parse(new X509Certificate(ca.certificatePem).validTo);
+    this.#caExpiresAtMs = Date.parse(new X509Certificate(ca.certificatePem).validTo);
   }
 
   /** Returns a PEM certificate. Its lifetime is clamped to between ten minutes and a year, and to the CA's expiry. */
   sign(request: RequestedCertificate, usages: readonly string[], expirationSeconds?: number): string {
     const nowMs = this.clock.now();
-    if (nowMs >= this.#endMs) throw new Error("the cluster's CA has expired: restart the control plane to renew it");
+    if (nowMs >= this.#caExpiresAtMs)
+      throw new Error("the cluster's CA has expired: restart the control plane to renew it");
     const requestedMs = (expirationSeconds ?? Number.POSITIVE_INFINITY) * 1000;
     const lifetimeMs = Math.min(Math.max(requestedMs, LIFETIME_MS.min), LIFETIME_MS.max);
     const endMs = nowMs + lifetimeMs - (lifetimeMs < SHORT_MS ? 0 : BACKDATED_MS);
@@ -85,7 +86,7 @@ export class ClusterSigner {
         ),
         publicKey: createPublicKey({ key: Buffer.from(request.publicKey), format: 'der', type: 'spki' }),
         notBeforeMs: nowMs - BACKDATED_MS,
-        notAfterMs: Math.min(endMs, this.#endMs),
+        notAfterMs: Math.min(endMs, this.#caExpiresAtMs),
         serial: this.random.bytes(16),
         keyUses: usesOf(usages),
         purposes,

@@ -7,41 +7,41 @@ import type { User } from './user.js';
 
 export class LazyRoles implements Authorizer {
   #areLoaded = false;
-  readonly #made: Promise<void>;
-  #end!: () => void;
+  readonly #created: Promise<void>;
+  #resolveCreated!: () => void;
 
-  constructor(private readonly rights: Authorizer) {
-    this.#made = new Promise((resolve) => (this.#end = resolve));
+  constructor(private readonly authorizer: Authorizer) {
+    this.#created = new Promise((resolve) => (this.#resolveCreated = resolve));
   }
 
-  get areThere(): boolean {
+  get areLoaded(): boolean {
     return this.#areLoaded;
   }
 
   /** Releases the waiting requests, even if the roles could not be created. */
-  made(arePresent: boolean): void {
+  markCreated(arePresent: boolean): void {
     this.#areLoaded = arePresent;
-    this.#end();
+    this.#resolveCreated();
   }
 
   authorize(attributes: AccessAttributes): AccessDecision | Promise<AccessDecision> {
-    const decision = this.rights.authorize(attributes);
+    const decision = this.authorizer.authorize(attributes);
     if (this.#areLoaded) return decision;
-    return this.#orLater(decision, attributes);
+    return this.#retryOnceLoaded(decision, attributes);
   }
 
   async rulesFor(user: User, namespace: string): Promise<AccessRules> {
-    await this.#made;
-    return this.rights.rulesFor(user, namespace);
+    await this.#created;
+    return this.authorizer.rulesFor(user, namespace);
   }
 
-  async #orLater(
+  async #retryOnceLoaded(
     decision: AccessDecision | Promise<AccessDecision>,
     attributes: AccessAttributes,
   ): Promise<AccessDecision> {
     const now = await decision;
     if (now.allowed) return now;
-    await this.#made;
-    return this.rights.authorize(attributes);
+    await this.#created;
+    return this.authorizer.authorize(attributes);
   }
 }

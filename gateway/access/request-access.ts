@@ -30,7 +30,7 @@ export class RequestAccess {
   async userOf(request: ApiRequest): Promise<User> {
     const user = (await this.authenticator.authenticate(request)) ?? this.#anonymousOf(request);
     if (!user) throw new UnauthorizedError();
-    if (request.audit) await request.audit.authenticated(user);
+    if (request.audit) await request.audit.recordUser(user);
     if (!isImpersonating(request)) return user;
     const wanted = parseImpersonation(request);
     if (!wanted) return user;
@@ -60,6 +60,6 @@ export class RequestAccess {
 }
 
 function assertAllowed(decision: AccessDecision, attributes: AccessAttributes, audit?: RequestAudit): void {
-  audit?.decided(decision);
+  audit?.recordDecision(decision);
   if (!decision.allowed) throw denialError(decision, attributes);
 }

@@ -30,7 +30,7 @@ export interface Claims {
 }
 
 /**
- * `api` supplies the issuer and the API's audiences. `told` is the expiry reported to the client, which may be earlier
+ * `api` supplies the issuer and the API's audiences. `reportedExpiry` is the expiry reported to the client, which may be earlier
  * than `exp`. Times are in seconds.
  */
 export function claimsFor(
@@ -38,17 +38,17 @@ export function claimsFor(
   issuedAt: number,
   jti: string,
   api: Pick<TokenIssuer, 'issuer' | 'audiences' | 'secondsMax'>,
-): { readonly claims: Claims; readonly told: number } {
+): { readonly claims: Claims; readonly reportedExpiry: number } {
   const { expirationSeconds = SECONDS_DEFAULT } = subject;
   const seconds = Math.min(expirationSeconds, api.secondsMax ?? expirationSeconds);
   const audiences = subject.audiences?.length ? subject.audiences : [api.issuer];
-  const told = issuedAt + seconds;
+  const reportedExpiry = issuedAt + seconds;
   const isUnrequested =
     pod !== undefined && seconds === UNASKED_SECONDS && audiences.every((name) => api.audiences.includes(name));
-  const bound = { pod, secret, node, warnafter: isUnrequested ? told : undefined };
+  const bound = { pod, secret, node, warnafter: isUnrequested ? reportedExpiry : undefined };
   const claims = {
     aud: audiences,
-    exp: isUnrequested ? issuedAt + EXTENDED_SECONDS : told,
+    exp: isUnrequested ? issuedAt + EXTENDED_SECONDS : reportedExpiry,
     iat: issuedAt,
     iss: api.issuer,
     jti,
@@ -56,7 +56,7 @@ export function claimsFor(
     nbf: issuedAt,
     sub: `system:serviceaccount:${namespace}:${serviceAccount.name}`,
   };
-  return { claims, told };
+  return { claims, reportedExpiry };
 }
 
 /** The token's credential ID, as it appears in the audit log. */

@@ -62,7 +62,7 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
     own: KeyObject,
     private readonly clock: Clock,
     private readonly random: Random,
-    private readonly stillThere: BoundObjectCheck,
+    private readonly checkBoundObject: BoundObjectCheck,
     { issuers, signer = own, verifiers = [createPublicKey(own)], keysUrl, secondsMax }: TokenRules = { issuers: [] },
   ) {
     this.audiences = [...new Set([...issuers, ISSUER])];
@@ -87,26 +87,26 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
     stillExists: BoundObjectCheck,
     rules?: TokenRules,
   ): Promise<ServiceAccountTokens> {
-    const key = (await records.getRecord(RECORD)) ?? (await records.keepRecord(RECORD, newKey()));
+    const key = (await records.getRecord(RECORD)) ?? (await records.putRecordIfAbsent(RECORD, newKey()));
     return new ServiceAccountTokens(createPrivateKey(Buffer.from(key)), clock, random, stillExists, rules);
   }
 
   issue(subject: TokenSubject): ReturnType<TokenIssuer['issue']> {
-    if (subject.isLasting) {
-      const token = this.#signed(legacyClaims(subject));
+    if (subject.isLegacy) {
+      const token = this.#signToken(legacyClaims(subject));
       return { token, expiresAtMs: Number.POSITIVE_INFINITY, audiences: this.audiences, credential: '' };
     }
     const issuedAt = Math.floor(this.clock.now() / 1000);
-    const { claims, told } = claimsFor(subject, issuedAt, this.random.uuid(), this);
+    const { claims, reportedExpiry } = claimsFor(subject, issuedAt, this.random.uuid(), this);
     return {
-      token: this.#signed(claims),
-      expiresAtMs: told * 1000,
+      token: this.#signToken(claims),
+      expiresAtMs: reportedExpiry * 1000,
       audiences: claims.aud,
       credential: credentialOf(claims),
     };
   }
 
-  #signed(claims: object): string {
+  #signToken(claims: object): string {
     const text = `${this.#header}.${encode(claims)}`;
     const signature = sign(this.#algorithm.hash, Buffer.from(text), { key: this.#signer, dsaEncoding: 'ieee-p1363' });
     return `${text}.${signature.toString('base64url')}`;
@@ -134,7 +134,7 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
       // In a pod-bound token the node claim is informational, so the node need not exist.
       if (!object || (claim === 'node' && bound.pod)) continue;
       const objectNamespace = claim === 'node' ? undefined : namespace;
-      if (!(await this.stillThere(TYPES[claim], objectNamespace, object.name, object.uid ?? ''))) return false;
+      if (!(await this.checkBoundObject(TYPES[claim], objectNamespace, object.name, object.uid ?? ''))) return false;
     }
     return true;
   }

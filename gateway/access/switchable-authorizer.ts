@@ -41,7 +41,7 @@ export class SwitchableAuthorizer implements Authorizer {
   }
 
   /** Whether authorization is enforced. Also true while the cluster is being created. */
-  get areOn(): boolean {
+  get isEnforcing(): boolean {
     return this.#switch?.get(ENFORCED.namespace)?.isOn ?? true;
   }
 
@@ -52,15 +52,15 @@ export class SwitchableAuthorizer implements Authorizer {
   }
 
   #inEffect(decision: AccessDecision, attributes: AccessAttributes): AccessDecision {
-    if (decision.allowed || this.areOn) return decision;
+    if (decision.allowed || this.isEnforcing) return decision;
     const open = this.#open.authorize(attributes);
     if (open.allowed && !attributes.isQuestion)
-      this.#denials?.note({ who: attributes.user.name, what: describeRequest(attributes), why: 'no role allows it' });
+      this.#denials?.record({ who: attributes.user.name, what: describeRequest(attributes), why: 'no role allows it' });
     return open;
   }
 
   rulesFor(user: User, namespace: string): AccessRules | Promise<AccessRules> {
-    return (this.areOn ? this.rules : this.#open).rulesFor(user, namespace);
+    return (this.isEnforcing ? this.rules : this.#open).rulesFor(user, namespace);
   }
 }
 

@@ -24,7 +24,7 @@ export class TrustedProxies {
 
   constructor(private readonly rules: ProxyRules) {}
 
-  get authorities(): readonly X509Certificate[] {
+  get cas(): readonly X509Certificate[] {
     return this.#cas;
   }
 
@@ -70,14 +70,14 @@ export class TrustedProxies {
   }
 
   /** Removes the identity headers, which the API no longer needs. */
-  dropNames(headers: Record<string, unknown>): void {
+  removeIdentityHeaders(headers: Record<string, unknown>): void {
     removeIdentityHeaders(this.rules.headers, headers);
   }
 }
 
 /** The peer of a connection whose certificate is not a user certificate. */
 export class ProxyClient {
-  #judgedBy: readonly X509Certificate[] | undefined;
+  #verifiedAgainst: readonly X509Certificate[] | undefined;
   #isTrusted = false;
 
   constructor(
@@ -88,11 +88,10 @@ export class ProxyClient {
 
   /** `raw` alternates the names and values of a request's headers. */
   userIn(raw: readonly string[]): User {
-    const { authorities } = this.proxies;
-    if (this.#judgedBy !== authorities) {
-      this.#judgedBy = authorities;
-      this.#isTrusted =
-        this.proxies.isAllowed(this.commonName) && authorities.some((ca) => isSignedBy(this.certificate, ca));
+    const { cas } = this.proxies;
+    if (this.#verifiedAgainst !== cas) {
+      this.#verifiedAgainst = cas;
+      this.#isTrusted = this.proxies.isAllowed(this.commonName) && cas.some((ca) => isSignedBy(this.certificate, ca));
     }
     return this.#isTrusted ? this.proxies.userIn(raw, Date.parse(this.certificate.validTo)) : UNIDENTIFIED;
   }

@@ -69,7 +69,7 @@ export class WebhookAuthorizer implements Authorizer {
       timeoutMs,
     );
     const decision = decisionIn(response);
-    this.#responses.keep(key, decision, decision.allowed ? allowedMs : deniedMs);
+    this.#responses.set(key, decision, decision.allowed ? allowedMs : deniedMs);
     return decision;
   }
 }

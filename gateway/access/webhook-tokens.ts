@@ -16,7 +16,7 @@ const TIMEOUT_MS = 10_000;
 
 export interface TokenReviewRules {
   readonly version: 'v1' | 'v1beta1';
-  readonly keptMs: number;
+  readonly cacheTtlMs: number;
 }
 
 /** A wrapper, so that rejections (`user` is undefined) can be cached too. */
@@ -46,7 +46,7 @@ export class WebhookTokens implements TokenVerifier {
       const apiVersion = `authentication.k8s.io/${this.rules.version}`;
       const review = await this.post({ kind: 'TokenReview', apiVersion, spec: { token } }, TIMEOUT_MS);
       const answer = { user: userIn(review) };
-      this.#responses.keep(question, answer, this.rules.keptMs);
+      this.#responses.set(question, answer, this.rules.cacheTtlMs);
       return answer.user;
     } catch (error) {
       this.#warnings.warn({ error: (error as Error).message }, 'failed to query the token authentication webhook');

@@ -35,17 +35,17 @@ export class Aggregator {
   readonly discovery: RemoteDiscovery;
 
   constructor(
-    private readonly parts: AggregationDependencies,
+    private readonly deps: AggregationDependencies,
     private readonly catalog: KindCatalog,
     clock: Clock,
   ) {
-    this.discovery = new RemoteDiscovery(parts.servers, clock);
-    parts.apis.onChange(() => this.discovery.keepOnly(parts.apis.all));
+    this.discovery = new RemoteDiscovery(deps.servers, clock);
+    deps.apis.onChange(() => this.discovery.retainOnly(deps.apis.all));
   }
 
   /** Returns the aggregated API that serves the target, if any. Called for every request. */
   apiOf(target: string): RemoteApi | undefined {
-    const { apis } = this.parts;
+    const { apis } = this.deps;
     if (apis.size === 0) return undefined;
     const { path } = splitTarget(target);
     const requestedPath = path.startsWith(OPENAPI) ? path.slice(OPENAPI.length) : path;
@@ -60,30 +60,30 @@ export class Aggregator {
 
   /** Returns all local and aggregated versions, in discovery order. */
   versions(): readonly ServedVersion[] {
-    const { apis } = this.parts;
+    const { apis } = this.deps;
     return apis.size === 0 ? this.catalog.groupVersions : servedVersions(this.catalog.groupVersions, apis.all);
   }
 
   onChange(listener: () => void): void {
-    this.parts.apis.onChange(listener);
+    this.deps.apis.onChange(listener);
   }
 
   /** Throws UnavailableApiError, or any other error that occurs before the response starts. */
   async pass(api: RemoteApi, request: ApiRequest, user: User): Promise<ApiResponse> {
-    return this.parts.proxy.pass(await this.#callOf(api, request, user)).catch(toUnavailableApiError);
+    return this.deps.proxy.pass(await this.#callOf(api, request, user)).catch(toUnavailableApiError);
   }
 
   async upgrade(api: RemoteApi, request: ApiRequest, user: User, socket: Duplex, head: Uint8Array): Promise<void> {
-    await this.parts.proxy.upgrade(await this.#callOf(api, request, user), socket, head).catch(toUnavailableApiError);
+    await this.deps.proxy.upgrade(await this.#callOf(api, request, user), socket, head).catch(toUnavailableApiError);
   }
 
   async #callOf(api: RemoteApi, request: ApiRequest, user: User): Promise<ProxyCall> {
     if (!api.isAvailable) throw new UnavailableApiError();
-    const { to, tls } = await this.parts.servers.serverOf(api).catch(() => {
+    const { to, tls } = await this.deps.servers.resolve(api).catch(() => {
       throw new UnavailableApiError();
     });
     const host = `${serverNameOf(api)}:${api.service.port}`;
-    const asker = { ...userHeaders(user), host };
-    return { request, target: { ...to, isTls: true, tls, host }, prefix: '', path: request.target, asker };
+    const identityHeaders = { ...userHeaders(user), host };
+    return { request, target: { ...to, isTls: true, tls, host }, prefix: '', path: request.target, identityHeaders };
   }
 }

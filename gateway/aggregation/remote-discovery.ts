@@ -38,12 +38,12 @@ export class RemoteDiscovery {
   readonly #requests = new Map<string, DiscoveryRequest>();
 
   constructor(
-    private readonly servers: Pick<RemoteServers, 'ask'>,
+    private readonly servers: Pick<RemoteServers, 'request'>,
     private readonly clock: Clock,
   ) {}
 
   /** Drops the cached documents of all other APIs. */
-  keepOnly(apis: readonly RemoteApi[]): void {
+  retainOnly(apis: readonly RemoteApi[]): void {
     const kept = new Set(apis.map(({ apiVersion }) => apiVersion));
     for (const [key, { api }] of this.#requests) if (!kept.has(api.apiVersion)) this.#requests.delete(key);
   }
@@ -92,7 +92,7 @@ export class RemoteDiscovery {
   ): Promise<Answer<T>> {
     try {
       if (!api.isAvailable) throw new Error('unavailable');
-      const { status, body } = await this.servers.ask(api, path, AGGREGATOR);
+      const { status, body } = await this.servers.request(api, path, AGGREGATOR);
       if (status !== 200) throw new Error(`${status}`);
       return { value: read(parseJson(body).value), isFresh: true };
     } catch {

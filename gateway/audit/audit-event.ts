@@ -26,7 +26,7 @@ export interface AuditEvent {
   readonly auditId: string;
   readonly stage: AuditStage;
   readonly target: string;
-  readonly asked: AuditAttributes;
+  readonly attributes: AuditAttributes;
   readonly user: User | undefined;
   readonly impersonated: User | undefined;
   /** The constrained impersonation verb. Absent for legacy impersonation. */
@@ -81,13 +81,13 @@ export function auditLine(event: AuditEvent): string {
     auditID: event.auditId,
     stage: event.stage,
     requestURI: event.target,
-    verb: event.asked.verb,
+    verb: event.attributes.verb,
     user: user ? userInfo(user) : {},
     impersonatedUser: impersonated && userInfo(impersonated),
     authenticationMetadata: constraint ? { impersonationConstraint: constraint } : undefined,
     sourceIPs: sourceIps.length > 0 ? sourceIps : undefined,
     userAgent: userAgent ? truncate(userAgent) : undefined,
-    objectRef: objectRef(event.asked, event.identity),
+    objectRef: objectRef(event.attributes, event.identity),
     responseStatus: status && { metadata: {}, ...status },
   });
   const after = JSON.stringify({

@@ -22,43 +22,43 @@ function auditAttributesOf({ method, target }: ApiRequest): AuditAttributes {
 
 export class AuditedApi implements RequestHandler {
   constructor(
-    private readonly parts: AuditDependencies,
+    private readonly deps: AuditDependencies,
     private readonly api: RequestHandler,
     private readonly remote = '',
   ) {}
 
-  seenFrom(remote: string): RequestHandler {
-    return new AuditedApi(this.parts, this.api, remote);
+  forClient(remote: string): RequestHandler {
+    return new AuditedApi(this.deps, this.api, remote);
   }
 
-  isPassedOn(target: string): boolean {
-    return this.api.isPassedOn?.(target) ?? false;
+  isProxied(target: string): boolean {
+    return this.api.isProxied?.(target) ?? false;
   }
 
   async handle(request: ApiRequest): Promise<ApiResponse> {
-    const audit = this.#begun(request);
+    const audit = this.#beginAudit(request);
     const response = await this.api.handle({ ...request, audit });
     const headers = { ...response.headers, 'audit-id': audit.id };
     if (response.run) return { ...(await auditStream(response, audit)), headers };
-    await audit.answered(response);
+    await audit.responded(response);
     return { ...response, headers };
   }
 
   async upgrade(request: ApiRequest, socket: Duplex, head: Uint8Array): Promise<void> {
-    const audit = this.#begun(request);
+    const audit = this.#beginAudit(request);
     try {
       await this.api.upgrade({ ...request, audit }, socket, head);
     } catch (error) {
-      await audit.answered(errorResponse(error));
+      await audit.responded(errorResponse(error));
       throw error;
     }
     await audit.started({ code: 101 });
-    if (socket.destroyed) await audit.ended();
-    else socket.once('close', () => void audit.ended());
+    if (socket.destroyed) await audit.completed();
+    else socket.once('close', () => void audit.completed());
   }
 
-  #begun(request: ApiRequest): AuditedRequest {
-    return new AuditedRequest(this.parts, request, this.remote, auditIdOf(request.headers), auditAttributesOf(request));
+  #beginAudit(request: ApiRequest): AuditedRequest {
+    return new AuditedRequest(this.deps, request, this.remote, auditIdOf(request.headers), auditAttributesOf(request));
   }
 }
 
@@ -67,7 +67,7 @@ async function auditStream(response: StreamResponse, audit: AuditedRequest): Pro
   return {
     ...response,
     run(sink) {
-      sink.onClose(() => void audit.ended());
+      sink.onClose(() => void audit.completed());
       response.run(sink);
     },
   };

@@ -14,7 +14,7 @@ import type { InternalWrite } from './internal-request.js';
 
 type Arguments<M extends keyof ResourceClient> = Parameters<ResourceClient[M]>;
 
-/** Calls `sends` with the request body if there is something to write. */
+/** Calls `recordAttempt` with the request body if there is something to write. */
 type Writing<W> = (client: ResourceClient, sends: (body: unknown) => void) => Promise<W>;
 
 export class AuditedClient extends ResourceClient {
@@ -22,7 +22,7 @@ export class AuditedClient extends ResourceClient {
 
   /** `clientOf` creates the underlying client. */
   constructor(
-    private readonly parts: AuditDependencies & { readonly kinds: KindCatalog },
+    private readonly deps: AuditDependencies & { readonly kinds: KindCatalog },
     private readonly originator: Originator,
     private readonly clientOf: (originator: Originator) => ResourceClient,
   ) {
@@ -34,11 +34,11 @@ export class AuditedClient extends ResourceClient {
   as(originator: Originator): ResourceClient {
     return originator.class === 'user'
       ? this.clientOf(originator)
-      : new AuditedClient(this.parts, originator, this.clientOf);
+      : new AuditedClient(this.deps, originator, this.clientOf);
   }
 
   by(...args: Arguments<'by'>): ResourceClient {
-    return new AuditedClient(this.parts, this.originator, (originator) => this.clientOf(originator).by(...args));
+    return new AuditedClient(this.deps, this.originator, (originator) => this.clientOf(originator).by(...args));
   }
 
   create(...[type, draft, options]: Arguments<'create'>): Promise<Written> {
@@ -131,11 +131,13 @@ export class AuditedClient extends ResourceClient {
 
   /** Internal types, which the API does not serve, are not audited. */
   #logged<W extends Written | undefined>(write: InternalWrite, act: Writing<W>): Promise<W> {
-    const { parts, originator } = this;
-    const definition = parts.kinds.byType(write.type);
-    const audit = definition && AuditedWrite.ifWanted(parts, originator, write, definition);
-    if (!audit || parts.kinds.versionsOf(write.type).length === 0) return act(this.#plain, () => {});
-    return audit.of(act(this.clientOf({ ...originator, annotate: audit.annotate }), (body) => audit.sends(body)));
+    const { deps, originator } = this;
+    const definition = deps.kinds.byType(write.type);
+    const audit = definition && AuditedWrite.createIfAudited(deps, originator, write, definition);
+    if (!audit || deps.kinds.versionsOf(write.type).length === 0) return act(this.#plain, () => {});
+    return audit.of(
+      act(this.clientOf({ ...originator, annotate: audit.annotate }), (body) => audit.recordAttempt(body)),
+    );
   }
 }
 

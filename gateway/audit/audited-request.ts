@@ -49,18 +49,18 @@ export class AuditedRequest implements RequestAudit {
   #responseObject: string | undefined;
 
   constructor(
-    private readonly parts: AuditDependencies,
+    private readonly deps: AuditDependencies,
     private readonly request: ApiRequest,
     private readonly remote: string,
     readonly id: string,
-    private readonly asked: AuditAttributes,
+    private readonly attributes: AuditAttributes,
   ) {
-    this.#receivedMs = parts.clock.now();
+    this.#receivedMs = deps.clock.now();
   }
 
-  async authenticated(user: User): Promise<void> {
+  async recordUser(user: User): Promise<void> {
     this.#selectRule(user);
-    const staleMs = this.parts.clock.now() - (user.staleAfterMs ?? Number.POSITIVE_INFINITY);
+    const staleMs = this.deps.clock.now() - (user.staleAfterMs ?? Number.POSITIVE_INFINITY);
     if (staleMs > 0)
       this.annotate(
         'authentication.k8s.io/stale-token',
@@ -74,7 +74,7 @@ export class AuditedRequest implements RequestAudit {
     this.#constraint = constraint;
   }
 
-  decided({ allowed, reason }: AccessDecision): void {
+  recordDecision({ allowed, reason }: AccessDecision): void {
     this.annotate('authorization.k8s.io/decision', allowed ? 'allow' : 'forbid');
     this.annotate('authorization.k8s.io/reason', reason);
     const { method, body } = this.request;
@@ -82,7 +82,7 @@ export class AuditedRequest implements RequestAudit {
       this.#requestObject = loggedText(body, this.#rule!.omitManagedFields);
   }
 
-  sent(object: unknown): void {
+  recordRequestObject(object: unknown): void {
     if (!this.#rule || !isJsonObject(object)) return;
     const { metadata } = object;
     if (isJsonObject(metadata)) {
@@ -101,7 +101,7 @@ export class AuditedRequest implements RequestAudit {
     if (level === undefined || this.#isAtLeast(level)) this.#annotations[key] ??= value;
   };
 
-  switched(): void {
+  recordUpgrade(): void {
     void this.started({ code: 101 });
   }
 
@@ -109,23 +109,23 @@ export class AuditedRequest implements RequestAudit {
   async started(status: ResponseStatus): Promise<void> {
     if (this.#status) return;
     this.#status = status;
-    const { verb, subresource } = this.asked;
+    const { verb, subresource } = this.attributes;
     if (verb === 'watch' || LONG_SUBRESOURCES.includes(subresource)) await this.#write('ResponseStarted');
   }
 
   /** Records a complete response. Resolves when its event is written. */
-  async answered(response: BodyResponse): Promise<void> {
+  async responded(response: BodyResponse): Promise<void> {
     if (!this.#isRuleSelected && response.status === 401) return this.#authenticationFailed(response);
-    await this.#judgedLate();
+    await this.#resolveUserLazily();
     if (!this.#rule) return;
     await this.started(statusOf(response));
-    if (this.asked.path === undefined && this.#isAtLeast('RequestResponse'))
+    if (this.attributes.path === undefined && this.#isAtLeast('RequestResponse'))
       this.#responseObject = loggedResponse(response, this.#rule.omitManagedFields);
-    await this.ended();
+    await this.completed();
   }
 
   /** Records the end of the response. */
-  ended(): Promise<void> {
+  completed(): Promise<void> {
     return this.#write('ResponseComplete');
   }
 
@@ -137,16 +137,16 @@ export class AuditedRequest implements RequestAudit {
   }
 
   /** Determines the user of health and version requests, which skip authentication. */
-  async #judgedLate(): Promise<void> {
+  async #resolveUserLazily(): Promise<void> {
     if (this.#isRuleSelected) return;
     const { identity } = this.request;
-    await this.authenticated(identity?.name ? authenticated(identity) : ANONYMOUS);
+    await this.recordUser(identity?.name ? authenticated(identity) : ANONYMOUS);
   }
 
   #selectRule(user: User | undefined): void {
     this.#isRuleSelected = true;
     this.#user = user;
-    const rule = findAuditRule(this.parts.policy, user, this.asked);
+    const rule = findAuditRule(this.deps.policy, user, this.attributes);
     this.#rule = rule?.level === 'None' ? undefined : rule;
   }
 
@@ -162,7 +162,7 @@ export class AuditedRequest implements RequestAudit {
       auditId: this.id,
       stage,
       target: this.request.target,
-      asked: this.asked,
+      attributes: this.attributes,
       user: this.#user,
       impersonated: this.#impersonated,
       constraint: this.#constraint,
@@ -173,9 +173,9 @@ export class AuditedRequest implements RequestAudit {
       requestObject: this.#requestObject,
       responseObject: this.#responseObject,
       receivedMs: this.#receivedMs,
-      stageMs: stage === 'RequestReceived' ? this.#receivedMs : this.parts.clock.now(),
+      stageMs: stage === 'RequestReceived' ? this.#receivedMs : this.deps.clock.now(),
       annotations: this.#annotations,
     });
-    await this.parts.sink.write(line);
+    await this.deps.sink.write(line);
   }
 }

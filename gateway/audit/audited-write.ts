@@ -18,14 +18,14 @@ export class AuditedWrite {
   #request: AuditedRequest | undefined;
 
   private constructor(
-    private readonly parts: AuditDependencies,
+    private readonly deps: AuditDependencies,
     private readonly originator: Originator,
     private readonly write: InternalWrite,
     private readonly definition: KindDefinition,
   ) {}
 
   /** Returns undefined if the policy does not log the write. */
-  static ifWanted(
+  static createIfAudited(
     deps: AuditDependencies,
     originator: Originator,
     write: InternalWrite,
@@ -37,9 +37,9 @@ export class AuditedWrite {
   }
 
   /** Called before each attempt. */
-  sends(body: unknown): void {
-    this.#request ??= this.#begun(body);
-    if (this.write.verb !== 'patch') this.#request.sent(body);
+  recordAttempt(body: unknown): void {
+    this.#request ??= this.#beginAudit(body);
+    if (this.write.verb !== 'patch') this.#request.recordRequestObject(body);
   }
 
   readonly annotate: AuditedRequest['annotate'] = (...annotation) => this.#request?.annotate(...annotation);
@@ -47,24 +47,24 @@ export class AuditedWrite {
   /** Settles like `writing`, after the outcome has been logged. */
   async of<W extends Written | undefined>(writing: Promise<W>): Promise<W> {
     const written = await writing.catch(async (error: unknown) => {
-      await this.#request?.answered(errorResponse(error));
+      await this.#request?.responded(errorResponse(error));
       throw error;
     });
     const isNew = this.write.verb === 'create' || written?.result === 'created';
     // If an attempt was sent but there is no result, it hit a conflict and the retry found nothing to change.
-    await this.#request?.answered(
+    await this.#request?.responded(
       written ? bytesResponse(isNew ? 201 : 200, written.stored.bytes) : bytesResponse(409, []),
     );
     return written;
   }
 
-  #begun(body: unknown): AuditedRequest {
-    const { parts, originator, write, definition } = this;
+  #beginAudit(body: unknown): AuditedRequest {
+    const { deps, originator, write, definition } = this;
     const sent = internalRequest(write, definition, body, originator.fieldManager);
-    const request = new AuditedRequest(parts, sent, '', auditIdOf({}), internalWriteAttributes(write, definition));
+    const request = new AuditedRequest(deps, sent, '', auditIdOf({}), internalWriteAttributes(write, definition));
     // Lines are written in order, so waiting for the final event covers this one too.
-    void request.authenticated(userOf(originator));
-    request.decided({ allowed: true, reason: '' });
+    void request.recordUser(userOf(originator));
+    request.recordDecision({ allowed: true, reason: '' });
     return request;
   }
 }

@@ -35,18 +35,18 @@ export class EventBatches implements AuditSink {
   #waitingChars = 0;
   #timer: Timer | undefined;
   #sending: Promise<void> | undefined;
-  #endPause: (() => void) | undefined;
+  #resume: (() => void) | undefined;
   #isClosed = false;
 
   constructor(
     private readonly limits: BatchLimits,
-    private readonly parts: BatchDependencies,
+    private readonly deps: BatchDependencies,
   ) {}
 
   async write(line: string): Promise<void> {
     const { bufferMax, eventsMax } = this.limits;
     if (this.#waiting.length >= bufferMax || this.#waitingChars + line.length > WAITING_CHARS_MAX)
-      return this.parts.lost(1, new Error('audit buffer queue blocked'));
+      return this.deps.lost(1, new Error('audit buffer queue blocked'));
     this.#waiting.push(line);
     this.#waitingChars += line.length;
     if (this.#waiting.length >= eventsMax) this.#send();
@@ -57,15 +57,15 @@ export class EventBatches implements AuditSink {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
-    this.#endPause?.();
+    this.#resume?.();
     await this.#sending;
     while (this.#waiting.length > 0 && (await this.#isSent(this.#take())));
-    if (this.#waiting.length > 0) this.parts.lost(this.#waiting.length, new Error('audit backend shut down'));
+    if (this.#waiting.length > 0) this.deps.lost(this.#waiting.length, new Error('audit backend shut down'));
   }
 
   #sendLater(): void {
     if (this.#sending || this.#isClosed) return;
-    this.#timer ??= this.parts.clock.after(this.limits.waitMs, () => this.#send());
+    this.#timer ??= this.deps.clock.after(this.limits.waitMs, () => this.#send());
   }
 
   #send(): void {
@@ -100,13 +100,13 @@ export class EventBatches implements AuditSink {
     const body = Buffer.from(`{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[${items}]}`);
     for (let tries = 0; ; tries++) {
       try {
-        await this.parts.post(body, this.#isClosed ? LAST_POST_MS : POST_MS);
+        await this.deps.post(body, this.#isClosed ? LAST_POST_MS : POST_MS);
         return true;
       } catch (error) {
         const pauseMs = PAUSES_MS[tries];
         if (pauseMs !== undefined && !this.#isClosed) await this.#pause(pauseMs);
         else {
-          this.parts.lost(lines.length, error as Error);
+          this.deps.lost(lines.length, error as Error);
           return false;
         }
       }
@@ -115,8 +115,8 @@ export class EventBatches implements AuditSink {
 
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.parts.clock.after(ms, resolve);
-      this.#endPause = () => {
+      const timer = this.deps.clock.after(ms, resolve);
+      this.#resume = () => {
         timer.cancel();
         resolve();
       };

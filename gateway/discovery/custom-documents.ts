@@ -35,7 +35,7 @@ interface Whole {
 
 export class CustomDocuments {
   /** By path. */
-  readonly #made = new Map<string, Made>();
+  readonly #documents = new Map<string, Made>();
   #whole: Whole | undefined;
   #shared: Json | undefined;
 
@@ -57,13 +57,13 @@ export class CustomDocuments {
   document(path: string): OpenApiDocument | undefined {
     const found = this.#groupVersions().find((entry) => pathOf(entry) === path);
     if (!found) {
-      this.#made.delete(path);
+      this.#documents.delete(path);
       return undefined;
     }
-    const made = this.#made.get(path);
+    const made = this.#documents.get(path);
     if (made && isSame(made.kinds, found.kinds)) return made.document;
-    const document = this.#make(found);
-    this.#made.set(path, { kinds: found.kinds, document });
+    const document = this.#build(found);
+    this.#documents.set(path, { kinds: found.kinds, document });
     return document;
   }
 
@@ -96,7 +96,7 @@ export class CustomDocuments {
     return this.catalog.groupVersions.filter(({ kinds }) => kinds.every(({ custom }) => custom));
   }
 
-  #make({ kinds }: GroupVersion): OpenApiDocument {
+  #build({ kinds }: GroupVersion): OpenApiDocument {
     const { paths, definitions } = contentsOf(kinds, 3);
     const schemas = { ...this.#sharedSchemas(), ...definitions };
     const content = Buffer.from(JSON.stringify({ openapi: '3.0.0', info, paths, components: { schemas } }));

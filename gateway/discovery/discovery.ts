@@ -104,7 +104,7 @@ export class Discovery {
 
   async #openApi(request: ApiRequest, path: string, query: Query): Promise<ApiResponse> {
     const document = path.slice('/openapi/v3/'.length);
-    await this.others.offered?.defined(document.split('/')[1] ?? '');
+    await this.others.offered?.ensureDefined(document.split('/')[1] ?? '');
     return openApiV3(request, document, query, this.#documents);
   }
 

@@ -4,7 +4,7 @@ interface Result {
   readonly name: string;
   /** The endpoint that ran it. */
   readonly type: string;
-  isWell: boolean;
+  isHealthy: boolean;
   success: number;
   error: number;
 }
@@ -15,12 +15,12 @@ export class HealthResults {
 
   constructor(private readonly startedMs: number) {}
 
-  observe(name: string, type: string, isWell: boolean): void {
+  observe(name: string, type: string, isHealthy: boolean): void {
     const key = `${type}/${name}`;
-    const result = this.#results.get(key) ?? { name, type, isWell, success: 0, error: 0 };
+    const result = this.#results.get(key) ?? { name, type, isHealthy, success: 0, error: 0 };
     this.#results.set(key, result);
-    result.isWell = isWell;
-    result[isWell ? 'success' : 'error']++;
+    result.isHealthy = isHealthy;
+    result[isHealthy ? 'success' : 'error']++;
   }
 
   text(): string {
@@ -29,7 +29,7 @@ export class HealthResults {
       '# HELP kubernetes_healthcheck Whether a health check passed when it last ran.',
       '# TYPE kubernetes_healthcheck gauge',
       ...results.map(
-        ({ name, type, isWell }) => `kubernetes_healthcheck{name="${name}",type="${type}"} ${Number(isWell)}`,
+        ({ name, type, isHealthy }) => `kubernetes_healthcheck{name="${name}",type="${type}"} ${Number(isHealthy)}`,
       ),
       '# HELP kubernetes_healthchecks_total Number of health check runs by result.',
       '# TYPE kubernetes_healthchecks_total counter',

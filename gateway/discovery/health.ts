@@ -46,7 +46,7 @@ export class HealthChecks {
   }
 
   async answer(endpoint: HealthEndpoint, name: string | undefined, query: Query): Promise<ApiResponse> {
-    if (name !== undefined) return this.#one(name);
+    if (name !== undefined) return this.#checkOne(name);
     const selected = this.#checks.filter((check) => endpoint === 'healthz' || check.endpoints.includes(endpoint));
     const excluded = new Set(query.all('exclude'));
     const results = await Promise.all(selected.map((check) => resultOf(check, excluded.has(check.name))));
@@ -60,7 +60,7 @@ export class HealthChecks {
     return textResponse(isHealthy ? 200 : 500, `${[...lines, verdict].join('\n')}\n`);
   }
 
-  async #one(name: string): Promise<ApiResponse> {
+  async #checkOne(name: string): Promise<ApiResponse> {
     const check = this.#checks.find((candidate) => candidate.name === name);
     if (!check) return textResponse(404, '404 page not found\n');
     const { failure } = await resultOf(check);

@@ -37,7 +37,7 @@ export class FairSeats {
     this.#startWaiting();
   }
 
-  /** A request that starts, immediately or after waiting, must call `leave` exactly once. */
+  /** A request that starts, immediately or after waiting, must call `release` exactly once. */
   enter(request: SeatRequest): SeatDecision {
     const level = this.#levelOf(request);
     if (level.waiting.count === 0 && this.#hasRoom(level, request.seats)) {
@@ -47,13 +47,13 @@ export class FairSeats {
     return this.#wait(level, request);
   }
 
-  leave(request: SeatRequest): void {
+  release(request: SeatRequest): void {
     const level = this.#levelOf(request);
     level.inUse -= request.seats;
     const waiter = this.#waited.size > 0 ? this.#waited.get(request) : undefined;
     if (waiter) {
       this.#waited.delete(request);
-      level.waiting.end(waiter);
+      level.waiting.finish(waiter);
     }
     if (this.#waitingCount > 0) this.#startWaiting();
   }
@@ -94,7 +94,7 @@ export class FairSeats {
   #giveUp(level: Level, waiter: Waiter): void {
     level.waiting.drop(waiter);
     this.#waitingCount--;
-    waiter.request.decided('time-out');
+    waiter.request.onDecided('time-out');
     this.#startWaiting(); // It may have blocked a narrower request.
   }
 
@@ -107,7 +107,7 @@ export class FairSeats {
         if (!next || !this.#hasRoom(level, next.seats)) continue;
         this.#start(level, next);
         hasStarted = true;
-        next.request.decided(undefined);
+        next.request.onDecided(undefined);
       }
     }
   }

@@ -34,10 +34,10 @@ export class Fairness {
   #stored: Promise<readonly [ResourceCache, ResourceCache]> | undefined;
 
   constructor(
-    readonly parts: FairnessDependencies,
+    readonly deps: FairnessDependencies,
     private readonly seatsMax = SEATS_MAX,
   ) {
-    this.seats = new FairSeats(parts.clock);
+    this.seats = new FairSeats(deps.clock);
   }
 
   /** Call once per request. */
@@ -70,7 +70,7 @@ export class Fairness {
   seatsOf(attributes: AccessAttributes, { level }: Flow, query: Query | undefined): number {
     if (!query) return 1;
     const type = attributes.group === '' ? attributes.resource : `${attributes.resource}.${attributes.group}`;
-    const seats = estimateSeats(attributes, query, () => this.parts.caches.loaded(type)?.size ?? 0);
+    const seats = estimateSeats(attributes, query, () => this.deps.caches.loaded(type)?.size ?? 0);
     return seats === 1 ? 1 : Math.min(seats, this.#limits.get(level)?.widest ?? 1);
   }
 
@@ -83,7 +83,7 @@ export class Fairness {
   }
 
   async #follow(): Promise<readonly [ResourceCache, ResourceCache]> {
-    const { caches } = this.parts;
+    const { caches } = this.deps;
     const both = await Promise.all([caches.of(SCHEMAS), caches.of(LEVELS)]);
     for (const cache of both) cache.subscribe(() => (this.#classifier = undefined));
     return both;

@@ -15,7 +15,7 @@ const HELD_MS_MAX = 60_000;
 export class FlowTicket implements SeatRequest {
   seats = 0;
   #flow: Flow | undefined;
-  #who = '';
+  #distinguisher = '';
   #decide: ((rejection: 'time-out' | undefined) => void) | undefined;
 
   constructor(private readonly fairness: Fairness) {}
@@ -25,7 +25,7 @@ export class FlowTicket implements SeatRequest {
   }
 
   get flow(): string {
-    return `${this.#flow!.schema} ${this.#who}`;
+    return `${this.#flow!.schema} ${this.#distinguisher}`;
   }
 
   /** Resolves when the request may start, or returns undefined if it may start now. Throws TooManyWaitingError. */
@@ -36,7 +36,8 @@ export class FlowTicket implements SeatRequest {
     this.#flow = flow;
     if (flow.isExempt) return void flow.count.dispatched++;
     const { distinguisher } = flow;
-    if (distinguisher) this.#who = distinguisher === 'ByUser' ? attributes.user.name : (attributes.namespace ?? '');
+    if (distinguisher)
+      this.#distinguisher = distinguisher === 'ByUser' ? attributes.user.name : (attributes.namespace ?? '');
     const seats = this.fairness.seatsOf(attributes, flow, query);
     this.seats = seats;
     const answer = this.fairness.seats.enter(this);
@@ -45,7 +46,7 @@ export class FlowTicket implements SeatRequest {
     return this.#reject(flow, this.fairness.mayWait(flow) ? 'queue-full' : 'concurrency-limit');
   }
 
-  decided(rejection: 'time-out' | undefined): void {
+  onDecided(rejection: 'time-out' | undefined): void {
     this.#decide?.(rejection);
   }
 
@@ -53,12 +54,12 @@ export class FlowTicket implements SeatRequest {
    * Releases the seats (those of a wide request once it is sent) and adds the classification headers. Exempt requests
    * get no headers, which account for 5% of the cost of a small response.
    */
-  leave(response: ApiResponse): ApiResponse {
+  release(response: ApiResponse): ApiResponse {
     const flow = this.#flow;
     if (!flow || flow.isExempt) return response;
     const flowHeaders = flow.headers;
     if (this.seats <= 1) {
-      if (this.seats === 1) this.fairness.seats.leave(this);
+      if (this.seats === 1) this.fairness.seats.release(this);
       return { ...response, flowHeaders };
     }
     const free = this.#freeOnce();
@@ -80,13 +81,13 @@ export class FlowTicket implements SeatRequest {
 
   /** Frees the seats one turn later, so that other requests can run between two large lists. */
   #freeOnce(): () => void {
-    const { clock, turn } = this.fairness.parts;
+    const { clock, turn } = this.fairness.deps;
     let isFree = false;
     const free = () => {
       if (isFree) return;
       isFree = true;
       timer.cancel();
-      turn.afterThisTurn(() => this.fairness.seats.leave(this));
+      turn.afterThisTurn(() => this.fairness.seats.release(this));
     };
     const timer = clock.after(HELD_MS_MAX, free);
     return free;

@@ -14,7 +14,7 @@ export interface SeatRequest {
   /** At least 1, and at most the level's nominal seats. */
   readonly seats: number;
   /** Called once for a queued request, when it may start or has timed out. */
-  decided(rejection: 'time-out' | undefined): void;
+  onDecided(rejection: 'time-out' | undefined): void;
 }
 
 /** A request that is queued, or is running after being queued. */
@@ -32,7 +32,7 @@ interface Queue {
   /** The seats of its queued and running requests. */
   seats: number;
   /** The queue's virtual time, in seat-milliseconds. An idle queue is advanced to `#servedMs` when it is used again. */
-  hadMs: number;
+  virtualTimeMs: number;
 }
 
 /** As in kube-apiserver: a quarter of the one-minute request timeout. */
@@ -57,7 +57,7 @@ export class WaitingQueues {
     const hand = shuffleShard(flow, queuing.queues, queuing.handSize).map((number) => this.#queue(number));
     const queue = hand.reduce((best, candidate) => (candidate.seats < best.seats ? candidate : best));
     if (queue.waiters.length >= queuing.queueLengthLimit) return undefined;
-    if (queue.waiters.length === 0) queue.hadMs = Math.max(queue.hadMs, this.#servedMs);
+    if (queue.waiters.length === 0) queue.virtualTimeMs = Math.max(queue.virtualTimeMs, this.#servedMs);
     const waiter: Waiter = { request, seats, queue, startedMs: 0 };
     waiter.timer = this.clock.after(WAIT_MS_MAX, () => giveUp(waiter));
     queue.waiters.push(waiter);
@@ -80,14 +80,14 @@ export class WaitingQueues {
   start(waiter: Waiter): void {
     this.#remove(waiter);
     const { queue, seats } = waiter;
-    this.#servedMs = Math.max(this.#servedMs, queue.hadMs);
-    queue.hadMs += seats * GUESSED_MS;
+    this.#servedMs = Math.max(this.#servedMs, queue.virtualTimeMs);
+    queue.virtualTimeMs += seats * GUESSED_MS;
     waiter.startedMs = this.clock.monotonic();
   }
 
-  end({ queue, seats, startedMs }: Waiter): void {
+  finish({ queue, seats, startedMs }: Waiter): void {
     const tookMs = Math.min(Math.max(this.clock.monotonic() - startedMs, 1), CHARGED_MS_MAX);
-    queue.hadMs += seats * (tookMs - GUESSED_MS);
+    queue.virtualTimeMs += seats * (tookMs - GUESSED_MS);
     this.#release(queue, seats);
   }
 
@@ -100,7 +100,7 @@ export class WaitingQueues {
   #queue(number: number): Queue {
     const known = this.#queues.get(number);
     if (known) return known;
-    const queue: Queue = { number, waiters: [], seats: 0, hadMs: 0 };
+    const queue: Queue = { number, waiters: [], seats: 0, virtualTimeMs: 0 };
     this.#queues.set(number, queue);
     return queue;
   }
@@ -116,10 +116,12 @@ export class WaitingQueues {
   /** Deletes an empty queue unless its virtual time is still ahead of the level's. */
   #release(queue: Queue, seats: number): void {
     queue.seats -= seats;
-    if (queue.seats === 0 && queue.hadMs <= this.#servedMs) this.#queues.delete(queue.number);
+    if (queue.seats === 0 && queue.virtualTimeMs <= this.#servedMs) this.#queues.delete(queue.number);
   }
 }
 
 /** Orders by the queues' virtual time, then by the requests' seats. */
 const isBefore = (waiter: Waiter, other: Waiter): boolean =>
-  waiter.queue.hadMs === other.queue.hadMs ? waiter.seats < other.seats : waiter.queue.hadMs < other.queue.hadMs;
+  waiter.queue.virtualTimeMs === other.queue.virtualTimeMs
+    ? waiter.seats < other.seats
+    : waiter.queue.virtualTimeMs < other.queue.virtualTimeMs;

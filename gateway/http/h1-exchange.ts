@@ -35,7 +35,7 @@ function respond(
     return undefined;
   }
   if (target.headersSent) return undefined;
-  const response = largeResponses.admitted(answer);
+  const response = largeResponses.admit(answer);
   const headers: Record<string, string | string[] | number> = {
     'audit-id': auditIdOf(message.headers),
     'cache-control': 'no-cache, private',
@@ -67,7 +67,7 @@ function respond(
 function liveRequest(message: IncomingMessage, target: ServerResponse): LiveRequest {
   const { 'content-length': length = '0', 'transfer-encoding': encoding } = message.headers;
   const body = length === '0' && encoding === undefined ? undefined : message;
-  return { body, onLeft: (fn) => void target.once('close', fn) };
+  return { body, onDisconnect: (fn) => void target.once('close', fn) };
 }
 
 /**

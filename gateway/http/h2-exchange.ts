@@ -53,7 +53,7 @@ function respond(
     return undefined;
   }
   if (stream.headersSent) return undefined;
-  const response = largeResponses.admitted(answer);
+  const response = largeResponses.admit(answer);
   const headers = headersOf(response, request);
   if (response.run) {
     stream.respond(headers);
@@ -80,7 +80,7 @@ function respond(
 }
 
 function liveRequest(stream: ServerHttp2Stream, isWhole: boolean): LiveRequest {
-  return { body: isWhole ? undefined : stream, onLeft: (fn) => void stream.once('close', fn) };
+  return { body: isWhole ? undefined : stream, onDisconnect: (fn) => void stream.once('close', fn) };
 }
 
 /** Never throws. */
@@ -115,7 +115,7 @@ export function exchangeH2(
   if (exceedsBodyLimit(headers['content-length'])) return refuse(stream, headers, tooLargeError());
   const open = overdue.begin(stream);
   readBody(stream, (error, body) => {
-    overdue.end(open);
+    overdue.stop(open);
     if (error) refuse(stream, headers, error);
     else handle(body);
   });

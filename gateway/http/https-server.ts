@@ -78,7 +78,7 @@ const ignore = () => undefined;
 const contextOf = ({ certificatePem, keyPem, caPem, proxies }: TlsFiles): SecureContextOptions => ({
   cert: certificatePem,
   key: keyPem,
-  ca: proxies ? [caPem, ...proxies.authorities.map(String)] : caPem,
+  ca: proxies ? [caPem, ...proxies.cas.map(String)] : caPem,
 });
 
 /** The status lines for errors of Node's HTTP parser. All other errors get a 400. */
@@ -110,7 +110,7 @@ export class HttpsServer {
   constructor(
     private readonly core: RequestHandler,
     tls: TlsFiles,
-    private readonly patience = TIMEOUTS,
+    private readonly timeouts = TIMEOUTS,
     sessionTimeouts = SESSION_TIMEOUTS,
   ) {
     this.#tls = tls;
@@ -204,7 +204,7 @@ export class HttpsServer {
       socket.once('close', () => this.#connections.delete(socket));
     });
     server.on('secureConnection', (socket: TLSSocket) => this.#connected(socket));
-    server.on('session', (session: ServerHttp2Session) => this.#sessionBegan(session));
+    server.on('session', (session: ServerHttp2Session) => this.#handleSession(session));
     server.on('request', (message, response) => {
       const socket = message.socket as TLSSocket;
       const target = response as unknown as ServerResponse;
@@ -234,7 +234,7 @@ export class HttpsServer {
       server.on(event, (_error: Error, socket?: { destroy?(): void }) => socket?.destroy?.());
     server.on('clientError', (error: NodeJS.ErrnoException, socket: Socket) => refuseConnection(socket, error.code));
     Object.assign(server, {
-      ...this.patience,
+      ...this.timeouts,
       maxHeaderSize: HEADERS_BYTES_MAX,
       timeout: 0,
       keepAliveTimeout: 90_000,
@@ -242,7 +242,7 @@ export class HttpsServer {
   }
 
   #coreFor(socket: Pick<Socket, 'remoteAddress'> | undefined): RequestHandler {
-    return this.core.seenFrom?.(socket?.remoteAddress ?? '') ?? this.core;
+    return this.core.forClient?.(socket?.remoteAddress ?? '') ?? this.core;
   }
 
   /** Returns the connection's user or, for an authenticating proxy, the user in the request's headers. */
@@ -250,7 +250,7 @@ export class HttpsServer {
     const known = this.#identities.get(connection);
     const { proxies } = this.#tls;
     if (!proxies) return known as User | undefined;
-    proxies.dropNames(headers);
+    proxies.removeIdentityHeaders(headers);
     return known && 'userIn' in known ? known.userIn(raw) : known;
   }
 
@@ -266,7 +266,7 @@ export class HttpsServer {
     if (identity) this.#identities.set(socket, identity);
   }
 
-  #sessionBegan(session: ServerHttp2Session): void {
+  #handleSession(session: ServerHttp2Session): void {
     this.#sessions.add(session);
     session.on('error', ignore);
     session.on('close', () => this.#sessions.delete(session));

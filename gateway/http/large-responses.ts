@@ -37,7 +37,7 @@ export class LargeResponses {
   }
 
   /** Returns the response, or a 429 if it would exceed the limit on unsent bytes. */
-  admitted(response: ApiResponse): ApiResponse {
+  admit(response: ApiResponse): ApiResponse {
     if (response.run) return response;
     const length = byteLength(response.body);
     if (length <= CHUNK_BYTES || this.#untakenBytes + length <= this.untakenBytesMax) return response;
@@ -56,12 +56,12 @@ export class LargeResponses {
     const gzip = () => createGzip({ level: constants.Z_BEST_SPEED, chunkSize: CHUNK_BYTES });
     await (isGzipped ? pipeline(source, gzip(), target) : pipeline(source, target)).catch(() => undefined);
     this.#untakenBytes -= length;
-    if (taking.waiting) this.#waiting.end(taking.waiting);
+    if (taking.waiting) this.#waiting.stop(taking.waiting);
   }
 
   *#taken(target: Writable, body: Body, taking: Taking): Generator<Uint8Array> {
     for (const chunk of chunksOf(body)) {
-      if (taking.waiting) this.#waiting.end(taking.waiting);
+      if (taking.waiting) this.#waiting.stop(taking.waiting);
       taking.waiting = this.#waiting.begin(target);
       yield chunk;
     }

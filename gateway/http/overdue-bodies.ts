@@ -11,7 +11,7 @@ const LOOKS_MAX = 6;
  */
 export interface OpenBody<Source> {
   readonly source: Source;
-  readonly begun: number;
+  readonly startedAtCheck: number;
   before: OpenBody<Source> | undefined;
   after: OpenBody<Source> | undefined;
   isOpen: boolean;
@@ -25,21 +25,27 @@ export class OverdueBodies<Source extends object> {
 
   constructor(
     private readonly onOverdue: (source: Source) => void,
-    private readonly lookMs = CHECK_INTERVAL_MS,
+    private readonly checkIntervalMs = CHECK_INTERVAL_MS,
   ) {}
 
-  /** Returns the handle to pass to `end`. */
+  /** Returns the handle to pass to `stop`. */
   begin(source: Source): OpenBody<Source> {
-    const body: OpenBody<Source> = { source, begun: this.#checks, before: this.#last, after: undefined, isOpen: true };
+    const body: OpenBody<Source> = {
+      source,
+      startedAtCheck: this.#checks,
+      before: this.#last,
+      after: undefined,
+      isOpen: true,
+    };
     if (this.#last) this.#last.after = body;
     else this.#first = body;
     this.#last = body;
-    this.#timer ??= setInterval(() => this.#check(), this.lookMs).unref();
+    this.#timer ??= setInterval(() => this.#check(), this.checkIntervalMs).unref();
     return body;
   }
 
   /** Idempotent. */
-  end(body: OpenBody<Source>): void {
+  stop(body: OpenBody<Source>): void {
     if (!body.isOpen) return;
     body.isOpen = false;
     const { before, after } = body;
@@ -51,8 +57,8 @@ export class OverdueBodies<Source extends object> {
 
   #check(): void {
     this.#checks++;
-    for (let body = this.#first; body && this.#checks - body.begun > LOOKS_MAX; body = this.#first) {
-      this.end(body);
+    for (let body = this.#first; body && this.#checks - body.startedAtCheck > LOOKS_MAX; body = this.#first) {
+      this.stop(body);
       this.onOverdue(body.source);
     }
     if (this.#first) return;

@@ -15,9 +15,9 @@ let unfinishedBytes = 0;
  * Whether a request is proxied to a pod, service, node or aggregated API. Its body is streamed and has no size limit,
  * since only a few chunks are in memory at a time.
  */
-export const isProxied = (core: Pick<RequestHandler, 'isPassedOn'>, target: string): boolean =>
+export const isProxied = (core: Pick<RequestHandler, 'isProxied'>, target: string): boolean =>
   (target.includes('/proxy') && parseResourcePath(splitTarget(target).path)?.subresource === 'proxy') ||
-  core.isPassedOn?.(target) === true;
+  core.isProxied?.(target) === true;
 
 export type BodyDone = (error: StatusError | undefined, body: Uint8Array | undefined) => void;
 

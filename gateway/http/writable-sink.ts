@@ -3,30 +3,30 @@ import type { Writable } from 'node:stream';
 import type { ResponseSink } from '../api-request.js';
 
 export class WritableSink implements ResponseSink {
-  #isOver = false;
+  #isFinished = false;
   #closeListeners: (() => void)[] = [];
 
   constructor(private readonly stream: Writable) {
-    this.#isOver = stream.destroyed;
-    const over = () => this.#over();
+    this.#isFinished = stream.destroyed;
+    const over = () => this.#handleClosed();
     stream.on('close', over);
     stream.on('error', over);
   }
 
   write(bytes: Uint8Array): boolean {
-    return this.#isOver || this.stream.write(bytes);
+    return this.#isFinished || this.stream.write(bytes);
   }
 
   end(): void {
-    if (this.#isOver) return;
+    if (this.#isFinished) return;
     this.stream.end();
-    this.#over();
+    this.#handleClosed();
   }
 
   abort(): void {
-    if (this.#isOver) return;
+    if (this.#isFinished) return;
     this.stream.destroy();
-    this.#over();
+    this.#handleClosed();
   }
 
   get queuedBytes(): number {
@@ -38,12 +38,12 @@ export class WritableSink implements ResponseSink {
   }
 
   onClose(fn: () => void): void {
-    if (this.#isOver) fn();
+    if (this.#isFinished) fn();
     else this.#closeListeners.push(fn);
   }
 
-  #over(): void {
-    this.#isOver = true;
+  #handleClosed(): void {
+    this.#isFinished = true;
     const listeners = this.#closeListeners;
     this.#closeListeners = [];
     for (const listener of listeners) listener();

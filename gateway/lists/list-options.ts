@@ -71,7 +71,7 @@ function optionsOf(call: ResourceCall, errors: readonly FieldError[]): ListOptio
     continue: query.get('continue'),
     resourceVersion: query.get('resourceVersion'),
     resourceVersionMatch: query.get('resourceVersionMatch'),
-    nowMs: call.parts.clock.now(),
+    nowMs: call.deps.clock.now(),
   };
 }
 

@@ -37,13 +37,13 @@ const STREAMS: Readonly<Record<string, UpgradeSubresource>> = {
 export class NodeServer implements RequestHandler {
   constructor(
     private readonly node: string,
-    private readonly parts: NodeServerDependencies,
+    private readonly deps: NodeServerDependencies,
     private readonly authenticator: Authenticator,
   ) {}
 
   async handle(request: ApiRequest): Promise<ApiResponse> {
     try {
-      const { proxy } = this.parts;
+      const { proxy } = this.deps;
       if (!proxy) throw new NotImplementedError('proxies are not supported by this server');
       const { pathname, search } = urlOf(request);
       await this.#admit(request, pathname);
@@ -51,7 +51,7 @@ export class NodeServer implements RequestHandler {
       return await proxy.pass({ request, target, prefix: '', path: pathname + search });
     } catch (error) {
       if (error instanceof StatusError) return textResponse(error.code, `${error.message}\n`);
-      this.parts.logger.error(
+      this.deps.logger.error(
         { error, node: this.node, target: request.target },
         'request to a node failed unexpectedly',
       );
@@ -65,7 +65,7 @@ export class NodeServer implements RequestHandler {
     const [, what = '', namespace = '', name = '', ...others] = splitPath(pathname);
     const subresource = Object.hasOwn(STREAMS, what) ? STREAMS[what] : undefined;
     if (!subresource) throw new MethodNotAllowedError();
-    const { podStreams } = this.parts;
+    const { podStreams } = this.deps;
     if (!podStreams) throw new NotImplementedError(`${subresource} is not supported by this server`);
     const pod = await this.#podOf(namespace, name);
     const query = queryOf(searchParams, subresource === 'portforward' ? undefined : others.at(-1));
@@ -74,12 +74,12 @@ export class NodeServer implements RequestHandler {
 
   /** Throws UnauthorizedError or ForbiddenError. */
   async #admit(request: ApiRequest, path: string): Promise<User> {
-    await this.parts.accessLease?.held();
+    await this.deps.accessLease?.held();
     const user = await this.authenticator.authenticate(request);
     if (!user) throw new UnauthorizedError();
     const subresources = subresourcesOf(path);
     for (const subresource of subresources) {
-      const { allowed } = await this.parts.authorizer.authorize(accessTo(this.node, subresource, request.method, user));
+      const { allowed } = await this.deps.authorizer.authorize(accessTo(this.node, subresource, request.method, user));
       if (allowed) return user;
     }
     const what = `resource "nodes/${subresources.join(',')}" in API group "" at the cluster scope`;
@@ -89,7 +89,7 @@ export class NodeServer implements RequestHandler {
 
   /** Throws NotFoundError for a pod of another node. */
   async #podOf(namespace: string, name: string): Promise<CacheEntry> {
-    const cache = await this.parts.caches.of('pods');
+    const cache = await this.deps.caches.of('pods');
     await cache.fresh();
     const entry = cache.get(keyOf(namespace, name));
     if (entry && (entry.object as Pod).spec.nodeName === this.node) return entry;

@@ -36,16 +36,16 @@ const isOurs = ({ metadata: { annotations = {} } }: KubeObject): boolean =>
 export class OfferedTypes {
   #defining: Promise<void> | undefined;
 
-  constructor(private readonly parts: OfferedTypesDependencies) {
-    parts.catalog.offer((defined) => this.#missing(defined).flatMap(customKinds));
+  constructor(private readonly deps: OfferedTypesDependencies) {
+    deps.catalog.offer((defined) => this.#missing(defined).flatMap(customKinds));
   }
 
   /**
    * Installs the group's missing CRDs and resolves once they are served. Returns undefined if there is nothing to do.
    */
-  defined(group: string): Promise<void> | undefined {
+  ensureDefined(group: string): Promise<void> | undefined {
     if (group !== gatewayApiNames[0]!.spec.group) return undefined;
-    const { catalog } = this.parts;
+    const { catalog } = this.deps;
     const isComplete = () => this.#missing(catalog.customTypes).length === 0;
     if (!this.#defining && isComplete()) return undefined;
     this.#defining ??= this.#define().finally(() => (this.#defining = undefined));
@@ -59,7 +59,7 @@ export class OfferedTypes {
   }
 
   async #define(): Promise<void> {
-    const { catalog, caches, client, clock } = this.parts;
+    const { catalog, caches, client, clock } = this.deps;
     const { gatewayApiDefinitions } = await import('./gateway-api-definitions.js');
     const missing = new Set(this.#missing(catalog.customTypes).map(({ metadata }) => metadata.name));
     const drafts = gatewayApiDefinitions().filter(({ metadata }) => missing.has(metadata.name));

@@ -24,15 +24,15 @@ export const mayTakeOver = ({ definition }: Pick<ResourceCall, 'definition'>, na
   definition.type === customResourceDefinition.type && isGatewayApiDefinitionName(name);
 
 /** Returns the stored CRD if it is a bundled one without objects, apart from Troupe's own GatewayClass. */
-async function unusedDefinition({ parts }: ResourceCall, name: string): Promise<KubeObject | undefined> {
-  const definitions = await parts.caches.of(customResourceDefinition.type);
+async function unusedDefinition({ deps }: ResourceCall, name: string): Promise<KubeObject | undefined> {
+  const definitions = await deps.caches.of(customResourceDefinition.type);
   await definitions.fresh();
   const entry = definitions.get(name);
   if (!entry || entry.object.metadata.deletionTimestamp) return undefined;
   if (!isBundledDefinition(entry.object, parseManagedFields(readManagedFields(entry.bytes)))) return undefined;
   const isEstablished = (entry.object['status']?.conditions ?? []).length > 0;
-  if (!parts.catalog.customType(name)) return isEstablished ? undefined : entry.object;
-  const objects = await parts.caches.of(name);
+  if (!deps.catalog.customType(name)) return isEstablished ? undefined : entry.object;
+  const objects = await deps.caches.of(name);
   await objects.fresh();
   const ownCount = name === gatewayClassFeed.type && objects.get(OWN_CLASS) ? 1 : 0;
   return objects.size === ownCount ? entry.object : undefined;
@@ -62,7 +62,7 @@ export async function createOrTakeOver(
   draft: Draft,
   options: Omit<Create, 'object'>,
 ): Promise<Written> {
-  const { client, definition, parts } = call;
+  const { client, definition, deps } = call;
   try {
     return await client.create(definition.type, cloneJson(draft), options);
   } catch (error) {
@@ -76,7 +76,7 @@ export async function createOrTakeOver(
       { ...options, object },
       undefined,
       definition,
-      formatTime(parts.clock.now()),
+      formatTime(deps.clock.now()),
     );
     return client.replace(definition.type, object, { ...options, managers, isTakeover: true });
   }

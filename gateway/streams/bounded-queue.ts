@@ -2,7 +2,7 @@
 export class BoundedQueue<T> implements AsyncIterable<T> {
   #items: T[] = [];
   #weight = 0;
-  #isEnded = false;
+  #isClosed = false;
   #reader: (() => void) | undefined;
   #writers: (() => void)[] = [];
 
@@ -16,9 +16,9 @@ export class BoundedQueue<T> implements AsyncIterable<T> {
     return this.#weight > this.weightMax;
   }
 
-  /** Always accepts the item, and resolves when there is room for more. Does nothing after `end`. */
+  /** Always accepts the item, and resolves when there is room for more. Does nothing after `close`. */
   push(item: T): Promise<void> {
-    if (this.#isEnded) return Promise.resolve();
+    if (this.#isClosed) return Promise.resolve();
     this.#items.push(item);
     this.#weight += this.weightOf(item);
     this.#reader?.();
@@ -26,8 +26,8 @@ export class BoundedQueue<T> implements AsyncIterable<T> {
   }
 
   /** Closes the queue. Queued items can still be read. */
-  end(): void {
-    this.#isEnded = true;
+  close(): void {
+    this.#isClosed = true;
     this.#reader?.();
     this.#releaseWriters();
   }
@@ -36,7 +36,7 @@ export class BoundedQueue<T> implements AsyncIterable<T> {
   abort(): void {
     this.#items = [];
     this.#weight = 0;
-    this.end();
+    this.close();
   }
 
   [Symbol.asyncIterator](): AsyncIterator<T, undefined> {
@@ -45,7 +45,7 @@ export class BoundedQueue<T> implements AsyncIterable<T> {
 
   async #next(): Promise<IteratorResult<T, undefined>> {
     while (this.#items.length === 0) {
-      if (this.#isEnded) return { done: true, value: undefined };
+      if (this.#isClosed) return { done: true, value: undefined };
       await new Promise<void>((resolve) => {
         this.#reader = resolve;
       });

@@ -34,7 +34,7 @@ export class SocketTransport implements ByteTransport {
     const { socket } = this;
     if (!socket.writable || socket.destroyed) return resolved;
     if (socket.write(bytes)) return resolved;
-    this.#drained ??= this.#untilDrained();
+    this.#drained ??= this.#waitForDrain();
     return this.#drained;
   }
 
@@ -58,7 +58,7 @@ export class SocketTransport implements ByteTransport {
     this.socket.destroy();
   }
 
-  #untilDrained(): Promise<void> {
+  #waitForDrain(): Promise<void> {
     const { socket } = this;
     return new Promise((resolve) => {
       const done = () => {

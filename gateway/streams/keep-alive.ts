@@ -6,7 +6,7 @@ export interface KeepAlivePeer {
   ping(): void;
   /** While reading is paused, replies cannot be seen. A write to a dead connection still fails. */
   isReading(): boolean;
-  onVanished(): void;
+  onTimeout(): void;
 }
 
 export class KeepAlive {
@@ -23,7 +23,7 @@ export class KeepAlive {
   }
 
   /** Call whenever anything is received. */
-  heard(): void {
+  markReceived(): void {
     this.#unanswered = 0;
     this.#hasSent = false;
   }
@@ -32,7 +32,7 @@ export class KeepAlive {
    * Call after sending data. Pings may be queued behind it, so they are not counted until the client is heard from
    * again. Meanwhile, detecting a dead connection is left to TCP.
    */
-  said(): void {
+  markSent(): void {
     this.#hasSent = true;
   }
 
@@ -50,7 +50,7 @@ export class KeepAlive {
     if (this.#hasSent || !this.peer.isReading()) this.#unanswered = 0;
     if (this.#unanswered >= streamLimits.pingsUnansweredMax) {
       this.stop();
-      this.peer.onVanished();
+      this.peer.onTimeout();
       return;
     }
     this.#unanswered++;

@@ -130,12 +130,12 @@ export class StreamGateway implements PodStreams {
   }
 
   #webSocket({ call, socket, head }: Upgrade, protocol: string) {
-    call.request.audit?.switched();
+    call.request.audit?.recordUpgrade();
     return acceptWebSocket(call.request, socket, head, protocol, this.clock);
   }
 
   #spdy({ call, socket, head }: Upgrade, protocol: string): SocketTransport {
-    call.request.audit?.switched();
+    call.request.audit?.recordUpgrade();
     switchToSpdy(socket, protocol);
     return new SocketTransport(socket, head, this.clock);
   }

@@ -20,9 +20,9 @@ export const inEffect =
   (write: Verb, verb: string): Verb =>
   async (call) => {
     const response = await write(call);
-    const elsewhere = verb === 'create' ? undefined : call.parts.accessLease?.outlasted();
+    const elsewhere = verb === 'create' ? undefined : call.deps.accessLease?.waitForExpiry();
     // The write is committed, so it must succeed even if the store has become unavailable since.
-    await call.parts.caches
+    await call.deps.caches
       .loaded(call.definition.type)
       ?.fresh()
       .catch(() => {});

@@ -33,7 +33,7 @@ export async function applyTo(call: ResourceCall, target: WriteTarget): Promise<
     ...(call.isTakeover && { isTakeover: true }),
   } as const;
   const reason = target === '' ? await checkCreatePermission(call) : undefined;
-  return call.client.patch(call.definition.type, keyOfCall(call), message, { whyNoCreation: reason });
+  return call.client.patch(call.definition.type, keyOfCall(call), message, { creationError: reason });
 }
 
 const SCALE = { group: 'autoscaling', version: 'v1', kind: 'Scale', schema: scaleSchema };

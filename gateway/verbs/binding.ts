@@ -18,7 +18,7 @@ const SUCCESS: Status = { kind: 'Status', apiVersion: 'v1', metadata: {}, status
 type Binding = KubeObject & { target?: { kind?: string; name?: string } };
 
 function readBinding(call: ResourceCall): { binding: Binding; isDryRun: boolean } {
-  if (!call.parts.podBinder) throw new NotImplementedError('binding pods through the API is not supported yet');
+  if (!call.deps.podBinder) throw new NotImplementedError('binding pods through the API is not supported yet');
   const { dryRun, fieldValidation } = writeOptionsOf(call.query, 'CreateOptions');
   return { binding: decodeBody(call, SCHEMA, fieldValidation) as Binding, isDryRun: dryRun === true };
 }
@@ -38,7 +38,7 @@ async function award(call: ResourceCall, binding: Binding, isDryRun: boolean): P
   const write = { definition: pod, key: entry.key, operation: 'CREATE', subresource: 'binding' } as const;
   const { labels, annotations } = (await client.admit({ ...write, object: binding, dryRun: isDryRun })).metadata;
   if (isDryRun) return jsonResponse(201, SUCCESS);
-  await call.parts.podBinder!.bind(entry, target.name, { labels, annotations });
+  await call.deps.podBinder!.bind(entry, target.name, { labels, annotations });
   return jsonResponse(201, SUCCESS);
 }
 

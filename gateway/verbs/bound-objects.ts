@@ -56,5 +56,5 @@ export async function boundObjects(call: ResourceCall, reference: ObjectReferenc
   }
   const bound = { [claim]: { name, uid: entry.uid } };
   const nodeName = definition === pod && (entry.object as Pod).spec.nodeName;
-  return nodeName ? { ...bound, node: await nodeClaim(nodeName, call.parts.caches) } : bound;
+  return nodeName ? { ...bound, node: await nodeClaim(nodeName, call.deps.caches) } : bound;
 }

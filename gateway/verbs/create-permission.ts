@@ -6,8 +6,8 @@ import type { ResourceCall } from '../resource-call.js';
 
 /** Returns the error to throw if the user may not create the object in the path, otherwise undefined. */
 export async function checkCreatePermission(call: ResourceCall): Promise<ForbiddenError | undefined> {
-  const { parts, request, path, query, user } = call;
+  const { deps, request, path, query, user } = call;
   const attributes = { ...resourceAttributes(user, request.method, path, query), verb: 'create' };
-  const decision = await parts.authorizer.authorize(attributes);
+  const decision = await deps.authorizer.authorize(attributes);
   return decision.allowed ? undefined : denialError(decision, attributes);
 }

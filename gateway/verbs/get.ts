@@ -38,7 +38,7 @@ export function shapeEntry(
   if (shape === 'object') return entry.bytes;
   if (shape === 'partial') return Buffer.from(partialEntry(entry, metaVersion));
   const head = tableHead(`{"resourceVersion":"${entry.resourceVersion}"}`, columnDefinitions(view), metaVersion);
-  const row = tableRow(view, entry, includeObjectOf(call), metaVersion, call.parts.clock.now());
+  const row = tableRow(view, entry, includeObjectOf(call), metaVersion, call.deps.clock.now());
   return Buffer.from(`${head}${row}]}`);
 }
 

@@ -130,10 +130,10 @@ export function listBody(
   { shape, metaVersion }: Negotiated,
 ): readonly Uint8Array[] {
   const writer = new ChunkWriter();
-  const { definition, parts } = call;
+  const { definition, deps } = call;
   if (shape === 'table') {
     const include = includeObjectOf(call);
-    const nowMs = parts.clock.now();
+    const nowMs = deps.clock.now();
     writer.addText(tableHead(metadata, columnDefinitions(definition), metaVersion));
     writeItems(writer, entries, (entry) => Buffer.from(tableRow(definition, entry, include, metaVersion, nowMs)));
   } else if (shape === 'partialList') {

@@ -9,7 +9,7 @@ import { aboutCall, keyOfCall, type ResourceCall } from '../resource-call.js';
 import { jsonResponse } from '../respond.js';
 
 export async function explainPlacement(call: ResourceCall): Promise<ApiResponse> {
-  const { placements } = call.parts;
+  const { placements } = call.deps;
   if (!placements) throw new UnknownPathError();
   const { kind, ...explanation } = await placements.explain(keyOfCall(call));
   if (kind === 'absent') throw new NotFoundError(aboutCall(call));

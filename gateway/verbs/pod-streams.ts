@@ -20,7 +20,7 @@ async function podStreamCall(call: ResourceCall): Promise<PodStreamCall> {
 }
 
 export async function podLog(call: ResourceCall): Promise<ApiResponse> {
-  const { podStreams } = call.parts;
+  const { podStreams } = call.deps;
   if (!podStreams) throw new NotImplementedError('logs are not supported by this server');
   return podStreams.log(await podStreamCall(call));
 }
@@ -28,7 +28,7 @@ export async function podLog(call: ResourceCall): Promise<ApiResponse> {
 export const podUpgrade =
   (subresource: UpgradeSubresource): UpgradeVerb =>
   async (call, socket, head) => {
-    const { podStreams } = call.parts;
+    const { podStreams } = call.deps;
     if (!podStreams) throw new NotImplementedError(`${subresource} is not supported by this server`);
     // A WebSocket starts with a GET, but read-only users must not run commands, so `create` is required too.
     const reason = subresource === 'log' ? undefined : await checkCreatePermission(call);

@@ -25,8 +25,8 @@ function parseProxyPath({ definition, path }: ResourceCall): ProxyPath {
   throw new BadRequestError(`invalid ${definition.singular} request ${JSON.stringify(path.name)}`);
 }
 
-async function entriesOf({ parts }: ResourceCall, type: string) {
-  const cache = parts.caches.loaded(type) ?? (await parts.caches.of(type));
+async function entriesOf({ deps }: ResourceCall, type: string) {
+  const cache = deps.caches.loaded(type) ?? (await deps.caches.of(type));
   await cache.fresh();
   return cache;
 }
@@ -91,7 +91,7 @@ async function resolveService(call: ResourceCall): Promise<ProxyTarget> {
   const port = servicePort(service, proxyPath);
   const endpoints = port ? await endpointsOf(service, port, (type) => entriesOf(call, type)) : [];
   const pods = endpoints.flatMap((endpoint) => (endpoint.pod ? [{ ...endpoint, pod: endpoint.pod }] : []));
-  const chosen = pods[Math.floor(call.parts.random.next() * pods.length)];
+  const chosen = pods[Math.floor(call.deps.random.next() * pods.length)];
   if (!chosen) throw unavailable(`no endpoints available for service ${JSON.stringify(call.path.name)}`);
   return podTarget(chosen.pod, chosen.port, proxyPath.isTls);
 }

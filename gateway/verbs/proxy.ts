@@ -9,9 +9,9 @@ import type { ResourceCall } from '../resource-call.js';
 import { admitUnstored } from './admit-unstored.js';
 import { proxyTargetOf } from './proxy-target.js';
 
-function proxyOf({ parts }: ResourceCall): RequestProxy {
-  if (!parts.proxy) throw new NotImplementedError('proxies are not supported by this server');
-  return parts.proxy;
+function proxyOf({ deps }: ResourceCall): RequestProxy {
+  if (!deps.proxy) throw new NotImplementedError('proxies are not supported by this server');
+  return deps.proxy;
 }
 
 /** Admission runs first, so that a rejected client does not learn whether the target exists. */

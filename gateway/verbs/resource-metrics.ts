@@ -36,14 +36,14 @@ const PODS: Measured = {
 
 /** Replaces each entry with its metrics, and omits those that have none. */
 async function withMetrics(
-  { parts }: ResourceCall,
+  { deps }: ResourceCall,
   what: Measured,
   entries: readonly CacheEntry[],
 ): Promise<CacheEntry[]> {
-  if (!parts.usage)
+  if (!deps.usage)
     throw new ServiceUnavailableError('resource metrics are not available: this server has no connection to nodes');
   const nodes = entries.map((entry) => what.nodeOf(entry)).filter((node) => node !== undefined);
-  const usages = await parts.usage.ofAll(nodes);
+  const usages = await deps.usage.readAll(nodes);
   return entries.flatMap((entry) => {
     const usage = usages.get(what.nodeOf(entry) ?? '');
     const object = usage && what.metricsOf(entry, usage);
@@ -51,8 +51,8 @@ async function withMetrics(
   });
 }
 
-async function entriesOf({ parts }: ResourceCall, { type }: Measured) {
-  const cache = parts.caches.loaded(type) ?? (await parts.caches.of(type));
+async function entriesOf({ deps }: ResourceCall, { type }: Measured) {
+  const cache = deps.caches.loaded(type) ?? (await deps.caches.of(type));
   await cache.fresh();
   return cache;
 }

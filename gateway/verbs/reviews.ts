@@ -25,24 +25,24 @@ const userInfo = ({ name, uid, groups, extra }: User) => ({
   ...(extra ? { extra } : {}),
 });
 
-function selfSubjectReview({ user, parts }: ResourceCall, review: Review): Review {
-  const metadata = { ...review['metadata'], creationTimestamp: formatTime(parts.clock.now()) };
+function selfSubjectReview({ user, deps }: ResourceCall, review: Review): Review {
+  const metadata = { ...review['metadata'], creationTimestamp: formatTime(deps.clock.now()) };
   return { ...review, metadata, status: { userInfo: userInfo(user) } };
 }
 
-async function tokenReview({ parts }: ResourceCall, review: Review): Promise<Review> {
+async function tokenReview({ deps }: ResourceCall, review: Review): Promise<Review> {
   const { token = '', audiences = [] } = review['spec'] ?? {};
   if (!token) throw new BadRequestError('token is required for TokenReview in authentication');
-  const found = await parts.tokens?.review(token, audiences);
+  const found = await deps.tokens?.review(token, audiences);
   if (!found) return { ...review, status: { user: {}, error: 'invalid bearer token' } };
   return { ...review, status: { authenticated: true, user: userInfo(found.user), audiences: found.audiences } };
 }
 
-async function decideReview({ parts }: ResourceCall, review: Review, user: User): Promise<Review> {
+async function decideReview({ deps }: ResourceCall, review: Review, user: User): Promise<Review> {
   const { resourceAttributes, nonResourceAttributes: other } = review['spec'];
   const resource: IResourceAttributes = resourceAttributes ?? {};
   const { selectors, errors } = reviewedSelectors(resource);
-  const { allowed, reason, error, isFinal } = await parts.authorizer.authorize({
+  const { allowed, reason, error, isFinal } = await deps.authorizer.authorize({
     isQuestion: true,
     user,
     verb: (other ?? resource).verb ?? '',
@@ -72,10 +72,10 @@ function subjectAccessReview(call: ResourceCall, review: Review): Promise<Review
   return decideReview(call, review, { name, groups, ...(uid ? { uid } : {}), ...(extra ? { extra } : {}) });
 }
 
-async function selfSubjectRulesReview({ user, parts }: ResourceCall, review: Review): Promise<Review> {
+async function selfSubjectRulesReview({ user, deps }: ResourceCall, review: Review): Promise<Review> {
   const namespace = review['spec']?.namespace;
   if (!namespace) throw new BadRequestError('no namespace on request');
-  return { ...review, spec: {}, status: await parts.authorizer.rulesFor(user, namespace) };
+  return { ...review, spec: {}, status: await deps.authorizer.rulesFor(user, namespace) };
 }
 
 const ANSWERS: Readonly<Record<string, (call: ResourceCall, review: Review) => Review | Promise<Review>>> = {

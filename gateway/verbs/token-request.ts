@@ -21,7 +21,7 @@ export interface TokenSubject extends BoundObjects {
   readonly audiences?: readonly string[];
   readonly expirationSeconds?: number;
   /** True for a token that is stored in a Secret. It is bound to the Secret and never expires. */
-  readonly isLasting?: boolean;
+  readonly isLegacy?: boolean;
 }
 
 export interface TokenIssuer extends TokenSigner {
@@ -103,7 +103,7 @@ function grantedSeconds({ warnings }: ResourceCall, requested: number, max = req
 }
 
 export async function requestToken(call: ResourceCall): Promise<ApiResponse> {
-  const { tokens } = call.parts;
+  const { tokens } = call.deps;
   if (!tokens) throw new NotImplementedError('issuing tokens is not supported yet');
   const { fieldValidation } = writeOptionsOf(call.query, 'CreateOptions');
   const sent = decodeBody(call, SCHEMA, fieldValidation);
@@ -123,7 +123,7 @@ export async function requestToken(call: ResourceCall): Promise<ApiResponse> {
   });
   call.request.audit?.annotate('authentication.kubernetes.io/issued-credential-id', issued.credential);
   const { namespace } = call.path;
-  const metadata = { name, namespace, uid, creationTimestamp: formatTime(call.parts.clock.now()) };
+  const metadata = { name, namespace, uid, creationTimestamp: formatTime(call.deps.clock.now()) };
   const spec = { ...request.spec, audiences: issued.audiences, expirationSeconds };
   const status = { token: issued.token, expirationTimestamp: formatTime(issued.expiresAtMs) };
   return jsonResponse(201, { kind: 'TokenRequest', apiVersion: 'authentication.k8s.io/v1', metadata, spec, status });

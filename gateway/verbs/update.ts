@@ -64,7 +64,7 @@ export async function updateAs(call: ResourceCall, target: WriteTarget): Promise
     preconditions,
     ...(call.isTakeover && { isTakeover: true }),
     ...(mayCreate && preconditions.uid === undefined
-      ? { createUid: call.parts.random.uuid(), whyNoCreation: await checkCreatePermission(call) }
+      ? { createUid: call.deps.random.uuid(), creationError: await checkCreatePermission(call) }
       : {}),
   });
   return writtenResponse(call, written.result === 'created' ? 201 : 200, written, negotiated);

@@ -21,7 +21,7 @@ export function customVersion(definition: KindDefinition, { stored }: CustomType
   return {
     definition,
     isJudged: true,
-    shown: async (objects) =>
+    convert: async (objects) =>
       (await converted(objects, apiVersionOf(definition))).map((object) => asDefined(object, definition)),
     stored: async (object) => asDefined((await converted([object], apiVersionOf(stored)))[0]!, stored),
   };

@@ -32,14 +32,14 @@ export class VersionAsks implements Asks {
     if (admittedVerbs.includes(parameters.method)) return this.#write(parameters);
     const answer = (await this.actors.ask(parameters)) as Written | StoredObject | null | undefined;
     if (!answer) return answer;
-    if (!('stored' in answer)) return this.shown(answer);
-    return { ...answer, stored: await this.shown(answer.stored) };
+    if (!('stored' in answer)) return this.convert(answer);
+    return { ...answer, stored: await this.convert(answer.stored) };
   }
 
   /** Converts an actor's reply to this version. */
-  async shown(stored: StoredObject): Promise<StoredObject> {
+  async convert(stored: StoredObject): Promise<StoredObject> {
     const { object, resourceVersion } = StoredObject.revive(stored);
-    const [shown] = await this.version.shown([object]);
+    const [shown] = await this.version.convert([object]);
     const canonical = encodeCanonical(shown!, readManagedFields(stored.bytes));
     return new StoredObject(splice(canonical, findSpliceOffset(canonical), resourceVersion), resourceVersion, shown);
   }
@@ -80,7 +80,7 @@ class VersionContext implements ResourceContext {
   constructor(
     private readonly version: Version,
     readonly current: CacheEntry | undefined,
-    private readonly asked: AskParameters,
+    private readonly parameters: AskParameters,
     private readonly asks: VersionAsks,
     private readonly actors: Asks,
   ) {}
@@ -90,19 +90,19 @@ class VersionContext implements ResourceContext {
   }
 
   get key(): ObjectKey {
-    return this.asked.name;
+    return this.parameters.name;
   }
 
   async put(next: KubeObject, managers: string): Promise<CacheEntry> {
     const object = await this.version.stored(next);
-    const { current, asked } = this;
-    const { dryRun, fieldValidation, target, namespaceUid, definitionUid } = asked.message as Create & Replace;
+    const { current, parameters } = this;
+    const { dryRun, fieldValidation, target, namespaceUid, definitionUid } = parameters.message as Create & Replace;
     const common = { object, managers, dryRun, fieldValidation, isJudged: this.version.isJudged };
     const message: Create | Replace = current
       ? { ...common, target, preconditions: { uid: current.uid, resourceVersion: current.resourceVersion } }
       : { ...common, namespaceUid, definitionUid };
     const written = await this.#report(current ? 'replace' : 'create', message);
-    this.answer = { ...written, stored: await this.asks.shown(written.stored) };
+    this.answer = { ...written, stored: await this.asks.convert(written.stored) };
     return this.answer.stored as unknown as CacheEntry; // The rules use only the fields that both types have.
   }
 
@@ -116,7 +116,7 @@ class VersionContext implements ResourceContext {
 
   async #report(method: string, message: Create | Replace): Promise<Written> {
     try {
-      return (await this.actors.ask({ ...this.asked, method, message, id: undefined })) as Written;
+      return (await this.actors.ask({ ...this.parameters, method, message, id: undefined })) as Written;
     } catch (error) {
       this.isRefused = true;
       throw error;

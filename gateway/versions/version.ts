@@ -16,7 +16,7 @@ export function builtInVersion(definition: KindDefinition): Version {
   return {
     definition,
     isJudged: false,
-    shown: async (objects) => objects.map((object) => conversion.fromStored(object)),
+    convert: async (objects) => objects.map((object) => conversion.fromStored(object)),
     stored: async (object) => conversion.toStored(object),
   };
 }

@@ -26,16 +26,16 @@ export class Versions {
   /** Resolves to undefined if the stored objects need no conversion. */
   readonly #versions = new WeakMap<KindDefinition, Promise<Version | undefined>>();
 
-  constructor(private readonly parts: GatewayDependencies) {}
+  constructor(private readonly deps: GatewayDependencies) {}
 
   /**
    * Returns the call with the cache and client of its version. If conversion fails, rejects with the client's error.
    */
-  async through(call: ResourceCall): Promise<ResourceCall> {
+  async withVersion(call: ResourceCall): Promise<ResourceCall> {
     const version = await this.#versionOf(call.definition);
     if (!version) return call;
-    const { caches, watches, rules = noRules } = this.parts;
-    const cache = await caches.converted(version, (ended) => watches.end(ended));
+    const { caches, watches, rules = noRules } = this.deps;
+    const cache = await caches.converted(version, (ended) => watches.closeCache(ended));
     const { definition } = version;
     const client = call.client.by((actors) => new VersionAsks(version, cache, rules, actors), { definition, cache });
     return { ...call, cache, client };
@@ -53,13 +53,13 @@ export class Versions {
 
   async #find(definition: KindDefinition): Promise<Version | undefined> {
     if (!definition.custom) return builtInVersion(definition);
-    const type = this.parts.catalog.customType(definition.type);
+    const type = this.deps.catalog.customType(definition.type);
     if (!type || (definition === type.stored && (await this.#isAsStored(type)))) return undefined;
     const isByWebhook = type.definition.spec.conversion?.strategy === 'Webhook';
     return customVersion(
       definition,
       type,
-      isByWebhook ? webhookConversion(type.definition, this.parts) : withApiVersion,
+      isByWebhook ? webhookConversion(type.definition, this.deps) : withApiVersion,
     );
   }
 
@@ -70,12 +70,12 @@ export class Versions {
   async #isAsStored({ definition, stored }: CustomType): Promise<boolean> {
     if (definition.metadata.generation === 1) return true;
     const apiVersion = apiVersionOf(stored);
-    const entries = (await this.parts.caches.of(stored.type)).list();
+    const entries = (await this.deps.caches.of(stored.type)).list();
     for (let at = 0; at < entries.length; at += sliceMax) {
       const objects = entries.slice(at, at + sliceMax).map((entry) => entry.object);
       if (objects.some((object) => object.apiVersion !== apiVersion || asDefined(object, stored) !== object))
         return false;
-      await new Promise<void>((resolve) => this.parts.turn.afterThisTurn(resolve));
+      await new Promise<void>((resolve) => this.deps.turn.afterThisTurn(resolve));
     }
     return true;
   }

@@ -38,7 +38,9 @@ export class WatchHub {
     private readonly turn: Turn,
   ) {
     this.#flushed = cache.revision;
-    this.#unsubscribe = cache.subscribe((changes, isReload) => (isReload ? this.#reloaded() : this.#changed(changes)));
+    this.#unsubscribe = cache.subscribe((changes, isReload) =>
+      isReload ? this.#handleReload() : this.#changed(changes),
+    );
   }
 
   get watchers(): number {
@@ -50,17 +52,17 @@ export class WatchHub {
    * caught up with the cache.
    */
   join(watcher: Watcher): void {
-    if (this.#isFinished) return watcher.end();
+    if (this.#isFinished) return watcher.close();
     const group = this.#groups.get(watcher.groupId) ?? { watchers: new Set<Watcher>() };
     this.#groups.set(watcher.groupId, group);
     group.watchers.add(watcher);
     this.#watchers++;
-    watcher.sink.onClose(() => this.leave(watcher));
+    watcher.sink.onClose(() => this.remove(watcher));
     this.#bookmarks ??= this.clock.after(BOOKMARK_MS, () => this.#sendBookmarks());
   }
 
   /** Idempotent. */
-  leave(watcher: Watcher): void {
+  remove(watcher: Watcher): void {
     const group = this.#groups.get(watcher.groupId);
     if (!group?.watchers.delete(watcher)) return;
     this.#watchers--;
@@ -72,14 +74,14 @@ export class WatchHub {
     this.#flush();
     this.#unsubscribe();
     this.#isFinished = true;
-    this.endAll();
+    this.closeAll();
   }
 
   /** Closes all watches cleanly, for shutdown. */
-  endAll(): void {
+  closeAll(): void {
     this.#bookmarks?.cancel();
     this.#bookmarks = undefined;
-    for (const { watchers } of this.#groups.values()) for (const watcher of watchers) this.#end(watcher);
+    for (const { watchers } of this.#groups.values()) for (const watcher of watchers) this.#closeWatcher(watcher);
   }
 
   /**
@@ -88,13 +90,13 @@ export class WatchHub {
    */
   bookmark(watcher: Watcher): void {
     this.#flush();
-    const isHere = this.#groups.get(watcher.groupId)?.watchers.has(watcher);
-    if (isHere && !watcher.isClosed) watcher.bookmark(this.cache.resourceVersion);
+    const isLocal = this.#groups.get(watcher.groupId)?.watchers.has(watcher);
+    if (isLocal && !watcher.isClosed) watcher.bookmark(this.cache.resourceVersion);
   }
 
-  #end(watcher: Watcher): void {
-    this.leave(watcher);
-    watcher.end();
+  #closeWatcher(watcher: Watcher): void {
+    this.remove(watcher);
+    watcher.close();
   }
 
   #changed(changes: readonly ChangeEvent[]): void {
@@ -115,14 +117,14 @@ export class WatchHub {
    * Handles a reload of the cache. Watchers that were sent changes which the store has since lost get an error. The
    * others catch up from the log, which also has the unflushed changes if the store still has them.
    */
-  #reloaded(): void {
+  #handleReload(): void {
     this.#pending = [];
     this.#flushed = this.cache.revision;
     for (const { watchers } of Array.from(this.#groups.values())) {
       for (const watcher of Array.from(watchers)) {
         if (!this.cache.isKnown(watcher.storeGeneration, watcher.revision)) this.#expire(watcher);
         else if (watcher.revision !== this.cache.revision) {
-          this.leave(watcher);
+          this.remove(watcher);
           watcher.onBehind();
         }
       }
@@ -153,25 +155,25 @@ export class WatchHub {
       for (const watcher of watchers) {
         const hasLost = bumped.storeGeneration > watcher.storeGeneration && bumped.revision <= watcher.revision;
         if (hasLost) this.#expire(watcher);
-        else this.#give(watcher, shared, last);
+        else this.#deliver(watcher, shared, last);
       }
     }
   }
 
-  #give(watcher: Watcher, shared: SharedBytes, last: ChangeEvent): void {
+  #deliver(watcher: Watcher, shared: SharedBytes, last: ChangeEvent): void {
     const bytes = shared.of(watcher);
-    watcher.seen(last.storeGeneration, Math.max(watcher.revision, last.revision));
+    watcher.advanceTo(last.storeGeneration, Math.max(watcher.revision, last.revision));
     if (!bytes) return;
     // A client is too slow only if it has not read earlier flushes. A single flush may be larger than the limit.
     if (!watcher.isOverfull) return void watcher.write(bytes);
-    this.leave(watcher);
+    this.remove(watcher);
     watcher.abort();
   }
 
   /** Closes, with a 410, a watch that was sent changes which the store has since lost. */
   #expire(watcher: Watcher): void {
     watcher.write(errorLine(new GoneError('too old resource version: the store has lost later changes').toStatus()));
-    this.#end(watcher);
+    this.#closeWatcher(watcher);
   }
 
   #sendBookmarks(): void {
@@ -194,7 +196,7 @@ function firstOfNewestGeneration(changes: readonly ChangeEvent[]): ChangeEvent {
 /** Encodes one flush once for all watchers of a group. */
 class SharedBytes {
   #bytes: Buffer | undefined;
-  #isMade = false;
+  #isEncoded = false;
 
   constructor(
     private readonly changes: readonly ChangeEvent[],
@@ -204,8 +206,8 @@ class SharedBytes {
   of(watcher: Watcher): Buffer | undefined {
     const isOwn = watcher.revision > this.before || (watcher.isFirst && watcher.options.format.hasFirst);
     if (isOwn) return watcher.encode(this.changes);
-    if (!this.#isMade) {
-      this.#isMade = true;
+    if (!this.#isEncoded) {
+      this.#isEncoded = true;
       this.#bytes = watcher.encode(this.changes);
     }
     return this.#bytes;

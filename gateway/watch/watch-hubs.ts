@@ -6,7 +6,7 @@ import { WatchHub } from './watch-hub.js';
 
 export class WatchHubs {
   readonly #hubs = new Map<ResourceCache, WatchHub>();
-  readonly #ended = new WeakSet<ResourceCache>();
+  readonly #closedCaches = new WeakSet<ResourceCache>();
 
   constructor(
     private readonly clock: Clock,
@@ -17,7 +17,7 @@ export class WatchHubs {
     let hub = this.#hubs.get(cache);
     if (!hub) {
       hub = new WatchHub(cache, this.clock, this.turn);
-      if (this.#ended.has(cache)) hub.finish();
+      if (this.#closedCaches.has(cache)) hub.finish();
       else this.#hubs.set(cache, hub);
     }
     return hub;
@@ -26,13 +26,13 @@ export class WatchHubs {
   /**
    * Closes the watches of a type whose CRD has changed, as Kubernetes does, so that clients reconnect with the new one.
    */
-  endOf(type: string): void {
+  closeType(type: string): void {
     for (const cache of this.#hubs.keys()) if (cache.type === type) this.#finish(cache);
   }
 
   /** Closes current and future watches of a cache that will receive no more changes. */
-  end(cache: ResourceCache): void {
-    this.#ended.add(cache);
+  closeCache(cache: ResourceCache): void {
+    this.#closedCaches.add(cache);
     this.#finish(cache);
   }
 
@@ -43,8 +43,8 @@ export class WatchHubs {
   }
 
   /** Closes all watches cleanly. */
-  endAll(): void {
-    for (const hub of this.#hubs.values()) hub.endAll();
+  closeAll(): void {
+    for (const hub of this.#hubs.values()) hub.closeAll();
   }
 
   /** Prometheus text: watches by resource. */

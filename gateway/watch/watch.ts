@@ -38,16 +38,16 @@ async function startOf(call: ResourceCall, cache: ResourceCache, { resourceVersi
 }
 
 /** The default is random between 30 and 60 minutes, as in Kubernetes, so that clients do not all reconnect at once. */
-function timeoutMsOf({ query, parts }: ResourceCall): number {
+function timeoutMsOf({ query, deps }: ResourceCall): number {
   const seconds = query.integer('timeoutSeconds') ?? 0;
-  return (seconds > 0 ? seconds : TIMEOUT_SECONDS_MIN * (1 + parts.random.next())) * 1000;
+  return (seconds > 0 ? seconds : TIMEOUT_SECONDS_MIN * (1 + deps.random.next())) * 1000;
 }
 
 export async function watch(call: ResourceCall): Promise<StreamResponse> {
   const negotiated = negotiateStream(call.request, ['object', 'table', 'partial']);
   const options = watchOptionsOf(call);
   const timeoutMs = timeoutMsOf(call);
-  const format = new WatchFormat(call.definition, negotiated, includeObjectOf(call), () => call.parts.clock.now());
+  const format = new WatchFormat(call.definition, negotiated, includeObjectOf(call), () => call.deps.clock.now());
   const cache = await cacheOf(call);
   const start = await startOf(call, cache, options);
   const bookmarks = call.query.boolean('allowWatchBookmarks') ?? false;
@@ -76,16 +76,16 @@ class WatchRun {
   ) {
     this.#cache = cache;
     this.#options = options;
-    this.#logger = call.parts.logger;
-    this.#hub = call.parts.watches.of(cache);
+    this.#logger = call.deps.logger;
+    this.#hub = call.deps.watches.of(cache);
     this.#watcher = new Watcher(options, sink, () => void this.#guarded(this.#catchUp()));
-    const timer = call.parts.clock.after(timeoutMs, () => this.#timeout());
+    const timer = call.deps.clock.after(timeoutMs, () => this.#timeout());
     sink.onClose(() => timer.cancel());
   }
 
   /** Resolves when the watch is live or closed. Never rejects. */
   begin(start: Start): Promise<void> {
-    return this.#guarded(this.#play(start));
+    return this.#guarded(this.#stream(start));
   }
 
   #guarded(work: Promise<void>): Promise<void> {
@@ -93,7 +93,7 @@ class WatchRun {
       // Close without an error, so that the client resumes: the events so far are valid, and the log is only
       // temporarily unreadable.
       if (error instanceof StoreUnavailableError || error instanceof ServiceUnavailableError)
-        return this.#watcher.end();
+        return this.#watcher.close();
       if (error instanceof StatusError) return this.#fail(error);
       this.#logger.error({ error, type: this.#cache.type }, 'watch failed unexpectedly');
       this.#fail(new GoneError('the watch could not be continued'));
@@ -103,24 +103,24 @@ class WatchRun {
   #fail(error: StatusError): void {
     if (this.#watcher.isClosed) return;
     this.#watcher.write(errorLine(error.toStatus()));
-    this.#watcher.end();
+    this.#watcher.close();
   }
 
   #timeout(): void {
     if (this.#watcher.isClosed) return;
     if (this.#options.bookmarks) this.#hub.bookmark(this.#watcher);
-    this.#hub.leave(this.#watcher);
-    this.#watcher.end();
+    this.#hub.remove(this.#watcher);
+    this.#watcher.close();
   }
 
-  async #play(start: Start): Promise<void> {
+  async #stream(start: Start): Promise<void> {
     if (start.kind === 'refused') return this.#fail(start.error);
     if (start.kind === 'after') {
-      this.#watcher.seen(start.version.storeGeneration, start.version.revision);
+      this.#watcher.advanceTo(start.version.storeGeneration, start.version.revision);
     } else {
       const { storeGeneration, revision, resourceVersion } = this.#cache;
       const entries = start.kind === 'state' ? this.#entries() : [];
-      this.#watcher.seen(storeGeneration, revision);
+      this.#watcher.advanceTo(storeGeneration, revision);
       await this.#writeState(entries);
       if (start.kind === 'state' && this.#options.bookmarks) this.#watcher.bookmark(resourceVersion, true);
     }
@@ -148,12 +148,12 @@ class WatchRun {
         bytes += piece.length;
       }
       if (bytes < CHUNK_BYTES) continue;
-      if (!watcher.write(Buffer.concat(pieces))) await watcher.drained();
+      if (!watcher.write(Buffer.concat(pieces))) await watcher.waitForDrain();
       if (watcher.isClosed) return;
       pieces = [];
       bytes = 0;
     }
-    if (pieces.length > 0 && !watcher.write(Buffer.concat(pieces))) await watcher.drained();
+    if (pieces.length > 0 && !watcher.write(Buffer.concat(pieces))) await watcher.waitForDrain();
   }
 
   /** Replays the log until the watcher has caught up with the cache, then joins the hub synchronously. */
@@ -169,8 +169,8 @@ class WatchRun {
       const bytes = watcher.encode(changes);
       // There are no changes if the cache was reloaded meanwhile and is now at the watcher's revision.
       const last = changes.at(-1);
-      if (last) watcher.seen(last.storeGeneration, last.revision);
-      if (bytes && !watcher.write(bytes)) await watcher.drained();
+      if (last) watcher.advanceTo(last.storeGeneration, last.revision);
+      if (bytes && !watcher.write(bytes)) await watcher.waitForDrain();
     }
   }
 

@@ -71,7 +71,7 @@ export class Watcher {
     return pieces.length === 0 ? undefined : Buffer.concat(pieces);
   }
 
-  /** Returns false if the caller should wait for `drained`. */
+  /** Returns false if the caller should wait for `waitForDrain`. */
   write(bytes: Uint8Array): boolean {
     if (this.isClosed) return true;
     this.isFirst = false;
@@ -79,7 +79,7 @@ export class Watcher {
   }
 
   /** Resolves when there is room again or the sink is closed. */
-  drained(): Promise<void> {
+  waitForDrain(): Promise<void> {
     return new Promise((resolve) => {
       if (this.isClosed) return resolve();
       this.sink.onDrain(resolve);
@@ -87,7 +87,7 @@ export class Watcher {
     });
   }
 
-  seen(storeGeneration: number, revision: number): void {
+  advanceTo(storeGeneration: number, revision: number): void {
     this.storeGeneration = storeGeneration;
     this.revision = revision;
   }
@@ -100,7 +100,7 @@ export class Watcher {
     this.write(this.options.format.bookmark(resourceVersion, isInitialEnd, this.isFirst));
   }
 
-  end(): void {
+  close(): void {
     this.isClosed = true;
     this.sink.end();
   }

@@ -19,22 +19,22 @@ function protocolOf(request: ApiRequest): string {
 
 export async function watchOverWebSocket(call: ResourceCall, socket: Duplex, head: Uint8Array): Promise<void> {
   const response = await watch(call);
-  const { request, parts } = call;
-  request.audit?.switched();
-  const messages = await acceptWebSocket(request, socket, head, protocolOf(request), parts.clock);
+  const { request, deps } = call;
+  request.audit?.recordUpgrade();
+  const messages = await acceptWebSocket(request, socket, head, protocolOf(request), deps.clock);
   response.run(new WebSocketSink(messages));
   for await (const _reported of messages.messages); // Discards whatever the client sends.
 }
 
 class WebSocketSink implements ResponseSink {
   #last: Promise<void> = Promise.resolve();
-  #isOver = false;
+  #isFinished = false;
 
   constructor(private readonly socket: MessageSocket) {}
 
   /** `bytes` must be whole lines. Each is sent as one message. */
   write(bytes: Uint8Array): boolean {
-    if (this.#isOver) return true;
+    if (this.#isFinished) return true;
     const lines = bufferOf(bytes);
     for (let start = 0, end = 0; start < lines.length; start = end) {
       end = lines.indexOf(NEWLINE, start) + 1 || lines.length;
@@ -44,12 +44,12 @@ class WebSocketSink implements ResponseSink {
   }
 
   end(): void {
-    this.#isOver = true;
+    this.#isFinished = true;
     this.socket.close();
   }
 
   abort(): void {
-    this.#isOver = true;
+    this.#isFinished = true;
     this.socket.terminate();
   }
 

@@ -7,7 +7,7 @@ import type { RankedRule } from './precedence.js';
 
 export type BackendCertificate =
   | { readonly certificate: ProxyCertificate & { readonly id: string } }
-  | { readonly flaw: { readonly reason: string; readonly message: string } };
+  | { readonly problem: { readonly reason: string; readonly message: string } };
 
 /** Returns undefined if the Gateway specifies none. */
 export function resolveBackendCertificate(
@@ -20,15 +20,15 @@ export function resolveBackendCertificate(
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: namespaceOf(key) };
   const { group = '', kind = 'Secret', name, namespace = from.namespace } = reference;
   const secret = `${namespace}/${name}`;
-  const problem = (reason: string, message: string) => ({ flaw: { reason, message } });
+  const problem = (reason: string, message: string) => ({ problem: { reason, message } });
   if (group !== '' || kind !== 'Secret')
     return problem('InvalidClientCertificateRef', `clientCertificateRef must refer to a Secret, not a ${kind}`);
   if (!isGranted(grants, from, { group, kind, name, namespace }))
     return problem('RefNotPermitted', `no ReferenceGrant permits the reference to Secret ${secret}`);
   const read = secrets.get(secret)?.certificate;
-  return read && !('flaw' in read)
+  return read && !('problem' in read)
     ? { certificate: read }
-    : problem('InvalidClientCertificateRef', `Secret ${secret} ${read ? read.flaw : 'was not found'}`);
+    : problem('InvalidClientCertificateRef', `Secret ${secret} ${read ? read.problem : 'was not found'}`);
 }
 
 /** Specializes rules and pools for one Gateway: each TLS pool is copied to carry the Gateway's client certificate. */

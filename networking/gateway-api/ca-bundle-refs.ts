@@ -10,7 +10,7 @@ export interface ResolvedCaBundle {
 
 /** `from` identifies the referring object. */
 export function resolveCaBundle(
-  { grants, authorities }: Pick<GatewaySources, 'grants' | 'authorities'>,
+  { grants, caBundles }: Pick<GatewaySources, 'grants' | 'caBundles'>,
   from: { readonly group: string; readonly kind: string; readonly namespace: string },
   references: readonly ObjectReference[] = [],
 ): ResolvedCaBundle {
@@ -24,8 +24,9 @@ export function resolveCaBundle(
       return problem('kind', `caCertificateRefs must refer to a ConfigMap, not a ${kind}`);
     if (!isGranted(grants, from, { group, kind, name, namespace }))
       return problem('forbidden', `no ReferenceGrant permits the reference to ConfigMap ${key}`);
-    const read = authorities.get(key);
-    if (!read || 'flaw' in read) return problem('missing', `ConfigMap ${key} ${read ? read.flaw : 'was not found'}`);
+    const read = caBundles.get(key);
+    if (!read || 'problem' in read)
+      return problem('missing', `ConfigMap ${key} ${read ? read.problem : 'was not found'}`);
     return { pem: read.pem, flaw: undefined };
   });
   const first = found.find(({ flaw }) => flaw)?.flaw;

@@ -14,7 +14,7 @@ export interface AddressAssignment {
   /** Absent: the nodes' own addresses. */
   readonly address?: string;
   /** The requested address, if it belongs to a node. */
-  readonly asked?: string;
+  readonly requested?: string;
   /** If no address is left: the Gateway that uses a port and hostname that this one needs. */
   readonly holder?: ObjectKey;
   /** Why the requested address or parameters cannot be used. */
@@ -103,8 +103,11 @@ export class GatewayAddressAllocator {
       };
     const problem = this.#validateRequest(gateway, wanted);
     if (problem) return { misplaced: problem };
-    const [asked] = requestedAddresses(wanted);
-    const all = asked === undefined ? this.#candidatesOf(gateway) : [this.own.includes(asked) ? NODE_ADDRESSES : asked];
+    const [requested] = requestedAddresses(wanted);
+    const all =
+      requested === undefined
+        ? this.#candidatesOf(gateway)
+        : [this.own.includes(requested) ? NODE_ADDRESSES : requested];
     const unsupported = claims.find(conflictsWithIngresses)?.listener;
     const candidates = unsupported ? all.filter((address) => address !== NODE_ADDRESSES) : all;
     if (unsupported && candidates.length === 0) return { misplaced: ingressPortConflict(unsupported) };
@@ -112,7 +115,7 @@ export class GatewayAddressAllocator {
     const found = freeOf(wantSameClients) ?? freeOf(cannotShare);
     if (found === undefined) return { holder: this.#holderOf(candidates[0]!, claims, cannotShare)! };
     for (const claim of claims) this.#recordClaim(found, claim);
-    return found === NODE_ADDRESSES ? { ...(asked && { asked }) } : { address: found };
+    return found === NODE_ADDRESSES ? { ...(requested && { requested }) } : { address: found };
   }
 
   #candidatesOf(gateway: ObjectKey): readonly string[] {

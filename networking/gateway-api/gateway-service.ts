@@ -32,7 +32,7 @@ export interface PoolNeed {
   /** The addresses at which clients reach the nodes. */
   readonly addresses: readonly string[];
   /** The address assignments of the Gateway's listeners. */
-  readonly places: readonly AddressAssignment[];
+  readonly assignments: readonly AddressAssignment[];
   /** The Gateway's Service is already a LoadBalancer. */
   readonly isPooled: boolean;
 }
@@ -41,13 +41,13 @@ export interface PoolNeed {
  * Whether a Gateway needs a load balancer address: it requests one, or conflicts on the nodes' addresses. It keeps the
  * address after the conflict is resolved, since DNS records may point to it by then.
  */
-export function needsPool({ wanted }: GatewayItem, { pool, addresses, places, isPooled }: PoolNeed): boolean {
+export function needsPool({ wanted }: GatewayItem, { pool, addresses, assignments, isPooled }: PoolNeed): boolean {
   const [requested, ...more] = requestedAddresses(wanted);
   if (requested !== undefined) return more.length === 0 && isInPool(pool, requested);
   if (pool.length === 0) return false;
   // A loopback-only cluster must not be exposed to the network implicitly, and that is unknown until a node is serving.
   const isPublic = addresses.length > 0 && !hasSpareAddresses(addresses);
-  const hasNoRoom = places.some(({ holder, misplaced }) => holder || misplaced?.reason === 'AddressNotUsable');
+  const hasNoRoom = assignments.some(({ holder, misplaced }) => holder || misplaced?.reason === 'AddressNotUsable');
   return isPooled || (isPublic && hasNoRoom);
 }
 

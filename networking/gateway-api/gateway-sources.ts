@@ -30,7 +30,7 @@ export interface GatewaySources {
   readonly secrets: Known<ParsedSecret>;
   readonly policies: Iterable<readonly [ObjectKey, PolicyItem]>;
   /** CA bundles, keyed by their ConfigMap. */
-  readonly authorities: Known<ParsedCaBundle>;
+  readonly caBundles: Known<ParsedCaBundle>;
 }
 
 export const namespaceOf = (key: ObjectKey): string => key.slice(0, key.indexOf('/'));

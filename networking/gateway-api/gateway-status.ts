@@ -121,7 +121,7 @@ const namesOf = (seen: ResolvedListeners): string => seen.map(({ listener }) => 
 
 /** The conditions of a Gateway besides Accepted and Programmed. */
 function ownConditions({ backendCertificate, isInsecure }: OwnGateway, seen: ResolvedListeners): GatewayCondition[] {
-  const problem = backendCertificate && 'flaw' in backendCertificate ? backendCertificate.flaw : undefined;
+  const problem = backendCertificate && 'problem' in backendCertificate ? backendCertificate.problem : undefined;
   const names = namesOf(seen.filter(({ unresolved }) => unresolved));
   const ofListeners = { reason: 'ListenersNotResolved', message: `listeners with unresolved references: ${names}` };
   const insecure = {
@@ -149,7 +149,7 @@ export function gatewayStatus(
   const holder = all.find((entry) => entry.holder)?.holder;
   const misplaced = all.find((entry) => entry.misplaced)?.misplaced;
   const isUnsupported = misplaced && misplaced.reason !== 'AddressNotUsable';
-  const own = all[0]?.address ?? all[0]?.asked;
+  const own = all[0]?.address ?? all[0]?.requested;
   const reason = holder
     ? `Gateway ${holder} already uses the same port and hostname`
     : 'no node serves this Gateway yet';
@@ -190,7 +190,7 @@ const isValid = ({ refused, conflict, isUnusable }: ResolvedListeners[number]): 
   !refused && !conflict && !isUnusable;
 
 /** `seen` holds the ListenerSet's listeners. */
-export const isSetAccepted = ({ flaw }: OwnSet, seen: ResolvedListeners): boolean => !flaw && seen.some(isValid);
+export const isSetAccepted = ({ problem }: OwnSet, seen: ResolvedListeners): boolean => !problem && seen.some(isValid);
 
 /** `isOpen` is true if the parent Gateway is served. */
 export function listenerSetStatus(
@@ -201,7 +201,7 @@ export function listenerSetStatus(
   stamp: StatusStamp,
 ) {
   const isAccepted = isSetAccepted(set, seen);
-  const problem = set.flaw ?? {
+  const problem = set.problem ?? {
     reason: 'ListenersNotValid',
     message: 'one or more listeners are invalid; see their conditions',
   };

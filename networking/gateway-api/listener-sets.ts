@@ -7,7 +7,7 @@ export interface OwnSet {
   readonly gateway: ObjectKey;
   readonly item: ListenerSetItem;
   /** Set if the Gateway does not allow ListenerSets from this namespace. */
-  readonly flaw?: { readonly reason: string; readonly message: string };
+  readonly problem?: { readonly reason: string; readonly message: string };
 }
 
 /** The Gateways of classes that Troupe serves, oldest first. */
@@ -25,11 +25,11 @@ export function ownSets(sources: GatewaySources): ReadonlyMap<ObjectKey, OwnSet>
     const parent = group === GATEWAY_GROUP && kind === 'Gateway' ? gateways.get(gateway) : undefined;
     if (!parent) continue;
     const isIn = isAllowed(parent.allowedListeners?.namespaces ?? {}, namespace, own, sources.labelsOf);
-    const flaw = {
+    const problem = {
       reason: 'NotAllowed',
       message: `Gateway ${gateway} does not allow ListenerSets from this namespace`,
     };
-    sets.set(key, { gateway, item, ...(!isIn && { flaw }) });
+    sets.set(key, { gateway, item, ...(!isIn && { problem }) });
   }
   return sets;
 }

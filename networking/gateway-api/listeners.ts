@@ -68,8 +68,8 @@ export function resolveListeners(sources: GatewaySources, sets: ReadonlyMap<Obje
         conflictOf(listener, gateway.listeners),
       ),
     );
-    for (const [name, { gateway: parent, item, flaw }] of sets) {
-      if (parent !== key || flaw) continue;
+    for (const [name, { gateway: parent, item, problem }] of sets) {
+      if (parent !== key || problem) continue;
       for (const listener of item.listeners) {
         const taken = seen.filter(({ conflict }) => !conflict).map((resolved) => resolved.listener);
         const conflict = conflictOf(listener, taken); // The earlier listener wins.
@@ -182,8 +182,8 @@ function certificatesOf({ grants, secrets }: GatewaySources, owner: string, { pr
     const read = group === '' && kind === 'Secret' ? secrets.get(key)?.certificate : undefined;
     if (!isGranted(grants, from, { group, kind, name, namespace }))
       flaw = { reason: 'RefNotPermitted', message: `no ReferenceGrant permits the reference to Secret ${key}` };
-    else if (!read || 'flaw' in read)
-      flaw = { reason: 'InvalidCertificateRef', message: `${kind} ${key} ${read ? read.flaw : 'was not found'}` };
+    else if (!read || 'problem' in read)
+      flaw = { reason: 'InvalidCertificateRef', message: `${kind} ${key} ${read ? read.problem : 'was not found'}` };
     else certificates.push(read);
   }
   return { certificates, flaw };

@@ -59,10 +59,10 @@ export class HostPolicies {
   }
 
   #merged(host: string, ingress: OwnIngress): HostPolicy {
-    const { route, flaws, access } = ingress.settings;
+    const { route, problems, access } = ingress.settings;
     const before = this.of(host);
     const policy = { ...before, hasRegex: before.hasRegex || route.isRegex };
-    if (flaws.some(({ closes }) => closes === 'host')) return { closedBy: ingress, ...policy };
+    if (problems.some(({ closes }) => closes === 'host')) return { closedBy: ingress, ...policy };
     if (!access.clientCertificate) return policy;
     const own = this.#clientCertificate(host, ingress, access.clientCertificate.secret);
     if (typeof own === 'string') {
@@ -78,7 +78,7 @@ export class HostPolicies {
     const secret = secretOf(this.draft.sources, ingress, name);
     if (typeof secret === 'string') return secret;
     const trust = secret.clientTrust;
-    if ('flaw' in trust) return `Secret ${name} ${trust.flaw}`;
+    if ('problem' in trust) return `Secret ${name} ${trust.problem}`;
     const scope = `ingress-ca.${hash('sha256', JSON.stringify(trust)).slice(0, 32)}`;
     const older = this.of(host).clientCertificate;
     if (older && older.scope !== scope)

@@ -61,7 +61,7 @@ function addPaths(draft: IngressDraft, hosts: Map<string, HostRules>, ingress: O
       const id = `${idOf(ingress)}.${index}.${position}`;
       const path = toPathMatch(written, settings.route.isRegex);
       if (typeof path === 'string') {
-        rejectPath(draft, paths, ingress, { id, written, why: path });
+        rejectPath(draft, paths, ingress, { id, written, reason: path });
         continue;
       }
       const matched = isGuarded(settings) ? guardedPath(path, written, policies.of(host).hasRegex) : path;
@@ -75,9 +75,9 @@ function rejectPath(
   draft: IngressDraft,
   paths: HostRules,
   ingress: OwnIngress,
-  { id, written, why }: { readonly id: string; readonly written: IngressPath; readonly why: string },
+  { id, written, reason }: { readonly id: string; readonly written: IngressPath; readonly reason: string },
 ): void {
-  draft.warn(ingress, 'PathRefused', `path ${JSON.stringify(written.path?.slice(0, 100))} ${why}`);
+  draft.warn(ingress, 'PathRefused', `path ${JSON.stringify(written.path?.slice(0, 100))} ${reason}`);
   if (!isGuarded(ingress.settings)) return;
   const path = { kind: 'regex', value: written.path ?? '/' } as const;
   paths.set(id, { path, rules: failClosed({ id, source: `Ingress/${ingress.key}`, path, action: CLOSED }, false) });

@@ -11,7 +11,7 @@ export function planIngresses(sources: IngressSources): RoutingPlan {
   const ingresses = ownIngresses(sources);
   if (ingresses.length === 0) return { listeners: [], pools: {}, certificates: {}, notes: [] };
   for (const ingress of ingresses)
-    for (const problem of ingress.settings.flaws)
+    for (const problem of ingress.settings.problems)
       draft.warn(ingress, problem.closes ? 'NobodyMayPass' : 'AnnotationIgnored', describeAnnotationProblem(problem));
   const tls = tlsOf(draft, ingresses);
   const policies = new HostPolicies(draft, ingresses, tls.securedHosts);

@@ -13,7 +13,7 @@ export interface IngressTls {
   readonly securedHosts: ReadonlySet<string>;
 }
 
-type Certificate = Exclude<ParsedCertificate, { readonly flaw: string }>;
+type Certificate = Exclude<ParsedCertificate, { readonly problem: string }>;
 
 const NAMES_SHOWN_MAX = 5;
 
@@ -61,7 +61,7 @@ function assignListed(
 ): Certificate[] {
   return (ingress.tls ?? []).flatMap(({ hosts, secretName }) => {
     const read = secretName ? certificateOf(draft, ingress, secretName) : undefined;
-    if (!read || 'flaw' in read) return [];
+    if (!read || 'problem' in read) return [];
     for (const name of hosts?.length ? hosts : hostNamesOf(ingress)) {
       if (name && !coversHost(read.names, name))
         warnOfNames(draft, ingress, `${ingress.namespace}/${secretName}`, read.names, name);
@@ -112,6 +112,6 @@ function certificateOf(draft: IngressDraft, ingress: OwnIngress, name: string): 
   const key = `${ingress.namespace}/${name}`;
   const read = draft.sources.secrets.get(key)?.certificate;
   if (!read) draft.warn(ingress, 'CertificateNotFound', `Secret ${key} was not found`);
-  else if ('flaw' in read) draft.warn(ingress, 'CertificateNotFound', `Secret ${key} ${read.flaw}`);
+  else if ('problem' in read) draft.warn(ingress, 'CertificateNotFound', `Secret ${key} ${read.problem}`);
   return read;
 }

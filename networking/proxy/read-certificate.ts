@@ -12,7 +12,7 @@ export type ParsedCertificate =
       /** The DNS names that the certificate is valid for. */
       readonly names: readonly string[];
     })
-  | { readonly flaw: string };
+  | { readonly problem: string };
 
 export const namesIn = ({ subjectAltName = '' }: Pick<X509Certificate, 'subjectAltName'>): string[] =>
   Array.from(subjectAltName.matchAll(/DNS:([^,\s]+)/g), ([, name]) => name!.toLowerCase());
@@ -28,23 +28,23 @@ export function readCertificate(data: Readonly<Record<string, string>> = {}): Pa
   const [chainText, keyText] = [data['tls.crt'], data['tls.key']].map((encoded = '') =>
     Buffer.from(encoded, 'base64').toString('latin1'),
   );
-  if (!chainText) return { flaw: 'has no tls.crt' };
-  if (!keyText) return { flaw: 'has no tls.key' };
+  if (!chainText) return { problem: 'has no tls.crt' };
+  if (!keyText) return { problem: 'has no tls.key' };
   try {
     const chain = pemBlocks(chainText)
       .filter(({ type }) => type === 'CERTIFICATE')
       .map(({ der }) => new X509Certificate(der));
     const [own] = chain;
-    if (!own) return { flaw: 'has no certificate in tls.crt' };
+    if (!own) return { problem: 'has no certificate in tls.crt' };
     const key = createPrivateKey(keyText);
-    if (!own.checkPrivateKey(key)) return { flaw: 'has a private key that does not match its certificate' };
+    if (!own.checkPrivateKey(key)) return { problem: 'has a private key that does not match its certificate' };
     const { modulusLength = RSA_BITS_MIN } = key.asymmetricKeyDetails ?? {};
     if (modulusLength < RSA_BITS_MIN)
-      return { flaw: `has a ${modulusLength}-bit RSA key; at least ${RSA_BITS_MIN} bits are required` };
+      return { problem: `has a ${modulusLength}-bit RSA key; at least ${RSA_BITS_MIN} bits are required` };
     const text = chain.map(String).join('');
     const pem = key.export({ type: 'pkcs8', format: 'pem' });
     return { id: hash('sha256', text).slice(0, 32), names: namesIn(own), chain: text, key: String(pem) };
   } catch {
-    return { flaw: 'has a malformed certificate or private key' };
+    return { problem: 'has a malformed certificate or private key' };
   }
 }

@@ -4,7 +4,7 @@ import { pemBlocks } from '../../schemas/kinds/access/certificate-request.js';
 import type { ClientCaBundle } from './routing-table.js';
 import { readCaBundle } from './read-ca-bundle.js';
 
-export type ParsedClientTrust = ClientCaBundle | { readonly flaw: string };
+export type ParsedClientTrust = ClientCaBundle | { readonly problem: string };
 
 /** `data` is the Secret's base64-encoded data. */
 export function readClientTrust(data: Readonly<Record<string, string>> = {}): ParsedClientTrust {
@@ -12,10 +12,10 @@ export function readClientTrust(data: Readonly<Record<string, string>> = {}): Pa
     Buffer.from(value, 'base64').toString('latin1'),
   );
   const read = readCaBundle({ 'ca.crt': bundle });
-  if ('flaw' in read) return read;
+  if ('problem' in read) return read;
   if (list === '') return { authorities: read.pem };
   const revoked = revocationLists(list);
-  return revoked ? { authorities: read.pem, revoked } : { flaw: 'has a malformed ca.crl' };
+  return revoked ? { authorities: read.pem, revoked } : { problem: 'has a malformed ca.crl' };
 }
 
 function revocationLists(text: string): string | undefined {

@@ -25,7 +25,7 @@ export interface ChosenEndpoints {
   /** For the traffic policy `Cluster`: endpoints on any node, narrowed by topology hints. */
   readonly anywhere: readonly ServiceEndpoint[];
   /** For the traffic policy `Local`. */
-  readonly here: readonly ServiceEndpoint[];
+  readonly local: readonly ServiceEndpoint[];
   /** The Service has a usable endpoint, though not necessarily on this node. */
   readonly isServed: boolean;
 }
@@ -35,13 +35,13 @@ const isLeaving = ({ ready, serving = ready, terminating }: CandidateEndpoint) =
   !ready && serving && terminating === true;
 
 export function chooseEndpoints(candidates: readonly CandidateEndpoint[], location: NodeLocation): ChosenEndpoints {
-  const isHere = ({ node }: CandidateEndpoint) => node === location.node;
+  const isLocal = ({ node }: CandidateEndpoint) => node === location.node;
   const ready = candidates.filter((endpoint) => endpoint.ready);
   const leaving = candidates.filter(isLeaving);
-  const here = ready.some(isHere) ? ready : leaving;
+  const here = ready.some(isLocal) ? ready : leaving;
   return {
     anywhere: (ready.length > 0 ? nearest(ready, location) : leaving).map(endpointOf),
-    here: here.filter(isHere).map(endpointOf),
+    local: here.filter(isLocal).map(endpointOf),
     isServed: ready.length + leaving.length > 0,
   };
 }

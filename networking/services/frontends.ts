@@ -53,7 +53,7 @@ export interface ApiRoute {
   /** The cluster IP of the `kubernetes` Service. */
   readonly host: string;
   readonly port: number;
-  readonly end: ServiceEndpoint;
+  readonly endpoint: ServiceEndpoint;
   /** Use this endpoint only if the Service has no ready one, because it is a longer route. */
   readonly isSpare?: boolean;
 }
@@ -77,7 +77,7 @@ export function frontendsOf(
       ...service.clusterIPs.map((address) => {
         const frontend = clusterFrontend(service, port, address, chosen(slices, port, address, node));
         const isTaken = isApi(node.api, address, port) && !(node.api.isSpare && frontend.ends.length > 0);
-        return isTaken ? { ...frontend, ends: [node.api!.end] } : frontend;
+        return isTaken ? { ...frontend, ends: [node.api!.endpoint] } : frontend;
       }),
       ...(port.nodePort ? node.addresses : []).map((address) => outer('nodePort', address, port.nodePort)),
       ...balancers
@@ -105,7 +105,7 @@ const isApi = (api: ApiRoute | undefined, address: string, { port }: Port): api 
 function clusterFrontend(service: ServiceItem, port: Port, address: string, endpoints: ChosenEndpoints): Frontend {
   const isLocal = service.internalPolicy === 'Local';
   const frontend = frontendAt(service, port, { kind: 'clusterIP', address }, isLocal && endpoints.isServed);
-  return { ...frontend, ends: isLocal ? endpoints.here : endpoints.anywhere };
+  return { ...frontend, ends: isLocal ? endpoints.local : endpoints.anywhere };
 }
 
 /** A frontend for external clients. */
@@ -117,7 +117,7 @@ function externalFrontend(
 ): Frontend {
   const frontend = frontendAt(service, port, at, service.externalPolicy === 'Local' && endpoints.isServed);
   if (service.externalPolicy !== 'Local') return { ...frontend, ends: endpoints.anywhere };
-  return { ...frontend, ends: endpoints.here, endsFromInside: endpoints.anywhere };
+  return { ...frontend, ends: endpoints.local, endsFromInside: endpoints.anywhere };
 }
 
 const frontendAt = (

@@ -15,7 +15,7 @@ export class BlockDevices {
   }
 
   /** Returns the device that holds a directory, such as `/dev/sda1`, or the mount source of a diskless file system. */
-  holding(directory: string): string {
+  deviceOf(directory: string): string {
     const { dev } = statSync(directory, { bigint: true });
     // Decodes the bit layout of the C library's makedev().
     const major = ((dev >> 8n) & 0xfffn) | ((dev >> 32n) & ~0xfffn);

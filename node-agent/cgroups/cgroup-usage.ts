@@ -31,7 +31,7 @@ export class CgroupUsage implements UsageReader {
 
   constructor(
     /** A directory on the disk that holds the pods' data. */
-    private readonly dataFolder: string,
+    private readonly dataDirectory: string,
     /** Fallback for containers whose cgroups are not visible here, as when Docker runs in a virtual machine. */
     private readonly engine?: QueryEngine,
     private readonly mount = MOUNT,
@@ -52,7 +52,7 @@ export class CgroupUsage implements UsageReader {
     await nextTurn();
     const { cgroup, containers } = pod;
     const directories = containers.map(({ state }) => (cgroup ? containerCgroupPath(cgroup, state.id) : undefined));
-    if (this.engine && !this.#isHere(directories[0])) return engineUsage(this.engine, pod);
+    if (this.engine && !this.#isLocal(directories[0])) return engineUsage(this.engine, pod);
     return {
       whole: this.#group(cgroup && podCgroupPath(cgroup), withDetails),
       containers: directories.map((directory) => this.#group(directory, withDetails)),
@@ -63,16 +63,16 @@ export class CgroupUsage implements UsageReader {
   /** Returns a container's usage, or undefined if its cgroup is not on this machine. `cgroup` is the pod's cgroup. */
   container(cgroup: string, id: string): Usage | undefined {
     const directory = containerCgroupPath(cgroup, id);
-    return this.#isHere(directory) ? this.#group(directory, false) : undefined;
+    return this.#isLocal(directory) ? this.#group(directory, false) : undefined;
   }
 
-  async disk(directory = this.dataFolder): Promise<DiskUsage> {
+  async disk(directory = this.dataDirectory): Promise<DiskUsage> {
     const { bsize, blocks, bavail, files, ffree } = await statfs(directory);
-    const device = this.#devices.holding(directory);
+    const device = this.#devices.deviceOf(directory);
     return { device, capacityBytes: blocks * bsize, availableBytes: bavail * bsize, inodes: files, inodesFree: ffree };
   }
 
-  #isHere(directory: string | undefined): boolean {
+  #isLocal(directory: string | undefined): boolean {
     return directory !== undefined && existsSync(this.#processesOf(directory));
   }
 

@@ -25,7 +25,7 @@ export interface RuntimeInfo {
   /** Submounts of a read-only volume can be made read-only too. */
   readonly hasRecursiveReadOnly?: boolean;
   /** A directory on the filesystem that holds images. Absent if the runtime is on another machine. */
-  readonly imageFolder?: string;
+  readonly imageDirectory?: string;
 }
 
 /** The pod that a sandbox or container belongs to. Stored in its labels. */
@@ -238,7 +238,7 @@ export interface ContainerRuntime {
    */
   updateResources(id: string, resources: ContainerResources): Promise<void>;
   /** Applies pod-level cgroup settings. Absent if the runtime cannot. Idempotent. Throws RuntimeError. */
-  shareOut?(pods: readonly PodCgroup[]): Promise<void>;
+  applyPodCgroups?(pods: readonly PodCgroup[]): Promise<void>;
   /**
    * Measures a container's writable layer and log, or returns undefined if the container is gone. This visits every
    * file. Absent if the runtime writes nothing to disk.

@@ -71,7 +71,7 @@ export async function startRootProcess(
   await ensurePauseImage(engine);
   const { SecurityOptions = [] }: DockerInfo = await engine.call((api) => api.info());
   const isRootless = SecurityOptions.includes('name=rootless');
-  const { id } = await engine.heavy((api) => api.createContainer(containerOf(command, clusterId, isRootless)));
+  const { id } = await engine.runLimited((api) => api.createContainer(containerOf(command, clusterId, isRootless)));
   try {
     const attached = await attach(engine, id);
     await engine.urgent((api) => api.getContainer(id).start(), 'start-failed');

@@ -97,7 +97,7 @@ export class DockerRuntime implements ContainerRuntime {
   private readonly stopper: Stopper;
   private readonly watches = new Set<DockerEvents>();
   /** Undefined until the engine has reported it. */
-  private logFolder: string | undefined;
+  private logDirectory: string | undefined;
   /** The pod cgroup settings that were last applied. */
   private shared = '';
   private isAdopted = false;
@@ -129,7 +129,7 @@ export class DockerRuntime implements ContainerRuntime {
     this.sandboxes.prepare().catch(() => {}); // Prepare early. Creating the first sandbox reports any failure.
     const info: DockerInfo = await this.engine.call((docker) => docker.info());
     const here = { name: hostname(), kernel: release() };
-    this.logFolder = logDirectoryOf(info, here);
+    this.logDirectory = logDirectoryOf(info, here);
     return runtimeInfo(info, here);
   }
 
@@ -137,7 +137,7 @@ export class DockerRuntime implements ContainerRuntime {
     const filters = { label: ownerFilter(this.owner) };
     const found = await this.engine.call((docker) => docker.listContainers({ all: true, filters }));
     const isSandbox = ({ Labels }: ContainerInfo) => Labels[labels.type] === 'sandbox';
-    const isWhole = await this.options.interfaces?.wholeOnes?.();
+    const isWhole = await this.options.interfaces?.checkConnected?.();
     const sandboxOf = ({ Id, State, Labels }: ContainerInfo) => {
       const [known, address] = [this.listed.sandboxes.get(Id), Labels[labels.address]];
       const isUnchanged = known?.running && State === 'running' && (address === undefined || isWhole?.(address));
@@ -173,7 +173,7 @@ export class DockerRuntime implements ContainerRuntime {
    */
   private async guardStranded(containers: readonly ContainerInfo[], sandboxes: ReadonlyMap<string, Sandbox>) {
     const { interfaces } = this.options;
-    if (!interfaces?.adopted) return;
+    if (!interfaces?.markAdopted) return;
     const running = containers.filter(({ State }) => State === 'running' || State === 'paused');
     await Promise.all(
       running.map(async ({ Id, Labels }) => {
@@ -183,7 +183,7 @@ export class DockerRuntime implements ContainerRuntime {
       }),
     );
     this.isAdopted = true;
-    interfaces.adopted();
+    interfaces.markAdopted();
   }
 
   /** Adopts a sandbox. One that cannot be connected to the network is removed. */
@@ -213,8 +213,8 @@ export class DockerRuntime implements ContainerRuntime {
   async createContainer(sandboxId: string, spec: ContainerSpec): Promise<string> {
     const { interfaces } = this.options;
     // An adopted sandbox did not wait for its policies in `createSandbox`.
-    if (interfaces?.untilGuarded && !(await this.sandboxes.namespaces(sandboxId)).hostNetwork)
-      await interfaces.untilGuarded(spec.pod.uid);
+    if (interfaces?.waitForPolicies && !(await this.sandboxes.namespaces(sandboxId)).hostNetwork)
+      await interfaces.waitForPolicies(spec.pod.uid);
     return this.containers.create(sandboxId, spec);
   }
 
@@ -230,7 +230,7 @@ export class DockerRuntime implements ContainerRuntime {
     return this.containers.updateResources(id, resources);
   }
 
-  async shareOut(pods: readonly PodCgroup[]): Promise<void> {
+  async applyPodCgroups(pods: readonly PodCgroup[]): Promise<void> {
     const { asRoot } = this.options;
     const text = JSON.stringify(pods);
     if (this.options.isRootless && text === this.shared) return; // Avoids starting a root helper process for nothing.
@@ -294,7 +294,7 @@ export class DockerRuntime implements ContainerRuntime {
   }
 
   logFile(id: string): string | undefined {
-    return this.logFolder && path.join(this.logFolder, id, id && `${id}-json.log`);
+    return this.logDirectory && path.join(this.logDirectory, id, id && `${id}-json.log`);
   }
 
   /** Returns a container's resource usage, or undefined if the container is gone. */
@@ -313,7 +313,7 @@ export class DockerRuntime implements ContainerRuntime {
     const { clock, logger } = this.options;
     const outOfMemory = new OutOfMemory(this.engine, this.stopper, clock);
     const handleEvent = (event: RuntimeEvent) => {
-      if (event.kind === 'oom') void outOfMemory.heard(event.id);
+      if (event.kind === 'oom') void outOfMemory.handleEvent(event.id);
       onEvent(event);
     };
     const events = new DockerEvents(this.engine, this.owner, clock, logger, handleEvent, resync);

@@ -4,11 +4,11 @@ export interface PodInterfaces {
    * Allocates an address for a new sandbox. Returns undefined if the sandbox must use the runtime's network. Throws if
    * no address is free.
    */
-  take(): string | undefined | Promise<string | undefined>;
+  allocate(): string | undefined | Promise<string | undefined>;
   /** Returns the matching address of the other IP family in a dual-stack cluster. */
   pairOf?(address: string): string | undefined;
   /** Returns an address for which no sandbox was created. */
-  giveBack(address: string): void;
+  releaseAddress(address: string): void;
   /** Records that a sandbox has this address, regardless of who assigned it. Idempotent. */
   hold(sandbox: string, address: string): void;
   /** Releases the address of a sandbox that was stopped or removed. Idempotent. */
@@ -24,13 +24,13 @@ export interface PodInterfaces {
    * Inspects the host's interfaces once and returns a predicate for whether an address is fully connected, so that
    * `rejoin` can be skipped.
    */
-  wholeOnes?(): Promise<((address: string) => boolean) | undefined>;
+  checkConnected?(): Promise<((address: string) => boolean) | undefined>;
   /** Whether new connections still arrive at a terminating pod, so that it should wait. */
-  getsClients?(address: string): boolean;
+  hasNewClients?(address: string): boolean;
   /** Enforces the pod's network policies on these addresses until `release`. Idempotent. */
   guard?(sandbox: string, addresses: readonly string[], pod: string): void;
   /** Signals that `guard` has been called for every pod that ran before this agent started. */
-  adopted?(): void;
+  markAdopted?(): void;
   /** Resolves when the pod's containers may start. Rejects if the node cannot enforce its network policies. */
-  untilGuarded?(pod: string): Promise<void>;
+  waitForPolicies?(pod: string): Promise<void>;
 }

@@ -12,7 +12,7 @@ export class SimulatedNetwork {
   #next = 0;
 
   /** Allocates a free address. Throws RangeError once all four million are taken. */
-  take(listener: SimulatedListener): string {
+  allocate(listener: SimulatedListener): string {
     for (let tries = 0; tries <= COUNT; tries++) {
       const n = FIRST + (this.#next++ % COUNT);
       const ip = `${n >>> 24}.${(n >>> 16) & 255}.${(n >>> 8) & 255}.${n & 255}`;

@@ -51,7 +51,7 @@ interface SimulatedContainer {
   readonly sandboxId: string;
   state: ContainerState;
   timer?: Timer;
-  readonly ends: (() => void)[];
+  readonly exitListeners: (() => void)[];
 }
 
 export class SimulatedRuntime implements ContainerRuntime {
@@ -107,7 +107,7 @@ export class SimulatedRuntime implements ContainerRuntime {
     if (!isWanted())
       throw new RuntimeError('unwanted', `pod ${spec.pod.name} was terminated while its sandbox was queued`);
     const id = this.#newId();
-    const ips = spec.hostNetwork ? [] : [this.#network.take({ healthy: () => this.#healthy(id) })];
+    const ips = spec.hostNetwork ? [] : [this.#network.allocate({ healthy: () => this.#healthy(id) })];
     const state: Sandbox = {
       id,
       pod: spec.pod,
@@ -159,7 +159,7 @@ export class SimulatedRuntime implements ContainerRuntime {
       spec,
       sandboxId,
       behaviour: behaviourOf(spec, this.options.initMs ?? 0),
-      ends: [],
+      exitListeners: [],
       state: {
         id,
         pod: spec.pod,
@@ -215,7 +215,7 @@ export class SimulatedRuntime implements ContainerRuntime {
     const wantedMs = container.behaviour.stopDelayMs ?? this.#randomness.stopDelayMs();
     const killed = wantedMs > graceSeconds * 1_000;
     if (wantedMs === 0) return this.#exit(id, 0);
-    const ended = new Promise<void>((resolve) => container.ends.push(resolve));
+    const ended = new Promise<void>((resolve) => container.exitListeners.push(resolve));
     const delayMs = Math.min(wantedMs, graceSeconds * 1_000);
     this.options.clock.after(delayMs, () => (killed ? this.#exit(id, 137, 9) : this.#exit(id, 0)));
     await ended;
@@ -345,7 +345,7 @@ export class SimulatedRuntime implements ContainerRuntime {
 
   #resumeContainer(sandboxId: string, spec: ContainerSpec, state: ContainerState): void {
     const behaviour = behaviourOf(spec, this.options.initMs ?? 0);
-    const container: SimulatedContainer = { spec, behaviour, sandboxId, state, ends: [] };
+    const container: SimulatedContainer = { spec, behaviour, sandboxId, state, exitListeners: [] };
     this.#containers.set(state.id, container);
     this.#byIdentity.set(identityOf(spec), state.id);
     if (state.state !== 'running' || behaviour.exitAfterMs === undefined) return;
@@ -410,7 +410,7 @@ export class SimulatedRuntime implements ContainerRuntime {
 
   #waitForExit(container: SimulatedContainer): Promise<void> {
     if (container.state.state !== 'running') return Promise.resolve();
-    return new Promise((resolve) => container.ends.push(resolve));
+    return new Promise((resolve) => container.exitListeners.push(resolve));
   }
 
   #healthy(sandboxId: string): boolean {
@@ -431,7 +431,7 @@ export class SimulatedRuntime implements ContainerRuntime {
     const finishedAtMs = this.options.clock.now();
     const extra = { ...(signal ? { signal } : {}), ...(oomKilled ? { oomKilled } : {}) };
     container.state = { ...container.state, state: 'exited', exitCode, finishedAtMs, ...extra };
-    for (const end of container.ends.splice(0)) end();
+    for (const end of container.exitListeners.splice(0)) end();
     this.#emit('exited', container.state);
   }
 

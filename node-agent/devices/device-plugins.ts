@@ -23,7 +23,7 @@ export interface DeviceCounts {
 export interface DeviceRequest {
   readonly pod: string;
   readonly container: string;
-  readonly isPassing: boolean;
+  readonly isReusable: boolean;
   /** The requested count by resource name. Resources without a plugin are ignored. */
   readonly amounts: Readonly<Record<string, number>>;
 }
@@ -41,10 +41,10 @@ export class DevicePlugins implements PluginKind {
   readonly #checkpoint: DeviceCheckpoint;
 
   constructor(
-    private readonly folder: string,
+    private readonly directory: string,
     private readonly clock: Clock,
   ) {
-    this.#checkpoint = new DeviceCheckpoint(join(folder, 'troupe-devices.json'));
+    this.#checkpoint = new DeviceCheckpoint(join(directory, 'troupe-devices.json'));
   }
 
   /** Creates kubelet.sock. Plugins register again when they see a new socket. */
@@ -52,10 +52,10 @@ export class DevicePlugins implements PluginKind {
     await this.#checkpoint.open();
     this.#server.answer(register, async ({ version = '', endpoint = '', resource = '', options }) => {
       if (version !== DEVICE_API) throw new Error(`requested API version "${version}" is not supported by kubelet`);
-      this.#follow(resource, new GrpcClient(join(this.folder, endpoint), this.clock), options ?? {});
+      this.#follow(resource, new GrpcClient(join(this.directory, endpoint), this.clock), options ?? {});
       return {};
     });
-    await this.#server.listen(join(this.folder, 'kubelet.sock'));
+    await this.#server.listen(join(this.directory, 'kubelet.sock'));
   }
 
   /** Registers a plugin that was discovered through its own socket. */
@@ -86,7 +86,7 @@ export class DevicePlugins implements PluginKind {
     for (const [resource, amount] of Object.entries(request.amounts)) {
       const isKnown = this.#plugins.has(resource) || this.#checkpoint.all.some((each) => each.resource === resource);
       if (!isKnown || amount === 0) continue;
-      granted.push(await this.#mutex.take(resource, () => this.#grantOne(request, resource, amount)));
+      granted.push(await this.#mutex.run(resource, () => this.#grantOne(request, resource, amount)));
     }
     return granted;
   }
@@ -96,7 +96,7 @@ export class DevicePlugins implements PluginKind {
   }
 
   async #grantOne(request: DeviceRequest, resource: string, amount: number): Promise<Granted> {
-    const { pod, container, isPassing } = request;
+    const { pod, container, isReusable } = request;
     const key = { pod, container, resource };
     const plugin = this.#plugins.get(resource);
     if (!plugin) throw new DeviceError(`cannot allocate unregistered device ${resource}`);
@@ -118,7 +118,7 @@ export class DevicePlugins implements PluginKind {
     const preferred = await plugin.prefer(available, included, amount);
     const ids = [...new Set([...included, ...preferred, ...available])].slice(0, amount);
     const granted = await plugin.allocate(ids);
-    await this.#checkpoint.add({ ...key, isPassing, ids, granted });
+    await this.#checkpoint.add({ ...key, isPassing: isReusable, ids, granted });
     await plugin.prepareStart(ids);
     return granted;
   }

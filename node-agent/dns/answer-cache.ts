@@ -6,7 +6,7 @@ import { HEADER_BYTES, recordOffsets, recordTypes, responseCodes } from './messa
 interface CacheEntry {
   readonly message: Buffer;
   readonly atMs: number;
-  readonly endMs: number;
+  readonly expiresAtMs: number;
 }
 
 export interface AgedAnswer {
@@ -26,7 +26,7 @@ export class AnswerCache {
     if (!cached) return undefined;
     const nowMs = this.clock.monotonic();
     this.#drop(key);
-    if (nowMs >= cached.endMs) return undefined;
+    if (nowMs >= cached.expiresAtMs) return undefined;
     this.#put(key, cached);
     return { message: cached.message, agedSeconds: Math.floor((nowMs - cached.atMs) / 1_000) };
   }
@@ -36,7 +36,7 @@ export class AnswerCache {
     if (seconds <= 0) return;
     const atMs = this.clock.monotonic();
     this.#drop(key);
-    this.#put(key, { message, atMs, endMs: atMs + seconds * 1_000 });
+    this.#put(key, { message, atMs, expiresAtMs: atMs + seconds * 1_000 });
     while (this.#entries.size > dnsLimits.cacheAnswersMax || this.#bytes > dnsLimits.cacheBytesMax)
       this.#drop(this.#entries.keys().next().value!);
   }

@@ -49,7 +49,7 @@ export function answerOf(records: ClusterRecords, zone: Zone, name: string, type
     answers.push({ name: owner, type: 'CNAME', target: found.alias });
     owner = found.alias;
     if (type === recordTypes.CNAME) return { code: responseCodes.noError, answers };
-    if (!owner.endsWith(`.${zone.domain}`)) return { code: responseCodes.noError, answers, leadsTo: owner };
+    if (!owner.endsWith(`.${zone.domain}`)) return { code: responseCodes.noError, answers, externalTarget: owner };
     found = lookUp(records, zone, owner);
   }
   const result = found ? recordsOf(found, owner, type) : { answers: [] };
@@ -64,7 +64,7 @@ function reverseAnswer(records: ClusterRecords, zone: Zone, name: string, addres
     const full = fullName(service, zone);
     if (service.addresses.includes(address)) return [full];
     if (service.addresses.length > 0) return []; // Only endpoints of headless Services have PTR records.
-    return service.ends.filter((end) => end.address === address).map((end) => `${labelOf(end)}.${full}`);
+    return service.endpoints.filter((end) => end.address === address).map((end) => `${labelOf(end)}.${full}`);
   });
   if (targets.length === 0) return undefined;
   const answers = [...new Set(targets)].map((target): DnsRecord => ({ name, type: 'PTR', target }));
@@ -118,7 +118,7 @@ function serviceRecords(service: NamedService, full: string, below: readonly str
     const services = ports.flatMap(({ port }) => service.addresses.map((address) => ({ port, address, target: full })));
     return { addresses: service.addresses, services };
   }
-  const endpoints = service.ends.filter(
+  const endpoints = service.endpoints.filter(
     (end) => (endLabel === undefined || labelOf(end) === endLabel) && (below.length < 2 || end.ports.some(isWanted)),
   );
   return endpoints.length > 0 ? endpointRecords(endpoints, full, isWanted) : undefined;

@@ -22,7 +22,7 @@ export interface NamedService {
   readonly addresses: readonly string[];
   readonly ports: readonly NamedPort[];
   readonly externalName?: string;
-  readonly ends: readonly NamedEndpoint[];
+  readonly endpoints: readonly NamedEndpoint[];
 }
 
 export interface ClusterRecords {

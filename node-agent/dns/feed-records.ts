@@ -72,7 +72,7 @@ export class FeedRecords implements ClusterRecords {
       addresses: clusterIPs,
       ports,
       externalName: externalName?.toLowerCase().replace(/\.$/, ''),
-      ends: this.#slicesOf.of(key).flatMap(endpointsOf),
+      endpoints: this.#slicesOf.of(key).flatMap(endpointsOf),
     };
   }
 

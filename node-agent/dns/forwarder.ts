@@ -35,12 +35,12 @@ export class Forwarder {
   /** Probe names that were sent to a server to see whether they loop back. */
   readonly #probes = new Map<string, UpstreamServer>();
 
-  constructor(private readonly parts: ForwarderDependencies) {
-    this.#cache = new AnswerCache(parts.clock);
+  constructor(private readonly deps: ForwarderDependencies) {
+    this.#cache = new AnswerCache(deps.clock);
   }
 
   /** `name` must be lowercase. */
-  async ask(name: string, query: UpstreamQuery): Promise<AgedAnswer | NoAnswer> {
+  async forward(name: string, query: UpstreamQuery): Promise<AgedAnswer | NoAnswer> {
     const probed = this.#probes.get(name);
     if (probed) return this.#onLoop(probed);
     const key = `${query.question.toString('latin1').toLowerCase()}${query.checkingDisabled}${query.wantsSignatures}`;
@@ -58,7 +58,7 @@ export class Forwarder {
 
   /** If a server returns a failure, the next one is tried. If all fail, the first failure is returned. */
   async #queryServers(name: string, query: UpstreamQuery, key: string): Promise<Buffer | NoAnswer> {
-    const servers = await this.parts.servers.serversFor(name);
+    const servers = await this.deps.servers.serversFor(name);
     if (servers.length === 0) return 'nobody';
     let failure: Buffer | undefined;
     for (const server of this.#inOrder(servers)) {
@@ -76,7 +76,7 @@ export class Forwarder {
 
   /** Servers that recently timed out come last. Servers that loop back are omitted. */
   #inOrder(servers: readonly UpstreamServer[]): readonly UpstreamServer[] {
-    const nowMs = this.parts.clock.monotonic();
+    const nowMs = this.deps.clock.monotonic();
     const restOf = (server: UpstreamServer) => {
       const rest = this.#penalties.get(textOf(server));
       return rest && rest.untilMs > nowMs ? rest : undefined;
@@ -86,13 +86,13 @@ export class Forwarder {
   }
 
   async #exchange(server: UpstreamServer, query: UpstreamQuery): Promise<Buffer | undefined> {
-    const [high = 0, low = 0] = this.parts.random.bytes(2);
+    const [high = 0, low = 0] = this.deps.random.bytes(2);
     try {
-      const message = await this.parts.exchange(server, upstreamQuery((high << 8) | low, query), query.question.length);
+      const message = await this.deps.exchange(server, upstreamQuery((high << 8) | low, query), query.question.length);
       this.#penalties.delete(textOf(server));
       return message;
     } catch (error) {
-      this.parts.logger.debug(
+      this.deps.logger.debug(
         { server: textOf(server), error: (error as Error).message },
         'upstream DNS server did not respond',
       );
@@ -104,7 +104,7 @@ export class Forwarder {
 
   #penalize(server: UpstreamServer, ms: number, isLoop: boolean): void {
     if (!isLoop && this.#penalties.get(textOf(server))?.isLoop) return;
-    this.#penalties.set(textOf(server), { untilMs: this.parts.clock.monotonic() + ms, isLoop });
+    this.#penalties.set(textOf(server), { untilMs: this.deps.clock.monotonic() + ms, isLoop });
   }
 
   /**
@@ -113,11 +113,11 @@ export class Forwarder {
    */
   #probe(server: UpstreamServer): void {
     if ([...this.#probes.values()].some((probed) => textOf(probed) === textOf(server))) return;
-    const name = `${this.parts.random.uuid().replaceAll('-', '')}.invalid`;
+    const name = `${this.deps.random.uuid().replaceAll('-', '')}.invalid`;
     this.#probes.set(name, server);
     const query = { question: questionOf(name, recordTypes.A), checkingDisabled: false, wantsSignatures: false };
-    const [high = 0, low = 0] = this.parts.random.bytes(2);
-    void this.parts
+    const [high = 0, low = 0] = this.deps.random.bytes(2);
+    void this.deps
       .exchange(server, upstreamQuery((high << 8) | low, query), query.question.length)
       .catch(() => undefined)
       .finally(() => this.#probes.delete(name));
@@ -126,7 +126,7 @@ export class Forwarder {
   #onLoop(server: UpstreamServer): NoAnswer {
     this.#penalize(server, dnsLimits.loopRestMs, true);
     const message = `DNS forwarding loop: upstream server ${textOf(server)} forwards queries back to the cluster DNS and is skipped. Specify another server with --dns-upstream`;
-    this.parts.logger.warn({ server: textOf(server) }, message);
+    this.deps.logger.warn({ server: textOf(server) }, message);
     return 'silence';
   }
 }

@@ -59,7 +59,7 @@ class MessageWriter {
 
   #record(record: DnsRecord, ttlSeconds: number): void {
     this.#name(record.name);
-    this.#words(recordTypes[record.type], INTERNET, 0, ttlSeconds, 0);
+    this.#writeUint16s(recordTypes[record.type], INTERNET, 0, ttlSeconds, 0);
     const dataAt = this.#at;
     this.#data(record, ttlSeconds);
     scratch.writeUInt16BE(this.#at - dataAt, dataAt - 2);
@@ -70,9 +70,9 @@ class MessageWriter {
       case 'A':
         return this.#bytes(record.address.split('.').map(Number));
       case 'AAAA':
-        return this.#words(...wordsOf(record.address));
+        return this.#writeUint16s(...wordsOf(record.address));
       case 'SRV':
-        this.#words(0, record.weight, record.port);
+        this.#writeUint16s(0, record.weight, record.port);
         return this.#name(record.target, false); // RFC 2782 forbids a pointer here.
       case 'TXT':
         return this.#text(record.text);
@@ -80,8 +80,8 @@ class MessageWriter {
         this.#name(record.server);
         this.#name(record.mailbox);
         for (const number of [record.serial, record.refreshSeconds, record.retrySeconds, record.expireSeconds])
-          this.#words(Math.floor(number / 0x1_0000) & 0xffff, number & 0xffff);
-        return this.#words(0, ttlSeconds);
+          this.#writeUint16s(Math.floor(number / 0x1_0000) & 0xffff, number & 0xffff);
+        return this.#writeUint16s(0, ttlSeconds);
       default:
         return this.#name(record.target);
     }
@@ -92,7 +92,7 @@ class MessageWriter {
     for (let rest = name; rest !== ''; rest = rest.slice(rest.indexOf('.') + 1 || rest.length)) {
       const offset = mayPoint ? this.#offsets.get(rest) : undefined;
       if (offset !== undefined) {
-        this.#words(0xc000 | offset);
+        this.#writeUint16s(0xc000 | offset);
         return this.#remember(name, start);
       }
       this.#text(rest.split('.', 1)[0]!);
@@ -124,7 +124,7 @@ class MessageWriter {
     for (const byte of bytes) scratch[this.#at++] = byte;
   }
 
-  #words(...words: readonly number[]): void {
+  #writeUint16s(...words: readonly number[]): void {
     for (const word of words) this.#at = scratch.writeUInt16BE(word, this.#at);
   }
 }

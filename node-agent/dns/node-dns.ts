@@ -26,7 +26,7 @@ export interface NodeDnsDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly domain: string;
   /** The cluster IP of the Service kube-system/kube-dns. */
   readonly address: string;
@@ -46,17 +46,17 @@ export class NodeDns {
   readonly #firewall: OpenFirewall;
 
   private constructor(
-    private readonly parts: NodeDnsDependencies,
+    private readonly deps: NodeDnsDependencies,
     /** The nameserver address that pods get. */
     readonly address: string,
   ) {
-    this.#firewall = new OpenFirewall(address, parts.clock, parts.logger);
+    this.#firewall = new OpenFirewall(address, deps.clock, deps.logger);
   }
 
   /** Rejects with advice for the user if no address can be bound. */
   static async open(deps: NodeDnsDependencies): Promise<NodeDns> {
-    const { dataFolder, address } = deps;
-    const before = await loadDnsAddress(dataFolder); // Running pods have it in their resolv.conf.
+    const { dataDirectory, address } = deps;
+    const before = await loadDnsAddress(dataDirectory); // Running pods have it in their resolv.conf.
     const routes = await machineRoutes();
     // Using an address from a host network would make its real owner unreachable from this machine.
     const isFree = (candidate: string) =>
@@ -67,7 +67,7 @@ export class NodeDns {
       try {
         dns.#server = await OwnServer.start(candidate, (message, overTcp) => dns.#reply(message, overTcp));
         await dns.#firewall.start();
-        await saveDnsAddress(dataFolder, candidate);
+        await saveDnsAddress(dataDirectory, candidate);
         return dns;
       } catch (error) {
         failure = error;
@@ -78,22 +78,22 @@ export class NodeDns {
   }
 
   /** `ingressAddressOf` returns the address at which pods reach a host name that this node's ingress proxy serves. */
-  async answerFrom(subscriptions: FeedSubscriptions, edgeAt?: (name: string) => string | undefined): Promise<void> {
-    const { clock, dataFolder, domain, upstream } = this.parts;
+  async serveFrom(subscriptions: FeedSubscriptions, edgeAt?: (name: string) => string | undefined): Promise<void> {
+    const { clock, dataDirectory, domain, upstream } = this.deps;
     const feeds = {
-      services: subscriptions.hear(serviceFeed),
-      ends: subscriptions.hear(endpointSliceFeed),
-      namespaces: subscriptions.hear(namespaceFeed),
+      services: subscriptions.subscribe(serviceFeed),
+      ends: subscriptions.subscribe(endpointSliceFeed),
+      namespaces: subscriptions.subscribe(namespaceFeed),
     };
-    this.#persisted = await PersistedFeeds.open(feeds, { ...this.parts, file: recordsFile(dataFolder) });
+    this.#persisted = await PersistedFeeds.open(feeds, { ...this.deps, file: recordsFile(dataDirectory) });
     this.#resolver = new Resolver({
       zone: { domain, addresses: [this.address] },
       records: new FeedRecords(this.#persisted.feeds, () => clock.now()),
       edgeAt,
       forwarder: new Forwarder({
-        ...this.parts,
+        ...this.deps,
         exchange,
-        servers: new ChosenServers(clock, [this.parts.address, this.address], upstream),
+        servers: new ChosenServers(clock, [this.deps.address, this.address], upstream),
       }),
     });
   }
@@ -112,7 +112,7 @@ export class NodeDns {
     try {
       return await this.#resolver?.reply(message, overTcp);
     } catch (error) {
-      this.parts.logger.error({ error: (error as Error).stack }, 'failed to answer DNS query');
+      this.deps.logger.error({ error: (error as Error).stack }, 'failed to answer DNS query');
       return undefined;
     }
   }

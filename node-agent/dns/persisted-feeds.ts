@@ -39,7 +39,7 @@ export class PersistedFeeds {
 
   private constructor(
     readonly feeds: RecordFeeds,
-    private readonly parts: PersistedFeedsDependencies,
+    private readonly deps: PersistedFeedsDependencies,
   ) {
     for (const feed of [feeds.services, feeds.ends, feeds.namespaces]) feed.onChange(() => this.#saveLater());
   }
@@ -61,7 +61,7 @@ export class PersistedFeeds {
   }
 
   #saveLater(): void {
-    this.#timer ??= this.parts.clock.after(dnsLimits.saveRecordsMs, () => this.#save());
+    this.#timer ??= this.deps.clock.after(dnsLimits.saveRecordsMs, () => this.#save());
   }
 
   #save(): void {
@@ -74,8 +74,8 @@ export class PersistedFeeds {
       namespaces: [...namespaces.items],
     };
     this.#writing = this.#writing
-      .then(() => write(this.parts.file, JSON.stringify(saved)))
-      .catch((error: Error) => this.parts.logger.warn({ error: error.message }, 'failed to save DNS records to disk'));
+      .then(() => write(this.deps.file, JSON.stringify(saved)))
+      .catch((error: Error) => this.deps.logger.warn({ error: error.message }, 'failed to save DNS records to disk'));
   }
 }
 
@@ -85,11 +85,11 @@ class SavedUntilLive<Item> implements FeedItems<Item> {
   #saved: ReadonlyMap<string, Item> | undefined;
 
   constructor(
-    private readonly heard: LiveItems<Item>,
+    private readonly live: LiveItems<Item>,
     saved: readonly (readonly [string, Item])[] = [],
   ) {
-    this.#saved = heard.position === '' ? new Map(saved) : undefined;
-    heard.onChange((keys) => {
+    this.#saved = live.position === '' ? new Map(saved) : undefined;
+    live.onChange((keys) => {
       const before = this.#saved?.keys() ?? [];
       this.#saved = undefined;
       for (const listener of this.#listeners) listener([...before, ...keys]);
@@ -97,7 +97,7 @@ class SavedUntilLive<Item> implements FeedItems<Item> {
   }
 
   get items(): ReadonlyMap<string, Item> {
-    return this.#saved ?? this.heard.items;
+    return this.#saved ?? this.live.items;
   }
 
   onChange(listener: (keys: readonly string[]) => void): () => void {

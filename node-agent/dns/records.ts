@@ -27,5 +27,5 @@ export interface DnsAnswer {
   readonly authority?: readonly DnsRecord[];
   readonly additionals?: readonly DnsRecord[];
   /** The external target of the last CNAME, whose addresses must be added to the answer. */
-  readonly leadsTo?: string;
+  readonly externalTarget?: string;
 }

@@ -21,7 +21,7 @@ import { questionOf } from './upstream-query.js';
 export interface ResolverDependencies {
   readonly zone: Zone;
   readonly records: ClusterRecords;
-  readonly forwarder: Pick<Forwarder, 'ask'>;
+  readonly forwarder: Pick<Forwarder, 'forward'>;
   /**
    * Returns the address at which pods reach a host name served by this machine's ingress proxy, or undefined for other
    * names.
@@ -32,7 +32,7 @@ export interface ResolverDependencies {
 export class Resolver {
   #waiting = 0;
 
-  constructor(private readonly parts: ResolverDependencies) {}
+  constructor(private readonly deps: ResolverDependencies) {}
 
   /** Returns undefined if the message must be ignored. Malformed input never causes a rejection. */
   async reply(message: Buffer, overTcp: boolean): Promise<Buffer | undefined> {
@@ -41,11 +41,11 @@ export class Resolver {
     if (!('question' in query)) return codeOnly(query);
     if (query.class !== INTERNET) return codeOnly({ ...query, code: responseCodes.refused });
     const limitBytes = overTcp ? MESSAGE_BYTES_MAX : udpLimit(query);
-    const own = answerOf(this.parts.records, this.parts.zone, query.name, query.type);
-    if (own && own.leadsTo === undefined)
+    const own = answerOf(this.deps.records, this.deps.zone, query.name, query.type);
+    if (own && own.externalTarget === undefined)
       return fitted(query, writeAnswer(query, rotateAddresses(own, query.id), TTL_SECONDS), limitBytes);
     if (this.#waiting >= dnsLimits.queriesMax) return failureReply(query, 'silence');
-    const proxyAddresses = isForAddress(query) ? this.parts.edgeAt?.(query.name) : undefined;
+    const proxyAddresses = isForAddress(query) ? this.deps.edgeAt?.(query.name) : undefined;
     this.#waiting++;
     try {
       if (own) return await this.#followed(query, own, limitBytes);
@@ -67,7 +67,7 @@ export class Resolver {
     const question = questionOf(name, recordTypes.A);
     const result = isLocal(name)
       ? 'nobody'
-      : await this.parts.forwarder.ask(name, { question, checkingDisabled: false, wantsSignatures: false });
+      : await this.deps.forwarder.forward(name, { question, checkingDisabled: false, wantsSignatures: false });
     if (result === 'silence') return failureReply(query, result);
     if (result !== 'nobody' && existsUpstream(result.message, question.length, name))
       return this.#forwarded(query, limitBytes);
@@ -76,7 +76,7 @@ export class Resolver {
   }
 
   async #forwarded(query: DnsQuery, limitBytes: number): Promise<Buffer | undefined> {
-    const answer = await this.parts.forwarder.ask(query.name, {
+    const answer = await this.deps.forwarder.forward(query.name, {
       question: query.question,
       checkingDisabled: (query.flags & flagBits.checkingDisabled) !== 0,
       wantsSignatures: query.edns?.wantsSignatures ?? false,
@@ -87,10 +87,14 @@ export class Resolver {
 
   /** Adds the addresses of an ExternalName Service's target to the answer. */
   async #followed(query: DnsQuery, own: DnsAnswer, limitBytes: number): Promise<Buffer | undefined> {
-    const name = own.leadsTo!;
+    const name = own.externalTarget!;
     if (!isForAddress(query)) return fitted(query, writeAnswer(query, own, TTL_SECONDS), limitBytes);
     const question = questionOf(name, query.type);
-    const result = await this.parts.forwarder.ask(name, { question, checkingDisabled: false, wantsSignatures: false });
+    const result = await this.deps.forwarder.forward(name, {
+      question,
+      checkingDisabled: false,
+      wantsSignatures: false,
+    });
     if (result === 'silence') return failureReply(query, result);
     const addresses = result === 'nobody' ? [] : addressesIn(result.message, question.length, name, query.type);
     const answers = [...own.answers, ...addresses];

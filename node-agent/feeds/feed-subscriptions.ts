@@ -23,24 +23,24 @@ export class FeedSubscriptions {
   readonly #feeds = new Map<string, SubscribedFeed<unknown>>();
   readonly #subscriptions = new Map<string, Subscription>();
   readonly #onAnswered = new Set<(sentMs: number) => void>();
-  #beatSoon: Timer | undefined;
+  #earlyHeartbeatTimer: Timer | undefined;
   /** The last heartbeat was answered by a version that does not support feeds. */
   areUnsupported = false;
 
   constructor(
-    private readonly parts: FeedSubscriptionsDependencies,
-    private readonly beat: () => void,
+    private readonly deps: FeedSubscriptionsDependencies,
+    private readonly sendHeartbeat: () => void,
   ) {}
 
   /** Subscribes to a feed. Repeated calls return the same object. */
-  hear<Item>(feed: FeedName<Item>): SubscribedFeed<Item> {
+  subscribe<Item>(feed: FeedName<Item>): SubscribedFeed<Item> {
     const known = this.#feeds.get(feed.name);
     if (known) return known as SubscribedFeed<Item>; // Created below from the same feed declaration.
     const subscribed = new SubscribedFeed(feed);
     this.#feeds.set(feed.name, subscribed);
     if (!feed.project) return subscribed;
-    const subscription = this.parts.bus.subscribe(nodesSubject(feed.name), (message) => {
-      if (!subscribed.hear(message as FeedDifference<Item> | FeedSnapshot<Item>)) this.#scheduleEarlyHeartbeat();
+    const subscription = this.deps.bus.subscribe(nodesSubject(feed.name), (message) => {
+      if (!subscribed.receive(message as FeedDifference<Item> | FeedSnapshot<Item>)) this.#scheduleEarlyHeartbeat();
     });
     this.#subscriptions.set(feed.name, subscription);
     return subscribed;
@@ -69,7 +69,7 @@ export class FeedSubscriptions {
   }
 
   /** Notifies listeners that the heartbeat sent at monotonic time `sentMs` has been answered. */
-  answered(sentMs: number): void {
+  markAcknowledged(sentMs: number): void {
     for (const listener of this.#onAnswered) listener(sentMs);
   }
 
@@ -84,22 +84,22 @@ export class FeedSubscriptions {
   }
 
   /** Applies a feed message that was addressed to this node only. */
-  told(message: FeedSnapshot | FeedDifference): void {
-    if (this.#feeds.get(message.feed ?? '')?.hear(message) === false) this.#scheduleEarlyHeartbeat();
+  receiveDirect(message: FeedSnapshot | FeedDifference): void {
+    if (this.#feeds.get(message.feed ?? '')?.receive(message) === false) this.#scheduleEarlyHeartbeat();
   }
 
   stop(): void {
-    this.#beatSoon?.cancel();
-    for (const subscription of this.#subscriptions.values()) subscription.end();
+    this.#earlyHeartbeatTimer?.cancel();
+    for (const subscription of this.#subscriptions.values()) subscription.unsubscribe();
     this.#subscriptions.clear();
   }
 
   /** Schedules an early heartbeat, which reports the feeds' positions. One heartbeat covers all missed messages. */
   #scheduleEarlyHeartbeat(): void {
-    const { clock, random } = this.parts;
-    this.#beatSoon ??= clock.after(random.next() * agentLimits.feedMissedMs, () => {
-      this.#beatSoon = undefined;
-      this.beat();
+    const { clock, random } = this.deps;
+    this.#earlyHeartbeatTimer ??= clock.after(random.next() * agentLimits.feedMissedMs, () => {
+      this.#earlyHeartbeatTimer = undefined;
+      this.sendHeartbeat();
     });
   }
 }

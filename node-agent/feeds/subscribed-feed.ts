@@ -48,7 +48,7 @@ export class SubscribedFeed<Item> {
   }
 
   /** Applies a message. Returns false if an earlier message was missed. */
-  hear(message: FeedDifference<Item> | FeedSnapshot<Item>): boolean {
+  receive(message: FeedDifference<Item> | FeedSnapshot<Item>): boolean {
     if (message.kind === 'snapshot') {
       this.#collect(message);
       return true;

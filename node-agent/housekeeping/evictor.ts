@@ -26,15 +26,15 @@ const GRACE_SECONDS = 1;
 export class Evictor {
   #meter: Promise<PodMeter> | undefined;
 
-  constructor(private readonly parts: EvictorDependencies) {}
+  constructor(private readonly deps: EvictorDependencies) {}
 
   /** Evicts the pods that exceed their storage limits and returns them. */
-  async holdLimits(): Promise<PodWorker[]> {
+  async enforceStorageLimits(): Promise<PodWorker[]> {
     const evicted: PodWorker[] = [];
-    for (const actor of this.parts.agent.pods()) {
+    for (const actor of this.deps.agent.pods()) {
       if (!actor.holdsResources || !hasStorageLimit(actor.pod)) continue;
       const use = await (await this.#getMeter()).useOf(actor, 'disk');
-      const message = use && findLimitViolation(actor.pod, use, this.parts.hasImageDisk());
+      const message = use && findLimitViolation(actor.pod, use, this.deps.hasImageDisk());
       if (!message) continue;
       actor.evict({ reason: 'Evicted', message }, GRACE_SECONDS);
       evicted.push(actor);
@@ -43,8 +43,8 @@ export class Evictor {
   }
 
   /** Reclaims a resource and returns the pods that had to be evicted for it. */
-  async relieve(shortage: Shortage): Promise<PodWorker[]> {
-    const { agent, hasImageDisk } = this.parts;
+  async reclaim(shortage: Shortage): Promise<PodWorker[]> {
+    const { agent, hasImageDisk } = this.deps;
     const { resource } = shortage;
     agent.event('Warning', 'EvictionThresholdMet', `Attempting to reclaim ${resource}`);
     if (await this.#reclaimUnused(shortage)) return [];
@@ -63,13 +63,13 @@ export class Evictor {
 
   /** Removes the containers of terminated pods and unused images. Returns whether that resolved all shortages. */
   async #reclaimUnused({ resource, signal }: Shortage): Promise<boolean> {
-    const { agent, images, hasImageDisk, shortages } = this.parts;
+    const { agent, images, hasImageDisk, shortages } = this.deps;
     const isDisk = resource === 'ephemeral-storage' || resource === 'inodes';
     if (!isDisk || (hasImageDisk() && signal.startsWith('nodefs'))) return false;
     const ended = [...agent.pods()].filter(({ stopped }) => stopped);
     const free = async (what: Promise<void>) =>
       what.catch((error: Error) => agent.logger.warn({ error: error.message }, 'failed to reclaim disk space'));
-    for (const actor of ended) await free(actor.removeRemains());
+    for (const actor of ended) await free(actor.removeDeadContainers());
     await free(images.removeUnused());
     return (await shortages()).length === 0;
   }
@@ -79,7 +79,7 @@ export class Evictor {
   }
 
   async #load(): Promise<PodMeter> {
-    const { agent, gauge } = this.parts;
+    const { agent, gauge } = this.deps;
     const { runtime, machine, host } = agent;
     if (!host) throw new Error('cannot measure pod resource usage on a simulated node');
     return new PodMeter({ runtime, machine, gauge, reader: await host.usage() });

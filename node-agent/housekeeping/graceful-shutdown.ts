@@ -32,11 +32,11 @@ export class GracefulShutdown {
   #lock: ShutdownLock | undefined;
   #isStopped = false;
 
-  constructor(private readonly parts: GracefulShutdownDependencies) {}
+  constructor(private readonly deps: GracefulShutdownDependencies) {}
 
   /** Throws if the shutdown cannot be delayed. */
   async start(): Promise<void> {
-    await this.parts.locks.allow(this.parts.seconds);
+    await this.deps.locks.allow(this.deps.seconds);
     void this.#watch();
   }
 
@@ -47,12 +47,12 @@ export class GracefulShutdown {
   }
 
   async #watch(): Promise<void> {
-    const { agent, locks } = this.parts;
+    const { agent, locks } = this.deps;
     while (!this.#isStopped) {
-      const lock = (this.#lock = locks.take());
+      const lock = (this.#lock = locks.acquire());
       // The lock cannot be acquired during a shutdown, so holding it for a while means that the shutdown was cancelled.
       const timer = agent.clock.after(RETRY_MS, () => this.#setShuttingDown(false));
-      const begins = await lock.begins.then(
+      const begins = await lock.started.then(
         () => true,
         (error: Error) =>
           agent.logger.warn({ error: error.message }, 'failed to hold the shutdown inhibitor lock; will retry'),
@@ -65,7 +65,7 @@ export class GracefulShutdown {
   }
 
   #setShuttingDown(isShuttingDown: boolean): void {
-    const { machine, event } = this.parts.agent;
+    const { machine, event } = this.deps.agent;
     if (machine.isShuttingDown === isShuttingDown) return;
     machine.isShuttingDown = isShuttingDown;
     event('Normal', 'NodeShutdown', `Shutdown manager detected shutdown ${isShuttingDown ? 'event' : 'cancellation'}`);
@@ -73,7 +73,7 @@ export class GracefulShutdown {
 
   /** Never rejects. Pods that do not stop in time are killed with the machine. */
   async #terminatePods(): Promise<void> {
-    const { agent, seconds } = this.parts;
+    const { agent, seconds } = this.deps;
     this.#setShuttingDown(true);
     const criticalSeconds = Math.floor(seconds / 3);
     const active = [...agent.pods()].filter((actor) => actor.holdsResources);
@@ -89,7 +89,7 @@ export class GracefulShutdown {
   }
 
   async #terminate(actors: readonly PodWorker[], seconds: number): Promise<void> {
-    const { clock } = this.parts.agent;
+    const { clock } = this.deps.agent;
     for (const actor of actors) actor.terminate(TERMINATED, Math.min(graceSecondsOf(actor.pod), seconds));
     const endMs = clock.monotonic() + seconds * 1_000;
     while (actors.some(({ stopped }) => !stopped) && clock.monotonic() < endMs) await sleep(clock, POLL_MS);

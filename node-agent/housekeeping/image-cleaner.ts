@@ -21,7 +21,7 @@ export interface ImageUser {
 export interface ImageCleanerDependencies {
   readonly runtime: Pick<ContainerRuntime, 'list' | 'listImages' | 'removeImage'>;
   readonly pulled: PulledImages;
-  readonly room: ImageGcPolicy;
+  readonly gcPolicy: ImageGcPolicy;
   readonly clock: Pick<Clock, 'now'>;
   readonly logger: Logger;
   /** Returns the usage of the image filesystem, or undefined if it is on another machine. */
@@ -30,16 +30,16 @@ export interface ImageCleanerDependencies {
 }
 
 export class ImageCleaner {
-  constructor(private readonly parts: ImageCleanerDependencies) {}
+  constructor(private readonly deps: ImageCleanerDependencies) {}
 
   /**
    * Frees space down to the low threshold if usage exceeds the high one. Returns a message if it could not free enough.
    * Throws RuntimeError.
    */
-  async keepRoom(): Promise<string | undefined> {
+  async collectGarbage(): Promise<string | undefined> {
     const unused = await this.#unused(); // Also records which images are in use now.
-    const disk = await this.parts.disk();
-    const wanted = disk ? bytesToFree(disk, this.parts.room) : 0;
+    const disk = await this.deps.disk();
+    const wanted = disk ? bytesToFree(disk, this.deps.gcPolicy) : 0;
     if (!disk || wanted <= 0) return undefined;
     const freed = await this.#remove(unused, disk.available, wanted);
     return freed < wanted ? notEnough(disk, freed) : undefined;
@@ -51,7 +51,7 @@ export class ImageCleaner {
   }
 
   async #unused() {
-    const { runtime, pulled, clock, pods } = this.parts;
+    const { runtime, pulled, clock, pods } = this.deps;
     const images = await runtime.listImages();
     // Query the engine, because a freshly started agent does not know the pods of all its containers yet.
     const { containers } = await runtime.list();
@@ -62,7 +62,7 @@ export class ImageCleaner {
 
   /** Returns the number of bytes freed. Images share layers, so this is measured on the filesystem. */
   async #remove(unused: ReturnType<typeof unusedImages>, beforeBytes: number, wantedBytes: number): Promise<number> {
-    const { runtime, pulled, logger, disk } = this.parts;
+    const { runtime, pulled, logger, disk } = this.deps;
     let freed = 0;
     for (const { names } of unused) {
       if (freed >= wantedBytes) break;

@@ -10,7 +10,7 @@ export interface ImageManagerDependencies {
   readonly agent: HousekeepingContext;
   /** Persists the list of pulled images. */
   readonly list: PersistedText;
-  readonly room: ImageGcPolicy;
+  readonly gcPolicy: ImageGcPolicy;
   /** Returns undefined if the images are on another machine. */
   readonly disk: () => Promise<Observed | undefined>;
 }
@@ -25,27 +25,27 @@ export class ImageManager {
   /** The first failure gets no Event, since the machine may still be starting. */
   #hasFailed = false;
 
-  constructor(private readonly parts: ImageManagerDependencies) {
-    const { agent, list } = parts;
+  constructor(private readonly deps: ImageManagerDependencies) {
+    const { agent, list } = deps;
     this.#pulled = new PulledImages(list, agent.clock);
-    this.cleaner = new ImageCleaner({ ...agent, ...parts, pulled: this.#pulled });
+    this.cleaner = new ImageCleaner({ ...agent, ...deps, pulled: this.#pulled });
   }
 
-  pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
-    return this.#pulled.pulled(name, id, isNew, by);
+  recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
+    return this.#pulled.recordPull(name, id, isNew, by);
   }
 
-  neededFor(name: string, id: string): Promise<readonly string[] | undefined> {
-    return this.#pulled.neededFor(name, id);
+  requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined> {
+    return this.#pulled.requiredCredentials(name, id);
   }
 
   /** Runs garbage collection if it is due. */
-  async keepRoom(): Promise<void> {
-    const { clock, event, logger } = this.parts.agent;
+  async collectGarbage(): Promise<void> {
+    const { clock, event, logger } = this.deps.agent;
     const nowMs = clock.monotonic();
     if (nowMs - this.#cleanedMs < CLEANED_EVERY_MS) return;
     this.#cleanedMs = nowMs;
-    const reason = await this.cleaner.keepRoom().catch((error: Error) => error);
+    const reason = await this.cleaner.collectGarbage().catch((error: Error) => error);
     if (typeof reason === 'string') event('Warning', 'FreeDiskSpaceFailed', reason);
     const failure = typeof reason === 'string' ? reason : reason?.message;
     if (failure !== undefined) logger.warn({ error: failure }, 'image garbage collection failed');

@@ -8,17 +8,17 @@ export interface LogLinkerDependencies {
   /** The directory that log collectors read (`/var/log`), and the fallback if another kubelet uses it. */
   readonly roots: readonly [wanted: string, spare: string];
   /** Prints a line for the user. */
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
 }
 
 export class LogLinker {
   #links: Promise<LogLinks> | undefined;
 
-  constructor(private readonly parts: LogLinkerDependencies) {}
+  constructor(private readonly deps: LogLinkerDependencies) {}
 
   /** Throws if the links cannot be created. */
-  async follow(): Promise<void> {
-    const { pods, runtime } = this.parts.agent;
+  async sync(): Promise<void> {
+    const { pods, runtime } = this.deps.agent;
     const containers: LoggedContainer[] = [];
     for (const actor of pods()) {
       for (const name of namesOfContainers(actor.pod)) {
@@ -33,15 +33,15 @@ export class LogLinker {
       this.#links = undefined;
       throw error;
     });
-    await (await this.#links).follow(containers);
+    await (await this.#links).sync(containers);
   }
 
   async #open(): Promise<LogLinks> {
-    const { agent, roots, say } = this.parts;
+    const { agent, roots, print } = this.deps;
     const [wanted, spare] = roots;
     const isTaken = wanted !== spare && (await isUsedByKubelet(wanted));
     if (isTaken)
-      say(
+      print(
         `Another kubelet writes its logs to ${wanted}/pods, so the links to Troupe's container logs are in ${spare}.`,
       );
     const root = isTaken ? spare : wanted;

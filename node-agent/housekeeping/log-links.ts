@@ -18,26 +18,26 @@ const SUFFIX = '.log';
 /** Manages the links below `/var/log`, or below a fallback directory with the same layout. */
 export class LogLinks {
   /** The two links of each container, by container ID. */
-  readonly #made = new Map<string, readonly [byPod: string, byContainer: string]>();
+  readonly #links = new Map<string, readonly [byPod: string, byContainer: string]>();
 
   constructor(private readonly root: string) {}
 
   /** Creates missing links and removes those of containers that are gone. */
-  async follow(containers: readonly LoggedContainer[]): Promise<void> {
+  async sync(containers: readonly LoggedContainer[]): Promise<void> {
     const ids = new Set(containers.map(({ id }) => id));
-    for (const [id, links] of this.#made) {
+    for (const [id, links] of this.#links) {
       if (ids.has(id)) continue;
-      this.#made.delete(id);
+      this.#links.delete(id);
       await removeLinks(links);
     }
-    for (const container of containers) if (!this.#made.has(container.id)) await this.#make(container);
+    for (const container of containers) if (!this.#links.has(container.id)) await this.#create(container);
   }
 
-  async #make(container: LoggedContainer): Promise<void> {
+  async #create(container: LoggedContainer): Promise<void> {
     const [byPod, byContainer] = linksOf(container).map((link) => path.join(this.root, link));
     await link(container.file, byPod!);
     await link(byPod!, byContainer!);
-    this.#made.set(container.id, [byPod!, byContainer!]);
+    this.#links.set(container.id, [byPod!, byContainer!]);
   }
 }
 

@@ -9,7 +9,7 @@ const run = promisify(execFile);
 
 export interface ShutdownLock {
   /** Resolves when the shutdown begins. Rejects if the lock is lost or cannot be acquired. */
-  readonly begins: Promise<void>;
+  readonly started: Promise<void>;
   /** Lets the shutdown proceed. Idempotent. */
   release(): void;
 }
@@ -17,7 +17,7 @@ export interface ShutdownLock {
 export interface ShutdownLocks {
   /** Configures logind to honor a lock for this long. Throws if systemd does not respond. */
   allow(seconds: number): Promise<void>;
-  take(): ShutdownLock;
+  acquire(): ShutdownLock;
 }
 
 const MANAGER = ['org.freedesktop.login1', '/org/freedesktop/login1', 'org.freedesktop.login1.Manager'] as const;
@@ -41,12 +41,12 @@ export class Logind implements ShutdownLocks {
     await run('systemctl', ['kill', '--signal=HUP', 'systemd-logind.service']);
   }
 
-  take(): ShutdownLock {
+  acquire(): ShutdownLock {
     const about = ['--what=shutdown', '--mode=delay', '--who=Troupe', '--why=Pods must be terminated first'];
     const shell = spawn('systemd-inhibit', [...about, 'sh', '-c', HOLDING, SIGNAL], {
       stdio: ['pipe', 'pipe', 'pipe'],
     });
-    const begins = new Promise<void>((resolve, reject) => {
+    const started = new Promise<void>((resolve, reject) => {
       let output = '';
       shell.stderr.on('data', (bytes: Buffer) => (output = (output + bytes.toString()).slice(-500)));
       createInterface({ input: shell.stdout }).on('line', (line) => {
@@ -54,8 +54,8 @@ export class Logind implements ShutdownLocks {
       });
       shell.on('error', reject).on('close', () => reject(new Error(output.trim() || 'the inhibitor lock was lost')));
     });
-    begins.catch(() => {}); // Nothing waits for a released lock.
+    started.catch(() => {}); // Nothing waits for a released lock.
     shell.stdin.on('error', () => {});
-    return { begins, release: () => void shell.stdin.end() };
+    return { started, release: () => void shell.stdin.end() };
   }
 }

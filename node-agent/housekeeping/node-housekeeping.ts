@@ -19,11 +19,11 @@ import type { ImageGcPolicy } from './unused-images.js';
 
 export interface HousekeepingOptions {
   /** The agent's data directory. */
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly images: ImageGcPolicy;
   readonly thresholds: readonly Threshold[];
   /** Where to link container logs, and how to print notices. */
-  readonly logs: Pick<LogLinkerDependencies, 'roots' | 'say'>;
+  readonly logs: Pick<LogLinkerDependencies, 'roots' | 'print'>;
   /** How long a shutdown waits for pods. Undefined disables graceful node shutdown. */
   readonly shutdownSeconds?: number | undefined;
   readonly gauge?: MachineGauge;
@@ -33,7 +33,7 @@ export interface HousekeepingOptions {
    * How long a pressure condition stays set after the shortage is over, to prevent flapping. The kubelet's
    * evictionPressureTransitionPeriod.
    */
-  readonly toldMs?: number;
+  readonly pressureTransitionMs?: number;
 }
 
 const INTERVAL_MS = 10_000;
@@ -61,21 +61,21 @@ export class NodeHousekeeping implements Housekeeping {
     private readonly agent: HousekeepingContext,
   ) {
     this.#gauge = options.gauge ?? new LinuxGauge();
-    this.#imageList = options.imageList ?? new FileText(path.join(options.dataFolder, pulledImagesFile));
+    this.#imageList = options.imageList ?? new FileText(path.join(options.dataDirectory, pulledImagesFile));
   }
 
-  async pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
-    await (await this.#getImageManager()).pulled(name, id, isNew, by);
+  async recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
+    await (await this.#getImageManager()).recordPull(name, id, isNew, by);
   }
 
-  async neededFor(name: string, id: string): Promise<readonly string[] | undefined> {
-    return this.#hasImages ? (await this.#getImageManager()).neededFor(name, id) : undefined;
+  async requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined> {
+    return this.#hasImages ? (await this.#getImageManager()).requiredCredentials(name, id) : undefined;
   }
 
   /** Calls are serialized. */
-  follow(): Promise<void> {
+  syncPods(): Promise<void> {
     this.#syncing = this.#syncing
-      .then(async () => (await this.#getLogLinker()).follow())
+      .then(async () => (await this.#getLogLinker()).sync())
       .catch(({ message }: Error) => {
         if (message === this.#logsFailure) return;
         this.#logsFailure = message;
@@ -88,7 +88,7 @@ export class NodeHousekeeping implements Housekeeping {
     this.#shutdown?.stop();
   }
 
-  async look(): Promise<number> {
+  async runOnce(): Promise<number> {
     const { clock, logger } = this.agent;
     if (this.options.shutdownSeconds && !this.#shutdown) await this.#holdShutdown(this.options.shutdownSeconds);
     if (this.#isEvictionPending()) return EVICTING_INTERVAL_MS;
@@ -105,22 +105,23 @@ export class NodeHousekeeping implements Housekeeping {
 
   async #check(): Promise<readonly PodWorker[]> {
     const [shortage] = await this.#shortages();
-    if (this.#hasImages) await (await this.#getImageManager()).keepRoom();
+    if (this.#hasImages) await (await this.#getImageManager()).collectGarbage();
     const hasLimits = [...this.agent.pods()].some(({ pod }) => hasStorageLimit(pod));
     if (!hasLimits && !shortage) return [];
     const evictor = await this.#getEvictor();
-    const evicted = await evictor.holdLimits();
-    return evicted.length > 0 || !shortage ? evicted : evictor.relieve(shortage);
+    const evicted = await evictor.enforceStorageLimits();
+    return evicted.length > 0 || !shortage ? evicted : evictor.reclaim(shortage);
   }
 
   /** Also updates the node's pressure conditions. */
   async #shortages(): Promise<readonly Shortage[]> {
     const { machine, clock } = this.agent;
-    const { dataFolder, thresholds, toldMs = PRESSURE_TRANSITION_MS } = this.options;
-    const shortages = shortagesOf(thresholds, await this.#gauge.observe(dataFolder, machine.imageFolder));
+    const { dataDirectory, thresholds, pressureTransitionMs = PRESSURE_TRANSITION_MS } = this.options;
+    const shortages = shortagesOf(thresholds, await this.#gauge.observe(dataDirectory, machine.imageDirectory));
     const nowMs = clock.monotonic();
     for (const { pressure } of shortages) this.#pressures.set(pressure, nowMs);
-    for (const [pressure, seenMs] of this.#pressures) if (nowMs - seenMs >= toldMs) this.#pressures.delete(pressure);
+    for (const [pressure, seenMs] of this.#pressures)
+      if (nowMs - seenMs >= pressureTransitionMs) this.#pressures.delete(pressure);
     machine.pressures = [...this.#pressures.keys()];
     return shortages;
   }
@@ -129,13 +130,13 @@ export class NodeHousekeeping implements Housekeeping {
   #isEvictionPending(): boolean {
     const { actors, untilMs } = this.#evicting ?? { actors: [], untilMs: 0 };
     const isLeaving =
-      this.agent.clock.monotonic() < untilMs && actors.some((actor) => !actor.hasLeftDisk && !actor.closed);
+      this.agent.clock.monotonic() < untilMs && actors.some((actor) => !actor.isScratchRemoved && !actor.closed);
     if (!isLeaving) this.#evicting = undefined;
     return isLeaving;
   }
 
   get #hasImages(): boolean {
-    return this.#images !== undefined || this.#imageList.isThere();
+    return this.#images !== undefined || this.#imageList.exists();
   }
 
   async #holdShutdown(seconds: number): Promise<void> {
@@ -145,7 +146,7 @@ export class NodeHousekeeping implements Housekeeping {
     ]);
     this.#shutdown = new Shutdown({ agent: this.agent, locks: new Logind(), seconds });
     await this.#shutdown.start().catch(({ message }: Error) => {
-      this.options.logs.say(
+      this.options.logs.print(
         `Graceful node shutdown is disabled: failed to configure the shutdown delay in systemd (${message.trim()})`,
       );
     });
@@ -164,10 +165,10 @@ export class NodeHousekeeping implements Housekeeping {
         new Keeper({
           agent: this.agent,
           list: this.#imageList,
-          room: this.options.images,
+          gcPolicy: this.options.images,
           disk: async () => {
-            const { dataFolder } = this.options;
-            const seen = await this.#gauge.observe(dataFolder, this.agent.machine.imageFolder);
+            const { dataDirectory } = this.options;
+            const seen = await this.#gauge.observe(dataDirectory, this.agent.machine.imageDirectory);
             return seen['imagefs.available'];
           },
         }),
@@ -182,7 +183,7 @@ export class NodeHousekeeping implements Housekeeping {
           // The list of images is read from disk only under disk pressure.
           images: { removeUnused: async () => (await this.#getImageManager()).cleaner.removeUnused() },
           gauge: this.#gauge,
-          hasImageDisk: () => this.#gauge.hasImageDisk(this.options.dataFolder, this.agent.machine.imageFolder),
+          hasImageDisk: () => this.#gauge.hasImageDisk(this.options.dataDirectory, this.agent.machine.imageDirectory),
           shortages: () => this.#shortages(),
         }),
     ));

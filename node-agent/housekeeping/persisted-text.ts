@@ -6,7 +6,7 @@ import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 
 export interface PersistedText {
-  isThere(): boolean;
+  exists(): boolean;
   /** Rejects if nothing is stored. */
   read(): Promise<string>;
   /** Replaces the whole text. Callers must not overlap writes. */
@@ -16,7 +16,7 @@ export interface PersistedText {
 export class FileText implements PersistedText {
   constructor(private readonly file: string) {}
 
-  isThere(): boolean {
+  exists(): boolean {
     return existsSync(this.file);
   }
 

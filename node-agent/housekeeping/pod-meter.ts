@@ -20,16 +20,16 @@ export interface PodMeterDependencies {
 export type Measured = 'memory' | 'disk' | 'inodes';
 
 export class PodMeter {
-  constructor(private readonly parts: PodMeterDependencies) {}
+  constructor(private readonly deps: PodMeterDependencies) {}
 
   /** Returns undefined if the usage cannot be measured. */
   async useOf(actor: PodWorker, measured: Measured): Promise<PodFootprintUsage | undefined> {
-    const running = runningOf(actor, this.parts.machine);
+    const running = runningOf(actor, this.deps.machine);
     try {
-      const { whole, containers } = await this.parts.reader.pod(running, true);
+      const { whole, containers } = await this.deps.reader.pod(running, true);
       const uses: ContainerUse[] = [];
       for (const [i, { state }] of running.containers.entries()) {
-        const written = measured === 'disk' ? await this.parts.runtime.written?.(state.id) : undefined;
+        const written = measured === 'disk' ? await this.deps.runtime.written?.(state.id) : undefined;
         const { layerBytes = 0, logBytes = 0 } = written ?? {};
         uses.push({ name: state.name, memoryBytes: containers[i]!.workingSetBytes, layerBytes, logBytes });
       }
@@ -55,7 +55,7 @@ export class PodMeter {
     });
     if (directories.length === 0) return [];
     const paths = directories.map(({ path }) => path);
-    const sizes = await this.parts.gauge.sizesOf(paths, countsInodes);
+    const sizes = await this.deps.gauge.sizesOf(paths, countsInodes);
     return directories.map(({ name, path }) => {
       const size = sizes.get(path) ?? 0;
       return { name, bytes: countsInodes ? 0 : size, inodes: countsInodes ? size : 0 };

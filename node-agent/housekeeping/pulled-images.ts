@@ -37,7 +37,7 @@ export class PulledImages {
    * Records a pull. `isNew` means that no image had this name before; an image that existed already is not ours to
    * delete. `by` is undefined if none of the pod's credentials were needed.
    */
-  async pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
+  async recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
     const images = await this.#all();
     const full = fullName(name);
     const known = images.get(full);
@@ -51,7 +51,7 @@ export class PulledImages {
   }
 
   /** Returns the hashes of credentials, one of which a pod needs, or undefined if it needs none. */
-  async neededFor(name: string, id: string): Promise<readonly string[] | undefined> {
+  async requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined> {
     const known = (await this.#all()).get(fullName(name));
     return known?.id === id ? known.by : undefined;
   }

@@ -28,14 +28,14 @@ export class GatewaySubscriptions {
   readonly #grants;
   readonly #labels;
 
-  constructor(feeds: Pick<FeedSubscriptions, 'hear'>, onChange: () => void) {
-    this.#classes = feeds.hear(gatewayClassFeed);
-    this.#gateways = feeds.hear(gatewayFeed);
-    this.#sets = feeds.hear(listenerSetFeed);
-    this.#policies = feeds.hear(backendPolicyFeed);
-    this.#routes = routeFeeds.map((feed) => feeds.hear(feed));
-    this.#grants = feeds.hear(grantFeed);
-    this.#labels = feeds.hear(namespaceLabelFeed);
+  constructor(feeds: Pick<FeedSubscriptions, 'subscribe'>, onChange: () => void) {
+    this.#classes = feeds.subscribe(gatewayClassFeed);
+    this.#gateways = feeds.subscribe(gatewayFeed);
+    this.#sets = feeds.subscribe(listenerSetFeed);
+    this.#policies = feeds.subscribe(backendPolicyFeed);
+    this.#routes = routeFeeds.map((feed) => feeds.subscribe(feed));
+    this.#grants = feeds.subscribe(grantFeed);
+    this.#labels = feeds.subscribe(namespaceLabelFeed);
     for (const feed of this.#all) feed.onChange(onChange);
   }
 
@@ -55,7 +55,7 @@ export class GatewaySubscriptions {
   }
 
   /** The keys of the CA ConfigMaps that Gateways and policies refer to. */
-  get authorities(): string[] {
+  get caBundles(): string[] {
     const own = this.#own;
     const policies = own.length > 0 ? [...this.#policies.items] : [];
     return [
@@ -68,7 +68,7 @@ export class GatewaySubscriptions {
     return [...this.#gateways.items].filter(([, { className }]) => this.#classes.items.has(className));
   }
 
-  plan(sources: Pick<GatewaySources, 'services' | 'secrets' | 'authorities' | 'addresses'>): GatewayPlan {
+  plan(sources: Pick<GatewaySources, 'services' | 'secrets' | 'caBundles' | 'addresses'>): GatewayPlan {
     return planGateways({
       ...sources,
       classes: this.#classes.items,

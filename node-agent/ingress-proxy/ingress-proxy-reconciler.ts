@@ -44,7 +44,7 @@ export class IngressProxyReconciler {
   readonly #feeds;
   readonly #slicesOf: SlicesByService;
   readonly #secrets: ReadConfig<Secret, ParsedSecret>;
-  readonly #authorities: ReadConfig<ConfigMap, ParsedCaBundle>;
+  readonly #caBundles: ReadConfig<ConfigMap, ParsedCaBundle>;
   readonly #gateways: GatewaySubscriptions;
   readonly requests: RequestLog;
   #driver: HaproxyDriver | undefined;
@@ -54,7 +54,7 @@ export class IngressProxyReconciler {
   /** The table that is being served. */
   #table = EMPTY;
   /** The plan and node zone from which `#table` was built. */
-  #made: { readonly plan: RoutingPlan; readonly zone: string | undefined } | undefined;
+  #tableSource: { readonly plan: RoutingPlan; readonly zone: string | undefined } | undefined;
   /** Services whose endpoints may differ from those in the table. */
   #moved = new Set<string>();
   #isNamed = servedNames(EMPTY);
@@ -63,43 +63,43 @@ export class IngressProxyReconciler {
   #refused: readonly string[] = [];
   #problem: string | undefined;
   #changedMs: number | undefined;
-  #soon: Timer | undefined;
+  #debounceTimer: Timer | undefined;
   #check: Timer | undefined;
   #working: Promise<void> | undefined;
   #isStale = false;
   #stopped = false;
 
-  /** `say` publishes the state of the node's ingress proxy. */
+  /** `report` publishes the state of the node's ingress proxy. */
   constructor(
-    private readonly parts: IngressProxyDependencies,
+    private readonly deps: IngressProxyDependencies,
     private readonly agent: IngressProxyAgent,
-    private readonly say: (ingressProxy: NodeIngressProxy | undefined) => void,
+    private readonly report: (ingressProxy: NodeIngressProxy | undefined) => void,
   ) {
-    const { feeds, edgeSecrets, edgeAuthorities } = agent;
+    const { feeds, ingressSecrets, ingressCaBundles } = agent;
     const ofPlan = {
-      ingresses: feeds.hear(ingressFeed),
-      classes: feeds.hear(ingressClassFeed),
-      services: feeds.hear(serviceFeed),
-      nodes: feeds.hear(ingressProxyNodeFeed),
+      ingresses: feeds.subscribe(ingressFeed),
+      classes: feeds.subscribe(ingressClassFeed),
+      services: feeds.subscribe(serviceFeed),
+      nodes: feeds.subscribe(ingressProxyNodeFeed),
     };
-    this.#feeds = { ...ofPlan, ends: feeds.hear(endpointSliceFeed), zones: feeds.hear(zoneFeed) };
+    this.#feeds = { ...ofPlan, ends: feeds.subscribe(endpointSliceFeed), zones: feeds.subscribe(zoneFeed) };
     const { ends } = this.#feeds;
     this.#slicesOf = new SlicesByService(() => ends.items);
     for (const key of ends.items.keys()) this.#slicesOf.update(key); // The feed may already have items.
-    this.requests = new RequestLog(parts.folder, parts.requestLog);
-    this.#secrets = new ReadConfig(edgeSecrets, ({ data }) => parseSecret(data));
-    this.#authorities = new ReadConfig(edgeAuthorities, ({ data }) => readCaBundle(data));
+    this.requests = new RequestLog(deps.directory, deps.requestLog);
+    this.#secrets = new ReadConfig(ingressSecrets, ({ data }) => parseSecret(data));
+    this.#caBundles = new ReadConfig(ingressCaBundles, ({ data }) => readCaBundle(data));
     this.#gateways = new GatewaySubscriptions(feeds, () => this.#replan());
     for (const feed of Object.values(ofPlan)) feed.onChange(() => this.#replan());
     ends.onChange((keys) => {
       for (const key of keys) for (const service of this.#slicesOf.update(key)) this.#moved.add(service);
       this.#wake();
     });
-    edgeSecrets.onChange((key) => {
+    ingressSecrets.onChange((key) => {
       if (this.#secrets.changed(key)) this.#replan();
     });
-    edgeAuthorities.onChange((key) => {
-      if (this.#authorities.changed(key)) this.#replan();
+    ingressCaBundles.onChange((key) => {
+      if (this.#caBundles.changed(key)) this.#replan();
     });
     this.#wake();
   }
@@ -120,13 +120,13 @@ export class IngressProxyReconciler {
    * Whether the proxy may still send new clients to a pod address. That is assumed until the first round ends, since
    * HAProxy has an earlier agent's configuration. A failing proxy returns false, so that it blocks nothing.
    */
-  countsOn(address: string): boolean {
+  isRoutingTo(address: string): boolean {
     return this.#problem === undefined && (this.#changedMs === undefined || routesNewClientsTo(this.#table, address));
   }
 
   getStatus(): IngressProxyStatus {
     return buildIngressProxyStatus(this.#table, {
-      ...this.parts,
+      ...this.deps,
       taken: this.#taken,
       notes: this.#plan?.notes ?? [],
       refused: this.#refused,
@@ -142,7 +142,7 @@ export class IngressProxyReconciler {
   /** Stops reconciling. HAProxy keeps running. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#soon?.cancel();
+    this.#debounceTimer?.cancel();
     this.#check?.cancel();
     await this.#working;
     this.#driver?.stop();
@@ -160,8 +160,8 @@ export class IngressProxyReconciler {
     const isKnown = [ingresses, classes, services, ends, nodes].every(({ position }) => position !== INITIAL_POSITION);
     this.#isStale = true;
     if (!isKnown || !this.#gateways.isKnown || this.#stopped || this.#working) return;
-    this.#soon ??= this.parts.clock.after(COLLECT_MS, () => {
-      this.#soon = undefined;
+    this.#debounceTimer ??= this.deps.clock.after(COLLECT_MS, () => {
+      this.#debounceTimer = undefined;
       this.#isStale = false;
       this.#working = this.#work().finally(() => {
         this.#working = undefined;
@@ -172,62 +172,62 @@ export class IngressProxyReconciler {
   }
 
   async #work(): Promise<void> {
-    const { logger, clock } = this.parts;
+    const { logger, clock } = this.deps;
     this.#check?.cancel();
     try {
       if (this.#isPlanOld || !this.#plan) {
         this.#isPlanOld = false; // Later changes belong to the next round.
-        this.#plan = await this.#planned();
+        this.#plan = await this.#getPlan();
       }
-      const zone = this.#feeds.zones.items.get(this.parts.node);
+      const zone = this.#feeds.zones.items.get(this.deps.node);
       const table = this.#tableOf(this.#plan, zone);
       await this.#serve(table);
       if (table.listeners !== this.#table.listeners) this.#isNamed = servedNames(table);
       this.#table = table;
-      this.#made = { plan: this.#plan, zone };
+      this.#tableSource = { plan: this.#plan, zone };
       this.#problem = undefined;
       this.#changedMs = clock.now();
     } catch (error) {
       const { message } = error as Error;
-      [this.#isPlanOld, this.#made] = [true, undefined];
+      [this.#isPlanOld, this.#tableSource] = [true, undefined];
       if (message !== this.#problem) {
         logger.warn({ error: message }, 'failed to update the ingress proxy');
-        this.agent.tellEvent('Warning', 'EdgeFailed', message);
+        this.agent.recordEvent('Warning', 'EdgeFailed', message);
       }
       this.#problem = message;
     }
-    this.say(this.#state());
+    this.report(this.#state());
   }
 
-  async #planned(): Promise<RoutingPlan> {
+  async #getPlan(): Promise<RoutingPlan> {
     const { services, nodes } = this.#feeds;
     const classes = servedClasses(this.#feeds.classes.items);
-    const isServing = isIngressProxyNode(nodes.items, this.parts.node);
+    const isServing = isIngressProxyNode(nodes.items, this.deps.node);
     const own = isServing ? [...this.#feeds.ingresses.items].filter(([, { className }]) => classes.has(className)) : [];
     const named = own.flatMap(([key, item]) => referencedSecrets(key, item));
     const all = new Set([...named, ...(isServing ? this.#gateways.secrets : [])]);
-    const now = this.parts.clock.monotonic();
+    const now = this.deps.clock.monotonic();
     await this.#secrets.follow(all, now);
-    await this.#authorities.follow(new Set(isServing ? this.#gateways.authorities : []), now);
+    await this.#caBundles.follow(new Set(isServing ? this.#gateways.caBundles : []), now);
     const sources = { services: services.items, secrets: this.#secrets.known };
-    const authorities = this.#authorities.known;
+    const caBundles = this.#caBundles.known;
     const ingresses = planIngresses({ ...sources, ingresses: own, classes, ports: PORTS });
-    const { reachedAt: addresses } = this.parts;
-    return isServing ? mergePlans(this.#gateways.plan({ ...sources, authorities, addresses }), ingresses) : ingresses;
+    const { reachedAt: addresses } = this.deps;
+    return isServing ? mergePlans(this.#gateways.plan({ ...sources, caBundles, addresses }), ingresses) : ingresses;
   }
 
   /** Rebuilds only the pools of Services whose endpoints changed. */
   #tableOf(plan: RoutingPlan, zone: string | undefined): RoutingTable {
     const moved = this.#moved;
     this.#moved = new Set(); // Later changes belong to the next round.
-    const isKept = plan === this.#made?.plan && zone === this.#made.zone;
+    const isKept = plan === this.#tableSource?.plan && zone === this.#tableSource.zone;
     const keptOf = (id: string, service: string) => (isKept && !moved.has(service) ? this.#table.pools[id] : undefined);
     const { items } = this.#feeds.services;
     return buildRoutingTable(
       plan,
       items,
       (service) => this.#slicesOf.of(service),
-      { node: this.parts.node, zone },
+      { node: this.deps.node, zone },
       keptOf,
     );
   }
@@ -235,35 +235,35 @@ export class IngressProxyReconciler {
   async #serve(table: RoutingTable): Promise<void> {
     if (table.listeners.length === 0 && !this.#driver) {
       const { removeIngressProxy } = await import('./remove-ingress-proxy.js');
-      return removeIngressProxy(this.parts.folder);
+      return removeIngressProxy(this.deps.directory);
     }
     this.#driver ??= await this.#opened();
-    const nodeContext = await this.#placeOf(table, this.#driver);
+    const nodeContext = await this.#resolveNodeContext(table, this.#driver);
     const isOpen = table.listeners.some((listener) =>
       listenAddressesOf(listener, nodeContext).some((address) => !nodeContext.taken.has(address)),
     );
-    if (!isOpen) return this.#driver.end();
+    if (!isOpen) return this.#driver.terminate();
     this.#refused = (await this.#driver.serve(table, nodeContext)).refused;
     this.requests.read();
   }
 
   async #opened(): Promise<HaproxyDriver> {
-    const executable = await this.parts.program();
-    if ('why' in executable) throw new Error(executable.why);
-    return new HaproxyDriver({ ...this.parts, program: executable.path });
+    const executable = await this.deps.executable();
+    if ('reason' in executable) throw new Error(executable.reason);
+    return new HaproxyDriver({ ...this.deps, executable: executable.path });
   }
 
   /** An address that another process uses is skipped, and tried again later. */
-  async #placeOf(
+  async #resolveNodeContext(
     table: RoutingTable,
     driver: HaproxyDriver,
   ): Promise<ProxyNodeContext & { readonly taken: ReadonlySet<string> }> {
-    const { folder, addresses, ports, clock, makeCertificate } = this.parts;
+    const { directory, addresses, ports, clock, makeCertificate } = this.deps;
     const podsAddress = this.#podsAddress;
-    const own = await driver.places();
+    const own = await driver.listenAddresses();
     const isFree = (address: string) => !own.has(address);
     const taken = await findUnavailableAddresses(
-      table.listeners.flatMap((listener) => listenAddressesOf(listener, this.parts)).filter(isFree),
+      table.listeners.flatMap((listener) => listenAddressesOf(listener, this.deps)).filter(isFree),
     );
     const forPods = table.listeners.flatMap((listener) =>
       podListenAddressesOf(listener, { addresses, ports, podsAddress }),
@@ -273,16 +273,16 @@ export class IngressProxyReconciler {
     const before = new Set(this.#withheld(table, this.#taken).map(({ place }) => place));
     for (const { place, why } of this.#withheld(table, taken))
       if (!before.has(place))
-        this.agent.tellEvent('Warning', 'EdgePortTaken', `The ingress proxy cannot listen on ${place}: ${why}`);
+        this.agent.recordEvent('Warning', 'EdgePortTaken', `The ingress proxy cannot listen on ${place}: ${why}`);
     this.#taken = taken;
     return {
       addresses,
       podsAddress,
       ports,
       taken: new Set([...taken, ...takenFromPods].map(({ place }) => place)),
-      ownCertificate: await ownCertificate(folder, clock.now(), makeCertificate),
+      ownCertificate: await ownCertificate(directory, clock.now(), makeCertificate),
       user: ownUser(),
-      settings: this.parts.settings,
+      settings: this.deps.settings,
       nameservers: getServers(),
     };
   }
@@ -290,7 +290,7 @@ export class IngressProxyReconciler {
   /** A load balancer address is on one node at a time, so its absence on this node is not a problem. */
   #withheld({ listeners }: RoutingTable, taken: readonly UnavailableAddress[]): UnavailableListener[] {
     return listeners.flatMap((listener) => {
-      const addresses = listenAddressesOf(listener, this.parts);
+      const addresses = listenAddressesOf(listener, this.deps);
       const isElsewhere = (reason: string) => listener.address !== undefined && reason === NO_SUCH_ADDRESS;
       const own = taken.filter(({ place, why }) => addresses.includes(place) && !isElsewhere(why));
       return own.map((entry) => ({ ...entry, listener: listener.id }));
@@ -301,26 +301,26 @@ export class IngressProxyReconciler {
     const ofWeb = this.#taken.filter(({ place }) => this.#isForWeb(place));
     const taken = this.#withheld(this.#table, this.#taken).filter(({ place }) => !this.#isForWeb(place));
     const isServing = this.#table.listeners.length > 0 && ofWeb.length === 0;
-    if (isServing) return { addresses: this.parts.reachedAt, taken };
+    if (isServing) return { addresses: this.deps.reachedAt, taken };
     const problem = this.#problem ?? ofWeb.map(({ place, why }) => `${place}: ${why}`).join('; ');
     return problem === '' ? undefined : { problem, taken };
   }
 
   /** Ports other than 80 and 443 belong to individual Gateways. */
   #isForWeb(address: string): boolean {
-    return Object.values(PORTS).some((port) => listenAddressesOf({ port }, this.parts).includes(address));
+    return Object.values(PORTS).some((port) => listenAddressesOf({ port }, this.deps).includes(address));
   }
 
   #checkLater(): void {
     if (this.#stopped) return;
-    this.#check = this.parts.clock.after(CHECK_MS, () => void this.#checkNow());
+    this.#check = this.deps.clock.after(CHECK_MS, () => void this.#checkNow());
   }
 
   /** Re-reads stale Secrets and ConfigMaps, in case a change notification was missed. */
   async #isOutdated(): Promise<boolean> {
-    const now = this.parts.clock.monotonic();
-    const stale = [this.#secrets, this.#authorities].filter((watched) => watched.isStale(now));
-    const changes = await Promise.all(stale.map((watched) => watched.again(now).catch(() => false)));
+    const now = this.deps.clock.monotonic();
+    const stale = [this.#secrets, this.#caBundles].filter((watched) => watched.isStale(now));
+    const changes = await Promise.all(stale.map((watched) => watched.refresh(now).catch(() => false)));
     return changes.includes(true);
   }
 
@@ -328,6 +328,6 @@ export class IngressProxyReconciler {
     if (await this.#isOutdated()) return this.#replan();
     const isHealthy = this.#problem === undefined && this.#taken.length === 0;
     if (!isHealthy || (this.#table.listeners.length > 0 && !(await this.#driver?.isRunning()))) this.#wake();
-    else if (!this.#working && !this.#soon) this.#checkLater();
+    else if (!this.#working && !this.#debounceTimer) this.#checkLater();
   }
 }

@@ -21,7 +21,7 @@ export interface IngressProxyDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /** HAProxy's directory. */
-  readonly folder: string;
+  readonly directory: string;
   /** The default listen addresses. */
   readonly addresses: readonly string[];
   /** The addresses at which clients reach the proxy. */
@@ -30,7 +30,7 @@ export interface IngressProxyDependencies {
   readonly ports?: Readonly<Record<number, number>> | undefined;
   readonly settings?: ProxySettings | undefined;
   /** Returns HAProxy's path, or why it is unavailable. May prompt on the terminal to install it. */
-  readonly program: () => Promise<{ readonly path: string } | { readonly why: string }>;
+  readonly executable: () => Promise<{ readonly path: string } | { readonly reason: string }>;
   /** The access log. */
   readonly requestLog: LogDestination;
   /** Creates the fallback certificate and its key, in PEM. */
@@ -40,9 +40,9 @@ export interface IngressProxyDependencies {
 /** What the ingress proxy needs from the node agent. */
 export interface IngressProxyAgent {
   readonly feeds: FeedSubscriptions;
-  readonly edgeSecrets: ConfigSource<Secret>;
-  readonly edgeAuthorities: ConfigSource<ConfigMap>;
-  tellEvent(type: 'Normal' | 'Warning', reason: string, message: string): void;
+  readonly ingressSecrets: ConfigSource<Secret>;
+  readonly ingressCaBundles: ConfigSource<ConfigMap>;
+  recordEvent(type: 'Normal' | 'Warning', reason: string, message: string): void;
   statusChanged(): void;
 }
 
@@ -50,11 +50,11 @@ export class LazyIngressProxy {
   #follower: Promise<IngressProxyReconciler> | undefined;
   #opened: IngressProxyReconciler | undefined;
   #podsAddress: string | undefined;
-  #said: IngressProxyCondition | undefined;
+  #condition: IngressProxyCondition | undefined;
 
   /** `isLeft` is true if HAProxy may still be running from an earlier start. */
   constructor(
-    private readonly parts: IngressProxyDependencies,
+    private readonly deps: IngressProxyDependencies,
     private readonly isLeft: boolean,
   ) {}
 
@@ -63,14 +63,14 @@ export class LazyIngressProxy {
     if (isOff) {
       if (this.isLeft)
         import('./remove-ingress-proxy.js')
-          .then(({ removeIngressProxy }) => removeIngressProxy(this.parts.folder))
+          .then(({ removeIngressProxy }) => removeIngressProxy(this.deps.directory))
           .catch((error: Error) =>
-            this.parts.logger.warn({ error: error.message }, 'failed to stop HAProxy; it may still be serving'),
+            this.deps.logger.warn({ error: error.message }, 'failed to stop HAProxy; it may still be serving'),
           );
       return;
     }
-    const [ingresses, classes] = [agent.feeds.hear(ingressFeed), agent.feeds.hear(ingressClassFeed)];
-    const gateways = agent.feeds.hear(gatewayClassFeed);
+    const [ingresses, classes] = [agent.feeds.subscribe(ingressFeed), agent.feeds.subscribe(ingressClassFeed)];
+    const gateways = agent.feeds.subscribe(gatewayClassFeed);
     const check = () => {
       const isWanted = ingresses.items.size > 0 && [...classes.items.values()].some(({ isOurs }) => isOurs);
       if (isWanted || gateways.items.size > 0 || this.isLeft) this.#follower ??= this.#open(agent);
@@ -88,18 +88,19 @@ export class LazyIngressProxy {
   }
 
   /** The address at which pods reach a hostname that is served here; undefined for other names. */
-  readonly placeFor = (name: string): string | undefined => this.#opened?.addressFor(name);
+  readonly addressFor = (name: string): string | undefined => this.#opened?.addressFor(name);
 
   /** Whether the proxy may still send new clients to this address as a regular endpoint. */
-  readonly countsOn = (address: string): boolean => this.#opened?.countsOn(address) ?? this.#follower !== undefined;
+  readonly isRoutingTo = (address: string): boolean =>
+    this.#opened?.isRoutingTo(address) ?? this.#follower !== undefined;
 
   /** The Node condition; undefined while there is nothing to serve. */
-  get said(): IngressProxyCondition | undefined {
-    return this.#said;
+  get condition(): IngressProxyCondition | undefined {
+    return this.#condition;
   }
 
   /** Undefined until the proxy has started. */
-  readonly told = async (): Promise<IngressProxyStatus | undefined> => (await this.#follower)?.getStatus();
+  readonly status = async (): Promise<IngressProxyStatus | undefined> => (await this.#follower)?.getStatus();
 
   /** Prometheus metrics; empty until the proxy has started. */
   readonly metrics = (): string => this.#opened?.metrics() ?? '';
@@ -115,17 +116,17 @@ export class LazyIngressProxy {
 
   async #open(agent: IngressProxyAgent): Promise<IngressProxyReconciler> {
     const { IngressProxyReconciler: Follower } = await import('./ingress-proxy-reconciler.js');
-    const follower = new Follower(this.parts, agent, (ingressProxy) => this.#say(ingressProxy, agent));
+    const follower = new Follower(this.deps, agent, (ingressProxy) => this.#setCondition(ingressProxy, agent));
     if (this.#podsAddress) follower.openToPods(this.#podsAddress);
     this.#opened = follower;
     agent.statusChanged(); // The heartbeat's response delivers the newly subscribed feeds.
     return follower;
   }
 
-  #say(ingressProxy: NodeIngressProxy | undefined, agent: IngressProxyAgent): void {
+  #setCondition(ingressProxy: NodeIngressProxy | undefined, agent: IngressProxyAgent): void {
     const condition = ingressProxy && toIngressProxyCondition(ingressProxy);
-    if (condition?.message === this.#said?.message) return;
-    this.#said = condition;
+    if (condition?.message === this.#condition?.message) return;
+    this.#condition = condition;
     agent.statusChanged();
   }
 }

@@ -30,7 +30,7 @@ export class ReadConfig<Stored extends KubeObject, Item> {
   ) {}
 
   isStale(nowMs: number): boolean {
-    return [...this.#readMs.values()].some((readMs) => nowMs - readMs > this.#againMs);
+    return [...this.#readMs.values()].some((readMs) => nowMs - readMs > this.#refreshMs);
   }
 
   /** Invalidates an object. Returns false if it is not needed here. */
@@ -42,7 +42,7 @@ export class ReadConfig<Stored extends KubeObject, Item> {
   async follow(keys: ReadonlySet<ObjectKey>, nowMs: number): Promise<boolean> {
     for (const key of this.#readMs.keys()) if (!keys.has(key)) this.#readMs.delete(key);
     for (const key of this.known.keys()) if (!keys.has(key)) this.#forget(key);
-    const retryMs = this.#againMs;
+    const retryMs = this.#refreshMs;
     const old = [...keys].filter((key) => nowMs - (this.#readMs.get(key) ?? Number.NEGATIVE_INFINITY) > retryMs);
     let isOther = false;
     for (let done = 0; done < old.length; done += ASKS_MAX) {
@@ -53,11 +53,11 @@ export class ReadConfig<Stored extends KubeObject, Item> {
   }
 
   /** Like `follow`, for all objects that were read before. */
-  again(nowMs: number): Promise<boolean> {
+  refresh(nowMs: number): Promise<boolean> {
     return this.follow(new Set(this.#readMs.keys()), nowMs);
   }
 
-  get #againMs(): number {
+  get #refreshMs(): number {
     return Math.max(RETRY_MS, this.#readMs.size * AGAIN_EACH_MS);
   }
 

@@ -12,7 +12,7 @@ export async function removeIngressProxy(directory: string): Promise<void> {
   const haproxy = new Haproxy('', directory, new SystemClock());
   const awake = setInterval(() => {}, AWAKE_MS);
   try {
-    await haproxy.end();
+    await haproxy.terminate();
   } finally {
     clearInterval(awake);
     haproxy.close();

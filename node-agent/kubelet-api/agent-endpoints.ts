@@ -26,7 +26,7 @@ export interface EndpointDependencies {
   readonly nodeName: string;
   readonly clock: Clock;
   readonly usage: UsageReader;
-  readonly tells?: NodeReports | undefined;
+  readonly reports?: NodeReports | undefined;
   machine(): MachineFacts;
   pods(): Iterable<KnownPod>;
   /** Writes a container's log to the stream, then closes the stream, passing on any error. */
@@ -43,9 +43,9 @@ export class AgentEndpoints {
   readonly #sampler: NodeSampler;
   readonly #volumes: VolumeUsage;
 
-  constructor(private readonly parts: EndpointDependencies) {
-    this.#sampler = new NodeSampler(parts.usage, parts.clock);
-    this.#volumes = new VolumeUsage(parts.usage, parts.clock);
+  constructor(private readonly deps: EndpointDependencies) {
+    this.#sampler = new NodeSampler(deps.usage, deps.clock);
+    this.#volumes = new VolumeUsage(deps.usage, deps.clock);
   }
 
   /** Serves the stream as one HTTP connection. */
@@ -80,13 +80,13 @@ export class AgentEndpoints {
       case '/healthz/syncloop':
         return send(response, 200, 'ok');
       case '/metrics':
-        return sendMetrics(response, [await this.#ownMetrics(), this.parts.tells?.edgeMetrics?.() ?? '']);
+        return sendMetrics(response, [await this.#ownMetrics(), this.deps.reports?.edgeMetrics?.() ?? '']);
       case '/metrics/resource':
         return sendMetrics(response, [resourceMetrics(await this.#sample(false))]);
       case '/metrics/cadvisor':
         return sendMetrics(response, cadvisorMetrics(await this.#sample(true)));
       case '/metrics/probes':
-        return sendMetrics(response, [probeMetrics([...this.parts.pods()])]);
+        return sendMetrics(response, [probeMetrics([...this.deps.pods()])]);
       case '/stats/summary':
         return sendJson(response, await this.#summary(searchParams.get('only_cpu_and_memory') === 'true'));
       case '/pods':
@@ -94,7 +94,7 @@ export class AgentEndpoints {
       case '/network':
         return this.#network(searchParams, response);
       case '/edge':
-        return sendStatus(response, await this.parts.tells?.edge?.());
+        return sendStatus(response, await this.deps.reports?.ingressProxy?.());
       case '/edge/requests':
         return this.#edgeRequests(searchParams, response);
       default:
@@ -104,39 +104,39 @@ export class AgentEndpoints {
 
   async #network(query: URLSearchParams, response: ServerResponse): Promise<boolean> {
     const [namespace, service] = ['namespace', 'service'].map((name) => query.get(name) || undefined);
-    return sendStatus(response, await this.parts.tells?.network?.({ namespace, service }));
+    return sendStatus(response, await this.deps.reports?.network?.({ namespace, service }));
   }
 
   async #edgeRequests(query: URLSearchParams, response: ServerResponse): Promise<boolean> {
     const { tailLines = REQUESTS } = logOptionsOf(query);
-    const lines = await this.parts.tells?.edgeRequests?.(tailLines);
+    const lines = await this.deps.reports?.edgeRequests?.(tailLines);
     return lines !== undefined && send(response, 200, lines);
   }
 
   #sample(withDetails: boolean) {
-    return this.#sampler.take(this.parts.machine(), this.parts.pods(), withDetails);
+    return this.#sampler.getSample(this.deps.machine(), this.deps.pods(), withDetails);
   }
 
   async #summary(onlyCpuAndMemory: boolean): Promise<object> {
     const sample = await this.#sample(!onlyCpuAndMemory);
-    const volumes = onlyCpuAndMemory ? undefined : await this.#volumes.of(this.parts.pods());
-    return statsSummary(this.parts.nodeName, sample, volumes);
+    const volumes = onlyCpuAndMemory ? undefined : await this.#volumes.of(this.deps.pods());
+    return statsSummary(this.deps.nodeName, sample, volumes);
   }
 
   #podList(): object {
-    const items = Array.from(this.parts.pods(), (known) => ({ ...known.pod, status: known.status() }));
+    const items = Array.from(this.deps.pods(), (known) => ({ ...known.pod, status: known.status() }));
     return { kind: 'PodList', apiVersion: 'v1', metadata: {}, items };
   }
 
   async #ownMetrics(): Promise<string> {
-    const pods = [...this.parts.pods()];
+    const pods = [...this.deps.pods()];
     const { user, system } = process.cpuUsage();
     const own = {
       cpuSeconds: (user + system) / 1e6,
       memoryBytes: process.memoryUsage.rss(),
       startedAtMs: performance.timeOrigin,
     };
-    return agentMetrics(this.parts.nodeName, pods, await this.#volumes.of(pods), own);
+    return agentMetrics(this.deps.nodeName, pods, await this.#volumes.of(pods), own);
   }
 
   #logs(path: string, query: URLSearchParams, response: ServerResponse): boolean {
@@ -144,7 +144,7 @@ export class AgentEndpoints {
     if (!namespace || !pod || !container) return false;
     response.setHeader('content-type', 'text/plain');
     const open: PodStreamOpen = { kind: 'logs', namespace, pod, uid: '', container, options: logOptionsOf(query) };
-    void this.parts.logs(open, responseStream(response));
+    void this.deps.logs(open, responseStream(response));
     return true;
   }
 }

@@ -11,7 +11,7 @@ interface Look {
 const SPAN_MS = 1_000;
 
 export class CpuRates {
-  #looks = new Map<string, Look>();
+  #samples = new Map<string, Look>();
   #seen = new Map<string, Look>();
 
   constructor(private readonly clock: Clock) {}
@@ -22,7 +22,7 @@ export class CpuRates {
    */
   of(id: string, cpuSeconds: number): number | undefined {
     const atMs = this.clock.monotonic();
-    const before = this.#looks.get(id);
+    const before = this.#samples.get(id);
     const passedMs = before ? atMs - before.atMs : 0;
     const isEarly = before !== undefined && passedMs < SPAN_MS;
     const sample = isEarly ? before : { atMs, cpuSeconds, nanoCores: before && rateOf(before, cpuSeconds, passedMs) };
@@ -32,7 +32,7 @@ export class CpuRates {
 
   /** Drops the ids that have not been sampled since the previous call. */
   forgetOthers(): void {
-    this.#looks = this.#seen;
+    this.#samples = this.#seen;
     this.#seen = new Map();
   }
 }

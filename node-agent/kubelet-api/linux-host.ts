@@ -12,15 +12,15 @@ export class LinuxHost implements HostAccess {
   constructor(
     /** The machine's IP address. Ports that listen only on the loopback must stay private to the machine. */
     private readonly address: string,
-    private readonly dataFolder: string,
+    private readonly dataDirectory: string,
     private readonly engine: QueryEngine,
-    readonly tells: HostAccess['tells'],
+    readonly reports: HostAccess['reports'],
     readonly joinApi?: HostAccess['joinApi'],
   ) {}
 
   async usage(): Promise<UsageReader> {
     const { CgroupUsage } = await import('../cgroups/cgroup-usage.js');
-    return new CgroupUsage(this.dataFolder, this.engine);
+    return new CgroupUsage(this.dataDirectory, this.engine);
   }
 
   async forwardPort(port: number, stream: BusStream): Promise<void> {

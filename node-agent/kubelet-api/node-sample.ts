@@ -85,7 +85,7 @@ export class NodeSampler {
   }
 
   /** Returns a sample that is at most one second old. */
-  take(machine: MachineFacts, pods: Iterable<KnownPod>, withDetails: boolean): Promise<NodeSample> {
+  getSample(machine: MachineFacts, pods: Iterable<KnownPod>, withDetails: boolean): Promise<NodeSample> {
     const last = this.#last;
     const isFresh = last && this.clock.monotonic() - last.atMs < FRESH_MS;
     if (isFresh && (last.withDetails || !withDetails)) return last.sample;

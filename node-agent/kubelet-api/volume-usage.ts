@@ -12,7 +12,7 @@ export interface ClaimedVolume {
 }
 
 interface Claimed extends Omit<ClaimedVolume, 'disk'> {
-  readonly folder: string;
+  readonly directory: string;
 }
 
 /** A network file system may hang forever if its server is unavailable. */
@@ -20,7 +20,7 @@ const ANSWER_MS = 1_000;
 
 export class VolumeUsage {
   /** Pending queries by directory, so that a hung file system is queried only once. */
-  readonly #asked = new Map<string, Promise<DiskUsage | undefined>>();
+  readonly #pendingQueries = new Map<string, Promise<DiskUsage | undefined>>();
 
   constructor(
     private readonly reader: Pick<UsageReader, 'disk'>,
@@ -32,24 +32,24 @@ export class VolumeUsage {
     const all = await Promise.all(
       Array.from(pods, claimedBy)
         .flat()
-        .map((volume) => this.#measured(volume)),
+        .map((volume) => this.#measure(volume)),
     );
     return all.filter((volume) => volume !== undefined);
   }
 
-  async #measured({ folder, ...volume }: Claimed): Promise<ClaimedVolume | undefined> {
-    const disk = await Promise.race([this.#ask(folder), sleep(this.clock, ANSWER_MS)]);
+  async #measure({ directory, ...volume }: Claimed): Promise<ClaimedVolume | undefined> {
+    const disk = await Promise.race([this.#query(directory), sleep(this.clock, ANSWER_MS)]);
     return disk ? { ...volume, disk } : undefined;
   }
 
-  #ask(directory: string): Promise<DiskUsage | undefined> {
-    const pending = this.#asked.get(directory);
+  #query(directory: string): Promise<DiskUsage | undefined> {
+    const pending = this.#pendingQueries.get(directory);
     if (pending) return pending;
     const answer = this.reader
       .disk(directory)
       .catch(() => undefined)
-      .finally(() => this.#asked.delete(directory));
-    this.#asked.set(directory, answer);
+      .finally(() => this.#pendingQueries.delete(directory));
+    this.#pendingQueries.set(directory, answer);
     return answer;
   }
 }
@@ -61,7 +61,7 @@ function claimedBy({ pod, volumePaths }: KnownPod): Claimed[] {
   );
   return (pod.spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
     const claim = persistentVolumeClaim?.claimName ?? (ephemeral && `${pod.metadata.name}-${name}`);
-    const folder = volumePaths?.get(name);
-    return claim && folder && !devices.has(name) ? [{ pod, name, claim, folder }] : [];
+    const directory = volumePaths?.get(name);
+    return claim && directory && !devices.has(name) ? [{ pod, name, claim, directory }] : [];
   });
 }

@@ -19,7 +19,7 @@ export interface NetworkStatusSources extends NodeNetworkContext {
   readonly pods: string;
   readonly services: string;
   /** The pod ranges of other machines. */
-  readonly elsewhere: ReadonlySet<string>;
+  readonly remotePodRanges: ReadonlySet<string>;
   readonly taken: readonly string[];
   readonly claims: FrontendClaims;
   readonly problem?: string | undefined;
@@ -56,9 +56,12 @@ export async function getNetworkStatus(question: NetworkQuery, sources: NetworkS
 /** Reports the routes to Services and remote pods. The host routes of local pods are only counted. */
 export function getRouteStatus(
   routes: readonly MachineRoute[],
-  { pods, services, elsewhere }: Pick<NetworkStatusSources, 'pods' | 'services' | 'elsewhere'>,
+  { pods, services, remotePodRanges }: Pick<NetworkStatusSources, 'pods' | 'services' | 'remotePodRanges'>,
 ): Pick<NetworkStatus, 'routes' | 'joinedPods'> {
-  const [own, others] = [parseIpRange(pods)!, [services, ...elsewhere].flatMap((text) => parseIpRange(text) ?? [])];
+  const [own, others] = [
+    parseIpRange(pods)!,
+    [services, ...remotePodRanges].flatMap((text) => parseIpRange(text) ?? []),
+  ];
   const isWide = ({ range }: MachineRoute) => sizeOf(range) > 1n;
   const routed = routes.filter((route) => isWide(route) && others.some((range) => overlaps(range, route.range)));
   return {

@@ -25,7 +25,7 @@ export class NewClients {
   ) {}
 
   /** Poll this from the start of termination. A pod that never had a client does not wait. */
-  areComing(): boolean {
+  areArriving(): boolean {
     const [now, count] = [this.clock.monotonic(), this.accepted()];
     this.#firstMs ??= now;
     if (count > this.#count) [this.#count, this.#lastMs] = [count, now];

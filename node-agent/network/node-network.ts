@@ -65,8 +65,8 @@ export const portTableOf = (clusterId: string): string => `${tableOf(clusterId)}
 
 export class NodeNetwork {
   #follower: ServiceFollower | undefined;
-  #place: NodeNetworkContext | undefined;
-  #elsewhere: ReadonlySet<string> = new Set();
+  #context: NodeNetworkContext | undefined;
+  #remotePodRanges: ReadonlySet<string> = new Set();
   /** Service ports that cannot be served on the machine's own addresses, because local processes listen on them. */
   taken: readonly string[] = [];
 
@@ -110,57 +110,57 @@ export class NodeNetwork {
   }
 
   /** Starts synchronizing Service rules with the control plane. */
-  follow(feeds: Pick<FeedSubscriptions, 'hear' | 'onAnswered'>, place: NodeNetworkContext): void {
+  follow(feeds: Pick<FeedSubscriptions, 'subscribe' | 'onAnswered'>, location: NodeNetworkContext): void {
     const { rules, options } = this;
-    const { addresses } = place;
-    this.#place = place;
+    const { addresses } = location;
+    this.#context = location;
     const listening = () => listeningPorts(addresses);
-    const ports = new MachinePorts({ addresses, listening, onTaken: (taken) => void (this.taken = taken) });
-    const checks = new HealthChecks({ ...options, place });
+    const ports = new MachinePorts({ addresses, listening, onConflictsChanged: (taken) => void (this.taken = taken) });
+    const checks = new HealthChecks({ ...options, location });
     this.#follower = new ServiceFollower({
       ...options,
       feeds,
       rules,
-      place,
+      context: location,
       ports,
       checks,
       flows: new StaleFlows(options.clock, options.logger),
     });
-    announceOnDemand({ ...options, feeds, place });
+    announceOnDemand({ ...options, feeds, location });
     this.links.onBridged = (addresses) => this.#follower?.setBridged(addresses);
   }
 
   /** Reports the network's status for cluster operators. */
-  readonly told = async (question: NetworkQuery): Promise<NetworkStatus | undefined> => {
+  readonly status = async (question: NetworkQuery): Promise<NetworkStatus | undefined> => {
     const follower = this.#follower;
     return (
       follower &&
       getNetworkStatus(question, {
         ...this.options,
-        ...this.#place!,
-        ...follower.told,
+        ...this.#context!,
+        ...follower.applied,
         zone: follower.zone,
         table: tableOf(this.options.clusterId),
         pods: this.pods,
-        elsewhere: this.#elsewhere,
+        remotePodRanges: this.#remotePodRanges,
         taken: this.taken,
       })
     );
   };
 
   /** Sets the pod ranges of other machines. */
-  setElsewhere(ranges: ReadonlySet<string>): void {
-    this.#elsewhere = ranges;
-    this.#follower?.setElsewhere(ranges);
+  setRemotePodRanges(ranges: ReadonlySet<string>): void {
+    this.#remotePodRanges = ranges;
+    this.#follower?.setRemotePodRanges(ranges);
   }
 
   /**
    * Removes all Service and policy rules. Pods keep their addresses and outbound access; Service addresses refuse
    * connections.
    */
-  async leadNowhere(): Promise<void> {
+  async removeRules(): Promise<void> {
     await this.rules.load([]);
-    this.rules.end();
+    this.rules.close();
     const { removePolicies } = await import('./policies/nft-policy-rules.js');
     await removePolicies(policyTableOf(this.options.clusterId));
   }

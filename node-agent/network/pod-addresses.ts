@@ -14,7 +14,7 @@ export class PodAddresses {
   constructor(readonly range: IpRange) {}
 
   /** Returns undefined if the range is exhausted. */
-  take(): string | undefined {
+  allocate(): string | undefined {
     const count = sizeOf(this.range) - 1n; // Some software treats the last address as the broadcast address.
     for (let tries = FIRST; tries < count; tries++) {
       const address = ipText({ family: this.range.family, value: this.range.base + this.#next });

@@ -64,10 +64,10 @@ export class PodLinks implements PodInterfaces {
     return new Set(this.#bridged.values());
   }
 
-  take(): string | undefined {
-    if (this.#processes.areElsewhere) return undefined;
+  allocate(): string | undefined {
+    if (this.#processes.areRemote) return undefined;
     const { addresses } = this.options;
-    const address = addresses.take();
+    const address = addresses.allocate();
     if (address !== undefined) return address;
     // The pod could run on Docker's bridge, but no other machine could reach it.
     throw new Error(`no IP address is available in the node's pod CIDR ${ipRangeText(addresses.range)}`);
@@ -77,7 +77,7 @@ export class PodLinks implements PodInterfaces {
     return this.options.paired?.of(address);
   }
 
-  giveBack(address: string): void {
+  releaseAddress(address: string): void {
     this.options.addresses.release(address);
   }
 
@@ -103,7 +103,7 @@ export class PodLinks implements PodInterfaces {
   }
 
   join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void> {
-    return this.#once(pid, address, async () => {
+    return this.#joinOnce(pid, address, async () => {
       if (await this.#isJoined(address)) return;
       await this.#processes.assertHere(pid, isRunning);
       await this.#join(pid, address);
@@ -112,14 +112,14 @@ export class PodLinks implements PodInterfaces {
 
   /** Completes the setup of a pod whose agent may have exited before connecting it. */
   rejoin(pid: number, address: string): Promise<void> {
-    return this.#once(pid, address, () => this.#rejoin(pid, address));
+    return this.#joinOnce(pid, address, () => this.#rejoin(pid, address));
   }
 
-  getsClients(address: string): boolean {
-    return this.#clients.get(address)?.areComing() ?? false;
+  hasNewClients(address: string): boolean {
+    return this.#clients.get(address)?.areArriving() ?? false;
   }
 
-  #once(pid: number, address: string, work: () => Promise<void>): Promise<void> {
+  #joinOnce(pid: number, address: string, work: () => Promise<void>): Promise<void> {
     if (!this.#clients.has(address) && this.options.addresses.indexOf(address) !== undefined)
       this.#clients.set(address, new NewClients(() => acceptedBy(pid), this.options.clock));
     const joining = this.#joining.get(address) ?? work().finally(() => this.#joining.delete(address));
@@ -168,7 +168,7 @@ export class PodLinks implements PodInterfaces {
   }
 
   async #rejoin(pid: number, address: string): Promise<void> {
-    if (this.options.addresses.indexOf(address) === undefined || !(await this.#processes.isHere(pid))) return;
+    if (this.options.addresses.indexOf(address) === undefined || !(await this.#processes.isLocal(pid))) return;
     if (await this.#isJoined(address)) return;
     // Remove any half-configured veth pair. Deleting one side deletes both.
     await runExecutable('nsenter', [...ipInside(pid), 'link', 'del', 'eth0']).catch(() => undefined);
@@ -176,13 +176,13 @@ export class PodLinks implements PodInterfaces {
   }
 
   /** Returns a predicate for whether a pod is fully connected, judged by its host route, which is created last. */
-  async wholeOnes(): Promise<(address: string) => boolean> {
+  async checkConnected(): Promise<(address: string) => boolean> {
     const routes = await readFile('/proc/net/route', 'utf8');
     return (address) => routes.includes(`\n${this.#nameOf(address)}\t`);
   }
 
   async #isJoined(address: string): Promise<boolean> {
-    return (await this.wholeOnes())(address);
+    return (await this.checkConnected())(address);
   }
 
   #nameOf(address: string): string {

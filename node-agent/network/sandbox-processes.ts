@@ -15,22 +15,22 @@ export class SandboxProcesses {
    * One visible sandbox settles this permanently. Pods on the engine's own network are unreachable from other machines,
    * so a single failed pod must not divert all later pods there.
    */
-  #place: 'here' | 'elsewhere' | undefined;
+  #location: 'here' | 'elsewhere' | undefined;
 
   constructor(
     private readonly clock: Clock,
-    private readonly programOf = programOfProcess,
+    private readonly executableOf = programOfProcess,
   ) {}
 
-  get areElsewhere(): boolean {
-    return this.#place === 'elsewhere';
+  get areRemote(): boolean {
+    return this.#location === 'elsewhere';
   }
 
   /** Polls, because a sandbox that has just started is still running the container runtime's executable. */
-  async isHere(pid: number): Promise<boolean> {
+  async isLocal(pid: number): Promise<boolean> {
     for (let waitedMs = 0; waitedMs < START_MS; waitedMs += START_POLL_MS) {
-      if ((await this.programOf(pid)).endsWith('/pause')) {
-        this.#place = 'here';
+      if ((await this.executableOf(pid)).endsWith('/pause')) {
+        this.#location = 'here';
         return true;
       }
       await sleep(this.clock, START_POLL_MS);
@@ -40,11 +40,11 @@ export class SandboxProcesses {
 
   /** Throws a one-line error if the process is not visible. `isRunning` queries the engine. */
   async assertHere(pid: number, isRunning: () => Promise<boolean>): Promise<void> {
-    if (await this.isHere(pid)) return;
+    if (await this.isLocal(pid)) return;
     if (!(await isRunning())) throw new Error('the sandbox exited before its network was set up');
-    this.#place ??= 'elsewhere';
+    this.#location ??= 'elsewhere';
     throw new Error(
-      this.areElsewhere
+      this.areRemote
         ? "the Docker Engine's processes are not visible on this machine, so pods use the Docker network"
         : `the sandbox did not start within ${START_MS / 1_000} s`,
     );

@@ -17,7 +17,7 @@ export interface ExistingPod {
 /** Is notified when the removal of an orphaned pod begins and when it finishes or fails. */
 export interface OrphanWatcher {
   begin(uid: string, found: ExistingPod): void;
-  end(uid: string): void;
+  finish(uid: string): void;
 }
 
 const ORPHAN_GRACE_SECONDS = 30;
@@ -67,14 +67,14 @@ export class Adoption {
   }
 
   /** Records a runtime event for a pod that has no worker yet, which makes its listing stale. */
-  missed(uid: string): void {
+  markStale(uid: string): void {
     if (!this.#synced || this.#found.has(uid)) this.#stale.add(uid);
   }
 
   /**
    * Records that the control plane has sent the desired pods. From now on, a pod that is not among them is an orphan.
    */
-  answered(): void {
+  markSynced(): void {
     this.#synced = true;
   }
 
@@ -94,7 +94,7 @@ export class Adoption {
     for (const uid of this.#stale) if (!isWanted(uid)) this.#stale.delete(uid);
     for (const [uid, found] of orphans) watcher.begin(uid, found);
     try {
-      await Promise.all(orphans.map(([uid, found]) => this.#remove(uid, found).finally(() => watcher.end(uid))));
+      await Promise.all(orphans.map(([uid, found]) => this.#remove(uid, found).finally(() => watcher.finish(uid))));
       for (const uid of await this.volumes.list()) if (!isWanted(uid)) await this.volumes.remove(uid);
     } catch (error) {
       this.logger.warn({ error: (error as Error).message }, 'failed to remove an orphaned pod');

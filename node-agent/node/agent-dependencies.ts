@@ -26,7 +26,7 @@ export interface NodeAgentOptions extends NodeOptions {
   /** Whether pods get environment variables for the Services of their namespace. Defaults to false. */
   readonly serviceLinks?: boolean;
   /** Called for each further registration failure once `start` has been failing for several seconds. */
-  readonly onRefusal?: (error: Error) => void;
+  readonly onRegistrationError?: (error: Error) => void;
 }
 
 export interface NodeAgentDependencies {
@@ -37,7 +37,7 @@ export interface NodeAgentDependencies {
   /** How probes and hooks reach pods: NetworkProbeTransport, or the simulated runtime itself. */
   readonly transport: ProbeTransport;
   readonly devices?: PodServices['devices'];
-  readonly isCountedOn?: PodServices['isCountedOn'];
+  readonly isStillRouted?: PodServices['isStillRouted'];
   readonly clock: Clock;
   readonly random: Random;
   readonly turn: Turn;
@@ -54,6 +54,6 @@ export interface NodeAgentDependencies {
   /** Absent for simulated nodes. */
   readonly host?: HostAccess;
   /** Loads the node's housekeeping. Absent for simulated nodes. */
-  readonly care?: LoadHousekeeping;
+  readonly loadHousekeeping?: LoadHousekeeping;
   readonly options?: NodeAgentOptions;
 }

@@ -12,14 +12,14 @@ export interface AgentEventsDependencies {
   readonly link: UpLink;
   readonly machine: Machine;
   /** Whether to record Events about the node itself. */
-  readonly isOfNode: boolean;
+  readonly recordsNodeEvents: boolean;
 }
 
 export class AgentEvents {
   readonly #outbox: EventOutbox;
 
-  constructor(private readonly parts: AgentEventsDependencies) {
-    this.#outbox = new EventOutbox(parts.turn, async (events) => parts.link.ask('events', { events }));
+  constructor(private readonly deps: AgentEventsDependencies) {
+    this.#outbox = new EventOutbox(deps.turn, async (events) => deps.link.ask('events', { events }));
   }
 
   /** Resumes sending after the agent has registered. */
@@ -28,24 +28,24 @@ export class AgentEvents {
   }
 
   /** Records an Event about a pod, or about one of its containers if `container` is given. */
-  ofPod(pod: Pod, type: 'Normal' | 'Warning', reason: string, message: string, container?: string): void {
+  recordPodEvent(pod: Pod, type: 'Normal' | 'Warning', reason: string, message: string, container?: string): void {
     const { namespace = '', name, uid } = pod.metadata;
     const fieldPath = container === undefined ? {} : { fieldPath: fieldPathOf(pod, container) };
     this.#outbox.add({ namespace, involved: { kind: 'Pod', name, uid, ...fieldPath }, type, reason, message });
   }
 
-  ofNode(type: 'Normal' | 'Warning', reason: string, message: string): void {
-    const { nodeName, isOfNode } = this.parts;
+  recordNodeEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
+    const { nodeName, recordsNodeEvents } = this.deps;
     const involved = { kind: 'Node', name: nodeName, uid: nodeName } as const;
-    if (isOfNode) this.#outbox.add({ namespace: '', involved, type, reason, message });
+    if (recordsNodeEvents) this.#outbox.add({ namespace: '', involved, type, reason, message });
   }
 
   /** Records an Event for each change in a node status that the control plane has accepted. */
   nodeStatusSent(status: NonNullable<Node['status']>): void {
-    const { nodeName, machine } = this.parts;
-    for (const [reason, what] of machine.sent(status)) {
+    const { nodeName, machine } = this.deps;
+    for (const [reason, what] of machine.markSent(status)) {
       const message = what === 'start' ? 'Starting kubelet.' : `Node ${nodeName} status is now: ${reason}`;
-      this.ofNode('Normal', reason, message);
+      this.recordNodeEvent('Normal', reason, message);
     }
   }
 }

@@ -23,11 +23,11 @@ export class ConfigCache implements ConfigSource {
   constructor(
     private readonly link: Pick<UpLink, 'ask'>,
     private readonly clock: Clock,
-    private readonly feeds: Pick<FeedSubscriptions, 'hear'>,
+    private readonly feeds: Pick<FeedSubscriptions, 'subscribe'>,
     /** Whether to subscribe to Services for pods' environment variables. False for simulated nodes. */
-    private readonly hearsServices = false,
+    private readonly subscribesToServices = false,
   ) {
-    if (hearsServices) feeds.hear(serviceFeed);
+    if (subscribesToServices) feeds.subscribe(serviceFeed);
   }
 
   configMap(namespace: string, name: string): Promise<ConfigMap | undefined> {
@@ -42,11 +42,11 @@ export class ConfigCache implements ConfigSource {
     return this.link.ask('claimedVolume', { namespace, claim, pod: { name, uid } });
   }
 
-  driverFacts({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<CsiVolumeInfo> {
+  getVolumeInfo({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<CsiVolumeInfo> {
     return this.link.ask('driverFacts', { namespace, pod: { name, uid }, volume });
   }
 
-  volumeGrown({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<void> {
+  reportResized({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<void> {
     return this.link.ask('volumeGrown', { namespace, pod: { name, uid }, volume });
   }
 
@@ -55,7 +55,7 @@ export class ConfigCache implements ConfigSource {
    * may be new.
    */
   async runtimeHandler({ metadata, spec }: Pod): Promise<string | undefined> {
-    const known = this.feeds.hear(runtimeHandlers).get(spec.runtimeClassName ?? '');
+    const known = this.feeds.subscribe(runtimeHandlers).get(spec.runtimeClassName ?? '');
     if (known !== undefined) return known;
     const { namespace = '', name, uid } = metadata;
     return this.link.ask('runtimeHandler', { namespace, pod: { name, uid } });
@@ -63,8 +63,8 @@ export class ConfigCache implements ConfigSource {
 
   /** Waits for the first snapshot, like the kubelet, but only briefly: hosts of older releases never send one. */
   async services(): Promise<ReadonlyMap<string, ServiceItem>> {
-    if (!this.hearsServices) return new Map();
-    const subscription = this.feeds.hear(serviceFeed);
+    if (!this.subscribesToServices) return new Map();
+    const subscription = this.feeds.subscribe(serviceFeed);
     this.#servicesSynced ??= waitForFeed(subscription, this.clock);
     await this.#servicesSynced;
     return subscription.items;
@@ -91,7 +91,7 @@ export class ConfigCache implements ConfigSource {
   }
 
   /** Drops objects that no pod references any more, so that Secrets do not stay in memory. */
-  keepOnly(mentioned: ReadonlySet<string>): void {
+  retainOnly(mentioned: ReadonlySet<string>): void {
     for (const key of this.#entries.keys()) if (!mentioned.has(key)) this.#entries.delete(key);
   }
 

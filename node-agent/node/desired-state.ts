@@ -94,7 +94,7 @@ export class DesiredState {
    * Stores a status that has been or is about to be reported. After a restart the pod continues from that status and
    * does not run again if it has terminated. Returns false if the pod is no longer desired.
    */
-  told(uid: string, status: PodStatus): boolean {
+  recordStatus(uid: string, status: PodStatus): boolean {
     const pod = this.pods.get(uid);
     if (!pod) return false;
     this.#copy.put(uid, { ...pod, status: mergePodStatus(pod, status) ?? pod.status });

@@ -45,7 +45,7 @@ export class SharedHeartbeat implements HeartbeatSchedule {
     const spoke = this.#spokes[this.#next++ % SPOKES]!;
     spoke.add(beat);
     this.#members++;
-    if (!this.#timer) this.#turn();
+    if (!this.#timer) this.#scheduleTick();
     return {
       cancel: () => {
         if (!spoke.delete(beat)) return;
@@ -57,9 +57,9 @@ export class SharedHeartbeat implements HeartbeatSchedule {
     };
   }
 
-  #turn(): void {
+  #scheduleTick(): void {
     this.#timer = this.clock.after(agentLimits.heartbeatMs / SPOKES, () => {
-      this.#turn();
+      this.#scheduleTick();
       for (const beat of this.#spokes[this.#at++ % SPOKES]!) beat();
     });
   }

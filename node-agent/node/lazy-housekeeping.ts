@@ -23,18 +23,18 @@ export interface Housekeeping {
   /** Stops housekeeping. Pods keep running. */
   stop(): void;
   /** Runs one housekeeping pass and returns the delay until the next, in milliseconds. Never rejects. */
-  look(): Promise<number>;
+  runOnce(): Promise<number>;
   /** Called after pods or their containers have been added or removed. Never rejects. */
-  follow(): Promise<void>;
+  syncPods(): Promise<void>;
   /**
    * Records an image pull. `isNew` means that no image had this name before. Rejects if the record cannot be persisted.
    */
-  pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
+  recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
   /**
    * Returns the hashes of credentials, one of which a pod needs to use a local image, or undefined if it needs none.
    * Rejects if that cannot be determined.
    */
-  neededFor(name: string, id: string): Promise<readonly string[] | undefined>;
+  requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined>;
 }
 
 export type LoadHousekeeping = (agent: HousekeepingContext) => Promise<Housekeeping>;
@@ -73,17 +73,17 @@ export class LazyHousekeeping {
     this.#syncTimer ??= this.agent.clock.after(SYNC_DELAY_MS, () => {
       this.#syncTimer = undefined;
       this.#loaded()
-        .then((housekeeping) => housekeeping.follow())
+        .then((housekeeping) => housekeeping.syncPods())
         .catch(() => {}); // The next pass logs the error.
     });
   }
 
-  async pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
-    await (await this.#loaded()).pulled(name, id, isNew, by);
+  async recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
+    await (await this.#loaded()).recordPull(name, id, isNew, by);
   }
 
-  async neededFor(name: string, id: string): Promise<readonly string[] | undefined> {
-    return (await this.#loaded()).neededFor(name, id);
+  async requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined> {
+    return (await this.#loaded()).requiredCredentials(name, id);
   }
 
   /**
@@ -103,7 +103,7 @@ export class LazyHousekeeping {
 
   async #run(): Promise<void> {
     const nextMs = await this.#loaded()
-      .then((housekeeping) => housekeeping.look())
+      .then((housekeeping) => housekeeping.runOnce())
       .catch((error: Error) => {
         this.agent.logger.warn({ error: error.message }, 'failed to run node housekeeping; will retry');
         return RETRY_MS;

@@ -66,8 +66,8 @@ export class Machine implements MachineFacts {
   }
 
   /** A directory on the filesystem that holds images. Undefined if the runtime is on another machine. */
-  get imageFolder(): string | undefined {
-    return this.#info?.imageFolder;
+  get imageDirectory(): string | undefined {
+    return this.#info?.imageDirectory;
   }
 
   /** The machine's identifiers, as Prometheus labels. */
@@ -102,7 +102,7 @@ export class Machine implements MachineFacts {
   }
 
   /** Refreshes the runtime info. Throws RuntimeError. */
-  async ask(): Promise<void> {
+  async refreshInfo(): Promise<void> {
     this.#info = await this.runtime.info();
     this.#refreshedMs = this.clock.monotonic();
   }
@@ -121,7 +121,7 @@ export class Machine implements MachineFacts {
   async status(): Promise<NodeStatus> {
     let images: Awaited<ReturnType<ContainerRuntime['listImages']>> = [];
     try {
-      if (this.clock.monotonic() - this.#refreshedMs > INFO_TTL_MS) await this.ask();
+      if (this.clock.monotonic() - this.#refreshedMs > INFO_TTL_MS) await this.refreshInfo();
       images = await this.runtime.listImages();
       if (this.#connected) this.#down = undefined;
     } catch {
@@ -143,7 +143,7 @@ export class Machine implements MachineFacts {
   }
 
   /** Records that the control plane has accepted the status, and returns the Events to report for it. */
-  sent(status: NodeStatus): readonly (readonly [reason: string, what: 'start' | 'status'])[] {
+  markSent(status: NodeStatus): readonly (readonly [reason: string, what: 'start' | 'status'])[] {
     const first = this.#sent === undefined;
     const changed = readiness(status) !== readiness(this.#sent);
     const pressed = pressureEvents(status.conditions, this.#sent?.conditions);

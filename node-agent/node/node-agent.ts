@@ -64,14 +64,14 @@ export class NodeAgent {
     const { bus, nodeName, random, clock, turn, logger } = deps;
     const incarnation = random.uuid();
     const link = (this.#link = new UpLink(bus, nodeName, random));
-    const feeds = (this.feeds = new FeedSubscriptions(deps, () => void this.#registration.beat()));
+    const feeds = (this.feeds = new FeedSubscriptions(deps, () => void this.#registration.sendHeartbeat()));
     const config = new ConfigCache(link, clock, feeds, this.#options.serviceLinks);
     const desired = this.#desired;
     const machine = (this.#machine = new Machine(deps.runtime, this.#options, clock));
     const adoption = (this.#adoption = new Adoption(deps.runtime, deps.volumes, logger));
     const saver = (this.#saver = new StateSaver(deps, desired));
-    const isOfNode = this.#options.nodeEvents !== false;
-    const events = (this.#events = new AgentEvents({ nodeName, turn, link, machine, isOfNode }));
+    const recordsNodeEvents = this.#options.nodeEvents !== false;
+    const events = (this.#events = new AgentEvents({ nodeName, turn, link, machine, recordsNodeEvents }));
     const reporter = (this.#reporter = new StatusReporter({
       clock,
       turn,
@@ -100,16 +100,16 @@ export class NodeAgent {
       feeds,
       registered: (message) => this.#registered(message),
       lost: () => reporter.pause(),
-      sent: (status) => events.nodeStatusSent(status),
-      onRefusal: this.#options.onRefusal,
+      onSent: (status) => events.nodeStatusSent(status),
+      onRegistrationError: this.#options.onRegistrationError,
     }));
     const shared = { clock, machine, adoption, pods };
     this.#sync = new PodSync({ ...shared, incarnation, link, desired, saver, reporter, registration });
     this.#runtime = new RuntimeConnection({ ...deps, ...shared, connected: () => this.#connected() });
     this.#shares = new PodCgroupSync({ ...deps, machine, pods: () => pods.all() });
     this.#streams = new NodeStreams({ ...deps, machine, pods: () => pods.all() });
-    const housekeepingDeps = { ...deps, machine, pods: () => pods.all(), event: events.ofNode.bind(events) };
-    this.#housekeeping = deps.care && new LazyHousekeeping(deps.care, housekeepingDeps);
+    const housekeepingDeps = { ...deps, machine, pods: () => pods.all(), event: events.recordNodeEvent.bind(events) };
+    this.#housekeeping = deps.loadHousekeeping && new LazyHousekeeping(deps.loadHousekeeping, housekeepingDeps);
   }
 
   /** Requests a tunnel to the API for a pod. Resolves once a gateway has opened a stream for it. */
@@ -118,29 +118,29 @@ export class NodeAgent {
   }
 
   /** Records an Event about the node. */
-  tellEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
-    this.#events.ofNode(type, reason, message);
+  recordEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
+    this.#events.recordNodeEvent(type, reason, message);
   }
 
   /** Reads the TLS Secrets that Ingresses reference. */
-  readonly edgeSecrets: ConfigSource<Secret> = {
+  readonly ingressSecrets: ConfigSource<Secret> = {
     read: (namespace, name) => this.#link.ask('getSecret', { namespace, name }),
     onChange: (listener) => void (this.#onConfig.Secret = listener),
   };
 
   /** Reads the ConfigMaps with CA certificates that Gateways reference. */
-  readonly edgeAuthorities: ConfigSource<ConfigMap> = {
+  readonly ingressCaBundles: ConfigSource<ConfigMap> = {
     read: (namespace, name) => this.#link.ask('getConfigMap', { namespace, name }),
     onChange: (listener) => void (this.#onConfig.ConfigMap = listener),
   };
 
   /** Sends a changed node status without waiting for the next heartbeat. */
   statusChanged(): void {
-    void this.#registration.beat();
+    void this.#registration.sendHeartbeat();
   }
 
   /** Reports the node's CSI drivers to the API. */
-  tellDrivers(drivers: Parameters<NodeUpProtocol['storageDrivers']>[0]): Promise<void> {
+  reportDrivers(drivers: Parameters<NodeUpProtocol['storageDrivers']>[0]): Promise<void> {
     return this.#link.ask('storageDrivers', drivers);
   }
 
@@ -173,7 +173,7 @@ export class NodeAgent {
     if (saved && this.#desired.revision === 0) this.#desired.restore(saved, clock.now());
     await this.#runtime.connect();
     const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
-    this.#heartbeat = heartbeats.add(() => void this.#registration.beat());
+    this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat());
     this.#housekeeping?.start();
     await this.#registration.start();
   }
@@ -185,7 +185,7 @@ export class NodeAgent {
     this.#heartbeat?.cancel();
     this.#registration.stop();
     this.#runtime.stop();
-    for (const subscription of this.#subscriptions) subscription.end();
+    for (const subscription of this.#subscriptions) subscription.unsubscribe();
     this.feeds.stop();
     this.#pods.stop();
     this.#shares.stop();
@@ -203,18 +203,18 @@ export class NodeAgent {
       clusterDns,
       apiService,
       machine: this.#machine,
-      event: (...event) => this.#events.ofPod(...event),
-      imagePulled: async (...image) => this.#housekeeping?.pulled(...image),
-      imageNeeds: async (...image) => this.#housekeeping?.neededFor(...image),
-      shareOut: () => this.#shares.tell(),
+      event: (...event) => this.#events.recordPodEvent(...event),
+      recordPull: async (...image) => this.#housekeeping?.recordPull(...image),
+      requiredCredentials: async (...image) => this.#housekeeping?.requiredCredentials(...image),
+      applyPodCgroups: () => this.#shares.apply(),
       changed: (actor) => {
         this.#shares.changed();
         this.#housekeeping?.changed();
         this.#pods.changed(actor);
       },
-      gone: (actor) => {
+      onRemoved: (actor) => {
         this.#housekeeping?.changed();
-        void this.#pods.gone(actor);
+        void this.#pods.onRemoved(actor);
       },
     };
   }
@@ -254,6 +254,6 @@ export class NodeAgent {
     if (down.desired) this.#replace(down.desired, false);
     if (down.changed) this.#sync.change(down.changed);
     if (down.configChanged) this.#configChanged(down.configChanged);
-    if (down.feed) this.feeds.told(down.feed);
+    if (down.feed) this.feeds.receiveDirect(down.feed);
   }
 }

@@ -36,7 +36,7 @@ export interface NodePodsDependencies {
   readonly adoption: Adoption;
   readonly reporter: StatusReporter;
   readonly saver: StateSaver;
-  /** The services passed to every pod worker. Their `changed` and `gone` callbacks call the methods of this class. */
+  /** The services passed to every pod worker. Their `changed` and `onRemoved` callbacks call the methods of this class. */
   readonly services: PodServices;
 }
 
@@ -48,7 +48,7 @@ export class NodePods {
   readonly #waiting = new SparseSet<string>();
   #stopped = false;
 
-  constructor(private readonly parts: NodePodsDependencies) {}
+  constructor(private readonly deps: NodePodsDependencies) {}
 
   get size(): number {
     return this.#workers.size;
@@ -69,18 +69,18 @@ export class NodePods {
   }
 
   /** Updates the allocatable resources after the container runtime has reported the machine's capacity. */
-  setRoom(): void {
-    this.#ledger.setAllocatable(amountsOf(this.parts.machine.allocatable));
+  updateAllocatable(): void {
+    this.#ledger.setAllocatable(amountsOf(this.deps.machine.allocatable));
   }
 
   /** Applies new and changed pods, and removes the pods whose UIDs are in `removed`. */
-  obey(pods: readonly Pod[], removed: readonly string[]): void {
+  apply(pods: readonly Pod[], removed: readonly string[]): void {
     for (const uid of removed) this.#workers.get(uid)?.remove();
     for (const pod of pods) {
       const actor = this.#workers.get(pod.metadata.uid);
       if (actor) {
         this.#update(actor, pod);
-        this.parts.reporter.stored(actor, pod.status);
+        this.deps.reporter.stored(actor, pod.status);
       } else this.#admit(pod);
     }
     this.#admitWaiting(); // A later pod may have adopted containers that an earlier one was waiting on as unclaimed.
@@ -88,20 +88,20 @@ export class NodePods {
 
   /** Removes orphaned pods. Only pods that need an orphan's resources wait for its removal. */
   removeOrphans(): void {
-    const isWanted = (uid: string) => this.parts.desired.has(uid) || this.#workers.has(uid);
-    const end = (uid: string) => {
-      this.#orphans.end(uid);
+    const isWanted = (uid: string) => this.deps.desired.has(uid) || this.#workers.has(uid);
+    const finish = (uid: string) => {
+      this.#orphans.finish(uid);
       this.#admitWaiting();
     };
-    const removal = this.parts.adoption.removeOrphans(isWanted, {
+    const removal = this.deps.adoption.removeOrphans(isWanted, {
       begin: (uid, found) => this.#orphans.begin(uid, found),
-      end,
+      finish,
     });
     void removal.then(() => this.#admitWaiting()); // There may have been no orphans.
   }
 
   configChanged({ kind, namespace, name }: Parameters<NodeDownProtocol['configChanged']>[0]): void {
-    this.parts.config.forget(kind, namespace, name);
+    this.deps.config.forget(kind, namespace, name);
     const key = `${kind}/${namespace}/${name}`;
     for (const actor of this.#workers.values()) if (referencedConfig(actor.pod).has(key)) actor.configChanged();
   }
@@ -112,22 +112,22 @@ export class NodePods {
       this.#ledger.release(actor.uid);
       this.#admitWaiting();
     }
-    this.parts.reporter.changed(actor);
+    this.deps.reporter.changed(actor);
   }
 
   /**
    * Called when nothing of the pod is left on the node. Notifies the control plane, unless the control plane removed
    * the pod itself.
    */
-  async gone(actor: PodWorker): Promise<void> {
-    const { clock, desired, link, reporter, saver } = this.parts;
+  async onRemoved(actor: PodWorker): Promise<void> {
+    const { clock, desired, link, reporter, saver } = this.deps;
     this.#ledger.release(actor.uid);
     reporter.forget(actor);
     this.#workers.delete(actor.uid);
     this.#admitWaiting();
     const { namespace = '', name, uid } = actor.pod.metadata;
     // Save first. Otherwise a restarted agent would start the pod again, possibly after another pod has taken its name.
-    if (desired.has(uid)) await saver.saved();
+    if (desired.has(uid)) await saver.flush();
     const backoff = new BackOff(agentLimits.reconnectMs, agentLimits.reconnectMaxMs);
     while (!this.#stopped && desired.has(uid)) {
       try {
@@ -143,7 +143,7 @@ export class NodePods {
   #forgetConfig(): void {
     const mentioned = new Set<string>();
     for (const actor of this.#workers.values()) for (const key of referencedConfig(actor.pod)) mentioned.add(key);
-    this.parts.config.keepOnly(mentioned);
+    this.deps.config.retainOnly(mentioned);
   }
 
   /** Retries the pods that are waiting, after resources have been released. */
@@ -152,7 +152,7 @@ export class NodePods {
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const uid of waiting) {
-      const pod = this.parts.desired.pods.get(uid);
+      const pod = this.deps.desired.pods.get(uid);
       if (!pod) continue;
       if (!this.#workers.has(uid)) this.#admit(pod);
       const actor = this.#workers.get(uid); // Undefined if the pod is still waiting.
@@ -168,7 +168,7 @@ export class NodePods {
   }
 
   #admit(wanted: Pod): void {
-    const { adoption, machine, services } = this.parts;
+    const { adoption, machine, services } = this.deps;
     const { uid } = wanted.metadata;
     // A pending resize is considered after all other pods have been admitted.
     const pod = withAllocatedResources(wanted);
@@ -176,12 +176,12 @@ export class NodePods {
     const isTerminal = isTerminalPhase(pod.status?.phase);
     const isNew = !found && !isTerminal && !pod.metadata.deletionTimestamp;
     const refused = isNew ? findRejection(pod, machine) : undefined;
-    const unfit = refused ?? (isNew ? this.#ledger.whyUnfit(pod) : undefined);
+    const unfit = refused ?? (isNew ? this.#ledger.findFitProblem(pod) : undefined);
     const hasRun = (pod.status?.containerStatuses?.length ?? 0) > 0;
     const mustWait =
       isNew &&
       !refused &&
-      (this.#hasNamesake(pod) || this.#orphans.hasWhatIsNeededBy(pod) || this.#mustWait(hasRun, unfit !== undefined));
+      (this.#hasPodWithSameName(pod) || this.#orphans.blocks(pod) || this.#mustWait(hasRun, unfit !== undefined));
     if (mustWait) return this.#waiting.add(uid);
     if (unfit && !refused && this.#preemptFor(pod)) return this.#waiting.add(uid);
     const actor = new PodWorker(services, pod);
@@ -196,8 +196,9 @@ export class NodePods {
   #preemptFor(pod: Pod): boolean {
     if (!isCritical(pod)) return false;
     const holders = [...this.#workers.values()].filter(({ holdsResources }) => holdsResources);
-    const podsOf = (isEnding: boolean) => holders.filter(({ ending }) => ending === isEnding).map((entry) => entry.pod);
-    const lacks = this.#ledger.lacksFor(pod);
+    const podsOf = (isTerminating: boolean) =>
+      holders.filter(({ terminating }) => terminating === isTerminating).map((entry) => entry.pod);
+    const lacks = this.#ledger.shortfallsFor(pod);
     const victims = podsToPreempt(pod, podsOf(false), remainingShortfalls(lacks, podsOf(true)));
     for (const { metadata } of victims ?? []) this.#workers.get(metadata.uid)!.preempt();
     return lacks.length > 0 && victims !== undefined;
@@ -208,7 +209,7 @@ export class NodePods {
    * after a forced deletion or a loss of the store's last writes, and two pods with the same StatefulSet ordinal must
    * never share a disk.
    */
-  #hasNamesake({ metadata: { namespace, name, uid } }: Pod): boolean {
+  #hasPodWithSameName({ metadata: { namespace, name, uid } }: Pod): boolean {
     return [...this.#workers.values()].some(
       ({ pod: { metadata: other }, stopped }) =>
         !stopped && other.name === name && other.namespace === namespace && other.uid !== uid,
@@ -217,7 +218,7 @@ export class NodePods {
 
   /** Whether to wait for resources that are about to be released by orphans or terminating pods. */
   #mustWait(hasRun: boolean, isUnfit: boolean): boolean {
-    const { adoption, desired } = this.parts;
+    const { adoption, desired } = this.deps;
     if (!hasRun && adoption.hasUnclaimed) return true;
     if (!isUnfit) return false;
     if (this.#orphans.size > 0) return true;

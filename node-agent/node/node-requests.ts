@@ -22,9 +22,9 @@ export async function handleNodeRequest({ method, message }: Ask, answerers: Req
     case 'ping':
       return { storeGeneration: desired.storeGeneration, revision: desired.revision };
     case 'makeFolder':
-      return volumes.makeFolder(message as VolumeDirectory).catch(throwUnavailable);
+      return volumes.createDirectory(message as VolumeDirectory).catch(throwUnavailable);
     case 'removeFolder':
-      return volumes.removeFolder(message as VolumeDirectory).catch(throwUnavailable);
+      return volumes.removeDirectory(message as VolumeDirectory).catch(throwUnavailable);
     case 'usage':
       return streams.usage().catch(throwUnavailable);
     default:

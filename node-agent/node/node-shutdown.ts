@@ -62,7 +62,7 @@ export class NodeShutdown {
   }
 
   /** The `namespace/name` of each pod that is still running. */
-  get left(): readonly string[] {
+  get remaining(): readonly string[] {
     return [...this.#left].map(({ pod: { metadata } }) => `${metadata.namespace}/${metadata.name}`);
   }
 

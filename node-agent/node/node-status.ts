@@ -32,7 +32,7 @@ export interface NodeOptions {
   /** Returns the node's network condition. */
   readonly network?: () => NetworkCondition;
   /** Returns the ingress proxy's condition, or undefined while no proxy is needed. */
-  readonly edge?: () => IngressProxyCondition | undefined;
+  readonly ingressProxyCondition?: () => IngressProxyCondition | undefined;
   /**
    * Returns the device counts of the node's device plugins, if there are any. The plugins themselves prevent
    * overcommitment.
@@ -151,12 +151,12 @@ function featuresOf(info: RuntimeInfo | undefined): object {
 function conditionsOf(
   down: string | undefined,
   pressures: readonly Pressure[],
-  { network, edge }: NodeOptions,
+  { network, ingressProxyCondition }: NodeOptions,
   before: readonly Condition[],
   nowMs: number,
 ): Condition[] {
   const networkStatus = network?.();
-  const served = edge?.();
+  const served = ingressProxyCondition?.();
   const ready: ConditionTuple = down
     ? ['Ready', 'False', 'KubeletNotReady', down]
     : ['Ready', 'True', 'KubeletReady', 'kubelet is posting ready status'];

@@ -21,7 +21,7 @@ export interface NodeReports {
   /** How the node handles Service addresses. */
   readonly network?: ((question: NetworkQuery) => Promise<NetworkStatus | undefined>) | undefined;
   /** The status of the ingress proxy. */
-  readonly edge?: (() => Promise<IngressProxyStatus | undefined>) | undefined;
+  readonly ingressProxy?: (() => Promise<IngressProxyStatus | undefined>) | undefined;
   /** The ingress proxy's metrics, in Prometheus format. */
   readonly edgeMetrics?: (() => string) | undefined;
   /** The last lines of the ingress proxy's access log. */
@@ -32,7 +32,7 @@ export interface NodeReports {
 export interface HostAccess {
   /** Loads the usage reader on first use. */
   usage(): Promise<UsageReader>;
-  readonly tells?: NodeReports;
+  readonly reports?: NodeReports;
   /** Attaches a stream to a pod's pending API connection. Resolves when the connection closes. */
   joinApi?(id: string, stream: BusStream): Promise<void>;
   /** Resolves when the connection closes. Rejects if nothing listens on the port. */
@@ -51,7 +51,7 @@ export interface NodeStreamsDependencies {
 export class NodeStreams {
   #endpoints: Promise<AgentEndpoints> | undefined;
 
-  constructor(private readonly parts: NodeStreamsDependencies) {}
+  constructor(private readonly deps: NodeStreamsDependencies) {}
 
   /** Never rejects. An error closes the stream. */
   async serve(open: StreamOpen, stream: BusStream): Promise<void> {
@@ -79,32 +79,32 @@ export class NodeStreams {
       import('../kubelet-api/agent-endpoints.js'),
       import('../kubelet-api/simulated-usage.js'),
     ]);
-    const { nodeName, clock, machine, host } = this.parts;
+    const { nodeName, clock, machine, host } = this.deps;
     const usage = (await host?.usage()) ?? new SimulatedUsage(clock);
-    const pods = () => this.parts.pods();
+    const pods = () => this.deps.pods();
     const logs = (open: PodStreamOpen, stream: BusStream) => this.#toPod(open, stream);
-    return new AgentEndpoints({ nodeName, clock, usage, tells: host?.tells, machine: () => machine, pods, logs });
+    return new AgentEndpoints({ nodeName, clock, usage, reports: host?.reports, machine: () => machine, pods, logs });
   }
 
   async #joinApi(id: string, stream: BusStream): Promise<void> {
-    const { host } = this.parts;
+    const { host } = this.deps;
     if (!host?.joinApi) throw new Error('cannot open API tunnel: this node does not tunnel API connections for pods');
     await host.joinApi(id, stream);
   }
 
   async #forwardPort(port: number, stream: BusStream): Promise<void> {
-    const { host } = this.parts;
+    const { host } = this.deps;
     if (!host) throw new Error(`dial tcp :${port}: connect: connection refused`);
     await host.forwardPort(port, stream);
     stream.close();
   }
 
   #toPod(open: PodStreamOpen, stream: BusStream): Promise<void> {
-    return serveStream(this.parts.runtime, (wanted) => this.#find(wanted), open, stream);
+    return serveStream(this.deps.runtime, (wanted) => this.#find(wanted), open, stream);
   }
 
   #find({ namespace, pod }: PodStreamOpen): PodWorker | undefined {
-    for (const actor of this.parts.pods()) {
+    for (const actor of this.deps.pods()) {
       if (actor.pod.metadata.name === pod && actor.pod.metadata.namespace === namespace) return actor;
     }
     return undefined;

@@ -30,23 +30,23 @@ export class PodCgroupSync {
   /** Cached, because all pods are examined whenever one of them changes. */
   readonly #cgroups = new WeakMap<Pod, PodCgroup>();
 
-  constructor(private readonly parts: PodCgroupSyncDependencies) {}
+  constructor(private readonly deps: PodCgroupSyncDependencies) {}
 
   /**
    * Schedules an update after pods or their resources may have changed. Does nothing if the runtime has no pod cgroups.
    */
   changed(): void {
-    if (this.parts.runtime.shareOut) this.#schedule(agentLimits.sharesDelayMs);
+    if (this.deps.runtime.applyPodCgroups) this.#schedule(agentLimits.sharesDelayMs);
   }
 
   #schedule(ms: number): void {
-    const atMs = this.parts.clock.monotonic() + ms;
+    const atMs = this.deps.clock.monotonic() + ms;
     if (this.#due && this.#dueMs <= atMs) return;
     this.#due?.cancel();
     this.#dueMs = atMs;
-    this.#due = this.parts.clock.after(ms, () => {
+    this.#due = this.deps.clock.after(ms, () => {
       this.#due = undefined;
-      void this.tell();
+      void this.apply();
     });
   }
 
@@ -55,8 +55,8 @@ export class PodCgroupSync {
   }
 
   /** Resolves once the settings are applied. Never rejects, since containers also have their own limits. */
-  async tell(): Promise<void> {
-    const { runtime, clock } = this.parts;
+  async apply(): Promise<void> {
+    const { runtime, clock } = this.deps;
     const pods = this.#pods();
     const before = this.#applied;
     // If no pod has requests or limits, there is nothing to protect.
@@ -69,7 +69,7 @@ export class PodCgroupSync {
     const due = [...pods.filter((pod) => isAllDue || !deepEqual(pod, before.get(pod.parent))), ...gone];
     let waitMs = this.#allDueMs - clock.monotonic();
     try {
-      if (due.length > 0) await runtime.shareOut?.(due);
+      if (due.length > 0) await runtime.applyPodCgroups?.(due);
     } catch {
       [this.#allDueMs, waitMs] = [0, agentLimits.sharesAgainMs]; // Apply all pods next time.
     }
@@ -77,8 +77,8 @@ export class PodCgroupSync {
   }
 
   #pods(): (PodCgroup & { containers?: readonly string[] })[] {
-    const { machine } = this.parts;
-    return [...this.parts.pods()].flatMap((actor) => {
+    const { machine } = this.deps;
+    return [...this.deps.pods()].flatMap((actor) => {
       const cgroup = actor.sandbox?.running ? this.#cgroupOf(actor) : undefined;
       if (!cgroup) return [];
       return [machine.hasUnifiedCgroups ? { ...cgroup, containers: actor.runningIds } : cgroup];
@@ -88,7 +88,7 @@ export class PodCgroupSync {
   #cgroupOf({ pod, uid }: PodWorker): PodCgroup | undefined {
     const known = this.#cgroups.get(pod);
     if (known) return known;
-    const parent = podCgroupParent(this.parts.machine.cgroupDriver, qosOf(pod), uid);
+    const parent = podCgroupParent(this.deps.machine.cgroupDriver, qosOf(pod), uid);
     if (parent === undefined) return undefined;
     const cgroup = { parent, share: podCgroupResourcesOf(pod) };
     this.#cgroups.set(pod, cgroup);

@@ -37,11 +37,11 @@ export class PodSync {
   /** The number of report batches sent so far. */
   #reports = 0;
 
-  constructor(private readonly parts: PodSyncDependencies) {}
+  constructor(private readonly deps: PodSyncDependencies) {}
 
   /** Applies the known desired pods. At startup these are the saved ones, until the control plane sends newer ones. */
   resume(): void {
-    this.#apply({ kind: 'obey', pods: [...this.parts.desired.pods.values()], removed: [] });
+    this.#apply({ kind: 'obey', pods: [...this.deps.desired.pods.values()], removed: [] });
   }
 
   /**
@@ -50,37 +50,37 @@ export class PodSync {
    */
   replace(desired: DesiredPods, isAnswer = false): void {
     const obey = () => {
-      const verdict = this.parts.desired.replace(desired);
+      const verdict = this.deps.desired.replace(desired);
       if (isAnswer || verdict.kind === 'obey') this.#markSynced();
       this.#apply(verdict);
     };
     const generation = desired.storeGeneration;
     this.#seenGeneration = Math.max(this.#seenGeneration, generation);
-    const bumped = generation > this.parts.desired.storeGeneration && generation > this.#reportedGeneration;
-    if (!bumped || this.parts.pods.size === 0) return obey();
+    const bumped = generation > this.deps.desired.storeGeneration && generation > this.#reportedGeneration;
+    if (!bumped || this.deps.pods.size === 0) return obey();
     // Pods whose termination the store has forgotten are desired again. If other pods have taken their resources, they
     // must be rejected first; otherwise the control plane's accounting would have no room for the others.
-    this.#apply({ kind: 'obey', pods: this.parts.desired.join(desired), removed: [] });
+    this.#apply({ kind: 'obey', pods: this.deps.desired.join(desired), removed: [] });
     // Adopt the stored probe results, since the report is sent before the agent's own probes have any.
-    for (const { metadata, status } of desired.pods) this.parts.pods.get(metadata.uid)?.learn(status);
+    for (const { metadata, status } of desired.pods) this.deps.pods.get(metadata.uid)?.observeStatus(status);
     void this.#reportAll(generation);
   }
 
   change(changed: ChangedPods): void {
-    const verdict = this.parts.desired.change(changed);
-    if (verdict.kind === 'gap') void this.parts.registration.beat();
+    const verdict = this.deps.desired.change(changed);
+    if (verdict.kind === 'gap') void this.deps.registration.sendHeartbeat();
     else this.#apply(verdict);
   }
 
   async report(message: { reports: PodReport[] }): Promise<{ outcomes: ReportOutcome[] }> {
-    const { desired, incarnation, link, saver } = this.parts;
+    const { desired, incarnation, link, saver } = this.deps;
     const terminalReports = message.reports.filter(({ status }) => isTerminalPhase(status.phase));
     if (terminalReports.length > 0) await this.#saveTerminal(terminalReports);
     const serial = { incarnation, number: ++this.#reports };
     const answer = await link.ask('report', { ...message, serial, storeGeneration: this.#seenGeneration });
     for (const [index, { uid, status }] of message.reports.entries()) {
-      if (answer.outcomes[index]?.kind !== 'ok' || !desired.told(uid, status)) continue;
-      if (isTerminalPhase(status.phase)) saver.saveSoon();
+      if (answer.outcomes[index]?.kind !== 'ok' || !desired.recordStatus(uid, status)) continue;
+      if (isTerminalPhase(status.phase)) saver.scheduleSave();
       else saver.saveLater();
     }
     return answer;
@@ -91,10 +91,10 @@ export class PodSync {
    * agent would otherwise run it alongside its replacement.
    */
   #saveTerminal(terminalReports: readonly PodReport[]): Promise<void> {
-    const { desired, saver } = this.parts;
-    for (const { uid, status } of terminalReports) desired.told(uid, status);
-    saver.saveSoon();
-    return saver.saved();
+    const { desired, saver } = this.deps;
+    for (const { uid, status } of terminalReports) desired.recordStatus(uid, status);
+    saver.scheduleSave();
+    return saver.flush();
   }
 
   /**
@@ -104,7 +104,7 @@ export class PodSync {
   async #reportAll(generation: number): Promise<void> {
     if (this.#isReportingAll) return;
     this.#isReportingAll = true;
-    const { clock, pods, registration, reporter } = this.parts;
+    const { clock, pods, registration, reporter } = this.deps;
     const isReported = await reporter.reportAll(pods.all());
     this.#isReportingAll = false;
     if (isReported) this.#reportedGeneration = generation;
@@ -114,13 +114,13 @@ export class PodSync {
 
   /** Called once the desired pods are known. Before that, any pod without a worker would look like an orphan. */
   #markSynced(): void {
-    this.parts.adoption.answered();
-    if (this.parts.machine.connected) this.parts.pods.removeOrphans();
+    this.deps.adoption.markSynced();
+    if (this.deps.machine.connected) this.deps.pods.removeOrphans();
   }
 
   #apply(verdict: Verdict): void {
     if (verdict.kind !== 'obey') return;
-    this.parts.saver.saveSoon();
-    if (this.parts.machine.connected) this.parts.pods.obey(verdict.pods, verdict.removed);
+    this.deps.saver.scheduleSave();
+    if (this.deps.machine.connected) this.deps.pods.apply(verdict.pods, verdict.removed);
   }
 }

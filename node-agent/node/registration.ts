@@ -26,9 +26,9 @@ export interface RegistrationDependencies {
   registered(desired: DesiredPods): void;
   lost(): void;
   /** Called when the control plane has accepted this status. */
-  sent(status: NonNullable<Node['status']>): void;
+  onSent(status: NonNullable<Node['status']>): void;
   /** Called for each failure once the first registration has been failing for several seconds. */
-  onRefusal?: ((error: Error) => void) | undefined;
+  onRegistrationError?: ((error: Error) => void) | undefined;
 }
 
 /** A retry delay this long means about 6 s of failures: longer than a shard needs to move to another host. */
@@ -37,12 +37,12 @@ const LONG_RETRY_MS = 8_000;
 export class Registration {
   #isRegistered = false;
   #isRegistering = false;
-  #isBeating = false;
+  #isSendingHeartbeat = false;
   #stopped = false;
   readonly #backOff = new BackOff(agentLimits.reconnectMs, agentLimits.reconnectMaxMs);
   #whenRegistered: (() => void)[] = [];
 
-  constructor(private readonly parts: RegistrationDependencies) {}
+  constructor(private readonly deps: RegistrationDependencies) {}
 
   get isRegistered(): boolean {
     return this.#isRegistered;
@@ -62,13 +62,13 @@ export class Registration {
   async register(): Promise<void> {
     if (this.#isRegistering || this.#stopped) return;
     this.#isRegistering = true;
-    const { nodeName, incarnation, link, machine, logger, onRefusal } = this.parts;
+    const { nodeName, incarnation, link, machine, logger, onRegistrationError } = this.deps;
     try {
       const status = await machine.status();
       const node = machine.object(nodeName, status);
       const { desired } = await link.ask('register', { node, incarnation, format: release.format });
       this.#isRegistering = false;
-      this.parts.sent(status);
+      this.deps.onSent(status);
       this.#accept(desired);
     } catch (error) {
       this.#isRegistering = false;
@@ -76,7 +76,8 @@ export class Registration {
         { node: nodeName, error: (error as Error).message },
         'failed to register with the control plane; will retry',
       );
-      if (this.#whenRegistered.length > 0 && this.#backOff.delayMs >= LONG_RETRY_MS) onRefusal?.(error as Error);
+      if (this.#whenRegistered.length > 0 && this.#backOff.delayMs >= LONG_RETRY_MS)
+        onRegistrationError?.(error as Error);
       this.#retryLater();
     }
   }
@@ -85,44 +86,44 @@ export class Registration {
     if (this.#stopped) return;
     this.#isRegistered = true;
     this.#backOff.reset();
-    this.parts.registered(desired);
+    this.deps.registered(desired);
     for (const resolve of this.#whenRegistered.splice(0)) resolve();
     // Pods may be waiting for the feeds that the heartbeat requests.
-    if (this.parts.feeds.needHeartbeat) void this.beat();
+    if (this.deps.feeds.needHeartbeat) void this.sendHeartbeat();
   }
 
   /** Registers the node again after a request has failed. */
   lost(): void {
     if (!this.#isRegistered || this.#stopped) return;
     this.#isRegistered = false;
-    this.parts.lost();
+    this.deps.lost();
     this.#retryLater();
   }
 
   #retryLater(): void {
-    const delayMs = withJitter(this.#backOff.next(), this.parts.random);
-    this.parts.clock.after(delayMs, () => void this.register());
+    const delayMs = withJitter(this.#backOff.next(), this.deps.random);
+    this.deps.clock.after(delayMs, () => void this.register());
   }
 
-  async beat(): Promise<void> {
-    if (this.#stopped || !this.#isRegistered || this.#isBeating) return;
-    this.#isBeating = true;
-    const { link, machine } = this.parts;
+  async sendHeartbeat(): Promise<void> {
+    if (this.#stopped || !this.#isRegistered || this.#isSendingHeartbeat) return;
+    this.#isSendingHeartbeat = true;
+    const { link, machine } = this.deps;
     try {
       const status = await machine.status();
       const isDue = machine.isDue(status);
       const message = { ...this.#positions(), ...(isDue ? { status } : {}) };
-      const sentMs = this.parts.clock.monotonic();
+      const sentMs = this.deps.clock.monotonic();
       const { wantStatus, feeds } = await link.ask('heartbeat', message, agentLimits.heartbeatMs);
-      this.parts.feeds.setFollowed(feeds);
-      this.parts.feeds.answered(sentMs);
-      if (isDue) this.parts.sent(status);
+      this.deps.feeds.setFollowed(feeds);
+      this.deps.feeds.markAcknowledged(sentMs);
+      if (isDue) this.deps.onSent(status);
       if (wantStatus) machine.setUnsent();
     } catch {
       machine.setUnsent();
       this.lost();
     } finally {
-      this.#isBeating = false;
+      this.#isSendingHeartbeat = false;
     }
   }
 
@@ -132,7 +133,7 @@ export class Registration {
     feeds?: Record<string, string>;
     refusedFeeds?: string[];
   } {
-    const { incarnation, desired, feeds } = this.parts;
+    const { incarnation, desired, feeds } = this.deps;
     const { positions, refused } = feeds;
     return {
       incarnation,

@@ -32,7 +32,7 @@ export class ResourceLedger {
   }
 
   /** Returns why the pod does not fit, or undefined if it does. */
-  whyUnfit(pod: Pod): PodVerdict | undefined {
+  findFitProblem(pod: Pod): PodVerdict | undefined {
     if (this.#holdings.has(pod.metadata.uid)) return undefined;
     const [shortage] = this.#shortages({ pods: 1, ...podRequests(pod.spec) });
     if (shortage) return { reason: `OutOf${shortage.name}`, message: textOf(shortage) };
@@ -45,7 +45,7 @@ export class ResourceLedger {
    * Returns the resources that other pods would have to release for this pod. Empty if that would not help because a
    * host port is taken.
    */
-  lacksFor(pod: Pod): readonly Shortfall[] {
+  shortfallsFor(pod: Pod): readonly Shortfall[] {
     if (portsOf(pod).some((port) => this.#taken(port))) return [];
     return this.#shortages({ pods: 1, ...podRequests(pod.spec) }).map(({ name, requested, used, capacity }) => ({
       name,
@@ -96,11 +96,11 @@ export class ResourceLedger {
   }
 
   hold(pod: Pod): void {
-    if (!this.#holdings.has(pod.metadata.uid)) this.holdAs(pod.metadata.uid, footprintOf(pod));
+    if (!this.#holdings.has(pod.metadata.uid)) this.allocateFootprint(pod.metadata.uid, footprintOf(pod));
   }
 
   /** Allocates resources for a pod of which only the footprint is known. */
-  holdAs(uid: string, { amounts, ports }: Pick<PodFootprint, 'amounts' | 'ports'>): void {
+  allocateFootprint(uid: string, { amounts, ports }: Pick<PodFootprint, 'amounts' | 'ports'>): void {
     if (this.#holdings.has(uid)) return;
     for (const name in amounts) this.#used[name] = (this.#used[name] ?? 0) + amounts[name]!;
     for (const port of ports) this.#ports.set(port, (this.#ports.get(port) ?? 0) + 1);

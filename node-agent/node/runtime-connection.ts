@@ -26,15 +26,15 @@ export class RuntimeConnection {
   #watch: { close(): void } | undefined;
   #stopped = false;
 
-  constructor(private readonly parts: RuntimeConnectionDependencies) {}
+  constructor(private readonly deps: RuntimeConnectionDependencies) {}
 
   watch(): void {
-    const { adoption, pods, runtime } = this.parts;
+    const { adoption, pods, runtime } = this.deps;
     this.#watch = runtime.watch(
       (event) => {
         const actor = pods.get(event.pod.uid);
         if (actor) actor.onRuntimeEvent(event);
-        else adoption.missed(event.pod.uid);
+        else adoption.markStale(event.pod.uid);
       },
       () => void this.#resync(),
     );
@@ -42,13 +42,13 @@ export class RuntimeConnection {
 
   /** Makes one attempt and schedules retries until one succeeds. */
   async connect(): Promise<void> {
-    const { adoption, clock, logger, machine, nodeName, pods } = this.parts;
+    const { adoption, clock, logger, machine, nodeName, pods } = this.deps;
     try {
-      await machine.ask();
-      pods.setRoom();
+      await machine.refreshInfo();
+      pods.updateAllocatable();
       await adoption.list();
       machine.setConnected();
-      this.parts.connected();
+      this.deps.connected();
     } catch (error) {
       logger.warn({ node: nodeName, error: (error as Error).message }, RUNTIME_DOWN);
       clock.after(agentLimits.reconnectMaxMs / 10, () => !this.#stopped && void this.connect());
@@ -61,7 +61,7 @@ export class RuntimeConnection {
   }
 
   async #resync(): Promise<void> {
-    const { adoption, machine, pods } = this.parts;
+    const { adoption, machine, pods } = this.deps;
     if (!machine.connected || this.#stopped) return;
     try {
       const found = await adoption.list();

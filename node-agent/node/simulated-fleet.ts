@@ -26,7 +26,7 @@ export interface SimulatedFleetDependencies {
   /** Options for all nodes. */
   readonly options?: NodeAgentOptions;
   /** Housekeeping for all nodes. Simulated nodes never run out of resources by themselves. */
-  readonly care?: LoadHousekeeping | undefined;
+  readonly loadHousekeeping?: LoadHousekeeping | undefined;
   readonly machine?: MachineOptions;
 }
 
@@ -61,9 +61,9 @@ export class SimulatedFleet {
   /** Simulated machines get a new ID at every start. */
   readonly #machineId: string;
 
-  constructor(private readonly parts: SimulatedFleetDependencies) {
-    this.#heartbeats = new SharedHeartbeat(parts.clock);
-    this.#machineId = `simulated-${parts.clock.now()}`;
+  constructor(private readonly deps: SimulatedFleetDependencies) {
+    this.#heartbeats = new SharedHeartbeat(deps.clock);
+    this.#machineId = `simulated-${deps.clock.now()}`;
   }
 
   /** Creates the machines and starts their agents. Resolves when all have registered. */
@@ -80,7 +80,7 @@ export class SimulatedFleet {
 
   /** Adds one machine and starts its agent. */
   async add(name: string, shape: SimulatedShape = {}): Promise<SimulatedMachine> {
-    const { clock, random, machine } = this.parts;
+    const { clock, random, machine } = this.deps;
     const runtime = new SimulatedRuntime({ ...machine, ...shape.machine, clock, random, network: this.#network });
     const volumes = new SimulatedVolumes();
     const state = new MemoryAgentState();
@@ -106,7 +106,7 @@ export class SimulatedFleet {
   }
 
   #agentOf({ name, runtime, volumes, state, shape }: Omit<SimulatedMachine, 'agent'>): NodeAgent {
-    const { bus, clock, random, turn, logger, options, care } = this.parts;
+    const { bus, clock, random, turn, logger, options, loadHousekeeping } = this.deps;
     const index = this.machines.size + 1;
     const address = `10.0.${(index >> 8) & 255}.${index & 255}`;
     return new NodeAgent({
@@ -120,7 +120,7 @@ export class SimulatedFleet {
       turn,
       logger,
       dataStore: state,
-      ...(care && { care }),
+      ...(loadHousekeeping && { loadHousekeeping }),
       heartbeats: this.#heartbeats,
       resume: (pods) => runtime.resume(pods),
       options: {

@@ -24,11 +24,11 @@ export class StateSaver {
   #saving: Promise<void> = Promise.resolve();
 
   constructor(
-    private readonly parts: StateSaverDependencies,
+    private readonly deps: StateSaverDependencies,
     private readonly desired: DesiredState,
   ) {}
 
-  saveSoon(): void {
+  scheduleSave(): void {
     this.#saveWithin(SAVE_DELAY_MS);
   }
 
@@ -37,7 +37,7 @@ export class StateSaver {
   }
 
   /** Resolves once everything received so far is saved. A failure is logged and does not block the caller. */
-  saved(): Promise<void> {
+  flush(): Promise<void> {
     if (this.#timer) this.#save();
     return this.#saving;
   }
@@ -45,11 +45,11 @@ export class StateSaver {
   /** Saves one last time. */
   async stop(): Promise<void> {
     this.#timer?.cancel();
-    await this.parts.dataStore.save(this.desired.snapshot()).catch(() => undefined);
+    await this.deps.dataStore.save(this.desired.snapshot()).catch(() => undefined);
   }
 
   #saveWithin(delayMs: number): void {
-    const { clock } = this.parts;
+    const { clock } = this.deps;
     const dueMs = clock.monotonic() + delayMs;
     if (this.#timer && this.#dueMs <= dueMs) return;
     this.#timer?.cancel();
@@ -58,7 +58,7 @@ export class StateSaver {
   }
 
   #save(): void {
-    const { dataStore, logger, nodeName } = this.parts;
+    const { dataStore, logger, nodeName } = this.deps;
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#saving = dataStore.save(this.desired.snapshot()).catch((error: Error) => {

@@ -112,7 +112,7 @@ export class StatusReporter {
       if (!actor.reportable) continue;
       const status = actor.status();
       if (deepEqual(this.#acknowledged.get(actor), status)) {
-        actor.reported(status);
+        actor.markReported(status);
         continue;
       }
       const { namespace = '', name, uid } = actor.pod.metadata;
@@ -157,7 +157,7 @@ export class StatusReporter {
       return;
     }
     this.#acknowledged.set(actor, report.status);
-    actor.reported(report.status);
+    actor.markReported(report.status);
   }
 }
 

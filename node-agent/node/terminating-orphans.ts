@@ -13,7 +13,7 @@ interface Orphan {
   /** `namespace/name` */
   readonly name: string;
   /** Undefined if the sandbox has no label that records it. */
-  readonly holding: PodFootprint | undefined;
+  readonly footprint: PodFootprint | undefined;
 }
 
 export class TerminatingOrphans {
@@ -27,12 +27,12 @@ export class TerminatingOrphans {
 
   begin(uid: string, { sandboxes, containers }: ExistingPod): void {
     const identity = (sandboxes[0] ?? containers[0])?.pod;
-    const holding = parseFootprint(sandboxes.map(({ labels }) => labels[runtimeLabels.holding]).find(Boolean));
-    this.#pods.set(uid, { name: `${identity?.namespace}/${identity?.name}`, holding });
-    if (holding) this.ledger.holdAs(uid, holding);
+    const footprint = parseFootprint(sandboxes.map(({ labels }) => labels[runtimeLabels.holding]).find(Boolean));
+    this.#pods.set(uid, { name: `${identity?.namespace}/${identity?.name}`, footprint });
+    if (footprint) this.ledger.allocateFootprint(uid, footprint);
   }
 
-  end(uid: string): void {
+  finish(uid: string): void {
     if (this.#pods.delete(uid)) this.ledger.release(uid);
   }
 
@@ -40,11 +40,11 @@ export class TerminatingOrphans {
    * Whether `pod` must wait for a terminating orphan. Two pods with the same StatefulSet ordinal must never share a
    * disk, nor two databases a directory.
    */
-  hasWhatIsNeededBy(pod: Pod): boolean {
+  blocks(pod: Pod): boolean {
     if (this.#pods.size === 0) return false;
     const [name, directories] = [`${pod.metadata.namespace}/${pod.metadata.name}`, writableStorageOf(pod)];
     return [...this.#pods.values()].some(
-      (leaving) => !leaving.holding || leaving.name === name || overlaps(directories, leaving.holding.folders),
+      (leaving) => !leaving.footprint || leaving.name === name || overlaps(directories, leaving.footprint.folders),
     );
   }
 }

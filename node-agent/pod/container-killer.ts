@@ -20,16 +20,16 @@ export interface KillRequest {
   readonly podIP: string;
 }
 
-export type KillerServices = HookServices & Pick<PodServices, 'event' | 'logger' | 'isCountedOn'>;
+export type KillerServices = HookServices & Pick<PodServices, 'event' | 'logger' | 'isStillRouted'>;
 
 interface PendingKill {
   readonly order: KillRequest;
   readonly hook: AbortController;
   /** Resolves when the preStop hook has finished, successfully or not. */
-  readonly hookEnded: Promise<void>;
+  readonly hookFinished: Promise<void>;
   isInHook: boolean;
   /** SIGTERM may be sent: the containers that must stop first have exited. */
-  isItsTurn: boolean;
+  maySignal: boolean;
 }
 
 export class ContainerKiller {
@@ -49,10 +49,10 @@ export class ContainerKiller {
   async kill(pod: Pod, order: KillRequest): Promise<void> {
     const { id } = order.state;
     const killing = this.#pending.get(id) ?? this.#begin(pod, order);
-    killing.isItsTurn = true;
+    killing.maySignal = true;
     try {
       const requestedMs = this.services.clock.monotonic();
-      await killing.hookEnded;
+      await killing.hookFinished;
       while (this.#shouldWaitForDrain(pod, order, requestedMs))
         await sleep(this.services.clock, agentLimits.clientsLookMs);
       // Grant the minimum grace even past the deadline: a sidecar that is stopped last may still need to flush.
@@ -67,28 +67,28 @@ export class ContainerKiller {
    * would then send clients to a stopped pod. Host-network pods are exempt because they share their IP address.
    */
   #shouldWaitForDrain({ metadata, spec }: Pod, order: KillRequest, requestedMs: number): boolean {
-    const { clock, isCountedOn } = this.services;
-    if (!isCountedOn || metadata.deletionTimestamp === undefined || spec.hostNetwork) return false;
+    const { clock, isStillRouted } = this.services;
+    if (!isStillRouted || metadata.deletionTimestamp === undefined || spec.hostNetwork) return false;
     const waitMaxMs = Math.min(agentLimits.clientsWaitMaxMs, (order.deadlineMs() - requestedMs) / 2);
-    return clock.monotonic() - requestedMs < waitMaxMs && isCountedOn(order.podIP);
+    return clock.monotonic() - requestedMs < waitMaxMs && isStillRouted(order.podIP);
   }
 
   #begin(pod: Pod, order: KillRequest): PendingKill {
     this.services.event(pod, 'Normal', 'Killing', order.message, order.state.name);
     const hook = new AbortController();
-    const hookEnded = this.#preStop(pod, order, hook.signal).then(() => void (killing.isInHook = false));
-    const killing: PendingKill = { order, hook, hookEnded, isInHook: true, isItsTurn: false };
+    const hookFinished = this.#preStop(pod, order, hook.signal).then(() => void (killing.isInHook = false));
+    const killing: PendingKill = { order, hook, hookFinished, isInHook: true, maySignal: false };
     this.#pending.set(order.state.id, killing);
     return killing;
   }
 
   /** Applies a shortened grace period to the containers that are being stopped. */
-  hurry(): void {
-    for (const { order, hook, isInHook, isItsTurn } of this.#pending.values()) {
+  shortenGracePeriod(): void {
+    for (const { order, hook, isInHook, maySignal } of this.#pending.values()) {
       const left = this.#secondsLeft(order, 0);
       if (left <= agentLimits.graceSecondsMin) hook.abort(new Error('the grace period was shortened'));
       // SIGTERM follows the hook, with the time left then.
-      if (!isItsTurn || (isInHook && !hook.signal.aborted)) continue;
+      if (!maySignal || (isInHook && !hook.signal.aborted)) continue;
       // The first call reports the outcome.
       this.services.runtime.stopContainer(order.state.id, left).catch(() => undefined);
     }

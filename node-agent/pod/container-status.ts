@@ -15,11 +15,11 @@ const RESTARTING_ALL = {
 
 type State = NonNullable<ContainerStatus['state']>;
 
-/** `ended` means that the pod has terminated, so no container is reported as waiting. */
+/** `podTerminated` means that the pod has terminated, so no container is reported as waiting. */
 export interface StatusContext {
   readonly runtimeName: string;
   readonly hasRecursiveReadOnly: boolean;
-  readonly ended: boolean;
+  readonly podTerminated: boolean;
 }
 
 export function containerStatus(
@@ -36,7 +36,7 @@ export function containerStatus(
   const state: State =
     !restarts && staysTerminated(pod, container, kind, seen, observed)
       ? { terminated: terminatedOf(observed.current, observed.terminationMessage, context) }
-      : isRestartingAfterKill(pod, container, kind, seen, live) && !context.ended
+      : isRestartingAfterKill(pod, container, kind, seen, live) && !context.podTerminated
         ? { waiting: waiting ?? { reason: 'ContainerCreating' } }
         : stateOf(pod, observed, live, waiting, context);
   const running = state.running !== undefined;
@@ -109,9 +109,9 @@ function stateOf(
   context: StatusContext,
 ): State {
   if (live?.state === 'running') return { running: { startedAt: formatTime(live.startedAtMs ?? live.createdAtMs) } };
-  if (waiting && !context.ended) return { waiting };
+  if (waiting && !context.podTerminated) return { waiting };
   if (live?.state === 'exited') return { terminated: terminatedOf(live, observed?.terminationMessage, context) };
-  if (context.ended && observed)
+  if (context.podTerminated && observed)
     return { terminated: terminatedOf(observed.current, observed.terminationMessage, context) };
   return { waiting: { reason: (pod.spec.initContainers?.length ?? 0) > 0 ? 'PodInitializing' : 'ContainerCreating' } };
 }

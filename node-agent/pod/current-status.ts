@@ -9,7 +9,7 @@ import { podStatus, type PodVerdict, rejectedStatus } from './pod-status.js';
 export interface PodWithStatus {
   readonly pod: Pod;
   /** The pod is terminating, so nothing more is started. */
-  readonly ending: boolean;
+  readonly terminating: boolean;
   readonly hasFinished: boolean;
   readonly stopped: boolean;
 }
@@ -42,12 +42,12 @@ export class CurrentStatus {
   }
 
   /** Records that the pod was already terminal when the agent received it. */
-  beganEnded(status: PodStatus): void {
+  initTerminal(status: PodStatus): void {
     this.#newest = this.#final = status;
   }
 
   /** Records that the API reports the pod as terminal. Containers left by an earlier agent must be stopped. */
-  hasEnded(status: PodStatus): void {
+  markTerminal(status: PodStatus): void {
     this.#final = status;
     this.verdict = { reason: status.reason ?? '', message: status.message ?? '' };
   }
@@ -55,7 +55,7 @@ export class CurrentStatus {
   /** Returns the same object as long as nothing has changed. */
   get(): PodStatus {
     const { clock, machine } = this.services;
-    const { pod, ending, hasFinished, stopped } = this.host;
+    const { pod, terminating, hasFinished, stopped } = this.host;
     if (this.#final) return this.#final;
     if (this.rejection) return (this.#newest ??= rejectedStatus(pod, this.rejection, clock.now()));
     this.#newest = podStatus(pod, this.record, this.#newest ?? pod.status, {
@@ -64,7 +64,7 @@ export class CurrentStatus {
       hostIPs: machine.hostIPs,
       nowMs: clock.now(),
       startedAtMs: this.startedAtMs,
-      ending: ending && !hasFinished,
+      terminating: terminating && !hasFinished,
       stopped,
       ...(this.verdict ? { verdict: this.verdict } : {}),
       ...(this.pendingResize ? { pendingResize: this.pendingResize } : {}),

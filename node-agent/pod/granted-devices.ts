@@ -26,7 +26,7 @@ export async function allocateDevices(
   const granted = await plugins.grant({
     pod: pod.metadata.uid,
     container: container.name,
-    isPassing: kind === 'init' && !isSidecar(container),
+    isReusable: kind === 'init' && !isSidecar(container),
     amounts: Object.fromEntries(extended.map(([name, amount]) => [name, valueOf(amount)])),
   });
   return {

@@ -55,7 +55,7 @@ export async function ensureImage(
   waitForBackoff(services, key, reference, backoff, event);
   const hint = present && policy === 'Always' ? LOCAL_IMAGE_HINT : '';
   const { image, by } = await pull(services, pod, container, key, backoff, event, hint);
-  await services.imagePulled(reference, image.id, !present, by);
+  await services.recordPull(reference, image.id, !present, by);
   return image;
 }
 
@@ -64,7 +64,7 @@ export async function ensureImage(
  * pull it themselves.
  */
 async function mayUse(services: PodServices, pod: Pod, reference: string, { id }: ImageInfo): Promise<boolean> {
-  const needed = await services.imageNeeds(reference, id);
+  const needed = await services.requiredCredentials(reference, id);
   if (!needed) return true;
   return authsFor(reference, await secretsOf(services, pod)).some((auth) => needed.includes(hashOf(auth)));
 }

@@ -15,7 +15,7 @@ export async function prepareImageVolumes(
     const image = pod.spec.volumes?.find((volume) => volume.name === name)?.image;
     if (!image?.reference) continue;
     const wanted = { ...container, image: image.reference, imagePullPolicy: image.pullPolicy };
-    await services.volumes.placeImage(pod, name, async () => {
+    await services.volumes.populateImageVolume(pod, name, async () => {
       const { id } = await ensureImage(services, pod, wanted, backOff);
       return { id, unpack: (into) => services.runtime.unpackImage(id, into) };
     });

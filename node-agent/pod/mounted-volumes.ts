@@ -25,7 +25,7 @@ export class MountedVolumes {
       readonly stopped: boolean;
     },
     private readonly record: PodRecord,
-    private readonly chores: PodTasks,
+    private readonly tasks: PodTasks,
   ) {}
 
   async prepare(): Promise<void> {
@@ -42,7 +42,7 @@ export class MountedVolumes {
   }
 
   /** Handles a spec update: a new ephemeral container may mount a volume that was unused so far. */
-  updated(): void {
+  handleUpdate(): void {
     const { record } = this;
     if (!record.volumesReady || this.host.pod.spec.ephemeralContainers === undefined) return;
     if (usedVolumes(this.host.pod).some(({ name }) => !record.volumePaths.has(name))) record.volumesReady = false;
@@ -50,7 +50,7 @@ export class MountedVolumes {
 
   /** Schedules a rewrite. A rewrite that is already running may have read its data before the change. */
   refresh(): void {
-    this.chores.run(VOLUMES, () => this.#write());
+    this.tasks.run(VOLUMES, () => this.#write());
   }
 
   stop(): void {

@@ -10,7 +10,7 @@ type Statuses = ReadonlyMap<string, ContainerStatus>;
 export interface ConditionInputs {
   readonly sandboxReady: boolean;
   /** Transient conditions that currently hold, by type, with their reasons. */
-  readonly passing: Readonly<Record<string, Pick<Draft, 'reason' | 'message'> | undefined | false>>;
+  readonly transient: Readonly<Record<string, Pick<Draft, 'reason' | 'message'> | undefined | false>>;
   /** Undefined if no container has a RestartAllContainers rule. */
   readonly restartingAll?: boolean | undefined;
 }
@@ -23,7 +23,7 @@ export function conditionsOf(
   pod: Pod,
   phase: Phase,
   statuses: Statuses,
-  { sandboxReady, passing, restartingAll }: ConditionInputs,
+  { sandboxReady, transient, restartingAll }: ConditionInputs,
   before: readonly Condition[],
   time: string,
 ): Condition[] {
@@ -35,7 +35,7 @@ export function conditionsOf(
     containersReady,
     { type: 'PodScheduled', status: 'True' },
     ...(restartingAll === undefined ? [] : [restartingOf(phase, restartingAll)]),
-    ...Object.entries(passing).flatMap(([type, reason]): Draft[] =>
+    ...Object.entries(transient).flatMap(([type, reason]): Draft[] =>
       reason ? [{ type, status: 'True', ...reason }] : [],
     ),
   ];

@@ -25,11 +25,11 @@ import { terminationMessage } from './termination-message.js';
 export interface ContainersHost {
   readonly pod: Pod;
   /** The pod is terminating, so nothing more is started. */
-  readonly ending: boolean;
+  readonly terminating: boolean;
   readonly closed: boolean;
   /** The monotonic time by which everything must have stopped. Undefined unless the pod is terminating. */
   readonly deadlineMs: number | undefined;
-  poke(): void;
+  wake(): void;
 }
 
 export class PodContainers {
@@ -59,11 +59,11 @@ export class PodContainers {
       slots,
       clock,
       random,
-      tell: (name, reason, message) => services.event(host.pod, 'Warning', reason, message, name),
-      onChange: () => host.poke(),
+      recordEvent: (name, reason, message) => services.event(host.pod, 'Warning', reason, message, name),
+      onChange: () => host.wake(),
       onDead: (name, id, type, graceSeconds) => {
-        this.record.doomed.set(name, killForFailedProbe(host.pod, name, id, type, graceSeconds));
-        host.poke();
+        this.record.killDecisions.set(name, killForFailedProbe(host.pod, name, id, type, graceSeconds));
+        host.wake();
       },
     });
     this.record = new PodRecord(clock, this.#probes);
@@ -85,8 +85,8 @@ export class PodContainers {
   }
 
   /** Applies a shortened grace period. */
-  hurry(): void {
-    this.#killer.hurry();
+  shortenGracePeriod(): void {
+    this.#killer.shortenGracePeriod();
   }
 
   close(): void {
@@ -106,7 +106,7 @@ export class PodContainers {
     const { volumePaths } = this.record;
     const wanted = () => {
       this.#pulling.delete(name);
-      return !this.#host.ending && !this.#host.closed;
+      return !this.#host.terminating && !this.#host.closed;
     };
     const order: StartRequest = {
       pod: this.#host.pod,
@@ -124,11 +124,11 @@ export class PodContainers {
     try {
       const id = await createContainer(this.services, order);
       if (id === undefined) return;
-      if (this.#host.ending) return this.services.runtime.removeContainer(id);
+      if (this.#host.terminating) return this.services.runtime.removeContainer(id);
       await this.#startCreated(order, id);
     } catch (error) {
       if (!(error instanceof StartError)) throw error;
-      if (!this.#host.ending) this.#couldNotStart(container, error);
+      if (!this.#host.terminating) this.#handleStartFailure(container, error);
     } finally {
       this.#pulling.delete(name);
     }
@@ -158,7 +158,7 @@ export class PodContainers {
     } finally {
       this.record.setStarting(name, false);
     }
-    if (!this.#host.ending) this.#probe(name);
+    if (!this.#host.terminating) this.#probe(name);
   }
 
   async #runPostStart(container: Container, hook: Handler, id: string): Promise<void> {
@@ -168,15 +168,15 @@ export class PodContainers {
       const target = { container, id, podIP: this.podIP, warn };
       await runHook(this.services, hook, target, undefined, this.#hooks.signal);
     } catch (error) {
-      if (this.#host.ending) return;
+      if (this.#host.terminating) return;
       this.services.event(this.#host.pod, 'Warning', 'FailedPostStartHook', 'PostStartHook failed', name);
-      await this.end(name, { id, message: 'FailedPostStartHook', restarts: false });
+      await this.stopContainer(name, { id, message: 'FailedPostStartHook', shouldRestart: false });
       const message = hookFailure(this.#host.pod, container, hook, error as Error);
       throw new StartError('PostStartHookError', message, undefined);
     }
   }
 
-  #couldNotStart(container: Container, error: StartError): void {
+  #handleStartFailure(container: Container, error: StartError): void {
     const { name } = container;
     this.record.waiting.set(name, { reason: error.reason, message: error.message });
     this.services.event(this.#host.pod, 'Warning', 'Failed', `Error: ${eventTextOf(error)}`, name);
@@ -185,7 +185,7 @@ export class PodContainers {
     this.#tasks.hold(`container ${name}`, untilMs);
   }
 
-  tellBackOff(name: string, { untilMs, delayMs }: { untilMs: number; delayMs: number }): void {
+  reportBackoff(name: string, { untilMs, delayMs }: { untilMs: number; delayMs: number }): void {
     this.#tasks.wakeAt(untilMs);
     const text = podText(this.#host.pod);
     const message = `back-off ${goDuration(delayMs)} restarting failed container=${name} pod=${text}`;
@@ -202,7 +202,7 @@ export class PodContainers {
   }
 
   /** Resets the backoff of containers whose spec has been corrected. */
-  forgiveCorrected(before: Pod, pod: Pod): void {
+  resetBackoffIfCorrected(before: Pod, pod: Pod): void {
     for (const container of [...(pod.spec.initContainers ?? []), ...pod.spec.containers]) {
       const earlier = containerNamed(before, container.name);
       if (earlier && isCorrected(earlier, container)) this.backOff.reset(container.name);
@@ -221,7 +221,7 @@ export class PodContainers {
   /** Applies the pod's current resources to a running container. Idempotent. */
   async resize(container: Container, id: string): Promise<void> {
     const { runtime, machine } = this.services;
-    await this.services.shareOut(); // Update the pod's cgroup first: a container cannot have more than its pod.
+    await this.services.applyPodCgroups(); // Update the pod's cgroup first: a container cannot have more than its pod.
     try {
       await runtime.updateResources(id, resourcesOf(this.#host.pod, container, machine.memoryBytes));
       this.record.setResized(id, { resources: resourcesText(this.#host.pod, container) });
@@ -232,20 +232,20 @@ export class PodContainers {
   }
 
   /** Marks a container for killing and kills it. */
-  end(name: string, kill: KillDecision): Promise<void> {
-    this.record.doomed.set(name, kill);
+  stopContainer(name: string, kill: KillDecision): Promise<void> {
+    this.record.killDecisions.set(name, kill);
     return this.#kill(kill.id, name, kill.message, kill.graceSeconds);
   }
 
   async inspect(id: string, name: string, startError?: string): Promise<void> {
     const { runtime } = this.services;
     const state = await runtime.container(id);
-    if (!state) this.record.lose(name);
+    if (!state) this.record.markLost(name);
     else
       await this.#observe(
         startError && state.state === 'created' ? { ...state, error: state.error || startError } : state,
       );
-    this.#host.poke();
+    this.#host.wake();
   }
 
   async #observe(state: ContainerState): Promise<void> {
@@ -257,7 +257,7 @@ export class PodContainers {
     // On failure, the pod's cleanup removes it.
     if (stale) void this.services.runtime.removeContainer(stale).catch(() => undefined);
     if (ended) this.#probes.remove(state.name);
-    if (!this.#host.ending) this.#probe(state.name);
+    if (!this.#host.terminating) this.#probe(state.name);
   }
 
   /**
@@ -286,7 +286,7 @@ export class PodContainers {
   }
 
   /** Applies the status stored in the API, which may hold probe results from before this agent started. */
-  learn(status: PodStatus | undefined): void {
+  observeStatus(status: PodStatus | undefined): void {
     if (this.#probes.isWaiting) for (const name of this.record.containers.keys()) this.#probe(name, status);
   }
 

@@ -8,7 +8,7 @@ export class PodInspection {
   constructor(
     private readonly containers: PodContainers,
     private readonly sandbox: PodSandbox,
-    private readonly chores: PodTasks,
+    private readonly tasks: PodTasks,
   ) {}
 
   onEvent(event: RuntimeEvent): void {
@@ -24,7 +24,7 @@ export class PodInspection {
    * lacks containers created since, and a pod wrongly considered lost would run twice.
    */
   resync(sandboxes: readonly Sandbox[], containers: readonly ContainerState[]): void {
-    if (this.chores.count > 0) return;
+    if (this.tasks.count > 0) return;
     const { sandbox, containers: known } = this.containers.record;
     if (sandbox?.running && !sandboxes.some(({ id, running }) => id === sandbox.id && running)) this.#inspectSandbox();
     const states = new Map(containers.map(({ id, state }) => [id, state]));
@@ -41,10 +41,10 @@ export class PodInspection {
   }
 
   #inspectSandbox(): void {
-    this.chores.run('inspect sandbox', () => this.sandbox.inspect());
+    this.tasks.run('inspect sandbox', () => this.sandbox.inspect());
   }
 
   #inspect({ id, name }: Pick<ContainerState, 'id' | 'name'>): void {
-    this.chores.run(`inspect ${id}`, () => this.containers.inspect(id, name));
+    this.tasks.run(`inspect ${id}`, () => this.containers.inspect(id, name));
   }
 }

@@ -34,7 +34,7 @@ export interface KillDecision {
   /** The probe's own grace period. Defaults to the pod's. */
   readonly graceSeconds?: number | undefined;
   /** Whether the container restarts regardless of its exit code. */
-  readonly restarts: boolean;
+  readonly shouldRestart: boolean;
 }
 
 /**
@@ -50,10 +50,15 @@ export function killForFailedProbe(
 ): KillDecision {
   const reason = `failed ${type.toLowerCase()} probe`;
   if (spec.initContainers?.some((candidate) => candidate.name === name))
-    return { id, message: `Init container ${name} ${reason}`, graceSeconds, restarts: true };
+    return { id, message: `Init container ${name} ${reason}`, graceSeconds, shouldRestart: true };
   const own = spec.containers.find((candidate) => candidate.name === name)?.restartPolicy;
-  const restarts = (own ?? spec.restartPolicy) !== 'Never';
-  return { id, message: `Container ${name} ${reason}${restarts ? ', will be restarted' : ''}`, graceSeconds, restarts };
+  const shouldRestart = (own ?? spec.restartPolicy) !== 'Never';
+  return {
+    id,
+    message: `Container ${name} ${reason}${shouldRestart ? ', will be restarted' : ''}`,
+    graceSeconds,
+    shouldRestart,
+  };
 }
 
 /** Why a container is not running. Reported as `state.waiting`. */
@@ -76,14 +81,14 @@ export interface PodObservation {
   readonly containers: ReadonlyMap<string, ObservedContainer>;
   readonly waiting: ReadonlyMap<string, WaitingReason>;
   /** Kill decisions by container name. An entry for a container that has since been replaced has no effect. */
-  readonly doomed: ReadonlyMap<string, KillDecision>;
+  readonly killDecisions: ReadonlyMap<string, KillDecision>;
   readonly probes: ProbeResults;
 }
 
 /** Returns the current container with this name, unless it belongs to an earlier sandbox or restart round. */
 export function currentOf(
   pod: Pod,
-  seen: Pick<PodObservation, 'containers' | 'doomed' | 'sandbox'>,
+  seen: Pick<PodObservation, 'containers' | 'killDecisions' | 'sandbox'>,
   name: string,
 ): ContainerState | undefined {
   const observed = seen.containers.get(name);
@@ -100,8 +105,8 @@ export function willRestart(
   kind: ContainerKind,
   { id, exitCode }: ContainerState,
 ): boolean {
-  const kill = seen.doomed.get(container.name);
-  return (kill?.id === id && kill.restarts) || restartsAfter(pod, container, kind, exitCode ?? 1);
+  const kill = seen.killDecisions.get(container.name);
+  return (kill?.id === id && kill.shouldRestart) || restartsAfter(pod, container, kind, exitCode ?? 1);
 }
 
 export const isRunning = (observed: Pick<ObservedContainer, 'current'> | undefined): boolean =>

@@ -10,11 +10,11 @@ type Statuses = ReadonlyMap<string, ContainerStatus>;
 export function phaseOf(pod: Pod, statuses: Statuses, isTerminating: boolean): Phase {
   const counts = countsOf(pod, statuses);
   if (isTerminating) return phaseOfTerminating(pod, statuses, counts);
-  const { initializing, starting, waiting, running, ended, good, restarting } = counts;
-  if (counts.hasFailedToBegin) return 'Failed';
+  const { initializing, starting, waiting, running, terminated, succeeded, restarting } = counts;
+  if (counts.hasFailedInit) return 'Failed';
   if (initializing > 0 || waiting > 0 || (starting > 0 && !hasStarted(pod, statuses))) return 'Pending';
   if (running > 0 || restarting > 0) return 'Running';
-  return ended === good ? 'Succeeded' : 'Failed';
+  return terminated === succeeded ? 'Succeeded' : 'Failed';
 }
 
 /** Whether any main container has ever started. */
@@ -32,11 +32,11 @@ interface Counts {
   waiting: number;
   running: number;
   /** Main containers that have terminated. */
-  ended: number;
-  good: number;
+  terminated: number;
+  succeeded: number;
   restarting: number;
   /** An init container has failed and will not restart. */
-  hasFailedToBegin: boolean;
+  hasFailedInit: boolean;
 }
 
 /** Returns a container's latest termination, which is in `lastState` while it waits to restart. */
@@ -44,17 +44,17 @@ const lastTerminationOf = ({ state, lastState }: Partial<ContainerStatus>) =>
   state?.terminated ?? (state?.running ? undefined : lastState?.terminated);
 
 function countsOf(pod: Pod, statuses: Statuses): Counts {
-  const counts = { initializing: 0, starting: 0, waiting: 0, running: 0, ended: 0, good: 0, restarting: 0 };
-  let hasFailedToBegin = false;
+  const counts = { initializing: 0, starting: 0, waiting: 0, running: 0, terminated: 0, succeeded: 0, restarting: 0 };
+  let hasFailedInit = false;
   for (const container of pod.spec.initContainers ?? []) {
     const status = statuses.get(container.name) ?? {};
     const end = lastTerminationOf(status);
     if (isSidecar(container)) countSidecar(counts, status);
     else if (!end) counts.initializing++;
-    else if (end.exitCode !== 0 && !restartsAfter(pod, container, 'init', end.exitCode)) hasFailedToBegin = true;
+    else if (end.exitCode !== 0 && !restartsAfter(pod, container, 'init', end.exitCode)) hasFailedInit = true;
   }
   for (const container of pod.spec.containers) countMain(counts, pod, container, statuses.get(container.name) ?? {});
-  return { ...counts, hasFailedToBegin };
+  return { ...counts, hasFailedInit };
 }
 
 function countSidecar(
@@ -68,7 +68,7 @@ function countSidecar(
 }
 
 function countMain(
-  counts: Omit<Counts, 'hasFailedToBegin'>,
+  counts: Omit<Counts, 'hasFailedInit'>,
   pod: Pod,
   container: Container,
   status: Partial<ContainerStatus>,
@@ -77,8 +77,8 @@ function countMain(
   if (status.state?.running) counts.running++;
   else if (!end) counts.waiting++;
   else {
-    counts.ended++;
-    if (status.state?.terminated?.exitCode === 0) counts.good++;
+    counts.terminated++;
+    if (status.state?.terminated?.exitCode === 0) counts.succeeded++;
     if (restartsAfter(pod, container, 'main', end.exitCode)) counts.restarting++;
   }
 }

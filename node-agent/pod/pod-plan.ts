@@ -27,7 +27,7 @@ export type PodAction =
       readonly attempt: number;
     }
   | { readonly kind: 'resize'; readonly container: Container; readonly id: string }
-  | { readonly kind: 'kill'; readonly name: string; readonly doom: KillDecision };
+  | { readonly kind: 'kill'; readonly name: string; readonly decision: KillDecision };
 
 export interface PodPlan {
   readonly actions: readonly PodAction[];
@@ -79,7 +79,7 @@ class Planner implements PodPlan {
     this.#ephemeral();
     const initialized = this.#initialize();
     if (initialized === 'failed') this.finished = true;
-    if (initialized === 'done') this.#mains();
+    if (initialized === 'done') this.#planMainContainers();
   }
 
   /** Kills containers of the previous round when all containers must restart. Returns true while any of them runs. */
@@ -115,8 +115,8 @@ class Planner implements PodPlan {
     const { pod, seen } = this;
     if (seen.containers.size === 0) return true;
     if (pod.spec.restartPolicy === 'Never') return false;
-    const hasBegun = pod.spec.containers.some(({ name }) => seen.containers.has(name));
-    return !hasBegun || pod.spec.containers.some((container) => !this.#hasCompleted(container));
+    const hasSentSnapshot = pod.spec.containers.some(({ name }) => seen.containers.has(name));
+    return !hasSentSnapshot || pod.spec.containers.some((container) => !this.#hasCompleted(container));
   }
 
   #hasCompleted({ name, restartPolicy = this.pod.spec.restartPolicy }: Container): boolean {
@@ -141,7 +141,7 @@ class Planner implements PodPlan {
     const current = ({ name }: Container) => currentOf(pod, seen, name);
     const isBeyond = containers.some((container) => {
       const { id, state } = current(container) ?? {};
-      return id !== undefined && (state !== 'exited' || seen.doomed.get(container.name)?.id === id);
+      return id !== undefined && (state !== 'exited' || seen.killDecisions.get(container.name)?.id === id);
     });
     const last = isBeyond ? initContainers.length : initContainers.findLastIndex(current);
     for (const [i, container] of initContainers.entries()) {
@@ -179,7 +179,7 @@ class Planner implements PodPlan {
    * Main containers start one after another, as in the kubelet, because one may depend on an earlier one's postStart
    * hook.
    */
-  #mains(): void {
+  #planMainContainers(): void {
     this.#isMainStarting = this.pod.spec.containers.some(({ name }) => this.seen.containers.get(name)?.starting);
     const round = roundOf(this.pod, this.seen);
     let left = 0;
@@ -234,9 +234,9 @@ class Planner implements PodPlan {
    * Kills a running container that has failed a probe or whose image has changed. Returns true if it is being killed.
    */
   #killOrResize(container: Container, current: ContainerState): boolean {
-    const doom = this.seen.doomed.get(container.name);
+    const decision = this.seen.killDecisions.get(container.name);
     const image = current.labels[runtimeLabels.image];
-    if (doom?.id === current.id) this.actions.push({ kind: 'kill', name: current.name, doom });
+    if (decision?.id === current.id) this.actions.push({ kind: 'kill', name: current.name, decision });
     else if (image === undefined || image === container.image) return this.#resize(container, current);
     else if (current.kind === 'init') this.#kill(current, `Init container ${container.name} definition changed`);
     else this.#kill(current, `Container ${container.name} definition changed, will be restarted`);
@@ -260,7 +260,7 @@ class Planner implements PodPlan {
   }
 
   #kill({ name, id }: ContainerState, message: string, graceSeconds?: number): void {
-    this.actions.push({ kind: 'kill', name, doom: { id, message, graceSeconds, restarts: true } });
+    this.actions.push({ kind: 'kill', name, decision: { id, message, graceSeconds, shouldRestart: true } });
   }
 }
 

@@ -18,7 +18,7 @@ export class PodRecord implements PodObservation {
   volumePaths: ReadonlyMap<string, string> = new SparseMap();
   readonly containers = new Map<string, ObservedContainer>();
   readonly waiting = new SparseMap<string, WaitingReason>();
-  readonly doomed = new SparseMap<string, KillDecision>();
+  readonly killDecisions = new SparseMap<string, KillDecision>();
   readonly #starting = new SparseSet<string>();
 
   constructor(
@@ -86,7 +86,7 @@ export class PodRecord implements PodObservation {
   }
 
   /** Records that the container has disappeared from the runtime. */
-  lose(name: string): void {
+  markLost(name: string): void {
     const known = this.containers.get(name);
     if (known) this.observe(vanished(known.current, this.clock.now()));
   }

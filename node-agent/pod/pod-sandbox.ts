@@ -15,7 +15,7 @@ export class PodSandbox {
 
   constructor(
     private readonly services: PodServices,
-    private readonly host: { readonly pod: Pod; readonly ending: boolean },
+    private readonly host: { readonly pod: Pod; readonly terminating: boolean },
     private readonly record: PodRecord,
   ) {}
 
@@ -55,7 +55,7 @@ export class PodSandbox {
     for (const omission of dns.omitted) this.services.event(pod, 'Warning', 'DNSConfigForming', omission);
     const hostname = kernelNameOf(pod, this.services.clusterDomain);
     const spec = sandboxSpec(pod, hostname, attempt, usedDns, cgroupParent, handler);
-    this.record.sandbox = await runtime.createSandbox(spec, () => !this.host.ending);
+    this.record.sandbox = await runtime.createSandbox(spec, () => !this.host.terminating);
     if (!before) return;
     this.#old.push(before.id);
     void runtime.stopSandbox(before.id).catch(() => undefined); // It is removed with the pod.

@@ -22,8 +22,8 @@ export interface ConfigSource {
   /** Returns the PersistentVolume of a claim that the pod mounts, or undefined while the claim is unbound. */
   volume(pod: Pod, claim: string): Promise<PersistentVolume | undefined>;
   /** Returns what a CSI driver needs to know about one of the pod's volumes, given by its name in the pod spec. */
-  driverFacts(pod: Pod, volume: string): Promise<CsiVolumeInfo>;
-  volumeGrown(pod: Pod, volume: string): Promise<void>;
+  getVolumeInfo(pod: Pod, volume: string): Promise<CsiVolumeInfo>;
+  reportResized(pod: Pod, volume: string): Promise<void>;
   /** Returns the handler of the pod's RuntimeClass, or undefined if the class does not exist. */
   runtimeHandler(pod: Pod): Promise<string | undefined>;
   /** Returns the Services known to this node, by `namespace/name`. */
@@ -62,24 +62,24 @@ export interface PodServices {
   /**
    * Whether this node's ingress proxy or another node may still send traffic to the terminating pod at this address.
    */
-  readonly isCountedOn?: (podIP: string) => boolean;
+  readonly isStillRouted?: (podIP: string) => boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly machine: MachineFacts;
   /** Applies the current pod-level cgroup settings of all pods. Never rejects. */
-  shareOut(): Promise<void>;
+  applyPodCgroups(): Promise<void>;
   /** Records an Event. Never throws or blocks. */
   event(pod: Pod, type: 'Normal' | 'Warning', reason: string, message: string, container?: string): void;
   /** Records an image pull. `isNew` means that the node had no image with this name before. */
-  imagePulled(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
-  /** See `Housekeeping.neededFor`. */
-  imageNeeds(name: string, id: string): Promise<readonly string[] | undefined>;
+  recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
+  /** See `Housekeeping.requiredCredentials`. */
+  requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined>;
   /**
    * Signals that the pod's status may have changed. It is computed and reported once, at the end of this event loop
    * turn.
    */
   changed(actor: PodWorker): void;
   /** Signals that nothing of the pod is left on the node. */
-  gone(actor: PodWorker): void;
+  onRemoved(actor: PodWorker): void;
 }

@@ -26,7 +26,7 @@ export interface PodStatusContext {
   readonly nowMs: number;
   readonly startedAtMs: number;
   /** The pod is terminating, so no container restarts. */
-  readonly ending: boolean;
+  readonly terminating: boolean;
   /** The pod is terminating and all containers have stopped. */
   readonly stopped: boolean;
   readonly verdict?: PodVerdict;
@@ -45,7 +45,7 @@ export function podStatus(
   context: PodStatusContext,
 ): PodStatus {
   const { runtimeName, hasRecursiveReadOnly = false } = context;
-  const inner = { runtimeName, hasRecursiveReadOnly, ended: context.stopped };
+  const inner = { runtimeName, hasRecursiveReadOnly, podTerminated: context.stopped };
   const all = new Map<string, ContainerStatus>();
   const of = (containers: readonly Container[] | undefined, kind: ContainerKind): ContainerStatus[] =>
     (containers ?? []).map((container) => {
@@ -70,14 +70,14 @@ export function podStatus(
   const sandbox = seen.volumesReady || seen.containers.size > 0 ? seen.sandbox : undefined;
   const sandboxReady = sandbox?.running === true && !context.stopped;
   const { verdict } = context;
-  const passing = {
+  const transient = {
     PodResizePending: context.pendingResize,
     PodResizeInProgress: resizeInProgress(pod, seen),
     DisruptionTarget: verdict?.isDisruption && { reason: 'TerminationByKubelet', message: verdict.message },
   };
   const observed = {
     sandboxReady,
-    passing,
+    transient,
     restartingAll: mayRestartAll(pod) ? isRestartingAll(pod, seen) : undefined,
   };
   const ips = pod.spec.hostNetwork ? context.hostIPs : (sandbox?.ips ?? []);
@@ -135,7 +135,7 @@ function finalPhase(
 ): Phase {
   if (isTerminalPhase(before?.phase)) return before!.phase as Phase;
   if (context.verdict && context.stopped) return 'Failed';
-  const phase = phaseOf(pod, all, context.ending);
+  const phase = phaseOf(pod, all, context.terminating);
   // Report a terminal phase only once everything has stopped, because controllers take it to mean that nothing runs any
   // more.
   if (isTerminalPhase(phase) && !context.stopped) return hasStarted(pod, all) ? 'Running' : 'Pending';

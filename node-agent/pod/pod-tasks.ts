@@ -10,7 +10,7 @@ import { RestartBackOff } from './restart-back-off.js';
 export interface PodTasksHost {
   readonly clock: Clock;
   /** Called when a task has finished or is due. */
-  poke(): void;
+  wake(): void;
   onFailed(key: string, error: Error): void;
 }
 
@@ -50,11 +50,11 @@ export class PodTasks {
     work().then(
       () => {
         this.#backOff.reset(key);
-        this.#finished(key);
+        this.#handleFinished(key);
       },
       (error: unknown) => {
-        this.#failed(key, error as Error);
-        this.#finished(key);
+        this.#handleFailure(key, error as Error);
+        this.#handleFinished(key);
       },
     );
   }
@@ -74,7 +74,7 @@ export class PodTasks {
     const delayMs = Math.max(0, atMs - this.host.clock.monotonic());
     const timer = this.host.clock.after(delayMs, () => {
       this.#wake = undefined;
-      this.host.poke();
+      this.host.wake();
     });
     this.#wake = { atMs, timer };
   }
@@ -84,15 +84,15 @@ export class PodTasks {
     this.#pending.clear();
   }
 
-  #finished(key: string): void {
+  #handleFinished(key: string): void {
     this.#busy.delete(key);
     const again = this.#pending.get(key);
     this.#pending.delete(key);
     if (again) this.run(key, again);
-    else this.host.poke();
+    else this.host.wake();
   }
 
-  #failed(key: string, error: Error): void {
+  #handleFailure(key: string, error: Error): void {
     const nowMs = this.host.clock.monotonic();
     this.#backOff.next(key, nowMs, nowMs);
     this.hold(key, nowMs + (this.#backOff.delayMs(key) ?? agentLimits.setupRetryMs));

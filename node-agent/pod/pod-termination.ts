@@ -19,7 +19,7 @@ export interface TerminatingPod {
   /** The main containers have finished, so sidecars may stop too. */
   readonly hasFinished: boolean;
   /** Called when nothing of the pod is left on the node. */
-  gone(): void;
+  onRemoved(): void;
 }
 
 export class PodTermination {
@@ -30,7 +30,7 @@ export class PodTermination {
   /** The monotonic time by which everything must have stopped. Undefined unless the pod is terminating. */
   deadlineMs: number | undefined;
   /** The pod's scratch volumes, which nothing can read any more, have been removed. */
-  hasLeftDisk = false;
+  isScratchRemoved = false;
   #isTerminalReported = false;
   #isReleased = false;
 
@@ -39,7 +39,7 @@ export class PodTermination {
     private readonly host: TerminatingPod,
     private readonly containers: PodContainers,
     private readonly sandbox: PodSandbox,
-    private readonly chores: PodTasks,
+    private readonly tasks: PodTasks,
   ) {}
 
   /** Sets the deadline to `graceSeconds` from now. The deadline can only move earlier. */
@@ -47,11 +47,11 @@ export class PodTermination {
     const deadlineMs = this.services.clock.monotonic() + graceSeconds * 1_000;
     if (this.deadlineMs !== undefined && this.deadlineMs <= deadlineMs) return;
     this.deadlineMs = deadlineMs;
-    this.containers.hurry();
+    this.containers.shortenGracePeriod();
   }
 
   /** Records that the API has accepted this status. Returns true if the pod may now be cleaned up. */
-  reported(status: PodStatus): boolean {
+  markReported(status: PodStatus): boolean {
     if (!this.stopped || this.#isTerminalReported || !isTerminalPhase(status.phase)) return false;
     this.#isTerminalReported = true;
     return true;
@@ -67,7 +67,7 @@ export class PodTermination {
     for (const state of next) this.#stopOne(state);
     for (const { current } of containers.record.containers.values())
       if (current.state === 'running' && !next.includes(current)) containers.prepareStop(current, this.#secondsLeft);
-    if (this.chores.count > containers.pulling || containers.record.anyRunning) return;
+    if (this.tasks.count > containers.pulling || containers.record.anyRunning) return;
     const { sandbox } = containers.record;
     if (sandbox?.running) return this.#runTask('sandbox', () => this.sandbox.stop(sandbox));
     this.stopped = true;
@@ -91,12 +91,12 @@ export class PodTermination {
       await this.#removeContainers();
       await this.sandbox.remove();
       await this.services.volumes.remove(this.host.uid);
-      this.host.gone();
+      this.host.onRemoved();
     });
   }
 
   /** Removes the exited containers without changing the reported status. Idempotent. Throws RuntimeError. */
-  async removeRemains(): Promise<void> {
+  async removeDeadContainers(): Promise<void> {
     if (this.#isTerminalReported) await this.#removeContainers();
   }
 
@@ -113,10 +113,10 @@ export class PodTermination {
    * fill the disk.
    */
   #removeScratch(): void {
-    if (this.hasLeftDisk) return;
+    if (this.isScratchRemoved) return;
     this.#runTask('folders', async () => {
       await this.services.volumes.removeScratch(this.host.pod);
-      this.hasLeftDisk = true;
+      this.isScratchRemoved = true;
     });
   }
 
@@ -138,7 +138,7 @@ export class PodTermination {
    * reports it.
    */
   #runTask(key: string, work: () => Promise<void>): void {
-    this.chores.tryRun(`end ${key}`, async () => {
+    this.tasks.tryRun(`end ${key}`, async () => {
       try {
         await work();
       } catch (error) {

@@ -51,8 +51,8 @@ export class PodWorker {
     this.#pod = pod;
     this.#tasks = new PodTasks({
       clock: services.clock,
-      poke: () => this.poke(),
-      onFailed: (what, error) => this.#failed(what, error),
+      wake: () => this.wake(),
+      onFailed: (what, error) => this.#handleFailure(what, error),
     });
     this.#containers = new PodContainers(services, this, this.#tasks);
     this.#volumes = new MountedVolumes(services, this, this.#containers.record, this.#tasks);
@@ -126,12 +126,12 @@ export class PodWorker {
     if (found?.isOld) this.#inspection.all(found.containers);
     const { status } = this.#pod;
     if (status && isTerminalPhase(status.phase)) {
-      this.#status.beganEnded(status);
+      this.#status.initTerminal(status);
       this.hasFinished = true;
     }
     if (!this.hasFinished) this.#deadline.set(this.#pod.spec.activeDeadlineSeconds);
-    if (!this.ending) this.#reportUnsupportedFields(this.#pod);
-    this.poke();
+    if (!this.terminating) this.#reportUnsupportedFields(this.#pod);
+    this.wake();
   }
 
   /** Records an Event for each unsupported field that `previous` did not have. */
@@ -148,7 +148,7 @@ export class PodWorker {
     this.#status.rejection = verdict;
     this.#termination.stopped = true;
     this.#services.event(this.#pod, 'Warning', verdict.reason, verdict.message);
-    this.poke();
+    this.wake();
   }
 
   /**
@@ -158,31 +158,31 @@ export class PodWorker {
   update(pod: Pod, pendingResize?: PodVerdict): void {
     if (pod.metadata.generation !== this.#pod.metadata.generation) {
       this.#tasks.releaseAll(); // What failed may succeed with the new spec.
-      this.#containers.forgiveCorrected(this.#pod, pod);
+      this.#containers.resetBackoffIfCorrected(this.#pod, pod);
     }
     const { labels, annotations } = this.#pod.metadata;
     this.#reportUnsupportedFields(pod, this.#pod);
     this.#pod = pod;
     this.#status.pendingResize = pendingResize;
-    this.#volumes.updated();
-    this.learn(pod.status);
+    this.#volumes.handleUpdate();
+    this.observeStatus(pod.status);
     // Downward API volumes contain them.
     if (!deepEqual([labels, annotations], [pod.metadata.labels, pod.metadata.annotations])) this.#volumes.refresh();
     if (isTerminalPhase(pod.status?.phase)) this.#markTerminal(pod.status!);
     if (pod.metadata.deletionTimestamp) this.#termination.shorten(graceSecondsOf(pod));
-    if (!this.ending && !this.stopped) this.#deadline.set(pod.spec.activeDeadlineSeconds);
-    this.poke();
+    if (!this.terminating && !this.stopped) this.#deadline.set(pod.spec.activeDeadlineSeconds);
+    this.wake();
   }
 
   /** Passes on the status stored in the API, even before it is known whether the pod is still desired. */
-  learn(status: PodStatus | undefined): void {
-    if (!this.ending) this.#containers.learn(status);
+  observeStatus(status: PodStatus | undefined): void {
+    if (!this.terminating) this.#containers.observeStatus(status);
   }
 
   /** A terminal pod never runs again, regardless of what an earlier agent left on the node. */
   #markTerminal(status: PodStatus): void {
-    if (this.ending || this.#status.rejection) return;
-    this.#status.hasEnded(status);
+    if (this.terminating || this.#status.rejection) return;
+    this.#status.markTerminal(status);
     this.#termination.shorten(graceSecondsOf(this.#pod));
   }
 
@@ -191,14 +191,14 @@ export class PodWorker {
     if (this.#termination.isRemoved) return;
     this.#termination.isRemoved = true;
     this.#termination.shorten(Math.min(graceSecondsOf(this.#pod), agentLimits.forcedGraceSecondsMax));
-    this.poke();
+    this.wake();
   }
 
   /** Called when a ConfigMap or Secret that the pod references has changed. */
   configChanged(): void {
     this.#tasks.releaseAll();
     this.#volumes.refresh();
-    this.poke();
+    this.wake();
   }
 
   onRuntimeEvent(event: RuntimeEvent): void {
@@ -211,8 +211,8 @@ export class PodWorker {
   }
 
   /** Called when the API has accepted a status. */
-  reported(status: PodStatus): void {
-    if (this.#termination.reported(status)) this.poke();
+  markReported(status: PodStatus): void {
+    if (this.#termination.markReported(status)) this.wake();
   }
 
   /** Returns the current status. The object is the same as long as nothing has changed. */
@@ -230,7 +230,7 @@ export class PodWorker {
   }
 
   /** Schedules a reconciliation in a microtask. */
-  poke(): void {
+  wake(): void {
     if (this.#scheduled || this.closed) return;
     this.#scheduled = true;
     queueMicrotask(() => {
@@ -240,7 +240,7 @@ export class PodWorker {
   }
 
   /** The pod is terminating, so nothing more is started. */
-  get ending(): boolean {
+  get terminating(): boolean {
     return (
       this.hasFinished ||
       this.#termination.isRemoved ||
@@ -251,7 +251,7 @@ export class PodWorker {
 
   #step(): void {
     if (this.#status.rejection) this.#termination.cleanUpIfUnwanted();
-    else if (this.ending) this.#stepTermination();
+    else if (this.terminating) this.#stepTermination();
     else this.#advance();
     this.#services.changed(this);
   }
@@ -268,25 +268,25 @@ export class PodWorker {
       return this.#stepTermination();
     }
     for (const [name, wait] of plan.backingOff) {
-      if (!this.#tasks.isBusy(`container ${name}`)) this.#containers.tellBackOff(name, wait);
+      if (!this.#tasks.isBusy(`container ${name}`)) this.#containers.reportBackoff(name, wait);
     }
     for (const action of plan.actions) this.#tasks.tryRun(keyOfAction(action), () => this.#act(action));
   }
 
   #reportResize(): void {
     this.#resizes ??= new ResizeEvents((...event) => this.#services.event(this.#pod, ...event));
-    this.#resizes.look(this.#pod, this.#status.pendingResize, resizeInProgress(this.#pod, this.#containers.record));
+    this.#resizes.update(this.#pod, this.#status.pendingResize, resizeInProgress(this.#pod, this.#containers.record));
   }
 
   #act(action: PodAction): Promise<void> {
     if (action.kind === 'prepareVolumes') return this.#volumes.prepare();
     if (action.kind === 'createSandbox') return this.#sandbox.create(action.attempt);
     if (action.kind === 'resize') return this.#containers.resize(action.container, action.id);
-    if (action.kind === 'kill') return this.#containers.end(action.name, action.doom);
+    if (action.kind === 'kill') return this.#containers.stopContainer(action.name, action.decision);
     return this.#containers.start(action.container, action.containerKind, action.attempt);
   }
 
-  #failed(what: string, error: Error): void {
+  #handleFailure(what: string, error: Error): void {
     this.#services.logger.debug({ pod: this.key, what, error: error.message }, 'pod task failed; will retry');
   }
 
@@ -297,13 +297,13 @@ export class PodWorker {
 
   /** Evicts the pod. It fails regardless of how its containers exit. */
   evict(verdict: PodVerdict, graceSeconds: number): void {
-    if (this.ending) this.#termination.shorten(graceSeconds);
+    if (this.terminating) this.#termination.shorten(graceSeconds);
     else this.#fail('Warning', verdict, graceSeconds);
   }
 
   /** Like `evict`, but records no Event. */
   terminate(verdict: PodVerdict, graceSeconds: number): void {
-    if (this.ending) this.#termination.shorten(graceSeconds);
+    if (this.terminating) this.#termination.shorten(graceSeconds);
     else this.#fail(undefined, verdict, graceSeconds);
   }
 
@@ -316,21 +316,21 @@ export class PodWorker {
   /**
    * Whether the pod's scratch volumes are gone. Only its logs and its containers' writable layers may remain on disk.
    */
-  get hasLeftDisk(): boolean {
-    return this.#termination.hasLeftDisk;
+  get isScratchRemoved(): boolean {
+    return this.#termination.isScratchRemoved;
   }
 
   /** Removes the containers, with their logs and writable layers, once the API has the pod's terminal status. */
-  removeRemains(): Promise<void> {
-    return this.#termination.removeRemains();
+  removeDeadContainers(): Promise<void> {
+    return this.#termination.removeDeadContainers();
   }
 
   #fail(type: 'Normal' | 'Warning' | undefined, verdict: PodVerdict, graceSeconds: number): void {
-    if (this.ending) return;
+    if (this.terminating) return;
     this.#status.verdict = verdict;
     if (type) this.#services.event(this.#pod, type, verdict.reason, verdict.message);
     this.#termination.shorten(graceSeconds);
-    this.poke();
+    this.wake();
   }
 
   #stepTermination(): void {
@@ -339,9 +339,9 @@ export class PodWorker {
   }
 
   /** Called when nothing of the pod is left on the node. */
-  gone(): void {
+  onRemoved(): void {
     this.close();
-    this.#services.gone(this);
+    this.#services.onRemoved(this);
   }
 }
 

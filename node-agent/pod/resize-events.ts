@@ -7,13 +7,13 @@ type RecordEvent = (type: 'Normal' | 'Warning', reason: string, message: string)
 export class ResizeEvents {
   #reported = '';
 
-  constructor(private readonly tell: RecordEvent) {}
+  constructor(private readonly recordEvent: RecordEvent) {}
 
   /**
    * Called after every change. `pending` is why the resize cannot be applied yet; `progress` is set while it is being
    * applied.
    */
-  look(
+  update(
     pod: Pod,
     pending: PodVerdict | undefined,
     progress: { readonly reason?: string; readonly message?: string } | undefined,
@@ -24,10 +24,11 @@ export class ResizeEvents {
     if (state === this.#reported) return;
     const hadBegun = /^(Started|Error)/.test(this.#reported);
     this.#reported = state;
-    if (pending) this.tell('Warning', `Resize${stage}`, textOf(pod, [], stage, message));
-    else if (stage === 'Error') this.tell('Warning', 'ResizeError', textOf(pod, pod.spec.containers, 'error', message));
-    else if (progress) this.tell('Normal', 'ResizeStarted', textOf(pod, pod.spec.containers, 'started'));
-    else if (hadBegun) this.tell('Normal', 'ResizeCompleted', textOf(pod, pod.spec.containers, 'completed'));
+    if (pending) this.recordEvent('Warning', `Resize${stage}`, textOf(pod, [], stage, message));
+    else if (stage === 'Error')
+      this.recordEvent('Warning', 'ResizeError', textOf(pod, pod.spec.containers, 'error', message));
+    else if (progress) this.recordEvent('Normal', 'ResizeStarted', textOf(pod, pod.spec.containers, 'started'));
+    else if (hadBegun) this.recordEvent('Normal', 'ResizeCompleted', textOf(pod, pod.spec.containers, 'completed'));
   }
 }
 

@@ -19,7 +19,7 @@ const hasRule = ({ restartPolicyRules }: Container): boolean =>
 
 const roundIn = ({ labels }: ContainerState): number => Number(labels[runtimeLabels.round] ?? 0);
 
-type Seen = Pick<PodObservation, 'containers' | 'doomed'>;
+type Seen = Pick<PodObservation, 'containers' | 'killDecisions'>;
 
 /** Returns the round of the containers that are running or about to start. */
 export function roundOf(pod: Pod, seen: Seen): number {
@@ -31,12 +31,12 @@ export function roundOf(pod: Pod, seen: Seen): number {
 /** Whether a container has triggered a restart of all containers and none has started since. */
 export const isRestartingAll = (pod: Pod, seen: Seen): boolean => mayRestartAll(pod) && lastRound(pod, seen)[1];
 
-function lastRound(pod: Pod, { containers, doomed }: Seen): [round: number, isOver: boolean] {
+function lastRound(pod: Pod, { containers, killDecisions }: Seen): [round: number, isOver: boolean] {
   const all = [...containers.values()].map(({ current }) => current).filter(({ kind }) => kind !== 'ephemeral');
   const round = Math.max(0, ...all.map(roundIn));
   // A container that the agent killed restarts alone.
   const hasEnded = (state: ContainerState) =>
-    roundIn(state) === round && state.state === 'exited' && doomed.get(state.name)?.id !== state.id;
+    roundIn(state) === round && state.state === 'exited' && killDecisions.get(state.name)?.id !== state.id;
   return [round, all.some((state) => hasEnded(state) && endsRound(pod, state))];
 }
 

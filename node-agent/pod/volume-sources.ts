@@ -15,8 +15,8 @@ export function volumeSources(services: PodServices, pod: Pod): VolumeSources {
     configMap: (namespace, name) => config.configMap(namespace, name),
     secret: (namespace, name) => config.secret(namespace, name),
     volume: (claim) => config.volume(pod, claim),
-    driverFacts: (volume) => config.driverFacts(pod, volume),
-    volumeGrown: (volume) => config.volumeGrown(pod, volume),
+    getVolumeInfo: (volume) => config.getVolumeInfo(pod, volume),
+    reportResized: (volume) => config.reportResized(pod, volume),
     ownershipIsSlow: (volume) =>
       services.event(pod, 'Warning', 'VolumePermissionChangeInProgress', slowText(pod.metadata.uid, volume)),
     token: (audience, expirationSeconds) => config.token(pod, audience ? [audience] : [], expirationSeconds),

@@ -13,7 +13,7 @@ export interface PodProbesOptions extends ProbeMeans {
   readonly clock: Clock;
   readonly random: Random;
   /** Records an event. */
-  tell(container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void;
+  recordEvent(container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void;
   /** Called when a container's ready or started state changes. */
   onChange(): void;
   /** Called when a liveness or startup probe reaches its failure threshold, so the container must be restarted. */
@@ -123,8 +123,8 @@ export class PodProbes implements ProbeResults {
       containerStartedMs,
       initial,
       run: () => this.#run(probed, type, probe),
-      onFailure: (message) => this.options.tell(probed.container.name, 'Unhealthy', message),
-      onWarning: (message) => this.options.tell(probed.container.name, 'ProbeWarning', message),
+      onFailure: (message) => this.options.recordEvent(probed.container.name, 'Unhealthy', message),
+      onWarning: (message) => this.options.recordEvent(probed.container.name, 'ProbeWarning', message),
       onResult: (success) => this.#found(pod, probed, type, probe, success, containerStartedMs, worker),
     });
     probed.workers.push(worker);

@@ -41,7 +41,7 @@ export class ProbeWorker {
     this.#success = options.initial;
     const { clock, random, probe, containerStartedMs } = options;
     const delayed = containerStartedMs + (probe.initialDelaySeconds ?? 0) * 1_000 - clock.monotonic();
-    this.#in(Math.max(0, delayed) + random.next() * Math.min(JITTER_MS_MAX, this.#periodMs));
+    this.#schedule(Math.max(0, delayed) + random.next() * Math.min(JITTER_MS_MAX, this.#periodMs));
   }
 
   get type(): ProbeType {
@@ -61,24 +61,24 @@ export class ProbeWorker {
     return (this.#options.probe.periodSeconds || 10) * 1_000;
   }
 
-  #in(ms: number): void {
-    this.#timer = this.#options.clock.after(ms, () => void this.#try());
+  #schedule(ms: number): void {
+    this.#timer = this.#options.clock.after(ms, () => void this.#runProbe());
   }
 
-  async #try(): Promise<void> {
+  async #runProbe(): Promise<void> {
     if (this.#stopped || this.#running) return;
     this.#running = true;
     const startedMs = this.#options.clock.monotonic();
     const result = await this.#options.run();
     this.#running = false;
     if (this.#stopped) return;
-    this.#judge(result);
+    this.#handleResult(result);
     if (this.#stopped) return;
     const usedMs = this.#options.clock.monotonic() - startedMs;
-    this.#in(Math.max(0, this.#periodMs - usedMs));
+    this.#schedule(Math.max(0, this.#periodMs - usedMs));
   }
 
-  #judge(result: ProbeResult): void {
+  #handleResult(result: ProbeResult): void {
     const { type, probe } = this.#options;
     if (result.kind === 'failure') this.#options.onFailure(`${type} probe failed: ${result.message}`);
     if (result.kind === 'errored') {

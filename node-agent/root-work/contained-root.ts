@@ -43,7 +43,7 @@ export class ContainedRoot {
   readonly start: StartAsRoot = (command) => startRootProcess(this.options, command);
 
   /** Stops the worker, if any. A later task starts a new one. */
-  end(): void {
+  stop(): void {
     this.#idle?.cancel();
     this.#process?.then(({ stdin }) => stdin.end()).catch(() => {});
     this.#process = undefined;
@@ -61,7 +61,7 @@ export class ContainedRoot {
       return await answer.promise;
     } finally {
       this.#waiting.delete(request.id);
-      if (this.#waiting.size === 0) this.#idle = this.options.clock.after(idleMs, () => this.end());
+      if (this.#waiting.size === 0) this.#idle = this.options.clock.after(idleMs, () => this.stop());
     }
   }
 

@@ -39,7 +39,7 @@ export interface DiskVolumesOptions {
   /** The agent is not root, so `asRoot` sends its tasks to a helper process. */
   readonly isRootless?: boolean;
   /** The CSI drivers, if any. */
-  readonly plugins?: Pick<NodePlugins, 'volumes' | 'wanted' | 'leave'> | undefined;
+  readonly plugins?: Pick<NodePlugins, 'volumes' | 'onHostPathMount' | 'releasePod'> | undefined;
   /** Absent if the agent is not root. */
   readonly published?: Pick<PublishedVolumes, 'add' | 'publish' | 'remove'> | undefined;
 }
@@ -52,7 +52,7 @@ export class DiskVolumes implements PodVolumes {
   private readonly pods: PodDirectories;
   private readonly scratch: ScratchVolumes;
   private readonly written: WrittenVolumes;
-  private readonly folders: VolumeDirectories;
+  private readonly directories: VolumeDirectories;
   private readonly drivers: DriverVolumes;
   private readonly stored: StoredVolumes;
   private readonly images: ImageDirectories;
@@ -64,10 +64,16 @@ export class DiskVolumes implements PodVolumes {
     const { allocatable, clock } = options;
     this.pods = new PodDirectories(root);
     this.scratch = new ScratchVolumes(this.pods, allocatable, asRoot);
-    this.written = new WrittenVolumes({ folders: this.pods, clock, allocatable, asRoot, isRoot: !options.isRootless });
-    this.folders = new VolumeDirectories(join(dirname(this.root), claimedVolumes), this.asRoot);
+    this.written = new WrittenVolumes({
+      directories: this.pods,
+      clock,
+      allocatable,
+      asRoot,
+      isRoot: !options.isRootless,
+    });
+    this.directories = new VolumeDirectories(join(dirname(this.root), claimedVolumes), this.asRoot);
     this.drivers = new DriverVolumes(options.plugins);
-    this.stored = new StoredVolumes(this.folders, this.drivers, this.asRoot, clock);
+    this.stored = new StoredVolumes(this.directories, this.drivers, this.asRoot, clock);
     this.images = new ImageDirectories(join(dirname(this.root), imageVolumes), this.root, this.asRoot);
   }
 
@@ -87,7 +93,7 @@ export class DiskVolumes implements PodVolumes {
 
   /** Refreshes each volume independently, so that a missing ConfigMap cannot let the pod's token expire. */
   async refresh(pod: Pod, sources: VolumeSources): Promise<number | undefined> {
-    const volumes = await this.refreshed(pod);
+    const volumes = await this.volumesToRefresh(pod);
     const failures: string[] = [];
     for (const volume of volumes) {
       const work = hasContent(volume)
@@ -103,7 +109,7 @@ export class DiskVolumes implements PodVolumes {
   }
 
   /** Returns the volumes that need refreshing: those whose content the agent writes, and CSI volumes. */
-  private async refreshed(pod: Pod): Promise<readonly Volume[]> {
+  private async volumesToRefresh(pod: Pod): Promise<readonly Volume[]> {
     const volumes: Volume[] = [];
     for (const volume of usedVolumes(pod)) {
       if (hasContent(volume)) volumes.push(volume);
@@ -144,8 +150,8 @@ export class DiskVolumes implements PodVolumes {
     return this.scratch.remove(pod);
   }
 
-  placeImage({ metadata: { uid } }: Pod, volume: string, image: () => Promise<VolumeImage>): Promise<void> {
-    return this.images.place(this.pods.volume(uid, volume), image);
+  populateImageVolume({ metadata: { uid } }: Pod, volume: string, image: () => Promise<VolumeImage>): Promise<void> {
+    return this.images.linkVolume(this.pods.volume(uid, volume), image);
   }
 
   async release(podUid: string): Promise<void> {
@@ -153,7 +159,7 @@ export class DiskVolumes implements PodVolumes {
     // subPath bind mounts would keep the volumes' file systems busy.
     if (existsSync(subPathsDirectory)) await this.asRoot({ kind: 'unmount', path: subPathsDirectory });
     await this.options.published?.remove(podUid);
-    await this.drivers.leave(podUid);
+    await this.drivers.releasePod(podUid);
   }
 
   async remove(podUid: string): Promise<void> {
@@ -161,18 +167,18 @@ export class DiskVolumes implements PodVolumes {
     this.written.forget(podUid);
     await this.release(podUid);
     await this.images
-      .leave(join(path, 'volumes'), () => this.asRoot({ kind: 'remove', path }))
+      .releasePod(join(path, 'volumes'), () => this.asRoot({ kind: 'remove', path }))
       .catch((error: unknown) => {
         throw new VolumeError(messageOf(error));
       });
   }
 
-  makeFolder(directory: VolumeDirectory): Promise<string> {
-    return this.folders.make(directory);
+  createDirectory(directory: VolumeDirectory): Promise<string> {
+    return this.directories.create(directory);
   }
 
-  removeFolder(directory: VolumeDirectory): Promise<void> {
-    return this.folders.remove(directory);
+  removeDirectory(directory: VolumeDirectory): Promise<void> {
+    return this.directories.remove(directory);
   }
 
   async list(): Promise<readonly string[]> {
@@ -193,14 +199,14 @@ export class DiskVolumes implements PodVolumes {
   private async prepareOne(pod: Pod, volume: Volume, sources: VolumeSources): Promise<string> {
     const { hostPath } = volume;
     if (hostPath) {
-      await this.options.plugins?.wanted(hostPath.path);
+      await this.options.plugins?.onHostPathMount(hostPath.path);
       await this.asRoot({ kind: 'host-path', hostPath });
       return hostPath.path;
     }
     const path = this.pods.volume(pod.metadata.uid, volume.name);
-    if (volume.emptyDir) await this.scratch.make(pod, volume.emptyDir, path);
-    else if (hasContent(volume)) await this.written.make(pod, volume, sources);
-    else if (claimNameOf(pod, volume)) return this.stored.ofClaim(pod, volume, sources, path);
+    if (volume.emptyDir) await this.scratch.create(pod, volume.emptyDir, path);
+    else if (hasContent(volume)) await this.written.create(pod, volume, sources);
+    else if (claimNameOf(pod, volume)) return this.stored.setUpClaim(pod, volume, sources, path);
     else if (volume.csi) return (await this.drivers.present(path)) ?? this.drivers.mount(pod, volume, sources, path);
     else if (volume.nfs) await this.asRoot(nfsTask(volume.nfs, path));
     else if (volume.image)

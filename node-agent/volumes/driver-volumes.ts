@@ -13,9 +13,9 @@ import { writersOf } from './fs-group.js';
 import { VolumeError, type VolumeSources } from './pod-volumes.js';
 
 const sourcesOf = (sources: VolumeSources, { name }: Volume): CsiSources => ({
-  facts: () => sources.driverFacts(name),
+  getVolumeInfo: () => sources.getVolumeInfo(name),
   token: (audience, seconds) => sources.token(audience, seconds),
-  grown: () => sources.volumeGrown(name),
+  reportResized: () => sources.reportResized(name),
   ownershipIsSlow: () => sources.ownershipIsSlow(name),
 });
 
@@ -23,7 +23,7 @@ const sourcesOf = (sources: VolumeSources, { name }: Volume): CsiSources => ({
 export const isOfDriver = (path: string): boolean => path.includes('/kubernetes.io~csi/');
 
 export class DriverVolumes {
-  constructor(private readonly plugins: Pick<NodePlugins, 'volumes' | 'leave'> | undefined) {}
+  constructor(private readonly plugins: Pick<NodePlugins, 'volumes' | 'releasePod'> | undefined) {}
 
   /**
    * Returns the path of the mounted volume that `link` points to, or undefined if the volume must be mounted (again).
@@ -61,8 +61,8 @@ export class DriverVolumes {
   }
 
   /** Tears down everything that plugins set up for a pod. Can be retried after a failure. */
-  async leave(podUid: string): Promise<void> {
-    await this.plugins?.leave(podUid);
+  async releasePod(podUid: string): Promise<void> {
+    await this.plugins?.releasePod(podUid);
   }
 
   #volumesFor({ driver }: CsiVolume): CsiVolumes {

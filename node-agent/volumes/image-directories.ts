@@ -29,13 +29,13 @@ export class ImageDirectories {
   ) {}
 
   /** Links a volume to its image. An existing link is kept, even if a newer image has been pulled. */
-  async place(link: string, image: () => Promise<VolumeImage>): Promise<void> {
+  async linkVolume(link: string, image: () => Promise<VolumeImage>): Promise<void> {
     if ((await readlink(link).catch(() => undefined)) !== undefined) return;
     const found = await image();
     const directory = join(this.root, found.id.replace(/^.*:/, ''));
     this.#wanted.set(directory, (this.#wanted.get(directory) ?? 0) + 1);
     try {
-      await this.#unpacked(directory, found);
+      await this.#ensureUnpacked(directory, found);
       await mkdir(dirname(link), { recursive: true, mode: 0o755 });
       await symlink(directory, link);
     } finally {
@@ -44,7 +44,7 @@ export class ImageDirectories {
   }
 
   /** Removes a pod, whose volumes are in `volumes`, and then those of its images that no other pod uses. */
-  async leave(volumes: string, removePod: () => Promise<void>): Promise<void> {
+  async releasePod(volumes: string, removePod: () => Promise<void>): Promise<void> {
     const left = await this.#linkedFrom(volumes);
     await removePod();
     if (left.length === 0) return;
@@ -69,7 +69,7 @@ export class ImageDirectories {
     await this.asRoot({ kind: 'remove', path: gone });
   }
 
-  #unpacked(directory: string, image: VolumeImage): Promise<void> {
+  #ensureUnpacked(directory: string, image: VolumeImage): Promise<void> {
     const running = this.#unpacking.get(directory);
     if (running) return running;
     const work = this.#unpack(directory, image).finally(() => this.#unpacking.delete(directory));

@@ -14,9 +14,9 @@ export interface VolumeSources {
   /** Returns a claim's PersistentVolume, or undefined while the claim is unbound. */
   volume(claim: string): Promise<PersistentVolume | undefined>;
   /** Returns what the CSI driver needs for a volume, given its name in the pod. */
-  driverFacts(volume: string): Promise<CsiVolumeInfo>;
+  getVolumeInfo(volume: string): Promise<CsiVolumeInfo>;
   /** Reports that the file system has been expanded to the volume's size. */
-  volumeGrown(volume: string): Promise<void>;
+  reportResized(volume: string): Promise<void>;
   /** Reports that the pod is delayed by applying fsGroup to the volume's files. */
   ownershipIsSlow(volume: string): void;
   token(audience: string, expirationSeconds: number): Promise<{ token: string; expiresAtMs: number }>;
@@ -58,7 +58,7 @@ export interface PodVolumes {
    * Populates an image volume. `image` is called only if the volume is not populated yet. Throws VolumeError or the
    * error of `image`.
    */
-  placeImage(pod: Pod, volume: string, image: () => Promise<VolumeImage>): Promise<void>;
+  populateImageVolume(pod: Pod, volume: string, image: () => Promise<VolumeImage>): Promise<void>;
   /** Deletes the emptyDir volumes of a terminated pod. */
   removeScratch(pod: Pod): Promise<void>;
   /**
@@ -69,9 +69,9 @@ export interface PodVolumes {
   /** Unmounts and deletes all of the pod's volumes and files. */
   remove(podUid: string): Promise<void>;
   /** Creates the directory of a persistent volume, which outlives pods, and returns its path. Throws VolumeError. */
-  makeFolder(directory: VolumeDirectory): Promise<string>;
+  createDirectory(directory: VolumeDirectory): Promise<string>;
   /** Deletes a persistent volume's directory and its contents. Throws VolumeError. */
-  removeFolder(directory: VolumeDirectory): Promise<void>;
+  removeDirectory(directory: VolumeDirectory): Promise<void>;
   /** Returns the UIDs of the pods that have data on disk. */
   list(): Promise<readonly string[]>;
   /** The machine's own resolv.conf content, safe to use in pods (no 127.0.0.53). */

@@ -16,7 +16,7 @@ import type { VolumeSources } from './pod-volumes.js';
 export interface PublishedVolumesOptions {
   /** The kubelet's directory. */
   readonly root: string;
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly logger: Logger;
 }
 
@@ -50,9 +50,9 @@ export class PublishedVolumes {
     const { uid } = pod.metadata;
     this.#pods.set(uid, { pod, paths, sources, isPublished: false });
     if (this.#isEnabled || !readsPodVolumes(pod, this.options.root)) return void (await this.publish(uid));
-    const { root, dataFolder, logger } = this.options;
+    const { root, dataDirectory, logger } = this.options;
     try {
-      await joinKubeletDirectory(root, dataFolder);
+      await joinKubeletDirectory(root, dataDirectory);
     } catch (error) {
       return logger.warn({ error: (error as Error).message }, 'failed to expose pod volumes to backup agents');
     }
@@ -64,7 +64,7 @@ export class PublishedVolumes {
   /** False if it has to be tried again. Never rejects. */
   publish(uid: string): Promise<boolean> {
     if (!this.#isEnabled) return Promise.resolve(true);
-    return this.#turns.take(uid, async () => {
+    return this.#turns.run(uid, async () => {
       const prepared = this.#pods.get(uid);
       if (!prepared || prepared.isPublished) return true;
       try {
@@ -80,15 +80,15 @@ export class PublishedVolumes {
 
   /** Also works for a previous agent's pods. Idempotent. Throws if something stays mounted. */
   remove(uid: string): Promise<void> {
-    const { root, dataFolder } = this.options;
+    const { root, dataDirectory } = this.options;
     this.#pods.delete(uid);
-    return this.#turns.take(uid, () => removePodDirectory(join(root, 'pods', uid), dataFolder));
+    return this.#turns.run(uid, () => removePodDirectory(join(root, 'pods', uid), dataDirectory));
   }
 
   async #mountAll(prepared: PreparedPod): Promise<void> {
     const { pod, paths } = prepared;
     const directory = join(this.options.root, 'pods', pod.metadata.uid);
-    await createPodDirectory(directory, this.options.dataFolder);
+    await createPodDirectory(directory, this.options.dataDirectory);
     for (const volume of pod.spec.volumes ?? []) {
       const source = paths.get(volume.name);
       if (source === undefined || isOfDriver(source)) continue; // CSI drivers mount there themselves.

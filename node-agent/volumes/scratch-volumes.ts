@@ -13,13 +13,13 @@ import { VolumeError } from './pod-volumes.js';
 
 export class ScratchVolumes {
   constructor(
-    private readonly folders: PodDirectories,
+    private readonly directories: PodDirectories,
     private readonly allocatable: () => NodeAllocatable,
     private readonly asRoot: RootWork,
   ) {}
 
   /** Creates the volume only once, so that its contents survive container restarts. */
-  async make(pod: Pod, { medium, sizeLimit }: NonNullable<Volume['emptyDir']>, path: string): Promise<void> {
+  async create(pod: Pod, { medium, sizeLimit }: NonNullable<Volume['emptyDir']>, path: string): Promise<void> {
     if (medium && medium !== 'Memory') throw new VolumeError(`unknown storage medium "${medium}"`);
     const group = writersOf(pod);
     if (medium === 'Memory') {
@@ -47,7 +47,7 @@ export class ScratchVolumes {
     for (const { name, emptyDir } of spec.volumes ?? []) {
       if (!emptyDir) continue;
       // Remove subPath mounts first, since they would keep the volume alive.
-      const paths = [join(this.folders.of(uid), 'subpaths', name), this.folders.volume(uid, name)];
+      const paths = [join(this.directories.of(uid), 'subpaths', name), this.directories.volume(uid, name)];
       for (const path of paths) if (existsSync(path)) await this.asRoot({ kind: 'remove', path });
     }
   }

@@ -46,7 +46,7 @@ export class SimulatedVolumes implements PodVolumes {
     return (this.#files.get(podUid)?.get(name) ?? '').slice(0, bytesMax);
   }
 
-  async placeImage(_pod: Pod, _volume: string, image: () => Promise<unknown>): Promise<void> {
+  async populateImageVolume(_pod: Pod, _volume: string, image: () => Promise<unknown>): Promise<void> {
     await image();
   }
 
@@ -58,11 +58,11 @@ export class SimulatedVolumes implements PodVolumes {
     this.#files.delete(podUid);
   }
 
-  async makeFolder({ volume }: VolumeDirectory): Promise<string> {
+  async createDirectory({ volume }: VolumeDirectory): Promise<string> {
     return `${SIMULATED_VOLUMES_PATH}/${volume}`;
   }
 
-  async removeFolder(): Promise<void> {}
+  async removeDirectory(): Promise<void> {}
 
   async list(): Promise<readonly string[]> {
     return [...this.#files.keys()];

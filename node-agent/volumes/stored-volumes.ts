@@ -29,7 +29,7 @@ const COMMON: readonly string[] = [
 
 export class StoredVolumes {
   constructor(
-    private readonly folders: VolumeDirectories,
+    private readonly directories: VolumeDirectories,
     private readonly drivers: DriverVolumes,
     private readonly asRoot: RootWork,
     private readonly clock: Clock,
@@ -41,7 +41,7 @@ export class StoredVolumes {
    * directory can never follow the link into the data. An existing setup is reused, even while the claim cannot be
    * looked up. Throws VolumeError.
    */
-  async ofClaim(pod: Pod, volume: Volume, sources: VolumeSources, volumePath: string): Promise<string> {
+  async setUpClaim(pod: Pod, volume: Volume, sources: VolumeSources, volumePath: string): Promise<string> {
     const known = await readlink(volumePath).catch(() => undefined);
     if (known !== undefined && !isOfDriver(known)) return known;
     const mounted = await this.drivers.present(volumePath);
@@ -73,7 +73,7 @@ export class StoredVolumes {
     if (local) {
       if (volumeMode === 'Block') return deviceAt(local.path);
       const simulated = local.path.startsWith(SIMULATED_VOLUMES_PATH) ? directoryOfVolume(volume) : undefined;
-      return simulated ? this.folders.make(simulated) : directoryAt(local.path);
+      return simulated ? this.directories.create(simulated) : directoryAt(local.path);
     }
     if (hostPath && volumeMode !== 'Block') {
       await this.asRoot({ kind: 'host-path', hostPath });

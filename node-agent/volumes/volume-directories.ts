@@ -29,7 +29,7 @@ export class VolumeDirectories {
   ) {}
 
   /** An existing directory is left unchanged, including the modes that pods have set. Throws VolumeError. */
-  async make(directory: VolumeDirectory): Promise<string> {
+  async create(directory: VolumeDirectory): Promise<string> {
     const name = nameOf(directory);
     const [path, fresh] = [join(this.root, name), join(this.root, `.new-${name}`)];
     if (existsSync(path)) return path;

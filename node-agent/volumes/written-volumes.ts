@@ -14,7 +14,7 @@ import { TokenCache } from './token-cache.js';
 import { contentOf } from './volume-content.js';
 
 interface WrittenVolumesDependencies {
-  readonly folders: PodDirectories;
+  readonly directories: PodDirectories;
   readonly clock: Clock;
   readonly allocatable: () => NodeAllocatable;
   readonly asRoot: RootWork;
@@ -39,23 +39,23 @@ export class WrittenVolumes {
    */
   readonly #digests = new Map<string, Map<string, string>>();
 
-  constructor(private readonly parts: WrittenVolumesDependencies) {
-    this.#tokens = new TokenCache(parts.clock);
+  constructor(private readonly deps: WrittenVolumesDependencies) {
+    this.#tokens = new TokenCache(deps.clock);
   }
 
   /** If the content cannot be fetched, keeps the previously written files, so that the pod's containers can restart. */
-  async make(pod: Pod, volume: Volume, sources: VolumeSources): Promise<void> {
+  async create(pod: Pod, volume: Volume, sources: VolumeSources): Promise<void> {
     this.#digests.get(pod.metadata.uid)?.delete(volume.name);
     try {
       await this.write(pod, volume, sources);
     } catch (error) {
-      if (error instanceof VolumeError || !(await hasData(this.parts.folders.volume(pod.metadata.uid, volume.name))))
+      if (error instanceof VolumeError || !(await hasData(this.deps.directories.volume(pod.metadata.uid, volume.name))))
         throw error;
     }
   }
 
   async write(pod: Pod, volume: Volume, sources: VolumeSources): Promise<void> {
-    const { folders, clock, allocatable, asRoot, isRoot } = this.parts;
+    const { directories, clock, allocatable, asRoot, isRoot } = this.deps;
     const { uid } = pod.metadata;
     const token = (path: string, audience: string, seconds: number) =>
       this.#tokens.token(`${uid}/${volume.name}/${path}`, audience, seconds, sources);
@@ -65,7 +65,7 @@ export class WrittenVolumes {
     const digests = this.#digests.get(uid) ?? new Map<string, string>();
     if (digests.get(volume.name) === digest) return;
     digests.delete(volume.name); // A failed write may still have changed the files.
-    const path = folders.volume(uid, volume.name);
+    const path = directories.volume(uid, volume.name);
     await mkdir(path, { recursive: true, mode: 0o755 });
     await chmod(path, VOLUME_MODE);
     const gid = pod.spec.securityContext?.fsGroup;

@@ -44,7 +44,7 @@ export interface ActorContext {
   /** Writes guards on a type, such as `node/<name>` on pods, fenced by this actor's token. */
   setGuards(type: string, guards: ReadonlyMap<string, string | null>): Promise<void>;
   /** Called by the host when the actor has stopped or failed to start. */
-  end?(): void;
+  close?(): void;
 }
 
 /**

@@ -35,7 +35,7 @@ export interface AskParameters {
   readonly budgetMs?: number;
   readonly id?: string;
   /** Returns true once the caller has been superseded. Nothing more is then sent, and the request never settles. */
-  readonly isOver?: (() => boolean) | undefined;
+  readonly isSuperseded?: (() => boolean) | undefined;
 }
 
 export interface DirectoryOptions {
@@ -71,13 +71,13 @@ export class BusDirectory extends Directory {
   ask(parameters: AskParameters): Promise<unknown> {
     const subject = this.#subjectOf(parameters.type, parameters.name);
     const ask = this.#createAsk(parameters);
-    const { isOver } = parameters;
-    if (isOver?.()) return neverSettle();
+    const { isSuperseded } = parameters;
+    if (isSuperseded?.()) return neverSettle();
     if (ask.id === '')
       return this.bus
         .ask(subject, ask)
-        .catch((error: unknown) => new Attempts(this, subject, ask, isOver).retry(error));
-    return new Attempts(this, subject, ask, isOver).begin();
+        .catch((error: unknown) => new Attempts(this, subject, ask, isSuperseded).retry(error));
+    return new Attempts(this, subject, ask, isSuperseded).begin();
   }
 
   #createAsk({ type, name, method, message, from, budgetMs, id }: AskParameters): Ask {
@@ -136,7 +136,7 @@ class Attempts {
     private readonly directory: BusDirectory,
     private readonly subject: string,
     private readonly ask: Ask,
-    private readonly isSuperseded: AskParameters['isOver'],
+    private readonly isSuperseded: AskParameters['isSuperseded'],
   ) {
     this.#startedMs = directory.monotonic();
     this.#deadlineMs = this.#startedMs + ask.budgetMs;

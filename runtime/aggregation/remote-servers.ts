@@ -38,7 +38,7 @@ export class RemoteServers {
   constructor(private readonly dependencies: RemoteServersDependencies) {}
 
   /** Picks a ready endpoint of the API's Service. Throws an Error that says what is missing. */
-  async serverOf(api: RemoteApi): Promise<RemoteServer> {
+  async resolve(api: RemoteApi): Promise<RemoteServer> {
     const { caches, random, frontProxy } = this.dependencies;
     const to = await resolveEndpoint(api.service, caches, random);
     const { certificatePem: cert, keyPem: key } = await frontProxy.certificates();
@@ -47,14 +47,14 @@ export class RemoteServers {
   }
 
   /** Makes a request on behalf of this process. Throws an Error if there is no response. */
-  async ask(
+  async request(
     api: RemoteApi,
     path: string,
     user: RemoteUser,
     method: 'GET' | 'DELETE' = 'GET',
     timeoutMs = REQUEST_TIMEOUT_MS,
   ): Promise<HttpsResponse> {
-    const { to, tls } = await this.serverOf(api);
+    const { to, tls } = await this.resolve(api);
     const url = `https://${serverNameOf(api)}:${api.service.port}${path}`;
     const headers = { ...userHeaders(user), accept: 'application/json' };
     return httpsCall(this.dependencies.bus, { method, url, to, tls, headers, timeoutMs });

@@ -169,13 +169,13 @@ export class ActorHost implements ShardServer {
     if (!shard) return;
     this.#shards.delete(`${type}#${slot}`);
     shard.isOwned = false;
-    shard.subscription?.end();
+    shard.subscription?.unsubscribe();
     for (const activation of shard.activations.values()) stopActivation(activation);
   }
 
   drain(type: string, slot: number): Promise<void> {
     const shard = this.#shards.get(`${type}#${slot}`);
-    shard?.subscription?.end();
+    shard?.subscription?.unsubscribe();
     if (!shard || shard.pending === 0) return Promise.resolve();
     return new Promise((resolve) => {
       shard.onIdle = resolve;
@@ -314,7 +314,7 @@ export class ActorHost implements ShardServer {
 
 function stopActivation({ actor, context }: Activation): void {
   actor?.stop?.();
-  context.end?.();
+  context.close?.();
 }
 
 /**

@@ -107,7 +107,7 @@ export class AdminReports {
 
   #workers(type: string): RunningActorReport[] {
     const { controllers } = this.host;
-    const restarts = controllers.restarts(type);
+    const restarts = controllers.restartCount(type);
     return controllers
       .stats(type)
       .map(({ name, depth, lastError }) => ({ address: name, waiting: depth, restarts, lastError }));

@@ -48,7 +48,7 @@ export class HostAdmin {
 
   stop(): void {
     this.#timer?.cancel();
-    for (const subscription of this.#subscriptions.splice(0)) subscription.end();
+    for (const subscription of this.#subscriptions.splice(0)) subscription.unsubscribe();
   }
 
   report(): HostReport {

@@ -89,7 +89,7 @@ export class RejectedAsks {
    * Returns the error of the first attempt, if it is still known. The retention of an ordinary rejection restarts,
    * because the caller may only now learn of it.
    */
-  refusal(id: string): StatusError | undefined {
+  getRejection(id: string): StatusError | undefined {
     const nowMs = this.clock.monotonic();
     const recent = this.#recent.get(id, nowMs);
     if (recent) {
@@ -100,7 +100,7 @@ export class RejectedAsks {
   }
 
   /** Records the error that the caller received, unless it leaves the outcome unknown. */
-  note(id: string, error: unknown): void {
+  record(id: string, error: unknown): void {
     if (!(error instanceof StatusError) || error.code === 504) return;
     const kept = error instanceof InternalError ? this.#crashing : this.#recent;
     kept.set(id, error, this.clock.monotonic());

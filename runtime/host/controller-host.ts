@@ -15,7 +15,7 @@ export interface RunningController {
   start(): Promise<void>;
   stop(): void;
   /** Returns statistics for admin reports. */
-  figures?(): readonly ControllerStats[];
+  stats?(): readonly ControllerStats[];
 }
 
 export interface ControllerStats {
@@ -55,18 +55,18 @@ export class ControllerHost implements ShardServer {
 
   /** Returns statistics for the controllers of one shard, or none if this host does not own it. */
   stats(type: string): readonly ControllerStats[] {
-    return this.#running.get(type)?.figures?.() ?? [];
+    return this.#running.get(type)?.stats?.() ?? [];
   }
 
   /** Returns the number of restarts since this process started. */
-  restarts(type: string): number {
+  restartCount(type: string): number {
     return this.#restarts.get(type) ?? 0;
   }
 
   /** Replaces the running instance with a new one. Returns false if none is running here. */
   restart(type: string): boolean {
     if (!this.#running.has(type)) return false;
-    this.#restarts.set(type, this.restarts(type) + 1);
+    this.#restarts.set(type, this.restartCount(type) + 1);
     this.drop(type);
     void this.#start(type);
     return true;
@@ -91,7 +91,7 @@ export class ControllerHost implements ShardServer {
         'failed to start controller',
       );
       controller.stop();
-      this.#restarts.set(type, this.restarts(type) + 1);
+      this.#restarts.set(type, this.restartCount(type) + 1);
       this.dependencies.clock.after(restartMs, () => {
         if (this.#running.get(type) === controller) void this.#start(type);
       });

@@ -20,7 +20,7 @@ export interface HeadPublisherDependencies {
    * Called with the types that need a generation bump, because the store is no longer the server process that they were
    * written to.
    */
-  readonly onRaiseDue: (types: readonly string[]) => void;
+  readonly onGenerationBumpNeeded: (types: readonly string[]) => void;
 }
 
 /** How many times the same head is published, one second apart. */
@@ -77,7 +77,7 @@ export class HeadPublisher {
       const newest = await this.dependencies.store.newest(types);
       if (this.#isStopped) return;
       const due = types.filter((type) => newest.get(type)?.raiseDue);
-      if (due.length > 0) this.dependencies.onRaiseDue(due);
+      if (due.length > 0) this.dependencies.onGenerationBumpNeeded(due);
       const heads = [...newest]
         .filter(([, { raiseDue }]) => !raiseDue)
         .map(([type, { storeGeneration, revision }]) => ({ type, storeGeneration, revision }))

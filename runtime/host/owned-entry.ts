@@ -25,7 +25,7 @@ export class RecentlyParsed {
   }
 
   remember(entry: OwnedEntry): void {
-    this.#ring[this.#next]?.forget();
+    this.#ring[this.#next]?.dropParsed();
     this.#ring[this.#next] = entry;
     this.#next = (this.#next + 1) % this.#ring.length;
   }
@@ -98,7 +98,7 @@ export class OwnedEntry implements CacheEntry {
   }
 
   /** Frees the parsed object. It is parsed again on the next access. */
-  forget(): void {
+  dropParsed(): void {
     this.#object = undefined;
   }
 

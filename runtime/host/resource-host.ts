@@ -67,7 +67,7 @@ export interface ResourceBehaviour {
   /** Converts a failed guard into the error for the caller. */
   guardError(guard: Guard, context: ResourceContext): StatusError;
   /** Reconstructs the reply to a request that was already committed, possibly by an earlier owner. */
-  repeated(method: string, commit: RepeatedCommit): unknown;
+  replayReply(method: string, commit: RepeatedCommit): unknown;
 }
 
 /** A request's commit, as read from the change log. */
@@ -205,7 +205,7 @@ export class ResourceHost {
     const shard = this.#served.get(type)?.[slot];
     if (!shard) return;
     shard.isOwned = false;
-    shard.subscription?.end();
+    shard.subscription?.unsubscribe();
     this.#served.get(type)![slot] = undefined;
   }
 
@@ -216,7 +216,7 @@ export class ResourceHost {
   /** Stops accepting requests for the shard, and resolves when all accepted ones have finished. */
   drain(type: string, slot: number): Promise<void> {
     const shard = this.#served.get(type)?.[slot];
-    shard?.subscription?.end();
+    shard?.subscription?.unsubscribe();
     if (!shard || shard.mailboxes.size === 0) return Promise.resolve();
     return new Promise((resolve) => {
       shard.onIdle = resolve;
@@ -225,7 +225,7 @@ export class ResourceHost {
 
   /** Stops accepting requests for all shards. Accepted requests still finish. */
   stop(): void {
-    for (const served of this.#served.values()) for (const shard of served) shard?.subscription?.end();
+    for (const served of this.#served.values()) for (const shard of served) shard?.subscription?.unsubscribe();
   }
 
   #admit(shard: ServedShard, ask: Ask): Promise<unknown> {
@@ -242,7 +242,7 @@ export class ResourceHost {
     const answer = this.#enqueue(shard, ask);
     if (ask.id) {
       shard.records.begin(ask.id, answer);
-      answer.catch((error: unknown) => this.#rejected.note(ask.id, error));
+      answer.catch((error: unknown) => this.#rejected.record(ask.id, error));
     }
     return answer;
   }
@@ -252,7 +252,7 @@ export class ResourceHost {
     if (answer) return answer;
     const revision = shard.records.committed(ask.id);
     if (revision !== undefined) return this.#answerFromLog(shard, ask, revision);
-    const rejection = this.#rejected.refusal(ask.id);
+    const rejection = this.#rejected.getRejection(ask.id);
     return rejection && Promise.reject(rejection);
   }
 
@@ -272,7 +272,7 @@ export class ResourceHost {
     if (entry?.revision !== revision || !entry.bytes) throw unknownOutcome(ask);
     const { kind, previousRevision, bytes, storeGeneration } = entry;
     const commit = { kind, previousRevision, bytes, storeGeneration, revision };
-    return this.dependencies.behaviour.repeated(ask.method, commit);
+    return this.dependencies.behaviour.replayReply(ask.method, commit);
   }
 
   #enqueue(shard: ServedShard, ask: Ask): Promise<unknown> {

@@ -62,7 +62,13 @@ export async function startHost(dependencies: StartHostDependencies): Promise<Ru
   const claims = new ShardClaims({ store, bus, clock, logger, membership, shards, servers, homes });
   kinds.onChange(() => claims.requestRound());
   const ownedTypes = () => resourceShards.types.filter((type) => shards.token(type, 0) !== undefined);
-  const heads = new HeadPublisher({ clock, store, bus, ownedTypes, onRaiseDue: () => claims.raise() });
+  const heads = new HeadPublisher({
+    clock,
+    store,
+    bus,
+    ownedTypes,
+    onGenerationBumpNeeded: () => claims.requestGenerationBump(),
+  });
   claims.onServed((type, slots) => {
     if (slots.includes(0) && resourceShards.types.includes(type)) void heads.publishNow([type]);
   });

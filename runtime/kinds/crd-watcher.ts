@@ -51,7 +51,7 @@ export class CrdWatcher {
   #update(type: string, definition: KubeObject | undefined): void {
     const { catalog, logger } = this.dependencies;
     try {
-      catalog.learn(
+      catalog.setCustomType(
         type,
         definition && deriveCustomType(definition as CustomResourceDefinition, catalog.customType(type)),
       );

@@ -85,7 +85,7 @@ export class KindCatalog {
   }
 
   /** Adds or replaces a custom type, or removes it if `custom` is undefined. Built-in types cannot be replaced. */
-  learn(type: string, custom: CustomType | undefined): void {
+  setCustomType(type: string, custom: CustomType | undefined): void {
     const before = this.#custom.get(type);
     if (this.#builtInTypes.has(type) || before === custom) return;
     if (custom) this.#custom.set(type, custom);

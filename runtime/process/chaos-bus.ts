@@ -28,10 +28,10 @@ export class ChaosBus extends ForwardingBus {
   }
 
   override ask(subject: string, ask: Ask, options: AskOptions = {}): Promise<unknown> {
-    const [outbound, back] = [this.faults.fate(subject), this.faults.fate(subject)];
+    const [outbound, back] = [this.faults.outcomeFor(subject), this.faults.outcomeFor(subject)];
     const endMs = this.clock.monotonic() + Math.min(options.waitMs ?? ask.budgetMs, ask.budgetMs);
     if (outbound.isLost) return this.#timeout(ask, endMs);
-    const sent = this.#later(outbound.delayMs, () => this.#sent(subject, ask, options, outbound.delayMs));
+    const sent = this.#delay(outbound.delayMs, () => this.#sent(subject, ask, options, outbound.delayMs));
     // A duplicate without an ID could not be deduplicated and would be executed twice.
     if (outbound.isDoubled && ask.id) this.#sent(subject, ask, options, 0).catch(() => {});
     if (back.isLost) {
@@ -42,8 +42,8 @@ export class ChaosBus extends ForwardingBus {
   }
 
   override async gather(subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
-    const { isLost, delayMs } = this.faults.fate(subject);
-    if (!isLost) return this.#later(delayMs, () => this.bus.gather(subject, lessBudget(ask, delayMs), expect));
+    const { isLost, delayMs } = this.faults.outcomeFor(subject);
+    if (!isLost) return this.#delay(delayMs, () => this.bus.gather(subject, lessBudget(ask, delayMs), expect));
     await sleep(this.clock, ask.budgetMs);
     return [];
   }
@@ -55,20 +55,20 @@ export class ChaosBus extends ForwardingBus {
     };
     const subscription = this.bus.subscribe(subject, (message, at) => this.#received(deliver, message, at));
     return {
-      end: () => {
+      unsubscribe: () => {
         isDone = true;
-        subscription.end();
+        subscription.unsubscribe();
       },
     };
   }
 
   override openStream(subject: string, open: unknown): Promise<BusStream> {
-    const { isLost, delayMs } = this.faults.fate(subject);
+    const { isLost, delayMs } = this.faults.outcomeFor(subject);
     if (isLost)
       return Promise.reject(
         new AskTimeoutError(`timed out waiting for ${subject} to accept the stream (injected fault)`),
       );
-    return this.#later(delayMs, () => this.bus.openStream(subject, open));
+    return this.#delay(delayMs, () => this.bus.openStream(subject, open));
   }
 
   #sent(subject: string, ask: Ask, options: AskOptions, lateMs: number): Promise<unknown> {
@@ -77,10 +77,10 @@ export class ChaosBus extends ForwardingBus {
   }
 
   #received(deliver: EventHandler, message: unknown, at: string): void {
-    const { isLost, isDoubled, delayMs } = this.faults.fate(at);
+    const { isLost, isDoubled, delayMs } = this.faults.outcomeFor(at);
     if (isLost) return;
     if (delayMs === 0) deliver(message, at);
-    else void this.#later(delayMs, async () => deliver(message, at));
+    else void this.#delay(delayMs, async () => deliver(message, at));
     if (isDoubled) deliver(message, at);
   }
 
@@ -93,13 +93,13 @@ export class ChaosBus extends ForwardingBus {
     );
     const leftMs = endMs - this.clock.monotonic();
     if (delayMs > leftMs) return this.#timeout(ask, endMs);
-    await this.faults.holding(() => sleep(this.clock, delayMs));
+    await this.faults.trackDelayed(() => sleep(this.clock, delayMs));
     return settled();
   }
 
-  #later<T>(delayMs: number, work: () => Promise<T>): Promise<T> {
+  #delay<T>(delayMs: number, work: () => Promise<T>): Promise<T> {
     if (delayMs === 0) return work();
-    return this.faults.holding(() => sleep(this.clock, delayMs)).then(work);
+    return this.faults.trackDelayed(() => sleep(this.clock, delayMs)).then(work);
   }
 
   async #timeout(ask: Ask, endMs: number): Promise<never> {

@@ -41,7 +41,7 @@ export class ChaosFaults {
   }
 
   /** Removes all faults and returns those that were active. */
-  calm(): readonly ActiveFault[] {
+  clear(): readonly ActiveFault[] {
     const ended = this.active();
     this.#active = [];
     return ended;
@@ -58,7 +58,7 @@ export class ChaosFaults {
   }
 
   /** Makes one random draw for each active fault that matches the subject. */
-  fate(subject: string): FaultOutcome {
+  outcomeFor(subject: string): FaultOutcome {
     if (this.#active.length === 0 || isExempt(subject)) return untouched;
     this.#prune();
     let [isLost, isDoubled, delayMs] = [false, false, 0];
@@ -73,8 +73,8 @@ export class ChaosFaults {
     return { isLost, isDoubled, delayMs: this.#held < limits.heldMax ? delayMs : 0 };
   }
 
-  /** Counts the delayed messages, so that `fate` can bound their number. */
-  async holding<T>(work: () => Promise<T>): Promise<T> {
+  /** Counts the delayed messages, so that `outcomeFor` can bound their number. */
+  async trackDelayed<T>(work: () => Promise<T>): Promise<T> {
     this.#held++;
     try {
       return await work();

@@ -48,10 +48,10 @@ export class ControllerRunner {
 
   constructor(
     readonly controller: Controller,
-    private readonly parts: ControllerDependencies,
+    private readonly deps: ControllerDependencies,
   ) {
-    this.#views = new FreshViews(parts.views);
-    this.#queue = new WorkQueue(parts.clock, parts.turn, controller.concurrency, (key) => this.#run(key));
+    this.#views = new FreshViews(deps.views);
+    this.#queue = new WorkQueue(deps.clock, deps.turn, controller.concurrency, (key) => this.#run(key));
   }
 
   get depth(): number {
@@ -72,12 +72,12 @@ export class ControllerRunner {
    * caught up with the store. Throws ServiceUnavailableError.
    */
   async start(): Promise<void> {
-    const { parts, controller } = this;
+    const { deps, controller } = this;
     const context: ControllerContext = {
       views: this.#views,
-      events: new ControllerEvents(parts.events, controller.component ?? controller.name),
-      clock: parts.clock,
-      logger: parts.logger,
+      events: new ControllerEvents(deps.events, controller.component ?? controller.name),
+      clock: deps.clock,
+      logger: deps.logger,
       enqueue: (key, afterMs) => (afterMs ? this.#queue.addAfter(key, afterMs) : this.#queue.add(key)),
       watch: (...source) => this.#watch(...source),
       watchChanges: (...source) => this.#watchChanges(...source),
@@ -116,8 +116,8 @@ export class ControllerRunner {
     this.#cleanups.push(end);
   }
 
-  readonly #whileOurs = (asks: Asks): Asks => ({
-    ask: (parameters) => asks.ask({ ...parameters, isOver: () => this.#isStopped }),
+  readonly #guardByOwnership = (asks: Asks): Asks => ({
+    ask: (parameters) => asks.ask({ ...parameters, isSuperseded: () => this.#isStopped }),
   });
 
   async #run(key: ObjectKey): Promise<void> {
@@ -126,7 +126,7 @@ export class ControllerRunner {
     try {
       await this.#viewsOfOneHistory();
       await this.#ownWritesVisible(key);
-      const client = this.parts.clientFor(this.controller.name, seen).by(this.#whileOurs);
+      const client = this.deps.clientFor(this.controller.name, seen).by(this.#guardByOwnership);
       const outcome = await this.controller.reconcile(key, client);
       this.#failures.delete(key);
       if (outcome.kind === 'again') this.#queue.addAfter(key, outcome.afterMs);
@@ -144,20 +144,20 @@ export class ControllerRunner {
    */
   async #viewsOfOneHistory(): Promise<void> {
     for (let sum = this.#generations(); sum !== this.#settledAt; sum = this.#generations()) {
-      await Promise.all([...this.#views.types].map(async (type) => this.parts.caches.loaded(type)?.fresh()));
+      await Promise.all([...this.#views.types].map(async (type) => this.deps.caches.loaded(type)?.fresh()));
       this.#settledAt = sum;
     }
   }
 
   #generations(): number {
     let sum = 0;
-    for (const type of this.#views.types) sum += this.parts.caches.loaded(type)?.storeGeneration ?? 0;
+    for (const type of this.#views.types) sum += this.deps.caches.loaded(type)?.storeGeneration ?? 0;
     return sum;
   }
 
   #isBehind(seen: RevisionsSeen): boolean {
     for (const [type, version] of seen) {
-      const cache = this.parts.caches.loaded(type);
+      const cache = this.deps.caches.loaded(type);
       if (cache && isBehind(cache, version)) return true;
     }
     return false;
@@ -171,7 +171,7 @@ export class ControllerRunner {
     const seen = this.#ownWrites.get(key);
     if (!seen) return;
     for (const [type, version] of seen) {
-      const cache = this.parts.caches.loaded(type);
+      const cache = this.deps.caches.loaded(type);
       if (!cache || !isBehind(cache, version)) continue;
       await cache.reached(version.revision, viewWaitMs, version.storeGeneration);
       if (isBehind(cache, version))
@@ -187,7 +187,7 @@ export class ControllerRunner {
     const isRoutine = error instanceof StatusError && [404, 409].includes(error.code);
     if (!isRoutine) this.#lastError = `${key}: ${error.message}`;
     if (!isRoutine)
-      this.parts.logger.warn(
+      this.deps.logger.warn(
         { controller: this.controller.name, key, failures, error: error.message },
         'reconcile failed; retrying',
       );

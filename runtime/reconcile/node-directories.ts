@@ -18,7 +18,7 @@ export class NodeDirectories {
    * Returns the directory's path. Throws NodeUnavailableError, or StatusError if the node rejects the request.
    * Idempotent, as is `remove`.
    */
-  async make(node: string, directory: VolumeDirectory): Promise<string> {
+  async create(node: string, directory: VolumeDirectory): Promise<string> {
     return String(await this.#request(node, 'makeFolder', directory));
   }
 

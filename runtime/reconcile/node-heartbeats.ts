@@ -5,13 +5,13 @@ export abstract class NodeHeartbeats {
    */
   abstract lastSeen(node: string): number | undefined;
   /** The monotonic time since which this process can receive heartbeats. Earlier gaps say nothing about a node. */
-  abstract readonly inTouchSinceMs: number;
+  abstract readonly connectedSinceMs: number;
 
   /**
    * Pings nodes whose heartbeats are missing and returns those that do not respond. Returns none if this process does
    * not receive its own messages either.
    */
-  async stillSilent(nodes: readonly string[]): Promise<ReadonlySet<string>> {
+  async confirmSilent(nodes: readonly string[]): Promise<ReadonlySet<string>> {
     return new Set(nodes);
   }
 }

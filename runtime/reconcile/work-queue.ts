@@ -9,7 +9,7 @@ import type { Turn } from '../process/turn.js';
 export class WorkQueue {
   readonly #ready = new Set<ObjectKey>();
   readonly #running = new Set<ObjectKey>();
-  readonly #again = new Set<ObjectKey>();
+  readonly #requeued = new Set<ObjectKey>();
   readonly #delayed = new Map<ObjectKey, { atMs: number; timer: Timer }>();
   #scheduled = false;
   #stopped = false;
@@ -30,7 +30,7 @@ export class WorkQueue {
   add(key: ObjectKey): void {
     if (this.#stopped) return;
     if (this.#running.has(key)) {
-      this.#again.add(key);
+      this.#requeued.add(key);
       return;
     }
     this.#ready.add(key);
@@ -83,13 +83,13 @@ export class WorkQueue {
       if (this.#running.size >= this.concurrency) return;
       this.#ready.delete(key);
       this.#running.add(key);
-      void this.run(key).finally(() => this.#finished(key));
+      void this.run(key).finally(() => this.#handleFinished(key));
     }
   }
 
-  #finished(key: ObjectKey): void {
+  #handleFinished(key: ObjectKey): void {
     this.#running.delete(key);
-    if (this.#again.delete(key)) this.#ready.add(key);
+    if (this.#requeued.delete(key)) this.#ready.add(key);
     if (this.#ready.size > 0) this.#schedule();
   }
 }

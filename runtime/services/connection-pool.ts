@@ -26,7 +26,7 @@ export class ConnectionPool {
   }
 
   /** Returns a connection to the pool. Idle connections do not keep the process alive. */
-  keep(key: string, socket: Duplex): void {
+  release(key: string, socket: Duplex): void {
     const all = this.#idle.get(key) ?? [];
     if (!(socket instanceof Socket) || !socket.writable || all.length >= limits.idleMax) return void socket.destroy();
     const idleTimeout = AbortSignal.timeout(limits.idleMs);

@@ -23,13 +23,13 @@ export interface HttpsCall {
   /** Fallbacks that are tried in order if connecting to `to` fails. */
   readonly others?: readonly Destination[] | undefined;
   /** The connection pool. With a pool, the request must be safe to retry. Without one, it uses a new connection. */
-  readonly kept?: ConnectionPool;
+  readonly pool?: ConnectionPool;
   readonly tls: TlsIdentity;
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: Uint8Array;
   /** The timeout for the whole call, from connecting to the last byte of the response. */
   readonly timeoutMs: number;
-  readonly answerBytesMax?: number;
+  readonly responseBytesMax?: number;
 }
 
 export interface HttpsResponse {
@@ -45,9 +45,9 @@ class UnansweredError extends Error {}
 
 /** Rejects with an Error worded like those of Go's HTTP client, which Kubernetes users recognize. */
 export async function httpsCall(bus: Pick<Bus, 'openStream'>, call: HttpsCall): Promise<HttpsResponse> {
-  const late = AbortSignal.timeout(call.timeoutMs);
+  const timeoutSignal = AbortSignal.timeout(call.timeoutMs);
   try {
-    return await requestWithFallbacks(call.to, call.others ?? [], { bus, call, late });
+    return await requestWithFallbacks(call.to, call.others ?? [], { bus, call, timeoutSignal });
   } catch (error) {
     const verb = call.method[0] + call.method.slice(1).toLowerCase();
     throw new Error(`${verb} "${call.url}": ${describeError(error as Error)}`);
@@ -57,7 +57,7 @@ export async function httpsCall(bus: Pick<Bus, 'openStream'>, call: HttpsCall): 
 interface CallContext {
   readonly bus: Pick<Bus, 'openStream'>;
   readonly call: HttpsCall;
-  readonly late: AbortSignal;
+  readonly timeoutSignal: AbortSignal;
 }
 
 async function requestWithFallbacks(
@@ -65,39 +65,40 @@ async function requestWithFallbacks(
   others: readonly Destination[],
   calling: CallContext,
 ): Promise<HttpsResponse> {
-  const { call, late } = calling;
+  const { call, timeoutSignal } = calling;
   const { scheme, host } = parseRequestUrl(call.url);
   const key = JSON.stringify([to, scheme, host, call.tls]);
-  const idle = call.kept?.take(key);
+  const idle = call.pool?.take(key);
   try {
-    if (idle) return await sendRequest(idle, key, call, late);
+    if (idle) return await sendRequest(idle, key, call, timeoutSignal);
   } catch (error) {
-    call.kept?.closeAll(key);
+    call.pool?.closeAll(key);
     // The server may have closed the idle connection just as the request was sent.
     if (!(error instanceof UnansweredError)) throw error;
   }
   const [next, ...rest] = others;
   return openConnection(to, calling).then(
-    (socket) => sendRequest(socket, key, call, late),
-    (error: unknown) => (next && !late.aborted ? requestWithFallbacks(next, rest, calling) : Promise.reject(error)),
+    (socket) => sendRequest(socket, key, call, timeoutSignal),
+    (error: unknown) =>
+      next && !timeoutSignal.aborted ? requestWithFallbacks(next, rest, calling) : Promise.reject(error),
   );
 }
 
 /**
  * Connects and waits for the TLS handshake. Through a node's agent, a pod's refusal shows only during the handshake.
  */
-async function openConnection(to: Destination, { bus, call, late }: CallContext): Promise<Duplex> {
+async function openConnection(to: Destination, { bus, call, timeoutSignal }: CallContext): Promise<Duplex> {
   const { hostname, scheme } = parseRequestUrl(call.url);
   const name = hostname.replace(/%.*/, ''); // A certificate does not name the zone of an IPv6 address.
   const servername = isIP(name) ? '' : name; // SNI does not allow IP addresses.
-  const socket = await connectedBefore(late, connectTo(bus, to));
+  const socket = await connectedBefore(timeoutSignal, connectTo(bus, to));
   socket.on('error', () => undefined); // The TLS socket reports the error.
   if (scheme === 'http') return socket;
   // `host` makes Node verify the certificate against the IP address when there is no server name.
   const secured = tlsConnect({ socket, host: name, servername, ...call.tls });
   secured.on('error', () => undefined); // An idle pooled connection may have no other error listener.
   try {
-    await once(secured, 'secureConnect', { signal: late });
+    await once(secured, 'secureConnect', { signal: timeoutSignal });
     return secured;
   } catch (error) {
     secured.destroy();
@@ -117,7 +118,7 @@ function connectedBefore(deadline: AbortSignal, connecting: Promise<Duplex>): Pr
 }
 
 function sendRequest(socket: Duplex, key: string, call: HttpsCall, signal: AbortSignal): Promise<HttpsResponse> {
-  const { method, url, headers, body, kept, answerBytesMax = ANSWER_BYTES_MAX } = call;
+  const { method, url, headers, body, pool, responseBytesMax = ANSWER_BYTES_MAX } = call;
   return new Promise((resolve, reject) => {
     const { host, target } = parseRequestUrl(url);
     const length = body ? { 'content-length': body.length } : {};
@@ -125,14 +126,14 @@ function sendRequest(socket: Duplex, key: string, call: HttpsCall, signal: Abort
       createConnection: () => socket,
       method,
       path: target,
-      headers: { host, ...headers, ...length, ...(kept && { connection: 'keep-alive' }) },
+      headers: { host, ...headers, ...length, ...(pool && { connection: 'keep-alive' }) },
       signal,
       // Go accepts header lines that end in a bare LF, and Node only with this option. No header is forwarded.
       insecureHTTPParser: true,
     });
     let isAnswered = false;
     // Node emits `free` after the response, unless the server announced that it closes the connection.
-    if (kept) socket.once('free', () => kept.keep(key, socket));
+    if (pool) socket.once('free', () => pool.release(key, socket));
     sent.on('error', (error) => {
       socket.destroy();
       reject(isAnswered || signal.aborted ? error : new UnansweredError(describeError(error)));
@@ -143,12 +144,12 @@ function sendRequest(socket: Duplex, key: string, call: HttpsCall, signal: Abort
       let size = 0;
       response.on('data', (chunk: Buffer) => {
         size += chunk.length;
-        if (size > answerBytesMax) sent.destroy(new Error(`the response is larger than ${answerBytesMax} bytes`));
+        if (size > responseBytesMax) sent.destroy(new Error(`the response is larger than ${responseBytesMax} bytes`));
         else chunks.push(chunk);
       });
       response.on('error', reject);
       response.on('end', () => {
-        if (!kept) socket.destroy();
+        if (!pool) socket.destroy();
         resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks) });
       });
     });

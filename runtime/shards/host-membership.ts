@@ -137,7 +137,7 @@ export class HostMembership {
     this.#isStopped = true;
     this.#timer?.cancel();
     this.#pollTimer?.cancel();
-    this.#subscription?.end();
+    this.#subscription?.unsubscribe();
     this.#renewedMs = Number.NEGATIVE_INFINITY;
     // If this fails, the lease expires anyway.
     if (this.#incarnation !== '') await this.dependencies.leases.release(this.#incarnation).catch(() => {});

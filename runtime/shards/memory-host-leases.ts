@@ -19,7 +19,7 @@ export class MemoryHostLeases implements HostLeases {
   }
 
   async renew(incarnation: string, ttlMs: number): Promise<boolean> {
-    if (!this.isLiving(incarnation)) return false;
+    if (!this.isAlive(incarnation)) return false;
     this.#expiresMs.set(incarnation, this.clock.monotonic() + ttlMs);
     return true;
   }
@@ -29,7 +29,7 @@ export class MemoryHostLeases implements HostLeases {
   }
 
   async listLive(): Promise<readonly string[]> {
-    return [...this.#expiresMs.keys()].filter((incarnation) => this.isLiving(incarnation));
+    return [...this.#expiresMs.keys()].filter((incarnation) => this.isAlive(incarnation));
   }
 
   async markDisconnected(incarnation: string, forMs: number): Promise<void> {
@@ -41,7 +41,7 @@ export class MemoryHostLeases implements HostLeases {
     return [...this.#disconnectedUntilMs].filter(([, untilMs]) => untilMs > nowMs).map(([incarnation]) => incarnation);
   }
 
-  isLiving(incarnation: string): boolean {
+  isAlive(incarnation: string): boolean {
     return (this.#expiresMs.get(incarnation) ?? Number.NEGATIVE_INFINITY) > this.clock.monotonic();
   }
 }

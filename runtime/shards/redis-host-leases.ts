@@ -133,6 +133,6 @@ export class RedisHostLeases implements HostLeases {
 
   /** Closes the connection without releasing any lease. */
   async close(): Promise<void> {
-    await this.link.end();
+    await this.link.quit();
   }
 }

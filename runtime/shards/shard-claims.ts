@@ -111,11 +111,11 @@ export class ShardClaims {
     this.#isStopped = true;
     this.#graceTimer?.cancel();
     this.#retryTimer?.cancel();
-    for (const subscription of this.#subscriptions.splice(0)) subscription.end();
+    for (const subscription of this.#subscriptions.splice(0)) subscription.unsubscribe();
   }
 
   /** Requests a generation bump, because the store is not the recorded server process. Idempotent. */
-  raise(): void {
+  requestGenerationBump(): void {
     this.#isBumpDue = true;
     // If a bump has just run without helping, wait for the next renewal.
     if (this.dependencies.clock.monotonic() - this.#bumpedMs >= limits.renewIntervalMs) this.requestRound();
@@ -262,7 +262,7 @@ export class ShardClaims {
     if (seen.size === 0 || membership.incarnation !== incarnation || !membership.mayAct()) return moving;
     const granted = await store.claim(type, [...seen.keys()], incarnation, seen, membership.seenGeneration);
     // The store grants nothing if it is not the recorded server process.
-    if (granted.size === 0) this.raise();
+    if (granted.size === 0) this.requestGenerationBump();
     // If the incarnation changed meanwhile, its lease is gone and any host may replace these tokens.
     if (membership.incarnation === incarnation && granted.size > 0) await this.#open(type, granted);
     return moving;
@@ -316,7 +316,7 @@ export class ShardClaims {
   async #bumpGeneration(): Promise<void> {
     const { store, shards, membership } = this.dependencies;
     const types = [...this.#servers.keys()];
-    await store.raise(types, membership.seenGeneration);
+    await store.bumpGeneration(types, membership.seenGeneration);
     this.dependencies.logger.debug({ host: membership.host }, 'bumped the store generation of all types');
     this.#isBumpDue = false;
     this.#bumpedMs = this.dependencies.clock.monotonic();
@@ -338,7 +338,7 @@ export class ShardClaims {
   /** Handles a reader's request for a generation bump. The reader may have seen a generation that no host remembers. */
   #handleBumpRequest({ storeGeneration }: GenerationBumpMessage): void {
     this.#recordGeneration(storeGeneration);
-    this.raise();
+    this.requestGenerationBump();
   }
 
   #handleMessage(message: HostMessage): void {
@@ -356,6 +356,6 @@ function byType(servers: readonly ShardServer[]): ReadonlyMap<string, ShardServe
  * Whether the shard has no live owner, or is recorded for this incarnation already. In the latter case the reply to an
  * earlier claim or commit was lost, and only a new epoch fences off what may still be in flight.
  */
-function isFree({ token, leaseEnded }: RecordedOwner, incarnation: string): boolean {
-  return token === undefined || leaseEnded || token.incarnation === incarnation;
+function isFree({ token, leaseExpired }: RecordedOwner, incarnation: string): boolean {
+  return token === undefined || leaseExpired || token.incarnation === incarnation;
 }

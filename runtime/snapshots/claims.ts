@@ -56,7 +56,7 @@ export class Claims {
     }
   }
 
-  voidAll(): void {
+  invalidateAll(): void {
     for (const [slot, claim] of this.#claims) this.#claims.set(slot, { ...claim, held: false });
   }
 

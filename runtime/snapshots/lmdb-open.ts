@@ -52,12 +52,12 @@ export interface OpenOptions {
 export interface OpenedFile {
   readonly path: string;
   readonly db: Database;
-  readonly lifeKey: Buffer;
+  readonly incarnationKey: Buffer;
   readonly incarnation: string;
   readonly types: Map<StoreType, LmdbType>;
-  readonly isFirstLife: boolean;
+  readonly isFirstOpen: boolean;
   /** The arguments of the generation bump, so that types created in this incarnation start at its generation. */
-  readonly raised: readonly [seenGeneration: number, nowMs: number];
+  readonly generationBump: readonly [seenGeneration: number, nowMs: number];
   /** Whether the file is new or the previous incarnation closed it cleanly. */
   readonly clean: boolean;
   /** Records a clean shutdown, closes the file and releases the lock. */
@@ -170,23 +170,23 @@ async function begin(
   const incarnations = [...db.getRange(INCARNATIONS)];
   const types = readTypes(db, options.limits);
   const key = incarnationKey(incarnation);
-  const raised = [readSeenGeneration(options.generationFile), options.clock.now()] as const;
+  const generationBump = [readSeenGeneration(options.generationFile), options.clock.now()] as const;
   await writeFlushed(db, () => {
     for (const incarnationRecord of incarnations) void db.remove(incarnationRecord.key);
     void db.put(key, Buffer.from('open'));
-    if (incarnations.length > 0) bumpAllGenerations(db, types, raised);
+    if (incarnations.length > 0) bumpAllGenerations(db, types, generationBump);
   });
   const unknownLedger = new TypeLedger(options.limits); // The initial state of a type created in this incarnation.
-  if (incarnations.length > 0) unknownLedger.raise(...raised);
+  if (incarnations.length > 0) unknownLedger.bumpGeneration(...generationBump);
   writeSeenGeneration(options.generationFile, Math.max(...[unknownLedger, ...ledgersOf(types)].map(generationOf)));
   db.resetReadTxn();
   return {
     db,
-    lifeKey: key,
+    incarnationKey: key,
     incarnation,
     types,
-    isFirstLife: incarnations.length === 0,
-    raised,
+    isFirstOpen: incarnations.length === 0,
+    generationBump,
     clean: incarnations.every(({ value }) => CLEAN.equals(value)),
     async close() {
       await writeFlushed(db, () => void db.put(key, CLEAN));
@@ -220,9 +220,13 @@ const generationOf = ({ storeGeneration }: TypeLedger): number => storeGeneratio
 /**
  * Every restart bumps the generation of all types, because the disk may have lost the last writes or be an older copy.
  */
-function bumpAllGenerations(db: Database, types: ReadonlyMap<StoreType, LmdbType>, bumped: OpenedFile['raised']): void {
+function bumpAllGenerations(
+  db: Database,
+  types: ReadonlyMap<StoreType, LmdbType>,
+  bumped: OpenedFile['generationBump'],
+): void {
   for (const type of types.values()) {
-    type.ledger.raise(...bumped);
+    type.ledger.bumpGeneration(...bumped);
     void db.put(typeKey(type.id), type.record());
     void db.put(claimsKey(type.id), type.claimsRecord());
   }

@@ -65,7 +65,7 @@ export class LmdbStore implements SnapshotStore {
   readonly #types: Map<StoreType, LmdbType>;
   readonly #space: DiskSpace;
   readonly #buffers = new RowBuffers();
-  /** The `keepRecord` calls in progress, by record name. */
+  /** The `putRecordIfAbsent` calls in progress, by record name. */
   readonly #pendingRecords = new Map<string, Promise<Uint8Array>>();
   #waiting: Waiting[] = [];
   #scheduled = false;
@@ -85,7 +85,7 @@ export class LmdbStore implements SnapshotStore {
     this.#types = file.types;
     this.#space = new DiskSpace(file.path, file.db, options.clock);
     const onFatal = options.onFatal ?? throwUncaught;
-    this.#writer = new LmdbWriter(file.db, file.lifeKey, !options.noFlushWait, onFatal);
+    this.#writer = new LmdbWriter(file.db, file.incarnationKey, !options.noFlushWait, onFatal);
     this.#sweep = this.#clock.after(SWEEP_EVERY_MS, () => this.#sweepAll());
   }
 
@@ -239,7 +239,7 @@ export class LmdbStore implements SnapshotStore {
   }
 
   async owner(type: StoreType, slot: number) {
-    return { token: this.#types.get(type)?.ledger.claims.owner(slot), leaseEnded: true };
+    return { token: this.#types.get(type)?.ledger.claims.owner(slot), leaseExpired: true };
   }
 
   async claim(
@@ -250,7 +250,7 @@ export class LmdbStore implements SnapshotStore {
   ): Promise<ReadonlyMap<number, OwnerToken>> {
     const type = this.#typeOf(name);
     const { ledger } = type;
-    if (!this.#file.isFirstLife) ledger.raiseIfNew(...this.#file.raised);
+    if (!this.#file.isFirstOpen) ledger.bumpGenerationIfNew(...this.#file.generationBump);
     const granted = ledger.claims.claim(slots, incarnation, ledger.storeGeneration, seen);
     const marker = ledger.revision === 0 ? [ledger.marker()] : undefined;
     await this.#writeAndWait(() => {
@@ -310,14 +310,14 @@ export class LmdbStore implements SnapshotStore {
     };
   }
 
-  survey(type: StoreType, visit: (snapshot: StoredSnapshot) => void): boolean {
+  scan(type: StoreType, visit: (snapshot: StoredSnapshot) => void): boolean {
     const known = this.#types.get(type);
     if (!known || known.isScanned) return false;
     known.scan(visit);
     return true;
   }
 
-  near(type: StoreType, key: string): readonly StoredSnapshot[] {
+  readWithNeighbours(type: StoreType, key: string): readonly StoredSnapshot[] {
     if (this.#closed) return []; // A caller that is still running then fails as if its object had changed.
     return this.#types.get(type)?.readWithNeighbours(key) ?? [];
   }
@@ -377,7 +377,7 @@ export class LmdbStore implements SnapshotStore {
    * Does nothing, because opening the store has already bumped the generation, in the transaction that recorded this
    * incarnation.
    */
-  async raise(): Promise<void> {}
+  async bumpGeneration(): Promise<void> {}
 
   async types(): Promise<readonly StoreType[]> {
     return [...this.#types.values()].filter(({ flushedRevision }) => flushedRevision > 0).map(({ name }) => name);
@@ -399,7 +399,7 @@ export class LmdbStore implements SnapshotStore {
   }
 
   /** Concurrent calls for the same name share the result of the first. */
-  keepRecord(name: string, bytes: Uint8Array): Promise<Uint8Array> {
+  putRecordIfAbsent(name: string, bytes: Uint8Array): Promise<Uint8Array> {
     let pending = this.#pendingRecords.get(name);
     if (!pending) {
       pending = this.#putIfAbsent(name, bytes).finally(() => this.#pendingRecords.delete(name));

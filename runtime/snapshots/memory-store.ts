@@ -33,7 +33,7 @@ export interface MemoryStoreOptions {
   readonly faults?: StoreFaults;
   readonly limits?: Partial<StoreLimits>;
   /** Whether an incarnation's lease is valid. If absent, every owner's lease counts as expired. */
-  readonly isLiving?: (incarnation: string) => boolean;
+  readonly isAlive?: (incarnation: string) => boolean;
   /**
    * Called with the entries that have just become durable, in revision order. It gives a simulation the ground truth.
    */
@@ -51,7 +51,7 @@ export class MemoryStore implements SnapshotStore {
   readonly #limits: StoreLimits;
   readonly #queue: FlushQueue;
   readonly #onDurable: MemoryStoreOptions['onDurable'];
-  readonly #isLiving: (incarnation: string) => boolean;
+  readonly #isAlive: (incarnation: string) => boolean;
   #durable = new Map<StoreType, DurableType>();
   readonly #records = new Map<string, Uint8Array>();
   #ledgers = new Map<StoreType, TypeLedger>();
@@ -61,14 +61,14 @@ export class MemoryStore implements SnapshotStore {
   #fresh = true;
   #crashes = 0;
 
-  constructor({ clock, turn, incarnation, faults, limits, isLiving, onDurable }: MemoryStoreOptions) {
+  constructor({ clock, turn, incarnation, faults, limits, isAlive, onDurable }: MemoryStoreOptions) {
     this.#clock = clock;
     this.#faults = faults ?? NO_FAULTS;
     this.#limits = { ...STORE_LIMITS, ...limits };
     this.#queue = new FlushQueue(clock, turn);
     this.#runId = incarnation;
     this.#onDurable = onDurable;
-    this.#isLiving = isLiving ?? (() => false);
+    this.#isAlive = isAlive ?? (() => false);
   }
 
   /** Simulates a machine crash: unflushed writes are lost and never answered. Returns how many were lost. */
@@ -109,7 +109,7 @@ export class MemoryStore implements SnapshotStore {
   }
 
   commitAll(batches: Batches): Promise<Outcomes> {
-    const fate = this.#faults.fateOf([...batches.keys()]);
+    const fate = this.#faults.outcomeOf([...batches.keys()]);
     if (fate.kind === 'unknown') return this.#commitUnanswered(batches, fate);
     return new Promise((resolve) => {
       this.#decide(batches, fate.kind === 'full', fate.kind === 'flushed' ? fate.afterMs : 0, resolve);
@@ -165,7 +165,7 @@ export class MemoryStore implements SnapshotStore {
     await this.#read();
     const claims = this.#ledgers.get(type)?.claims;
     const token = claims?.owner(slot);
-    return { token, leaseEnded: !token || !this.#isLiving(token.incarnation), last: claims?.last(slot) };
+    return { token, leaseExpired: !token || !this.#isAlive(token.incarnation), last: claims?.last(slot) };
   }
 
   async claim(
@@ -177,7 +177,7 @@ export class MemoryStore implements SnapshotStore {
   ): Promise<ReadonlyMap<number, OwnerToken>> {
     if (!this.#mayWrite(type)) return new Map();
     const ledger = this.#ledgerOf(type);
-    if (!this.#fresh) ledger.raiseIfNew(seenGeneration, this.#clock.now());
+    if (!this.#fresh) ledger.bumpGenerationIfNew(seenGeneration, this.#clock.now());
     const granted = ledger.claims.claim(slots, incarnation, ledger.storeGeneration, seen);
     const durable = this.#durableOf(type);
     const marker = ledger.revision === 0 ? [ledger.marker()] : [];
@@ -277,7 +277,7 @@ export class MemoryStore implements SnapshotStore {
     return this.#durable.get(type)?.generations ?? [];
   }
 
-  async raise(types: readonly StoreType[], seenGeneration: number): Promise<void> {
+  async bumpGeneration(types: readonly StoreType[], seenGeneration: number): Promise<void> {
     const due = types.filter((type) => !this.#mayWrite(type));
     const copies = due.map((type) => this.#bumpGeneration(type, seenGeneration));
     await this.#flushed('raise', () => {
@@ -287,7 +287,7 @@ export class MemoryStore implements SnapshotStore {
 
   #bumpGeneration(type: StoreType, seenGeneration: number): () => void {
     const ledger = this.#ledgerOf(type);
-    ledger.raise(seenGeneration, this.#clock.now());
+    ledger.bumpGeneration(seenGeneration, this.#clock.now());
     this.#bumped.add(type);
     return this.#durableOf(type).copyFences(ledger);
   }
@@ -306,7 +306,7 @@ export class MemoryStore implements SnapshotStore {
     await this.#flushed('putRecord', () => this.#records.set(name, bytes));
   }
 
-  async keepRecord(name: string, bytes: Uint8Array): Promise<Uint8Array> {
+  async putRecordIfAbsent(name: string, bytes: Uint8Array): Promise<Uint8Array> {
     await this.#flushed('putRecord', () => {
       if (!this.#records.has(name)) this.#records.set(name, bytes);
     });

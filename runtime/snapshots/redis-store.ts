@@ -113,7 +113,7 @@ export class RedisStore implements SnapshotStore {
 
   /**
    * Calls `listener` with events of the write connection, or of the read connection in a read-only store. After
-   * `run-id-changed`, `raise` must be called before anything else. Returns a function that unsubscribes.
+   * `run-id-changed`, `bumpGeneration` must be called before anything else. Returns a function that unsubscribes.
    */
   onConnection(listener: (event: LinkEvent) => void): () => void {
     return this.#links.main.listen(listener);
@@ -261,7 +261,7 @@ export class RedisStore implements SnapshotStore {
       return [type, raiseDue ? { ...newest, raiseDue } : newest] as const;
     };
     const found = Promise.all(types.map(read));
-    await Promise.all([found, reader.assertMaster()]);
+    await Promise.all([found, reader.assertPrimary()]);
     return new Map(await found);
   }
 
@@ -328,7 +328,7 @@ export class RedisStore implements SnapshotStore {
     });
   }
 
-  async raise(types: readonly StoreType[], seenGeneration: number): Promise<void> {
+  async bumpGeneration(types: readonly StoreType[], seenGeneration: number): Promise<void> {
     const args = [seenGeneration, this.#limits.generationsMax, this.#links.serverChangedFlag];
     await Promise.all(types.map((type) => this.#write(BUMP_GENERATION, this.#tag(type), args)));
   }
@@ -350,7 +350,7 @@ export class RedisStore implements SnapshotStore {
     return this.#putRecord(PUT_RECORD, name, bytes);
   }
 
-  async keepRecord(name: string, bytes: Uint8Array): Promise<Uint8Array> {
+  async putRecordIfAbsent(name: string, bytes: Uint8Array): Promise<Uint8Array> {
     await this.#putRecord(PUT_RECORD_IF_ABSENT, name, bytes);
     return (await this.getRecord(name))!;
   }
@@ -366,7 +366,7 @@ export class RedisStore implements SnapshotStore {
     this.#closed = true;
     this.#replicas.close();
     for (const timer of this.#timers) timer.cancel();
-    await this.#links.end();
+    await this.#links.quit();
   }
 
   async #probe(): Promise<void> {

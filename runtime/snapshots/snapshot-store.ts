@@ -60,7 +60,7 @@ export type CommitOutcome =
   | { readonly kind: 'not-owner' }
   | { readonly kind: 'guard-failed'; readonly guard: Guard; readonly found: string | null }
   | { readonly kind: 'conflict'; readonly found: number }
-  /** Nothing was written, because the store was restarted, replaced or restored. Call `raise` first. */
+  /** Nothing was written, because the store was restarted, replaced or restored. Call `bumpGeneration` first. */
   | { readonly kind: 'generation' }
   /** Nothing was written, because the store lacks the disk space or memory for this kind of write. */
   | { readonly kind: 'full' };
@@ -82,7 +82,7 @@ export class StoreUnavailableError extends Error {
 }
 
 /**
- * The type needs a generation bump (`raise`) first, and nothing was done. Thrown by operations that have no
+ * The type needs a generation bump (`bumpGeneration`) first, and nothing was done. Thrown by operations that have no
  * `generation` outcome.
  */
 export class GenerationBumpNeededError extends Error {
@@ -98,7 +98,7 @@ export class StoreUnusableError extends Error {
   constructor(
     message: string,
     /** Whether a retry may succeed without intervention, for example because the server is still starting. */
-    readonly mayComeLater = false,
+    readonly isRetryable = false,
   ) {
     super(message);
   }
@@ -163,7 +163,7 @@ export interface Newest {
   readonly storeGeneration: number;
   readonly revision: number;
   /**
-   * True if the type records a different server process. The numbers are then meaningless until `raise`. Never true for
+   * True if the type records a different server process. The numbers are then meaningless until `bumpGeneration`. Never true for
    * a new type.
    */
   readonly raiseDue?: boolean;
@@ -180,7 +180,7 @@ export interface RecordedOwner {
   /** Undefined if the shard was never claimed, was released, or its claim was voided by a generation bump. */
   readonly token: OwnerToken | undefined;
   /** Whether the owner's lease has expired. Always true in the embedded store, whose lock excludes other processes. */
-  readonly leaseEnded: boolean;
+  readonly leaseExpired: boolean;
   /**
    * The last owner's incarnation, even if its claim was released or voided. That host may reclaim the shard without
    * waiting.
@@ -197,7 +197,7 @@ export interface GenerationRecord {
 /** The part of the store that a cache uses. */
 export type StoreReads = Pick<
   SnapshotStore,
-  'newest' | 'survey' | 'near' | 'load' | 'readLog' | 'readPast' | 'generations'
+  'newest' | 'scan' | 'readWithNeighbours' | 'load' | 'readLog' | 'readPast' | 'generations'
 >;
 
 export interface SnapshotStore {
@@ -248,18 +248,18 @@ export interface SnapshotStore {
   newest(types: readonly StoreType[]): Promise<ReadonlyMap<StoreType, Newest>>;
 
   /**
-   * Scans all objects of a type, in a store that can return them cheaply later (`near`), so that callers need not keep
+   * Scans all objects of a type, in a store that can return them cheaply later (`readWithNeighbours`), so that callers need not keep
    * their bytes. Each object is visited once, all as of the same revision, and its `bytes` are valid only during the
    * call. Works only as the type's first read, and returns false after that. If it returns false or is absent, use
    * `load`.
    */
-  survey?(type: StoreType, visit: (snapshot: StoredSnapshot) => void): boolean;
+  scan?(type: StoreType, visit: (snapshot: StoredSnapshot) => void): boolean;
 
   /**
-   * After `survey`, returns an object's current state with any neighbours that cost nothing extra to read, or nothing
+   * After `scan`, returns an object's current state with any neighbours that cost nothing extra to read, or nothing
    * if the object is gone. The `bytes` are valid until the next read.
    */
-  near?(type: StoreType, key: string): readonly StoredSnapshot[];
+  readWithNeighbours?(type: StoreType, key: string): readonly StoredSnapshot[];
 
   /**
    * Yields the objects in pages of bounded size, in no particular order. A paused consumer holds no transaction open.
@@ -284,7 +284,7 @@ export interface SnapshotStore {
    * Describes the current problem with the KMS plugin, or returns undefined if there is none. Absent without
    * encryption.
    */
-  keyTrouble?(): string | undefined;
+  kmsError?(): string | undefined;
 
   /** Returns at most `entriesMax` durable log entries after revision `from`, in order. */
   readLog(type: StoreType, from: number, entriesMax: number): Promise<LogRead>;
@@ -306,7 +306,7 @@ export interface SnapshotStore {
    * Bumps the store generation of each type that records a different server's run id. This voids all claims, and the
    * guards of bidders and auctioneers. Idempotent.
    */
-  raise(types: readonly StoreType[], seenGeneration: number): Promise<void>;
+  bumpGeneration(types: readonly StoreType[], seenGeneration: number): Promise<void>;
 
   /** Returns every type that has at least one revision. */
   types(): Promise<readonly StoreType[]>;
@@ -321,7 +321,7 @@ export interface SnapshotStore {
    * Writes the record only if it does not exist, and resolves with the stored value. Processes that start together thus
    * agree on one.
    */
-  keepRecord(name: string, bytes: Uint8Array): Promise<Uint8Array>;
+  putRecordIfAbsent(name: string, bytes: Uint8Array): Promise<Uint8Array>;
 
   /** Flushes pending writes and releases the lock. */
   close(): Promise<void>;

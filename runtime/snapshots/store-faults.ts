@@ -25,12 +25,12 @@ export type BatchOutcome =
 export type StoreOperation = 'claim' | 'release' | 'setGuards' | 'putRecord' | 'raise' | 'read';
 
 export interface StoreFaults {
-  fateOf(types: readonly StoreType[]): BatchOutcome;
+  outcomeOf(types: readonly StoreType[]): BatchOutcome;
   /** Returns the latency of an operation other than a commit. 0 means the end of the turn, or no delay for reads. */
   delayMs(operation: StoreOperation): number;
 }
 
 export const NO_FAULTS: StoreFaults = {
-  fateOf: () => ({ kind: 'flushed', afterMs: 0 }),
+  outcomeOf: () => ({ kind: 'flushed', afterMs: 0 }),
   delayMs: () => 0,
 };

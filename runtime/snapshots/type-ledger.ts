@@ -136,20 +136,20 @@ export class TypeLedger {
    * Bumps the generation of a type that is created after the store's first run. The type may have existed in lost
    * commits or after a restored backup was taken, and its resourceVersions must not be reused.
    */
-  raiseIfNew(seenGeneration: number, nowMs: number): void {
-    if (this.revision === 0 && this.generations.length === 0) this.raise(seenGeneration, nowMs);
+  bumpGenerationIfNew(seenGeneration: number, nowMs: number): void {
+    if (this.revision === 0 && this.generations.length === 0) this.bumpGeneration(seenGeneration, nowMs);
   }
 
   /**
    * Starts a new generation, above every one seen. It is at least the number of minutes since 2026, which also puts it
    * above those that a restored backup lacks.
    */
-  raise(seenGeneration: number, nowMs: number): void {
+  bumpGeneration(seenGeneration: number, nowMs: number): void {
     const minutes = Math.max(0, Math.floor((nowMs - MINUTES_ZERO_MS) / 60_000));
     this.storeGeneration = Math.max(Math.max(this.storeGeneration, seenGeneration) + 1, minutes);
     const record = { storeGeneration: this.storeGeneration, startedAfter: this.revision };
     this.generations = [...this.generations, record].slice(-this.limits.generationsMax);
-    this.claims.voidAll();
+    this.claims.invalidateAll();
     for (const name of this.guards.keys()) if (isGenerationScoped(name)) this.guards.delete(name);
   }
 }

@@ -17,7 +17,7 @@ export class UsageReader {
   }
 
   /** Returns the usage by node name, omitting nodes that report none. Never rejects. */
-  async ofAll(nodes: Iterable<string>): Promise<ReadonlyMap<string, NodeUsage>> {
+  async readAll(nodes: Iterable<string>): Promise<ReadonlyMap<string, NodeUsage>> {
     const found = new Map<string, NodeUsage>();
     const names = new Set(nodes);
     const waiting = names.values();

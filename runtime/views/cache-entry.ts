@@ -19,7 +19,7 @@ import type { CacheEntry } from './resource-cache.js';
 import type { Slab, SlabArena } from './slab-arena.js';
 
 interface Parsed {
-  forget(): void;
+  dropParsed(): void;
 }
 
 /**
@@ -56,7 +56,7 @@ class ParsedRing {
   }
 
   remember(entry: Parsed): void {
-    this.#ring[this.#next]?.forget();
+    this.#ring[this.#next]?.dropParsed();
     this.#ring[this.#next] = entry;
     this.#next = (this.#next + 1) % this.#ring.length;
   }
@@ -171,7 +171,7 @@ export class SlabEntry implements CacheEntry {
   }
 
   /** Frees the parsed object. It is parsed again on the next access. */
-  forget(): void {
+  dropParsed(): void {
     this.#object = undefined;
   }
 

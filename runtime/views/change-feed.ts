@@ -27,7 +27,7 @@ export interface ChangeFeedDependencies {
   readonly turn: Turn;
   readonly logger: Logger;
   /** Requests that a host bump the type's store generation. May be called any number of times. */
-  readonly requestRaise: (type: string) => void;
+  readonly requestGenerationBump: (type: string) => void;
 }
 
 const freshTriesMax = 3;
@@ -74,7 +74,7 @@ export class ChangeFeed {
     try {
       await this.#work;
     } catch (error) {
-      if (error instanceof GenerationBumpPendingError) this.dependencies.requestRaise(this.cache.type);
+      if (error instanceof GenerationBumpPendingError) this.dependencies.requestGenerationBump(this.cache.type);
       throw error instanceof StoreUnavailableError ? new ServiceUnavailableError(error.message) : error;
     }
     this.#drain();
@@ -170,7 +170,7 @@ export class ChangeFeed {
   }
 
   #requestGenerationBump(): GenerationBumpPendingError {
-    this.dependencies.requestRaise(this.cache.type);
+    this.dependencies.requestGenerationBump(this.cache.type);
     return new GenerationBumpPendingError(this.cache.type);
   }
 

@@ -46,7 +46,7 @@ export class ChangeFeeds implements Freshness {
       random,
       turn,
       logger,
-      requestRaise: (type) => this.#requestGenerationBump(type),
+      requestGenerationBump: (type) => this.#requestGenerationBump(type),
     };
   }
 
@@ -98,12 +98,12 @@ export class ChangeFeeds implements Freshness {
   }
 
   /** Makes every feed check the change log, because the bus was disconnected or dropped events. */
-  lookAgain(): void {
+  resync(): void {
     for (const feed of this.#feeds.values()) feed.resync();
   }
 
   stop(): void {
-    for (const subscription of this.#subscriptions.values()) subscription.end();
+    for (const subscription of this.#subscriptions.values()) subscription.unsubscribe();
     this.#subscriptions.clear();
     for (const feed of this.#feeds.values()) feed.stop();
   }
@@ -118,7 +118,7 @@ export class ChangeFeeds implements Freshness {
     this.#feeds.get(type)?.stop();
     this.#feeds.delete(type);
     const subject = changesSubject(type);
-    this.#subscriptions.get(subject)?.end();
+    this.#subscriptions.get(subject)?.unsubscribe();
     this.#subscriptions.delete(subject);
   }
 

@@ -18,7 +18,7 @@ import { type TypeCacheDependencies, type Committed, TypeCache } from './type-ca
 export interface VersionConverter {
   readonly definition: KindDefinition;
   /** Converts the objects, preserving their order. Rejects with an error that is fit for clients. */
-  shown(objects: readonly KubeObject[]): Promise<readonly KubeObject[]>;
+  convert(objects: readonly KubeObject[]): Promise<readonly KubeObject[]>;
 }
 
 /** The maximum number of changes converted in one batch. */
@@ -128,7 +128,7 @@ export class ConvertedCache {
   /** Converts the objects, leaving undefined elements in place. */
   async #convert(objects: readonly (KubeObject | undefined)[]): Promise<(KubeObject | undefined)[]> {
     const given = objects.filter((object) => object !== undefined);
-    const convert = given.length > 0 ? await this.version.shown(given) : given;
+    const convert = given.length > 0 ? await this.version.convert(given) : given;
     let next = 0;
     return objects.map((object) => object && convert[next++]);
   }

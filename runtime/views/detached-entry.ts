@@ -47,7 +47,7 @@ export class DetachedEntry implements CacheEntry {
   }
 
   /** Frees the parsed object. It is parsed again on the next access. */
-  forget(): void {
+  dropParsed(): void {
     this.#object = undefined;
   }
 

@@ -19,7 +19,7 @@ export class LazyObjects implements LazyByteSource {
 
   /** Loads the entry's bytes, and those of the objects stored next to it. */
   fetch(entry: SlabEntry): void {
-    for (const { key, storeGeneration, bytes } of this.store.near!(this.type, entry.key)) {
+    for (const { key, storeGeneration, bytes } of this.store.readWithNeighbours!(this.type, entry.key)) {
       const found = key === entry.key ? entry : this.entryOf(key);
       // Anything written since startup has a later store generation.
       if (found && !found.slab && found.storeGeneration === storeGeneration) found.storeBytes(bytes, this.arena);

@@ -86,11 +86,11 @@ export class PastLists {
   #scheduleSweep(): void {
     if (this.#isSweepScheduled || this.#lists.length === 0) return;
     this.#isSweepScheduled = true;
-    this.clock.after(limits.keptMs, () => this.#evictUnused());
+    this.clock.after(limits.cacheTtlMs, () => this.#evictUnused());
   }
 
   #evictUnused(): void {
-    const sinceMs = this.clock.monotonic() - limits.keptMs;
+    const sinceMs = this.clock.monotonic() - limits.cacheTtlMs;
     this.#lists = this.#lists.filter(({ usedMs }) => usedMs > sinceMs);
     this.#isSweepScheduled = false;
     this.#scheduleSweep();

@@ -21,7 +21,7 @@ export class ScopedViews extends Views {
   }
 
   /** Releases all views. Idempotent. A view that unfinished work requests afterwards may be stale. */
-  end(): void {
+  close(): void {
     this.#isClosed = true;
     for (const handle of this.#handles.values()) handle.release();
     this.#handles.clear();

@@ -234,7 +234,7 @@ export class TypeCache implements ResourceCache {
   #pastEntry({ key, storeGeneration, revision, bytes }: PastState): CacheEntry | undefined {
     if (!bytes) return undefined;
     const entry = this.#factory.createDetached({ key, storeGeneration, revision, bytes });
-    entry.forget();
+    entry.dropParsed();
     return entry;
   }
 

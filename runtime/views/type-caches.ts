@@ -90,7 +90,7 @@ export class TypeCaches implements ResourceCaches {
    * Handles a changed or deleted type definition. Converted caches are discarded in both cases. A deleted type also
    * loses its cache, and gets a new one if it is defined again.
    */
-  redefined(type: string): void {
+  handleRedefinition(type: string): void {
     for (const converted of this.#converted.get(type)?.values() ?? []) converted.close();
     this.#converted.delete(type);
     const definition = this.kindByType(type);

@@ -93,7 +93,7 @@ class TypeLoad {
     const { type, store } = this;
     const before = await this.#newest();
     this.#revision = before.revision;
-    if (!store.survey?.(type, (snapshot) => this.#addLazy(snapshot)))
+    if (!store.scan?.(type, (snapshot) => this.#addLazy(snapshot)))
       for await (const page of store.load(type)) for (const snapshot of page) this.#addSnapshot(snapshot);
     if (!(await this.#followLog(before.storeGeneration))) return undefined;
     // If the generation was bumped during the load, the data may belong to a lost history.

@@ -17,7 +17,7 @@ export interface WebhookRequest {
   /** The PEM-encoded CA bundle. If absent, the system's root CAs are used. */
   readonly caPem?: string | undefined;
   readonly timeoutMs: number;
-  readonly answerBytesMax?: number | undefined;
+  readonly responseBytesMax?: number | undefined;
 }
 
 /**
@@ -30,12 +30,12 @@ export type PostJson = (to: WebhookRequest, body: unknown) => Promise<unknown>;
 
 /** Creates a PostJson function. Its errors are worded like those of Kubernetes' Go client. */
 export const createPostJson =
-  (bus: Pick<Bus, 'openStream'>, kept = new ConnectionPool()): PostJson =>
-  async ({ url, to, others, caPem, timeoutMs, answerBytesMax }, value) => {
+  (bus: Pick<Bus, 'openStream'>, pool = new ConnectionPool()): PostJson =>
+  async ({ url, to, others, caPem, timeoutMs, responseBytesMax }, value) => {
     const body = Buffer.from(JSON.stringify(value));
     const headers = { 'content-type': 'application/json' };
-    const limits = { timeoutMs, ...(answerBytesMax && { answerBytesMax }) };
-    const connection = { url, to, others, kept, tls: { ca: caPem } };
+    const limits = { timeoutMs, ...(responseBytesMax && { responseBytesMax }) };
+    const connection = { url, to, others, pool, tls: { ca: caPem } };
     const answer = await httpsCall(bus, { method: 'POST', ...connection, headers, body, ...limits });
     if (answer.status < 200 || answer.status > 206) throw new Error(describeFailure(answer));
     try {

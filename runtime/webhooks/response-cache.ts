@@ -17,7 +17,7 @@ export class ResponseCache<T> {
     return known && this.clock.monotonic() < known.untilMs ? known.answer : undefined;
   }
 
-  keep(key: string, answer: T, forMs: number): void {
+  set(key: string, answer: T, forMs: number): void {
     if (forMs <= 0 || key.length > KEY_LENGTH_MAX) return;
     if (this.#entries.size >= ENTRIES_MAX) this.#entries.clear();
     this.#entries.set(key, { answer, untilMs: this.clock.monotonic() + forMs });

@@ -52,30 +52,30 @@ export class ActorResourceClient extends ResourceClient {
   readonly #admission: Admission;
 
   constructor(
-    private readonly parts: ClientDependencies,
+    private readonly deps: ClientDependencies,
     private readonly originator: Originator,
     private readonly seen?: RevisionsSeen,
   ) {
     super();
-    this.#asks = new ObjectAsks(parts, originator.class, seen);
-    this.#admission = parts.admission.of(originator);
+    this.#asks = new ObjectAsks(deps, originator.class, seen);
+    this.#admission = deps.admission.forOriginator(originator);
   }
 
   as(originator: Originator, seen?: RevisionsSeen): ActorResourceClient {
-    return new ActorResourceClient(this.parts, originator, seen);
+    return new ActorResourceClient(this.deps, originator, seen);
   }
 
   by(decorate: (asks: Asks) => Asks, version?: ClientDependencies['version']): ActorResourceClient {
-    const { directory } = this.parts;
+    const { directory } = this.deps;
     return new ActorResourceClient(
-      { ...this.parts, directory: decorate(directory), version },
+      { ...this.deps, directory: decorate(directory), version },
       this.originator,
       this.seen,
     );
   }
 
   async create(type: string, draft: Draft, options: AskOptions & Omit<Create, 'object'> = {}): Promise<Written> {
-    const { guards, random } = this.parts;
+    const { guards, random } = this.deps;
     const definition = this.#kind(type);
     const matchingPlugins = this.#pluginsFor(definition, 'CREATE', '');
     // The actor modifies the object in place. A user's object is freshly decoded, but a controller's may share
@@ -106,7 +106,7 @@ export class ActorResourceClient extends ResourceClient {
   }
 
   #createNamed(type: string, message: Create, options: AskOptions): Promise<Written> {
-    return withName(message.object, this.parts.random, (object) =>
+    return withName(message.object, this.deps.random, (object) =>
       this.#asks.write(type, keyOfObject(object), 'create', withObject(message, object), options),
     );
   }
@@ -117,9 +117,9 @@ export class ActorResourceClient extends ResourceClient {
     sent: Create,
     options: AskOptions,
   ): Written | Promise<Written> {
-    const write = this.#factsOf(definition, keyOfObject(sent.object), 'CREATE', '', sent);
+    const write = this.#attributesOf(definition, keyOfObject(sent.object), 'CREATE', '', sent);
     const managers =
-      matchingPlugins.hasForeign && matchingPlugins.change.length > 0 ? this.#managersOf(definition, sent) : undefined;
+      matchingPlugins.hasExternal && matchingPlugins.change.length > 0 ? this.#managersOf(definition, sent) : undefined;
     const shown = managers === undefined ? sent.object : withManagers(sent.object, managers);
     return andThen(runMutatingStage(matchingPlugins, { ...write, object: shown }), (object = shown) => {
       const message = managers === undefined ? sent : { ...sent, managers: managersAfterAdmission(object, managers) };
@@ -128,7 +128,7 @@ export class ActorResourceClient extends ResourceClient {
         : dropSkippablePlugins(matchingPlugins, { ...write, object });
       if (hasOnlyMutatingPlugins(left)) return this.#createNamed(definition.type, withObject(message, object), options);
       const pipeline = this.#pipeline(options);
-      return withName(object, this.parts.random, (named) =>
+      return withName(object, this.deps.random, (named) =>
         pipeline.create({ ...write, key: keyOfObject(named) }, left, withObject(message, named)),
       );
     });
@@ -137,7 +137,7 @@ export class ActorResourceClient extends ResourceClient {
   /** Computes the managedFields that the new object would get. */
   #managersOf(definition: KindDefinition, message: Create): string {
     const { object } = message;
-    const time = formatTime(this.parts.clock.now());
+    const time = formatTime(this.deps.clock.now());
     return managedFieldsForCreate(object, message, object.metadata['managedFields'], definition, time);
   }
 
@@ -147,15 +147,15 @@ export class ActorResourceClient extends ResourceClient {
     options: AskOptions & Partial<Omit<Replace, 'object'>> = {},
   ): Promise<Written> {
     const { uid, resourceVersion } = object.metadata;
-    const { askId: _, budgetMs: __, createUid, whyNoCreation, ...given } = options;
+    const { askId: _, budgetMs: __, createUid, creationError, ...given } = options;
     const { fieldManager } = this.originator;
     const message: Replace = { object, target: '', preconditions: { uid, resourceVersion }, fieldManager, ...given };
     const definition = this.#kind(type);
     const key = keyOfObject(object);
     if (!createUid) return this.#change(definition, key, { method: 'replace', message }, options);
     const isSeen = this.#pluginsFor(definition, 'UPDATE', '') ?? this.#pluginsFor(definition, 'CREATE', '');
-    if (!isSeen && !whyNoCreation) {
-      const { guards } = this.parts;
+    if (!isSeen && !creationError) {
+      const { guards } = this.deps;
       const namespaceUid = await guards.namespaceUid(definition, object, this.#mayProvide(message));
       return this.#asks.write(type, key, 'replace', { ...message, createUid, namespaceUid }, options);
     }
@@ -163,7 +163,7 @@ export class ActorResourceClient extends ResourceClient {
       return await this.#change(definition, key, { method: 'replace', message }, options);
     } catch (error) {
       if (!isObjectNotFound(error, definition, key)) throw error;
-      if (whyNoCreation) throw whyNoCreation;
+      if (creationError) throw creationError;
       const { dryRun, fieldValidation } = message;
       const draft = { ...object, metadata: { ...object.metadata, uid: createUid } };
       return this.create(type, draft, { ...options, fieldManager: message.fieldManager, dryRun, fieldValidation });
@@ -196,7 +196,7 @@ export class ActorResourceClient extends ResourceClient {
     const { target } = change.message;
     const matchingPlugins = this.#pluginsFor(definition, 'UPDATE', target);
     if (!matchingPlugins) return this.#asks.write(definition.type, key, change.method, change.message, options);
-    const write = this.#factsOf(definition, key, 'UPDATE', target, change.message);
+    const write = this.#attributesOf(definition, key, 'UPDATE', target, change.message);
     return this.#pipeline(options).update(write, matchingPlugins, change);
   }
 
@@ -206,13 +206,13 @@ export class ActorResourceClient extends ResourceClient {
    * tried.
    */
   async #apply(definition: KindDefinition, key: ObjectKey, message: Patch, options: AskOptions): Promise<Written> {
-    const cache = this.#cacheOf(definition.type) ?? (await this.parts.caches.of(definition.type));
+    const cache = this.#cacheOf(definition.type) ?? (await this.deps.caches.of(definition.type));
     if (!cache.get(key)) await cache.fresh();
     let isPresent = cache.get(key) !== undefined;
     for (let tries = 1; ; tries++) {
       try {
         if (isPresent) return await this.#change(definition, key, { method: 'patch', message }, options);
-        if (options.whyNoCreation) throw options.whyNoCreation;
+        if (options.creationError) throw options.creationError;
         const { object, ...write } = buildCreateFromApply(message, definition);
         return await this.create(definition.type, object, { budgetMs: options.budgetMs, ...write });
       } catch (error) {
@@ -240,17 +240,17 @@ export class ActorResourceClient extends ResourceClient {
     const definition = this.#kind(type);
     const matchingPlugins = options.isExpiry ? undefined : this.#pluginsFor(definition, 'DELETE', '');
     if (!matchingPlugins) return this.#asks.write(type, key, removal.method, removal.message, options);
-    const write = this.#factsOf(definition, key, 'DELETE', '', removal.message);
+    const write = this.#attributesOf(definition, key, 'DELETE', '', removal.message);
     return this.#pipeline(options).remove({ ...write, isUnnamed: options.isUnnamed }, matchingPlugins, removal);
   }
 
   async evictWithinBudgets(key: ObjectKey, message: Evict, eviction = evictionOf(key, message)): Promise<Written> {
     const definition = this.#kind('pods');
-    const write = this.#factsOf(definition, key, 'CREATE', 'eviction', message);
+    const write = this.#attributesOf(definition, key, 'CREATE', 'eviction', message);
     const matchingPlugins = this.#pluginsFor(definition, 'CREATE', 'eviction');
     const send = (next: Evict) => this.#asks.write('pods', key, 'evict', next, {});
     if (!matchingPlugins) return send(message);
-    const object = await this.#admitted(write, matchingPlugins, eviction);
+    const object = await this.#admitUnstored(write, matchingPlugins, eviction);
     const readPod = () => this.#asks.readSeen('pods', key);
     return evictPod({ ...write, object }, matchingPlugins, message, { cluster: this.as(CLUSTER), readPod, send });
   }
@@ -260,8 +260,8 @@ export class ActorResourceClient extends ResourceClient {
     const matchingPlugins = message.isAdmitted ? undefined : this.#pluginsFor(definition, 'CREATE', 'binding');
     const write = { ...message, isBrief: true };
     if (!matchingPlugins) return this.#asks.write('pods', key, 'bind', write, options);
-    const facts = this.#factsOf(definition, key, 'CREATE', 'binding');
-    const binding = await this.#admitted(facts, matchingPlugins, bindingOf(key, message));
+    const facts = this.#attributesOf(definition, key, 'CREATE', 'binding');
+    const binding = await this.#admitUnstored(facts, matchingPlugins, bindingOf(key, message));
     return this.#asks.write('pods', key, 'bind', { ...write, ...bindingMetadata(binding) }, options);
   }
 
@@ -272,11 +272,19 @@ export class ActorResourceClient extends ResourceClient {
   async admit({ definition, key, operation, subresource, object, dryRun }: UnstoredWrite): Promise<KubeObject> {
     const matchingPlugins = this.#pluginsFor(definition, operation, subresource);
     if (!matchingPlugins) return object;
-    return this.#admitted(this.#factsOf(definition, key, operation, subresource, { dryRun }), matchingPlugins, object);
+    return this.#admitUnstored(
+      this.#attributesOf(definition, key, operation, subresource, { dryRun }),
+      matchingPlugins,
+      object,
+    );
   }
 
   /** Runs the mutating and validating stages for an object that is not stored itself. */
-  async #admitted(write: WriteAttributes, matchingPlugins: MatchingPlugins, sent: KubeObject): Promise<KubeObject> {
+  async #admitUnstored(
+    write: WriteAttributes,
+    matchingPlugins: MatchingPlugins,
+    sent: KubeObject,
+  ): Promise<KubeObject> {
     const object = (await runMutatingStage(matchingPlugins, { ...write, object: sent })) ?? sent;
     await runValidatingStage(matchingPlugins, { ...write, object });
     return object;
@@ -323,8 +331,8 @@ export class ActorResourceClient extends ResourceClient {
   ): Promise<Written | undefined> {
     const cached = this.#cacheOf(type)?.get(key)?.object;
     const read = async () => (await this.read(type, key))?.object;
-    const about = aboutKey(this.#kind(type), key);
-    return changeWithRetry({ cached, read, about, uid }, change, send);
+    const subject = aboutKey(this.#kind(type), key);
+    return changeWithRetry({ cached, read, subject, uid }, change, send);
   }
 
   /** Whether the namespace may be auto-provisioned. A late write by a controller must not recreate a deleted one. */
@@ -337,10 +345,10 @@ export class ActorResourceClient extends ResourceClient {
     operation: WriteAttributes['operation'],
     subresource: string,
   ): MatchingPlugins | undefined {
-    return this.#admission.lookersAt(definition, operation, subresource);
+    return this.#admission.pluginsFor(definition, operation, subresource);
   }
 
-  #factsOf(
+  #attributesOf(
     definition: KindDefinition,
     key: ObjectKey,
     operation: WriteAttributes['operation'],
@@ -350,7 +358,7 @@ export class ActorResourceClient extends ResourceClient {
     const { originator } = this;
     const { dryRun = false } = options;
     const { warnings = [] } = originator;
-    const id = this.parts.random.uuid();
+    const id = this.deps.random.uuid();
     return { id, definition, key, operation, subresource, originator, dryRun, options, warnings };
   }
 
@@ -358,7 +366,7 @@ export class ActorResourceClient extends ResourceClient {
   #pipeline({ askId, budgetMs }: AskOptions): WritePipeline {
     let id = askId;
     return new WritePipeline({
-      rules: this.parts.rules,
+      rules: this.deps.rules,
       cluster: () => this.as(CLUSTER),
       current: async (type, key, isFresh) =>
         (isFresh ? undefined : this.#cacheOf(type)?.get(key)) ?? this.#asks.readSeen(type, key),
@@ -371,12 +379,12 @@ export class ActorResourceClient extends ResourceClient {
   }
 
   #cacheOf(type: string): ResourceCache | undefined {
-    const { version, caches } = this.parts;
+    const { version, caches } = this.deps;
     return version?.definition.type === type ? version.cache : caches.loaded(type);
   }
 
   #kind(type: string): KindDefinition {
-    const { version, kindByType } = this.parts;
+    const { version, kindByType } = this.deps;
     const definition = version?.definition.type === type ? version.definition : kindByType(type);
     if (!definition) throw new UnservedTypeError(type);
     return definition;

@@ -51,15 +51,15 @@ export interface AdmissionPlugin {
   /** Restricts the plugin to some originators, at no cost to the others. By default it applies to all. */
   isFor?(originator: Originator): boolean;
   /** Whether the plugin handles this kind of write. The result is cached until `onChange` fires. */
-  looksAt(write: WriteKind): boolean;
-  /** Calls `listener` whenever the result of `looksAt` may have changed. */
+  handles(write: WriteKind): boolean;
+  /** Calls `listener` whenever the result of `handles` may have changed. */
   onChange?(listener: () => void): void;
 
   /**
    * True for webhooks and policies. They see objects with managedFields, and a mutation by them causes a second round
    * of all mutating plugins.
    */
-  readonly isForeign?: boolean;
+  readonly isExternal?: boolean;
   /**
    * The mutating stage. Returns the mutated object, or undefined for no change. `object` is defaulted but not
    * validated. On CREATE it is not shared yet, so it may be modified in place, which is cheaper. Throws a StatusError
@@ -73,7 +73,7 @@ export interface AdmissionPlugin {
    * to check or reserve for this object. If all plugins do, the client skips computing the stored form, which saves a
    * fifth of the cost.
    */
-  letsPass?(request: AdmissionRequest): boolean;
+  canSkip?(request: AdmissionRequest): boolean;
   /** The validating stage. `object` is validated and is what will be stored. Throws a StatusError to deny. */
   check?(request: AdmissionRequest): void | Promise<void>;
   /** After all checks, reserves what the write uses of a shared resource, such as a quota. */
@@ -86,12 +86,12 @@ export interface AdmissionPlugin {
  */
 export interface Hold {
   /** Returns any allocation that must be sent with the write. Throws a StatusError to deny the write. */
-  take(): Promise<Allocation | undefined>;
+  acquire(): Promise<Allocation | undefined>;
   /**
-   * Set by `take` if the object's current state made a reservation unnecessary. The write must then be conditional on
+   * Set by `acquire` if the object's current state made a reservation unnecessary. The write must then be conditional on
    * the object's resourceVersion.
    */
-  readonly restsOnVersion?: boolean;
+  readonly dependsOnVersion?: boolean;
   /** Releases what the write did not use. `written` is undefined if nothing was written. Never throws. */
   settle(written: Written | undefined): Promise<void>;
 }

@@ -14,7 +14,7 @@ export interface MatchingPlugins {
   readonly check: readonly AdmissionPlugin[];
   readonly reserve: readonly AdmissionPlugin[];
   /** Whether they include webhooks or policies. */
-  readonly hasForeign: boolean;
+  readonly hasExternal: boolean;
 }
 
 export class Admission {
@@ -24,30 +24,30 @@ export class Admission {
   /** The variants for particular originators, keyed by the names of the additional plugins. */
   readonly #others = new Map<string, Admission>();
 
-  /** `plugIns` are in execution order. `included` are the originator-specific ones that this instance runs. */
+  /** `plugins` are in execution order. `included` are the originator-specific ones that this instance runs. */
   constructor(
-    private readonly plugIns: readonly AdmissionPlugin[],
+    private readonly plugins: readonly AdmissionPlugin[],
     private readonly included: readonly AdmissionPlugin[] = [],
   ) {
-    this.#originatorSpecific = plugIns.filter((plugin) => plugin.isFor !== undefined);
-    for (const plugin of plugIns) plugin.onChange?.(() => (this.#matching = new WeakMap()));
+    this.#originatorSpecific = plugins.filter((plugin) => plugin.isFor !== undefined);
+    for (const plugin of plugins) plugin.onChange?.(() => (this.#matching = new WeakMap()));
   }
 
   /**
    * Returns the variant that includes the plugins specific to this originator. Usually there are none, so it is `this`.
    */
-  of(originator: Originator): Admission {
+  forOriginator(originator: Originator): Admission {
     const isIncluded = (plugin: AdmissionPlugin) => plugin.isFor!(originator);
     if (!this.#originatorSpecific.some(isIncluded)) return this;
     const included = this.#originatorSpecific.filter(isIncluded);
     const names = included.map(({ name }) => name).join();
-    const other = this.#others.get(names) ?? new Admission(this.plugIns, included);
+    const other = this.#others.get(names) ?? new Admission(this.plugins, included);
     this.#others.set(names, other);
     return other;
   }
 
   /** Returns undefined if no plugin matches. */
-  lookersAt(definition: KindDefinition, operation: Operation, subresource: string): MatchingPlugins | undefined {
+  pluginsFor(definition: KindDefinition, operation: Operation, subresource: string): MatchingPlugins | undefined {
     let ofKind = this.#matching.get(definition);
     if (!ofKind) this.#matching.set(definition, (ofKind = new Map()));
     const write = subresource === '' ? operation : `${operation}/${subresource}`;
@@ -56,9 +56,9 @@ export class Admission {
   }
 
   #find(definition: KindDefinition, operation: Operation, subresource: string): MatchingPlugins | undefined {
-    const looking = this.plugIns.filter(
+    const looking = this.plugins.filter(
       (plugin) =>
-        (!plugin.isFor || this.included.includes(plugin)) && plugin.looksAt({ definition, operation, subresource }),
+        (!plugin.isFor || this.included.includes(plugin)) && plugin.handles({ definition, operation, subresource }),
     );
     if (looking.length === 0) return undefined;
     return {
@@ -66,7 +66,7 @@ export class Admission {
       complete: looking.filter((plugin) => plugin.complete !== undefined),
       check: looking.filter((plugin) => plugin.check !== undefined),
       reserve: looking.filter((plugin) => plugin.reserve !== undefined),
-      hasForeign: looking.some(({ isForeign }) => isForeign),
+      hasExternal: looking.some(({ isExternal }) => isExternal),
     };
   }
 }
@@ -77,7 +77,7 @@ export const hasOnlyMutatingPlugins = ({ complete, check, reserve }: MatchingPlu
 
 /** Drops the `check` and `reserve` plugins that have nothing to do for this object. */
 export function dropSkippablePlugins(matchingPlugins: MatchingPlugins, request: AdmissionRequest): MatchingPlugins {
-  const isConcerned = (plugin: AdmissionPlugin) => !plugin.letsPass?.(request);
+  const isConcerned = (plugin: AdmissionPlugin) => !plugin.canSkip?.(request);
   return {
     ...matchingPlugins,
     check: matchingPlugins.check.filter(isConcerned),
@@ -91,7 +91,7 @@ interface Progress {
   /** Has the object as mutated so far. */
   readonly request: AdmissionRequest;
   readonly round: 1 | 2;
-  readonly isAgain: boolean;
+  readonly needsReinvocation: boolean;
 }
 
 /**
@@ -99,7 +99,7 @@ interface Progress {
  * plugins run a second time. Stays synchronous until a plugin returns a promise. Throws what plugins throw.
  */
 export function runMutatingStage({ change }: MatchingPlugins, request: AdmissionRequest): Answer | Promise<Answer> {
-  return mutateFrom(0, change, { request, round: 1, isAgain: false });
+  return mutateFrom(0, change, { request, round: 1, needsReinvocation: false });
 }
 
 function mutateFrom(first: number, plugins: readonly AdmissionPlugin[], before: Progress): Answer | Promise<Answer> {
@@ -112,14 +112,16 @@ function mutateFrom(first: number, plugins: readonly AdmissionPlugin[], before: 
       return answer.then((object) => mutateFrom(i + 1, plugins, advance(soFar, plugin, object)));
     progress = advance(soFar, plugin, answer);
   }
-  const { request, round, isAgain } = progress;
-  return isAgain && round === 1 ? mutateFrom(0, plugins, { request, round: 2, isAgain: false }) : request.object;
+  const { request, round, needsReinvocation } = progress;
+  return needsReinvocation && round === 1
+    ? mutateFrom(0, plugins, { request, round: 2, needsReinvocation: false })
+    : request.object;
 }
 
-function advance(progress: Progress, { isForeign = false }: AdmissionPlugin, object: Answer): Progress {
-  const { request, round, isAgain } = progress;
+function advance(progress: Progress, { isExternal = false }: AdmissionPlugin, object: Answer): Progress {
+  const { request, round, needsReinvocation } = progress;
   if (object === undefined || object === request.object) return progress;
-  return { request: { ...request, object }, round, isAgain: isAgain || isForeign };
+  return { request: { ...request, object }, round, needsReinvocation: needsReinvocation || isExternal };
 }
 
 /** Runs the validating stage. Throws what plugins throw. */

@@ -64,7 +64,7 @@ export class BatchingEventRecorder {
     if (this.#stopped) return;
     const { involved, component } = event;
     const source = `${component}|${involved.uid}`;
-    if (!this.#allowed(source)) return void this.#dropped++;
+    if (!this.#isAllowed(source)) return void this.#dropped++;
     const key = `${source}|${involved.fieldPath ?? ''}|${event.type}|${event.reason}|${event.message}`;
     const known = this.#events.get(key);
     if (known) this.#repeat(key, known);
@@ -134,9 +134,9 @@ export class BatchingEventRecorder {
 
   /** Writes one batch at a time. A slower batch causes a longer pause, so that pods take priority in a busy cluster. */
   async #tick(): Promise<void> {
-    const begunMs = this.clock.monotonic();
+    const startedMs = this.clock.monotonic();
     await Promise.all(this.#queue.splice(0, limits.writtenPerTick).map((known) => this.#write(known)));
-    const restMs = limits.restPerMs * (this.clock.monotonic() - begunMs);
+    const restMs = limits.restPerMs * (this.clock.monotonic() - startedMs);
     this.#timer = undefined;
     if (this.#queue.length === 0 || this.#stopped) return;
     const pauseMs = Math.min(limits.restMaxMs, Math.max(limits.tickMs, restMs));
@@ -161,7 +161,7 @@ export class BatchingEventRecorder {
     }
   }
 
-  #allowed(source: string): boolean {
+  #isAllowed(source: string): boolean {
     const nowMs = this.clock.monotonic();
     const allowance = this.#buckets.get(source) ?? { left: limits.burstPerObject, atMs: nowMs };
     const left = Math.min(limits.burstPerObject, allowance.left + (nowMs - allowance.atMs) / limits.refillMs);

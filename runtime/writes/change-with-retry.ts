@@ -9,7 +9,7 @@ export interface ChangedObject {
   readonly cached: KubeObject | undefined;
   /** A fenced read. */
   readonly read: () => Promise<KubeObject | undefined>;
-  readonly about: ErrorSubject;
+  readonly subject: ErrorSubject;
   readonly uid: string;
 }
 
@@ -18,13 +18,13 @@ export interface ChangedObject {
  * deleted or recreated.
  */
 export async function changeWithRetry<T extends KubeObject>(
-  { cached, read, about, uid }: ChangedObject,
+  { cached, read, subject, uid }: ChangedObject,
   change: (object: T) => T | undefined,
   send: (object: T) => Promise<Written>,
 ): Promise<Written | undefined> {
   let object = cached ?? (await read());
   for (let tries = 1; ; tries++) {
-    if (object?.metadata.uid !== uid) throw new NotFoundError(about);
+    if (object?.metadata.uid !== uid) throw new NotFoundError(subject);
     const next = change(object as T);
     if (next === undefined || next === object) return undefined;
     try {

@@ -17,7 +17,7 @@ export interface ClientDependencies {
   readonly random: Random;
   readonly kindByType: (type: string) => KindDefinition | undefined;
   /** Whether asks may be retransmitted. False on a lossless bus, where they need no ID. */
-  readonly repeats: boolean;
+  readonly mayRetransmit: boolean;
   readonly admission: Admission;
   readonly guards: CreationGuards;
   /** Set if objects of one type are read and written in a version other than the storage version. */

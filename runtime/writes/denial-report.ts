@@ -24,7 +24,7 @@ export class DenialReport {
     this.#since = clock.now();
   }
 
-  note(refused: Denial): void {
+  record(refused: Denial): void {
     const key = JSON.stringify([refused.who, refused.what, refused.why]);
     const row = this.#rows.get(key);
     if (row) {

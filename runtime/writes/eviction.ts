@@ -30,16 +30,16 @@ export async function evictPod(
     const pod = await readPod();
     if (!pod) throw new NotFoundError({ group: '', resource: 'pods', name });
     const holds: Hold[] = reserve.map((plugin) => plugin.reserve!({ ...request, oldObject: pod.object }, cluster));
-    const restsOnVersion = () => holds.some((hold) => hold.restsOnVersion);
+    const dependsOnVersion = () => holds.some((hold) => hold.dependsOnVersion);
     try {
       return await withHolds(async (taken) => {
-        for (const hold of holds) await taken.take(hold);
-        return taken.send(() => send(restsOnVersion() ? withSeenVersion(message, pod) : message));
+        for (const hold of holds) await taken.acquire(hold);
+        return taken.send(() => send(dependsOnVersion() ? withSeenVersion(message, pod) : message));
       });
     } catch (error) {
       // Retry, because the pod may have started running and would then count against its budget.
       const isOver = message.preconditions.resourceVersion || tries === limits.triesMax;
-      if (!restsOnVersion() || !isConflict(error) || isOver) throw error;
+      if (!dependsOnVersion() || !isConflict(error) || isOver) throw error;
     }
   }
 }

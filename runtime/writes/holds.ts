@@ -14,9 +14,9 @@ export class Holds {
   readonly #taken: Hold[] = [];
   #isSent = false;
 
-  async take(hold: Hold): Promise<Allocation | undefined> {
+  async acquire(hold: Hold): Promise<Allocation | undefined> {
     this.#taken.push(hold); // Registered first, so that a partly taken hold is released after a failure.
-    return hold.take();
+    return hold.acquire();
   }
 
   async send(write: () => Promise<Written>): Promise<Written> {

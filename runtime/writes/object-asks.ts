@@ -19,14 +19,14 @@ interface ObjectAsksDependencies {
   readonly directory: Asks;
   readonly random: Random;
   /** Whether asks may be retransmitted. False on a lossless bus, where they need no ID. */
-  readonly repeats: boolean;
+  readonly mayRetransmit: boolean;
 }
 
 const UNWRITTEN: readonly WriteResult[] = ['dry-run', 'unchanged', 'unsettled'];
 
 export class ObjectAsks {
   constructor(
-    private readonly parts: ObjectAsksDependencies,
+    private readonly deps: ObjectAsksDependencies,
     private readonly from: Originator['class'],
     private readonly seen?: RevisionsSeen,
   ) {}
@@ -40,16 +40,16 @@ export class ObjectAsks {
   ): Promise<Written> {
     const { from } = this;
     const ask = { type, name, method, message, from, ...this.#idOf(options) };
-    const answer = (await this.parts.directory.ask(ask)) as Written;
+    const answer = (await this.deps.directory.ask(ask)) as Written;
     const written =
       answer.stored instanceof StoredObject ? answer : { ...answer, stored: StoredObject.revive(answer.stored) };
-    if (this.seen && !UNWRITTEN.includes(written.result)) this.#note(this.seen, type, written);
+    if (this.seen && !UNWRITTEN.includes(written.result)) this.#recordRevision(this.seen, type, written);
     return written;
   }
 
   async read(type: string, name: ObjectKey, options: AskOptions = {}): Promise<StoredObject | undefined> {
     const ask = { type, name, method: 'read', message: {}, from: this.from, ...this.#idOf(options) };
-    const stored = (await this.parts.directory.ask(ask)) as StoredObject | null | undefined;
+    const stored = (await this.deps.directory.ask(ask)) as StoredObject | null | undefined;
     return stored ? StoredObject.revive(stored) : undefined;
   }
 
@@ -60,14 +60,14 @@ export class ObjectAsks {
     return { uid: object.metadata.uid, object, bytes, resourceVersion };
   }
 
-  #note(seen: RevisionsSeen, type: string, written: Written): void {
+  #recordRevision(seen: RevisionsSeen, type: string, written: Written): void {
     const version = decodeResourceVersion(written.stored.resourceVersion);
     const known = seen.get(type);
     if (version && (!known || isNewer(version, known))) seen.set(type, version);
   }
 
   #idOf({ askId, budgetMs }: AskOptions): { id?: string; budgetMs?: number } {
-    return { id: askId ?? (this.parts.repeats ? this.parts.random.uuid() : undefined), budgetMs };
+    return { id: askId ?? (this.deps.mayRetransmit ? this.deps.random.uuid() : undefined), budgetMs };
   }
 }
 

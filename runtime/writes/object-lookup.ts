@@ -19,7 +19,7 @@ export class ObjectLookup {
   }
 
   /** Like `find`, but waits up to `waitMs` for an object that a controller is about to create. */
-  findSoon(type: string, key: ObjectKey, clock: Clock, waitMs: number): ReturnType<ObjectLookup['find']> {
+  findOrWait(type: string, key: ObjectKey, clock: Clock, waitMs: number): ReturnType<ObjectLookup['find']> {
     return this.caches.loaded(type)?.get(key) ?? this.#awaitObject(type, key, clock, waitMs);
   }
 

@@ -36,7 +36,7 @@ export interface AskOptions {
   /** The deletion is part of a deletecollection, so plugins see a request without a name. */
   readonly isUnnamed?: boolean;
   /** If set, an update or apply of a missing object throws this error instead of creating it. */
-  readonly whyNoCreation?: StatusError | undefined;
+  readonly creationError?: StatusError | undefined;
 }
 
 /** A request that passes admission but is not stored, such as a stream, a TokenRequest or a review. */

@@ -51,7 +51,7 @@ export type WriteAttributes = Pick<
 
 /** All methods throw StatusError. */
 export class WritePipeline {
-  constructor(private readonly parts: PipelineDependencies) {}
+  constructor(private readonly deps: PipelineDependencies) {}
 
   /** The object must be named and must have passed the mutating stage. */
   create(write: WriteAttributes, matchingPlugins: MatchingPlugins, message: Create): Promise<Written> {
@@ -87,14 +87,14 @@ export class WritePipeline {
   /** Retries after a 4xx error if the object has changed, because the error may not apply to the new version. */
   async #seen(write: WriteAttributes, attempt: (current: ObjectVersion) => Promise<Written>): Promise<Written> {
     const { definition, key } = write;
-    let current = await this.parts.current(definition.type, key, false);
+    let current = await this.deps.current(definition.type, key, false);
     for (let tries = 1; ; tries++) {
       try {
         if (!current) throw new NotFoundError(aboutKey(definition, key));
         return await attempt(current);
       } catch (error) {
         if (!(error instanceof StatusError) || error.code >= 500 || tries >= limits.conflictTriesMax) throw error;
-        const newest = await this.parts.current(definition.type, key, true);
+        const newest = await this.deps.current(definition.type, key, true);
         if (newest?.resourceVersion === current?.resourceVersion) throw error;
         current = newest;
       }
@@ -108,7 +108,7 @@ export class WritePipeline {
     change: Change,
     current: ObjectVersion,
   ): Promise<Change> {
-    const draft = await previewChange(this.parts.rules, change, { ...write, current }, true);
+    const draft = await previewChange(this.deps.rules, change, { ...write, current }, true);
     const object = objectForPlugins(write, matchingPlugins, draft, current);
     const admitted = await runMutatingStage(matchingPlugins, {
       ...write,
@@ -135,7 +135,7 @@ export class WritePipeline {
     return withHolds(async (holds) => {
       const oldObject = current && objectForPlugins(write, matchingPlugins, current, current);
       const outcomeOf = async (next: Change): Promise<AdmissionRequest> => {
-        const outcome = await previewChange(this.parts.rules, withCopiedObject(next), { ...write, current });
+        const outcome = await previewChange(this.deps.rules, withCopiedObject(next), { ...write, current });
         return { ...write, object: objectForPlugins(write, matchingPlugins, outcome, current), oldObject };
       };
       let request = await outcomeOf(whole);
@@ -157,21 +157,17 @@ export class WritePipeline {
   ): Promise<Allocation | undefined> {
     let settled: Allocation | undefined;
     for (const plugin of complete)
-      settled = (await holds.take(plugin.complete!(request, this.parts.cluster()))) ?? settled;
+      settled = (await holds.acquire(plugin.complete!(request, this.deps.cluster()))) ?? settled;
     return settled;
   }
 
   async #reserve(holds: Holds, { reserve }: MatchingPlugins, request: AdmissionRequest): Promise<void> {
-    for (const plugin of reserve) await holds.take(plugin.reserve!(request, this.parts.cluster()));
+    for (const plugin of reserve) await holds.acquire(plugin.reserve!(request, this.deps.cluster()));
   }
 
   async #send(write: WriteAttributes, sent: Change | Removal, current: ObjectVersion | undefined): Promise<Written> {
     const { definition, key } = write;
-    const written = await this.parts.send(
-      definition.type,
-      key,
-      current ? withVersionPrecondition(sent, current) : sent,
-    );
+    const written = await this.deps.send(definition.type, key, current ? withVersionPrecondition(sent, current) : sent);
     // The actor has a newer state, which needs a different allocation.
     if (written.result === 'unsettled') throw new ConflictError(aboutKey(definition, key));
     return written;
@@ -179,8 +175,8 @@ export class WritePipeline {
 }
 
 /** Only webhooks and policies need managedFields, so other writes do not pay for parsing them. */
-const showsManagers = ({ subresource }: WriteAttributes, { hasForeign }: MatchingPlugins): boolean =>
-  hasForeign && subresource !== 'scale';
+const showsManagers = ({ subresource }: WriteAttributes, { hasExternal }: MatchingPlugins): boolean =>
+  hasExternal && subresource !== 'scale';
 
 /**
  * Returns an object as plugins see it, which for `scale` is a Scale. If `managers` is absent, those of `stored` are

@@ -17,7 +17,7 @@ export function checkJunctions({ anyOf, oneOf, allOf, not }: Junctions, report: 
   if (oneOf.length > 0) checkOneOf(oneOf, report, check);
   if (allOf.length > 0) checkAllOf(allOf, report, check);
   if (not && branchOf(not, report, check).isValid) {
-    report.general((name) => `${quoted(name)} must not validate the schema (not)`);
+    report.addGeneral((name) => `${quoted(name)} must not validate the schema (not)`);
   }
 }
 
@@ -38,7 +38,7 @@ function checkAnyOf(nodes: readonly SchemaNode[], report: ValidationReport, chec
     if (branch.isValid) return report.merge(branch);
     failed.push(branch);
   }
-  report.general((name) => `${quoted(name)} must validate at least one schema (anyOf)`);
+  report.addGeneral((name) => `${quoted(name)} must validate at least one schema (anyOf)`);
   report.merge(bestOf(failed));
 }
 
@@ -47,7 +47,7 @@ function checkOneOf(nodes: readonly SchemaNode[], report: ValidationReport, chec
   const valid = branches.filter((branch) => branch.isValid);
   if (valid.length === 1) return report.merge(valid[0]!);
   const found = valid.length === 0 ? 'Found none valid' : `Found ${valid.length} valid alternatives`;
-  report.general((name) => `${quoted(name)} must validate one and only one schema (oneOf). ${found}`);
+  report.addGeneral((name) => `${quoted(name)} must validate one and only one schema (oneOf). ${found}`);
   if (valid.length === 0) report.merge(bestOf(branches));
 }
 
@@ -56,5 +56,5 @@ function checkAllOf(nodes: readonly SchemaNode[], report: ValidationReport, chec
   for (const branch of branches) report.merge(branch);
   if (branches.every((branch) => branch.isValid)) return;
   const none = branches.some((branch) => branch.isValid) ? '' : '. None validated';
-  report.general((name) => `${quoted(name)} must validate all the schemas (allOf)${none}`);
+  report.addGeneral((name) => `${quoted(name)} must validate all the schemas (allOf)${none}`);
 }

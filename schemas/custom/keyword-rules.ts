@@ -15,7 +15,7 @@ interface SchemaContext {
   /** Whether the schema describes resource metadata or something inside it. */
   readonly isMeta: boolean;
   /** Why a default is forbidden here, if it is. */
-  readonly whyNoDefault?: string;
+  readonly defaultForbiddenReason?: string;
 }
 
 /** `root` is true for the schema of the whole object. */
@@ -45,11 +45,15 @@ function checkSchema(errors: Errors, schema: RawSchema, context: SchemaContext, 
   checkListAndMapTypes(errors, schema, path);
 }
 
-function checkStandard(errors: Errors, schema: RawSchema, { path, isMeta, whyNoDefault }: SchemaContext): void {
+function checkStandard(
+  errors: Errors,
+  schema: RawSchema,
+  { path, isMeta, defaultForbiddenReason }: SchemaContext,
+): void {
   const { type = '' } = schema;
   if (type !== '' && !TYPES.includes(type)) errors.push(notSupported(path.child('type'), type, TYPES));
-  if (schema.default !== undefined && whyNoDefault) {
-    errors.push(forbidden(path.child('default'), `must not be set ${whyNoDefault}`));
+  if (schema.default !== undefined && defaultForbiddenReason) {
+    errors.push(forbidden(path.child('default'), `must not be set ${defaultForbiddenReason}`));
   }
   for (const keyword of UNSUPPORTED) {
     if (isPresent(schema[keyword])) errors.push(forbidden(path.child(keyword), `${keyword} is not supported`));
@@ -76,16 +80,16 @@ function checkAdditional(errors: Errors, schema: RawSchema, context: SchemaConte
     errors.push(forbidden(path, 'additionalProperties and properties are mutual exclusive'));
   }
   if (typeof additional !== 'object') return;
-  const whyNoDefault = 'inside additionalProperties applying to object metadata';
-  checkSchema(errors, additional, { ...context, path, ...(context.isMeta ? { whyNoDefault } : {}) });
+  const defaultForbiddenReason = 'inside additionalProperties applying to object metadata';
+  checkSchema(errors, additional, { ...context, path, ...(context.isMeta ? { defaultForbiddenReason } : {}) });
 }
 
 function checkProperties(errors: Errors, schema: RawSchema, context: SchemaContext, isRoot: boolean): void {
   for (const [name, property] of Object.entries(schema.properties ?? {})) {
     const path = context.path.child('properties').key(name);
     const isMeta = (isRoot || schema['x-kubernetes-embedded-resource'] === true) && META.includes(name);
-    const whyNoDefault = isMeta && isRoot ? `in top-level ${name}` : context.whyNoDefault;
+    const defaultForbiddenReason = isMeta && isRoot ? `in top-level ${name}` : context.defaultForbiddenReason;
     const inner = { path, isMeta: context.isMeta || isMeta };
-    checkSchema(errors, property, whyNoDefault ? { ...inner, whyNoDefault } : inner);
+    checkSchema(errors, property, defaultForbiddenReason ? { ...inner, defaultForbiddenReason } : inner);
   }
 }

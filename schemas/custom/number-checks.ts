@@ -58,7 +58,7 @@ export type NumberKeywords = Pick<
 function checkRange(what: string, value: number, type: NumberType, report: ValidationReport): boolean {
   if (fits(value, type)) return true;
   const form = type.format ? `with format ${type.format}` : '(default format)';
-  report.general((name) => `${what} value must be of type ${type.typeText} ${form} in ${name}`);
+  report.addGeneral((name) => `${what} value must be of type ${type.typeText} ${form} in ${name}`);
   return false;
 }
 

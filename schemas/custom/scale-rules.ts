@@ -26,24 +26,29 @@ export function scaleStatusErrors(object: KubeObject, paths: ScalePaths): FieldE
   const errors = replicasErrors(object, statusReplicasPath);
   if (labelSelectorPath === '') return errors;
   const selector = valueAt(object, labelSelectorPath, TEXT, 'string');
-  return 'why' in selector ? [...errors, invalid(labelSelectorPath, '', selector.why)] : errors;
+  return 'reason' in selector ? [...errors, invalid(labelSelectorPath, '', selector.reason)] : errors;
 }
 
 function replicasErrors(object: KubeObject, path: string): FieldError[] {
   const found = valueAt(object, path, WHOLE, 'int64');
-  if ('why' in found) return [invalid(path, 0, found.why)];
+  if ('reason' in found) return [invalid(path, 0, found.reason)];
   const replicas = Number(found.value ?? 0);
   if (replicas < 0) return [invalid(path, replicas, 'should be a non-negative integer')];
   return replicas > REPLICAS_MAX ? [invalid(path, replicas, `should be less than or equal to ${REPLICAS_MAX}`)] : [];
 }
 
 /** A missing field is not an error. */
-function valueAt(object: KubeObject, path: string, kind: number, goType: string): { value: unknown } | { why: string } {
+function valueAt(
+  object: KubeObject,
+  path: string,
+  kind: number,
+  goType: string,
+): { value: unknown } | { reason: string } {
   let value: unknown = object;
   const steps = path.replace(/^\./, '').split('.');
   const wrong = (depth: number, wanted: string) => {
     const at = steps.slice(0, depth).join('.');
-    return { why: `.${at} accessor error: ${goText(value)} is of the type ${goTypeOf(value)}, expected ${wanted}` };
+    return { reason: `.${at} accessor error: ${goText(value)} is of the type ${goTypeOf(value)}, expected ${wanted}` };
   };
   for (const [depth, step] of steps.entries()) {
     if (value === null) return { value: undefined };

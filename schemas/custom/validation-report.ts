@@ -99,7 +99,7 @@ export class ValidationReport {
   }
 
   /** For errors that Kubernetes reports without a field. */
-  general(textOf: (name: string) => string): void {
+  addGeneral(textOf: (name: string) => string): void {
     this.#add(({ name, prefix }) => {
       const text = textOf(name);
       return [text, invalid(prefix || NO_FIELD, '', text)];

@@ -32,14 +32,14 @@ export function checksOf(schema: JsonSchema, format: string): ValueChecks | unde
 }
 
 export class ValueChecks {
-  readonly #isRight: FormatRule | undefined;
+  readonly #formatRule: FormatRule | undefined;
   #pattern: Pattern | undefined;
 
   constructor(
     readonly keywords: Keywords,
     private readonly format: string,
   ) {
-    this.#isRight = formatRuleOf(format);
+    this.#formatRule = formatRuleOf(format);
   }
 
   /** Kubernetes reports the first violation of length or pattern, and additionally the format. */
@@ -52,9 +52,9 @@ export class ValueChecks {
       this.#pattern ??= Pattern.of(pattern);
       if (!this.#pattern.test(text)) report.invalid(text, `should match '${pattern}'`);
     }
-    if (!this.#isRight) return;
+    if (!this.#formatRule) return;
     report.matches++;
-    if (!this.#isRight(text)) report.wrongType(this.format, text);
+    if (!this.#formatRule(text)) report.wrongType(this.format, text);
   }
 
   list(list: readonly unknown[], report: ValidationReport): void {

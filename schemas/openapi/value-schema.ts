@@ -82,10 +82,10 @@ class FieldValues implements ValueSchema {
 
   /** The schema of the field's object, or of the values in its list or map. */
   get #values(): ValueSchema {
-    return (this.#inner ??= this.#made());
+    return (this.#inner ??= this.#createSchema());
   }
 
-  #made(): ValueSchema {
+  #createSchema(): ValueSchema {
     const { ref, shape, type = 'any' } = this.field;
     const single = ref ? valueSchemaOf(ref) : atomic(scalars[type]);
     return shape === 'mapOfLists' ? atomic('list', single) : single;

@@ -18,7 +18,7 @@ export interface AccessControls extends TokenSources, Audit {
   readonly proxies?: TrustedProxies | undefined;
   /** Builds the authorizer chain, given the built-in RBAC and Node authorizers. */
   readonly authorizers?: ((roles: Authorizer, nodes: Authorizer) => Authorizer) | undefined;
-  readonly plugInChoice?: PluginSelection | undefined;
+  readonly pluginSelection?: PluginSelection | undefined;
   readonly tokenRules?: TokenRules | undefined;
 }
 
@@ -26,7 +26,7 @@ export interface AccessControls extends TokenSources, Audit {
 export async function loadAccessControls(flags: AccessFlags, context: ProcessContext): Promise<AccessControls> {
   const { authorizationConfig, requestheaderClientCaFile } = flags;
   return {
-    plugInChoice: await loadPluginSelection(flags),
+    pluginSelection: await loadPluginSelection(flags),
     tokenRules: await loadTokenRules(flags),
     ...(await loadAudit(flags, context)),
     ...(hasTokenSources(flags)

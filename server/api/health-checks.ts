@@ -42,9 +42,7 @@ export function embeddedChecks(caches: ResourceCaches, store: SnapshotStore): re
 
 /** Named as in Kubernetes. A readiness check only: a restart would not help, since startup needs the KMS too. */
 function keyChecks(store: SnapshotStore): readonly HealthCheck[] {
-  return store.keyTrouble
-    ? [{ name: 'kms-providers', endpoints: ['readyz'], failure: () => store.keyTrouble?.() }]
-    : [];
+  return store.kmsError ? [{ name: 'kms-providers', endpoints: ['readyz'], failure: () => store.kmsError?.() }] : [];
 }
 
 /** A reply from Redis is not enough, because it may have lost the cluster's data. */
@@ -59,5 +57,5 @@ async function checkHostRunning(store: RedisStore): Promise<string | undefined> 
   if (!store.connected) return undefined; // Reported by the `etcd` check.
   const slots = Array.from({ length: slotsOf(TYPE) }, (_, slot) => slot);
   const owners = await Promise.all(slots.map((slot) => store.owner(TYPE, slot)));
-  return owners.some(({ token, leaseEnded }) => token && !leaseEnded) ? undefined : 'no host is running';
+  return owners.some(({ token, leaseExpired }) => token && !leaseExpired) ? undefined : 'no host is running';
 }

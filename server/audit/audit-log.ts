@@ -12,10 +12,10 @@ const MEGABYTE = 1024 * 1024;
 /** Throws if the file is not writable. */
 export async function openAuditLog(
   flags: AuditFlags,
-  { clock, random, dataFolder, cleanups }: ProcessContext,
+  { clock, random, dataDirectory, cleanups }: ProcessContext,
   losses: AuditLosses,
 ): Promise<AuditSink> {
-  const { auditLogPath = path.join(dataFolder, 'audit.log') } = flags;
+  const { auditLogPath = path.join(dataDirectory, 'audit.log') } = flags;
   const { auditLogMaxsize = 100, auditLogMaxbackup = 100, auditLogMaxage = 366 } = flags;
   const limits = { bytesMax: auditLogMaxsize * MEGABYTE, oldFilesMax: auditLogMaxbackup, daysMax: auditLogMaxage };
   const log = new RotatingFile(auditLogPath, limits, {

@@ -11,7 +11,7 @@ export class AuditLosses {
   readonly #lost = new Map<Plugin, number>();
   readonly #lastLoggedMs = new Map<Plugin, number>();
 
-  constructor(private readonly life: Pick<ProcessContext, 'clock' | 'logger'>) {}
+  constructor(private readonly context: Pick<ProcessContext, 'clock' | 'logger'>) {}
 
   /** Returns the callback through which a backend reports dropped events. `place` is the backend's destination. */
   reporterFor(plugin: Plugin, place: string): (events: number, cause: Error) => void {
@@ -19,10 +19,10 @@ export class AuditLosses {
     return (events, { message: error }) => {
       const lost = this.#lost.get(plugin)! + events;
       this.#lost.set(plugin, lost);
-      const now = this.life.clock.monotonic();
+      const now = this.context.clock.monotonic();
       if (now - (this.#lastLoggedMs.get(plugin) ?? Number.NEGATIVE_INFINITY) < LOG_INTERVAL_MS) return;
       this.#lastLoggedMs.set(plugin, now);
-      this.life.logger.error({ place, lost, error }, 'failed to write audit events, dropping them');
+      this.context.logger.error({ place, lost, error }, 'failed to write audit events, dropping them');
     };
   }
 

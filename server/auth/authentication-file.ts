@@ -13,7 +13,7 @@ import { parseDestination, noPodTunnels } from '../webhooks/direct-connection.js
 import { watchConfigFile } from '../process/watch-config-file.js';
 
 /** Discovery documents and key sets are only a few kB. */
-const LIMITS = { timeoutMs: 10_000, answerBytesMax: 1_048_576 };
+const LIMITS = { timeoutMs: 10_000, responseBytesMax: 1_048_576 };
 
 const getJson: GetJson = async (url, ca) => {
   const { status, body } = await httpsCall(noPodTunnels, {

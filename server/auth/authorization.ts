@@ -14,7 +14,7 @@ export interface Authorization {
   /** The Node authorizer, for chains defined by `--authorization-config`. */
   readonly nodes: Authorizer;
   /** Admission plugins that check users' writes. */
-  readonly plugIns: readonly AdmissionPlugin[];
+  readonly plugins: readonly AdmissionPlugin[];
   /** The API is not ready until the default roles exist, because without them only administrators have access. */
   readonly healthCheck: HealthCheck;
   /**
@@ -46,20 +46,20 @@ export async function createAuthorization(mode: AuthorizationMode | undefined): 
   const nodes = new LazyNodeAuthorizer();
   const both = mode === 'RBAC' ? roles : new NodesAndRoles(nodes, roles);
   const authorizer = mode === undefined ? new SwitchableAuthorizer(both) : undefined;
-  const isEnforced = () => authorizer?.areOn ?? true;
+  const isEnforced = () => authorizer?.isEnforcing ?? true;
   const lateRoles = new LazyRoles(authorizer ?? both);
   return {
     authorizer: lateRoles,
     nodes,
-    plugIns: [new EscalationCheck(roles), new SignerCheck(roles), new SwitchGuard(roles)].map((plugin) => ({
+    plugins: [new EscalationCheck(roles), new SignerCheck(roles), new SwitchGuard(roles)].map((plugin) => ({
       name: plugin.name,
-      looksAt: (write) => plugin.looksAt(write),
+      handles: (write) => plugin.handles(write),
       check: (request) => (isEnforced() ? plugin.check(request) : undefined),
     })),
     healthCheck: {
       name: 'poststarthook/rbac/bootstrap-roles',
       endpoints: ['readyz'],
-      failure: () => (lateRoles.areThere ? undefined : 'not finished'),
+      failure: () => (lateRoles.areLoaded ? undefined : 'not finished'),
     },
     get isEnforced() {
       return isEnforced();
@@ -68,7 +68,7 @@ export async function createAuthorization(mode: AuthorizationMode | undefined): 
       nodes.follow(views);
       await Promise.all([roles.follow(views), authorizer?.follow(views, rejections)]);
     },
-    setRolesCreated: (arePresent) => lateRoles.made(arePresent),
+    setRolesCreated: (arePresent) => lateRoles.markCreated(arePresent),
   };
 }
 

@@ -18,9 +18,9 @@ export function podTokens(tokens: ServiceAccountTokens, caches: ResourceCaches):
       const entry = (await caches.of('serviceaccounts')).get(keyOf(namespace, serviceAccount));
       if (!entry) throw new NotFoundError({ group: '', resource: 'serviceaccounts', name: serviceAccount });
       const node = 'nodeName' in rest ? await nodeClaim(rest.nodeName, caches) : undefined;
-      const isLasting = 'secret' in rest;
+      const isLegacy = 'secret' in rest;
       const identity = { name: serviceAccount, uid: entry.uid };
-      return tokens.issue({ namespace, serviceAccount: identity, node, isLasting, ...rest });
+      return tokens.issue({ namespace, serviceAccount: identity, node, isLegacy, ...rest });
     },
   };
 }

@@ -17,7 +17,7 @@ export interface ServedApi extends ServedCluster {
 interface Process {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly cleanups: (() => void)[];
 }
 
@@ -58,7 +58,7 @@ export function followCertificates(
   let current = certificates;
   let periods = periodsOf(current);
   const renew = async () => {
-    const next = await current.renewed();
+    const next = await current.renew();
     if (!isSame(next, current)) await changed(next);
     current = next;
     periods = periodsOf(next);
@@ -84,11 +84,11 @@ export function maintainCertificates(served: ServedApi, process: Process, trigge
     process,
     (next) => {
       server.renewCertificates(tlsOf(next));
-      writeKubeconfig(process.dataFolder, served, next);
+      writeKubeconfig(process.dataDirectory, served, next);
     },
     trigger,
   );
-  return writeKubeconfig(process.dataFolder, served, certificates);
+  return writeKubeconfig(process.dataDirectory, served, certificates);
 }
 
 const isSame = (a: ClusterCertificates, b: ClusterCertificates): boolean =>

@@ -66,7 +66,7 @@ async function createWebhookVerifier(
   const { WebhookTokens } = await import('../../gateway/access/webhook-tokens.js');
   const { createReviewPoster } = await import('../webhooks/webhook-poster.js');
   try {
-    const rules = { version, keptMs: Number(duration.nanos / 1_000_000n) };
+    const rules = { version, cacheTtlMs: Number(duration.nanos / 1_000_000n) };
     return new WebhookTokens(rules, createReviewPoster(file), clock, logger);
   } catch (error) {
     throw new Error(`--authentication-token-webhook-config-file ${file}: ${(error as Error).message}`);

@@ -47,11 +47,11 @@ export interface AllInOne {
 
 /** Throws BusUnusableError, StoreUnusableError, SettingsError or ListenError, after stopping whatever was started. */
 export async function startAllInOne(options: AllInOneOptions, dataDirectory: string): Promise<AllInOne> {
-  const { life, end } = createProcessContext('troupe', dataDirectory);
+  const { context, close } = createProcessContext('troupe', dataDirectory);
   try {
-    return { ...(await startComponents(options, life)), stop: end };
+    return { ...(await startComponents(options, context)), stop: close };
   } catch (error) {
-    await end();
+    await close();
     throw error;
   }
 }
@@ -59,8 +59,8 @@ export async function startAllInOne(options: AllInOneOptions, dataDirectory: str
 async function startComponents(options: AllInOneOptions, context: ProcessContext): Promise<Omit<AllInOne, 'stop'>> {
   const controls = await loadAccessControls(options.access ?? {}, context);
   const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
-  const { plugInChoice, tokenRules, auditedClient } = controls;
-  const hosting = { ...context, plugIns: authorization?.plugIns, plugInChoice, tokenRules, auditedClient };
+  const { pluginSelection, tokenRules, auditedClient } = controls;
+  const hosting = { ...context, plugins: authorization?.plugins, pluginSelection, tokenRules, auditedClient };
   const { scheduler, cluster } = options;
   const serviceRange6 = parseServiceRangeFlag(options.serviceCidr)?.range6;
   const { bus, caches, createGateway, ...hostState } = await startHostProcess(
@@ -75,14 +75,14 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
     context,
   );
   const network = resolveNetworkSwitch(
-    context.dataFolder,
+    context.dataDirectory,
     options.network,
-    knownClusterId(context.dataFolder) === undefined,
+    knownClusterId(context.dataDirectory) === undefined,
   );
-  const clusterId = ensureAgentId(context.dataFolder, options.cluster, context.random);
+  const clusterId = ensureAgentId(context.dataDirectory, options.cluster, context.random);
   const openPort = createKubeletPortOpener(server, context.logger);
   const openPodsApi = authorization?.isEnforced ? createPodsApiOpener(server, context.logger) : undefined;
-  const edge = { host: options.api.host };
+  const ingressProxy = { host: options.api.host };
   const location = {
     clusterId,
     serviceRange: hostState.serviceRange,
@@ -91,7 +91,7 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
     isControlPlane: true,
     network,
     isMultiNode: true,
-    edge,
+    ingressProxy,
   };
   const machine = await startMachine(options.machine, { ...context, bus, ...location });
   context.cleanups.push(() => machine.stop());

@@ -25,6 +25,6 @@ export function createBusErrorReporter(
     logger.warn({}, message);
     if (isReported || !message.startsWith(REFUSED)) return;
     isReported = true;
-    progress.say(`${message}: the NATS user does not belong to ${role} ${name}; check --name`);
+    progress.print(`${message}: the NATS user does not belong to ${role} ${name}; check --name`);
   };
 }

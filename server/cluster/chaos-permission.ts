@@ -17,9 +17,12 @@ export interface ChaosSettings {
  * For hosts: stores the setting unless one exists. Throws SettingsError if `--allow-chaos` is given but the cluster was
  * created without it.
  */
-export async function recordChaos(store: Pick<SnapshotStore, 'keepRecord'>, settings: ChaosSettings): Promise<void> {
+export async function recordChaos(
+  store: Pick<SnapshotStore, 'putRecordIfAbsent'>,
+  settings: ChaosSettings,
+): Promise<void> {
   const bytes = Buffer.from(settings.allowChaos ? allowed : refused);
-  assertAllowed(await store.keepRecord(record, bytes), settings);
+  assertAllowed(await store.putRecordIfAbsent(record, bytes), settings);
 }
 
 /** For gateways, once a host has stored the setting. Throws SettingsError like `recordChaos`. */

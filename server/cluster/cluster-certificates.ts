@@ -60,7 +60,7 @@ const ensureCertificates = (
 
 class MissingCaError extends Error {
   override readonly name = 'NoAuthorityError';
-  readonly mayComeLater = true;
+  readonly isRetryable = true;
 
   constructor() {
     super('no host has created or renewed the cluster certificates yet; start one with `troupe host`');
@@ -81,7 +81,7 @@ export function openServiceAccountTokens(
 /** A view of the records that rejects every write. */
 function readOnlyRecords(records: Pick<RecordStore, 'getRecord'>): RecordStore {
   const refuse = () => Promise.reject(new MissingCaError());
-  return { getRecord: (name) => records.getRecord(name), putRecord: refuse, keepRecord: refuse };
+  return { getRecord: (name) => records.getRecord(name), putRecord: refuse, putRecordIfAbsent: refuse };
 }
 
 /** Keeps the serving certificate in memory instead of in the store, because it names this machine's addresses. */
@@ -94,8 +94,8 @@ function withLocalServingCertificate(records: RecordStore): RecordStore {
       if (isServer(name)) server = bytes;
       else await records.putRecord(name, bytes);
     },
-    async keepRecord(name, bytes) {
-      return isServer(name) ? (server = bytes) : records.keepRecord(name, bytes);
+    async putRecordIfAbsent(name, bytes) {
+      return isServer(name) ? (server = bytes) : records.putRecordIfAbsent(name, bytes);
     },
   };
 }

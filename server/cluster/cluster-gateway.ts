@@ -68,7 +68,7 @@ export class ClusterGateway {
     // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
     if (facts.authorization?.isEnforced) {
       const calls = serveApiTunnels(this.ports.bus, facts.host, port);
-      context.cleanups.push(() => calls.end());
+      context.cleanups.push(() => calls.unsubscribe());
     }
     return {
       server,
@@ -82,5 +82,5 @@ export class ClusterGateway {
 
 /** Marks 429 and 5xx errors as transient: hosts are starting, or shards are moving. */
 function markTransientIfBusy(error: Error & { code?: number }): never {
-  throw Object.assign(error, { mayComeLater: (error.code ?? 0) >= 429 });
+  throw Object.assign(error, { isRetryable: (error.code ?? 0) >= 429 });
 }

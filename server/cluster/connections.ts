@@ -58,7 +58,7 @@ export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promis
 
 /** The store may become unavailable again during startup. Every startup step is safe to repeat. */
 const isTransient = (error: unknown): boolean =>
-  (error as { mayComeLater?: boolean }).mayComeLater ??
+  (error as { isRetryable?: boolean }).isRetryable ??
   (error instanceof StoreUnavailableError || error instanceof UnknownOutcomeError);
 
 /** Retries `open` for as long as it fails with a transient error. */
@@ -70,7 +70,7 @@ export async function retryUntilAvailable<T>({ clock, progress }: ProcessPorts, 
     } catch (error) {
       if (!isTransient(error)) throw error;
       if (clock.monotonic() - reportedMs >= reportEveryMs) {
-        progress.say(`Waiting: ${(error as Error).message}`);
+        progress.print(`Waiting: ${(error as Error).message}`);
         reportedMs = clock.monotonic();
       }
     }

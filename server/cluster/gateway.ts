@@ -37,11 +37,11 @@ export function runGateway(options: GatewayOptions): Promise<void> {
   const notifyReady = takeReadinessNotifier(process.env);
   return runUntilSignal('gateway', options.data, async (context) => {
     const served = await startGateway(options, context);
-    context.progress.say(
+    context.progress.print(
       `Gateway ${processName(options)} of cluster ${options.cluster} is ready after ${sinceStart()}.`,
     );
-    context.progress.say(`  API         ${served.url}\n  kubeconfig  ${served.kubeconfigPath}`);
-    if (served.notice !== undefined) context.progress.say(`\n${served.notice}`);
+    context.progress.print(`  API         ${served.url}\n  kubeconfig  ${served.kubeconfigPath}`);
+    if (served.notice !== undefined) context.progress.print(`\n${served.notice}`);
     notifyReady();
   });
 }
@@ -49,7 +49,7 @@ export function runGateway(options: GatewayOptions): Promise<void> {
 /** Resolves once the API is served, which requires a running host. */
 export async function startGateway(
   options: GatewayOptions,
-  context: ProcessContext & Pick<WiringPorts, 'plugIns'>,
+  context: ProcessContext & Pick<WiringPorts, 'plugins'>,
 ): Promise<ServedApi> {
   const { range: requestedRange, range6: serviceRange6 } = parseServiceRangeFlag(options.serviceCidr) ?? {};
   const controls = await loadAccessControls(options, context);
@@ -68,9 +68,9 @@ export async function startGateway(
   await retryUntilAvailable(context, () => checkChaos(store, options));
   chaos?.openGateway();
   const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
-  const plugIns = [...(authorization?.plugIns ?? []), ...(context.plugIns ?? [])];
-  const { plugInChoice, auditedClient } = controls;
-  const ports = { ...context, bus, store, incarnation: name, plugIns, plugInChoice, auditedClient };
+  const plugins = [...(authorization?.plugins ?? []), ...(context.plugins ?? [])];
+  const { pluginSelection, auditedClient } = controls;
+  const ports = { ...context, bus, store, incarnation: name, plugins, pluginSelection, auditedClient };
   const sharing = readerSharing(ports);
   const container = createContainer(ports, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));

@@ -64,12 +64,12 @@ export function runHost(options: HostOptions): Promise<void> {
     const name = processName(options);
     const hosting = {
       ...context,
-      plugInChoice: await loadPluginSelection(options),
+      pluginSelection: await loadPluginSelection(options),
       tokenRules: await loadTokenRules(options),
     };
     const { auditedClient } = await loadAudit(options, context);
     await startHostProcess(options, name, { ...hosting, auditedClient }, scheduler, false);
-    context.progress.say(`Host ${name} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
+    context.progress.print(`Host ${name} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
     notifyReady();
   });
 }
@@ -82,7 +82,9 @@ export async function startHostProcess(
   options: ClusterOptions & PodRangeFlags & BalancerPoolFlag & NodeGraceFlag & IngressProxyFlag & ServiceRangeFlag,
   name: string,
   context: ProcessContext &
-    Pick<WiringPorts, 'plugIns' | 'plugInChoice' | 'auditedClient'> & { readonly tokenRules?: TokenRules | undefined },
+    Pick<WiringPorts, 'plugins' | 'pluginSelection' | 'auditedClient'> & {
+      readonly tokenRules?: TokenRules | undefined;
+    },
   scheduler: SchedulerConfiguration | undefined,
   isWatched: boolean,
 ) {

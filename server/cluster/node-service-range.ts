@@ -14,7 +14,7 @@ import { type MachineDependencies, describeRegistrationError } from '../node/mac
 import { persistServiceRange, readServiceRange } from '../node/machine-network.js';
 
 type Link = Pick<UpLink, 'ask'>;
-type Dependencies = Pick<MachineDependencies, 'clock' | 'progress' | 'dataFolder'>;
+type Dependencies = Pick<MachineDependencies, 'clock' | 'progress' | 'dataDirectory'>;
 
 /** The first request activates the node link, which is then ready within milliseconds. */
 const PAUSE_MS = { first: 25, max: 2_000, toSay: 1_000 };
@@ -28,13 +28,13 @@ export async function resolveServiceRange(
   connected: Promise<unknown>,
   deps: Dependencies,
 ): Promise<string> {
-  const { dataFolder } = deps;
-  const stored = readServiceRange(dataFolder);
+  const { dataDirectory } = deps;
+  const stored = readServiceRange(dataDirectory);
   if (stored !== undefined) return stored;
-  if (existsSync(path.join(dataFolder, 'agent.json'))) return DEFAULT_SERVICE_RANGE;
+  if (existsSync(path.join(dataDirectory, 'agent.json'))) return DEFAULT_SERVICE_RANGE;
   await connected;
   const range = await requestUntilAnswered(link, deps);
-  persistServiceRange(dataFolder, range);
+  persistServiceRange(dataDirectory, range);
   return range;
 }
 
@@ -45,12 +45,12 @@ export async function resolveServiceRange(
 export async function warnIfServiceRangeChanged(
   link: Link,
   own: string,
-  { progress, dataFolder }: Dependencies,
+  { progress, dataDirectory }: Dependencies,
 ): Promise<void> {
   const range = await requestServiceRange(link).catch(() => own);
   if (range === own) return;
-  const down = commandLine('down', ['--purge', ...dataFlag(dataFolder)]);
-  progress.say(
+  const down = commandLine('down', ['--purge', ...dataFlag(dataDirectory)]);
+  progress.print(
     `Services are unreachable from this node: it was set up for Service CIDR ${own}, but the cluster now uses ${range}. Reset the node with: ${down}`,
   );
 }
@@ -65,7 +65,7 @@ async function requestUntilAnswered(link: Link, { clock, progress }: Dependencie
     } catch (error) {
       const isDue = pauseMs >= PAUSE_MS.toSay;
       if (isDue && !isReported && error instanceof Error)
-        progress.say(`Waiting: failed to register the node: ${describeRegistrationError(error)}`);
+        progress.print(`Waiting: failed to register the node: ${describeRegistrationError(error)}`);
       isReported = isDue;
     }
     await sleep(clock, pauseMs);

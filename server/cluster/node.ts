@@ -33,18 +33,18 @@ export function runNode(options: NodeOptions): Promise<void> {
   const notifyReady = takeReadinessNotifier(process.env);
   return runUntilSignal('node', options.data, async (context) => {
     const name = processName(options);
-    const machineOptions = await resolveMachineOptions(options, context.dataFolder, context.progress);
+    const machineOptions = await resolveMachineOptions(options, context.dataDirectory, context.progress);
     nodeNamesOf(machineOptions, name); // Validate now, not after waiting for NATS.
     // `troupe down` finds this agent by the ID and the run file.
     const network = resolveNetworkSwitch(
-      context.dataFolder,
+      context.dataDirectory,
       options.network,
-      knownClusterId(context.dataFolder) === undefined,
+      knownClusterId(context.dataDirectory) === undefined,
     );
-    const clusterId = ensureAgentId(context.dataFolder, options.cluster, context.random);
-    writeRunFile(context.dataFolder, { url: options.bus, runtime: machineOptions.runtime });
-    persistMachine(context.dataFolder, machineOptions);
-    context.cleanups.push(() => removeRunFile(context.dataFolder));
+    const clusterId = ensureAgentId(context.dataDirectory, options.cluster, context.random);
+    writeRunFile(context.dataDirectory, { url: options.bus, runtime: machineOptions.runtime });
+    persistMachine(context.dataDirectory, machineOptions);
+    context.cleanups.push(() => removeRunFile(context.dataDirectory));
     const identity = { role: 'agent', name } as const;
     const lazyBus = new DeferredBus();
     const connecting = openBus(options, identity, context).then((nats) => {
@@ -73,7 +73,7 @@ export function runNode(options: NodeOptions): Promise<void> {
     if (link) void warnIfServiceRangeChanged(link, serviceRange, context);
     const nodes =
       machine.nodeNames.length === 1 ? `Node ${machine.nodeNames[0]}` : `${machine.nodeNames.length} simulated nodes`;
-    context.progress.say(`${nodes} of cluster ${options.cluster} ready after ${sinceStart()}.`);
+    context.progress.print(`${nodes} of cluster ${options.cluster} ready after ${sinceStart()}.`);
     notifyReady();
   });
 }
@@ -83,12 +83,12 @@ export function runNode(options: NodeOptions): Promise<void> {
  * Rejects if NATS refuses the connection during the wait; a later refusal exits the process.
  */
 async function waitBrieflyForBus(connecting: Promise<unknown>, { clock }: ProcessContext): Promise<void> {
-  let isLate = false;
+  let isExceeded = false;
   connecting.catch((error: Error) => {
-    if (!isLate) return;
+    if (!isExceeded) return;
     process.stderr.write(`troupe: ${error.message}\n`);
     process.exit(1);
   });
   await Promise.race([connecting, sleep(clock, waitForBusMs)]);
-  isLate = true;
+  isExceeded = true;
 }

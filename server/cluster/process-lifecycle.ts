@@ -14,17 +14,20 @@ import { onStopSignal } from '../process/stop-signals.js';
 const keepAliveMs = 60_000;
 
 /** The returned function stops everything that was started. It is idempotent. */
-export function createProcessContext(role: string, data: string): { life: ProcessContext; end: () => Promise<void> } {
-  const dataFolder = path.resolve(data);
-  createDataDirectory(dataFolder);
-  const ports = processPorts(fileLogger(path.join(dataFolder, `${role}.log`)), new Progress());
+export function createProcessContext(
+  role: string,
+  data: string,
+): { context: ProcessContext; close: () => Promise<void> } {
+  const dataDirectory = path.resolve(data);
+  createDataDirectory(dataDirectory);
+  const ports = processPorts(fileLogger(path.join(dataDirectory, `${role}.log`)), new Progress());
   const cleanups: Cleanups = [];
   const keepAlive = setInterval(() => {}, keepAliveMs); // Nothing else holds the event loop open while waiting.
-  const end = async () => {
+  const close = async () => {
     await runCleanups(cleanups);
     clearInterval(keepAlive);
   };
-  return { life: { ...ports, dataFolder, cleanups }, end };
+  return { context: { ...ports, dataDirectory, cleanups }, close };
 }
 
 /** Runs `command` and keeps running until a signal arrives. If `command` throws, shuts down first and then rethrows. */
@@ -33,21 +36,21 @@ export async function runUntilSignal(
   data: string,
   command: (context: ProcessContext) => Promise<void>,
 ): Promise<void> {
-  const { life, end } = createProcessContext(role, data);
+  const { context: life, close } = createProcessContext(role, data);
   life.logger.info({ version: release.version, format: release.format }, `starting ${role}`);
-  keepOutputRotated([path.join(life.dataFolder, 'dockerd.log')]);
-  stopOnSignals(role, life.progress, end);
+  keepOutputRotated([path.join(life.dataDirectory, 'dockerd.log')]);
+  stopOnSignals(role, life.progress, close);
   try {
     await command(life);
   } catch (error) {
-    await end();
+    await close();
     throw error;
   }
 }
 
 function stopOnSignals(role: string, progress: Progress, end: () => Promise<void>): void {
   onStopSignal(async (signal) => {
-    progress.say(`\n${signal}: stopping the ${role}. (Send it again to exit immediately.)`);
+    progress.print(`\n${signal}: stopping the ${role}. (Send it again to exit immediately.)`);
     await end();
     process.exit(0);
   });

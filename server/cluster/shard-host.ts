@@ -69,9 +69,9 @@ export class ShardHost {
       },
       stop() {
         for (const runner of runners) runner.stop();
-        views.end();
+        views.close();
       },
-      figures: () =>
+      stats: () =>
         runners.map(({ controller: { name }, depth, runs, lastError }) => ({ name, depth, runs, lastError })),
     };
   }

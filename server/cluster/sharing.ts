@@ -23,8 +23,8 @@ export interface HostSharing extends ReaderSharing {
 /** For a gateway, which owns no shards. */
 export function readerSharing(ports: FeedPorts): ReaderSharing {
   const feeds = new ChangeFeeds(ports);
-  ports.bus.onGap(() => feeds.lookAgain());
-  return { feeds, caches: { soleWriter: false, feeds }, asking: { newId: createAskIdGenerator(ports.random) } };
+  ports.bus.onGap(() => feeds.resync());
+  return { feeds, caches: { soleWriter: false, feeds }, askOptions: { newId: createAskIdGenerator(ports.random) } };
 }
 
 /** Stops following CRDs and change feeds. */
@@ -43,12 +43,12 @@ export interface HostIdentity {
 
 export function hostSharing(ports: FeedPorts, { host, leases, isWatched }: HostIdentity): HostSharing {
   const { bus, clock, logger } = ports;
-  const { feeds, caches, asking } = readerSharing(ports);
+  const { feeds, caches, askOptions } = readerSharing(ports);
   const membership = new HostMembership({ ...ports, host, leases });
   return {
     feeds,
     caches: isWatched ? caches : { ...caches, windowChangesMax: 0 },
-    asking: { ...asking, mayAct: () => membership.mayAct() },
+    askOptions: { ...askOptions, mayAct: () => membership.mayAct() },
     onCommits: new ChangePublisher(bus, logger, feeds),
     heartbeats: new SharedHeartbeats(bus, clock),
     membership,

@@ -22,6 +22,6 @@ export async function chooseServiceRange({
       `--service-cidr ${requested} overlaps a network of this machine (${other}): use ${free ?? 'another CIDR'}`,
     );
   if (free && other)
-    progress.say(`Using Service CIDR ${free}, because the default overlaps a network of this machine (${other}).`);
+    progress.print(`Using Service CIDR ${free}, because the default overlaps a network of this machine (${other}).`);
   return requested ?? free ?? DEFAULT_SERVICE_RANGE;
 }

@@ -63,12 +63,12 @@ export class ControlPlane {
     await Promise.all(types.map((type) => this.#serve(type)));
     await this.definitions.start();
     await Promise.all(kinds.stored.map(({ type }) => this.#serve(type)));
-    kinds.onChange((type) => this.#serveAgain(type));
+    kinds.onChange((type) => this.#reloadType(type));
     this.markers.start(this.caches.all());
   }
 
   /** Reloads are serialized per type, because two concurrent claims would invalidate each other. */
-  #serveAgain(type: string): void {
+  #reloadType(type: string): void {
     const { logger } = this.ports;
     const before = this.#serving.get(type) ?? Promise.resolve();
     const work = before

@@ -35,12 +35,12 @@ export const isIngressProxyOff = async (store: Pick<SnapshotStore, 'getRecord'>)
 export async function warnAboutUnservedIngresses(
   store: Pick<SnapshotStore, 'getRecord'>,
   stored: () => Promise<readonly string[]>,
-  progress: Pick<Progress, 'say'>,
+  progress: Pick<Progress, 'print'>,
 ): Promise<void> {
   if (await readIngressProxySetting(store)) return;
   const names = await stored();
   if (names.length === 0) return;
-  progress.say(
+  progress.print(
     `These Ingresses are not served, because an older version created this cluster: ${formatNames(names)}. Start with --edge on to serve them.`,
   );
 }

@@ -15,7 +15,7 @@ export interface PolicySwitchOptions {
   readonly requested: NetworkSwitch | undefined;
   /** Returns the keys of the existing NetworkPolicies. */
   readonly stored: () => Promise<readonly string[]>;
-  readonly progress: Pick<Progress, 'say'>;
+  readonly progress: Pick<Progress, 'print'>;
 }
 
 export async function resolvePolicyEnforcement({
@@ -30,7 +30,7 @@ export async function resolvePolicyEnforcement({
     await store.putRecord(POLICIES_RECORD, Buffer.from('on'));
     return true;
   }
-  progress.say(
+  progress.print(
     `These NetworkPolicies are not enforced, because an older version created this cluster: ${formatNames(names)}. Start with --network on to enforce them.`,
   );
   return false;

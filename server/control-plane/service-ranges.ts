@@ -29,11 +29,11 @@ export function parseServiceRangeFlag(flag: string | undefined): ServiceRanges |
 }
 
 export interface ServiceRangeOptions {
-  readonly store: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>;
+  readonly store: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>;
   readonly requested: string | undefined;
   /** The pod CIDR, if set by a flag. */
   readonly pods?: IpRange | undefined;
-  readonly progress: Pick<Progress, 'say'>;
+  readonly progress: Pick<Progress, 'print'>;
 }
 
 /**
@@ -43,7 +43,7 @@ export interface ServiceRangeOptions {
 export async function ensureServiceRange({ store, ...options }: ServiceRangeOptions): Promise<string> {
   if (!(await isInitialized(store))) {
     const { chooseServiceRange } = await import('./choose-service-range.js');
-    await store.keepRecord(RECORD, Buffer.from(await chooseServiceRange(options)));
+    await store.putRecordIfAbsent(RECORD, Buffer.from(await chooseServiceRange(options)));
   }
   return loadServiceRange(store, options.requested);
 }

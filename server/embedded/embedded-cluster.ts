@@ -48,7 +48,7 @@ import { maintainCertificates, whenInvalid } from '../auth/served-certificates.j
 import { createContainer } from '../wiring/wiring.js';
 
 export interface EmbeddedOptions extends EncryptionOptions {
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly apiHost: string;
   /** Tried in order; 0 picks a free one. */
   readonly apiPorts: readonly number[];
@@ -67,7 +67,7 @@ export interface EmbeddedOptions extends EncryptionOptions {
   readonly nodeGraceMs?: number | undefined;
   readonly serviceRanges?: ServiceRanges | undefined;
   /** Admission plugins that run after the built-in ones. */
-  readonly plugIns?: readonly AdmissionPlugin[];
+  readonly plugins?: readonly AdmissionPlugin[];
 }
 
 export interface EmbeddedCluster {
@@ -83,8 +83,8 @@ export interface EmbeddedCluster {
 
 /** Throws StoreUnusableError or ListenError, after stopping whatever was started. */
 export async function startEmbeddedCluster(options: EmbeddedOptions): Promise<EmbeddedCluster> {
-  const { dataFolder, logger, progress } = options;
-  const context: ProcessContext = { ...processPorts(logger, progress), dataFolder, cleanups: [] };
+  const { dataDirectory, logger, progress } = options;
+  const context: ProcessContext = { ...processPorts(logger, progress), dataDirectory, cleanups: [] };
   const stop = () => runCleanups(context.cleanups);
   try {
     return { ...(await startComponents(options, context)), stop };
@@ -111,9 +111,9 @@ async function startComponents(
   const ensureCertificates = () => issuer.ensure(serverNames(host, apiServiceOf(serviceRange).host));
   const certificates = await ensureCertificates();
   const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
-  const plugIns = [...(authorization?.plugIns ?? []), ...(options.plugIns ?? [])];
-  const { plugInChoice, auditedClient } = controls;
-  const writing = { plugIns, plugInChoice, auditedClient };
+  const plugins = [...(authorization?.plugins ?? []), ...(options.plugins ?? [])];
+  const { pluginSelection, auditedClient } = controls;
+  const writing = { plugins, pluginSelection, auditedClient };
   const container = createContainer({ ...context, bus, store, incarnation, ...writing });
   const controlPlane = container.resolve(ControlPlane);
   await startControlPlane(controlPlane, context);
@@ -144,8 +144,8 @@ async function startComponents(
     serviceRange,
   };
   await controlPlane.run(container.resolve(ClusterActors).definitions(facts), []);
-  const { clusterId, isNew } = await ensureClusterId(store, random.uuid(), context.dataFolder);
-  const network = resolveNetworkSwitch(context.dataFolder, options.network, isNew);
+  const { clusterId, isNew } = await ensureClusterId(store, random.uuid(), context.dataDirectory);
+  const network = resolveNetworkSwitch(context.dataDirectory, options.network, isNew);
   const storedOf = (type: string) => async () => (await caches.of(type)).list().map(({ key }) => key);
   const stored = storedOf('networkpolicies.networking.k8s.io');
   const policies = await resolvePolicyEnforcement({
@@ -162,7 +162,7 @@ async function startComponents(
         publishPodListener(served, listener, ensureCertificates),
       )
     : undefined;
-  const edge = { host, isOff: await isIngressProxyOff(store) };
+  const ingressProxy = { host, isOff: await isIngressProxyOff(store) };
   const location = {
     clusterId,
     serviceRange,
@@ -172,7 +172,7 @@ async function startComponents(
     network,
     services6,
     policies,
-    edge,
+    ingressProxy,
   };
   const machine = await startMachine(options.machine, { ...context, bus, ...location });
   cleanups.push(() => machine.stop());
@@ -194,10 +194,10 @@ const storeDirectory = (dataDirectory: string): string => path.join(dataDirector
 
 async function openStore(
   options: EmbeddedOptions,
-  { clock, random, turn, logger, dataFolder, cleanups }: ProcessContext,
+  { clock, random, turn, logger, dataDirectory, cleanups }: ProcessContext,
   incarnation: string,
 ): Promise<LmdbStore> {
-  const directory = storeDirectory(dataFolder);
+  const directory = storeDirectory(dataDirectory);
   const generationFile = `${directory}.next`;
   const { onFatal } = options;
   const encryption = await loadEncryption(options);
@@ -213,10 +213,13 @@ async function openStore(
   }
 }
 
-async function startControlPlane(controlPlane: ControlPlane, { dataFolder, cleanups }: ProcessContext): Promise<void> {
+async function startControlPlane(
+  controlPlane: ControlPlane,
+  { dataDirectory, cleanups }: ProcessContext,
+): Promise<void> {
   await controlPlane.start(actorTypes).catch((error: unknown) => {
     if (!(error instanceof StoreUnusableError)) throw error;
-    const file = path.join(storeDirectory(dataFolder), 'data.mdb');
+    const file = path.join(storeDirectory(dataDirectory), 'data.mdb');
     throw new StoreUnusableError(
       `${file}: ${error.message}. Restore it from a backup, or start a new cluster with another --data`,
     );

@@ -25,7 +25,7 @@ export class DockerCleanup {
   #root: ContainedRoot | undefined;
 
   constructor(
-    private readonly dataFolder: string,
+    private readonly dataDirectory: string,
     private readonly progress: Progress,
   ) {}
 
@@ -38,13 +38,13 @@ export class DockerCleanup {
    * the ID that finds them.
    */
   async remove(mustAnswer: boolean, kills: boolean): Promise<void> {
-    const [clusterId, persisted] = [knownClusterId(this.dataFolder), readPersistedMachine(this.dataFolder)];
+    const [clusterId, persisted] = [knownClusterId(this.dataDirectory), readPersistedMachine(this.dataDirectory)];
     // Agents of real nodes write agent.json. Older versions left no other record of the runtime.
-    const hadNone = persisted && !persisted.docker && !existsSync(path.join(this.dataFolder, 'agent.json'));
+    const hadNone = persisted && !persisted.docker && !existsSync(path.join(this.dataDirectory, 'agent.json'));
     if (!clusterId || hadNone) return;
-    const twin = findRunningOriginal(this.dataFolder);
+    const twin = findRunningOriginal(this.dataDirectory);
     if (twin !== undefined)
-      return this.progress.say(
+      return this.progress.print(
         `Left the containers running: they belong to ${displayPath(twin)}, of which this directory is a copy.`,
       );
     const docker = persisted?.docker ?? resolveDockerAddress();
@@ -54,11 +54,11 @@ export class DockerCleanup {
       throw new Error(
         `${reason}, so this cluster's containers cannot be removed. Start Docker and try again, or add --yes to delete the data anyway`,
       );
-    this.progress.say(`Skipped removing containers: ${reason}.`);
+    this.progress.print(`Skipped removing containers: ${reason}.`);
   }
 
   close(): void {
-    this.#root?.end();
+    this.#root?.stop();
   }
 
   async #removeFrom(docker: DockerAddress, clusterId: string, kills: boolean): Promise<void> {
@@ -66,15 +66,15 @@ export class DockerCleanup {
     if (process.geteuid?.() !== 0) this.#root = new ContainedRoot({ docker, clusterId, clock });
     if (!kills) {
       const { terminatePods } = await import('./pod-shutdown.js');
-      await terminatePods({ docker, clusterId, clock, asRoot, progress, dataFolder: this.dataFolder });
+      await terminatePods({ docker, clusterId, clock, asRoot, progress, dataDirectory: this.dataDirectory });
     }
     const removed = await progress.step('Removing containers', () =>
       removeClusterFromDocker({ docker, clusterId, clock, asRoot }),
     );
-    await uninstallIngressProxy(this.dataFolder);
-    await removeNetworkOf(this.dataFolder, clusterId);
-    await removeLogLinks(docker, this.dataFolder, clock);
+    await uninstallIngressProxy(this.dataDirectory);
+    await removeNetworkOf(this.dataDirectory, clusterId);
+    await removeLogLinks(docker, this.dataDirectory, clock);
     const counts = Object.entries(removed).filter(([, count]) => count > 0);
-    if (counts.length > 0) progress.say(`Removed ${counts.map(([what, count]) => `${count} ${what}`).join(', ')}.`);
+    if (counts.length > 0) progress.print(`Removed ${counts.map(([what, count]) => `${count} ${what}`).join(', ')}.`);
   }
 }

@@ -33,7 +33,7 @@ const stopPollMs = 100;
 /** Idempotent, and safe to repeat after an interruption. Throws a one-line Error if something cannot be removed. */
 export async function down(options: DownOptions): Promise<void> {
   const progress = new Progress();
-  progress.say(await takeDown(options, progress));
+  progress.print(await takeDown(options, progress));
 }
 
 /** Like `down`, for use by other commands: returns the summary instead of printing it. */
@@ -49,7 +49,7 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
   const running = runningCluster(dataDirectory);
   const claims = purge ? claimsWithVolumes(dataDirectory) : [];
   if (claims.length > 0)
-    progress.say(`The data directory holds the volumes of these PersistentVolumeClaims: ${shortList(claims)}.`);
+    progress.print(`The data directory holds the volumes of these PersistentVolumeClaims: ${shortList(claims)}.`);
   if (running && purge && !yes && !(await confirmPurge(running, dataDirectory))) return 'Nothing was changed.';
   if (!running && claims.length > 0 && !yes && isInteractive() && !(await confirm('Delete them too?', false)))
     return 'Nothing was changed.';

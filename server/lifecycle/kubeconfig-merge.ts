@@ -28,9 +28,9 @@ export interface Merged {
 export async function mergeAndReport(clusterFile: string, progress: Progress): Promise<void> {
   try {
     const { file, context } = await mergeKubeconfig(clusterFile);
-    progress.say(`\nAdded the cluster to ${file}: kubectl --context ${shellWord(context)} get nodes`);
+    progress.print(`\nAdded the cluster to ${file}: kubectl --context ${shellWord(context)} get nodes`);
   } catch (error) {
-    progress.say(`\nFailed to update your kubeconfig: ${(error as Error).message}`);
+    progress.print(`\nFailed to update your kubeconfig: ${(error as Error).message}`);
   }
 }
 

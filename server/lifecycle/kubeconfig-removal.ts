@@ -9,9 +9,9 @@ import type { Progress } from '../process/progress.js';
 export async function removeAndReport(clusterFile: string, progress: Progress): Promise<void> {
   try {
     const contexts = await removeFromKubeconfig(clusterFile);
-    if (contexts.length > 0) progress.say(`Removed from ${userFile(process.env)}: context ${contexts.join(', ')}.`);
+    if (contexts.length > 0) progress.print(`Removed from ${userFile(process.env)}: context ${contexts.join(', ')}.`);
   } catch (error) {
-    progress.say(`Failed to update your kubeconfig: ${(error as Error).message}`);
+    progress.print(`Failed to update your kubeconfig: ${(error as Error).message}`);
   }
 }
 

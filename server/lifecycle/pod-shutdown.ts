@@ -19,7 +19,7 @@ export interface PodShutdownOptions {
   readonly asRoot: RootWork;
   readonly progress: Progress;
   /** The directory with the agent's saved pod state. */
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
 }
 
 const reportEveryMs = 5_000;
@@ -27,11 +27,11 @@ const namedMax = 5;
 
 /** Prints the longest possible wait, and every few seconds the pods that remain. Throws RuntimeError. */
 export async function terminatePods(options: PodShutdownOptions): Promise<void> {
-  const { docker, clusterId, clock, asRoot, dataFolder, progress } = options;
-  const known = (await new FileAgentState(path.join(dataFolder, 'agent.json')).load())?.pods ?? [];
+  const { docker, clusterId, clock, asRoot, dataDirectory, progress } = options;
+  const known = (await new FileAgentState(path.join(dataDirectory, 'agent.json')).load())?.pods ?? [];
   const logger = silentLogger;
   const event: KillerServices['event'] = ({ metadata: { namespace, name } }, type, _reason, message, container) => {
-    if (type === 'Warning') progress.say(`${namespace}/${name}, container ${container}: ${message}`);
+    if (type === 'Warning') progress.print(`${namespace}/${name}, container ${container}: ${message}`);
   };
   for (const nodeName of await nodesInDocker(docker, clusterId, clock)) {
     const runtime = new DockerRuntime({ docker, nodeName, clusterId, clock, logger, asRoot });
@@ -42,14 +42,18 @@ export async function terminatePods(options: PodShutdownOptions): Promise<void> 
 }
 
 async function runWithProgress(shutdown: NodeShutdown, progress: Progress): Promise<void> {
-  const { length } = shutdown.left;
+  const { length } = shutdown.remaining;
   if (length === 0) return;
   // This interval also keeps the process alive, which the clock's timers do not.
-  const reporting = setInterval(() => progress.say(`Still terminating: ${shortList(shutdown.left)}`), reportEveryMs);
+  const reporting = setInterval(
+    () => progress.print(`Still terminating: ${shortList(shutdown.remaining)}`),
+    reportEveryMs,
+  );
   const what = length === 1 ? 'Terminating 1 pod' : `Terminating ${length} pods`;
   await progress.step(`${what} (at most ${shutdown.secondsMax} s)`, () => shutdown.run());
   clearInterval(reporting);
-  if (shutdown.left.length > 0) progress.say(`Killing pods that did not terminate: ${shortList(shutdown.left)}`);
+  if (shutdown.remaining.length > 0)
+    progress.print(`Killing pods that did not terminate: ${shortList(shutdown.remaining)}`);
 }
 
 const shortList = (names: readonly string[]): string =>

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { type RunFile, runningCluster } from '../process/run-file.js';
 
 export interface RunningCluster {
-  readonly folder: string;
+  readonly directory: string;
   readonly run: RunFile;
   readonly since: Date;
 }
@@ -18,9 +18,9 @@ const dataFlags = ['--data', '--data-dir'];
 /** Sorted by data directory. Empty on systems without /proc. */
 export function runningClusters(processes = '/proc'): RunningCluster[] {
   const directories = new Set(pidsIn(processes).flatMap((pid) => dataDirectoriesOf(path.join(processes, pid))));
-  return [...directories].toSorted().flatMap((folder) => {
-    const run = runningCluster(folder);
-    return run ? [{ folder, run, since: statSync(path.join(folder, 'run.json')).mtime }] : [];
+  return [...directories].toSorted().flatMap((directory) => {
+    const run = runningCluster(directory);
+    return run ? [{ directory, run, since: statSync(path.join(directory, 'run.json')).mtime }] : [];
   });
 }
 

@@ -12,8 +12,8 @@ export function findRunningOriginal(dataDirectory: string): string | undefined {
   if (clusterId === undefined) return undefined;
   const own = realpathSync(dataDirectory);
   const twin = runningClusters().find(
-    ({ folder, run }) =>
-      run.runtime === 'docker' && knownClusterId(folder) === clusterId && realpathSync(folder) !== own,
+    ({ directory, run }) =>
+      run.runtime === 'docker' && knownClusterId(directory) === clusterId && realpathSync(directory) !== own,
   );
-  return twin?.folder;
+  return twin?.directory;
 }

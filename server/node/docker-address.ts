@@ -15,7 +15,7 @@ export interface DockerSettings {
   readonly tlsVerify?: string | undefined;
   readonly certificates?: string | undefined;
   /** Holds config.json, the contexts and, by default, the TLS certificates. */
-  readonly configFolder: string;
+  readonly configDirectory: string;
   /** Default socket paths. The first that exists is used. */
   readonly sockets: readonly string[];
 }
@@ -32,15 +32,15 @@ const [plainPort, tlsPort] = [2375, 2376];
 export function resolveDockerAddress(persisted?: DockerAddress, settings = dockerSettings()): DockerAddress {
   if (settings.host) return addressOf(settings.host, settings.tlsVerify ? certificatesOf(settings) : undefined);
   if (persisted && !settings.context) return persisted;
-  const context = settings.context || contextInUse(settings.configFolder);
-  if (context && context !== defaultContext) return contextAddress(settings.configFolder, context);
+  const context = settings.context || contextInUse(settings.configDirectory);
+  if (context && context !== defaultContext) return contextAddress(settings.configDirectory, context);
   return { socketPath: settings.sockets.find((socket) => existsSync(socket)) ?? systemSocket };
 }
 
 /** The files with registry credentials: the kubelet's, and the one that `docker login` writes. */
 export const registryCredentialFiles = (): string[] => [
   '/var/lib/kubelet/config.json',
-  path.join(dockerSettings().configFolder, 'config.json'),
+  path.join(dockerSettings().configDirectory, 'config.json'),
 ];
 
 function dockerSettings(): DockerSettings {
@@ -50,7 +50,7 @@ function dockerSettings(): DockerSettings {
     context: process.env['DOCKER_CONTEXT'],
     tlsVerify: process.env['DOCKER_TLS_VERIFY'],
     certificates: process.env['DOCKER_CERT_PATH'],
-    configFolder: process.env['DOCKER_CONFIG'] || path.join(homedir(), '.docker'),
+    configDirectory: process.env['DOCKER_CONFIG'] || path.join(homedir(), '.docker'),
     sockets: [
       systemSocket,
       ...(runtimeDirectory ? [path.join(runtimeDirectory, 'docker.sock')] : []), // Rootless Docker.
@@ -59,7 +59,7 @@ function dockerSettings(): DockerSettings {
   };
 }
 
-const certificatesOf = ({ certificates, configFolder }: DockerSettings): string => certificates || configFolder;
+const certificatesOf = ({ certificates, configDirectory }: DockerSettings): string => certificates || configDirectory;
 
 function addressOf(host: string, certificates: string | undefined): DockerAddress {
   if (host.startsWith('unix://')) return { socketPath: host.slice('unix://'.length) || systemSocket };

@@ -14,7 +14,7 @@ import { confirm, isInteractive } from '../process/prompt.js';
 
 export type Engine =
   | { readonly kind: 'answers'; readonly docker: DockerAddress }
-  | { readonly kind: 'absent'; readonly why: string };
+  | { readonly kind: 'absent'; readonly reason: string };
 
 interface InstallOptions {
   /** Install without asking. Without this, nothing is installed in a non-interactive session. */
@@ -45,15 +45,15 @@ const answerDeadlineMs = 3_000;
 /** Only the system engine is ever installed or started. Any other engine is left to its owner. */
 export async function ensureEngine(
   docker: DockerAddress,
-  options: InstallOptions & { readonly dataFolder: string },
+  options: InstallOptions & { readonly dataDirectory: string },
 ): Promise<Engine> {
-  const why = await findEngineProblem(docker);
-  if (why === undefined) return { kind: 'answers', docker };
+  const reason = await findEngineProblem(docker);
+  if (reason === undefined) return { kind: 'answers', docker };
   const isOurs = 'socketPath' in docker && docker.socketPath.replace(/^\/run\//, '/var/run/') === systemSocket;
-  if (!isOurs || process.platform !== 'linux') return { kind: 'absent', why };
-  if (process.getuid?.() !== 0) return { kind: 'absent', why: withoutRoot(why) };
+  if (!isOurs || process.platform !== 'linux') return { kind: 'absent', reason };
+  if (process.getuid?.() !== 0) return { kind: 'absent', reason: withoutRoot(reason) };
   const missingReason = await installEngine(options);
-  return missingReason === undefined ? startDaemon(docker, options) : { kind: 'absent', why: missingReason };
+  return missingReason === undefined ? startDaemon(docker, options) : { kind: 'absent', reason: missingReason };
 }
 
 const withoutRoot = (reason: string): string =>
@@ -80,9 +80,9 @@ export async function installEngine({
 
 async function startDaemon(
   docker: DockerAddress,
-  { dataFolder, progress }: { dataFolder: string; progress: Progress },
+  { dataDirectory, progress }: { dataDirectory: string; progress: Progress },
 ): Promise<Engine> {
-  const logPath = path.join(dataFolder, 'dockerd.log');
+  const logPath = path.join(dataDirectory, 'dockerd.log');
   const hasSystemd = existsSync('/run/systemd/system');
   await progress.step('Starting dockerd', async () => {
     if (hasSystemd) await runVisibly('systemctl', ['start', 'docker']);
@@ -90,7 +90,7 @@ async function startDaemon(
     for (let tries = 0; tries < startTriesMax && !(await isEngineReachable(docker)); tries++) await pause(startPauseMs);
   });
   if (await isEngineReachable(docker)) return { kind: 'answers', docker };
-  return { kind: 'absent', why: `dockerd failed to start; see ${hasSystemd ? 'journalctl -u docker' : logPath}` };
+  return { kind: 'absent', reason: `dockerd failed to start; see ${hasSystemd ? 'journalctl -u docker' : logPath}` };
 }
 
 const DAEMON_FILE = '/etc/docker/daemon.json';

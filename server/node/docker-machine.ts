@@ -88,21 +88,21 @@ export async function startDocker(
     ...privileges,
     ...(root && { startAsRoot: root.start }),
   });
-  const plugins = root ? undefined : await nodePlugins(deps, (drivers) => agent.tellDrivers(drivers));
+  const plugins = root ? undefined : await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers));
   const volumes = new DiskVolumes({
     plugins,
     published: root ? undefined : await publishedVolumes(deps),
-    root: path.join(deps.dataFolder, 'pods'),
+    root: path.join(deps.dataDirectory, 'pods'),
     clock,
     ...privileges,
     allocatable: () => ({
       cpuMillis: availableParallelism() * 1_000,
       memoryBytes: totalmem(),
-      ephemeralStorageBytes: valueOf(diskOf(deps.dataFolder)),
+      ephemeralStorageBytes: valueOf(diskOf(deps.dataDirectory)),
     }),
   });
   const addresses = addressesOf(nodeName);
-  const capacity = { 'ephemeral-storage': diskOf(deps.dataFolder) };
+  const capacity = { 'ephemeral-storage': diskOf(deps.dataDirectory) };
   const isDnsExternal = machine.dns === 'external';
   const dns = isDnsExternal ? undefined : await openNodeDns(docker, deps, upstream);
   const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
@@ -114,7 +114,7 @@ export async function startDocker(
     addresses,
     podsMax: Math.min(podsMaxOf(totalmem()), deps.isMultiNode && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
     network: () => toNetworkCondition(network?.taken),
-    edge: () => ingressProxy.said,
+    ingressProxyCondition: () => ingressProxy.condition,
     volumesInUse: () => plugins?.volumesInUse,
     devices: () => plugins?.devices?.counts,
     annotations: {
@@ -130,7 +130,7 @@ export async function startDocker(
     ),
     agentPort: await deps.openPort?.(nodeName, addresses[0]!.address),
   };
-  const dataStore = new FileAgentState(path.join(deps.dataFolder, 'agent.json'));
+  const dataStore = new FileAgentState(path.join(deps.dataDirectory, 'agent.json'));
   const tunnel =
     network && deps.isMultiNode && !deps.openPodsApi ? await createApiTunnel(random, () => agent) : undefined;
   const ingressProxy = openIngressProxy(nodeName, edgeFlags, deps);
@@ -146,23 +146,23 @@ export async function startDocker(
     logger,
     dataStore,
     devices: () => plugins?.devices,
-    isCountedOn: (address) => network?.links.getsClients?.(address) || ingressProxy.countsOn(address),
+    isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
     host: new LinuxHost(
       addresses[0]!.address,
-      deps.dataFolder,
+      deps.dataDirectory,
       (id) => runtime.stats(id),
       {
-        network: network?.told,
-        edge: ingressProxy.told,
+        network: network?.status,
+        ingressProxy: ingressProxy.status,
         edgeMetrics: ingressProxy.metrics,
         edgeRequests: ingressProxy.lastRequests,
       },
       tunnel && ((id, stream) => tunnel.join(id, stream)),
     ),
-    care: createHousekeeping(docker, deps, { thresholds, shutdownSeconds }),
+    loadHousekeeping: createHousekeeping(docker, deps, { thresholds, shutdownSeconds }),
     options,
   });
-  await dns?.answerFrom(agent.feeds, ingressProxy.placeFor);
+  await dns?.serveFrom(agent.feeds, ingressProxy.addressFor);
   await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
     ingressProxy.openToPods(gateway);
     return {
@@ -173,7 +173,7 @@ export async function startDocker(
     };
   });
   guarded?.follow(agent.feeds);
-  ingressProxy.follow(agent, deps.edge?.isOff);
+  ingressProxy.follow(agent, deps.ingressProxy?.isOff);
   await plugins?.resume();
   const isUndecided = deps.network === 'undecided';
   const reportSwitch =
@@ -190,7 +190,7 @@ export async function startDocker(
       await network?.stop();
       await guarded?.stop();
       await hostPorts?.stop();
-      root?.end();
+      root?.stop();
       await runtime.close();
     },
   };
@@ -198,20 +198,27 @@ export async function startDocker(
 
 /** CSI drivers run as root, so only an agent that runs as root can call them. */
 async function nodePlugins(
-  { dataFolder, clock, logger }: MachineDependencies,
-  tell: NodePluginsDependencies['tell'],
+  { dataDirectory, clock, logger }: MachineDependencies,
+  reportDrivers: NodePluginsDependencies['reportDrivers'],
 ): Promise<NodePlugins> {
   const { bootId = '' } = machineIds();
   const { NodePlugins: Plugins } = await import('../../node-agent/volumes/csi/node-plugins.js');
-  return new Plugins({ dataFolder: path.resolve(dataFolder), clock, logger, bootId, tell, asRoot: performRootTask });
+  return new Plugins({
+    dataDirectory: path.resolve(dataDirectory),
+    clock,
+    logger,
+    bootId,
+    reportDrivers,
+    asRoot: performRootTask,
+  });
 }
 
-async function publishedVolumes({ dataFolder, logger }: MachineDependencies): Promise<PublishedVolumes> {
+async function publishedVolumes({ dataDirectory, logger }: MachineDependencies): Promise<PublishedVolumes> {
   const [{ PublishedVolumes: Volumes }, { kubeletDirectory }] = await Promise.all([
     import('../../node-agent/volumes/published-volumes.js'),
     import('../../node-agent/volumes/csi/kubelet-directory.js'),
   ]);
-  return new Volumes({ root: kubeletDirectory, dataFolder: path.resolve(dataFolder), logger });
+  return new Volumes({ root: kubeletDirectory, dataDirectory: path.resolve(dataDirectory), logger });
 }
 
 /** Creates the tunnel through which pods reach the API on a machine that has no gateway. */
@@ -234,7 +241,7 @@ async function openApiEndpoint(
       return undefined;
     }));
   if (port === undefined) return undefined;
-  return { ...apiServiceOf(serviceRange), end: { address: gateway, port }, ...(tunnel && { isSpare: true }) };
+  return { ...apiServiceOf(serviceRange), endpoint: { address: gateway, port }, ...(tunnel && { isSpare: true }) };
 }
 
 /** Returns a helper container for privileged tasks, or undefined if the agent runs as root. */

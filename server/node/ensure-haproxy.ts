@@ -9,15 +9,17 @@ const MISSING = 'Ingresses are not served until HAProxy is installed';
 /** The user is asked only once. */
 let hasAsked = false;
 
-export async function ensureHaproxy(assumeYes: boolean): Promise<{ readonly path: string } | { readonly why: string }> {
+export async function ensureHaproxy(
+  assumeYes: boolean,
+): Promise<{ readonly path: string } | { readonly reason: string }> {
   const found = findExecutable('haproxy');
   if (found !== undefined) return { path: found };
-  const why = `${MISSING} (Debian: apt-get install haproxy)`;
-  if (hasAsked || process.getuid?.() !== 0 || !onPath('apt-get')) return { why };
+  const reason = `${MISSING} (Debian: apt-get install haproxy)`;
+  if (hasAsked || process.getuid?.() !== 0 || !onPath('apt-get')) return { reason };
   hasAsked = true;
   const question = 'Serving Ingresses requires HAProxy. Install the Debian package haproxy with apt-get?';
-  if (!assumeYes && !(isInteractive() && (await confirm(question, true)))) return { why };
+  if (!assumeYes && !(isInteractive() && (await confirm(question, true)))) return { reason };
   await installDebianPackages(['haproxy'], new Progress());
   const installed = findExecutable('haproxy');
-  return installed === undefined ? { why } : { path: installed };
+  return installed === undefined ? { reason } : { path: installed };
 }

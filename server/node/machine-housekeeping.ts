@@ -17,21 +17,21 @@ export const defaultThresholds = (isControlPlane = false): readonly Threshold[] 
   parseThresholds(evictionDefaults[isControlPlane ? 'up' : 'node']);
 
 export interface HousekeepingContext {
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly isControlPlane?: boolean;
-  readonly progress: Pick<Progress, 'say'>;
+  readonly progress: Pick<Progress, 'print'>;
 }
 
 /** The housekeeping code is loaded lazily. */
 export function createHousekeeping(
   docker: DockerAddress,
-  { dataFolder, isControlPlane, progress }: HousekeepingContext,
+  { dataDirectory, isControlPlane, progress }: HousekeepingContext,
   more: Pick<HousekeepingOptions, 'thresholds' | 'shutdownSeconds'>,
 ): LoadHousekeeping {
   const images = { highPercent: 85, lowPercent: 80, ...(isControlPlane && { freeBytes: LAPTOP_FREE_BYTES }) };
-  const logs = { roots: logRootsOf(docker, dataFolder), say: progress.say.bind(progress) };
+  const logs = { roots: logRootsOf(docker, dataDirectory), print: progress.print.bind(progress) };
   return async (agent) => {
     const { NodeHousekeeping } = await import('../../node-agent/housekeeping/node-housekeeping.js');
-    return new NodeHousekeeping({ dataFolder, images, logs, ...more }, agent);
+    return new NodeHousekeeping({ dataDirectory, images, logs, ...more }, agent);
   };
 }

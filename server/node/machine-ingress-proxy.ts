@@ -36,13 +36,16 @@ export function openIngressProxy(
   { yes = false, ...options }: IngressProxyFlags & { readonly yes?: boolean },
   deps: MachineDependencies,
 ): LazyIngressProxy {
-  const { dataFolder, clusterId, clock, logger, edge: { host } = {} } = deps;
-  const persisted = readPersisted(dataFolder);
+  const { dataDirectory, clusterId, clock, logger, ingressProxy: { host } = {} } = deps;
+  const persisted = readPersisted(dataDirectory);
   const { edgePorts, ...given } = pickIngressProxyFlags(options);
   const flags = { ...persisted?.flags, ...given };
-  const [folder, ports] = [persisted?.folder ?? directoryOf(dataFolder, clusterId), edgePorts ?? persisted?.ports];
-  const next = { folder, ...(ports && { ports }), ...(Object.keys(flags).length > 0 && { flags }) };
-  if (JSON.stringify(next) !== JSON.stringify(persisted)) persist(dataFolder, next);
+  const [directory, ports] = [
+    persisted?.folder ?? directoryOf(dataDirectory, clusterId),
+    edgePorts ?? persisted?.ports,
+  ];
+  const next = { folder: directory, ...(ports && { ports }), ...(Object.keys(flags).length > 0 && { flags }) };
+  if (JSON.stringify(next) !== JSON.stringify(persisted)) persist(dataDirectory, next);
   const [http, https] = ports?.split(',').map(Number) ?? [];
   const own = machineAddress() ?? LOOPBACK;
   const address = host === undefined ? own : isIP(host) ? host : LOOPBACK;
@@ -51,17 +54,17 @@ export function openIngressProxy(
       node,
       clock,
       logger,
-      folder,
+      directory,
       addresses: [address],
       reachedAt: [isWildcardHost(address) ? own : address],
       ports: http && https ? { 80: http, 443: https } : undefined,
       settings: proxySettingsOf(flags),
-      requestLog: requestLogIn(dataFolder, clock),
-      program: async () => (await import('./ensure-haproxy.js')).ensureHaproxy(yes),
+      requestLog: requestLogIn(dataDirectory, clock),
+      executable: async () => (await import('./ensure-haproxy.js')).ensureHaproxy(yes),
       makeCertificate: async () =>
         (await import('./ingress-proxy-certificate.js')).createDefaultCertificate(node, deps),
     },
-    existsSync(folder),
+    existsSync(directory),
   );
 }
 

@@ -41,11 +41,11 @@ interface NetworkDependencies {
   readonly isMultiNode?: boolean;
   readonly serviceRange: string;
   readonly services6?: string | undefined;
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly clusterId: string;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly progress: Pick<Progress, 'say'>;
+  readonly progress: Pick<Progress, 'print'>;
 }
 
 /** The network of this node's pods. */
@@ -56,7 +56,7 @@ export interface MachineNetwork {
   /** Service ports that other processes on this machine are using. */
   readonly taken: readonly string[];
   /** The status that `troupe network` shows. */
-  readonly told: NodeNetwork['told'];
+  readonly status: NodeNetwork['status'];
   /**
    * Starts routing Services as the control plane specifies. `placeOf` receives the pods' gateway address, and whether
    * they have IPv6.
@@ -94,12 +94,12 @@ export async function openNetwork(
   deps: NetworkDependencies,
   requestedDriver?: ServiceDriver,
 ): Promise<MachineNetwork | undefined> {
-  const { network, dataFolder, progress, serviceRange: services } = deps;
-  const persisted = readPersisted(dataFolder);
+  const { network, dataDirectory, progress, serviceRange: services } = deps;
+  const persisted = readPersisted(dataDirectory);
   // If the network was on before, running pods still need their outbound rules, but stale Service rules must go.
   if (network === undefined || (network === 'off' && persisted?.pods === undefined)) return undefined;
   const without = (reason: string): undefined => {
-    progress.say(`Service routing is disabled: ${reason} (see docs/guides/services-and-dns.md).`);
+    progress.print(`Service routing is disabled: ${reason} (see docs/guides/services-and-dns.md).`);
   };
   if (network === 'undecided')
     return without('an older version created this cluster; start with --network on to enable it');
@@ -116,9 +116,9 @@ export async function openNetwork(
     const opened = await Network.open(options);
     const { pods } = opened;
     if (pods !== persisted?.pods || driver !== persisted?.driver || services6 !== persisted?.services6)
-      persist(dataFolder, { network, pods, pods6, driver, services, services6 });
+      persist(dataDirectory, { network, pods, pods6, driver, services, services6 });
     if (network === 'on') return asSingleNodeNetwork(opened);
-    await opened.leadNowhere();
+    await opened.removeRules();
     return undefined;
   } catch (error) {
     if (!(error instanceof NoNetworkError)) throw error;
@@ -131,14 +131,14 @@ const asSingleNodeNetwork = (network: NodeNetwork): MachineNetwork => ({
   get taken() {
     return network.taken;
   },
-  told: network.told,
+  status: network.status,
   follow: async (feeds, _, placeOf) => network.follow(feeds, await placeOf(network)),
   stop: () => network.stop(),
 });
 
 async function openMultiNodeNetwork(
   options: NodeNetworkOptions,
-  { dataFolder, progress }: NetworkDependencies,
+  { dataDirectory, progress }: NetworkDependencies,
 ): Promise<MachineNetwork> {
   const { ClusterNetwork } = await import('../../node-agent/network/machines/cluster-network.js');
   return ClusterNetwork.open({
@@ -146,8 +146,8 @@ async function openMultiNodeNetwork(
     machine: machineAddress(),
     machine6: machineAddress6(),
     onRanges: (ranges) =>
-      persist(dataFolder, { network: 'on', ...ranges, driver: options.driver, services: options.services }),
-    say: (line) => progress.say(line),
+      persist(dataDirectory, { network: 'on', ...ranges, driver: options.driver, services: options.services }),
+    print: (line) => progress.print(line),
   });
 }
 
@@ -159,7 +159,7 @@ export async function openGuardedLinks(
   deps: NetworkDependencies & { readonly policies: boolean },
   network: MachineNetwork | undefined,
 ): Promise<GuardedLinks | undefined> {
-  const checkpointFile = path.join(deps.dataFolder, policyCheckpointFile);
+  const checkpointFile = path.join(deps.dataDirectory, policyCheckpointFile);
   const isEnforced = network ? true : deps.network === 'on' && existsSync(checkpointFile);
   if (!deps.policies || !isEnforced) {
     rmSync(checkpointFile, { force: true }); // It would be stale at a later start.
@@ -171,10 +171,10 @@ export async function openGuardedLinks(
 
 /** Also needed after the network was switched off: the host ports of existing pods must be closed when they stop. */
 export async function openHostPorts(
-  { dataFolder, clusterId, clock, logger }: NetworkDependencies,
+  { dataDirectory, clusterId, clock, logger }: NetworkDependencies,
   network: MachineNetwork | undefined,
 ): Promise<NftHostPorts | undefined> {
-  if (!network && (readPersisted(dataFolder)?.pods === undefined || process.geteuid?.() !== 0)) return undefined;
+  if (!network && (readPersisted(dataDirectory)?.pods === undefined || process.geteuid?.() !== 0)) return undefined;
   const [{ NftHostPorts: Ports }, { portTableOf }] = await Promise.all([
     import('../../node-agent/network/host-ports/nft-host-ports.js'),
     import('../../node-agent/network/node-network.js'),

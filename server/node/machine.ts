@@ -52,13 +52,13 @@ export type MachineOptions =
     };
 
 export interface MachineDependencies {
-  readonly progress: Pick<Progress, 'say'>;
+  readonly progress: Pick<Progress, 'print'>;
   readonly bus: Bus;
   readonly clock: Clock;
   readonly random: Random;
   readonly turn: Turn;
   readonly logger: Logger;
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   /** The node's name, or the prefix of simulated nodes' names. Defaults to the hostname. */
   readonly name?: string;
   readonly clusterId: string;
@@ -75,7 +75,7 @@ export interface MachineDependencies {
   /** The control plane assigns this node's pod CIDR. */
   readonly isMultiNode?: boolean;
   /** Where the ingress proxy listens. `host` defaults to the machine's address. */
-  readonly edge?: { readonly host?: string; readonly isOff?: boolean };
+  readonly ingressProxy?: { readonly host?: string; readonly isOff?: boolean };
   /** Whether NetworkPolicies are enforced. */
   readonly policies?: boolean;
   /** Absent if this process has no gateway to serve the kubelet port. */
@@ -102,11 +102,11 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
   const apiService = apiServiceOf(deps.serviceRange);
   const rejection = Promise.withResolvers<Error>();
   // The code that connects the bus reports an outage itself.
-  const onRefusal = (error: Error) => void (bus.isConnected() && rejection.resolve(error));
+  const onRegistrationError = (error: Error) => void (bus.isConnected() && rejection.resolve(error));
   const labels = { ...deps.registration?.labels, ...labelsOf(options, nodeNames, deps) };
   const keys = Object.keys(deps.registration?.labels ?? {}).join();
   const annotations = keys === '' ? undefined : { [FLAG_LABELS_ANNOTATION]: keys };
-  const agents: NodeAgentOptions = { apiService, onRefusal, ...deps.registration, labels, annotations };
+  const agents: NodeAgentOptions = { apiService, onRegistrationError, ...deps.registration, labels, annotations };
   const machine =
     options.runtime === 'docker'
       ? await (await import('./docker-machine.js')).startDocker(options, nodeNames[0]!, deps, {
@@ -116,7 +116,7 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
         })
       : await startSimulated(options, nodeNames, deps, agents);
   const error = await Promise.race([machine.registered, rejection.promise]);
-  if (error) progress.say(`Waiting: failed to register the node: ${describeRegistrationError(error)}`);
+  if (error) progress.print(`Waiting: failed to register the node: ${describeRegistrationError(error)}`);
   return machine;
 }
 

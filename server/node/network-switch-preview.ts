@@ -15,17 +15,17 @@ import { formatNames } from '../control-plane/policy-switch.js';
  * its policies elsewhere; a node of a multi-node cluster knows only those of its own pods.
  */
 export function previewNetworkSwitch(
-  feeds: Pick<FeedSubscriptions, 'hear'>,
+  feeds: Pick<FeedSubscriptions, 'subscribe'>,
   { clock, progress, isMultiNode }: Pick<MachineDependencies, 'clock' | 'progress' | 'isMultiNode'>,
 ): () => Promise<void> {
-  const [services, policies] = [feeds.hear(serviceFeed), isMultiNode ? feeds.hear(policyFeed) : undefined];
+  const [services, policies] = [feeds.subscribe(serviceFeed), isMultiNode ? feeds.subscribe(policyFeed) : undefined];
   return async () => {
     await Promise.all([waitForFeed(services, clock), policies && waitForFeed(policies, clock)]);
     const ports = [...services.items].flatMap(([key, service]) => openingText(key, service) ?? []).sort();
-    if (ports.length > 0) progress.say(`--network on would open these ports on this machine: ${formatNames(ports)}.`);
+    if (ports.length > 0) progress.print(`--network on would open these ports on this machine: ${formatNames(ports)}.`);
     const chains = [...readPolicies(policies?.items ?? new Map()).policies.keys()];
     const names = [...new Set(chains.map((chain) => chain.replace(/^(?:in|out)\//, '')))].sort();
-    if (names.length > 0) progress.say(`--network on would enforce these NetworkPolicies: ${formatNames(names)}.`);
+    if (names.length > 0) progress.print(`--network on would enforce these NetworkPolicies: ${formatNames(names)}.`);
   };
 }
 

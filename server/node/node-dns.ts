@@ -14,10 +14,10 @@ export type DnsChoice = 'node' | 'external';
 /** Returns the kube-dns Service's address. If Services are not routed, prints a warning and returns undefined. */
 export async function externalDnsAddress(deps: MachineDependencies, hasNetwork: boolean): Promise<string | undefined> {
   if (!hasNetwork) {
-    deps.progress.say('Cluster DNS is disabled: --dns external requires Service routing (--network on, as root).');
+    deps.progress.print('Cluster DNS is disabled: --dns external requires Service routing (--network on, as root).');
     return undefined;
   }
-  await (await import('../../node-agent/dns/stale-address.js')).removeStaleDnsAddress(deps.dataFolder);
+  await (await import('../../node-agent/dns/stale-address.js')).removeStaleDnsAddress(deps.dataDirectory);
   return dnsAddress(apiServiceOf(deps.serviceRange).host);
 }
 
@@ -40,7 +40,7 @@ export async function openNodeDns(
       upstream,
     });
   } catch (error) {
-    deps.progress.say(`Cluster DNS is disabled: ${(error as Error).message}.`);
+    deps.progress.print(`Cluster DNS is disabled: ${(error as Error).message}.`);
     return undefined;
   }
 }

@@ -43,11 +43,11 @@ export interface MachineChoice extends IngressProxyFlags {
  */
 export async function resolveMachineOptions(
   choice: MachineChoice,
-  dataFolder: string,
+  dataDirectory: string,
   progress: Progress,
 ): Promise<MachineOptions> {
-  const persisted = readPersistedMachine(dataFolder);
-  const options = withPersistedDefaults(choice, persisted, dataFolder);
+  const persisted = readPersistedMachine(dataDirectory);
+  const options = withPersistedDefaults(choice, persisted, dataDirectory);
   const upstream = await upstreamOf(options);
   const reserved = options.systemReserved === undefined ? undefined : parseSystemReserved(options.systemReserved);
   const thresholds = options.evictionHard === undefined ? undefined : parseThresholds(options.evictionHard);
@@ -61,12 +61,12 @@ export async function resolveMachineOptions(
     return { runtime: 'simulated', nodes };
   const engine = await ensureEngine(resolveDockerAddress(persisted?.docker), {
     assumeYes: options.yes,
-    dataFolder,
+    dataDirectory,
     progress,
   });
   if (engine.kind === 'answers') {
     warnAboutEngine(engine.docker, persisted, progress);
-    if (nodes > 1) progress.say(`The docker runtime runs one node, not ${nodes}. For more, use --runtime simulated`);
+    if (nodes > 1) progress.print(`The docker runtime runs one node, not ${nodes}. For more, use --runtime simulated`);
     const unsafeSysctls = options.allowedUnsafeSysctls?.split(',').map((name) => name.trim());
     const { seccompDefault, serviceDriver, dns, yes } = options;
     const edge = { ...pickIngressProxyFlags(options), yes };
@@ -75,9 +75,9 @@ export async function resolveMachineOptions(
   }
   if (options.runtime === 'docker')
     throw new Error(
-      `${choice.runtime === undefined ? "this cluster's containers run in Docker, but " : ''}${engine.why}. (--runtime simulated works without Docker)`,
+      `${choice.runtime === undefined ? "this cluster's containers run in Docker, but " : ''}${engine.reason}. (--runtime simulated works without Docker)`,
     );
-  progress.say(`Containers are only simulated: ${engine.why}. (Use --runtime docker to require real containers.)`);
+  progress.print(`Containers are only simulated: ${engine.reason}. (Use --runtime docker to require real containers.)`);
   return { runtime: 'simulated', nodes, isStandIn: true };
 }
 
@@ -104,19 +104,19 @@ function warnSimulatedNodes(nodes: number, persisted: PersistedMachine | undefin
     persisted?.runtime === 'docker'
       ? " This cluster's existing Docker containers are unmanaged until you start it with --runtime docker."
       : '';
-  progress.say(`--nodes ${nodes} creates simulated nodes, which run no real containers.${left}`);
+  progress.print(`--nodes ${nodes} creates simulated nodes, which run no real containers.${left}`);
 }
 
 /** Warns if the engine may be remote, or differs from the one used at the last start. */
 function warnAboutEngine(docker: DockerAddress, persisted: PersistedMachine | undefined, progress: Progress): void {
   const dockerHost = dockerHostOf(docker);
   if ('host' in docker && !/^(localhost|::1|127\..*)$/.test(docker.host))
-    progress.say(
+    progress.print(
       `The Docker Engine at ${dockerHost} must run on this machine, because pod volumes are local directories.`,
     );
   const before = persisted?.docker && dockerHostOf(persisted.docker);
   if (before !== undefined && before !== dockerHost)
-    progress.say(`Using the Docker Engine at ${dockerHost}; existing containers at ${before} are left there.`);
+    progress.print(`Using the Docker Engine at ${dockerHost}; existing containers at ${before} are left there.`);
 }
 
 async function shapedMachineOptions({ runtime, nodes }: MachineChoice, file: string): Promise<MachineOptions> {

@@ -62,7 +62,7 @@ export class ChaosServer {
   }
 
   close(): void {
-    for (const subscription of this.#subscriptions.splice(0)) subscription.end();
+    for (const subscription of this.#subscriptions.splice(0)) subscription.unsubscribe();
   }
 
   #open(methods: Methods): void {
@@ -85,7 +85,7 @@ export class ChaosServer {
     return {
       describe: () => this.#describe(),
       fault: (message) => this.#fault(message as BusFault),
-      calm: () => this.#calm(),
+      calm: () => this.#clearFaults(),
       kill: () => this.#kill(),
       pause: (message) => this.#pause(numberIn(message, 'forMs', chaosLimits.forMsMax)),
     };
@@ -100,8 +100,8 @@ export class ChaosServer {
     return this.#done(`${fault.effect} ${fault.subject}`);
   }
 
-  #calm(): ChaosResult {
-    const struck = this.#faults.calm().reduce((sum, fault) => sum + fault.struck, 0);
+  #clearFaults(): ChaosResult {
+    const struck = this.#faults.clear().reduce((sum, fault) => sum + fault.struck, 0);
     return this.#done(`stopped all faults, which had affected ${struck} messages`);
   }
 

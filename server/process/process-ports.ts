@@ -19,7 +19,7 @@ export function processPorts(logger: Logger, progress: Progress): ProcessPorts {
 
 /** The context of a running process. Each component that starts adds its cleanup function to it. */
 export interface ProcessContext extends ProcessPorts {
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly cleanups: Cleanups;
 }
 

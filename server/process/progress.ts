@@ -8,7 +8,7 @@ export class Progress {
     return result;
   }
 
-  say(line: string): void {
+  print(line: string): void {
     process.stderr.write(`${line}\n`);
   }
 }

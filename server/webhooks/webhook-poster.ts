@@ -16,7 +16,7 @@ export function createWebhookPoster(
   const to = parseDestination(url, schemes);
   const headers = { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) };
   return async (body, timeoutMs) => {
-    const limits = { timeoutMs, answerBytesMax: ANSWER_BYTES_MAX };
+    const limits = { timeoutMs, responseBytesMax: ANSWER_BYTES_MAX };
     const answer = await httpsCall(noPodTunnels, { method: 'POST', url, to, tls, headers, body, ...limits });
     if (answer.status < 200 || answer.status > 299) throw new Error(`Post "${url}": status ${answer.status}`);
     return answer.body;

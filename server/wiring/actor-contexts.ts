@@ -28,9 +28,9 @@ export class ActorContexts {
     const client = this.clients.clientOf(actorOriginator(type, name));
     const [directory, events] = [this.directory, this.events.by(client)];
     const views = new ScopedViews(this.views);
-    const end = () => views.end();
+    const close = () => views.close();
     const setGuards: ActorContext['setGuards'] = (guarded, guards) =>
       this.sharing ? setGuardsIfOwner(store, { type, name, token }, guarded, guards) : store.setGuards(guarded, guards);
-    return { type, name, token, directory, client, views, events, clock, random, turn, bus, setGuards, end };
+    return { type, name, token, directory, client, views, events, clock, random, turn, bus, setGuards, close };
   }
 }

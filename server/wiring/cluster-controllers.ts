@@ -30,11 +30,11 @@ export class ClusterControllers {
     return controllerShards({
       kinds: this.kinds,
       heartbeats: this.heartbeats,
-      folders: new NodeDirectories(this.ports.bus),
+      directories: new NodeDirectories(this.ports.bus),
       usage: this.usage,
       records: this.ports.store,
       tokens,
-      authority: csrSigner,
+      ca: csrSigner,
       apis: this.apis,
       servers: this.servers,
       frontProxy,

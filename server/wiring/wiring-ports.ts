@@ -30,9 +30,9 @@ export interface WiringPorts {
   /** A random ID for this run of the process. */
   readonly incarnation: string;
   /** Admission plugins that run after the built-in ones. */
-  readonly plugIns?: readonly AdmissionPlugin[] | undefined;
+  readonly plugins?: readonly AdmissionPlugin[] | undefined;
   /** The administrator's selection of built-in admission plugins. */
-  readonly plugInChoice?: PluginSelection | undefined;
+  readonly pluginSelection?: PluginSelection | undefined;
   /** Absent if audit logging is off. */
   readonly auditedClient?: AuditedClientOf | undefined;
 }
@@ -57,7 +57,7 @@ export interface Sharing {
    * The bus can lose messages, so every ask has an ID and may be retried. A host whose lease has expired neither asks
    * nor answers.
    */
-  readonly asking: DirectoryOptions;
+  readonly askOptions: DirectoryOptions;
   /** Publishes this host's commits. */
   readonly onCommits?: CommitListener;
   /** Heartbeats that hosts exchange. */

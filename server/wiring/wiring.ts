@@ -74,7 +74,7 @@ function registerReading(container: DependencyContainer, ports: WiringPorts, sha
       beforeLoad: (type) => container.resolve(OwnedShards).claimAll([type]),
     };
     const caches = new TypeCaches((type) => catalog.byType(type), store, clock, synced);
-    catalog.onChange((type) => caches.redefined(type));
+    catalog.onChange((type) => caches.handleRedefinition(type));
     return caches;
   });
   provide(container, LiveViews, () => new LiveViews(container.resolve(TypeCaches), clock));
@@ -105,8 +105,8 @@ function registerAggregation(container: DependencyContainer, ports: WiringPorts)
 
 /** The write path, shared by all originators. */
 function registerWriting(container: DependencyContainer, ports: WiringPorts, sharing?: Sharing): void {
-  const { bus, clock, random, turn, plugIns = [], plugInChoice: choice } = ports;
-  provide(container, BusDirectory, () => new BusDirectory(bus, clock, sharing?.asking));
+  const { bus, clock, random, turn, plugins = [], pluginSelection: choice } = ports;
+  provide(container, BusDirectory, () => new BusDirectory(bus, clock, sharing?.askOptions));
   provide(container, UsageReader, () => new UsageReader(container.resolve(BusDirectory)));
   provide(container, ResourceActor, () => new ResourceActor(clock, random));
   provide(container, Admission, () => {
@@ -115,14 +115,14 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       kinds: container.resolve(KindCatalog),
       directory: container.resolve(BusDirectory),
     };
-    const [post, refusals, rights] = [
+    const [post, denials, authorizer] = [
       createPostJson(bus),
       container.resolve(DenialReport),
       container.resolve(ProcessAuthorizer),
     ];
     return new Admission([
-      ...defaultPlugins({ ...deps, clock, random, turn, post, refusals, rights, choice }),
-      ...plugIns,
+      ...defaultPlugins({ ...deps, clock, random, turn, post, denials, authorizer, choice }),
+      ...plugins,
     ]);
   });
   provide(
@@ -155,7 +155,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       clock,
       random,
       kindByType: (type: string) => catalog.byType(type),
-      repeats: sharing !== undefined,
+      mayRetransmit: sharing !== undefined,
     };
     return new ActorResourceClient(deps, systemOriginator('control-plane'));
   });
@@ -164,7 +164,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
 /** The components that serve this process's shards. */
 function registerHosting(container: DependencyContainer, ports: WiringPorts, sharing?: Sharing): void {
   const { bus, store, clock, turn, logger, incarnation } = ports;
-  const mayAct = sharing?.asking.mayAct;
+  const mayAct = sharing?.askOptions.mayAct;
   provide(container, OwnedShards, () => new OwnedShards(store, incarnation));
   provide(container, GroupCommit, () => new GroupCommit(store, turn, sharing?.onCommits));
   provide(container, ResourceHost, () => {

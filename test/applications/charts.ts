@@ -57,22 +57,22 @@ export async function replicatedRedis(k: KubectlSession): Promise<void> {
 
 /** On each machine, a line that a pod prints is gathered with the labels that the API tells of that pod. */
 export async function checkLogCollector(k: KubectlSession, { machines }: Lab): Promise<void> {
-  for (const { docker, folder, pid } of machines) {
+  for (const { docker, directory, pid } of machines) {
     await makeCurlImage(new Docker(docker));
-    symlinkSync(folder, `/proc/${pid}/root${OWN_FOLDER}`);
+    symlinkSync(directory, `/proc/${pid}/root${OWN_FOLDER}`);
   }
   await install(k, 'log-collector', {
     image: CURL_IMAGE,
     asksApi: true,
-    logFolder: `${OWN_FOLDER}/docker/containers`,
+    logDirectory: `${OWN_FOLDER}/docker/containers`,
     linkFolder: `${OWN_FOLDER}/node/container-logs/containers`,
     stateFolder: `${OWN_FOLDER}/collector`,
   });
-  for (const { plan, folder } of machines) {
+  for (const { plan, directory } of machines) {
     const place = JSON.stringify({ spec: { nodeName: plan.name } });
     const flags = `--image=${TEST_IMAGE} --restart=Never --labels=sells=bread --overrides=${place}`;
     await k.ok(`run baker-of-${plan.name} ${flags} --command -- echo order of bread`);
-    const file = path.join(folder, 'collector', 'gathered');
+    const file = path.join(directory, 'collector', 'gathered');
     await until(
       async () => (existsSync(file) ? readFileSync(file, 'utf8') : ''),
       (text) => text.startsWith(`${k.namespace}/baker-of-${plan.name} {"sells":"bread"} {"log":"order of bread`),

@@ -108,7 +108,7 @@ await checkInLab(machines, async (lab, progress) => {
     if (asked.length > 0 && !asked.includes(name)) continue;
     if (whyNot === undefined)
       await progress.step(`Testing ${name}`, async () => use(await inNamespace(lab, name), lab));
-    else progress.say(`Skipping ${name}: ${whyNot}.`);
+    else progress.print(`Skipping ${name}: ${whyNot}.`);
   }
   return true;
 });

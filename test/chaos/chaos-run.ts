@@ -33,7 +33,7 @@ export interface RunResult {
   readonly scene: RunScene;
 }
 
-const calmMs = 2_000;
+const recoveryMs = 2_000;
 
 /** `story` does what is to be done while clients are at work. What it leaves broken is found at the end. */
 export async function chaosRun(options: RunOptions, story: (scene: RunScene) => Promise<void>): Promise<RunResult> {
@@ -54,9 +54,9 @@ export async function chaosRun(options: RunOptions, story: (scene: RunScene) => 
     await census.untilSettled(size.hosts);
     diary.tell(`${size.hosts} hosts own ${census.shards} shards; ${options.traffic.writers} writers start`);
     await traffic.start();
-    await pause(calmMs);
+    await pause(recoveryMs);
     await story(scene).catch((error: Error) => verdict.broken('the cluster recovers by itself', error.message));
-    await pause(calmMs);
+    await pause(recoveryMs);
     await traffic.finish();
     for (const { process } of cluster.members)
       if (process.hasCrashed)

@@ -28,6 +28,6 @@ export function runOfMutants(
   say: (line: string) => void,
 ): Promise<RunResult> {
   const size = { hosts: 2, gateways: 2, agents: 1, nodesPerAgent: 1 };
-  const traffic = { writers: 8, names: 6, thinkMs: 30, calmMs: 5_000 };
+  const traffic = { writers: 8, names: 6, thinkMs: 30, recoveryMs: 5_000 };
   return chaosRun({ seed, size, traffic, hostHook: mutant(name), say }, twoOwners);
 }

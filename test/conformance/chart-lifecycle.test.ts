@@ -23,9 +23,9 @@ check(
   `PostgreSQL's chart installed with ${installer.title} keeps its data through kill -9 and restarts of Troupe and Docker, and deleting its claims frees the disk${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     t.timeout(deadlineFor(10 * deadlineMs));
-    const { engine, entering, restart, end } = await startTestEngine();
-    t.teardown(end);
-    if (engine.kind === 'absent') return t.fail(engine.why);
+    const { engine, entering, restart, stop } = await startTestEngine();
+    t.teardown(stop);
+    if (engine.kind === 'absent') return t.fail(engine.reason);
     await makeServerImages(new Docker(dockerOptions(engine.docker)));
     const as = { entering, env: { DOCKER_HOST: dockerHostOf(engine.docker) } };
     const troupe = await startTroupe(t, { runtime: 'docker', as });

@@ -35,9 +35,9 @@ async function containers(k: KubectlSession): Promise<string[]> {
   return items.flatMap(({ status }: any) => status.containerStatuses.map(({ containerID }: any) => containerID));
 }
 
-async function collectorIn(dataFolder: string): Promise<Shop> {
+async function collectorIn(dataDirectory: string): Promise<Shop> {
   const { DockerRootDir } = await docker.info();
-  return logCollector(path.join(DockerRootDir, 'containers'), path.join(dataFolder, 'gathered-logs'));
+  return logCollector(path.join(DockerRootDir, 'containers'), path.join(dataDirectory, 'gathered-logs'));
 }
 
 for (const installer of installers)
@@ -45,7 +45,7 @@ for (const installer of installers)
     `charts installed with ${installer.title} keep their data through kill -9, an upgrade that is cut off, and a rollback`,
     async (t) => {
       const troupe = await startTroupe(t, { runtime: 'docker' });
-      const shops = [postgresql, redis, await collectorIn(troupe.dataFolder)];
+      const shops = [postgresql, redis, await collectorIn(troupe.dataDirectory)];
       const each = <T>(step: (k: KubectlSession, shop: Shop) => Promise<T>) =>
         Promise.all(shops.map((shop) => step(troupe.kubectl.in(shop.name), shop)));
 

@@ -249,7 +249,7 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
   {
     what: 'keeps the last record',
     breaks: (right) => ({
-      async keepRecord(name, bytes) {
+      async putRecordIfAbsent(name, bytes) {
         await right.putRecord(name, bytes);
         return bytes;
       },
@@ -323,9 +323,9 @@ const BROKEN_TURNS: readonly BrokenStore[] = [
     breaks(right) {
       let wishes = 0;
       return {
-        async raise(types, seen) {
+        async bumpGeneration(types, seen) {
           wishes++;
-          await right.raise(types, seen);
+          await right.bumpGeneration(types, seen);
         },
         async newest(types) {
           const found = [...(await right.newest(types))];
@@ -340,14 +340,14 @@ const BROKEN_TURNS: readonly BrokenStore[] = [
     what: 'lets a new server process begin without a raise',
     breaks: (right) => ({
       async claim(type, slots, incarnation, seen) {
-        await right.raise([type], 0);
+        await right.bumpGeneration([type], 0);
         return right.claim(type, slots, incarnation, seen);
       },
     }),
   },
   {
     what: 'raises without regard to what was seen',
-    breaks: (right) => ({ raise: (types) => right.raise(types, 0) }),
+    breaks: (right) => ({ bumpGeneration: (types) => right.bumpGeneration(types, 0) }),
   },
   {
     what: 'claims a type when somebody looks for its owner',

@@ -30,7 +30,7 @@ export const busStreamContract: Readonly<Record<string, BusCheck>> = {
     const serving = server.serveStreams(subject, (open, stream) => void echo(open, stream));
     await settled();
     const stream = await caller.openStream(subject, { kind: 'exec' });
-    serving.end();
+    serving.unsubscribe();
     await settled();
     await assert.rejects(caller.openStream(subject, { kind: 'exec' }), NoResponderError);
     await stream.write(1, Buffer.from('still'));

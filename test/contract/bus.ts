@@ -96,8 +96,8 @@ const asks: Readonly<Record<string, BusCheck>> = {
   'who stops serving is asked no more': async ({ caller, server, settled }) => {
     const serving = server.serve('ask.pods.1', () => Promise.resolve('here'));
     await settled();
-    serving.end();
-    serving.end();
+    serving.unsubscribe();
+    serving.unsubscribe();
     await assert.rejects(caller.ask('ask.pods.1', anAsk({}, 60_000)), NoResponderError);
     await settled();
     await assert.rejects(caller.ask('ask.pods.1', anAsk({}, 60_000)), NoResponderError);
@@ -107,7 +107,7 @@ const asks: Readonly<Record<string, BusCheck>> = {
     const first = server.serve('ask.pods.1', () => Promise.resolve('first'));
     server.serve('ask.pods.1', () => Promise.resolve('second'));
     await settled();
-    first.end();
+    first.unsubscribe();
     await settled();
     assert.equal(await caller.ask('ask.pods.1', anAsk({})), 'second');
   },
@@ -191,7 +191,7 @@ const groups: Readonly<Record<string, BusCheck>> = {
     const silent = other.serveGather('admin.hosts', () => new Promise(() => {}));
     await settled();
     assert.deepEqual(await caller.gather('admin.hosts', anAsk('?', 2_500), 2), [{ kind: 'answer', answer: 'here' }]);
-    silent.end();
+    silent.unsubscribe();
     await settled();
     assert.deepEqual(await caller.gather('admin.hosts', anAsk('?', 60_000), 1), [{ kind: 'answer', answer: 'here' }]);
   },
@@ -256,8 +256,8 @@ const events: Readonly<Record<string, BusCheck>> = {
     await settled();
     caller.publish('event.pods', 1);
     await settled();
-    subscription.end();
-    subscription.end();
+    subscription.unsubscribe();
+    subscription.unsubscribe();
     caller.publish('event.pods', 2);
     await settled();
     assert.deepEqual(seen, ['a1', 'b1', 'b2']);

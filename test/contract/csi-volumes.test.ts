@@ -54,9 +54,9 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
   const told: { drivers?: DriverReport; grown: number } = { grown: 0 };
   const agents: NodePlugins[] = [];
   const sources: CsiSources = {
-    facts: async () => facts.now,
+    getVolumeInfo: async () => facts.now,
     token: async (audience) => ({ token: `for ${audience}`, expiresAtMs: Date.UTC(2026, 0, 1) }),
-    async grown() {
+    async reportResized() {
       told.grown++;
     },
     ownershipIsSlow() {},
@@ -65,9 +65,17 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
   const start = async (bootId = 'boot-1') => {
     const tell = async (drivers: DriverReport) => void (told.drivers = drivers);
     delete told.drivers;
-    const agent = new NodePlugins({ dataFolder: folder, root, clock, logger, bootId, tell, asRoot: performRootTask });
+    const agent = new NodePlugins({
+      dataDirectory: folder,
+      root,
+      clock,
+      logger,
+      bootId,
+      reportDrivers: tell,
+      asRoot: performRootTask,
+    });
     agents.push(agent);
-    await agent.wanted(join(root, 'plugins'));
+    await agent.onHostPathMount(join(root, 'plugins'));
     if (agents.length === 1) await driver.start();
     await waitFor(() => told.drivers?.drivers.length === 1);
     return agent.volumes!;
@@ -187,7 +195,7 @@ asRoot(
     const path = await first.setUp(aPod('uid-1'), aVolume(), sources, undefined);
     const second = await start();
     driver.calls.length = 0;
-    const unknown = { ...sources, facts: () => Promise.reject(new Error('nobody answers')) };
+    const unknown = { ...sources, getVolumeInfo: () => Promise.reject(new Error('nobody answers')) };
     t.is(await second.setUp(aPod('uid-1'), aVolume(), unknown, undefined), path);
     t.deepEqual([driver.calls, second.inUse.length], [[], 1]);
     facts.now = { ...facts.now, driver: { requiresRepublish: true } };

@@ -336,13 +336,13 @@ withDocker(
     let isWhole = true;
     const nothing = () => {};
     const interfaces = {
-      take: () => '10.9.0.2',
-      giveBack: nothing,
+      allocate: () => '10.9.0.2',
+      releaseAddress: nothing,
       hold: nothing,
       release: nothing,
       join: async () => {},
       rejoin: async (_pid: number, address: string) => void rejoined.push(address),
-      wholeOnes: async () => () => isWhole,
+      checkConnected: async () => () => isWhole,
     };
     const own = new DockerRuntime({
       asRoot: performRootTask,

@@ -47,8 +47,8 @@ class Life {
   ) {}
 
   static async begin({ store, incarnation }: StoreStage): Promise<Life> {
-    const near = store.near!.bind(store);
-    store.near = (...parameters) => (Life.fetched++, near(...parameters));
+    const near = store.readWithNeighbours!.bind(store);
+    store.readWithNeighbours = (...parameters) => (Life.fetched++, near(...parameters));
     const token = (await store.claim(TYPE, [0], incarnation)).get(0)!;
     const caches = new TypeCaches(kindByType, store, new ManualClock(), { soleWriter: true });
     return new Life(store, token, await caches.of(TYPE));

@@ -51,19 +51,20 @@ test('a survey shows each object once, as it is, wherever it lies, and ends what
   for (let i = 0; i < names.length; i += 5) revisions.push(...(await put(stage, names.slice(i, i + 5), [], ORIGINAL)));
   await put(stage, ['a/00', 'a/29'], [revisions[0]!, revisions[29]!], 'changed');
   const { store } = await stage.reopen();
-  t.throws(() => store.survey!(TYPE, () => assert.fail('ended early'))); // Who ends early has learnt nothing.
+  t.throws(() => store.scan!(TYPE, () => assert.fail('ended early'))); // Who ends early has learnt nothing.
   const seen: string[] = [];
-  const isRead = store.survey!(TYPE, ({ key, bytes }) => seen.push(`${key} ${textOf(bytes)}`));
+  const isRead = store.scan!(TYPE, ({ key, bytes }) => seen.push(`${key} ${textOf(bytes)}`));
   t.true(isRead);
   const texts = names.map((name) => `${name} ${['a/00', 'a/29'].includes(name) ? 'changed' : ORIGINAL}`);
   t.deepEqual(seen.sort(), texts);
-  t.false(store.survey!(TYPE, () => t.fail()));
+  t.false(store.scan!(TYPE, () => t.fail()));
 });
 
 test('an object is read again with those beside it in the log, and alone once it was moved out', async (t) => {
   const { stage, end } = await openLmdb({ logEntriesMax: 10 });
   t.teardown(end);
-  const near = (key: string) => stage.store.near!(TYPE, key).map((one) => `${one.key} ${textOf(one.bytes)}`);
+  const near = (key: string) =>
+    stage.store.readWithNeighbours!(TYPE, key).map((one) => `${one.key} ${textOf(one.bytes)}`);
   const first = ['a/0', 'a/1', 'a/2'];
   const revisions = await put(stage, first, [], ORIGINAL);
   await put(stage, ['a/1'], [revisions[1]!], 'changed');

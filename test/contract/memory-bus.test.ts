@@ -59,7 +59,9 @@ const broken: Readonly<Record<string, (bus: MemoryBus) => Partial<Bus>>> = {
     };
   },
   'is not patient as it was told': (bus) => ({ ask: (subject, ask) => bus.ask(subject, ask) }),
-  'never stops serving': (bus) => ({ serve: (subject, handler) => ({ ...bus.serve(subject, handler), end() {} }) }),
+  'never stops serving': (bus) => ({
+    serve: (subject, handler) => ({ ...bus.serve(subject, handler), unsubscribe() {} }),
+  }),
   'refuses large messages': (bus) => ({
     ask: (subject, ask, options) =>
       ((ask.message as { bytes?: Uint8Array })?.bytes?.length ?? 0) > 1_400_000
@@ -111,7 +113,7 @@ const broken: Readonly<Record<string, (bus: MemoryBus) => Partial<Bus>>> = {
         : bus.subscribe(subject, handler),
   }),
   'never ends a subscription': (bus) => ({
-    subscribe: (subject, handler) => ({ ...bus.subscribe(subject, handler), end() {} }),
+    subscribe: (subject, handler) => ({ ...bus.subscribe(subject, handler), unsubscribe() {} }),
   }),
   'is away': () => ({ isConnected: () => false }),
   'takes frames without end': (bus) => ({
@@ -155,11 +157,11 @@ function bound(bus: MemoryBus): Partial<Bus> {
   );
 }
 
-function both(one: { end(): void }, other: { end(): void }) {
+function both(one: { unsubscribe(): void }, other: { unsubscribe(): void }) {
   return {
-    end() {
-      one.end();
-      other.end();
+    unsubscribe() {
+      one.unsubscribe();
+      other.unsubscribe();
     },
   };
 }

@@ -48,7 +48,7 @@ export const openRedis: OpenStage = async (limits) => {
     const incarnation = `life-${life}`;
     const store = await openRedisStore(server, { incarnation, limits });
     opened.push(store);
-    if (raised) await store.raise(await store.types(), 0);
+    if (raised) await store.bumpGeneration(await store.types(), 0);
     return {
       store,
       incarnation,

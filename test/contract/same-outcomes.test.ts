@@ -81,7 +81,7 @@ class Subject {
       case 'record':
         return this.#store.putRecord('record', Buffer.from(operation.value));
       case 'raise':
-        return this.#store.raise([TYPE], 0);
+        return this.#store.bumpGeneration([TYPE], 0);
       case 'reopen':
         this.stage = await this.stage.reopen();
         this.#generations = [0, ...(await this.#store.generations(TYPE)).map((record) => record.storeGeneration)];

@@ -182,7 +182,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
       }
       assert.equal((await store.claim(TYPE, [0], incarnation)).size, 0);
       const seen = 7_654_321;
-      await Promise.all([store.raise([TYPE], seen), store.raise([TYPE], seen)]);
+      await Promise.all([store.bumpGeneration([TYPE], seen), store.bumpGeneration([TYPE], seen)]);
       assert.deepEqual(await store.generations(TYPE), [{ storeGeneration: seen + 1, startedAfter: 2 }]);
       assert.deepEqual(await head(), { runId: next.runId, storeGeneration: seen + 1, revision: 2 });
       assert.deepEqual(await commitOne(store, put(token, 'b', 0)), { kind: 'not-owner' });
@@ -198,7 +198,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
       const { store, incarnation } = await stage.reopen();
       const token = await owned(store, incarnation);
       const before = (await store.newest([TYPE])).get(TYPE);
-      await store.raise([TYPE], 5_000_000);
+      await store.bumpGeneration([TYPE], 5_000_000);
       assert.deepEqual((await store.newest([TYPE])).get(TYPE), before);
       await revisionOf(store, put(token, 'a', 0));
     },
@@ -215,11 +215,13 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
   {
     title: 'of those that keep a record at once all get the same one, which stays until it is replaced',
     async holds({ store }) {
-      const kept = await Promise.all(['one', 'two', 'three'].map((value) => store.keepRecord('key', bytes(value))));
+      const kept = await Promise.all(
+        ['one', 'two', 'three'].map((value) => store.putRecordIfAbsent('key', bytes(value))),
+      );
       assert.equal(new Set(kept.map(text)).size, 1);
-      assert.equal(text(await store.keepRecord('key', bytes('four'))), text(kept[0]));
+      assert.equal(text(await store.putRecordIfAbsent('key', bytes('four'))), text(kept[0]));
       await store.putRecord('key', bytes('five'));
-      assert.equal(text(await store.keepRecord('key', bytes('six'))), 'five');
+      assert.equal(text(await store.putRecordIfAbsent('key', bytes('six'))), 'five');
     },
   },
 ];

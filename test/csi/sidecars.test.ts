@@ -113,9 +113,9 @@ async function startDriver(t: ExecutionContext, troupe: TroupeProcess): Promise<
   await k.apply(...driverObjects, ...pods);
   await until(
     async () => readdirSync(KUBELET).includes('plugins_registry'),
-    (isThere) => isThere,
+    (exists) => exists,
   );
-  const driver = new KubernetesDriver(KUBELET, path.join(troupe.dataFolder, 'disks'));
+  const driver = new KubernetesDriver(KUBELET, path.join(troupe.dataDirectory, 'disks'));
   t.teardown(() => driver.stop());
   driver.serve();
   await until(

@@ -70,10 +70,10 @@ async function behindFirewalls(lab: Lab, progress: Progress): Promise<boolean> {
     const start = Date.now();
     await until(all, complete, DEADLINE_MS);
     const ways = lab.machines.map(({ pid }) => waysOf(run(pid!, ['ip', 'route', 'show', 'proto', '84'])));
-    const isGood = ways.every((seen) => seen === way);
+    const isValid = ways.every((seen) => seen === way);
     const seconds = Math.round((Date.now() - start) / 1_000);
-    progress.say(`${isGood ? '✓' : '✗'} ${what}: pods reach each other after ${seconds} s, via ${ways.join(' | ')}`);
-    return isGood;
+    progress.print(`${isValid ? '✓' : '✗'} ${what}: pods reach each other after ${seconds} s, via ${ways.join(' | ')}`);
+    return isValid;
   };
   const isPlain = await reach('on one network', 'eth eth');
   for (const { pid } of lab.machines.slice(1)) run(pid!, [NFT, '-f', '-'], firewall);

@@ -32,13 +32,13 @@ export class ApiStage {
     t: { teardown(end: () => void): void },
     options: {
       controllers?: readonly string[];
-      plugIns?: readonly AdmissionPlugin[];
+      plugins?: readonly AdmissionPlugin[];
       /** Serves the types whose definitions are created on first use. */
       isOffering?: true;
     } & Pick<GatewayOptions, 'post' | 'podBinder' | 'podStreams' | 'authorizer'> = {},
   ): Promise<ApiStage> {
-    const { controllers: names = [], plugIns, isOffering, ...parts } = options;
-    const stage = await startStage({ plugIns });
+    const { controllers: names = [], plugins, isOffering, ...parts } = options;
+    const stage = await startStage({ plugins });
     const { clock, controlPlane, store } = stage;
     t.teardown(() => controlPlane.stop());
     const { kinds } = controlPlane;
@@ -51,11 +51,11 @@ export class ApiStage {
       clock,
       ...parts,
     });
-    const heartbeats = { inTouchSinceMs: 0, lastSeen: () => 0, stillSilent: async () => new Set<string>() };
+    const heartbeats = { connectedSinceMs: 0, lastSeen: () => 0, confirmSilent: async () => new Set<string>() };
     const all = controllers({
       kinds,
       heartbeats,
-      folders: new NodeDirectories(stage.bus),
+      directories: new NodeDirectories(stage.bus),
       usage: { of: async () => undefined },
       records: store,
       namespaceGuards: new StoreNamespaceGuards(store),
@@ -63,7 +63,7 @@ export class ApiStage {
       apis: noApis,
       servers: noServers,
       frontProxy,
-      authority: inertCa,
+      ca: inertCa,
       caCertificatePem: 'PEM',
     });
     const unknown = names.filter((name) => !all.some((controller) => controller.name === name));

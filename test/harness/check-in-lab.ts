@@ -16,7 +16,7 @@ export async function checkInLab(
   try {
     if (!(await run(machines, check, progress))) process.exitCode = 1;
   } catch (error) {
-    progress.say(`troupe: ${process.env['TROUPE_DEBUG'] ? (error as Error).stack : (error as Error).message}`);
+    progress.print(`troupe: ${process.env['TROUPE_DEBUG'] ? (error as Error).stack : (error as Error).message}`);
     process.exitCode = 1;
   }
 }
@@ -25,19 +25,19 @@ async function run(machines: number, check: Parameters<typeof checkInLab>[1], pr
   if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
   const [nats, redis] = [await server('nats-server', progress), await server('redis-server', progress)];
   const kubectl = await ensureKubectl(path.join(buildFolder, 'kubectl'), progress);
-  if (kubectl.kind === 'absent') throw new Error(kubectl.why);
+  if (kubectl.kind === 'absent') throw new Error(kubectl.reason);
   process.env['TROUPE_TEST_KUBECTL'] = kubectl.binary;
-  const lab = await Lab.start({ machines, nats, redis, onTurn: () => {} });
+  const lab = await Lab.start({ machines, nats, redis, onPowerChange: () => {} });
   try {
     await lab.ready(progress);
     return await check(lab, progress);
   } finally {
-    await lab.end();
+    await lab.stop();
   }
 }
 
 async function server(program: string, progress: Progress): Promise<string> {
   const found = await ensureServer(program, path.join(buildFolder, program), progress);
   if (found.kind === 'found') return found.binary;
-  throw new Error(found.why);
+  throw new Error(found.reason);
 }

@@ -29,12 +29,12 @@ export class RoleProcess {
 
   constructor(
     readonly role: RoleName,
-    readonly dataFolder: string,
+    readonly dataDirectory: string,
     private readonly flags: readonly string[],
     /** Flags for Node itself. */
     private readonly nodeFlags: readonly string[] = [],
   ) {
-    mkdirSync(dataFolder, { recursive: true });
+    mkdirSync(dataDirectory, { recursive: true });
     this.start();
   }
 
@@ -50,7 +50,7 @@ export class RoleProcess {
   /** Also restarts it after an exit, with the same name and data directory. */
   start(): void {
     this.#output = '';
-    const line = [...this.nodeFlags, troupeEntryPoint, this.role, '--data', this.dataFolder, ...this.flags];
+    const line = [...this.nodeFlags, troupeEntryPoint, this.role, '--data', this.dataDirectory, ...this.flags];
     const child = spawn(process.execPath, line, { stdio: ['ignore', 'pipe', 'pipe'] });
     this.#child = child;
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (this.#output += chunk));
@@ -63,17 +63,18 @@ export class RoleProcess {
   async prints(pattern: RegExp): Promise<RegExpExecArray> {
     const child = this.#child!;
     for (const end = Date.now() + readyDeadlineMs; ; await pause(20)) {
-      const isLate = child.exitCode !== null || child.signalCode !== null || Date.now() > end;
+      const isExceeded = child.exitCode !== null || child.signalCode !== null || Date.now() > end;
       const found = pattern.exec(this.#output);
       if (found) return found;
-      if (isLate) throw new Error(`troupe ${this.role} did not print ${pattern}, but: ${this.#output}\n${this.log()}`);
+      if (isExceeded)
+        throw new Error(`troupe ${this.role} did not print ${pattern}, but: ${this.#output}\n${this.log()}`);
     }
   }
 
   /** Returns the end of the log file. */
   log(): string {
     try {
-      return readFileSync(path.join(this.dataFolder, `${this.role}.log`), 'utf8').slice(-4_000);
+      return readFileSync(path.join(this.dataDirectory, `${this.role}.log`), 'utf8').slice(-4_000);
     } catch {
       return '';
     }
@@ -121,7 +122,7 @@ export function whyNoCluster(): string | undefined {
 }
 
 export class ClusterProcesses {
-  readonly dataFolder = newDataDirectory();
+  readonly dataDirectory = newDataDirectory();
   readonly hosts: RoleProcess[] = [];
   readonly nodes: RoleProcess[] = [];
   gateway!: RoleProcess;
@@ -160,7 +161,7 @@ export class ClusterProcesses {
   role(role: RoleName, name: string, flags: readonly string[] = []): RoleProcess {
     const store = role === 'node' ? [] : ['--store', this.redis.url, ...this.storeFlags];
     const own = ['--bus', this.nats.url, ...store, '--name', name, ...this.flags, ...flags];
-    return new RoleProcess(role, path.join(this.dataFolder, name), own);
+    return new RoleProcess(role, path.join(this.dataDirectory, name), own);
   }
 
   async ready(): Promise<void> {
@@ -180,7 +181,7 @@ export class ClusterProcesses {
   }
 
   get kubeconfig(): string {
-    return path.join(this.gateway.dataFolder, 'admin.kubeconfig');
+    return path.join(this.gateway.dataDirectory, 'admin.kubeconfig');
   }
 
   get kubectl(): KubectlSession {
@@ -192,9 +193,9 @@ export class ClusterProcesses {
     const gateways = this.gateway ? [this.gateway] : [];
     await Promise.all([...this.nodes, ...gateways].map((one) => one.stop()));
     await Promise.all(this.hosts.map((host) => host.stop()));
-    for (const { dataFolder } of this.nodes)
-      await runTroupe(['down', '--purge', '--data', dataFolder]).catch(() => undefined);
+    for (const { dataDirectory } of this.nodes)
+      await runTroupe(['down', '--purge', '--data', dataDirectory]).catch(() => undefined);
     await Promise.all([this.nats.remove(), this.redis.end()]);
-    rmSync(this.dataFolder, { recursive: true, force: true });
+    rmSync(this.dataDirectory, { recursive: true, force: true });
   }
 }

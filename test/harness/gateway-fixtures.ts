@@ -67,7 +67,7 @@ export function planOf({
     services,
     secrets,
     policies: Object.entries(policies),
-    authorities,
+    caBundles: authorities,
   });
 }
 

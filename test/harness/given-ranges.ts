@@ -50,9 +50,9 @@ async function facts(): Promise<Omit<MachineFacts, 'said'>> {
 }
 
 function tell<Item>(feeds: FeedSubscriptions, feed: FeedName<Item>, key: string, item: Item): void {
-  const heard = feeds.hear(feed);
+  const heard = feeds.subscribe(feed);
   const page = { replaces: [heard.position], position: '1', page: 0, pages: 1, items: [[key, item] as const] };
-  heard.hear({ kind: 'snapshot', feed: feed.name, ...page });
+  heard.receive({ kind: 'snapshot', feed: feed.name, ...page });
 }
 
 async function startWith({ isIpv6Off, isInTheWay, ...item }: GivenRange): Promise<void> {
@@ -66,7 +66,7 @@ async function startWith({ isIpv6Off, isInTheWay, ...item }: GivenRange): Promis
     machine: '127.0.0.1',
     machine6: undefined,
     onRanges: (ranges) => void (kept = ranges),
-    say: (line) => said.push(line),
+    print: (line) => said.push(line),
     clock,
     logger: silentLogger,
   });

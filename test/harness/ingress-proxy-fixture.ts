@@ -121,7 +121,12 @@ export class IngressProxyFixture {
   }
 
   static driverIn(folder: string, program: string): HaproxyDriver {
-    return new HaproxyDriver({ program, folder, clock: new SystemClock(), logger: silentLogger });
+    return new HaproxyDriver({
+      executable: program,
+      directory: folder,
+      clock: new SystemClock(),
+      logger: silentLogger,
+    });
   }
 
   async end(name: string, isTls = false): Promise<EchoEndpoint> {
@@ -163,7 +168,7 @@ export class IngressProxyFixture {
   }
 
   async close(): Promise<void> {
-    await this.driver.end();
+    await this.driver.terminate();
     this.driver.stop();
     process.removeListener('exit', this.#endAtExit);
     for (const server of this.#ends) {

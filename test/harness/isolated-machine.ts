@@ -28,9 +28,9 @@ export function onIsolatedMachine(
 ): void {
   if (why) return test.skip(`${title} (skipped: ${why})`, () => {});
   test.serial(title, async (t) => {
-    const { engine, entering, end } = await startTestEngine();
-    t.teardown(end);
-    if (engine.kind === 'absent') return t.fail(engine.why);
+    const { engine, entering, stop } = await startTestEngine();
+    t.teardown(stop);
+    if (engine.kind === 'absent') return t.fail(engine.reason);
     await ensureTestImage(new Docker(dockerOptions(engine.docker)));
     const owner = { entering, env: { DOCKER_HOST: dockerHostOf(engine.docker) } };
     const [enter = '', ...args] = entering;

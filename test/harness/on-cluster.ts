@@ -12,7 +12,7 @@ import { removeTroupe, startTroupe, type TroupeOptions, type TroupeProcess } fro
 /** What tests see of a running Troupe. */
 export interface RunningTroupe {
   /** For the test's own files. */
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly kubeconfig: string;
   readonly url: string;
   readonly kubectl: KubectlSession;
@@ -53,7 +53,7 @@ export async function onCluster(options: TroupeOptions = {}): Promise<OnCluster>
     shared.set(key, troupe);
     return troupe;
   };
-  if (!isEndTold) test.after.always(endAll);
+  if (!isEndTold) test.after.always(closeAll);
   isEndTold = true;
   test.before(async () => {
     await running();
@@ -91,7 +91,7 @@ async function startShared(options: TroupeOptions): Promise<RunningTroupe> {
   return isCluster() ? ClusterProcesses.start(options) : startTroupe(undefined, options);
 }
 
-async function endAll(): Promise<void> {
+async function closeAll(): Promise<void> {
   for (const starting of shared.values()) {
     const troupe = await starting.catch(() => undefined);
     if (troupe instanceof ClusterProcesses) await troupe.stop();

@@ -7,8 +7,8 @@ export const frontProxy: FrontProxy = {
   certificates: async () => ({ caPem: 'front proxy CA', certificatePem: 'certificate', keyPem: 'key' }),
 };
 
-export const noServers: Pick<RemoteServers, 'ask'> = {
-  ask: async () => {
+export const noServers: Pick<RemoteServers, 'request'> = {
+  request: async () => {
     throw new Error('no server');
   },
 };

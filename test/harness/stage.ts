@@ -23,8 +23,8 @@ export interface Stage {
 interface StageOptions {
   readonly logger?: Logger;
   /** These run after the built-in plugins. */
-  readonly plugIns?: readonly AdmissionPlugin[] | undefined;
-  readonly plugInChoice?: PluginSelection | undefined;
+  readonly plugins?: readonly AdmissionPlugin[] | undefined;
+  readonly pluginSelection?: PluginSelection | undefined;
   /** A stopped stage whose store is reused. */
   readonly after?: Stage;
 }
@@ -45,7 +45,7 @@ export async function startStage(options: StageOptions & { cidrs?: readonly stri
 }
 
 /** Does not start the control plane. */
-export function emptyStage({ logger = silentLogger, plugIns = [], plugInChoice, after }: StageOptions = {}): Stage {
+export function emptyStage({ logger = silentLogger, plugins = [], pluginSelection, after }: StageOptions = {}): Stage {
   const clock = after?.clock ?? new ManualClock();
   const turn = new SystemTurn();
   const bus = new MemoryBus();
@@ -60,8 +60,8 @@ export function emptyStage({ logger = silentLogger, plugIns = [], plugInChoice, 
     random: new SystemRandom(),
     logger,
     incarnation,
-    plugIns,
-    plugInChoice,
+    plugins,
+    pluginSelection,
   });
   const controlPlane = container.resolve(ControlPlane);
   return { container, clock, controlPlane, bus, store };

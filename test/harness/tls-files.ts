@@ -22,6 +22,6 @@ export function memoryRecords(): RecordStore {
   return {
     getRecord: async (name) => kept.get(name),
     putRecord: async (name, bytes) => void kept.set(name, bytes),
-    keepRecord: async (name, bytes) => kept.get(name) ?? (kept.set(name, bytes), bytes),
+    putRecordIfAbsent: async (name, bytes) => kept.get(name) ?? (kept.set(name, bytes), bytes),
   };
 }

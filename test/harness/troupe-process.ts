@@ -53,7 +53,7 @@ export interface ExitResult {
 }
 
 export class TroupeProcess {
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   readonly #flags: readonly string[];
   readonly owner: ProcessOwner | undefined;
   #child!: ChildProcess;
@@ -61,11 +61,11 @@ export class TroupeProcess {
   #output = '';
 
   constructor(options: TroupeOptions) {
-    this.dataFolder = options.data ?? newDataDirectory();
+    this.dataDirectory = options.data ?? newDataDirectory();
     const { runtime = 'simulated', nodes = 1, api = '127.0.0.1:0', flags = [] } = options;
     const dns = runtime === 'docker' ? noUpstream : [];
     const machine = options.asBefore ? [] : ['--runtime', runtime, '--nodes', String(nodes), ...dns];
-    this.#flags = ['--data', this.dataFolder, ...machine, ...flags];
+    this.#flags = ['--data', this.dataDirectory, ...machine, ...flags];
     this.owner = options.as;
     this.#start(api);
   }
@@ -93,7 +93,7 @@ export class TroupeProcess {
   }
 
   get kubeconfig(): string {
-    return path.join(this.dataFolder, 'admin.kubeconfig');
+    return path.join(this.dataDirectory, 'admin.kubeconfig');
   }
 
   get kubectl(): KubectlSession {
@@ -101,7 +101,7 @@ export class TroupeProcess {
   }
 
   log(): string {
-    const file = path.join(this.dataFolder, 'troupe.log');
+    const file = path.join(this.dataDirectory, 'troupe.log');
     return existsSync(file) ? readFileSync(file, 'utf8') : ''; // The file is created with its first line.
   }
 
@@ -161,8 +161,8 @@ export async function startTroupe(
 /** Idempotent. */
 export async function removeTroupe(troupe: TroupeProcess): Promise<void> {
   await troupe.stop();
-  await runTroupe(['down', '--purge', '--data', troupe.dataFolder], troupe.owner).catch(() => undefined);
-  rmSync(troupe.dataFolder, { recursive: true, force: true });
+  await runTroupe(['down', '--purge', '--data', troupe.dataDirectory], troupe.owner).catch(() => undefined);
+  rmSync(troupe.dataDirectory, { recursive: true, force: true });
 }
 
 /** Runs a `troupe` command to completion. Rejects if it fails. */

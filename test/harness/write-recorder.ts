@@ -39,7 +39,7 @@ export class WriteRecorder {
   readonly ofSystem = new Map<string, SystemWrite>();
   readonly plugIn: AdmissionPlugin = {
     name: 'Recorder',
-    looksAt: () => true,
+    handles: () => true,
     change: (request, round) => this.#note(request, round === 1 ? 'change 1' : 'change 2'),
     check: (request) => this.#note(request, 'check'),
   };

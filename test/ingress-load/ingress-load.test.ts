@@ -29,8 +29,8 @@ const check = why ? test.skip : test.serial;
 const BACK_DEADLINE_MS = 90_000;
 
 /** The edge's own lines say which pod was tried last, and how it ended. */
-function failuresIn(dataFolder: string): string {
-  const lines = readFileSync(path.join(dataFolder, 'edge-access.log'), 'utf8').split('\n');
+function failuresIn(dataDirectory: string): string {
+  const lines = readFileSync(path.join(dataDirectory, 'edge-access.log'), 'utf8').split('\n');
   return lines
     .filter((line) => !/" (200|101) /.test(line))
     .slice(0, 200)
@@ -90,7 +90,7 @@ check(
       await clients.stop();
       t.log({ ...changes.counts, kills }, clients.answers);
     }
-    if (clients.failures.length > 0) t.log(lives.join('\n'), failuresIn(cluster.nodes[0]!.dataFolder));
+    if (clients.failures.length > 0) t.log(lives.join('\n'), failuresIn(cluster.nodes[0]!.dataDirectory));
     t.deepEqual(clients.failures, []);
     for (const kind of ['http/1.1 200', 'http/2 200', 'grpc 200', 'websocket ended by its pod'])
       t.true((clients.answers[kind] ?? 0) > 0, kind);

@@ -68,8 +68,8 @@ real(
     await Promise.all([first!, ...others].map((one) => one.prints(/ ready after/)));
     for (const gateway of gateways) await gateway.prints(/kubeconfig +\S+/);
 
-    const [k, other] = gateways.map(({ dataFolder }) =>
-      new KubectlSession(path.join(dataFolder, 'admin.kubeconfig')).in('default'),
+    const [k, other] = gateways.map(({ dataDirectory }) =>
+      new KubectlSession(path.join(dataDirectory, 'admin.kubeconfig')).in('default'),
     ) as [KubectlSession, KubectlSession];
     await k.apply(deployment);
     await other.ok('rollout status deployment/web --timeout=60s');

@@ -31,7 +31,7 @@ realTest(
     const note = (_fields: object, message: string) => void lines.push(message);
     const logger = { debug() {}, info() {}, warn: note, error: note };
     class Said extends Progress {
-      override say(line: string): void {
+      override print(line: string): void {
         lines.push(line);
       }
     }

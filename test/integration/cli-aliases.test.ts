@@ -21,10 +21,10 @@ test('an alias selects the command that it stands for', async (t) => {
 });
 
 test('--data-dir selects a cluster, before or after a command of the built-in client', async (t) => {
-  const { dataFolder } = await startTroupe(t);
+  const { dataDirectory } = await startTroupe(t);
   for (const args of [
-    ['--data-dir', dataFolder, 'get', 'namespaces'],
-    ['get', 'namespaces', `--data-dir=${dataFolder}`],
+    ['--data-dir', dataDirectory, 'get', 'namespaces'],
+    ['get', 'namespaces', `--data-dir=${dataDirectory}`],
   ])
     t.regex((await runTroupe(['k', ...args])).stdout, /^kube-system +Active/m);
 });

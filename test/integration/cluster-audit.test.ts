@@ -12,8 +12,8 @@ const why = whyNoCluster();
 const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test.serial;
 
 /** A line that is being written has no end yet. */
-const loggedIn = ({ dataFolder }: { readonly dataFolder: string }): string[] =>
-  readFileSync(path.join(dataFolder, 'audit.log'), 'utf8')
+const loggedIn = ({ dataDirectory }: { readonly dataDirectory: string }): string[] =>
+  readFileSync(path.join(dataDirectory, 'audit.log'), 'utf8')
     .split('\n')
     .slice(0, -1)
     .map((line) => JSON.parse(line))

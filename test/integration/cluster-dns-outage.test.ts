@@ -25,7 +25,7 @@ check(`names resolve without a control plane${why ? ` (skipped: ${why})` : ''}`,
   const found = async (timeout = 500) => {
     const client = new Resolver({ timeout, tries: 1 });
     // Another cluster of this machine may have taken the address while this node was away.
-    client.setServers([readFileSync(path.join(node!.dataFolder, 'dns-address'), 'utf8').trim()]);
+    client.setServers([readFileSync(path.join(node!.dataDirectory, 'dns-address'), 'utf8').trim()]);
     return client.resolve4('web.default.svc.cluster.local').catch((error: Error) => [error.message]);
   };
   const isFound = ([address]: readonly string[]) => address === clusterIP;

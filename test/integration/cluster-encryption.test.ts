@@ -51,12 +51,12 @@ check(
       (now) => now !== before,
     );
     const servers = ['--bus', cluster.nats.url, '--store', cluster.redis.url, '--name', 'stranger'];
-    const stranger = new RoleProcess('gateway', path.join(cluster.dataFolder, 'stranger'), servers);
+    const stranger = new RoleProcess('gateway', path.join(cluster.dataDirectory, 'stranger'), servers);
     await stranger.prints(
       /^troupe: cannot decrypt .* without the key "key\d" of aesgcm.*: start with --encryption-config/m,
     );
     t.is(await stranger.ended(), 1);
-    const doctor = ['doctor', '--data', cluster.gateway.dataFolder, ...servers.slice(0, 4)];
+    const doctor = ['doctor', '--data', cluster.gateway.dataDirectory, ...servers.slice(0, 4)];
     const { stdout } = await runTroupe(doctor).catch((failed: Error & { stdout: string }) => failed);
     for (const line of [/^ok {4}certificate: API server: /m, /^look {2}Redis: rights: /m, /^ok {4}NATS: TLS: /m])
       t.regex(stdout, line);

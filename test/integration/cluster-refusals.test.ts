@@ -220,7 +220,7 @@ real('two clusters on one NATS and one Redis know nothing of each other', async 
     const gateway = place.start('gateway', ...flags, ...store, '--api', '127.0.0.1:0');
     const node = place.start('node', ...flags, '--runtime', 'simulated', '--nodes', cluster === 'red' ? '2' : '1');
     await Promise.all([gateway.prints(/kubeconfig +\S+/), node.prints(/ ready after/)]);
-    return new KubectlSession(path.join(gateway.dataFolder, 'admin.kubeconfig')).in('default');
+    return new KubectlSession(path.join(gateway.dataDirectory, 'admin.kubeconfig')).in('default');
   };
   const [red, blue] = await Promise.all([start('red'), start('blue')]);
   await red.ok('create configmap settings --from-literal=colour=red');

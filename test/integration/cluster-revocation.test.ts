@@ -62,7 +62,7 @@ check('a revoked permission is denied from the next request on, at the same gate
   const second = cluster.role('gateway', 'second', ['--api', `127.0.0.1:${await freePort()}`]);
   t.teardown(() => second.stop());
   await second.prints(/kubeconfig +\S+/);
-  const [here, there] = [rawApi(cluster.kubeconfig), rawApi(path.join(second.dataFolder, 'admin.kubeconfig'))];
+  const [here, there] = [rawApi(cluster.kubeconfig), rawApi(path.join(second.dataDirectory, 'admin.kubeconfig'))];
   const granted = await Promise.all(REVOCATIONS.map((one, i) => grant(here, `ci-${i}`, one)));
   for (const lists of granted)
     await until(

@@ -165,21 +165,21 @@ async function leavesNothing(t: ExecutionContext, troupe: TroupeProcess, { runti
 }
 
 /** Containers, volumes and networks of this cluster. */
-async function remainsOf({ dataFolder }: TroupeProcess): Promise<string[]> {
+async function remainsOf({ dataDirectory }: TroupeProcess): Promise<string[]> {
   const docker = new Docker();
   const { readFileSync, readdirSync } = await import('node:fs');
-  const label = [`io.troupe.cluster=${readFileSync(`${dataFolder}/cluster-id`, 'utf8').trim()}`];
+  const label = [`io.troupe.cluster=${readFileSync(`${dataDirectory}/cluster-id`, 'utf8').trim()}`];
   const containers = await docker.listContainers({ all: true, filters: { label } });
   const running = containers.filter(({ Labels }) => Labels['io.kubernetes.pod.uid']);
   const { Volumes } = await docker.listVolumes({ filters: JSON.stringify({ label }) as never });
   const mounts = readFileSync('/proc/mounts', 'utf8')
     .split('\n')
-    .filter((line) => line.includes(dataFolder));
+    .filter((line) => line.includes(dataDirectory));
   return [
     ...running.map(({ Names }) => Names.join()),
     ...(Volumes ?? []).map(({ Name }) => Name),
     ...mounts,
-    ...readdirSync(`${dataFolder}/pods`),
+    ...readdirSync(`${dataDirectory}/pods`),
   ];
 }
 

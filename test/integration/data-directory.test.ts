@@ -76,12 +76,12 @@ check(
 check('status --data reports only the cluster of that directory', async (t) => {
   const [one, other] = [await startTroupe(t, { data: aFolder(t) }), await startTroupe(t, { data: aFolder(t) })];
   const status = async (data: string) => (await runTroupe(['status', '--data', data])).stdout;
-  const said = await status(one.dataFolder);
+  const said = await status(one.dataDirectory);
   t.true(said.includes(one.url));
   t.false(said.includes(other.url));
   await one.stop('SIGINT');
   t.regex(
-    await status(one.dataFolder),
+    await status(one.dataDirectory),
     /^No cluster is running in \S+\. The cluster in \S+ is stopped; start it with: .*--data \S+\n$/,
   );
 });
@@ -187,7 +187,7 @@ check('up and down report an unwritable data directory with the fix', async (t) 
 
 check('a second start attaches to the running cluster, and its exit does not stop the first', async (t) => {
   const troupe = await startTroupe(t, { data: aFolder(t) });
-  const second = new TroupeProcess({ data: troupe.dataFolder });
+  const second = new TroupeProcess({ data: troupe.dataDirectory });
   await second.ready();
   t.regex(second.output, new RegExp(`^Troupe is already running \\(process ${troupe.pid}, simulated runtime\\)`));
   t.true(second.output.includes(troupe.url));
@@ -198,10 +198,10 @@ check('a second start attaches to the running cluster, and its exit does not sto
 
 check('after an upgrade, a second start says that the running process is of another version', async (t) => {
   const troupe = await startTroupe(t, { data: aFolder(t) });
-  const file = path.join(troupe.dataFolder, 'run.json');
+  const file = path.join(troupe.dataDirectory, 'run.json');
   const run = JSON.parse(readFileSync(file, 'utf8')) as object;
   writeFileSync(file, JSON.stringify({ ...run, build: 'of an earlier version' }));
-  const second = await new TroupeProcess({ data: troupe.dataFolder }).ready();
+  const second = await new TroupeProcess({ data: troupe.dataDirectory }).ready();
   t.regex(
     second.output,
     new RegExp(`^That process runs a different version [^\\n]*kill ${troupe.pid}, then npm start`, 'm'),
@@ -211,36 +211,36 @@ check('after an upgrade, a second start says that the running process is of anot
 
 check('a directory that a frozen process still holds is refused', async (t) => {
   const troupe = await startTroupe(undefined, { data: aFolder(t) });
-  rmSync(path.join(troupe.dataFolder, 'run.json'));
-  t.regex(await refusal(troupe.dataFolder), /^troupe: [^\n]*(in use|is used|holds|another process)[^\n]*\n$/);
+  rmSync(path.join(troupe.dataDirectory, 'run.json'));
+  t.regex(await refusal(troupe.dataDirectory), /^troupe: [^\n]*(in use|is used|holds|another process)[^\n]*\n$/);
   t.is(await troupe.kubectl.ok('get --raw /readyz'), 'ok');
   await removeTroupe(troupe);
 });
 
 check('down stops a running cluster; --purge leaves nothing of it', async (t) => {
   const troupe = await startTroupe(undefined, { data: aFolder(t) });
-  const { stderr } = await runTroupe(['down', '--purge', '--yes', '--data', troupe.dataFolder]);
+  const { stderr } = await runTroupe(['down', '--purge', '--yes', '--data', troupe.dataDirectory]);
   t.regex(stderr, /Stopping Troupe \(process \d+\)/);
   t.is((await troupe.ended()).code, 0);
-  t.throws(() => readdirSync(troupe.dataFolder), { code: 'ENOENT' });
+  t.throws(() => readdirSync(troupe.dataDirectory), { code: 'ENOENT' });
 });
 
 check(
   'with two clusters, the command that down suggests deletes the stopped one; a running one requires --yes',
   async (t) => {
     const [first, second] = [await startTroupe(t, { data: aFolder(t) }), await startTroupe(t, { data: aFolder(t) })];
-    const { stderr } = await runTroupe(['down', '--data', second.dataFolder]);
+    const { stderr } = await runTroupe(['down', '--data', second.dataDirectory]);
     const advice = /`npm run down -- (--data [^`]*--purge)`/.exec(stderr)?.[1]?.split(' ') ?? [];
-    t.deepEqual(advice, ['--data', second.dataFolder, '--purge']);
+    t.deepEqual(advice, ['--data', second.dataDirectory, '--purge']);
     await runTroupe(['down', ...advice]);
-    t.false(existsSync(second.dataFolder));
-    const before = contentOf(path.join(first.dataFolder, 'store'));
-    const refused = await t.throwsAsync(runTroupe(['down', '--purge', '--data', first.dataFolder]));
+    t.false(existsSync(second.dataDirectory));
+    const before = contentOf(path.join(first.dataDirectory, 'store'));
+    const refused = await t.throwsAsync(runTroupe(['down', '--purge', '--data', first.dataDirectory]));
     t.regex(
       refused!.message,
       /the cluster in \S+ is running \(process \d+, https:\S+\): .*--yes; nothing was changed$/m,
     );
-    t.deepEqual(contentOf(path.join(first.dataFolder, 'store')), before);
+    t.deepEqual(contentOf(path.join(first.dataDirectory, 'store')), before);
     t.is(await first.kubectl.ok('get --raw /readyz'), 'ok');
   },
 );
@@ -248,12 +248,12 @@ check(
 check('a purge that stopped halfway can be repeated: the id of the cluster is deleted last', async (t) => {
   const troupe = await startTroupe(undefined, { data: aFolder(t) });
   await troupe.stop();
-  const names = readdirSync(troupe.dataFolder);
+  const names = readdirSync(troupe.dataDirectory);
   t.is(deletionOrder(names).at(-1), 'cluster-id');
   for (const name of names.filter((name) => name !== 'cluster-id'))
-    rmSync(path.join(troupe.dataFolder, name), { recursive: true });
-  await runTroupe(['down', '--purge', '--data', troupe.dataFolder]);
-  t.false(existsSync(troupe.dataFolder));
+    rmSync(path.join(troupe.dataDirectory, name), { recursive: true });
+  await runTroupe(['down', '--purge', '--data', troupe.dataDirectory]);
+  t.false(existsSync(troupe.dataDirectory));
 });
 
 check('a start without flags keeps the nodes that the cluster had', async (t) => {
@@ -297,10 +297,10 @@ check('a start without flags exposes nothing new, and reports where the API no l
 
 check('a second start reports which of its flags do not apply to the running cluster', async (t) => {
   const troupe = await startTroupe(t, { data: aFolder(t), nodes: 2 });
-  const second = await new TroupeProcess({ data: troupe.dataFolder, nodes: 5, flags: ['--rebalance'] }).ready();
+  const second = await new TroupeProcess({ data: troupe.dataDirectory, nodes: 5, flags: ['--rebalance'] }).ready();
   t.regex(second.output, /^The running cluster ignores --nodes 5, --rebalance\. .*npm run down -- --data/m);
   await second.stop('SIGINT');
-  const third = await new TroupeProcess({ data: troupe.dataFolder, nodes: 2 }).ready();
+  const third = await new TroupeProcess({ data: troupe.dataDirectory, nodes: 2 }).ready();
   t.notRegex(third.output, /running cluster ignores/);
   await third.stop('SIGINT');
 });

@@ -39,15 +39,15 @@ function resolverOf(records: ClusterRecords, domain: string, upstreamPort?: numb
 async function aClient(t: ExecutionContext): Promise<{ readonly client: Client; readonly port: number }> {
   const crowd = Array.from({ length: 300 }, (_, i) => ({ address: `10.201.${i >> 8}.${i & 255}`, ports: [] }));
   const outside = recordsOf([
-    { namespace: 'a', name: 'www', addresses: ['192.0.2.1'], ports: [], ends: [] },
-    { namespace: 'a', name: 'crowd', addresses: [], ports: [], ends: crowd },
+    { namespace: 'a', name: 'www', addresses: ['192.0.2.1'], ports: [], endpoints: [] },
+    { namespace: 'a', name: 'crowd', addresses: [], ports: [], endpoints: crowd },
   ]);
   const upstream = resolverOf(outside, 'example.com');
   const { port: upstreamPort } = await started(t, (message, overTcp) => upstream.reply(message, overTcp));
   const all = [
     ...services,
-    { namespace: 'shop', name: 'crowd', addresses: [], ports: [], ends: crowd },
-    { namespace: 'shop', name: 'out', addresses: [], ports: [], ends: [], externalName: 'www.a.svc.example.com' },
+    { namespace: 'shop', name: 'crowd', addresses: [], ports: [], endpoints: crowd },
+    { namespace: 'shop', name: 'out', addresses: [], ports: [], endpoints: [], externalName: 'www.a.svc.example.com' },
   ];
   const resolver = resolverOf(recordsOf(all), 'cluster.local', upstreamPort);
   const { port } = await started(t, (message, overTcp) => resolver.reply(message, overTcp));

@@ -20,7 +20,8 @@ const startsSeen = (k: KubectlSession, count: number): Promise<string> =>
     60_000,
   );
 
-const foldersOf = ({ dataFolder }: TroupeProcess): string[] => readdirSync(path.join(dataFolder, 'claimed-volumes'));
+const foldersOf = ({ dataDirectory }: TroupeProcess): string[] =>
+  readdirSync(path.join(dataDirectory, 'claimed-volumes'));
 
 check(
   `a StatefulSet's data survives a pod replacement and a Troupe restart, and is deleted with its claim${why ? ` (skipped: ${why})` : ''}`,
@@ -58,10 +59,10 @@ check("a retained volume outlives its claim, and remains until the cluster's sta
   await k.ok('delete pvc data-db-0 --timeout=30s');
   await k.ok(`wait --for=jsonpath={.status.phase}=Released pv/${volumeName} --timeout=30s`);
   await k.ok(`delete pv ${volumeName} --timeout=30s`);
-  await runTroupe(['down', '--data', troupe.dataFolder]);
-  const log = path.join(troupe.dataFolder, 'claimed-volumes', foldersOf(troupe)[0]!, 'pg', 'log');
+  await runTroupe(['down', '--data', troupe.dataDirectory]);
+  const log = path.join(troupe.dataDirectory, 'claimed-volumes', foldersOf(troupe)[0]!, 'pg', 'log');
   t.is(readFileSync(log, 'utf8'), 'started\n');
-  const { stdout, stderr } = await runTroupe(['down', '--purge', '--data', troupe.dataFolder]);
+  const { stdout, stderr } = await runTroupe(['down', '--purge', '--data', troupe.dataDirectory]);
   t.regex(
     stdout + stderr,
     /The data directory holds the volumes of these PersistentVolumeClaims: default\/data-db-0\.\n/,

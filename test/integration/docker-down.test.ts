@@ -54,7 +54,7 @@ check(
     t.teardown(() => rmSync(copy, { recursive: true, force: true }));
     mkdirSync(copy, { recursive: true });
     for (const name of ['cluster-id', 'store'])
-      cpSync(path.join(troupe.dataFolder, name), path.join(copy, name), { recursive: true });
+      cpSync(path.join(troupe.dataDirectory, name), path.join(copy, name), { recursive: true });
     await t.throwsAsync(runTroupe(['up', '--data', copy, '--runtime', 'docker', '--api', '127.0.0.1:0']), {
       message: /is a copy of .*, which is running, .* --runtime simulated/,
     });
@@ -62,11 +62,11 @@ check(
     t.regex(down.stdout + down.stderr, /^Left the containers running: they belong to /m);
     t.is(await containerId(), before);
 
-    const kept = await runTroupe(['down', '--keep-pods', '--data', troupe.dataFolder]);
+    const kept = await runTroupe(['down', '--keep-pods', '--data', troupe.dataDirectory]);
     t.regex(kept.stdout + kept.stderr, /^Pods keep running\. /m);
-    const ended = await runTroupe(['down', '--data', troupe.dataFolder]);
+    const ended = await runTroupe(['down', '--data', troupe.dataDirectory]);
     t.regex(ended.stderr, /^Terminating 1 pod \(at most 22 s\) …$/m);
-    const volumes = path.join(troupe.dataFolder, 'claimed-volumes');
+    const volumes = path.join(troupe.dataDirectory, 'claimed-volumes');
     t.is(readFileSync(path.join(volumes, readdirSync(volumes)[0]!, 'log'), 'utf8'), 'asked\nsaved\n');
   },
 );

@@ -33,7 +33,7 @@ check(
     await once(other, 'listening');
     t.teardown(() => void other.close());
     const { port } = other.address() as AddressInfo;
-    await runTroupe(['down', '--data', troupe.dataFolder], { env: { DOCKER_HOST: `tcp://127.0.0.1:${port}` } });
+    await runTroupe(['down', '--data', troupe.dataDirectory], { env: { DOCKER_HOST: `tcp://127.0.0.1:${port}` } });
     t.deepEqual(await left(), []);
     t.deepEqual(asked, [], 'what this shell calls Docker has nothing of the cluster');
   },

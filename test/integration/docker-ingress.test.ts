@@ -117,14 +117,14 @@ check(
     await client;
     t.deepEqual([...answers], ['200']);
     t.is((await k.get('ingress web')).status.loadBalancer.ingress[0].ip, '127.0.0.1');
-    const { stdout } = await runTroupe(['edge', '--data', troupe.dataFolder]);
+    const { stdout } = await runTroupe(['edge', '--data', troupe.dataDirectory]);
     t.regex(stdout, /web\.example +\/ +default\/web:80, 2 pods +Ingress\/default\/web/);
-    const { stdout: log } = await runTroupe(['edge', 'log', '--data', troupe.dataFolder]);
+    const { stdout: log } = await runTroupe(['edge', 'log', '--data', troupe.dataDirectory]);
     t.regex(
       log,
       /^127\.0\.0\.1 - - \[[^\]]+\] "GET \/ HTTP\/1\.1" 200 \d+ "" "" \d+ default\.web\.0\.0 10\.\S+:8080 --$/m,
     );
-    t.notRegex(readFileSync(path.join(troupe.dataFolder, 'edge-access.log'), 'utf8'), /^Server /m);
+    t.notRegex(readFileSync(path.join(troupe.dataDirectory, 'edge-access.log'), 'utf8'), /^Server /m);
     const [node] = (await k.get('nodes')).items;
     const metrics = await k.ok(`get --raw /api/v1/nodes/${node.metadata.name}/proxy/metrics`);
     const labels =
@@ -133,7 +133,7 @@ check(
 
     await troupe.stop();
     t.regex(await ask('web.example'), /^200 /, 'pods run on, and so does their edge');
-    await runTroupe(['down', '--data', troupe.dataFolder]);
+    await runTroupe(['down', '--data', troupe.dataDirectory]);
     t.is(await ask('web.example'), 'ECONNREFUSED');
   },
 );

@@ -108,7 +108,7 @@ check(
     await playSidecars(k);
     await k.apply(registrar);
     await k.ok('wait --for=condition=Ready pod/registrar --timeout=60s');
-    const disks = path.join(troupe.dataFolder, 'disks');
+    const disks = path.join(troupe.dataDirectory, 'disks');
     const stopDriver = startDriver(t, disks);
     await k.apply(reader);
     const attachment = await until(
@@ -232,9 +232,9 @@ check(
     await start(mounting('mover', found.slice('/host_pods'.length)));
     await k.ok('exec mover -- touch /host_pods/restored');
     t.is(await k.ok('exec app -- ls /data'), 'marker\nrestored\n');
-    await runTroupe(['down', '--data', troupe.dataFolder]);
+    await runTroupe(['down', '--data', troupe.dataDirectory]);
     t.false(readFileSync('/proc/self/mountinfo', 'utf8').includes(volumeName));
-    const claimed = path.join(troupe.dataFolder, 'claimed-volumes', `default_data_${volumeName}`);
+    const claimed = path.join(troupe.dataDirectory, 'claimed-volumes', `default_data_${volumeName}`);
     t.deepEqual(readdirSync(claimed), ['marker', 'restored']);
   },
 );

@@ -281,7 +281,7 @@ check('a container waits for a config map that is missing, says so, and starts w
 check(
   'volumes: config maps and secrets as files that follow changes, emptyDir shared and in memory, hostPath, projected, subPath, read-only',
   async (t, { k, troupe }) => {
-    const host = path.join(troupe.dataFolder, 'host');
+    const host = path.join(troupe.dataDirectory, 'host');
     mkdirSync(host);
     writeFileSync(path.join(host, 'from-host'), 'hello\n');
     const volumes = [
@@ -585,7 +585,7 @@ check(
   'what a pod writes into its claim is there for the next pod, and the claim was bound where the first one ran',
   async (t, { k, namespace, troupe }) => {
     const name = `disk-${namespace}`;
-    const folder = path.join(troupe.dataFolder, name);
+    const folder = path.join(troupe.dataDirectory, name);
     const storage = { storageClassName: name, accessModes: ['ReadWriteOnce'] };
     const size = { storage: '1Gi' };
     await k.apply(

@@ -226,14 +226,14 @@ check('the output of a debug container is shown, however soon it exits', async (
 
 check('cp copies files and directories in and out, byte for byte', async (t, { k, troupe }) => {
   await running(k, aPod('p', idle));
-  const folder = path.join(troupe.dataFolder, 'cp');
+  const folder = path.join(troupe.dataDirectory, 'cp');
   mkdirSync(path.join(folder, 'in', 'sub'), { recursive: true });
   const bytes = Buffer.from(Array.from({ length: 300_000 }, (_, i) => (i * 31) % 256));
   writeFileSync(path.join(folder, 'in', 'bytes'), bytes);
   writeFileSync(path.join(folder, 'in', 'sub', 'text'), 'some text\n');
-  await k.ok('cp cp/in p:/tmp/copy', { cwd: troupe.dataFolder });
+  await k.ok('cp cp/in p:/tmp/copy', { cwd: troupe.dataDirectory });
   t.is(await k.ok('exec p -- cat /tmp/copy/sub/text'), 'some text\n');
-  await k.ok('cp p:/tmp/copy cp/out', { cwd: troupe.dataFolder });
+  await k.ok('cp p:/tmp/copy cp/out', { cwd: troupe.dataDirectory });
   t.true(readFileSync(path.join(folder, 'out', 'bytes')).equals(bytes));
 });
 

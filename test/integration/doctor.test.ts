@@ -26,7 +26,7 @@ test('without a running cluster, doctor reports that in one line', async (t) => 
 
 check('an insecure setting fails the command; once it is fixed, the command succeeds', async (t) => {
   const open = await startTroupe(undefined, { flags: ['--authorization-mode', 'AlwaysAllow'] });
-  const data = open.dataFolder;
+  const data = open.dataDirectory;
   t.teardown(() => rmSync(data, { recursive: true, force: true }));
   chmodSync(data, 0o755);
   const failed = await t.throwsAsync<Error & Failed>(runTroupe(['doctor', '--data', data]));

@@ -16,7 +16,7 @@ const why = process.getuid?.() === 0 ? (whyNoCluster() ?? whyNotReadable()) : 'n
 const inLab = why ? test.skip : test.serial;
 const skipped = why ? ` (skipped: ${why})` : '';
 /** Of servers that `npm test` has fetched, where none are installed. */
-const programFolders = (['nats-server', 'redis-server'] as const)
+const executableDirectories = (['nats-server', 'redis-server'] as const)
   .map((name) => path.dirname(findServer(name).binary ?? ''))
   .filter((folder) => path.isAbsolute(folder));
 const simulated = ['--runtime', 'simulated'];
@@ -30,8 +30,8 @@ interface Row {
 const usersOf = (machine: LabMachine): string => readFileSync(machine.fileIn('etc/passwd'), 'utf8');
 
 inLab(`init and the line that it prints make a cluster, and reset leaves nothing${skipped}`, async (t) => {
-  const lab = await BareLab.start({ machines: 2, hasEngine: false, programFolders, onTurn: () => {} });
-  t.teardown(() => lab.end());
+  const lab = await BareLab.start({ machines: 2, hasEngine: false, executableDirectories, onPowerChange: () => {} });
+  t.teardown(() => lab.stop());
   await lab.ready();
   const [m1, m2] = lab.machines as [LabMachine, LabMachine];
   const users = usersOf(m1);
@@ -99,8 +99,8 @@ echo left: $(find /usr/sbin /var/tmp -mindepth 1)
 inLab(
   `the installer for machines without a network installs only what is missing, and leaves nothing at Ctrl-C${skipped}`,
   async (t) => {
-    const lab = await BareLab.start({ machines: 1, hasEngine: false, onTurn: () => {} });
-    t.teardown(() => lab.end());
+    const lab = await BareLab.start({ machines: 1, hasEngine: false, onPowerChange: () => {} });
+    t.teardown(() => lab.stop());
     await lab.ready();
     const machine = lab.machines[0]!;
     const shell = [

@@ -70,9 +70,9 @@ asRoot(
       rmSync(disk, { recursive: true });
       rmSync(image, { force: true });
     });
-    const { engine, entering, end } = await startTestEngine(disk);
-    t.teardown(end);
-    if (engine.kind === 'absent') return t.fail(engine.why);
+    const { engine, entering, stop } = await startTestEngine(disk);
+    t.teardown(stop);
+    if (engine.kind === 'absent') return t.fail(engine.reason);
 
     const program = fileURLToPath(new URL('../harness/image-registry.js', import.meta.url));
     const [enter, ...args] = [...entering, process.execPath, program, '5000'];
@@ -95,8 +95,8 @@ asRoot(
     ]);
     await controlPlane.run(nodeLinkDefinitions({ caches: controlPlane.caches, heartbeats: new Heartbeats(clock) }), []);
 
-    const dataFolder = join(disk, 'agent');
-    const logFolder = join(disk, 'log');
+    const dataDirectory = join(disk, 'agent');
+    const logDirectory = join(disk, 'log');
     const runtime = new DockerRuntime({
       asRoot: performRootTask,
       docker: engine.docker,
@@ -112,26 +112,26 @@ asRoot(
       runtime,
       volumes: new DiskVolumes({
         asRoot: performRootTask,
-        root: join(dataFolder, 'pods'),
+        root: join(dataDirectory, 'pods'),
         clock,
         allocatable: () => ({ cpuMillis: 2_000, memoryBytes: 4e9 }),
       }),
       transport: new NetworkProbeTransport(),
-      dataStore: new FileAgentState(join(dataFolder, 'agent.json')),
-      host: { usage: async () => new CgroupUsage(dataFolder), forwardPort: async () => undefined },
-      care: async (cared) => {
+      dataStore: new FileAgentState(join(dataDirectory, 'agent.json')),
+      host: { usage: async () => new CgroupUsage(dataDirectory), forwardPort: async () => undefined },
+      loadHousekeeping: async (cared) => {
         const thresholds = parseThresholds('nodefs.available<20%,imagefs.available<20%');
         const images = { highPercent: 25, lowPercent: 10 };
-        const logs = { roots: [logFolder, logFolder], say: () => {} } as const;
-        const upkeep = new NodeHousekeeping({ dataFolder, thresholds, images, logs }, cared);
+        const logs = { roots: [logDirectory, logDirectory], print: () => {} } as const;
+        const upkeep = new NodeHousekeeping({ dataDirectory, thresholds, images, logs }, cared);
         care.resolve(upkeep);
         // The test says when it looks.
         return {
           stop: () => {},
-          look: async () => 3_600_000,
-          follow: () => upkeep.follow(),
-          pulled: (...pulled) => upkeep.pulled(...pulled),
-          neededFor: (...image) => upkeep.neededFor(...image),
+          runOnce: async () => 3_600_000,
+          syncPods: () => upkeep.syncPods(),
+          recordPull: (...pulled) => upkeep.recordPull(...pulled),
+          requiredCredentials: (...image) => upkeep.requiredCredentials(...image),
         };
       },
       options: { addresses: [{ type: 'InternalIP', address: '127.0.0.1' }] },
@@ -190,7 +190,7 @@ asRoot(
     await until('two are gone', () => !pod('p0') && !pod('p1'));
     await docker.getImage(`127.0.0.1:5000/${large[0]}`).tag({ repo: 'mine', tag: '1' }); // Its user has a use for it.
     clock.laterMs += 600_000;
-    await (await care.promise).look();
+    await (await care.promise).runOnce();
     const names = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
     t.deepEqual(
       names.filter((name) => name !== 'troupe/pause:1').sort(),
@@ -207,7 +207,7 @@ asRoot(
       () => pod('eater')?.status?.phase === 'Running' && pod('bystander')?.status?.phase === 'Running',
     );
     while ((await freeMB()) > 40) await new Promise((resolve) => setTimeout(resolve, 100));
-    await (await care.promise).look();
+    await (await care.promise).runOnce();
     await until('it is evicted', () => pod('eater')?.status?.phase === 'Failed');
     t.like(pod('eater')!.status, { reason: 'Evicted' });
     t.regex(
@@ -215,8 +215,8 @@ asRoot(
       /^The node was low on resource: ephemeral-storage. Threshold quantity: \d+/,
     );
     while ((await freeMB()) < left - 20) await new Promise((resolve) => setTimeout(resolve, 100));
-    await (await care.promise).look();
-    await (await care.promise).look();
+    await (await care.promise).runOnce();
+    await (await care.promise).runOnce();
     t.deepEqual([pod('bystander')?.status?.phase, pod('p2')?.status?.phase], ['Running', 'Running']);
   },
 );

@@ -203,7 +203,7 @@ test('an unfinished body times out, and a finished one has no deadline', async (
   const slow = {};
   const quick = [{}, {}].map((source) => bodies.begin(source));
   bodies.begin(slow);
-  for (const body of [bodies.begin({}), ...quick, quick[0]!]) bodies.end(body);
+  for (const body of [bodies.begin({}), ...quick, quick[0]!]) bodies.stop(body);
   await waitFor(() => late.length > 0);
   t.is(late[0], slow);
   t.is(late.length, 1);

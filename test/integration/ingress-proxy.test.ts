@@ -569,15 +569,15 @@ function run(program: string): void {
       /** The status, and whether the client was asked for its certificate. */
       const ask = async (name: string, own?: ProxyCertificate) => {
         const agent = new https.Agent({ servername: name, ...(own && { cert: own.chain, key: own.key }) });
-        let isAsked = false;
+        let needsProbing = false;
         const create = agent.createConnection.bind(agent);
         agent.createConnection = (...args) =>
           create(...args)!.on('secureConnect', function (this: TLSSocket) {
             // A client hears which signatures a server takes only in the request for its certificate.
-            isAsked = this.getSharedSigalgs().length > 0;
+            needsProbing = this.getSharedSigalgs().length > 0;
           });
         const { status } = await stand.ask({ host: name, isTls: true, agent });
-        return [status, isAsked];
+        return [status, needsProbing];
       };
       const named = (name: string) => ({ name, mode: 'http', certificates: ['c1'], scope: name }) as const;
       await serve({ ...named(open), invited: known.chain });
@@ -625,13 +625,13 @@ function run(program: string): void {
 
   test.serial("HAProxy answers the scenarios of Kubernetes' ingress-controller-conformance", async (t) => {
     const pods = await Promise.all(Array.from({ length: PODS }, (_, i) => stand.end(`pod ${i}`)));
-    const endOf = new Map<string, EchoEndpoint>();
+    const closeType = new Map<string, EchoEndpoint>();
     for (const [table, cases] of Map.groupBy(scenarios, (one) => one.table)) {
       const pools: Record<string, BackendPool> = {};
       for (const [id, pool] of Object.entries(table.pools)) {
         const { source } = pool;
-        if (!endOf.has(source)) endOf.set(source, await stand.end(source));
-        const ends = table === defaultBackendTable ? pods : [endOf.get(source)!];
+        if (!closeType.has(source)) closeType.set(source, await stand.end(source));
+        const ends = table === defaultBackendTable ? pods : [closeType.get(source)!];
         pools[id] = { ...pool, ends: ends.map(({ address, port }) => ({ address, port })) };
       }
       t.deepEqual((await stand.serve({ ...table, pools })).refused, []);

@@ -10,8 +10,8 @@ import { findKubectl } from '../harness/kubectl.js';
 import { isLong } from '../harness/test-size.js';
 
 const { TROUPE_TEST_INSTALLED: installed = '', TROUPE_TEST_INSTALL_ERROR: failure } = process.env;
-const isThere = Boolean(installed || failure) && findKubectl().binary !== undefined;
-const check: typeof test.serial = isThere ? test.serial : (test.skip as never);
+const exists = Boolean(installed || failure) && findKubectl().binary !== undefined;
+const check: typeof test.serial = exists ? test.serial : (test.skip as never);
 
 /** Debian's `nobody`, who may write nowhere but in their own folder. */
 const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};

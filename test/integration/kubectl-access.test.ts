@@ -30,7 +30,7 @@ check('roles and bindings are made, shown and described', async (t, { k, namespa
 check(
   'auth reconcile adds what is missing, and recreates a binding whose role has changed',
   async (t, { k, troupe, namespace }) => {
-    const file = path.join(troupe.dataFolder, 'rbac.yaml');
+    const file = path.join(troupe.dataDirectory, 'rbac.yaml');
     const group = 'rbac.authorization.k8s.io';
     const write = (verbs: string, role: string) =>
       writeFileSync(

@@ -25,7 +25,7 @@ check('the holder of an issued certificate has the permissions of its groups', a
   t.regex(await k.ok(`get csr ${namespace}`), / Approved,Issued$/m);
 
   const file = (name: string, text: string | Buffer) => {
-    const place = path.join(troupe.dataFolder, name);
+    const place = path.join(troupe.dataDirectory, name);
     writeFileSync(place, text, { mode: 0o600 });
     return place;
   };

@@ -15,10 +15,10 @@ check('an unschedulable pod is reported within a second, and the node counts per
   await k.ok('taint node node-1 dedicated=gpu:NoSchedule');
   await k.ok('cordon node-2');
   try {
-    const begunMs = performance.now();
+    const startedMs = performance.now();
     await k.apply(aPod('huge', { container: { resources: { requests: { cpu: '10k' } } } }));
     const pod = await until(() => k.get('pod huge'), isTold);
-    t.log(`kubectl saw it after ${Math.round(performance.now() - begunMs)} ms, its own starts included`);
+    t.log(`kubectl saw it after ${Math.round(performance.now() - startedMs)} ms, its own starts included`);
     const { message, lastTransitionTime } = pod.status.conditions.find(({ type }: any) => type === 'PodScheduled');
     // Within a second it is in virtual time (auction/unheard.test.ts): this machine may be busy.
     t.true(Date.parse(lastTransitionTime) - Date.parse(pod.metadata.creationTimestamp) <= 5000);

@@ -9,7 +9,7 @@ import { onCluster, type ClusterTestContext } from '../harness/on-cluster.js';
 const check = await onCluster({ nodes: 2 });
 
 function aFile({ troupe }: ClusterTestContext, name: string, content: string): string {
-  const file = path.join(troupe.dataFolder, name);
+  const file = path.join(troupe.dataDirectory, name);
   writeFileSync(file, content);
   return file;
 }
@@ -161,7 +161,7 @@ check('edit stores what the editor left, and shows the reason when that is refus
   t.is((await k.get('deploy web')).spec.replicas, 2);
   const refused = await k.fails('edit deploy web', { env: anEditor(place, 'bad.sh', 's/replicas: 2/replicas: -7/') });
   t.regex(refused, /error: deployments.apps "web" is invalid\n/);
-  const seen = readFileSync(path.join(place.troupe.dataFolder, 'bad.sh.seen'), 'utf8');
+  const seen = readFileSync(path.join(place.troupe.dataDirectory, 'bad.sh.seen'), 'utf8');
   t.regex(seen, /^# \* spec.replicas: Invalid value: -7: must be greater than or equal to 0$/m);
   t.is((await k.get('deploy web')).spec.replicas, 2);
 });

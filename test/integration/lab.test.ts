@@ -138,7 +138,7 @@ inLab(`nothing is left of a lab whose process was killed${skipped}`, async (t) =
   await lab.stop('SIGKILL');
   await until(
     async () => existsSync(folder),
-    (isThere) => !isThere,
+    (exists) => !exists,
   );
   t.deepEqual(processesOf(folder), []);
   const cgroups = spawnSync('find', ['/sys/fs/cgroup', '-type', 'd', '-name', 'pod*'], { encoding: 'utf8' }).stdout;

@@ -34,16 +34,16 @@ test.serial('a shutdown is signalled while the lock is held, and releasing the l
   t.regex(readFileSync(join(settings, '99-troupe.conf'), 'utf8'), /^\[Login\]\nInhibitDelayMaxSec=30$/m);
   t.regex(readFileSync(file('reloaded'), 'utf8'), /HUP systemd-logind/);
 
-  const lock = logind.take();
+  const lock = logind.acquire();
   const pause = () => new Promise((resolve) => setTimeout(resolve, 20));
   while (!existsSync(file('held')) || readFileSync(file('held')).length === 0) await pause();
   t.regex(readFileSync(file('held'), 'utf8'), /--what=shutdown --mode=delay/);
   writeFileSync(file('down'), '');
-  await lock.begins;
+  await lock.started;
   t.true(existsSync(file('held')));
   lock.release();
   while (existsSync(file('held'))) await pause();
 
   program('systemd-inhibit', 'echo "Failed to inhibit" >&2; exit 1');
-  await t.throwsAsync(logind.take().begins, { message: 'Failed to inhibit' });
+  await t.throwsAsync(logind.acquire().started, { message: 'Failed to inhibit' });
 });

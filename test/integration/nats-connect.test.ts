@@ -29,7 +29,7 @@ realTest('a wrong or missing password is rejected with cause and fix; the right 
   for (const url of [`nats://troupe:wrong@${address}`, `nats://${address}`]) {
     const error = await t.throwsAsync(connectBus(url, { identity }), { instanceOf: BusUnusableError });
     t.is(error.message, `NATS at ${address} rejected the credentials: check the user and the password, token or key`);
-    t.false(error.mayComeLater);
+    t.false(error.isRetryable);
   }
   for (const bus of [
     await connectBus(`nats://troupe:${encodeURIComponent('se:cret/@')}@${address}`, { identity }),
@@ -148,7 +148,7 @@ test('a closed port and an unresolvable name are temporary failures', async (t) 
     error.message,
     `failed to connect to NATS at 127.0.0.1:${port} (connection refused): start it, or check the host and port`,
   );
-  t.true(error.mayComeLater);
+  t.true(error.isRetryable);
   const unknown = await t.throwsAsync(connectBus('nats://no-such-host.invalid:4222', { identity }), {
     instanceOf: BusUnusableError,
   });

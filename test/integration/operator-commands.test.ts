@@ -41,7 +41,7 @@ async function prints(pattern: RegExp, command: () => Promise<string>): Promise<
 }
 
 function planIn(cluster: ClusterProcesses, name: string, text: string): string {
-  const file = path.join(cluster.dataFolder, name);
+  const file = path.join(cluster.dataDirectory, name);
   writeFileSync(file, text);
   return file;
 }
@@ -147,7 +147,7 @@ real("a cluster created without the flag accepts no faults, regardless of a proc
   const { cluster } = t.context;
   const start = (name: string, ...flags: string[]) => {
     const own = ['--cluster', 'careful', '--bus', cluster.nats.url, '--store', cluster.redis.url, '--name', name];
-    const host = new RoleProcess('host', path.join(cluster.dataFolder, `careful-${name}`), [...own, ...flags]);
+    const host = new RoleProcess('host', path.join(cluster.dataDirectory, `careful-${name}`), [...own, ...flags]);
     t.teardown(() => host.stop('SIGKILL'));
     return host;
   };

@@ -81,8 +81,8 @@ if (!why) {
   test.before(async () => {
     cluster = await ClusterProcesses.start({ runtime: 'docker', hosts: 1 });
     node = cluster.nodes[0]!;
-    clusterId = readFileSync(path.join(node.dataFolder, 'cluster-id'), 'utf8').trim();
-    shared = path.join(cluster.dataFolder, 'shared');
+    clusterId = readFileSync(path.join(node.dataDirectory, 'cluster-id'), 'utf8').trim();
+    shared = path.join(cluster.dataDirectory, 'shared');
     mkdirSync(shared);
     for (const server of ['closed', 'open']) writeFileSync(path.join(shared, server), '127.0.0.1');
     const HostConfig = { Binds: [`${shared}:/shared`] };
@@ -122,7 +122,7 @@ check(`without the control plane, pods come back under their last policies${skip
 });
 
 check(`without usable saved policies, no container starts until the control plane is back${skipped}`, async (t) => {
-  const file = path.join(node.dataFolder, 'network-policies.json');
+  const file = path.join(node.dataDirectory, 'network-policies.json');
   const staysDown = async () => {
     node.start();
     await until(

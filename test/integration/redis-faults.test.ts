@@ -65,13 +65,13 @@ real('a new server process first requires a generation bump, after which everyth
   t.is((await commitOne(store, put(token, 'b', 0))).kind, 'generation');
   t.is((await store.claim(TYPE, [0], 'host-a~2')).size, 0);
   await t.throwsAsync(store.setGuards(TYPE, new Map([['node/n', 'c']])), { instanceOf: GenerationBumpNeededError });
-  await Promise.all([store.raise([TYPE], 0), store.raise([TYPE], 0)]);
+  await Promise.all([store.bumpGeneration([TYPE], 0), store.bumpGeneration([TYPE], 0)]);
 
   const { raiseDue, storeGeneration, revision } = await head(store);
   t.deepEqual([raiseDue, revision], [undefined, 2]);
   t.deepEqual(await store.generations(TYPE), [{ storeGeneration, startedAfter: 2 }]);
   t.true(storeGeneration > 470_000, 'at least the minutes since 2026');
-  t.deepEqual(await store.owner(TYPE, 0), { token: undefined, leaseEnded: true, last: 'host-a~1' });
+  t.deepEqual(await store.owner(TYPE, 0), { token: undefined, leaseExpired: true, last: 'host-a~1' });
   t.is(await store.guard(TYPE, 'closed/u'), 'yes');
   t.is(await store.guard(TYPE, 'node/n'), null);
   t.is((await commitOne(store, put(token, 'b', 0))).kind, 'not-owner');
@@ -86,7 +86,7 @@ real('a generation bump exceeds what its caller has seen, and keeps the last 64 
   await owned(store, 'a~1');
   for (let i = 0; i < 66; i++) {
     await server.control.hset('{test//pods}:meta', 'run', `former-${i}`);
-    await store.raise([TYPE], i === 30 ? 9_000_000 : 0);
+    await store.bumpGeneration([TYPE], i === 30 ? 9_000_000 : 0);
   }
   const generations = await store.generations(TYPE);
   t.is(generations.length, 64);
@@ -105,7 +105,7 @@ real('a new type on a replacement server reuses no revision of a lost predecesso
   await server.start();
   await waitFor(() => store.connected);
   t.deepEqual(await store.types(), ['widgets.example.com']);
-  await store.raise(['gadgets.example.com'], 8_000_000);
+  await store.bumpGeneration(['gadgets.example.com'], 8_000_000);
   const again = await owned(store, 'a~2', 0, 'gadgets.example.com');
   t.is(again.storeGeneration, 8_000_001);
   t.deepEqual(await store.generations('gadgets.example.com'), [{ storeGeneration: 8_000_001, startedAfter: 0 }]);
@@ -124,7 +124,7 @@ real('a truncated append-only file loses exactly its suffix, and no resourceVers
   server.cutAppendFile(length + 40); // In the middle of a commit, which must vanish whole.
   await server.start();
   await waitFor(() => store.connected);
-  await store.raise(await store.types(), 0);
+  await store.bumpGeneration(await store.types(), 0);
   t.deepEqual((await loadAll(store)).map(({ key }) => key).sort(), kept.map((_, i) => `kept${i}`).sort());
   t.is((await logAfter(store, 0)).length, 21);
   t.is((await store.generations(TYPE))[0]?.startedAfter, 21);
@@ -146,7 +146,7 @@ real('restoring a backup twice, with writes in between, reuses no resourceVersio
     await waitFor(() => store.connected);
     // A host that lives on knows the highest generation; one that knows none is protected by the minutes alone.
     const seen = Math.max(...versions.map((version) => Number.parseInt(version, 10)));
-    await store.raise(await store.types(), seen);
+    await store.bumpGeneration(await store.types(), seen);
     t.deepEqual((await loadAll(store)).length, 5, 'exactly what the backup held');
     versions.push(...(await writeMany(store, await owned(store, `${life}~1`), life, 5)));
     await server.kill();
@@ -175,7 +175,7 @@ real('a replica that was partitioned and then promoted loses exactly what it had
   address.leadTo(replica.port);
   await waitFor(() => store.connected);
   t.is((await commitOne(store, put(token, 'x', 0))).kind, 'generation');
-  await store.raise([TYPE], 0);
+  await store.bumpGeneration([TYPE], 0);
   t.is((await loadAll(store)).length, 10);
   const later = await writeMany(store, await owned(store, 'a~2'), 'later', 10);
   t.is(new Set([...kept, ...lost, ...later]).size, 30);
@@ -228,7 +228,7 @@ real(
     await t.throwsAsync(loadAll(store), { instanceOf: StoreUnavailableError });
     await server.start();
     await waitFor(() => store.connected);
-    await store.raise([TYPE], 0);
+    await store.bumpGeneration([TYPE], 0);
     t.is(await revisionOf(store, put(await owned(store, 'a~1'), 'a', 0)), 2);
   },
 );
@@ -299,7 +299,7 @@ real('a server that returns without the cluster, or with another one, is neither
   await waitFor(() => store.connected);
   const gone = { instanceOf: StoreUnavailableError, message: /now has no cluster named test: restore a backup/ };
   await t.throwsAsync(store.newest([TYPE]), gone);
-  await t.throwsAsync(store.raise([TYPE], 0), gone);
+  await t.throwsAsync(store.bumpGeneration([TYPE], 0), gone);
   await t.throwsAsync(store.claim(TYPE, [0], 'a~2'), gone);
   t.deepEqual(await server.control.keys('*'), []);
 });

@@ -59,7 +59,7 @@ real('a promoted replica is not used before its data is on its own disk', async 
   while (!/master_link_status:up/.test(await replica.control.info())) await pause(20);
   await replica.control.call('REPLICAOF', 'NO', 'ONE');
   const early = await refused(t, replica.url, {}, /still writing its append-only file/);
-  t.true(early.mayComeLater);
+  t.true(early.isRetryable);
   while (!/aof_rewrite_in_progress:0/.test(await replica.control.info())) await pause(20);
   const store = await openRedisStore(replica);
   await store.claim('namespaces', [0], 'test~1');
@@ -92,7 +92,7 @@ real('a wrong password, none, and an unknown user are refused as such', async (t
     `redis://nobody:s3cret@127.0.0.1:${server.port}`,
   ]) {
     const error = await refused(t, url, {}, /rejected the user or the password/);
-    t.false(error.mayComeLater);
+    t.false(error.isRetryable);
   }
   const store = await openRedisStore({ url: bare }, { password: 's3cret' });
   await store.close();
@@ -110,12 +110,12 @@ test('a server that dies during a request may be usable later', async (t) => {
   t.teardown(() => server.close());
   const { port } = server.address() as AddressInfo;
   const error = await refused(t, `redis://127.0.0.1:${port}`, {}, /failed to connect to \S+: .*ECONNRESET/);
-  t.true(error.mayComeLater);
+  t.true(error.isRetryable);
 });
 
 test('a port where nobody listens is refused, and may be usable later', async (t) => {
   const error = await refused(t, 'redis://:s3cret@127.0.0.1:1', {}, /refused the connection/);
-  t.true(error.mayComeLater);
+  t.true(error.isRetryable);
 });
 
 for (const [what, answer] of [
@@ -143,7 +143,7 @@ real('each durability refuses a server that does not keep it', async (t) => {
   await refused(t, everySecond.url, {}, /requires `appendfsync always`, but it is everysec/);
   const careless = await startRedis(t, { settings: { 'no-appendfsync-on-rewrite': 'yes' } });
   const flushes = /does not flush .* while it rewrites its append-only file: set `no-appendfsync-on-rewrite no`/;
-  t.false((await refused(t, careless.url, {}, flushes)).mayComeLater);
+  t.false((await refused(t, careless.url, {}, flushes)).isRetryable);
   const durability = { level: 'replicated', replicas: 2 } as const;
   await refused(t, everySecond.url, { durability }, /requires min-replicas-to-write: set `min-replicas-to-write 2`/);
   const one = await startRedis(t, { settings: { 'min-replicas-to-write': '1' } });
@@ -161,7 +161,7 @@ real('a master of a Redis Cluster is refused, also one that has all keys', async
     {},
     /runs in Cluster mode.*: use a single primary with `cluster-enabled no`/,
   );
-  t.false(error.mayComeLater);
+  t.false(error.isRetryable);
   t.is(error.message.split('\n').length, 1);
 });
 
@@ -198,7 +198,7 @@ real('a host without permission for CONFIG opens the store, and reports what it 
   const token = await owned(store, 'test~1');
   t.is(await revisionOf(store, put(token, 'a', 0)), 2);
   await store.release(TYPE, [0], 'test~1');
-  await store.raise([TYPE], 0);
+  await store.bumpGeneration([TYPE], 0);
   await store.setGuards(TYPE, new Map([['closed/u', 'yes']]));
   await store.putRecord('ca', Buffer.from('key'));
   t.is((await loadAll(store)).length, 1);
@@ -217,7 +217,7 @@ real('a read-only process needs no write permission, and waits until the cluster
   const server = await startRedis(t, { acl });
   const gateway = { readOnly: true, username: 'gateway', password: 's3cret' };
   const early = await refused(t, server.url, gateway, /has no cluster named test yet: start a host/);
-  t.true(early.mayComeLater);
+  t.true(early.isRetryable);
   const host = await openRedisStore(server);
   t.teardown(() => host.close());
   const token = await owned(host, 'test~1');

@@ -31,7 +31,7 @@ check(
     const cluster = await ClusterProcesses.start({ hosts: 1 });
     t.teardown(() => cluster.stop());
     const rotate = (...step: string[]) => runTroupe(['certs', 'rotate-ca', ...step, '--store', cluster.redis.url]);
-    const [first, hers] = [path.join(cluster.dataFolder, 'first'), path.join(cluster.dataFolder, 'hers')];
+    const [first, hers] = [path.join(cluster.dataDirectory, 'first'), path.join(cluster.dataDirectory, 'hers')];
     copyFileSync(cluster.kubeconfig, first);
     const oldPem = trustIn(readFileSync(first, 'utf8'));
     const told = async () => {

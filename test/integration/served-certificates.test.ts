@@ -25,7 +25,7 @@ async function shownBy(port: number): Promise<string> {
 }
 
 test('eight months later a running API shows another certificate, and the kubeconfig has another too', async (t) => {
-  const dataFolder = mkdtempSync(path.join(tmpdir(), 'troupe-certificates-'));
+  const dataDirectory = mkdtempSync(path.join(tmpdir(), 'troupe-certificates-'));
   const clock = new ManualClock();
   const names = serverNames('127.0.0.1', undefined);
   const certificates = await new Certificates(memoryRecords(), clock, new SystemRandom()).ensure(names);
@@ -33,14 +33,14 @@ test('eight months later a running API shows another certificate, and the kubeco
   const port = await https.start('127.0.0.1', 0);
   t.teardown(async () => {
     await https.stop();
-    rmSync(dataFolder, { recursive: true });
+    rmSync(dataDirectory, { recursive: true });
   });
   const served = {
     server: { renewCertificates: (tls: ReturnType<typeof tlsOf>) => https.renew(tls) },
     url: `https://127.0.0.1:${port}`,
     certificates,
   };
-  const kubeconfig = maintainCertificates(served, { clock, logger: silentLogger, dataFolder, cleanups: [] });
+  const kubeconfig = maintainCertificates(served, { clock, logger: silentLogger, dataDirectory, cleanups: [] });
   const now = async () => [await shownBy(port), readFileSync(kubeconfig, 'utf8')];
   const first = await now();
   await clock.advance(244 * dayMs);

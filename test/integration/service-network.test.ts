@@ -123,7 +123,7 @@ check('rules that were flushed externally are restored with the next change', as
   await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
   const address = await addressOf(k, 'web');
   t.deepEqual(await answersTo(k, 'web', address, 1), ['web']);
-  const clusterId = readFileSync(path.join(troupe.dataFolder, 'cluster-id'), 'utf8').trim();
+  const clusterId = readFileSync(path.join(troupe.dataDirectory, 'cluster-id'), 'utf8').trim();
   await runExecutable('nft', ['delete', 'table', 'inet', `troupe-${clusterId}`]);
   await k.apply(aService('other'));
   t.deepEqual(await answersTo(k, 'web', address, 1), ['web']);
@@ -164,6 +164,6 @@ check('an invalid hostIP is reported, and appears in no rule', async (t, { k }) 
 });
 
 check('a new cluster takes IPVS where the kernel has it, and else nftables', async (t, { troupe }) => {
-  const { driver } = JSON.parse(readFileSync(path.join(troupe.dataFolder, 'network.json'), 'utf8'));
+  const { driver } = JSON.parse(readFileSync(path.join(troupe.dataDirectory, 'network.json'), 'utf8'));
   t.is(driver, existsSync('/proc/net/ip_vs') ? 'ipvs' : 'nftables');
 });

@@ -48,10 +48,10 @@ onIsolatedMachine(
     t.deepEqual((await troupe.kubectl.get('servicecidr kubernetes')).spec.cidrs, ['10.112.0.0/12']);
     const other = await machine.start();
     await troupe.stop();
-    await runTroupe(['down', '--purge', '--data', troupe.dataFolder], machine.owner);
+    await runTroupe(['down', '--purge', '--data', troupe.dataDirectory], machine.owner);
     t.deepEqual((await machine.ip('route show dev lo')).match(/^\S+/gm), ['10.96.0.0/12'], "the other cluster's stays");
     await other.stop();
-    const again = ['up', '--data', other.dataFolder, '--api', '127.0.0.1:0', '--service-cidr', '172.28.0.0/16'];
+    const again = ['up', '--data', other.dataDirectory, '--api', '127.0.0.1:0', '--service-cidr', '172.28.0.0/16'];
     const refused = { message: /cannot be changed: this cluster already uses 10\.96\.0\.0\/12/ };
     await t.throwsAsync(runTroupe(again, machine.owner), refused);
   },
@@ -63,7 +63,7 @@ onIsolatedMachine(
     const older = await machine.start({ runtime: 'simulated' });
     await older.kubectl.apply(aService({ type: 'NodePort', ports: [{ port: 80, nodePort: 30_080 }] }));
     await older.stop();
-    const data = older.dataFolder;
+    const data = older.dataDirectory;
     rmSync(path.join(data, 'network.json'));
     await addNetwork(machine);
     const undecided = await machine.start({ data });

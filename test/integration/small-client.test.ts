@@ -148,7 +148,7 @@ test.serial('a watch shows existing objects and then changes', async (t) => {
 });
 
 test.serial('a kubeconfig is read in the encoding in which PowerShell writes files', async (t) => {
-  const file = path.join(troupe.dataFolder, 'wide.kubeconfig');
+  const file = path.join(troupe.dataDirectory, 'wide.kubeconfig');
   writeFileSync(file, `\ufeff${readFileSync(troupe.kubeconfig, 'utf8')}`, 'utf16le');
   t.is((await k(`get nodes -o name --kubeconfig ${file}`)).stdout, 'node/node-1\nnode/node-2\n');
 });
@@ -179,7 +179,7 @@ test.serial('every error is one line, with a matching exit code', async (t) => {
     /^Error from server.*: .*\.datum: field not declared in schema\n$/,
   );
   t.regex(await refused('get pods --kubeconfig /no/such/file'), /^error: kubeconfig \/no\/such\/file not found: .*\n$/);
-  const gone = path.join(troupe.dataFolder, 'gone.kubeconfig');
+  const gone = path.join(troupe.dataDirectory, 'gone.kubeconfig');
   writeFileSync(
     gone,
     'apiVersion: v1\nkind: Config\nclusters: [{name: a, cluster: {server: "https://127.0.0.1:1"}}]\ncontexts: [{name: a, context: {cluster: a, user: a}}]\nusers: [{name: a, user: {}}]\ncurrent-context: a\n',

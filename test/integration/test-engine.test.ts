@@ -15,22 +15,22 @@ const whyNot =
 const asRoot = whyNot ? test.skip : test;
 
 asRoot(`the engine of the tests has a network of its own, and nothing is left of either${whyNot}`, async (t) => {
-  const { engine, entering, end } = await startTestEngine();
-  if (engine.kind === 'absent') return t.fail(engine.why);
+  const { engine, entering, stop } = await startTestEngine();
+  if (engine.kind === 'absent') return t.fail(engine.reason);
   const folder = path.dirname(dockerHostOf(engine.docker).replace('unix://', ''));
   t.true(existsSync(folder));
   const inside = (...command: string[]) =>
     spawnSync(entering[0]!, [...entering.slice(1), ...command], { encoding: 'utf8' }).stdout.trim();
   t.not(inside('readlink', '/proc/self/ns/net'), readlinkSync('/proc/self/ns/net'));
   t.regex(inside('busybox', 'ip', 'link'), /docker0/);
-  await end();
+  await stop();
   t.false(existsSync(folder));
   t.is(inside('readlink', '/proc/self/ns/net'), '', 'nobody can enter the network any more');
 });
 
 asRoot(`with isolated mounts, the machine's kubelet directory is neither seen nor changed${whyNot}`, async (t) => {
-  const { entering, end } = await startTestEngine(undefined, { isolateMounts: true });
-  t.teardown(end);
+  const { entering, stop } = await startTestEngine(undefined, { isolateMounts: true });
+  t.teardown(stop);
   const inside = (script: string) =>
     execFileSync(entering[0]!, [...entering.slice(1), 'sh', '-c', script], { encoding: 'utf8' }).trim();
   t.is(inside('pwd'), process.cwd());

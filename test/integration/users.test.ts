@@ -16,7 +16,7 @@ const check = await onCluster();
 
 check('a user is added, gets a role, and is rejected from the first request after removal', async (t, place) => {
   const { k, namespace, troupe } = place;
-  const file = path.join(troupe.dataFolder, 'jane.kubeconfig');
+  const file = path.join(troupe.dataDirectory, 'jane.kubeconfig');
   const user = (...words: string[]) => runTroupe(['user', ...words, '--kubeconfig', troupe.kubeconfig]);
   const added = await user('add', 'jane', '--group', 'dev', '--days', '30', '--out', file);
   t.is(statSync(file).mode & 0o777, 0o600);

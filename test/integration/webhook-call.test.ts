@@ -17,7 +17,8 @@ async function aWebhook(t: { teardown(end: () => void): void }) {
   const store = {
     getRecord: async (name: string) => records.get(name),
     putRecord: async (name: string, bytes: Uint8Array) => void records.set(name, bytes),
-    keepRecord: async (name: string, bytes: Uint8Array) => records.get(name) ?? (records.set(name, bytes), bytes),
+    putRecordIfAbsent: async (name: string, bytes: Uint8Array) =>
+      records.get(name) ?? (records.set(name, bytes), bytes),
   };
   const names = { dnsNames: ['hook.team.svc'], addresses: ['127.0.0.1'] };
   const { ca, server } = await new Certificates(store, new SystemClock(), new SystemRandom()).ensure(names);

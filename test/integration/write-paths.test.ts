@@ -25,29 +25,29 @@ const ONCE = [['change 1', 'check']];
 const MERGE = { type: 'application/merge-patch+json' };
 const APPLY = { type: 'application/apply-patch+yaml' };
 const home = '/api/v1/namespaces/default';
-const quiet = { say: () => {}, step: async <T>(_: string, work: () => Promise<T>) => work() } as never;
+const quiet = { print: () => {}, step: async <T>(_: string, work: () => Promise<T>) => work() } as never;
 const simulated = { runtime: 'simulated', nodes: 2 } as const;
 
 /** It changes the ConfigMaps that ask for it, as a webhook does: then every plug-in sees them once more. */
 const foreign: AdmissionPlugin = {
   name: 'Foreign',
-  isForeign: true,
-  looksAt: ({ definition, operation }) => definition.type === 'configmaps' && operation === 'CREATE',
+  isExternal: true,
+  handles: ({ definition, operation }) => definition.type === 'configmaps' && operation === 'CREATE',
   change: ({ object }) =>
     object?.['data']?.wants === 'more' ? { ...object, data: { ...object['data'], wants: 'no more' } } : undefined,
 };
 
-async function embedded(t: ExecutionContext, plugIns: readonly AdmissionPlugin[]): Promise<string> {
-  const dataFolder = folderOf(t);
+async function embedded(t: ExecutionContext, plugins: readonly AdmissionPlugin[]): Promise<string> {
+  const dataDirectory = folderOf(t);
   const api = { apiHost: '127.0.0.1', apiPorts: [0] };
   const onFatal = (error: Error) => t.fail(error.message);
-  const parts = { dataFolder, ...api, machine: simulated, logger: silentLogger, progress: quiet, onFatal, plugIns };
+  const parts = { dataDirectory, ...api, machine: simulated, logger: silentLogger, progress: quiet, onFatal, plugins };
   const cluster = await startEmbeddedCluster(parts);
   t.teardown(() => cluster.stop());
   return cluster.kubeconfigPath;
 }
 
-async function cluster(t: ExecutionContext, plugIns: readonly AdmissionPlugin[]): Promise<string> {
+async function cluster(t: ExecutionContext, plugins: readonly AdmissionPlugin[]): Promise<string> {
   const [nats, redis] = [await NatsServer.start(), await RedisServer.start()];
   t.teardown(async () => {
     await nats.remove();
@@ -55,14 +55,14 @@ async function cluster(t: ExecutionContext, plugIns: readonly AdmissionPlugin[])
   });
   const options = { bus: nats.url, store: redis.url, cluster: 'troupe' };
   const begin = (role: string) => {
-    const { life, end } = createProcessContext(role, path.join(folderOf(t), role));
-    t.teardown(end);
-    return { ...life, progress: quiet, plugIns };
+    const { context, close } = createProcessContext(role, path.join(folderOf(t), role));
+    t.teardown(close);
+    return { ...context, progress: quiet, plugins };
   };
   const host = begin('host');
   const { bus } = await startHostProcess({ ...options, name: 'host-1' }, 'host-1', host, undefined, false);
   const api = { host: '127.0.0.1', port: 0 };
-  const served = await startGateway({ ...options, name: 'gateway-1', data: host.dataFolder, api }, begin('gateway'));
+  const served = await startGateway({ ...options, name: 'gateway-1', data: host.dataDirectory, api }, begin('gateway'));
   const serviceRange = '10.96.0.0/12';
   const machine = await startMachine(simulated, { ...host, bus, clusterId: 'c', serviceRange });
   t.teardown(() => machine.stop());

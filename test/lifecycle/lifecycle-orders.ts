@@ -36,17 +36,17 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
   const verdicts: StepVerdict[] = [];
   try {
     for (let order = 0; order < orders; order++) {
-      progress.say(`Sequence ${order + 1} of ${orders}, seed ${seed + order}`);
+      progress.print(`Sequence ${order + 1} of ${orders}, seed ${seed + order}`);
       for (const step of stepsOf(cluster, new SeededRandom(seed + order, 'life'))) {
         if (!only.test(step.name)) continue;
         await wellAgain(cluster.control);
         await clients.next();
-        progress.say(`  ${step.name} …`);
+        progress.print(`  ${step.name} …`);
         await step.take(clients);
         await wellAgain(cluster.control);
         const verdict = await clients.judge(client);
         verdicts.push(verdict);
-        progress.say(`    ${saidOf(verdict)}`);
+        progress.print(`    ${saidOf(verdict)}`);
         if (verdict.pauseMs > PAUSE_MAX_MS) onLongPause(verdict);
         await nodesReady();
       }
@@ -54,7 +54,7 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
   } finally {
     await clients.end();
   }
-  progress.say(summaryOf(verdicts));
+  progress.print(summaryOf(verdicts));
   return verdicts.length > 0 && verdicts.every(({ lost, stale }) => lost.length === 0 && stale === 0);
 }
 

@@ -92,7 +92,7 @@ function agedCertificate({ lab }: Cluster, machine: LabMachine, days: number): L
         random: new SystemRandom(),
       });
       assert.ok(Date.parse(new X509Certificate(folder.secret('certificate')).validTo) < Date.now() + 31 * DAY_MS);
-      lab.switchOn();
+      lab.powerOn();
       // It looks at what all servers show, and fails where one ends within 30 days.
       await until(
         () => runOn(machine, 'certs'),

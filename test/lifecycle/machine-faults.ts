@@ -18,7 +18,7 @@ export const machineFaults: readonly MachineFault[] = [
     async strike(lab, machine, ms) {
       process.kill(Number(machine.pid), 'SIGKILL');
       await pause(ms);
-      lab.switchOn();
+      lab.powerOn();
     },
   },
   {

@@ -41,9 +41,14 @@ interface NodeList {
 async function main(): Promise<boolean> {
   if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
   const etcd = await ensureServer('etcd', path.join(buildFolder, 'etcd'), progress, 'etcd-server');
-  if (etcd.kind === 'absent') throw new Error(etcd.why);
-  const programFolders = [path.dirname(etcd.binary)];
-  const lab = await BareLab.start({ machines: 4, hasEngine: !simulated, programFolders, onTurn: () => {} });
+  if (etcd.kind === 'absent') throw new Error(etcd.reason);
+  const executableDirectories = [path.dirname(etcd.binary)];
+  const lab = await BareLab.start({
+    machines: 4,
+    hasEngine: !simulated,
+    executableDirectories,
+    onPowerChange: () => {},
+  });
   try {
     await progress.step('Starting four machines', () => lab.ready());
     return await live(lab);
@@ -51,7 +56,7 @@ async function main(): Promise<boolean> {
     keepLogs(lab);
     throw error;
   } finally {
-    await lab.end();
+    await lab.stop();
   }
 }
 
@@ -75,7 +80,7 @@ async function live(lab: BareLab): Promise<boolean> {
     await progress.step(title, work);
     await allReady(client, nodes);
     const { written, lost, pauseMs } = await writer.look();
-    progress.say(`  ${written} writes acknowledged, ${lost.length} lost; the longest pause was ${pauseMs} ms`);
+    progress.print(`  ${written} writes acknowledged, ${lost.length} lost; the longest pause was ${pauseMs} ms`);
     results.push(lost.length === 0);
   };
 
@@ -88,7 +93,7 @@ async function live(lab: BareLab): Promise<boolean> {
     4,
   );
   await writer.end();
-  const kubeconfig = path.join(lab.folder, 'shared.kubeconfig');
+  const kubeconfig = path.join(lab.directory, 'shared.kubeconfig');
   cpSync(await namingShared(m1.fileIn('etc/troupe/admin.kubeconfig')), kubeconfig);
   const cluster = { lab, control: [m1, m2, m3], agent: m4, runtime, next: anotherVersion() };
   const story = { cluster, client, kubeconfig, progress, orders, seed, only: new RegExp(only) };
@@ -117,13 +122,13 @@ function keepLogs({ machines }: BareLab): void {
       for (const name of readdirSync(from).filter((one) => one.endsWith('.log')))
         cpSync(path.join(from, name), path.join(folder, machine.plan.name, name));
     }
-  progress.say(`  the logs are saved in ${folder}`);
+  progress.print(`  the logs are saved in ${folder}`);
 }
 
 /** The kubeconfig of the first machine, as it leads there from outside of the lab. */
-function outside({ folder, network }: BareLab, m1: LabMachine): string {
+function outside({ directory, network }: BareLab, m1: LabMachine): string {
   const text = readFileSync(m1.fileIn('etc/troupe/admin.kubeconfig'), 'utf8');
-  const file = path.join(folder, 'admin.kubeconfig');
+  const file = path.join(directory, 'admin.kubeconfig');
   writeFileSync(file, text.replace(/server: \S+/, `server: https://127.0.0.1:${network.apiPort}`), { mode: 0o600 });
   return file;
 }

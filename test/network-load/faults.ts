@@ -18,8 +18,8 @@ export function killDriver(machine: LabMachine): boolean {
   return own.length > 0;
 }
 
-const agentsOf = ({ folder }: LabMachine): number[] =>
-  processesWith((words) => words.includes('node') && words.includes(`${folder}/node`));
+const agentsOf = ({ directory }: LabMachine): number[] =>
+  processesWith((words) => words.includes('node') && words.includes(`${directory}/node`));
 
 const processesWith = (isMeant: (words: readonly string[]) => boolean): number[] =>
   globSync('/proc/[0-9]*/cmdline')

@@ -32,7 +32,7 @@ export async function movingAddress(lab: Lab, k: KubectlSession): Promise<Move> 
   await toAnswer();
   plug(lab, owner, 'down');
   const cutAt = Date.now();
-  await until(answers, (isThere) => !isThere);
+  await until(answers, (exists) => !exists);
   await toAnswer();
   const awayMs = Date.now() - cutAt;
   const hadTwo = inside(owner.pid!, 'ip', 'address', 'show').includes(` ${ip}/`);

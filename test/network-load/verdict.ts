@@ -15,7 +15,7 @@ export interface Terms {
 }
 
 export interface Verdict {
-  readonly isGood: boolean;
+  readonly isValid: boolean;
   readonly bad: readonly Failure[];
   readonly lines: readonly string[];
 }
@@ -27,7 +27,7 @@ export function verdictOn({ answered, failed, lateMs }: Seen, { lateMax, cutAt }
   const reasons = [...Map.groupBy(bad, ({ why }) => why)].map(([why, { length }]) => `${length} ${why}`);
   const told = `terminating pods received connections for at most ${latest} ms`;
   return {
-    isGood: answered > 0 && bad.length === 0 && latest <= (lateMax ?? Number.POSITIVE_INFINITY),
+    isValid: answered > 0 && bad.length === 0 && latest <= (lateMax ?? Number.POSITIVE_INFINITY),
     bad,
     lines: [
       `${[`${answered} answered`, `${bad.length} failed`, ...reasons].join(', ')}; ${told}`,

@@ -47,12 +47,12 @@ export const clocks: Scenario = async (lab, progress) => {
   for (const days of [335, 395, 4_015]) {
     for (const machine of [m1, m2]) cutPower(machine);
     setAhead(days);
-    lab.switchOn();
+    lab.powerOn();
     await progress.step(`${days} days later`, () => sees(m1, ['m1 control', 'm2 pods']));
     await runsPod(m1, 'm2-1', `after-${days}`);
     const lines: readonly Line[] = JSON.parse(await mustRunOn(m1, 'certs', '-o', 'json'));
     for (const { what, ends = '', daysLeft = 0, problem } of lines) {
-      progress.say(`  ${what}: ${ends.slice(0, 10)}, ${daysLeft} days`);
+      progress.print(`  ${what}: ${ends.slice(0, 10)}, ${daysLeft} days`);
       assert.equal(problem, undefined);
       assert.ok(daysLeft >= 120, `${what} ends soon`);
       assert.ok(

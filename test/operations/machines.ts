@@ -21,7 +21,7 @@ export const machines: Scenario = async (lab, progress) => {
   const writer = new Writer(client);
   const look = async (title: string) => {
     const { written, lost, pauseMs } = await writer.look();
-    progress.say(`  ${title}: ${written} writes acknowledged, the longest pause was ${pauseMs} ms`);
+    progress.print(`  ${title}: ${written} writes acknowledged, the longest pause was ${pauseMs} ms`);
     assert.deepEqual(lost, []);
   };
 
@@ -39,7 +39,7 @@ export const machines: Scenario = async (lab, progress) => {
   await look('m1 drained');
   cutPower(m1);
   await look('m1 off');
-  lab.switchOn();
+  lab.powerOn();
   await sees(m2, ['m1 control', 'm2 control', 'm3 control']);
   await mustRunOn(m2, 'machines', 'uncordon', 'm1');
 
@@ -53,7 +53,7 @@ export const machines: Scenario = async (lab, progress) => {
   await progress.step('join in the place of m2', () => mustRunOn(m4, 'join', token, '--name', 'm2', ...simulated));
   await sees(m3, ['m1 control', 'm3 control', 'm2 control']);
   await look('m2 replaced');
-  lab.switchOn();
+  lab.powerOn();
   await waitForLog(m2, /reports that this node is no longer part of the cluster/);
   await mustRunOn(m2, 'reset', '--yes');
   assert.match((await runOn(m2, 'join', token, ...simulated)).stderr, /the token was already used by m2/);

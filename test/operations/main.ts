@@ -60,23 +60,23 @@ async function main(names: readonly string[]): Promise<void> {
     throw new Error(`unknown scenario ${unknown}; valid names are ${Object.keys(scenarios).join(', ')}`);
   const progress = new Progress();
   const etcd = await ensureServer('etcd', path.join(buildFolder, 'etcd'), progress, 'etcd-server');
-  if (etcd.kind === 'absent') throw new Error(etcd.why);
+  if (etcd.kind === 'absent') throw new Error(etcd.reason);
   for (const name of names.length > 0 ? names : Object.keys(scenarios)) {
     const lab = await BareLab.start({
       machines: machinesWithDocker[name] ?? 4,
       hasEngine: name in machinesWithDocker,
-      programFolders: [path.dirname(etcd.binary)],
+      executableDirectories: [path.dirname(etcd.binary)],
       ...(['clocks', 'wrong-clock'].includes(name) && { environment: await clocksSetAhead() }),
-      onTurn: () => {},
+      onPowerChange: () => {},
     });
     try {
       await lab.ready();
       await progress.step(name, () => scenarios[name]!(lab, progress));
     } catch (error) {
-      progress.say(`${name} failed. The last log lines:\n${lastLogLines(lab)}`);
+      progress.print(`${name} failed. The last log lines:\n${lastLogLines(lab)}`);
       throw error;
     } finally {
-      await lab.end();
+      await lab.stop();
     }
   }
 }

@@ -52,7 +52,7 @@ class Terminals {
 
   constructor(private readonly lab: BareLab) {
     // Another lab that starts would delete a directory beside the machines, as the remains of a dead machine.
-    this.#bin = installCommand(lab.machines[0]!.folder);
+    this.#bin = installCommand(lab.machines[0]!.directory);
   }
 
   /** Rejects at the first command that fails. */
@@ -72,8 +72,8 @@ class Terminals {
   async #runOn(machine: LabMachine, command: string): Promise<string> {
     const env = {
       PATH: `${this.#bin}:${machine.plan.settings['PATH']}`,
-      DOCKER_HOST: `unix://${machine.folder}/docker.sock`,
-      HOME: machine.folder,
+      DOCKER_HOST: `unix://${machine.directory}/docker.sock`,
+      HOME: machine.directory,
     };
     const script = `${this.#exports.get(machine.plan.name) ?? ''}\n${command}`;
     const { stdout } = await promisify(execFile)('nsenter', ['-a', '-t', machine.pid!, 'sh', '-ec', script], { env });

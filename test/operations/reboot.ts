@@ -21,6 +21,6 @@ export async function reboot(machines: readonly LabMachine[], whileOff: () => vo
   for (const machine of machines) cutPower(machine);
   while (machines.some(({ pid }) => pid !== undefined)) await pause(100);
   whileOff();
-  for (const machine of machines) machine.switchOn();
+  for (const machine of machines) machine.powerOn();
   while (machines.some(({ pid }) => pid === undefined)) await pause(100);
 }

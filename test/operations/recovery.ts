@@ -29,7 +29,7 @@ export const recovery: Scenario = async (lab, progress) => {
   await sees(m3, ['m3 control']);
   assert.match(await runClient(m3, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
 
-  lab.switchOn();
+  lab.powerOn();
   for (const machine of [m1, m2])
     await waitForLog(machine, /m3 reports that this node is no longer part of the cluster/);
   const token = parseJoinToken(await mustRunOn(m3, 'machines', 'token', '--control', '--uses', '2'));

@@ -41,9 +41,9 @@ export async function createThreeControlPlaneNodes({ machines }: BareLab, progre
 }
 
 /** Somebody outside of the lab, who finds the API wherever it is. */
-export async function clientOf({ folder, network, machines }: BareLab): Promise<ClusterClient> {
+export async function clientOf({ directory, network, machines }: BareLab): Promise<ClusterClient> {
   const text = readFileSync(machines[0]!.fileIn('etc/troupe/admin.kubeconfig'), 'utf8');
-  const kubeconfig = path.join(folder, 'admin.kubeconfig');
+  const kubeconfig = path.join(directory, 'admin.kubeconfig');
   const server = `server: https://127.0.0.1:${network.apiPort}`;
   writeFileSync(kubeconfig, text.replace(/server: \S+/, server), { mode: 0o600 });
   return ClusterClient.connect({ kubeconfig });
@@ -52,7 +52,7 @@ export async function clientOf({ folder, network, machines }: BareLab): Promise<
 /** Waits until the machine's programs have said it since it was switched on. */
 export async function waitForLog(machine: LabMachine, words: RegExp): Promise<void> {
   for (const endMs = Date.now() + readyMs; Date.now() < endMs; await pause(500))
-    if (words.test(readFileSync(path.join(machine.folder, 'log'), 'utf8'))) return;
+    if (words.test(readFileSync(path.join(machine.directory, 'log'), 'utf8'))) return;
   throw new Error(`${machine.plan.name} never said ${words}`);
 }
 

@@ -165,7 +165,7 @@ export const settingsOfThree: Scenario = async (lab, progress) => {
     await assertRefused(m2, /needs 3 of 3 control-plane nodes: start m3/, ...encrypt('one', 'two', 'identity'));
     await mustRunOn(m2, 'settings', 'set', '--token-auth-file', put(m2, 'tokens.csv', 'token-of-bob,bob,2\n'));
     await assertKnows(m1, 'token-of-bob', 'bob');
-    lab.switchOn();
+    lab.powerOn();
     await eventually(() => assertKnows(m3, 'token-of-bob', 'bob'));
   });
 };

@@ -13,7 +13,7 @@ export const upgrades: Scenario = async (lab, progress) => {
   const look = async (title: string) => {
     await sees(lab.machines[0]!, ['m1 control', 'm2 control', 'm3 control']);
     const { written, lost, pauseMs } = await writer.look();
-    progress.say(`  ${title}: ${written} writes acknowledged, the longest pause was ${pauseMs} ms`);
+    progress.print(`  ${title}: ${written} writes acknowledged, the longest pause was ${pauseMs} ms`);
     assert.deepEqual(lost, []);
   };
   // Root's umask is that on hardened machines, and the commands inherit it.

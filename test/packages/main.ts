@@ -95,14 +95,14 @@ async function onMachine(name: string, { install, steps }: Way): Promise<void> {
 
 function differences(before: string, after: string): readonly string[] {
   const [old, now] = [before, after].map((text) => text.split('\n')) as [string[], string[]];
-  const [wasThere, isThere] = [new Set(old), new Set(now)];
-  const gone = old.filter((line) => !isThere.has(line)).map((line) => `- ${line}`);
+  const [wasThere, exists] = [new Set(old), new Set(now)];
+  const gone = old.filter((line) => !exists.has(line)).map((line) => `- ${line}`);
   return [...gone, ...now.filter((line) => !wasThere.has(line)).map((line) => `+ ${line}`)];
 }
 
 try {
   await main(process.argv.slice(2));
 } catch (error) {
-  progress.say(`troupe: ${(error as Error).message}`);
+  progress.print(`troupe: ${(error as Error).message}`);
   process.exitCode = 1;
 }

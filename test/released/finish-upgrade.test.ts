@@ -20,7 +20,7 @@ check(
     const format = () => server.control.hget('{troupe/}:cluster', 'format');
     const host = await openRedisStore(server, { incarnation: 'new~1', cluster: 'troupe' });
     t.teardown(() => host.close());
-    await host.raise(await host.types(), 0);
+    await host.bumpGeneration(await host.types(), 0);
     // This is what a gateway of that release calls its connection. The one in another database is of another cluster.
     const connect = (name: string, db: number) => new Redis(server.url, { connectionName: name, db, protocol: 2 });
     const [old, stranger] = [connect('troupe-troupe-reads-old', 0), connect('troupe-troupe-reads-stranger', 1)];

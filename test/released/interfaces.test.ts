@@ -76,14 +76,14 @@ steps: [{after: 500ms, do: 'kill actor node-link/*'}]
 
 async function printedJson(
   api: ReturnType<typeof rawApi>,
-  troupe: { readonly dataFolder: string; readonly kubeconfig: string },
+  troupe: { readonly dataDirectory: string; readonly kubeconfig: string },
   bus: string,
 ): Promise<string[]> {
   const created = await api('POST', '/api/v1/namespaces/default/pods', JSON.stringify(pod));
   if (created.status !== 201) throw new Error(created.body.message);
   const isPlaced = async () => (await api('GET', '/api/v1/namespaces/default/pods/web')).body.spec.nodeName;
   while (!(await isPlaced())) await pause(100);
-  const planFile = path.join(troupe.dataFolder, 'plan.yaml');
+  const planFile = path.join(troupe.dataDirectory, 'plan.yaml');
   writeFileSync(planFile, plan);
   const { kubeconfig } = troupe;
   const commands: Readonly<Record<string, readonly string[]>> = {

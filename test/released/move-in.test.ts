@@ -46,8 +46,8 @@ check(
       port: await freePort(),
       cluster: 'test',
     };
-    const before = await withOldCluster(data, async ({ store, facts }) => {
-      t.like(facts, { node: undefined, isEncrypted: false, isOpen: true });
+    const before = await withOldCluster(data, async ({ store, info }) => {
+      t.like(info, { node: undefined, isEncrypted: false, isOpen: true });
       await fillRedis(redis, store, (_, { bytes }) => bytes);
       return contentsOf(store);
     });

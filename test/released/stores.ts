@@ -66,7 +66,7 @@ export async function controlPlaneOnRedis(t: ExecutionContext, server: RedisServ
   const ports = newPorts();
   const store = await openRedisStore(server, { incarnation: ports.incarnation, cluster });
   t.teardown(() => store.close());
-  await store.raise(await store.types(), 0); // As the first host does after Redis was restarted.
+  await store.bumpGeneration(await store.types(), 0); // As the first host does after Redis was restarted.
   return controlPlaneOn(t, store, ports);
 }
 

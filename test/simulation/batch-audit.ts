@@ -51,10 +51,10 @@ export class BatchAudit {
     this.#cronJobs.committed(type, object, isGone, nowMs);
   }
 
-  restored(isThere: (type: string, resourceVersion: string) => boolean): void {
+  restored(exists: (type: string, resourceVersion: string) => boolean): void {
     this.#jobs = this.#newJobs();
     this.#cronJobs = this.#newCronJobs();
-    for (const seen of this.#seen) if (isThere(seen.type, seen.object.metadata.resourceVersion)) this.#judge(seen);
+    for (const seen of this.#seen) if (exists(seen.type, seen.object.metadata.resourceVersion)) this.#judge(seen);
   }
 
   /** `wellSinceMs`: since when nothing goes wrong. */

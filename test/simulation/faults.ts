@@ -60,7 +60,7 @@ export class Faults implements StoreFaults, BusFaults {
   }
 
   /** Flushes take a moment also in good weather, so that there is something to lose. */
-  fateOf(): BatchOutcome {
+  outcomeOf(): BatchOutcome {
     const random = this.#random;
     const quickMs = random.next() < 0.5 ? 0 : random.next() * 3;
     if (!this.isStorm) return { kind: 'flushed', afterMs: quickMs };

@@ -29,16 +29,16 @@ export class ModelledRules implements ServiceRules {
   }
 
   async setBridged(): Promise<void> {}
-  async setElsewhere(): Promise<void> {}
+  async setRemotePodRanges(): Promise<void> {}
   async check(): Promise<void> {}
-  end(): void {}
+  close(): void {}
 }
 
 /** None of its programs listens. */
 export const noListeners = (address: string): MachinePortsDependencies => ({
   addresses: [address],
   listening: async () => new Set(),
-  onTaken() {},
+  onConflictsChanged() {},
 });
 
 export interface JudgedServices {
@@ -49,7 +49,7 @@ export interface JudgedServices {
 
 /** `all`: the stored objects of a type. */
 export function* serviceProblems(machine: JudgedServices, all: (type: string) => KubeObject[]): Iterable<string> {
-  const cluster = seenFrom(machine, all);
+  const cluster = forClient(machine, all);
   const asked = new Set<string>();
   for (const question of questionsOf(cluster)) {
     const address = question.address === NODE_ADDRESS ? machine.address : question.address;
@@ -70,7 +70,7 @@ function answerOf(front: Frontend | undefined, { from }: Question): string {
 }
 
 /** The model knows one node, `a`, at an address of its own. */
-function seenFrom({ name, address }: JudgedServices, all: (type: string) => KubeObject[]): GeneratedCluster {
+function forClient({ name, address }: JudgedServices, all: (type: string) => KubeObject[]): GeneratedCluster {
   const services = all('services').flatMap(({ metadata, spec, status }): GeneratedService[] => {
     if (spec.type === 'ExternalName') return [];
     const ingress = (status?.loadBalancer?.ingress ?? []) as GeneratedService['ingress'];
@@ -86,7 +86,7 @@ function seenFrom({ name, address }: JudgedServices, all: (type: string) => Kube
     ];
   });
   const slices = all('endpointslices.discovery.k8s.io').map(({ metadata, ports, endpoints }): GeneratedSlice => {
-    const isHere = (end: GeneratedSlice['endpoints'][number]) => end.nodeName === name;
+    const isLocal = (end: GeneratedSlice['endpoints'][number]) => end.nodeName === name;
     // Another machine's loopback can't be reached, and this one's is not a pod's.
     const reached = ((endpoints ?? []) as GeneratedSlice['endpoints']).filter(
       (end) => !end.addresses[0].startsWith('127.'),
@@ -94,7 +94,7 @@ function seenFrom({ name, address }: JudgedServices, all: (type: string) => Kube
     return {
       service: `${metadata.namespace}/${metadata.labels?.['kubernetes.io/service-name']}`,
       ports: (ports ?? []).map((port: object) => ({ name: '', ...port })),
-      endpoints: reached.map((end) => ({ ...end, nodeName: isHere(end) ? 'a' : 'b' })),
+      endpoints: reached.map((end) => ({ ...end, nodeName: isLocal(end) ? 'a' : 'b' })),
     };
   });
   return { services, slices, zone: '' };

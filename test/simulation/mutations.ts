@@ -41,7 +41,7 @@ export const mutations: readonly Mutation[] = [
     name: 'a resumed watch does not read the log',
     module: 'gateway/watch/watch.js',
     find: 'if (watcher.revision === newest)',
-    replace: 'watcher.seen(this.#cache.storeGeneration, newest);\n if (true)',
+    replace: 'watcher.advanceTo(this.#cache.storeGeneration, newest);\n if (true)',
   },
   {
     name: 'a list is continued only as far back as memory reaches',
@@ -52,7 +52,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'a heartbeat does not find that an agent was not told',
     module: 'actors/node-links/pod-feed.js',
-    find: ' || this.#position.isMissedBy(revision)',
+    find: ' || this.#position.hasGapAt(revision)',
     replace: '',
   },
   {

@@ -9,10 +9,10 @@ export const quotaMutations: readonly Mutation[] = [
     replace: `reserve: (request) => {
             const hold = new QuotaHold(request, deps);
             const settle = async (written) => {
-                if (written) await hold.take().catch(() => {});
+                if (written) await hold.acquire().catch(() => {});
                 await hold.settle(written);
             };
-            return { take: async () => undefined, settle };
+            return { acquire: async () => undefined, settle };
         },`,
   },
 ];

@@ -38,8 +38,8 @@ function* problemsOf(set: KubeObject, pods: readonly Pod[], places: readonly str
   if (set['status']?.observedGeneration !== generation) yield `${nameOf(set)}: generation ${generation} isn't observed`;
   if (pods.some(isStuck)) return;
   const rolled = set['spec'].template.metadata.annotations?.rolled;
-  const isRight = (pod: Pod) => isReady(pod) && pod.metadata.annotations?.['rolled'] === rolled;
-  const right = pods.filter(isRight).map(placeOf).sort();
+  const isUpToDate = (pod: Pod) => isReady(pod) && pod.metadata.annotations?.['rolled'] === rolled;
+  const right = pods.filter(isUpToDate).map(placeOf).sort();
   if (pods.length !== places.length || right.join() !== places.toSorted().join())
     yield `${nameOf(set)}: ${places.join(' ')} wanted, ${right.join(' ')} right of ${pods.length}`;
 }

@@ -24,7 +24,7 @@ interface Written {
 class DiskText implements PersistedText {
   constructor(private text: string) {}
 
-  isThere(): boolean {
+  exists(): boolean {
     return true;
   }
 

@@ -100,7 +100,7 @@ export class SimMachine {
 
   /** RuntimeClass → handler, as its agent has heard. */
   get handlers(): ReadonlyMap<string, string> {
-    return this.#agent?.feeds.hear(runtimeHandlers).items ?? new Map();
+    return this.#agent?.feeds.subscribe(runtimeHandlers).items ?? new Map();
   }
 
   startAgent(): void {
@@ -118,7 +118,7 @@ export class SimMachine {
       turn: life.turn,
       random: this.world.random(`${life.name} chance`),
       logger: loggerOf(life),
-      care: async (agent) => this.#careOf(agent),
+      loadHousekeeping: async (agent) => this.#careOf(agent),
       options: {
         podsMax: machinePodsMax,
         capacity: { 'ephemeral-storage': String(diskBytes) },
@@ -129,7 +129,7 @@ export class SimMachine {
         ],
       },
     });
-    this.#agent.feeds.hear(runtimeHandlers);
+    this.#agent.feeds.subscribe(runtimeHandlers);
     this.#followServices(this.#agent, life);
     this.#agent.start().catch((error: Error) => this.world.fail(error));
   }
@@ -150,22 +150,26 @@ export class SimMachine {
       hasImageDisk: () => false,
       sizesOf: async (folders) => this.disk.sizesOf(folders),
     };
-    const options = { dataFolder: '/simulated', thresholds: THRESHOLDS, images: { highPercent: 85, lowPercent: 80 } };
-    const logs = { roots: ['', ''], say: () => {} } as const;
+    const options = {
+      dataDirectory: '/simulated',
+      thresholds: THRESHOLDS,
+      images: { highPercent: 85, lowPercent: 80 },
+    };
+    const logs = { roots: ['', ''], print: () => {} } as const;
     const usage = new SimulatedUsage(agent.clock);
     const host = { usage: async () => usage, forwardPort: async () => {} };
     const { imageList } = this.disk;
     const pods = () => this.#evictions.hear(agent.pods());
     const upkeep = new NodeHousekeeping(
-      { ...options, logs, gauge, imageList, toldMs: TOLD_MS },
+      { ...options, logs, gauge, imageList, pressureTransitionMs: TOLD_MS },
       { ...agent, host, pods },
     );
     return {
-      look: () => upkeep.look(),
+      runOnce: () => upkeep.runOnce(),
       stop: () => upkeep.stop(),
-      follow: async () => {},
-      pulled: (...image) => upkeep.pulled(...image),
-      neededFor: (...image) => upkeep.neededFor(...image),
+      syncPods: async () => {},
+      recordPull: (...image) => upkeep.recordPull(...image),
+      requiredCredentials: (...image) => upkeep.requiredCredentials(...image),
     };
   }
 
@@ -174,10 +178,10 @@ export class SimMachine {
     void new ServiceFollower({
       feeds,
       rules: life.scoped(rules),
-      place: { node: name, addresses: [address] },
+      context: { node: name, addresses: [address] },
       ports: new MachinePorts(noListeners(address)),
-      checks: { isHealthy: false, note() {}, stop() {} },
-      flows: { end() {}, stop() {} },
+      checks: { isHealthy: false, record() {}, stop() {} },
+      flows: { deleteStale() {}, stop() {} },
       clock: life.clock,
       logger: loggerOf(life),
     });

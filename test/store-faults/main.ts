@@ -36,14 +36,14 @@ process.exit(process.env[INSIDE] ? await inside(process.env[INSIDE]) : await out
 
 async function inside(binaries: string): Promise<number> {
   const [redis = '', etcd = '', nats = ''] = binaries.split(' ');
-  const isGood = await faultsOfStore({
+  const isValid = await faultsOfStore({
     ...command.opts<StoreFaultsOptions>(),
     faults: command.processedArgs[0],
     redis,
     etcd,
     nats,
   });
-  return isGood ? 0 : 1;
+  return isValid ? 0 : 1;
 }
 
 async function outside(): Promise<number> {
@@ -70,7 +70,7 @@ function inNamespaces(binaries: string, words: readonly string[]): Promise<numbe
 
 async function server(program: string, packageName = program): Promise<string> {
   const found = await ensureServer(program, path.join(buildFolder, program), progress, packageName);
-  if (found.kind === 'absent') throw new Error(found.why);
+  if (found.kind === 'absent') throw new Error(found.reason);
   return found.binary;
 }
 

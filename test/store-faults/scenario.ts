@@ -85,7 +85,7 @@ class FaultScenario {
       this.#troupe = await TroupeClient.start(this.folder, this.options.nats, `redis://${storeAddress}:${PORTS.redis}`);
     const faults = storeFaults.filter(({ name }) => name.includes(this.options.only));
     const { without } = this.options;
-    const isKept = () => this.#tally.isGood && this.#troupeTally.isGood;
+    const isKept = () => this.#tally.isValid && this.#troupeTally.isValid;
     for (let round = 1; round <= this.options.faults && (!without || isKept()); round++)
       await this.#strike(round, faults);
     console.log(this.#tally.summary());

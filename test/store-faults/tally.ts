@@ -17,7 +17,7 @@ export class Tally {
     return `${written} acknowledged, ${lost} lost, ${stale} stale reads, writes paused for ${Math.round(pauseMs)} ms`;
   }
 
-  get isGood(): boolean {
+  get isValid(): boolean {
     return this.#sum('lost') === 0 && this.#sum('stale') === 0;
   }
 

@@ -25,7 +25,7 @@ const progress = new Progress();
 try {
   process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
-  progress.say(`troupe: ${(error as Error).message}`);
+  progress.print(`troupe: ${(error as Error).message}`);
   process.exitCode = 1;
 }
 

@@ -15,11 +15,11 @@ const apiPort = 6443;
 export interface BareLabOptions extends BareMachine {
   readonly machines: number;
   /** Called when a machine is powered off or on again. */
-  readonly onTurn: (machine: LabMachine) => void;
+  readonly onPowerChange: (machine: LabMachine) => void;
 }
 
 export class BareLab {
-  readonly folder = mkdtempSync(path.join(labsDirectory, labDirectoryPrefix));
+  readonly directory = mkdtempSync(path.join(labsDirectory, labDirectoryPrefix));
   readonly machines: readonly LabMachine[];
 
   static async start(options: BareLabOptions): Promise<BareLab> {
@@ -32,9 +32,9 @@ export class BareLab {
 
   private constructor(
     readonly network: LabNetwork,
-    { machines, onTurn, ...machine }: BareLabOptions,
+    { machines, onPowerChange, ...machine }: BareLabOptions,
   ) {
-    const begin = (_: unknown, index: number) => new LabMachine(barePlan(index + 1, machine), this, onTurn);
+    const begin = (_: unknown, index: number) => new LabMachine(barePlan(index + 1, machine), this, onPowerChange);
     this.machines = Array.from({ length: machines }, begin);
   }
 
@@ -43,14 +43,14 @@ export class BareLab {
     await Promise.all(this.machines.map((machine) => machine.ready()));
   }
 
-  switchOn(): void {
-    for (const machine of this.machines) machine.switchOn();
+  powerOn(): void {
+    for (const machine of this.machines) machine.powerOn();
   }
 
   /** Resolves when everything has been removed. Idempotent. */
-  async end(): Promise<void> {
-    await Promise.all(this.machines.map((machine) => machine.end()));
-    this.network.end();
-    rmSync(this.folder, { recursive: true, force: true }); // The caller may have added files.
+  async stop(): Promise<void> {
+    await Promise.all(this.machines.map((machine) => machine.stop()));
+    this.network.stop();
+    rmSync(this.directory, { recursive: true, force: true }); // The caller may have added files.
   }
 }

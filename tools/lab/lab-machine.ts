@@ -24,7 +24,7 @@ export interface MachinePlan {
   readonly name: string;
   readonly address: string;
   /** The function in machine.sh that starts the machine's processes. */
-  readonly programs: 'run_control_plane' | 'run_node' | 'run_bare';
+  readonly startFunction: 'run_control_plane' | 'run_node' | 'run_bare';
   /** Environment variables for those processes. */
   readonly settings: Readonly<Record<string, string>>;
 }
@@ -42,7 +42,7 @@ export function controlPlanePlan(options: ControlPlaneOptions): MachinePlan {
   return {
     name: 'control-plane',
     address: controlPlaneAddress,
-    programs: 'run_control_plane',
+    startFunction: 'run_control_plane',
     settings: {
       LAB_NATS: options.nats,
       LAB_REDIS: options.redis,
@@ -58,7 +58,7 @@ export function workerPlan(number: number): MachinePlan {
   return {
     name: `machine-${number}`,
     address: machineAddress(number),
-    programs: 'run_node',
+    startFunction: 'run_node',
     settings: {},
   };
 }
@@ -66,22 +66,25 @@ export function workerPlan(number: number): MachinePlan {
 export interface BareMachine {
   readonly hasEngine: boolean;
   /** Additional PATH directories, for executables that are not installed on the host. */
-  readonly programFolders?: readonly string[];
+  readonly executableDirectories?: readonly string[];
   /** Environment variables for all processes on the machine. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
 /** A machine that runs nothing but, optionally, a Docker Engine. `number` starts at 1. */
-export function barePlan(number: number, { hasEngine, programFolders = [], environment }: BareMachine): MachinePlan {
+export function barePlan(
+  number: number,
+  { hasEngine, executableDirectories = [], environment }: BareMachine,
+): MachinePlan {
   const name = `m${number}`;
   return {
     name,
     address: machineAddress(number),
-    programs: 'run_bare',
+    startFunction: 'run_bare',
     settings: {
       ...environment,
       LAB_ENGINE: hasEngine ? 'yes' : 'no',
-      PATH: [process.env['PATH'] ?? '', ...programFolders].join(':'),
+      PATH: [process.env['PATH'] ?? '', ...executableDirectories].join(':'),
     },
   };
 }
@@ -102,24 +105,24 @@ export function removeDeadMachines(labs: string): void {
 
 /** The lab that a machine belongs to. */
 export interface LabContext {
-  readonly folder: string;
+  readonly directory: string;
   readonly network: Pick<LabNetwork, 'pid'>;
 }
 
 export class LabMachine {
-  readonly folder: string;
+  readonly directory: string;
   readonly #supervisor: ChildProcess;
-  readonly #ended: Promise<unknown>;
+  readonly #exited: Promise<unknown>;
   #state: 'starting' | 'off' | { readonly pid: string } = 'starting';
 
   /** `onPowerChange` is called when the machine is powered off or on again. */
   constructor(
     readonly plan: MachinePlan,
     lab: LabContext,
-    private readonly onTurn: (machine: LabMachine) => void,
+    private readonly onPowerChange: (machine: LabMachine) => void,
   ) {
-    this.folder = path.join(lab.folder, plan.name);
-    mkdirSync(this.folder);
+    this.directory = path.join(lab.directory, plan.name);
+    mkdirSync(this.directory);
     this.#supervisor = spawn('sh', [script], {
       detached: true, // Ctrl-C must reach only the lab, which stops its components in order.
       stdio: ['pipe', 'pipe', 'inherit'],
@@ -127,7 +130,7 @@ export class LabMachine {
     });
     this.#supervisor.stdin!.on('error', () => {}); // The script may already have exited.
     this.#supervisor.stdout!.on('data', (bytes: Buffer) => this.#handleOutput(bytes.toString()));
-    this.#ended = once(this.#supervisor, 'exit');
+    this.#exited = once(this.#supervisor, 'exit');
   }
 
   /** The ID of the machine's first process; undefined while it is off. */
@@ -136,13 +139,13 @@ export class LabMachine {
   }
 
   get docker(): DockerAddress {
-    return { socketPath: path.join(this.folder, 'docker.sock') };
+    return { socketPath: path.join(this.directory, 'docker.sock') };
   }
 
   /** Resolves when the machine is ready. Rejects with the last line of its log if it powers off or times out. */
   async ready(): Promise<void> {
     for (const end = Date.now() + startDeadlineMs; ; await pause(pollIntervalMs)) {
-      const read = (name: string) => readFileSync(path.join(this.folder, name), { encoding: 'utf8', flag: 'a+' });
+      const read = (name: string) => readFileSync(path.join(this.directory, name), { encoding: 'utf8', flag: 'a+' });
       // The machine can be ready before the process ID arrives, which commands need to enter the machine.
       if (this.#state !== 'starting' && read('ready').split('\n').some(isReadyNotification)) return;
       if (this.#state !== 'off' && Date.now() < end) continue;
@@ -161,7 +164,7 @@ export class LabMachine {
       .trim()
       .split(' ');
     const { LAB_ENGINE, ...environment } = this.plan.settings;
-    const engine = LAB_ENGINE === 'yes' ? [`DOCKER_HOST=unix://${this.folder}/docker.sock`] : [];
+    const engine = LAB_ENGINE === 'yes' ? [`DOCKER_HOST=unix://${this.directory}/docker.sock`] : [];
     const own = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
     const line = [process.execPath, ...flags, path.join(root, 'build', 'bundle', 'main.js'), ...args];
     return spawn('nsenter', ['-a', '-t', this.pid ?? '', 'env', ...own, ...engine, ...line], {
@@ -171,33 +174,33 @@ export class LabMachine {
 
   /** Returns the host path of a file in the machine's `/etc` or `/var/lib`. */
   fileIn(name: string): string {
-    return path.join(this.folder, 'disk', name);
+    return path.join(this.directory, 'disk', name);
   }
 
   /** Has no effect if the machine is on. */
-  switchOn(): void {
+  powerOn(): void {
     this.#supervisor.stdin!.write('\n');
   }
 
   /** Resolves when the machine has been removed. Idempotent. */
-  async end(): Promise<void> {
+  async stop(): Promise<void> {
     this.#supervisor.stdin!.end();
-    await this.#ended;
+    await this.#exited;
   }
 
   #settings({ network }: LabContext): Record<string, string> {
-    const { name, address, programs, settings } = this.plan;
+    const { name, address, startFunction, settings } = this.plan;
     return {
       LAB_ROOT: root,
       LAB_NODE: process.execPath,
-      LAB_FOLDER: this.folder,
+      LAB_FOLDER: this.directory,
       LAB_NAME: name,
       LAB_ADDRESS: address,
       LAB_ADDRESS6: address6Of(address),
       LAB_ROUTER: routerAddress,
       LAB_NETWORK: String(network.pid),
       LAB_BUS: `nats://${controlPlaneAddress}:4222`,
-      LAB_PROGRAMS: programs,
+      LAB_PROGRAMS: startFunction,
       ...settings,
     };
   }
@@ -206,6 +209,6 @@ export class LabMachine {
     const isFirst = this.#state === 'starting';
     const [, pid] = /on (\d+)\n$/.exec(output) ?? [];
     this.#state = pid === undefined ? 'off' : { pid };
-    if (!isFirst) this.onTurn(this);
+    if (!isFirst) this.onPowerChange(this);
   }
 }

@@ -13,7 +13,7 @@ export interface LabNetwork {
   readonly pid: number;
   /** The port on the host's 127.0.0.1 that is forwarded to the API. */
   readonly apiPort: number;
-  end(): void;
+  stop(): void;
 }
 
 const switchScript = fileURLToPath(new URL('./switch.js', import.meta.url));
@@ -38,7 +38,7 @@ export async function startNetwork(api: ApiLocation): Promise<LabNetwork> {
   );
   child.send('api', server, () => server.close());
   await Promise.race([once(child, 'message'), ended]);
-  return { pid: child.pid!, apiPort, end: () => void (child.connected && child.disconnect()) };
+  return { pid: child.pid!, apiPort, stop: () => void (child.connected && child.disconnect()) };
 }
 
 /** Chooses a port in the same way as `npm start`. */

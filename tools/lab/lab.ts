@@ -26,11 +26,11 @@ export interface LabOptions {
   readonly redis: string;
   readonly serviceCidr?: string | undefined;
   /** Called when a machine is powered off or on again. */
-  readonly onTurn: (machine: LabMachine) => void;
+  readonly onPowerChange: (machine: LabMachine) => void;
 }
 
 export class Lab {
-  readonly folder = mkdtempSync(path.join(labsDirectory, labDirectoryPrefix));
+  readonly directory = mkdtempSync(path.join(labsDirectory, labDirectoryPrefix));
   readonly controlPlane: LabMachine;
   readonly machines: readonly LabMachine[];
 
@@ -41,15 +41,15 @@ export class Lab {
 
   private constructor(
     readonly network: LabNetwork,
-    { machines, onTurn, ...programs }: LabOptions,
+    { machines, onPowerChange, ...programs }: LabOptions,
   ) {
-    const begin = (plan: MachinePlan) => new LabMachine(plan, this, onTurn);
+    const begin = (plan: MachinePlan) => new LabMachine(plan, this, onPowerChange);
     this.controlPlane = begin(controlPlanePlan({ ...programs, apiPort: network.apiPort }));
     this.machines = Array.from({ length: machines }, (_, index) => begin(workerPlan(index + 1)));
   }
 
   get kubeconfig(): string {
-    return path.join(this.controlPlane.folder, 'gateway', 'admin.kubeconfig');
+    return path.join(this.controlPlane.directory, 'gateway', 'admin.kubeconfig');
   }
 
   /** Rejects if a machine fails to start. */
@@ -63,13 +63,13 @@ export class Lab {
     ]);
   }
 
-  switchOn(): void {
-    for (const machine of [this.controlPlane, ...this.machines]) machine.switchOn();
+  powerOn(): void {
+    for (const machine of [this.controlPlane, ...this.machines]) machine.powerOn();
   }
 
   /** Resolves when everything has been removed. Idempotent. */
-  async end(): Promise<void> {
-    await Promise.all([this.controlPlane, ...this.machines].map((machine) => machine.end()));
-    this.network.end();
+  async stop(): Promise<void> {
+    await Promise.all([this.controlPlane, ...this.machines].map((machine) => machine.stop()));
+    this.network.stop();
   }
 }

@@ -34,7 +34,7 @@ try {
     .action(run)
     .parseAsync();
 } catch (error) {
-  progress.say(`troupe: ${process.env['TROUPE_DEBUG'] ? (error as Error).stack : (error as Error).message}`);
+  progress.print(`troupe: ${process.env['TROUPE_DEBUG'] ? (error as Error).stack : (error as Error).message}`);
   process.exit(1);
 }
 
@@ -44,22 +44,22 @@ async function run(machines: number, { image, yes, serviceCidr }: Options): Prom
     machines,
     serviceCidr,
     ...programs,
-    onTurn: (machine) => progress.say(formatPowerChange(machine)),
+    onPowerChange: (machine) => progress.print(formatPowerChange(machine)),
   });
-  let isEnding = false;
+  let isTerminating = false;
   onStopSignal(async (signal) => {
-    isEnding = true;
-    await progress.step(`\n${signal}: removing the lab`, () => lab.end());
+    isTerminating = true;
+    await progress.step(`\n${signal}: removing the lab`, () => lab.stop());
     process.exit(0);
   });
-  process.on('SIGUSR2', () => lab.switchOn());
+  process.on('SIGUSR2', () => lab.powerOn());
   try {
     await lab.ready(progress);
     if (image.length > 0) await progress.step('Copying images', () => copyTo(lab, image));
-    progress.say(formatGuide(lab));
+    progress.print(formatGuide(lab));
   } catch (error) {
-    if (isEnding) return; // The failure was caused by the shutdown.
-    await lab.end();
+    if (isTerminating) return; // The failure was caused by the shutdown.
+    await lab.stop();
     throw error;
   }
 }
@@ -90,7 +90,7 @@ async function checkPrerequisites(assumeYes: boolean): Promise<{ nats: string; r
 async function server(executable: string): Promise<string> {
   const found = await ensureServer(executable, path.join(buildDirectory, executable), progress);
   if (found.kind === 'found') return found.binary;
-  throw new Error(`the control plane of the lab needs NATS and Redis, but ${found.why}`);
+  throw new Error(`the control plane of the lab needs NATS and Redis, but ${found.reason}`);
 }
 
 function machineCount(text: string): number {

@@ -15,19 +15,19 @@ const formats: Readonly<
     string,
     {
       readonly nameOf: (version: string, architecture: string) => string;
-      readonly make: (source: Source, directory: string, file: string) => Promise<void>;
+      readonly create: (source: Source, directory: string, file: string) => Promise<void>;
     }
   >
 > = {
-  deb: { nameOf: (version, architecture) => `troupe_${version}_${architecture}.deb`, make: makeDebianArchive },
-  file: { nameOf: (version, architecture) => `troupe-${version}-${architecture}`, make: makeSingleFile },
+  deb: { nameOf: (version, architecture) => `troupe_${version}_${architecture}.deb`, create: makeDebianArchive },
+  file: { nameOf: (version, architecture) => `troupe-${version}-${architecture}`, create: makeSingleFile },
   image: {
     nameOf: (version, architecture) => `troupe-${version}-${architecture}-image.tar.gz`,
-    make: makeImageArchive,
+    create: makeImageArchive,
   },
   offline: {
     nameOf: (version, architecture) => `troupe-${version}-${architecture}-offline`,
-    make: makeOfflineInstaller,
+    create: makeOfflineInstaller,
   },
 };
 const root = path.resolve(import.meta.dirname, '..', '..', '..');
@@ -42,21 +42,21 @@ async function main(names: readonly string[]): Promise<void> {
   const directory = path.join(root, 'build', 'packages');
   mkdirSync(directory, { recursive: true });
   for (const name of names) {
-    const { nameOf, make } = formats[name]!;
+    const { nameOf, create } = formats[name]!;
     const file = path.join(directory, nameOf(source.version, debianArchitecture()));
     const temporary = mkdtempSync(path.join(tmpdir(), 'troupe-package-'));
     try {
-      await progress.step(`Building ${path.relative(root, file)}`, () => make(source, temporary, file));
+      await progress.step(`Building ${path.relative(root, file)}`, () => create(source, temporary, file));
     } finally {
       rmSync(temporary, { recursive: true, force: true });
     }
-    progress.say(`  ${(statSync(file).size / 1e6).toFixed(0)} MB`);
+    progress.print(`  ${(statSync(file).size / 1e6).toFixed(0)} MB`);
   }
 }
 
 try {
   await main(process.argv.slice(2));
 } catch (error) {
-  progress.say(`troupe: ${(error as Error).message}`);
+  progress.print(`troupe: ${(error as Error).message}`);
   process.exitCode = 1;
 }

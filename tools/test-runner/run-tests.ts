@@ -35,10 +35,10 @@ async function main(args: readonly string[]): Promise<number> {
   const progress = new Progress();
   // Downloads come first, because the tests' network namespace has no internet access.
   const programs = await testPrograms(files, progress);
-  const { engine, entering, end } = await testEngine(buildDirectory, progress);
+  const { engine, entering, stop } = await testEngine(buildDirectory, progress);
   try {
-    const missing = [engine, ...programs.parts].flatMap((part) => (part.kind === 'absent' ? [part.why] : []));
-    for (const reason of missing) progress.say(`Some tests are skipped: ${reason}.`);
+    const missing = [engine, ...programs.parts].flatMap((part) => (part.kind === 'absent' ? [part.reason] : []));
+    for (const reason of missing) progress.print(`Some tests are skipped: ${reason}.`);
     if (isCi && missing.length > 0) return 1;
     const dockerHost = engine.kind === 'answers' ? { DOCKER_HOST: dockerHostOf(engine.docker) } : {};
     const { code, report } = await runAva(entering, files, { ...process.env, ...programs.environment, ...dockerHost });
@@ -46,7 +46,7 @@ async function main(args: readonly string[]): Promise<number> {
     process.stdout.write(`${passed} passed, ${failed} failed, ${skipped} skipped\n`);
     return code;
   } finally {
-    await end();
+    await stop();
   }
 }
 
@@ -66,7 +66,7 @@ async function testPrograms(files: readonly string[], progress: Progress) {
     ...(await installForTests(files, root, progress)),
     ...(kubectl.kind === 'found'
       ? { TROUPE_TEST_KUBECTL: kubectl.binary }
-      : { TROUPE_TEST_KUBECTL_ABSENT: kubectl.why }),
+      : { TROUPE_TEST_KUBECTL_ABSENT: kubectl.reason }),
     ...serverVariable('TROUPE_TEST_NATS_SERVER', nats),
     ...serverVariable('TROUPE_TEST_REDIS_SERVER', redis),
     ...serverVariable('TROUPE_TEST_STRACE', strace),
@@ -78,7 +78,7 @@ async function testPrograms(files: readonly string[], progress: Progress) {
 }
 
 function serverVariable(name: string, server: TestServer): NodeJS.ProcessEnv {
-  return server.kind === 'found' ? { [name]: server.binary } : { [`${name}_ABSENT`]: server.why };
+  return server.kind === 'found' ? { [name]: server.binary } : { [`${name}_ABSENT`]: server.reason };
 }
 
 /**

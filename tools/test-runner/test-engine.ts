@@ -72,7 +72,7 @@ export interface TestEngine {
   /** The prefix that runs a command in the engine's namespaces. */
   readonly entering: readonly string[];
   /** Stops the engine and deletes its directory. Idempotent. */
-  readonly end: () => Promise<void>;
+  readonly stop: () => Promise<void>;
 }
 
 export interface OwnEngine extends TestEngine {
@@ -86,15 +86,15 @@ export interface OwnEngine extends TestEngine {
  * Uses the engine at DOCKER_HOST if it responds. Otherwise root gets a private engine, and other users get the
  * machine's.
  */
-export async function testEngine(dataFolder: string, progress: Progress): Promise<TestEngine> {
+export async function testEngine(dataDirectory: string, progress: Progress): Promise<TestEngine> {
   // Only an interactive user is asked before packages are installed.
-  const options = { assumeYes: Boolean(process.env['CI']) || !isInteractive(), dataFolder, progress };
+  const options = { assumeYes: Boolean(process.env['CI']) || !isInteractive(), dataDirectory, progress };
   const docker = resolveDockerAddress();
   const isNamed = Boolean(process.env['DOCKER_HOST']) && (await isEngineReachable(docker));
   if (isNamed || process.platform !== 'linux' || process.getuid?.() !== 0)
-    return { engine: await ensureEngine(docker, options), entering: [], end: async () => {} };
-  const why = await installEngine(options);
-  if (why !== undefined) return { engine: { kind: 'absent', why }, entering: [], end: async () => {} };
+    return { engine: await ensureEngine(docker, options), entering: [], stop: async () => {} };
+  const reason = await installEngine(options);
+  if (reason !== undefined) return { engine: { kind: 'absent', reason }, entering: [], stop: async () => {} };
   return startTestEngine(parentDirectory, { isolateMounts: true });
 }
 
@@ -119,14 +119,14 @@ export async function startTestEngine(
     await Promise.race([once(shell.stdout, 'data'), once(shell, 'exit')]);
     if (!(await waitUntilUp(shell, docker))) throw new Error(`the Docker Engine did not start again: ${log.trim()}`);
   };
-  const own = { pid: shell.pid!, restart, end: () => endOf(shell) };
+  const own = { pid: shell.pid!, restart, stop: () => closeType(shell) };
   // Entering a mount namespace resets the working directory.
   const mounts = isolateMounts ? [`--mount=/proc/${shell.pid}/ns/mnt`, 'env', `--chdir=${process.cwd()}`] : [];
   const entering = ['nsenter', `--net=/proc/${shell.pid}/ns/net`, ...mounts];
   if (await waitUntilUp(shell, docker)) return { ...own, engine: { kind: 'answers', docker }, entering };
-  await own.end();
-  const why = `no Docker Engine could be started in a network of its own: ${log.trim()}`;
-  return { ...own, engine: { kind: 'absent', why }, entering: [] };
+  await own.stop();
+  const reason = `no Docker Engine could be started in a network of its own: ${log.trim()}`;
+  return { ...own, engine: { kind: 'absent', reason }, entering: [] };
 }
 
 async function waitUntilUp(shell: ChildProcess, docker: DockerAddress): Promise<boolean> {
@@ -137,7 +137,7 @@ async function waitUntilUp(shell: ChildProcess, docker: DockerAddress): Promise<
   return false;
 }
 
-async function endOf(shell: ChildProcess): Promise<void> {
+async function closeType(shell: ChildProcess): Promise<void> {
   shell.stdin?.end();
   if (shell.exitCode !== null || shell.signalCode !== null) return;
   await Promise.race([once(shell, 'exit'), pause(stopDeadlineMs, undefined, { ref: false })]);

@@ -12,6 +12,6 @@ export async function fetchGoModules(root: string, progress: Progress): Promise<
   if (!onPath('go')) return;
   const cwd = path.join(root, 'test', 'conformance', 'clients', 'go-program');
   await run('go', ['mod', 'download'], { cwd }).catch((error: { stderr?: string }) =>
-    progress.say(`The modules of the test program on client-go can't be fetched: ${error.stderr?.trim()}`),
+    progress.print(`The modules of the test program on client-go can't be fetched: ${error.stderr?.trim()}`),
   );
 }

@@ -7,7 +7,7 @@ import type { Progress } from '../../server/process/progress.js';
 
 export type Kubectl =
   | { readonly kind: 'found'; readonly binary: string; readonly version: string }
-  | { readonly kind: 'absent'; readonly why: string };
+  | { readonly kind: 'absent'; readonly reason: string };
 
 const run = promisify(execFile);
 const oldestMinor = 32;
@@ -21,18 +21,19 @@ export async function ensureKubectl(directory: string, progress: Progress): Prom
   const cachedVersion = await versionOf(fetched);
   if (isNewEnough(cachedVersion)) return { kind: 'found', binary: fetched, version: cachedVersion! };
   const reason = onPath ? `kubectl on the PATH is ${onPath}` : 'no kubectl is on the PATH';
-  if (!hasDebianPackages()) return { kind: 'absent', why: `${reason}, and this is no Debian that could provide one` };
+  if (!hasDebianPackages())
+    return { kind: 'absent', reason: `${reason}, and this is no Debian that could provide one` };
   try {
     await progress.step(`Fetching Debian ${suite}'s kubectl, since ${reason}`, () =>
       unpackPackage(directory, { name: 'kubectl', suite, withDependencies: false }),
     );
   } catch (error) {
-    return { kind: 'absent', why: `${reason}, and Debian's can't be had: ${(error as Error).message}` };
+    return { kind: 'absent', reason: `${reason}, and Debian's can't be had: ${(error as Error).message}` };
   }
   const version = await versionOf(fetched);
   return isNewEnough(version)
     ? { kind: 'found', binary: fetched, version: version! }
-    : { kind: 'absent', why: `${reason}, and Debian's doesn't run here` };
+    : { kind: 'absent', reason: `${reason}, and Debian's doesn't run here` };
 }
 
 /** Returns a version such as `v1.32.4`, or undefined if the binary does not run. */

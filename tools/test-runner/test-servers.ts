@@ -7,7 +7,7 @@ import type { Progress } from '../../server/process/progress.js';
 
 export type TestServer =
   | { readonly kind: 'found'; readonly binary: string }
-  | { readonly kind: 'absent'; readonly why: string };
+  | { readonly kind: 'absent'; readonly reason: string };
 
 /** Reuses an earlier download in `directory`. */
 export async function ensureServer(
@@ -23,17 +23,17 @@ export async function ensureServer(
   if (runs(fetched)) return { kind: 'found', binary: fetched };
   const reason = `no ${executable} is on the PATH`;
   const suite = machineSuite();
-  if (!suite) return { kind: 'absent', why: `${reason}, and this is no Debian that could provide one` };
+  if (!suite) return { kind: 'absent', reason: `${reason}, and this is no Debian that could provide one` };
   try {
     await progress.step(`Fetching Debian ${suite}'s ${packageName}, since ${reason}`, () =>
       fetch(executable, packageName, suite, directory),
     );
   } catch (error) {
-    return { kind: 'absent', why: `${reason}, and Debian's can't be had: ${(error as Error).message}` };
+    return { kind: 'absent', reason: `${reason}, and Debian's can't be had: ${(error as Error).message}` };
   }
   return runs(fetched)
     ? { kind: 'found', binary: fetched }
-    : { kind: 'absent', why: `${reason}, and Debian's doesn't run here` };
+    : { kind: 'absent', reason: `${reason}, and Debian's doesn't run here` };
 }
 
 /** Finds the machine's libfaketime, or unpacks Debian's into `directory`. The result's `binary` is the library. */
@@ -41,16 +41,16 @@ export async function ensureFaketime(directory: string, progress: Progress): Pro
   const find = () =>
     globSync(['/', directory].map((root) => path.join(root, 'usr/lib/*/faketime/libfaketimeMT.so.1')))[0];
   const suite = machineSuite();
-  let why = 'libfaketime is not installed';
+  let reason = 'libfaketime is not installed';
   if (!find() && suite) {
     mkdirSync(directory, { recursive: true });
     const unpack = () => unpackPackage(directory, { name: 'libfaketime', suite, withDependencies: false });
     await progress.step(`Fetching Debian ${suite}'s libfaketime`, unpack).catch((error: Error) => {
-      why += `, and fetching it failed: ${error.message}`;
+      reason += `, and fetching it failed: ${error.message}`;
     });
   }
   const binary = find();
-  return binary ? { kind: 'found', binary } : { kind: 'absent', why };
+  return binary ? { kind: 'found', binary } : { kind: 'absent', reason };
 }
 
 /** HAProxy and nginx accept only the short flag. */

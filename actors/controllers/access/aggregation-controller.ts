@@ -48,11 +48,11 @@ export class AggregationController implements Controller {
   async start(context: ControllerContext): Promise<void> {
     this.#roles = await context.views.of(rolesView);
     for (const role of this.#roles.by('aggregates', '')) context.enqueue(role.metadata.name);
-    context.watchChanges(this.#roles, (change) => this.#concerned(change));
+    context.watchChanges(this.#roles, (change) => this.#affectedKeys(change));
   }
 
   /** Returns the aggregated roles that a change affects: the role itself, and those that select or selected it. */
-  #concerned({ key, before, after }: ViewChange<ClusterRole>): readonly ObjectKey[] {
+  #affectedKeys({ key, before, after }: ViewChange<ClusterRole>): readonly ObjectKey[] {
     const labels = [before, after].flatMap((role) => (role ? [role.metadata.labels] : []));
     const isConcerned = (role: ClusterRole) =>
       role.metadata.name === key ||

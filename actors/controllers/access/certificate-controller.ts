@@ -71,7 +71,7 @@ export class CertificateController implements Controller {
   #context!: ControllerContext;
   #requests!: View<SigningRequest>;
 
-  constructor(private readonly authority: CertificateAuthority) {}
+  constructor(private readonly ca: CertificateAuthority) {}
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
@@ -101,7 +101,7 @@ export class CertificateController implements Controller {
     const requested = requestedCertificate(request.spec.request);
     const message = check(requested, usages);
     if (message === undefined) {
-      const pem = await this.authority.sign(requested, usages, expirationSeconds);
+      const pem = await this.ca.sign(requested, usages, expirationSeconds);
       await this.#write(request, 'status', { certificate: Buffer.from(pem).toString('base64') }, client);
     } else {
       const failed = { type: 'Failed', status: 'True', reason: 'SignerValidationFailure', message };
@@ -117,7 +117,7 @@ export class CertificateController implements Controller {
     if (findKubeletClientCsrError(requested, usages) !== undefined) return false;
     for (const [right, message] of APPROVALS) {
       if (right === 'selfnodeclient' && username !== requested.commonName) continue;
-      if (!(await this.authority.mayBeKubelet({ name: username, uid, groups, extra }, right))) continue;
+      if (!(await this.ca.mayBeKubelet({ name: username, uid, groups, extra }, right))) continue;
       const approved = { type: 'Approved', status: 'True', reason: 'AutoApproved', message };
       await this.#write(request, 'approval', { conditions: [...conditionsOf(request), approved] }, client);
       return false;

@@ -87,7 +87,7 @@ export class AvailabilityController implements Controller {
   #registered!: View<Registered>;
   #backends: Promise<Backends> | undefined;
 
-  constructor(private readonly servers: Pick<RemoteServers, 'ask'>) {}
+  constructor(private readonly servers: Pick<RemoteServers, 'request'>) {}
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
@@ -125,7 +125,7 @@ export class AvailabilityController implements Controller {
     let reason = '';
     for (let tries = 0; tries < TRIES; tries++) {
       try {
-        const { status } = await this.servers.ask(api, path, AGGREGATOR);
+        const { status } = await this.servers.request(api, path, AGGREGATOR);
         if (status >= 200 && status < 300) return PASSED;
         reason = `bad status from ${url}: ${status}`;
       } catch (error) {

@@ -12,7 +12,7 @@ const otherConditions = ({ conditions }: Decision): ScalingCondition[] =>
 export function withoutTarget(current: number, reason: string): Decision {
   const message = `the HPA controller was unable to get the target's current scale: ${reason}`;
   const conditions = [ableToScale('False', 'FailedGetScale', message)];
-  return { replicas: current, why: '', isFailed: true, conditions, warnings: [['FailedGetScale', reason]] };
+  return { replicas: current, reason: '', isFailed: true, conditions, warnings: [['FailedGetScale', reason]] };
 }
 
 export function withUnchangedScale(decision: Decision): Decision {
@@ -27,11 +27,11 @@ export function withSuccessfulRescale(decision: Decision): Decision {
 }
 
 export function withFailedRescale(decision: Decision, problem: string): Decision {
-  const { replicas, why: reason, warnings = [] } = decision;
+  const { replicas, reason, warnings = [] } = decision;
   const message = `the HPA controller was unable to update the target scale: ${problem}`;
   return {
     ...decision,
-    why: '',
+    reason: '',
     isFailed: true,
     conditions: [ableToScale('False', 'FailedUpdateScale', message), ...otherConditions(decision)],
     warnings: [...warnings, ['FailedRescale', `New size: ${replicas}; reason: ${reason}; error: ${problem}`]],

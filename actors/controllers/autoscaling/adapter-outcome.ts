@@ -16,7 +16,9 @@ import { isWithinTolerance, type Measured, proposalByName } from './replica-prop
 import { MetricError } from './resource-metric.js';
 
 /** An adapter's response: values in milli-units with the name of the object that each describes, or an error. */
-export type AdapterResponse = readonly { readonly name: string; readonly milli: number }[] | { readonly why: string };
+export type AdapterResponse =
+  | readonly { readonly name: string; readonly milli: number }[]
+  | { readonly reason: string };
 
 export interface MeasuredTarget extends Measured {
   readonly namespace: string;
@@ -24,9 +26,9 @@ export interface MeasuredTarget extends Measured {
   readonly present: number;
 }
 
-type Values = Exclude<AdapterResponse, { why: string }>;
+type Values = Exclude<AdapterResponse, { reason: string }>;
 
-const isFailure = (response: AdapterResponse): response is { readonly why: string } => 'why' in response;
+const isFailure = (response: AdapterResponse): response is { readonly reason: string } => 'reason' in response;
 
 export function adapterOutcome(
   metric: IMetricSpec,
@@ -45,7 +47,7 @@ function podsMetricOutcome(
   response: AdapterResponse,
 ): MetricOutcome {
   const failed = (message: string) => failure('FailedGetPodsMetric', message, 'pods metric value');
-  if (isFailure(response)) return failed(`unable to get metric ${metric.name}: ${response.why}`);
+  if (isFailure(response)) return failed(`unable to get metric ${metric.name}: ${response.reason}`);
   try {
     const byName = new Map(response.map(({ name, milli }) => [name, milli]));
     const { replicas, current } = proposalByName(target.averageValue ?? 0, byName, measured);
@@ -70,7 +72,7 @@ function objectMetricOutcome(
   // The odd order of the message's parts matches Kubernetes.
   const refused = (reason: string) =>
     failed(`unable to get metric ${metric.name}: ${kind} on ${measured.namespace} ${name}/${reason}`);
-  if (isFailure(response)) return refused(response.why);
+  if (isFailure(response)) return refused(response.reason);
   const proposed = proposalOf(target, response, measured);
   if (typeof proposed === 'string') return failed(proposed);
   const { replicas, current } = proposed;
@@ -90,7 +92,7 @@ function externalMetricOutcome(
     failure('FailedGetExternalMetric', message, `${name} external metric value: failed to get ${inner}`);
   if (isFailure(response))
     return failed(
-      `unable to get external metric ${measured.namespace}/${name}/${formatGoSelector(selector)}: ${response.why}`,
+      `unable to get external metric ${measured.namespace}/${name}/${formatGoSelector(selector)}: ${response.reason}`,
     );
   const proposed = proposalOf(target, response, measured);
   if (typeof proposed === 'string') return failed(proposed);

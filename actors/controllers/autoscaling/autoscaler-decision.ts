@@ -23,7 +23,7 @@ export interface ScalingCondition {
 export interface Decision {
   readonly replicas: number;
   /** The reason for rescaling, or '' if the size does not change. */
-  readonly why: string;
+  readonly reason: string;
   readonly conditions: readonly ScalingCondition[];
   readonly metrics?: readonly IMetricStatus[];
   readonly warnings?: readonly (readonly [reason: string, message: string])[];
@@ -45,12 +45,12 @@ export function decideWithoutMetrics(
   { minReplicas = 1, maxReplicas }: AutoscalerSpec,
   current: number,
 ): Decision | undefined {
-  const moved = (replicas: number, why: string): Decision => ({ replicas, why, conditions: [] });
+  const moved = (replicas: number, reason: string): Decision => ({ replicas, reason, conditions: [] });
   if (current > maxReplicas) return moved(maxReplicas, 'Current number of replicas above Spec.MaxReplicas');
   if (current === 0) {
     const message = 'scaling is disabled since the replica count of the target is zero';
     const disabled: ScalingCondition = { type: 'ScalingActive', status: 'False', reason: 'ScalingDisabled', message };
-    return { replicas: 0, why: '', conditions: [disabled] };
+    return { replicas: 0, reason: '', conditions: [disabled] };
   }
   if (current < minReplicas) return moved(minReplicas, 'Current number of replicas below Spec.MinReplicas');
   return undefined;
@@ -65,7 +65,7 @@ export function decideWithoutPods(
 ): Decision {
   const warnings = [event, ['FailedComputeMetricsReplicas', event[1]]] as const;
   const conditions = [{ type: 'ScalingActive', status: 'False', reason, message }] as const;
-  return { replicas: current, why: '', isFailed: true, conditions, warnings, metrics: [] };
+  return { replicas: current, reason: '', isFailed: true, conditions, warnings, metrics: [] };
 }
 
 /** Decides by the highest proposal of all metrics. `current` is the target's `spec.replicas`. */
@@ -89,7 +89,7 @@ export function decideByMetrics(
     return failedDecision(current, failures, outcomes.length, { metrics, warnings });
   const { replicas: proposed, name } = highest;
   const { minReplicas: min = 1, maxReplicas: max } = spec;
-  const { replicas, able, limit, isLimited } = applyScalingRules(
+  const { replicas, ableToScale, limit, isLimited } = applyScalingRules(
     spec.behavior,
     { current, proposed, min, max },
     memory,
@@ -99,9 +99,9 @@ export function decideByMetrics(
   const found = `the HPA was able to successfully calculate a replica count from ${name}`;
   return {
     replicas,
-    why: replicas === current ? '' : problem,
+    reason: replicas === current ? '' : problem,
     conditions: [
-      { type: 'AbleToScale', status: 'True', reason: able[0], message: able[1] },
+      { type: 'AbleToScale', status: 'True', reason: ableToScale[0], message: ableToScale[1] },
       { type: 'ScalingActive', status: 'True', reason: 'ValidMetricFound', message: found },
       { type: 'ScalingLimited', status: isLimited ? 'True' : 'False', reason: limit[0], message: limit[1] },
     ],
@@ -122,7 +122,7 @@ function failedDecision(
   const problem = `the HPA was unable to compute the replica count: ${message}`;
   return {
     replicas,
-    why: '',
+    reason: '',
     isFailed: true,
     conditions: [{ type: 'ScalingActive', status: 'False', reason, message: problem }],
     metrics: seen.metrics,

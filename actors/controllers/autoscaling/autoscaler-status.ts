@@ -26,9 +26,9 @@ function withConditions(
 
 /** `current` is the replica count before the decision. */
 export function statusAfter(status: Status | undefined, current: number, decision: Decision, nowMs: number): Status {
-  const { replicas, why, conditions, isFailed } = decision;
+  const { replicas, reason, conditions, isFailed } = decision;
   const metrics = decision.metrics ?? (isFailed ? status?.currentMetrics : undefined);
-  const lastScaleTime = why ? formatTime(nowMs) : status?.lastScaleTime;
+  const lastScaleTime = reason ? formatTime(nowMs) : status?.lastScaleTime;
   return {
     currentReplicas: current,
     desiredReplicas: isFailed ? (status?.desiredReplicas ?? 0) : replicas,

@@ -27,12 +27,12 @@ interface MetricValueList {
 export class MetricAdapters {
   constructor(
     private readonly apis: Pick<RemoteApis, 'start' | 'of'>,
-    private readonly servers: Pick<RemoteServers, 'ask'>,
+    private readonly servers: Pick<RemoteServers, 'request'>,
     private readonly kinds: KindCatalog,
   ) {}
 
-  /** Fetches a metric's values. Never rejects: a failure is returned as `why`. */
-  async told(metric: IMetricSpec, target: Omit<QueryTarget, 'resourceOf'>): Promise<AdapterResponse> {
+  /** Fetches a metric's values. Never rejects: a failure is returned as `reason`. */
+  async query(metric: IMetricSpec, target: Omit<QueryTarget, 'resourceOf'>): Promise<AdapterResponse> {
     const api = metric.external ? 'external' : 'custom';
     try {
       const resourceOf: QueryTarget['resourceOf'] = (apiVersion, kind) => this.#resourceOf(apiVersion, kind);
@@ -40,10 +40,10 @@ export class MetricAdapters {
       const { items = [] } = question ? await this.#request(question) : {};
       if (metric.object && items.length !== 1)
         throw new Error(`the custom metrics API server returned ${items.length} results when we asked for exactly one`);
-      if (items.length === 0) return { why: `no metrics returned from ${api} metrics API` };
+      if (items.length === 0) return { reason: `no metrics returned from ${api} metrics API` };
       return items.map(({ describedObject, value }) => ({ name: describedObject?.name ?? '', milli: milliOf(value) }));
     } catch (error) {
-      return { why: `unable to fetch metrics from ${api} metrics API: ${messageOf(error)}` };
+      return { reason: `unable to fetch metrics from ${api} metrics API: ${messageOf(error)}` };
     }
   }
 
@@ -55,15 +55,15 @@ export class MetricAdapters {
     throw new Error(`unable to map kind ${group ? `${kind}.${group}` : kind} to resource: ${reason}`);
   }
 
-  async #request({ api, path, about }: MetricQuery): Promise<MetricValueList> {
+  async #request({ api, path, subject }: MetricQuery): Promise<MetricValueList> {
     const adapter = await this.#adapterOf(api);
     if (!adapter && api === 'custom') throw new Error('no custom metrics API (custom.metrics.k8s.io) registered');
-    if (!adapter) throw new Error(statusMessage(404, about));
+    if (!adapter) throw new Error(statusMessage(404, subject));
     const answer = adapter.isAvailable
-      ? await this.servers.ask(adapter, `/apis/${adapter.apiVersion}${path}`, USER).catch(() => AWAY)
+      ? await this.servers.request(adapter, `/apis/${adapter.apiVersion}${path}`, USER).catch(() => AWAY)
       : AWAY;
     if (answer.status === 200) return parseJson(answer.body).value as MetricValueList;
-    throw new Error(messageIn(answer.body) ?? statusMessage(answer.status, about));
+    throw new Error(messageIn(answer.body) ?? statusMessage(answer.status, subject));
   }
 
   async #adapterOf(api: MetricQuery['api']): Promise<RemoteApi | undefined> {

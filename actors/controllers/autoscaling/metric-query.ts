@@ -8,7 +8,7 @@ export interface MetricQuery {
   /** Path and query, relative to the API version. */
   readonly path: string;
   /** The resource as Kubernetes clients name it in generic errors, such as `pods.custom.metrics.k8s.io *`. */
-  readonly about: string;
+  readonly subject: string;
 }
 
 /** The target whose metrics are requested. */
@@ -29,7 +29,7 @@ function buildQuery(
   const queryString = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== '')).toString();
   const path = `/namespaces/${segments.map(encodeURIComponent).join('/')}${queryString && `?${queryString}`}`;
   const [, resource, name] = segments;
-  return { api, path, about: `${resource}.${api}.metrics.k8s.io${name === undefined ? '' : ` ${name}`}` };
+  return { api, path, subject: `${resource}.${api}.metrics.k8s.io${name === undefined ? '' : ` ${name}`}` };
 }
 
 const selectorOf = ({ selector }: IMetricIdentifier): string => selectorText(selector as never);

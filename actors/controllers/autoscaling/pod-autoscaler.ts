@@ -85,7 +85,7 @@ export class PodAutoscaler implements Controller {
   constructor(
     private readonly kinds: KindCatalog,
     private readonly reader: Pick<UsageReader, 'of'>,
-    private readonly adapters: Pick<MetricAdapters, 'told'>,
+    private readonly adapters: Pick<MetricAdapters, 'query'>,
   ) {}
 
   async start(context: ControllerContext): Promise<void> {
@@ -115,7 +115,7 @@ export class PodAutoscaler implements Controller {
       typeof target === 'string'
         ? withoutTarget(current, target)
         : await this.#applyDecision(key, autoscaler, target, client);
-    for (const [reason, message] of decision.warnings ?? []) this.#warnings.tell(autoscaler, reason, message);
+    for (const [reason, message] of decision.warnings ?? []) this.#warnings.record(autoscaler, reason, message);
     await this.#writeStatus(key, autoscaler, current, decision, client);
     const pauseMs = decision.isFailed && this.#isNew(autoscaler) ? SOON_MS : SYNC_PERIOD_MS;
     return again(alignToSecond(pauseMs, this.#context.clock.monotonic()));
@@ -157,7 +157,11 @@ export class PodAutoscaler implements Controller {
       metrics.map(async (metric) => {
         const outcome = resourceOutcome(metric, measured);
         if (outcome) return outcome;
-        return adapterOutcome(metric, measured, await this.adapters.told(metric, { namespace, podSelector: selector }));
+        return adapterOutcome(
+          metric,
+          measured,
+          await this.adapters.query(metric, { namespace, podSelector: selector }),
+        );
       }),
     );
     const decision = decideByMetrics(spec!, replicas, outcomes, known.memory, this.#context.clock.monotonic());
@@ -194,8 +198,8 @@ export class PodAutoscaler implements Controller {
     client: ResourceClient,
   ): Promise<Decision> {
     const decision = await this.#decide(key, autoscaler, target);
-    const { replicas, why } = decision;
-    if (why === '') return withUnchangedScale(decision);
+    const { replicas, reason } = decision;
+    if (reason === '') return withUnchangedScale(decision);
     try {
       await resize(target, replicas, client);
     } catch (error) {
@@ -203,7 +207,7 @@ export class PodAutoscaler implements Controller {
       return withFailedRescale(decision, messageOf(error));
     }
     const { events, clock } = this.#context;
-    events.record(autoscaler, 'Normal', 'SuccessfulRescale', `New size: ${replicas}; reason: ${why}`);
+    events.record(autoscaler, 'Normal', 'SuccessfulRescale', `New size: ${replicas}; reason: ${reason}`);
     const known = this.#states.get(key);
     if (known) known.memory = withChange(known.memory, replicas - target.replicas, clock.monotonic());
     return withSuccessfulRescale(decision);

@@ -17,7 +17,7 @@ export class RepeatedWarnings {
     private readonly clock: Clock,
   ) {}
 
-  tell(about: InvolvedObject, reason: string, message: string): void {
+  record(about: InvolvedObject, reason: string, message: string): void {
     const id = `${about.metadata.uid} ${reason} ${message}`;
     const nowMs = this.clock.monotonic();
     if (nowMs - (this.#recordedMs.get(id) ?? Number.NEGATIVE_INFINITY) < RETRY_MS) return;

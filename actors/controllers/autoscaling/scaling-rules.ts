@@ -16,7 +16,7 @@ export type ConditionReason = readonly [reason: string, message: string];
 export interface NormalizedReplicas {
   readonly replicas: number;
   /** For AbleToScale. */
-  readonly able: ConditionReason;
+  readonly ableToScale: ConditionReason;
   /** For ScalingLimited. */
   readonly limit: ConditionReason;
   readonly isLimited: boolean;
@@ -58,11 +58,11 @@ export function applyScalingRules(
   const { scaleUp = {}, scaleDown = {} } = behavior ?? {};
   const stable = behavior ? stabilize(scaleUp, scaleDown, sizes, memory, nowMs) : highestRecent(sizes, memory, nowMs);
   const stabilizedCondition = behavior && proposed >= current ? GROWS_LATER : SHRINKS_LATER;
-  const able = stable === proposed ? READY : stabilizedCondition;
+  const ableToScale = stable === proposed ? READY : stabilizedCondition;
   const growth = behavior ? limitOf(scaleUp, 1, current, memory, nowMs) : Math.max(2 * current, 4);
   const shrinkage = behavior ? limitOf(scaleDown, -1, current, memory, nowMs) : 0;
   const [replicas, limit] = applyLimits(stable, sizes, growth, shrinkage);
-  return { replicas, able, limit, isLimited: replicas !== stable };
+  return { replicas, ableToScale, limit, isLimited: replicas !== stable };
 }
 
 const highestRecent = ({ proposed }: Sizes, memory: ScalingHistory, nowMs: number): number =>

@@ -11,7 +11,7 @@ import { type MeteredPod, labelIndexKey } from './metered-pod.js';
 interface Selecting {
   readonly text: string;
   /** An index key under which all selected pods are found. */
-  readonly place: string;
+  readonly indexKey: string;
   readonly matches: LabelPredicate;
 }
 
@@ -20,7 +20,7 @@ const EQUALITY = /(?:^|,)([^=!<>(),\s]+)=([^=!<>(),\s]*)(?=,|$)/;
 
 export class TargetSelectors {
   readonly #known = new Map<ObjectKey, Selecting>();
-  readonly #byPlace = new Map<string, Set<ObjectKey>>();
+  readonly #byIndexKey = new Map<string, Set<ObjectKey>>();
 
   /** Returns the selected pods, or an error message: a custom resource's selector can be any string. */
   select(autoscaler: ObjectKey, namespace: string, text: string, pods: View<MeteredPod>): MeteredPod[] | string {
@@ -31,9 +31,9 @@ export class TargetSelectors {
       this.forget(autoscaler);
       return `couldn't convert selector into a corresponding internal selector object: ${messageOf(error)}`;
     }
-    const { place, matches } = selecting;
+    const { indexKey, matches } = selecting;
     const found: MeteredPod[] = [];
-    for (const pod of pods.by('place', place)) if (matches(pod.labels)) found.push(pod);
+    for (const pod of pods.by('place', indexKey)) if (matches(pod.labels)) found.push(pod);
     return found;
   }
 
@@ -43,28 +43,29 @@ export class TargetSelectors {
     for (const { namespace, labels = {} } of pods) {
       const indexKeys = Object.entries(labels).map(([label, value]) => labelIndexKey(namespace, label, value));
       for (const indexKey of [labelIndexKey(namespace), ...indexKeys])
-        for (const key of this.#byPlace.get(indexKey) ?? []) if (this.#known.get(key)?.matches(labels)) found.add(key);
+        for (const key of this.#byIndexKey.get(indexKey) ?? [])
+          if (this.#known.get(key)?.matches(labels)) found.add(key);
     }
     return found;
   }
 
   forget(autoscaler: ObjectKey): void {
-    const indexKey = this.#known.get(autoscaler)?.place ?? '';
+    const indexKey = this.#known.get(autoscaler)?.indexKey ?? '';
     this.#known.delete(autoscaler);
-    const keys = this.#byPlace.get(indexKey);
+    const keys = this.#byIndexKey.get(indexKey);
     keys?.delete(autoscaler);
-    if (keys?.size === 0) this.#byPlace.delete(indexKey);
+    if (keys?.size === 0) this.#byIndexKey.delete(indexKey);
   }
 
   #learn(autoscaler: ObjectKey, namespace: string, text: string): Selecting {
     const known = this.#known.get(autoscaler);
     if (known?.text === text) return known;
     const [, label, value] = EQUALITY.exec(text) ?? [];
-    const selecting = { text, place: labelIndexKey(namespace, label, value), matches: compileLabelSelector(text) };
+    const selecting = { text, indexKey: labelIndexKey(namespace, label, value), matches: compileLabelSelector(text) };
     this.forget(autoscaler);
     this.#known.set(autoscaler, selecting);
-    const keys = this.#byPlace.get(selecting.place) ?? new Set();
-    this.#byPlace.set(selecting.place, keys.add(autoscaler));
+    const keys = this.#byIndexKey.get(selecting.indexKey) ?? new Set();
+    this.#byIndexKey.set(selecting.indexKey, keys.add(autoscaler));
     return selecting;
   }
 }

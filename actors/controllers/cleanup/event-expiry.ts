@@ -33,7 +33,7 @@ export class EventExpiry {
   ) {}
 
   start(): void {
-    this.#after(ROUND_MS, () => void this.#sweep(this.owned()[Symbol.iterator]()));
+    this.#schedule(ROUND_MS, () => void this.#sweep(this.owned()[Symbol.iterator]()));
   }
 
   stop(): void {
@@ -41,7 +41,7 @@ export class EventExpiry {
     this.#timer?.cancel();
   }
 
-  #after(ms: number, act: () => void): void {
+  #schedule(ms: number, act: () => void): void {
     if (!this.#isStopped) this.#timer = this.clock.after(ms, act);
   }
 
@@ -51,7 +51,7 @@ export class EventExpiry {
       unlessGone(this.client.delete('events', key, { preconditions: { uid, resourceVersion } }, { isExpiry: true }));
     await inBatches(expired, forget).catch(() => undefined); // The next scan retries failed deletes.
     if (isLast) this.start();
-    else this.#after(NEXT_CHECK_MS, () => void this.#sweep(events));
+    else this.#schedule(NEXT_CHECK_MS, () => void this.#sweep(events));
   }
 
   #nextExpired(events: Iterator<CacheEntry>): { expired: CacheEntry[]; isLast: boolean } {

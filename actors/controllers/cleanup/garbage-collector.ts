@@ -42,7 +42,7 @@ export class GarbageCollector implements Controller {
   #context!: ControllerContext;
 
   /** Keys of objects with an unresolvable owner. They are retried when a new type is defined. */
-  readonly #unclear = new Set<string>();
+  readonly #unresolved = new Set<string>();
   #unsubscribe = () => {};
 
   constructor(private readonly kinds: KindCatalog) {
@@ -76,11 +76,11 @@ export class GarbageCollector implements Controller {
   #redefined(type: string, before: KindDefinition | undefined): void {
     if (!this.kinds.byType(type)) {
       this.#views.delete(type);
-      if (before) this.#states.ended(before);
+      if (before) this.#states.markDeleted(before);
     } else if (!before) {
       this.#enqueue(type, NO_KEY);
-      for (const key of this.#unclear) this.#context.enqueue(key);
-      this.#unclear.clear();
+      for (const key of this.#unresolved) this.#context.enqueue(key);
+      this.#unresolved.clear();
     }
   }
 
@@ -102,7 +102,7 @@ export class GarbageCollector implements Controller {
 
   /** Skips objects whose owners all exist. Deleting an owner enqueues its dependents again. */
   #needsCheck(item: OwnershipInfo): boolean {
-    return needsCollection(item) && (isTerminating(item) || !this.#states.areSeenSolid(item));
+    return needsCollection(item) && (isTerminating(item) || !this.#states.allExistInViews(item));
   }
 
   #enqueue(type: string, key: ObjectKey): void {
@@ -166,7 +166,7 @@ export class GarbageCollector implements Controller {
   async #checkOwners(dependent: Dependent, owners: readonly OwnerReference[], client: ResourceClient): Promise<void> {
     const { type, item } = dependent;
     const states = await Promise.all(owners.map((owner) => this.#states.of(owner, item, client)));
-    if (owners.some((owner) => !this.#states.addressOf(owner, item.namespace))) this.#noteUnclear(type, item.key);
+    if (owners.some((owner) => !this.#states.addressOf(owner, item.namespace))) this.#recordUnresolved(type, item.key);
     const lost = new Set(owners.filter((_, i) => states[i] !== 'solid').map(({ uid }) => uid));
     if (lost.size === 0) return;
     if (states.includes('solid')) return dropOwners(client, dependent, lost);
@@ -177,8 +177,8 @@ export class GarbageCollector implements Controller {
     if (!isDone) this.#enqueue(type, item.key);
   }
 
-  #noteUnclear(type: string, key: string): void {
-    if (this.#unclear.size < UNCLEAR_MAX) this.#unclear.add(queueKey(type, key));
+  #recordUnresolved(type: string, key: string): void {
+    if (this.#unresolved.size < UNCLEAR_MAX) this.#unresolved.add(queueKey(type, key));
   }
 }
 

@@ -35,7 +35,7 @@ export class OwnerStates {
   /** Addresses and UIDs of deleted owners. Safe to cache, because a UID is never reused. */
   readonly #gone = new Set<string>();
   /** Kinds whose definition was deleted, keyed by `group/Kind`. */
-  readonly #ended = new Map<string, KindDefinition>();
+  readonly #deletedKinds = new Map<string, KindDefinition>();
   readonly #pendingReads = new Map<string, Promise<OwnerState>>();
 
   constructor(
@@ -54,13 +54,13 @@ export class OwnerStates {
   }
 
   /** Records that a kind's definition was deleted, which happens only after all of its objects are gone. */
-  ended(kind: KindDefinition): void {
-    if (this.#ended.size >= GONE_MAX) this.#ended.clear();
-    this.#ended.set(`${kind.group}/${kind.kind}`, kind);
+  markDeleted(kind: KindDefinition): void {
+    if (this.#deletedKinds.size >= GONE_MAX) this.#deletedKinds.clear();
+    this.#deletedKinds.set(`${kind.group}/${kind.kind}`, kind);
   }
 
   /** Whether the views show that all owners exist. False is inconclusive. */
-  areSeenSolid({ ownerReferences = [], namespace }: OwnershipInfo): boolean {
+  allExistInViews({ ownerReferences = [], namespace }: OwnershipInfo): boolean {
     return ownerReferences.every((owner) => {
       const address = this.addressOf(owner, namespace);
       return address !== undefined && this.#seen(address, owner.uid) === 'solid';
@@ -76,7 +76,7 @@ export class OwnerStates {
   async of(owner: OwnerReference, dependent: OwnershipInfo, client: ResourceClient): Promise<OwnerState> {
     const address = this.addressOf(owner, dependent.namespace);
     if (!address) {
-      const ended = this.#ended.get(`${owner.apiVersion.split('/')[0]}/${owner.kind}`);
+      const ended = this.#deletedKinds.get(`${owner.apiVersion.split('/')[0]}/${owner.kind}`);
       return ended && !isOutOfReach(ended, dependent.namespace) ? 'gone' : 'solid';
     }
     const seen = this.#seen(address, owner.uid);

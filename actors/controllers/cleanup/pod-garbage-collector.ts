@@ -53,7 +53,7 @@ export class PodGarbageCollector implements Controller {
     this.#context = context;
     [this.#pods, this.#nodes] = await Promise.all([context.views.of(podsView), context.views.of(nodesView)]);
     context.watchChanges(this.#pods, ({ key, after }) =>
-      after && !isFinished(after) && this.#isLeft(after) ? [key] : [],
+      after && !isFinished(after) && this.#isAbandoned(after) ? [key] : [],
     );
     context.watchChanges(this.#nodes, ({ before, after }) =>
       isOutOfService(after) && !isOutOfService(before) ? [SWEEP] : [],
@@ -62,14 +62,14 @@ export class PodGarbageCollector implements Controller {
   }
 
   /** Whether the pod is terminating and no agent will ever confirm that it has stopped. */
-  #isLeft({ terminating, nodeName }: PodItem): boolean {
+  #isAbandoned({ terminating, nodeName }: PodItem): boolean {
     return terminating && (nodeName === '' || isOutOfService(this.#nodes.get(nodeName)));
   }
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     if (key === SWEEP) return this.#sweep(client);
     const pod = this.#pods.get(key);
-    if (pod && this.#isLeft(pod)) await this.#remove(pod, client);
+    if (pod && this.#isAbandoned(pod)) await this.#remove(pod, client);
     return done;
   }
 
@@ -80,7 +80,7 @@ export class PodGarbageCollector implements Controller {
     for (const [, pod] of this.#pods.all()) {
       if (isFinished(pod) && !pod.terminating) finished.push(pod);
       if (pod.nodeName) nodes.add(pod.nodeName);
-      if (this.#isLeft(pod)) left.push(pod);
+      if (this.#isAbandoned(pod)) left.push(pod);
     }
     await inBatches([...this.#surplusOf(finished), ...left], (pod) => this.#remove(pod, client));
     await this.#removeOrphans(nodes, client);

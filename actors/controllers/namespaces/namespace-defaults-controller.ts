@@ -21,7 +21,7 @@ const DESCRIPTION = 'kubernetes.io/description';
 
 interface Present {
   readonly uid: string;
-  readonly isRight: boolean;
+  readonly isUpToDate: boolean;
 }
 
 /** Describes an object that must exist in every namespace. */
@@ -29,19 +29,19 @@ export interface NamespaceDefault {
   readonly controller: string;
   readonly type: string;
   readonly objectName: string;
-  make(namespace: string): NewObject;
-  /** Whether the object has the expected content. If not, `mend` corrects it. */
-  isRight(object: KubeObject): boolean;
-  mend(object: KubeObject): KubeObject;
+  create(namespace: string): NewObject;
+  /** Whether the object has the expected content. If not, `repair` corrects it. */
+  isUpToDate(object: KubeObject): boolean;
+  repair(object: KubeObject): KubeObject;
 }
 
 export const defaultServiceAccounts: NamespaceDefault = {
   controller: 'service-account-controller',
   type: 'serviceaccounts',
   objectName: DEFAULT_SERVICE_ACCOUNT,
-  make: defaultServiceAccount,
-  isRight: () => true,
-  mend: (object) => object,
+  create: defaultServiceAccount,
+  isUpToDate: () => true,
+  repair: (object) => object,
 };
 
 export function rootCaConfigMaps(caCertificatePem: string): NamespaceDefault {
@@ -49,12 +49,12 @@ export function rootCaConfigMaps(caCertificatePem: string): NamespaceDefault {
     controller: 'root-ca-cert-publisher',
     type: 'configmaps',
     objectName: ROOT_CA_CONFIG_MAP,
-    make: (namespace) => rootCaConfigMap(namespace, caCertificatePem),
-    isRight: ({ data, metadata }) =>
+    create: (namespace) => rootCaConfigMap(namespace, caCertificatePem),
+    isUpToDate: ({ data, metadata }) =>
       data?.['ca.crt'] === caCertificatePem &&
       Object.keys(data).length === 1 &&
       Boolean(metadata.annotations?.[DESCRIPTION]),
-    mend(object) {
+    repair(object) {
       const { namespace, annotations } = object.metadata;
       const { data, metadata } = rootCaConfigMap(namespace ?? '', caCertificatePem);
       return {
@@ -78,7 +78,7 @@ export class NamespaceDefaultsController implements Controller {
     this.#spec = {
       type: wanted.type,
       concerns: (key) => splitKey(key).name === wanted.objectName,
-      project: (object) => ({ uid: object.metadata.uid, isRight: wanted.isRight(object) }),
+      project: (object) => ({ uid: object.metadata.uid, isUpToDate: wanted.isUpToDate(object) }),
     };
   }
 
@@ -95,14 +95,14 @@ export class NamespaceDefaultsController implements Controller {
     const objectKey = keyOf(key, this.wanted.objectName);
     const present = this.#objects.get(objectKey);
     if (!present) await this.#create(key, client);
-    else if (!present.isRight)
-      await client.update(this.wanted.type, objectKey, present.uid, (object) => this.wanted.mend(object));
+    else if (!present.isUpToDate)
+      await client.update(this.wanted.type, objectKey, present.uid, (object) => this.wanted.repair(object));
     return done;
   }
 
   async #create(namespace: string, client: ResourceClient): Promise<void> {
     try {
-      await client.create(this.wanted.type, this.wanted.make(namespace) as never);
+      await client.create(this.wanted.type, this.wanted.create(namespace) as never);
     } catch (error) {
       const isPresent = error instanceof StatusError && error.reason === 'AlreadyExists';
       if (!isPresent && !isNamespaceTerminating(error)) throw error;

@@ -27,7 +27,7 @@ const isMeasured = ({ group }: RemoteApi): boolean => /^(custom\.|external\.)?me
 export class RemoteContent {
   constructor(
     private readonly apis: Pick<RemoteApis, 'start' | 'all'>,
-    private readonly servers: Pick<RemoteServers, 'ask'>,
+    private readonly servers: Pick<RemoteServers, 'request'>,
   ) {}
 
   /**
@@ -45,7 +45,7 @@ export class RemoteContent {
     const failures: string[] = [];
     const emptyOne = async (api: RemoteApi) => {
       try {
-        for (const [label, count] of await this.#emptied(api, namespace)) instances.set(label, count);
+        for (const [label, count] of await this.#deleteAll(api, namespace)) instances.set(label, count);
       } catch (error) {
         failures.push(messageOf(error));
       }
@@ -54,7 +54,7 @@ export class RemoteContent {
     return { instances, finalizers: new Map(), failures };
   }
 
-  async #emptied(api: RemoteApi, namespace: string): Promise<readonly (readonly [label: string, count: number])[]> {
+  async #deleteAll(api: RemoteApi, namespace: string): Promise<readonly (readonly [label: string, count: number])[]> {
     const base = `/apis/${api.apiVersion}`;
     const { resources = [] } = await this.#request<{ resources?: readonly Resource[] }>(api, base);
     const left: (readonly [string, number])[] = [];
@@ -70,7 +70,7 @@ export class RemoteContent {
   }
 
   async #request<T>(api: RemoteApi, path: string, method: 'GET' | 'DELETE' = 'GET'): Promise<T> {
-    const { status, body } = await this.servers.ask(api, path, USER, method);
+    const { status, body } = await this.servers.request(api, path, USER, method);
     if (status >= 300) throw new Error(`${method} ${path}: ${status} ${body.toString().slice(0, 200)}`);
     return parseJson(body).value as T;
   }

@@ -25,7 +25,7 @@ export class GatewayController implements Controller {
 
   constructor(
     private readonly kinds: KindCatalog,
-    private readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>,
+    private readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>,
     private readonly pool: readonly PoolSpan[] = [],
   ) {}
 

@@ -103,7 +103,7 @@ interface GatewayViews {
   /** Empty if the type is not defined. */
   readonly sets: readonly View<Seen<ListenerSetItem>>[];
   readonly policies: readonly View<Seen<PolicyItem>>[];
-  readonly authorities: View<ParsedCaBundle>;
+  readonly caBundles: View<ParsedCaBundle>;
   readonly routes: readonly View<Seen<RouteItem>>[];
   readonly grants: View<GrantItem>;
   readonly labels: View<Labels>;
@@ -120,8 +120,8 @@ export class GatewayStatuses {
   private constructor(
     private readonly views: GatewayViews,
     private readonly context: ControllerContext,
-    private readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>,
-    private readonly ends: readonly (() => void)[],
+    private readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>,
+    private readonly cleanups: readonly (() => void)[],
   ) {
     this.#warnings = new GatewayWarnings(context.events);
   }
@@ -129,7 +129,7 @@ export class GatewayStatuses {
   /** Rejects while one of the types is not served yet. */
   static async open(
     context: ControllerContext,
-    records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>,
+    records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>,
     isDefined: (type: string) => boolean,
     wake: () => void,
   ): Promise<GatewayStatuses> {
@@ -139,7 +139,7 @@ export class GatewayStatuses {
       gateways: await views.of(gateways),
       sets: isDefined(listenerSets.type) ? [await views.of(listenerSets)] : [],
       policies: isDefined(policies.type) ? [await views.of(policies)] : [],
-      authorities: await views.of(caBundlesView),
+      caBundles: await views.of(caBundlesView),
       routes: await Promise.all(routes.filter(({ type }) => isDefined(type)).map((route) => views.of(route))),
       grants: await views.of<GrantItem>(grantFeed),
       labels: await views.of<Labels>(namespaceLabelFeed),
@@ -159,7 +159,7 @@ export class GatewayStatuses {
   }
 
   stop(): void {
-    for (const end of this.ends) end();
+    for (const end of this.cleanups) end();
   }
 
   /** If a write is rejected, the others are still made, and the first rejection is thrown at the end. */
@@ -182,12 +182,12 @@ export class GatewayStatuses {
     // A restarted agent does not report its proxy yet, although the proxy keeps running. Until it does, Gateways keep
     // their addresses.
     const homesOf = ({ addresses = [] }: GatewayItem) => addresses.map(nodeAddressOf);
-    const ofNodes = servedAt(
+    const reportNodes = servedAt(
       serving,
       ours.flatMap(([, { item }]) => homesOf(item)),
     );
     const plan = planGateways({
-      addresses: ofNodes,
+      addresses: reportNodes,
       classes: { has: (name) => own.get(name) !== undefined },
       gateways: ours.map(([key, { item }]) => [key, item] as const),
       sets: setsOf.map(({ key, item }) => [key, item] as const),
@@ -197,7 +197,7 @@ export class GatewayStatuses {
       services,
       secrets,
       policies: policiesOf.map(({ key, item }) => [key, item] as const),
-      authorities: this.views.authorities,
+      caBundles: this.views.caBundles,
     });
     // A Gateway that has moved to another class loses its Service.
     const wanted = new Map<ObjectKey, WantedService>(Array.from(all.all(), ([key, { object }]) => [key, { object }]));
@@ -223,9 +223,9 @@ export class GatewayStatuses {
       await this.#writeStatus(client, all.type, key, object, (status: GatewayStatus | undefined, stamp) =>
         gatewayStatus(plan.gateways.get(key)!, listeners, addresses, accepted, status, stamp),
       );
-      this.#warnings.ofNodes(object, listeners, serving);
+      this.#warnings.reportNodes(object, listeners, serving);
       const isPooled = this.views.owned.get(gatewayServiceKey(key))?.isPooled ?? false;
-      const isNeedy = needsPool(item, { pool, addresses: ofNodes, places: listeners, isPooled });
+      const isNeedy = needsPool(item, { pool, addresses: reportNodes, assignments: listeners, isPooled });
       wanted.set(key, { object, service: gatewayService(object, item, isNeedy) });
     }
     for (const { type, key, object, name } of routesOf) {

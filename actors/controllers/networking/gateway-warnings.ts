@@ -28,7 +28,7 @@ export class GatewayWarnings {
   }
 
   /** Reports the Gateway's ports that are in use on a node, and the nodes whose proxy has a problem. */
-  ofNodes(gateway: KubeObject, listeners: readonly ResolvedListener[], nodes: readonly IngressNode[]): void {
+  reportNodes(gateway: KubeObject, listeners: readonly ResolvedListener[], nodes: readonly IngressNode[]): void {
     const ids = new Set(listeners.filter(isServed).map(listenerIdOf));
     const ports = nodes.flatMap(({ name, taken = [] }) =>
       taken.flatMap(({ listener, place, why }) => (ids.has(listener) ? [`node ${name}: ${place}: ${why}`] : [])),

@@ -46,7 +46,7 @@ export class IngressController implements Controller {
   #nodes!: View<IngressNode>;
   #warnings: IngressWarnings | undefined;
 
-  constructor(private readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>) {}
+  constructor(private readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>) {}
 
   async start(context: ControllerContext): Promise<void> {
     const { views } = context;
@@ -101,7 +101,7 @@ export class IngressController implements Controller {
   async #warn(): Promise<Outcome> {
     const { IngressWarnings: Warnings } = await import('./ingress-warnings.js');
     this.#warnings ??= await Warnings.open(this.#context, () => this.#context.enqueue(WARNINGS, WARN_AFTER_MS));
-    this.#warnings.tell(this.#ingresses, servedClasses(this.#classes.all()), this.#nodes);
+    this.#warnings.report(this.#ingresses, servedClasses(this.#classes.all()), this.#nodes);
     return done;
   }
 }

@@ -19,6 +19,6 @@ export const secretsView: ViewSpec<ParsedSecret> = {
   type: 'secrets',
   project(secret) {
     const { certificate, ...rest } = parseSecret((secret as Secret).data);
-    return { certificate: 'flaw' in certificate ? certificate : { ...certificate, chain: '', key: '' }, ...rest };
+    return { certificate: 'problem' in certificate ? certificate : { ...certificate, chain: '', key: '' }, ...rest };
   },
 };

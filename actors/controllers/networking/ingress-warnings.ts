@@ -20,7 +20,7 @@ export class IngressWarnings {
     private readonly events: ControllerContext['events'],
     private readonly services: View<RoutedService>,
     private readonly secrets: View<ParsedSecret>,
-    private readonly ends: readonly (() => void)[],
+    private readonly cleanups: readonly (() => void)[],
   ) {}
 
   /** `wake` is called when a Service or Secret changes, which may resolve or add warnings. */
@@ -35,10 +35,10 @@ export class IngressWarnings {
   }
 
   stop(): void {
-    for (const end of this.ends) end();
+    for (const end of this.cleanups) end();
   }
 
-  tell(ingresses: View<ObservedIngress>, classes: ReadonlySet<string>, nodes: View<IngressNode>): void {
+  report(ingresses: View<ObservedIngress>, classes: ReadonlySet<string>, nodes: View<IngressNode>): void {
     const { notes } = planIngresses({
       ingresses: Array.from(ingresses.all(), ([key, { item }]) => [key, item] as const),
       classes,

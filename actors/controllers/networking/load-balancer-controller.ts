@@ -114,10 +114,10 @@ export class LoadBalancerController implements Controller {
     const real = all.filter(({ isSimulated }) => !isSimulated);
     const nodes = (real.length > 0 ? real : all).flatMap(({ serving }) => serving ?? []);
     if (nodes.length === 0) return { addresses: [], obstacles: all.length > 0 ? [NO_NODE] : [] };
-    return planBalancer(service, nodes, real.length > 0 ? this.#rivalsOf(service) : [], served);
+    return planBalancer(service, nodes, real.length > 0 ? this.#competitorsOf(service) : [], served);
   }
 
-  #rivalsOf({ key, ports }: BalancedService): readonly BalancedService[] {
+  #competitorsOf({ key, ports }: BalancedService): readonly BalancedService[] {
     const rivals = ports.flatMap((port) => [...this.#services.by('port', port)]);
     return rivals.filter((other) => other.key !== key && other.addresses.length > 0);
   }

@@ -71,16 +71,16 @@ function neverReported(type: string, created: string, now: string): Condition {
 
 /**
  * Returns the taints that the node's conditions require plus all unrelated taints, or the same array if nothing
- * changes. The unreachable taints depend on `isBelieved`: they are added if true, removed if false (the control plane
+ * changes. The unreachable taints depend on `isConfirmed`: they are added if true, removed if false (the control plane
  * may be at fault), and left unchanged if undefined (not evaluated yet).
  */
-export function taintsFor(node: Node, isBelieved: boolean | undefined, now: string): readonly Taint[] {
+export function taintsFor(node: Node, isConfirmed: boolean | undefined, now: string): readonly Taint[] {
   const taints: readonly Taint[] = node.spec?.taints ?? [];
   const wanted: Taint[] = [];
   for (const [type, status, key] of NO_SCHEDULE) {
     if (!node.status?.conditions?.some((condition) => condition.type === type && condition.status === status)) continue;
-    if (!isBelieved && type === 'Ready' && status === 'Unknown') {
-      if (isBelieved === undefined) wanted.push(...taints.filter((taint) => taint.key === key));
+    if (!isConfirmed && type === 'Ready' && status === 'Unknown') {
+      if (isConfirmed === undefined) wanted.push(...taints.filter((taint) => taint.key === key));
       continue;
     }
     wanted.push({ key, effect: 'NoSchedule', timeAdded: now });

@@ -34,7 +34,7 @@ const FULL_MS = 30_000;
 interface RangedNode {
   readonly uid: string;
   readonly hasRange: boolean;
-  readonly isAsking: boolean;
+  readonly wantsRange: boolean;
   readonly ranges: readonly Span[];
   /** The networks that the node reports for its machine. */
   readonly networks: readonly Span[];
@@ -48,7 +48,7 @@ const nodesView: ViewSpec<RangedNode> = {
     const own = spec?.podCIDRs ?? [];
     return {
       uid: metadata.uid,
-      isAsking: networks !== undefined,
+      wantsRange: networks !== undefined,
       ranges: own.flatMap((text) => spanOf(text) ?? []),
       hasRange: own.length > 0,
       networks: networksIn(networks),
@@ -91,8 +91,8 @@ export class NodeIpamController implements Controller {
     context.watch(this.#families, () => [...this.#nodes.all()].map(([key]) => key));
   }
 
-  #needsRange({ hasRange, isAsking }: RangedNode): boolean {
-    return !hasRange && (isAsking || this.ranges.isForAll);
+  #needsRange({ hasRange, wantsRange }: RangedNode): boolean {
+    return !hasRange && (wantsRange || this.ranges.isForAll);
   }
 
   async reconcile(name: ObjectKey, client: ResourceClient): Promise<Outcome> {

@@ -43,7 +43,7 @@ export class NodeLifecycleController implements Controller {
   /** The monotonic time at which each node's grace period starts at the earliest. */
   readonly #known = new Map<string, number>();
   /** Nodes whose conditions this controller has set to Unknown. */
-  readonly #noted = new Set<string>();
+  readonly #markedUnknown = new Set<string>();
   #context!: ControllerContext;
   #nodes!: View<NodeItem>;
   #pods!: View<PodItem>;
@@ -74,7 +74,7 @@ export class NodeLifecycleController implements Controller {
 
   #forget(name: string): void {
     this.#known.delete(name);
-    this.#noted.delete(name);
+    this.#markedUnknown.delete(name);
   }
 
   /**
@@ -86,7 +86,7 @@ export class NodeLifecycleController implements Controller {
     // This process was suspended, so it could not have received heartbeats.
     if (now - this.#checkedMs > 2 * PERIOD_MS) this.#connectedSinceMs = now;
     const quiet = this.#quietNodes();
-    const confirmed: ReadonlySet<string> = quiet.length > 0 ? await this.heartbeats.stillSilent(quiet) : new Set();
+    const confirmed: ReadonlySet<string> = quiet.length > 0 ? await this.heartbeats.confirmSilent(quiet) : new Set();
     this.#checkedMs = this.#context.clock.monotonic();
     const silent = new Set(this.#quietNodes().filter((name) => confirmed.has(name)));
     const nodes = [...this.#nodes.all()].map(([, node]) => node);
@@ -120,28 +120,28 @@ export class NodeLifecycleController implements Controller {
     if (known === undefined) this.#known.set(name, (known = now));
     // Ignore heartbeats from an earlier node with the same name.
     const lastSeenMs = Math.max(this.heartbeats.lastSeen(name) ?? known, known);
-    return Math.max(lastSeenMs, this.#connectedSinceMs, this.heartbeats.inTouchSinceMs);
+    return Math.max(lastSeenMs, this.#connectedSinceMs, this.heartbeats.connectedSinceMs);
   }
 
   async #syncNode({ name, uid, conditions }: NodeItem, client: ResourceClient): Promise<void> {
     const now = formatTime(this.#context.clock.now());
     // The node has reported to another host since. Its heartbeats arrive here slightly later than its conditions.
-    if (conditions['Ready'] !== 'Unknown' && this.#noted.delete(name))
+    if (conditions['Ready'] !== 'Unknown' && this.#markedUnknown.delete(name))
       this.#known.set(name, this.#context.clock.monotonic());
     // A heartbeat may have arrived since the last monitor run. In that case the node's own report stands.
     const isSilent = this.silence.isSilent(name) && this.#isQuiet(name, this.#context.clock.monotonic());
-    if (isSilent) await this.#noteSilence(name, uid, now, client);
-    const isBelieved = isSilent ? this.silence.isBelieved(name) : undefined;
+    if (isSilent) await this.#markUnknown(name, uid, now, client);
+    const isConfirmed = isSilent ? this.silence.isConfirmed(name) : undefined;
     await unlessGone(
       client.update<Node>('nodes', name, uid, (node) => {
-        const taints = taintsFor(node, isBelieved, now);
+        const taints = taintsFor(node, isConfirmed, now);
         if (taints === node.spec?.taints || (taints.length === 0 && !node.spec?.taints)) return undefined;
         return { ...node, spec: { ...node.spec, taints: taints.length > 0 ? [...taints] : undefined } };
       }),
     );
   }
 
-  async #noteSilence(name: string, uid: string, now: string, client: ResourceClient): Promise<void> {
+  async #markUnknown(name: string, uid: string, now: string, client: ResourceClient): Promise<void> {
     let wasReady = false;
     const isNoted = await unlessGone(
       client.updateStatus<Node>('nodes', name, uid, (node) => {
@@ -151,7 +151,7 @@ export class NodeLifecycleController implements Controller {
         return conditions === old ? undefined : ({ ...node.status, conditions } as unknown as Node['status']);
       }),
     );
-    if (isNoted) this.#noted.add(name);
+    if (isNoted) this.#markedUnknown.add(name);
     if (!wasReady) return;
     const node = { apiVersion: 'v1', kind: 'Node', metadata: { name, uid } };
     this.#context.events.record(node, 'Normal', REASON, `Node ${name} status is now: NodeNotReady`);

@@ -12,7 +12,7 @@ export class SilentNodes {
   }
 
   /** Whether the node is silent while most others are not. */
-  isBelieved(node: string): boolean {
+  isConfirmed(node: string): boolean {
     return this.#confirmed.has(node);
   }
 

@@ -26,7 +26,7 @@ export class TaintEvictionController implements Controller {
   readonly home = podsHome;
   readonly concurrency = 8;
   /** Pods scheduled for eviction, by node and UID. Used to record an event if an eviction is cancelled. */
-  readonly #condemned = new Map<string, ReadonlyMap<string, PodItem>>();
+  readonly #scheduledEvictions = new Map<string, ReadonlyMap<string, PodItem>>();
   /** Each node's NoExecute taints, as last observed. */
   readonly #taints = new Map<string, readonly DatedTaint[]>();
   #context!: ControllerContext;
@@ -46,7 +46,7 @@ export class TaintEvictionController implements Controller {
     const nowMs = this.#context.clock.now();
     const taints = this.#taintsOf(key, nowMs);
     // While most nodes are silent at once, no pod is evicted from a silent node.
-    if (this.silence.isSilent(key) && !this.silence.isBelieved(key)) return again(RECHECK_MS);
+    if (this.silence.isSilent(key) && !this.silence.isConfirmed(key)) return again(RECHECK_MS);
     const due: PodItem[] = [];
     const later = new Map<string, PodItem>();
     let soonest = Number.POSITIVE_INFINITY;
@@ -73,13 +73,13 @@ export class TaintEvictionController implements Controller {
 
   #reportCancellations(node: string, later: ReadonlyMap<string, PodItem>, due: readonly PodItem[]): void {
     const terminating = new Set(due.map(({ uid }) => uid));
-    for (const [uid, pod] of this.#condemned.get(node) ?? []) {
+    for (const [uid, pod] of this.#scheduledEvictions.get(node) ?? []) {
       const now = this.#pods.get(pod.key);
       if (later.has(uid) || terminating.has(uid) || now?.uid !== uid || now.terminating) continue;
       this.#record(pod, `Cancelling deletion of Pod ${pod.key}`);
     }
-    if (later.size > 0) this.#condemned.set(node, later);
-    else this.#condemned.delete(node);
+    if (later.size > 0) this.#scheduledEvictions.set(node, later);
+    else this.#scheduledEvictions.delete(node);
   }
 
   async #evict(pod: PodItem, client: ResourceClient): Promise<void> {

@@ -43,7 +43,7 @@ const attachmentsView: ViewSpec<Known> = {
     return {
       node: nodeName,
       volume: source.persistentVolumeName,
-      isEnding: metadata.deletionTimestamp !== undefined,
+      isTerminating: metadata.deletionTimestamp !== undefined,
       isAttached: status?.attached === true,
       error: status?.attachError?.message,
     };
@@ -111,7 +111,7 @@ export class AttachDetachController implements Controller {
     const holders = [...known.map(({ node }) => node), ...attach];
     this.#events.waiting(name, usersOn(waiting), usersOn(holders));
     for (const node of attach) await this.#attach(volume, node, client);
-    const kept = await Promise.all(detach.map((node) => this.#isKept(volume, node, client)));
+    const kept = await Promise.all(detach.map((node) => this.#detachUnlessInUse(volume, node, client)));
     return waiting.length > 0 || kept.includes(true) ? again(RECHECK_MS) : done;
   }
 
@@ -126,7 +126,7 @@ export class AttachDetachController implements Controller {
     const { claimRef } = this.#volumes.get(volume)?.spec ?? {};
     if (!claimRef) return [];
     const users = this.#users.by('claim', keyOf(claimRef.namespace, claimRef.name ?? ''));
-    return [...users].filter(({ node, hasEnded }) => !hasEnded && (wanted === undefined || wanted === node));
+    return [...users].filter(({ node, hasTerminated }) => !hasTerminated && (wanted === undefined || wanted === node));
   }
 
   async #attach({ metadata, spec }: CsiVolume, nodeName: string, client: ResourceClient): Promise<void> {
@@ -144,7 +144,7 @@ export class AttachDetachController implements Controller {
   /**
    * Detaches the volume, or returns true if the node may still be using it. Third-party attachments are not deleted.
    */
-  async #isKept({ spec: { csi } }: CsiVolume, name: string, client: ResourceClient): Promise<boolean> {
+  async #detachUnlessInUse({ spec: { csi } }: CsiVolume, name: string, client: ResourceClient): Promise<boolean> {
     const node = (await client.read('nodes', name))?.object as Node | undefined;
     if (mayBeInUse(node, volumeInUse(csi.driver, csi.volumeHandle), this.#context.clock.now())) return true;
     const attachment = attachmentName(csi, name);

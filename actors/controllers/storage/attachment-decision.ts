@@ -7,7 +7,7 @@ const OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service';
 
 export interface Attachment {
   readonly node: string;
-  readonly isEnding: boolean;
+  readonly isTerminating: boolean;
 }
 
 export interface AttachmentSteps {
@@ -27,7 +27,7 @@ export function attachmentSteps(
   const attached = new Set(attachments.map(({ node }) => node));
   const missing = wanted.filter((node) => !attached.has(node));
   const detach = attachments
-    .filter(({ node, isEnding }) => !isEnding && !wanted.includes(node))
+    .filter(({ node, isTerminating }) => !isTerminating && !wanted.includes(node))
     .map(({ node }) => node);
   if (isShared) return { attach: missing, detach, waiting: [] };
   const attach = attached.size === 0 ? missing.slice(0, 1) : [];

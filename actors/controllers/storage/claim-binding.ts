@@ -26,9 +26,9 @@ export class ClaimBinding {
 
   constructor(
     private readonly views: StorageViews,
-    private readonly tell: RecordClaimEvent,
+    private readonly recordEvent: RecordClaimEvent,
   ) {
-    this.#provisioning = new ClaimProvisioning(views, tell);
+    this.#provisioning = new ClaimProvisioning(views, recordEvent);
   }
 
   async settle(claim: PersistentVolumeClaim, client: ResourceClient): Promise<Outcome> {
@@ -62,7 +62,7 @@ export class ClaimBinding {
     const written = await client.updateStatus<PersistentVolumeClaim>(CLAIMS, keyOfObject(claim), uid, ({ status }) =>
       status?.phase === 'Lost' ? undefined : { phase: 'Lost' },
     );
-    if (written) this.tell(claim, 'Warning', reason, message);
+    if (written) this.recordEvent(claim, 'Warning', reason, message);
   }
 
   /** If the volume does not exist yet, its creation enqueues the claim again. */
@@ -72,11 +72,11 @@ export class ClaimBinding {
     const name = JSON.stringify(volume.metadata.name);
     const isHeld = isHeldFor(volume, claim);
     if (volume.spec.claimRef && !isHeld) {
-      return this.tell(claim, 'Warning', 'FailedBinding', `volume ${name} already bound to a different claim.`);
+      return this.recordEvent(claim, 'Warning', 'FailedBinding', `volume ${name} already bound to a different claim.`);
     }
     const reason = isHeld ? undefined : checkVolumeMatchesClaim(volume, claim);
     if (reason)
-      return this.tell(claim, 'Warning', 'VolumeMismatch', `Cannot bind to requested volume ${name}: ${reason}`);
+      return this.recordEvent(claim, 'Warning', 'VolumeMismatch', `Cannot bind to requested volume ${name}: ${reason}`);
     await this.#bind(claim, volume, client);
   }
 

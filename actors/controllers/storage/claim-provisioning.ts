@@ -30,7 +30,7 @@ export type RecordClaimEvent = (
 export class ClaimProvisioning {
   constructor(
     private readonly views: StorageViews,
-    private readonly tell: RecordClaimEvent,
+    private readonly recordEvent: RecordClaimEvent,
   ) {}
 
   /** Falls back to the store if the view lacks the class, because the class may require waiting for the scheduler. */
@@ -48,21 +48,21 @@ export class ClaimProvisioning {
     const name = storageClassOf(claim);
     if (name === '') return this.#assignDefaultClass(claim, client);
     if (waitsForConsumer(storageClass) && !claim.metadata.annotations?.[SELECTED_NODE]) {
-      return this.tell(claim, 'Normal', 'WaitForFirstConsumer', NO_CONSUMER);
+      return this.recordEvent(claim, 'Normal', 'WaitForFirstConsumer', NO_CONSUMER);
     }
     const { provisioner = NOBODY } = storageClass ?? {};
     if (provisioner !== NOBODY) return this.#callProvisioner(claim, provisioner, client);
     const reason = storageClass
       ? `no volume plugin matched name: ${NOBODY}`
       : `storageclass.storage.k8s.io ${JSON.stringify(name)} not found`;
-    this.tell(claim, 'Warning', 'ProvisioningFailed', reason);
+    this.recordEvent(claim, 'Warning', 'ProvisioningFailed', reason);
   }
 
   /** Assigns the default class, which may have been created after the claim. */
   async #assignDefaultClass(claim: PersistentVolumeClaim, client: ResourceClient): Promise<void> {
     const classes = Array.from(this.views.classes.all(), ([, storageClass]) => storageClass);
     const storageClass = namesClass(claim) ? undefined : defaultClassOf(classes);
-    if (!storageClass) return this.tell(claim, 'Normal', 'FailedBinding', NO_CLASS);
+    if (!storageClass) return this.recordEvent(claim, 'Normal', 'FailedBinding', NO_CLASS);
     const storageClassName = storageClass.metadata.name;
     await this.#update(claim, client, (stored) =>
       namesClass(stored) ? undefined : { ...stored, spec: { ...stored.spec, storageClassName } },
@@ -73,7 +73,7 @@ export class ClaimProvisioning {
     const annotations = Object.fromEntries(CALLS.map((name) => [name, provisioner]));
     await this.#update(claim, client, (stored) => withAnnotations(stored, annotations));
     if (provisioner === DIRECTORY_PROVISIONER) return; // The built-in provisioner records its own events.
-    this.tell(claim, 'Normal', 'ExternalProvisioning', waitingFor(provisioner));
+    this.recordEvent(claim, 'Normal', 'ExternalProvisioning', waitingFor(provisioner));
   }
 
   async #update(

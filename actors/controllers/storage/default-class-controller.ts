@@ -16,7 +16,7 @@ export class DefaultClassController implements Controller {
   readonly concurrency = 1;
   #classes!: View<StorageClass>;
 
-  constructor(private readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>) {}
+  constructor(private readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>) {}
 
   async start({ views, enqueue }: ControllerContext): Promise<void> {
     this.#classes = await views.of(classesView);

@@ -28,7 +28,7 @@ export class DirectoryProvisioner implements Controller {
   #views!: StorageViews;
   #provisioning!: DirectoryProvisioning;
 
-  constructor(private readonly folders: Pick<NodeDirectories, 'make' | 'remove'>) {}
+  constructor(private readonly directories: Pick<NodeDirectories, 'create' | 'remove'>) {}
 
   async start(context: ControllerContext): Promise<void> {
     const { views, events } = context;
@@ -36,7 +36,9 @@ export class DirectoryProvisioner implements Controller {
     const [volumes, claims, classes] = await Promise.all(opened);
     this.#context = context;
     this.#views = { volumes, claims, classes };
-    this.#provisioning = new DirectoryProvisioning(this.#views, this.folders, (...event) => events.record(...event));
+    this.#provisioning = new DirectoryProvisioning(this.#views, this.directories, (...event) =>
+      events.record(...event),
+    );
     context.watch(claims, (claim) => (awaitsDirectory(claim) ? [keyOfObject(claim)] : []));
     context.watch(volumes, (volume, key) => {
       const { claimRef } = volume.spec;
@@ -47,7 +49,7 @@ export class DirectoryProvisioner implements Controller {
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const claim = this.#views.claims.get(key);
-    if (claim) return awaitsDirectory(claim) ? this.#provisioning.make(claim, client) : done;
+    if (claim) return awaitsDirectory(claim) ? this.#provisioning.create(claim, client) : done;
     const volume = this.#views.volumes.get(key);
     return volume && directoryOfVolume(volume) && needsReclaim(volume) ? this.#reclaim(volume, client) : done;
   }
@@ -62,7 +64,7 @@ export class DirectoryProvisioner implements Controller {
       return done;
     }
     const isDeleted = volume.spec.persistentVolumeReclaimPolicy === 'Delete';
-    const reason = isDeleted ? await this.#whyNotRemoved(volume, client) : undefined;
+    const reason = isDeleted ? await this.#tryRemove(volume, client) : undefined;
     if (reason !== undefined) {
       this.#context.events.record(volume, 'Warning', 'VolumeFailedDelete', reason);
       return again(RECHECK_MS);
@@ -72,11 +74,11 @@ export class DirectoryProvisioner implements Controller {
   }
 
   /** Removes the directory, or returns an error message. A deleted node counts as success, as its disk is gone too. */
-  async #whyNotRemoved(volume: PersistentVolume, client: ResourceClient): Promise<string | undefined> {
+  async #tryRemove(volume: PersistentVolume, client: ResourceClient): Promise<string | undefined> {
     const { nodes, ...directory } = directoryOfVolume(volume)!;
     for (const node of nodes) {
       try {
-        await this.folders.remove(node, directory);
+        await this.directories.remove(node, directory);
       } catch (error) {
         const isNodeGone = error instanceof NodeUnavailableError && !(await client.read('nodes', node));
         if (!isNodeGone) return messageOf(error);

@@ -23,11 +23,11 @@ const NO_NODE_SELECTED = 'no node was selected: the StorageClass must have volum
 export class DirectoryProvisioning {
   constructor(
     private readonly views: StorageViews,
-    private readonly folders: Pick<NodeDirectories, 'make'>,
-    private readonly tell: RecordClaimEvent,
+    private readonly directories: Pick<NodeDirectories, 'create'>,
+    private readonly recordEvent: RecordClaimEvent,
   ) {}
 
-  async make(claim: PersistentVolumeClaim, client: ResourceClient): Promise<Outcome> {
+  async create(claim: PersistentVolumeClaim, client: ResourceClient): Promise<Outcome> {
     if (this.views.volumes.get(directoryOf(claim).volume)) return done; // The volume exists and is being bound.
     const storageClass = this.views.classes.get(storageClassOf(claim));
     if (!storageClass) return again(CLASS_COMES_MS); // The binder reports the missing class.
@@ -39,7 +39,7 @@ export class DirectoryProvisioning {
     if (!node) return this.#leaveNode(claim, client, `node ${JSON.stringify(name)} no longer exists`);
     let path: string;
     try {
-      path = await this.folders.make(name, directoryOf(claim));
+      path = await this.directories.create(name, directoryOf(claim));
     } catch (error) {
       if (error instanceof NodeUnavailableError && isReady(node)) return again(AGENT_STARTS_MS);
       return this.#leaveNode(claim, client, messageOf(error));
@@ -53,14 +53,19 @@ export class DirectoryProvisioning {
     } catch (error) {
       if (!isAlreadyExists(error)) throw error;
     }
-    this.tell(claim, 'Normal', 'ProvisioningSucceeded', `Successfully provisioned volume ${volume.metadata.name}`);
+    this.recordEvent(
+      claim,
+      'Normal',
+      'ProvisioningSucceeded',
+      `Successfully provisioned volume ${volume.metadata.name}`,
+    );
     return done;
   }
 
   #fail(claim: PersistentVolumeClaim, reason: string): Outcome {
     const storageClass = JSON.stringify(storageClassOf(claim));
     const message = `failed to provision volume with StorageClass ${storageClass}: ${reason}`;
-    this.tell(claim, 'Warning', 'ProvisioningFailed', message);
+    this.recordEvent(claim, 'Warning', 'ProvisioningFailed', message);
     return done;
   }
 

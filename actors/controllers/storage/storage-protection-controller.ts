@@ -20,7 +20,7 @@ export interface ClaimUser {
   readonly claims: readonly ObjectKey[];
   readonly node: string;
   /** The pod is Succeeded or Failed. */
-  readonly hasEnded: boolean;
+  readonly hasTerminated: boolean;
 }
 
 /**
@@ -41,7 +41,7 @@ export const usersView: ViewSpec<ClaimUser> = {
     if (claims.length === 0) return undefined;
     const { namespace = '', name, uid } = object.metadata;
     const pod = { namespace, name, uid };
-    return { pod, claims, node: spec.nodeName ?? '', hasEnded: isTerminalPhase(status?.phase) };
+    return { pod, claims, node: spec.nodeName ?? '', hasTerminated: isTerminalPhase(status?.phase) };
   },
   indexes: { claim: ({ claims }) => claims },
 };

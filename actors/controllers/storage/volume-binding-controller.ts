@@ -76,7 +76,7 @@ export class VolumeBindingController implements Controller {
     if (!claim) return this.#release(volume, client);
     const { volumeName } = claim.spec;
     if (volumeName === volume.metadata.name) return this.#enter('Bound', volume, client);
-    if (volumeName) await this.#dismiss(volume, client);
+    if (volumeName) await this.#releaseVolume(volume, client);
   }
 
   /** Falls back to the store, because the view may not have the claim yet. */
@@ -99,7 +99,7 @@ export class VolumeBindingController implements Controller {
   }
 
   /** Handles a volume whose claim was bound to another volume. */
-  async #dismiss(volume: PersistentVolume, client: ResourceClient): Promise<void> {
+  async #releaseVolume(volume: PersistentVolume, client: ResourceClient): Promise<void> {
     const { metadata, spec } = volume;
     const isMade = metadata.annotations?.[PROVISIONED_BY] !== undefined;
     const isDeleted = isMade && spec.persistentVolumeReclaimPolicy === 'Delete';

@@ -62,7 +62,7 @@ export class DeploymentController implements Controller {
     const { clock, events } = this.#context;
     const writes = new RolloutWrites(deployment, client, events, clock);
     if (selectsAll(deployment)) {
-      await writes.refuseSelector();
+      await writes.reportEmptySelector();
       return done;
     }
     const owner = { type: deploymentsView.type, object: deployment, selector: selectorOf(deployment) };
@@ -75,8 +75,8 @@ export class DeploymentController implements Controller {
       nowMs: clock.now(),
       hash: podTemplateHash,
     });
-    if (!(await writes.carryOut(plan))) return again(RECHECK_MS);
-    return plan.againAfterMs === undefined ? done : again(plan.againAfterMs);
+    if (!(await writes.apply(plan))) return again(RECHECK_MS);
+    return plan.requeueAfterMs === undefined ? done : again(plan.requeueAfterMs);
   }
 
   #hasRunningPods(replicaSetUid: string): boolean {

@@ -30,7 +30,7 @@ export interface RolloutPlan {
   readonly scalings: ReadonlyMap<string, string>;
   /** The Deployment with its desired revision annotation and status. */
   readonly deployment: Deployment;
-  readonly againAfterMs: number | undefined;
+  readonly requeueAfterMs: number | undefined;
 }
 
 export function nextRollout(input: RolloutInput): RolloutPlan {
@@ -56,9 +56,9 @@ function notePause(rollout: Rollout): void {
   if (reason === 'ProgressDeadlineExceeded') return;
   const paused = deployment.spec?.paused === true;
   if (paused && reason !== 'DeploymentPaused') {
-    rollout.say('Progressing', 'Unknown', 'DeploymentPaused', 'Deployment is paused');
+    rollout.setCondition('Progressing', 'Unknown', 'DeploymentPaused', 'Deployment is paused');
   } else if (!paused && reason === 'DeploymentPaused') {
-    rollout.say('Progressing', 'Unknown', 'DeploymentResumed', 'Deployment is resumed');
+    rollout.setCondition('Progressing', 'Unknown', 'DeploymentResumed', 'Deployment is resumed');
   }
 }
 
@@ -105,6 +105,6 @@ function planOf(rollout: Rollout, status: DeploymentStatus): RolloutPlan {
     removals: rollout.removals,
     scalings: rollout.scalings,
     deployment: { ...deployment, metadata: annotated, status },
-    againAfterMs: deployment.spec?.paused === true ? undefined : msUntilDeadline(deployment, status, nowMs),
+    requeueAfterMs: deployment.spec?.paused === true ? undefined : msUntilDeadline(deployment, status, nowMs),
   };
 }

@@ -51,7 +51,7 @@ export class PodControl {
 
   constructor(
     private readonly events: ControllerEvents,
-    private readonly words: PodEventMessages = defaultPodEventMessages,
+    private readonly eventMessages: PodEventMessages = defaultPodEventMessages,
   ) {}
 
   forget(owner: ObjectKey): void {
@@ -80,7 +80,7 @@ export class PodControl {
   async #createOne(client: ResourceClient, draft: PodDraft, creation: Creation): Promise<void> {
     if (!hasLabels(draft)) throw new Error('unable to create pods, no labels');
     const { owner, revision: seen, attempts } = creation;
-    const slot = draft.place ?? '';
+    const slot = draft.distinguisher ?? '';
     const { attempt, name } = nextAttempt(draft, creation);
     const askId = derivedAskId(owner.metadata, attempt, slot);
     try {
@@ -115,17 +115,22 @@ export class PodControl {
   }
 
   #recordEvent(owner: KubeObject, verb: 'create' | 'delete', pod: string, error?: unknown): void {
-    const { type, reason, message } = this.words(owner, verb, pod, error === undefined ? undefined : messageOf(error));
+    const { type, reason, message } = this.eventMessages(
+      owner,
+      verb,
+      pod,
+      error === undefined ? undefined : messageOf(error),
+    );
     this.events.record(owner, type, reason, message);
   }
 }
 
 /** Consumes the next attempt whose name no observed pod has. An explicit name is used as it is. */
-function nextAttempt({ place = '', name, prefix }: PodDraft, { owner, attempts: { next }, taken }: Creation) {
+function nextAttempt({ distinguisher = '', name, prefix }: PodDraft, { owner, attempts: { next }, taken }: Creation) {
   const { metadata } = owner;
-  let attempt = next.get(place) ?? 0;
-  let chosen = name ?? derivedName(metadata, attempt, place, prefix);
-  while (!name && taken.has(chosen)) chosen = derivedName(metadata, ++attempt, place, prefix);
-  next.set(place, attempt + 1);
+  let attempt = next.get(distinguisher) ?? 0;
+  let chosen = name ?? derivedName(metadata, attempt, distinguisher, prefix);
+  while (!name && taken.has(chosen)) chosen = derivedName(metadata, ++attempt, distinguisher, prefix);
+  next.set(distinguisher, attempt + 1);
   return { attempt, name: chosen };
 }

@@ -8,7 +8,7 @@ export interface PodDraft {
    * What distinguishes the pod from its siblings: a node, an ordinal or an index. Repeated creates for one place result
    * in one pod.
    */
-  readonly place?: string;
+  readonly distinguisher?: string;
   /** An explicit name. If absent, the name is `prefix` plus five characters. */
   readonly name?: string;
   /** Defaults to the owner's name and a hyphen. */

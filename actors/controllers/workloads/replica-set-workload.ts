@@ -12,7 +12,7 @@ export const replicaSetWorkload: Workload<ReplicaSet, Related> = {
   name: 'replicaset-controller',
   owners: replicaSetsView,
   pods: podsView,
-  gatheringMs: shortBatchingDelayMs,
+  batchingDelayMs: shortBatchingDelayMs,
   open: openRelated,
   decide: decideReplicas,
 };

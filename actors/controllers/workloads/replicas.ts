@@ -42,15 +42,15 @@ export function decideReplicas(seen: WorkloadObservation<ReplicaOwner> & Related
   const { owner, pods, nowMs, related } = seen;
   const status = (failure?: Failure) => replicaStatus(seen, failure);
   const active = pods.filter(isActive);
-  const againAtMs = nextAvailableMs(active, owner.spec?.minReadySeconds, nowMs);
-  if (owner.metadata.deletionTimestamp !== undefined) return { status, againAtMs };
+  const requeueAtMs = nextAvailableMs(active, owner.spec?.minReadySeconds, nowMs);
+  if (owner.metadata.deletionTimestamp !== undefined) return { status, requeueAtMs };
   const { replicas = 1, template = {} } = owner.spec ?? {};
   const missing = replicas - active.length;
   const waitMs = missing > 0 ? rejectionBackoffMs(pods, replicas, nowMs) : 0;
-  if (waitMs > 0) return { status, againAtMs: nowMs + waitMs };
+  if (waitMs > 0) return { status, requeueAtMs: nowMs + waitMs };
   const count = Math.min(Math.abs(missing), missing > 0 ? createsMax(active.length) : BURST_MAX);
   const steps: Step[] = [];
   if (missing > 0) steps.push({ create: Array.from({ length: count }, () => ({ template })) });
   if (missing < 0) steps.push({ remove: podsToDelete(active, related(owner), count, nowMs) });
-  return { steps, status, againAtMs: count < Math.abs(missing) ? nowMs + NEXT_BURST_MS : againAtMs };
+  return { steps, status, requeueAtMs: count < Math.abs(missing) ? nowMs + NEXT_BURST_MS : requeueAtMs };
 }

@@ -14,7 +14,7 @@ export const replicationControllerWorkload: Workload<ReplicationController, Rela
   owners: workloadsView('replicationcontrollers', 'ReplicationController'),
   selectorOf: ({ spec }) => ({ matchLabels: spec?.selector }),
   pods: podsView,
-  gatheringMs: shortBatchingDelayMs,
+  batchingDelayMs: shortBatchingDelayMs,
   open: openRelated,
   decide: decideReplicas,
 };

@@ -79,12 +79,12 @@ export function historyOf(owner: Revised, known: KnownRevisions, rules: HistoryR
   const hash = labels?.[rules.hashLabel] ?? name;
   const metadata = { ...found.metadata, labels: { ...labels, [rules.hashLabel]: hash } };
   const revision = found === newest ? found.revision : newest!.revision + 1;
-  const isRight = found === newest && labels?.[rules.hashLabel] !== undefined;
+  const isUpToDate = found === newest && labels?.[rules.hashLabel] !== undefined;
   return {
     current: name,
     hash,
     collisionCount: owner.status?.collisionCount,
-    writes: isRight ? [] : [{ type, replace: { ...found, metadata, revision } }],
+    writes: isUpToDate ? [] : [{ type, replace: { ...found, metadata, revision } }],
     duplicates,
     removals,
   };

@@ -31,7 +31,7 @@ export class RolloutWrites {
    * Creates the new ReplicaSet, updates and deletes others, then writes the status and revision together. Returns false
    * if the plan had to be abandoned.
    */
-  async carryOut(plan: RolloutPlan): Promise<boolean> {
+  async apply(plan: RolloutPlan): Promise<boolean> {
     if (plan.create && !(await this.#create(plan, plan.create))) return false;
     await Promise.all(plan.updates.map((set) => this.#update(plan, set)));
     await Promise.all(plan.removals.map((set) => this.#remove(set)));
@@ -41,7 +41,7 @@ export class RolloutWrites {
     return true;
   }
 
-  async refuseSelector(): Promise<void> {
+  async reportEmptySelector(): Promise<void> {
     const message = 'This deployment is selecting all pods. A non-empty selector is required.';
     this.events.record(this.deployment, 'Warning', 'SelectingAll', message);
     const { generation: observedGeneration = 0 } = this.deployment.metadata;

@@ -97,10 +97,10 @@ export class Rollout {
     this.revision = annotations[REVISION];
     if (!hasProgressDeadline(this.deployment) || conditionOf(this.conditions, 'Progressing')) return;
     const message = `Found new replica set "${set.metadata.name}"`;
-    this.say('Progressing', 'True', 'FoundNewReplicaSet', message);
+    this.setCondition('Progressing', 'True', 'FoundNewReplicaSet', message);
   }
 
-  say(type: 'Progressing', status: ConditionStatus, reason: string, message: string): void {
+  setCondition(type: 'Progressing', status: ConditionStatus, reason: string, message: string): void {
     this.conditions = replaceCondition(this.conditions, deploymentCondition(type, status, reason, message, this.nowMs));
   }
 
@@ -118,7 +118,7 @@ export class Rollout {
     this.revision = String(revision);
     if (size > 0) this.scalings.set(name, `Scaled up replica set ${name} from 0 to ${size}`);
     if (hasProgressDeadline(this.deployment)) {
-      this.say('Progressing', 'True', 'NewReplicaSetCreated', `Created new replica set "${name}"`);
+      this.setCondition('Progressing', 'True', 'NewReplicaSetCreated', `Created new replica set "${name}"`);
     }
     return this.newSet;
   }

@@ -13,8 +13,8 @@ const BATCH_MAX = 128;
 export async function slowStart(
   count: number,
   make: (ordinal: number) => Promise<void>,
-): Promise<{ made: number; error: unknown }> {
-  let made = 0;
+): Promise<{ created: number; error: unknown }> {
+  let created = 0;
   let next = 0;
   let size = 1;
   const whole = Math.floor(count); // A fractional count would make the loop endless.
@@ -22,9 +22,9 @@ export async function slowStart(
     const batch = Array.from({ length: Math.min(size, whole - next) }, () => make(next++));
     const results = await Promise.allSettled(batch);
     const failed = results.find((result) => result.status === 'rejected');
-    made += results.filter((result) => result.status === 'fulfilled').length;
-    if (failed) return { made, error: failed.reason };
+    created += results.filter((result) => result.status === 'fulfilled').length;
+    if (failed) return { created, error: failed.reason };
     size = Math.min(2 * size, BATCH_MAX);
   }
-  return { made, error: undefined };
+  return { created, error: undefined };
 }

@@ -45,14 +45,14 @@ export class TtlAfterFinishedController implements Controller {
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const job = this.#jobs.get(key);
-    const leftMs = job && this.#leftMs(job);
+    const leftMs = job && this.#remainingMs(job);
     if (!job || leftMs === undefined) return done;
     if (leftMs > 0) return again(leftMs);
     if (this.#isAwaited(job)) return again(NOTE_MS);
     // Read the Job again, because its TTL may have just been extended.
     const read = await client.read(jobsView.type, key);
     const stored = read && jobsView.project(read.object, key);
-    if (!stored || (this.#leftMs(stored) ?? 1) > 0) return done;
+    if (!stored || (this.#remainingMs(stored) ?? 1) > 0) return done;
     const { uid, resourceVersion } = stored.metadata;
     const message = { preconditions: { uid, resourceVersion }, propagationPolicy: 'Foreground' } as const;
     return (await unlessGone(client.delete(jobsView.type, key, message))) ? done : again(0);
@@ -65,7 +65,7 @@ export class TtlAfterFinishedController implements Controller {
     return cronJob?.metadata.uid === owner?.uid && cronJob !== undefined && isUnrecorded(job, cronJob);
   }
 
-  #leftMs(job: Job): number | undefined {
+  #remainingMs(job: Job): number | undefined {
     const atMs = expiryMs(job);
     return atMs === undefined ? undefined : atMs - this.#context.clock.now();
   }

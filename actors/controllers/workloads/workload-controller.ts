@@ -35,7 +35,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
   /** The pods controlled by owners of this kind. */
   #pods!: View<P>;
   /** All pods. Used only to find orphans to adopt. */
-  #strays!: View<PodItem>;
+  #allPods!: View<PodItem>;
   #control!: PodControl;
   #gather!: Gather<O, M, P>;
   readonly #selectorOf: (owner: O) => LabelSelector | undefined;
@@ -50,30 +50,30 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
 
   async start(context: ControllerContext): Promise<void> {
     const { views, events } = context;
-    const { owners, pods, words } = this.workload;
+    const { owners, pods, eventMessages } = this.workload;
     this.#context = context;
-    [this.#owners, this.#pods, this.#strays] = await Promise.all([
+    [this.#owners, this.#pods, this.#allPods] = await Promise.all([
       views.of(owners),
       views.of(pods),
       views.of(podsView),
     ]);
-    this.#control = new PodControl(events, words);
+    this.#control = new PodControl(events, eventMessages);
     this.#gather = await this.workload.open(context, this.#owners);
     for (const [key] of this.#owners.all()) context.enqueue(key);
     context.watchChanges(this.#owners, ({ key, before, after }) =>
-      before && before.metadata.generation === after?.metadata.generation ? this.#inTime([key]) : [key],
+      before && before.metadata.generation === after?.metadata.generation ? this.#debounce([key]) : [key],
     );
-    context.watch(this.#pods, (pod) => (pod.controller ? this.#inTime(this.#ownersOf(pod)) : NOBODY));
-    context.watch(this.#strays, (pod) => (pod.controller ? NOBODY : this.#inTime(this.#ownersOf(pod))));
+    context.watch(this.#pods, (pod) => (pod.controller ? this.#debounce(this.#ownersOf(pod)) : NOBODY));
+    context.watch(this.#allPods, (pod) => (pod.controller ? NOBODY : this.#debounce(this.#ownersOf(pod))));
     this.#logUntouched();
   }
 
   /** Returns the keys to reconcile now, and enqueues the others after their debounce delay. */
-  #inTime(keys: readonly ObjectKey[]): readonly ObjectKey[] {
-    const { gatheringMs } = this.workload;
-    if (!gatheringMs) return keys;
+  #debounce(keys: readonly ObjectKey[]): readonly ObjectKey[] {
+    const { batchingDelayMs } = this.workload;
+    if (!batchingDelayMs) return keys;
     return keys.filter((key) => {
-      const pauseMs = gatheringMs(this.#sizes.get(key) ?? 0);
+      const pauseMs = batchingDelayMs(this.#sizes.get(key) ?? 0);
       if (pauseMs > 0) this.#context.enqueue(key, pauseMs);
       return pauseMs === 0;
     });
@@ -87,8 +87,8 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
 
   /** Logs the owners that an earlier release stored without running, because their pods appear unexpectedly. */
   #logUntouched(): void {
-    const { isUntouched = () => false, isLeftAlone = () => false } = this.workload;
-    const isNew = (owner: O) => isUntouched(owner) && !isLeftAlone(owner);
+    const { isUntouched = () => false, isIgnored = () => false } = this.workload;
+    const isNew = (owner: O) => isUntouched(owner) && !isIgnored(owner);
     const untouched = [...this.#owners.all()].flatMap(([key, owner]) => (isNew(owner) ? [key] : []));
     if (untouched.length === 0) return;
     const fields = { controller: this.name, count: untouched.length, first: untouched.slice(0, 10) };
@@ -97,29 +97,29 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const owner = this.#owners.get(key);
-    if (!owner || this.workload.isLeftAlone?.(owner)) {
+    if (!owner || this.workload.isIgnored?.(owner)) {
       this.#control.forget(key);
       this.#sizes.delete(key);
       return done;
     }
     let { revision } = this.#pods;
     let pods = await this.#podsOf(owner, client);
-    if (pods && this.workload.countsEnds?.(owner, pods)) {
+    if (pods && this.workload.isCountingOutcomes?.(owner, pods)) {
       await this.#pods.fresh();
       ({ revision } = this.#pods);
       pods = await this.#podsOf(owner, client);
     }
     if (!pods) return again(0);
-    if (this.workload.gatheringMs) this.#sizes.set(key, pods.length);
+    if (this.workload.batchingDelayMs) this.#sizes.set(key, pods.length);
     const { clock } = this.#context;
     const seen = { owner, pods, revision, nowMs: clock.now() };
     const more = await this.#gather(seen, client);
     if (!more) return again(0);
-    const { steps = [], status, againAtMs } = this.workload.decide({ ...seen, ...more });
+    const { steps = [], status, requeueAtMs } = this.workload.decide({ ...seen, ...more });
     const failed = await this.#applyPlan(steps, seen, client);
     await this.#writeStatus(owner, status(failed?.failure), client);
     if (failed) throw failed.error;
-    return againAtMs === undefined ? done : again(againAtMs - clock.now());
+    return requeueAtMs === undefined ? done : again(requeueAtMs - clock.now());
   }
 
   /** Returns undefined if pods had to be adopted or released first. */
@@ -135,7 +135,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     const { uid, namespace = '' } = owner.metadata;
     const candidates = {
       controlled: this.#pods.by('owner', uid),
-      orphans: this.#strays.by('orphans', namespace),
+      orphans: this.#allPods.by('orphans', namespace),
     };
     return ownedBy(client, claimant, 'pods', candidates);
   }
@@ -160,7 +160,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     if ('remove' in step) return ['FailedDelete', await this.#control.remove(client, owner, step.remove)];
     if ('write' in step)
       return ['FailedWrite', await writeObjects(client, step.write).catch((error: unknown) => error)];
-    this.#recordEvents(owner, step.tell);
+    this.#recordEvents(owner, step.event);
     return ['FailedWrite', undefined];
   }
 

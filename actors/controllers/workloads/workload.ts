@@ -32,15 +32,15 @@ export interface Workload<O extends KubeObject, M extends object = object, P ext
    * and the owner's view can show that before the pods' view does. If true, the pod view is brought up to date and the
    * pods are read again.
    */
-  readonly countsEnds?: (owner: O, pods: readonly P[]) => boolean;
+  readonly isCountingOutcomes?: (owner: O, pods: readonly P[]) => boolean;
   /** The debounce delay for an owner with this many pods. No delay if absent. Spec changes are never delayed. */
-  readonly gatheringMs?: (pods: number) => number;
+  readonly batchingDelayMs?: (pods: number) => number;
   /** A finalizer that pods have from creation or adoption until release, so that none is deleted unobserved. */
   readonly finalizer?: string;
   /** Messages for pod events, if they differ from a ReplicaSet's. */
-  readonly words?: PodEventMessages;
+  readonly eventMessages?: PodEventMessages;
   /** Whether to skip the owner and its pods, because it is finished or managed by another controller. */
-  readonly isLeftAlone?: (owner: O) => boolean;
+  readonly isIgnored?: (owner: O) => boolean;
   /**
    * Whether no controller has reconciled the owner yet. For kinds that earlier releases stored without running: such
    * owners are logged at startup.
@@ -79,10 +79,10 @@ export interface Plan<O extends KubeObject> {
    */
   readonly status: (failure?: Failure) => O['status'];
   /** When the decision will change through the passage of time alone. */
-  readonly againAtMs?: number | undefined;
+  readonly requeueAtMs?: number | undefined;
 }
 
-/** Returns the earliest of the defined times, for `againAtMs`. */
+/** Returns the earliest of the defined times, for `requeueAtMs`. */
 export function soonest(timesMs: readonly (number | undefined)[]): number | undefined {
   const known = timesMs.filter((ms) => ms !== undefined);
   return known.length > 0 ? Math.min(...known) : undefined;
@@ -95,7 +95,7 @@ export type Step =
   /** Other writes, including pod patches. `failed` builds the event to record if one fails. */
   | { readonly write: readonly ObjectWrite[]; readonly failed?: (reason: string) => EventText }
   /** Records an event on the owner. */
-  | { readonly tell: EventText };
+  | { readonly event: EventText };
 
 export interface Failure {
   readonly reason: 'FailedCreate' | 'FailedDelete' | 'FailedWrite';

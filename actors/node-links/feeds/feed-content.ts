@@ -40,8 +40,8 @@ export class FeedContent {
   }
 
   /** Call after `load()`. */
-  isMissedBy(position: string): boolean {
-    return this.#position.isMissedBy(position);
+  hasGapAt(position: string): boolean {
+    return this.#position.hasGapAt(position);
   }
 
   /** Call after `load()`. */

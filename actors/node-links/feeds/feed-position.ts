@@ -31,7 +31,7 @@ export class FeedPosition<Position extends string | number> {
     this.#current = position;
   }
 
-  isMissedBy(reader: Position): boolean {
+  hasGapAt(reader: Position): boolean {
     const isInFlight = reader === this.#former && this.clock.monotonic() < this.#formerUntilMs;
     return reader !== this.#current && !isInFlight;
   }

@@ -8,7 +8,7 @@ import type { FeedContent } from './feed-content.js';
 
 export class FeedRelay {
   readonly #nodes = new Set<string>();
-  #end: (() => void) | undefined;
+  #unsubscribe: (() => void) | undefined;
 
   constructor(
     private readonly content: FeedContent,
@@ -18,7 +18,7 @@ export class FeedRelay {
   /** Idempotent. */
   add(node: string): void {
     this.#nodes.add(node);
-    this.#end ??= this.content.onDifference((difference) => {
+    this.#unsubscribe ??= this.content.onDifference((difference) => {
       const feed = { ...difference, feed: this.content.feed.name };
       for (const one of this.#nodes) this.bus.publish(nodeDownSubject(one), { feed });
     });
@@ -27,7 +27,7 @@ export class FeedRelay {
   /** Idempotent. */
   remove(node: string): void {
     if (!this.#nodes.delete(node) || this.#nodes.size > 0) return;
-    this.#end?.();
-    this.#end = undefined;
+    this.#unsubscribe?.();
+    this.#unsubscribe = undefined;
   }
 }

@@ -15,15 +15,15 @@ const GATHER_MS = 1_000;
 const OWN_MAX = 8;
 /** Maximum number of positions that one broadcast snapshot replaces. Agents at other positions get their own. */
 const POSITIONS_MAX = 256;
-/** Bounds `#helped`. Deleted nodes never report again, so the oldest entries are dropped. */
+/** Bounds `#repairing`. Deleted nodes never report again, so the oldest entries are dropped. */
 const HELPED_MAX = 10_000;
 
 export class FeedRepair {
   /** The position that each stale node reported. */
   readonly #behind = new Map<string, string>();
   /** Nodes that a broadcast snapshot was meant for, until they report being up to date. */
-  readonly #helped = new Set<string>();
-  #isGathering = false;
+  readonly #repairing = new Set<string>();
+  #isCollecting = false;
 
   constructor(
     private readonly content: FeedContent,
@@ -32,34 +32,34 @@ export class FeedRepair {
   ) {}
 
   /** Handles the position that a node reported in its heartbeat. */
-  heard(node: string, position: string): void {
-    if (position === INITIAL_POSITION && !this.#isGathering) {
+  handleHeartbeat(node: string, position: string): void {
+    if (position === INITIAL_POSITION && !this.#isCollecting) {
       // A new agent has nothing in flight, so it is served at once. Others in the same second are collected.
       this.#send(node, position);
       this.#gather();
-    } else if (this.content.isMissedBy(position)) {
+    } else if (this.content.hasGapAt(position)) {
       this.#behind.set(node, position);
       this.#gather();
     } else {
       this.#behind.delete(node);
-      this.#helped.delete(node);
+      this.#repairing.delete(node);
     }
   }
 
   #gather(): void {
-    if (this.#isGathering) return;
-    this.#isGathering = true;
+    if (this.#isCollecting) return;
+    this.#isCollecting = true;
     this.clock.after(GATHER_MS, () => {
-      this.#isGathering = false;
+      this.#isCollecting = false;
       this.#repair();
       if (this.#behind.size > 0) this.#gather();
     });
   }
 
   #repair(): void {
-    for (const [node, position] of this.#behind) if (!this.content.isMissedBy(position)) this.#behind.delete(node);
-    const fresh = [...this.#behind].filter(([node]) => !this.#helped.has(node));
-    if (fresh.length > OWN_MAX) this.#helpAll(fresh);
+    for (const [node, position] of this.#behind) if (!this.content.hasGapAt(position)) this.#behind.delete(node);
+    const fresh = [...this.#behind].filter(([node]) => !this.#repairing.has(node));
+    if (fresh.length > OWN_MAX) this.#repairAll(fresh);
     for (const [node, position] of [...this.#behind].slice(0, OWN_MAX)) {
       this.#behind.delete(node);
       this.#send(node, position);
@@ -70,13 +70,13 @@ export class FeedRepair {
     for (const feed of this.content.snapshot([position])) this.bus.publish(nodeDownSubject(node), { feed });
   }
 
-  #helpAll(behind: readonly (readonly [node: string, position: string])[]): void {
+  #repairAll(behind: readonly (readonly [node: string, position: string])[]): void {
     const positions = [...new Set(behind.map(([, position]) => position))].slice(0, POSITIONS_MAX);
     for (const page of this.content.snapshot(positions)) this.bus.publish(nodesSubject(this.content.feed.name), page);
     for (const [node] of behind) {
       this.#behind.delete(node);
-      this.#helped.add(node);
+      this.#repairing.add(node);
     }
-    for (const node of this.#helped) if (this.#helped.size > HELPED_MAX) this.#helped.delete(node);
+    for (const node of this.#repairing) if (this.#repairing.size > HELPED_MAX) this.#repairing.delete(node);
   }
 }

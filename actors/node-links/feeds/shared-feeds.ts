@@ -54,7 +54,7 @@ export class SharedFeeds {
    * from a newer agent. `refused` lists the feeds whose subjects the node may not subscribe to. Never rejects: while
    * the store is unavailable the feed is skipped, and the next heartbeat retries.
    */
-  async heard(
+  async handleHeartbeat(
     node: string,
     positions: Readonly<Record<string, string>>,
     refused: readonly string[] = [],
@@ -67,7 +67,7 @@ export class SharedFeeds {
       else feed.relay.remove(node);
       try {
         await feed.content.load();
-        feed.repair.heard(node, position);
+        feed.repair.handleHeartbeat(node, position);
         followed.push(name);
       } catch {
         continue;

@@ -53,7 +53,7 @@ export class ClusterPolicies {
     return new ClusterPolicies(...opened, wake);
   }
 
-  end(): void {
+  stop(): void {
     for (const end of this.#cleanups) end();
   }
 

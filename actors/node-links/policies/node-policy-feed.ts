@@ -23,12 +23,12 @@ export class NodePolicyFeed {
   #sets = NO_SETS;
   #serial = 0;
 
-  /** `reader` is the agent's current position. `life` must be unique among all feeds of this node, on any host. */
+  /** `reader` is the agent's current position. `incarnation` must be unique among all feeds of this node, on any host. */
   constructor(
     private readonly node: string,
     private readonly bus: Bus,
     clock: Clock,
-    private readonly life: string,
+    private readonly incarnation: string,
     private reader: string,
   ) {
     this.#position = new FeedPosition(clock);
@@ -38,24 +38,24 @@ export class NodePolicyFeed {
     return this.#sets;
   }
 
-  get hasBegun(): boolean {
+  get hasSentSnapshot(): boolean {
     return this.#position.current !== undefined;
   }
 
   /** Handles the position that the agent reported in a heartbeat. */
-  heard(position: string): void {
-    if (this.hasBegun && !this.#position.isMissedBy(position)) return;
+  handleHeartbeat(position: string): void {
+    if (this.hasSentSnapshot && !this.#position.hasGapAt(position)) return;
     this.reader = position;
-    if (this.hasBegun) this.#resend();
+    if (this.hasSentSnapshot) this.#resend();
   }
 
   /** Sends what has changed. `rules` is undefined if they are unchanged; set members may still have changed. */
-  tell(rules: NodeRules | undefined, sets: NodeSets = this.#sets): void {
+  publishChanges(rules: NodeRules | undefined, sets: NodeSets = this.#sets): void {
     const items = rules ? ruleItems(rules) : this.#rules;
-    if (!this.hasBegun) {
+    if (!this.hasSentSnapshot) {
       [this.#rules, this.#sets] = [items, sets];
       this.#position.begin(this.#nextPosition());
-      if (this.#position.isMissedBy(this.reader)) this.#resend();
+      if (this.#position.hasGapAt(this.reader)) this.#resend();
       return;
     }
     const changes = new Map([...ruleChanges(this.#rules, items), ...memberChanges(this.#sets, sets)]);
@@ -65,13 +65,14 @@ export class NodePolicyFeed {
 
   /** Announces the cluster's first policy. The node starts no new pods until their rules follow. */
   announce(): void {
-    if (this.#position.current === NOTHING) this.tell({ pods: new Map(), policies: new Map(), sets: new Map() });
+    if (this.#position.current === NOTHING)
+      this.publishChanges({ pods: new Map(), policies: new Map(), sets: new Map() });
   }
 
   /** Called when no policies remain. */
   clear(): void {
     if (this.#position.current === NOTHING) return;
-    const isNew = !this.hasBegun;
+    const isNew = !this.hasSentSnapshot;
     [this.#rules, this.#sets] = [NO_ITEMS, NO_SETS];
     this.#position.begin(NOTHING);
     if (!isNew || this.reader !== NOTHING) this.#resend();
@@ -104,7 +105,7 @@ export class NodePolicyFeed {
   }
 
   #nextPosition(): string {
-    return `${this.life}.${++this.#serial}`;
+    return `${this.incarnation}.${++this.#serial}`;
   }
 }
 

@@ -26,19 +26,19 @@ export class PolicyFeeds {
   readonly #nodes = new Map<string, NodePolicyFeed>();
   #count: Promise<View<true>> | undefined;
   #cluster: ClusterPolicies | undefined;
-  #soon: Timer | undefined;
+  #debounceTimer: Timer | undefined;
   #working: Promise<void> | undefined;
 
-  constructor(private readonly parts: PolicyFeedsDependencies) {}
+  constructor(private readonly deps: PolicyFeedsDependencies) {}
 
   /** Handles the position that a node reported in its heartbeat. Rejects while the store is unavailable. */
-  async heard(node: string, position: string): Promise<void> {
+  async handleHeartbeat(node: string, position: string): Promise<void> {
     await this.#counted();
     const known = this.#nodes.get(node);
-    if (known) return known.heard(position);
+    if (known) return known.handleHeartbeat(position);
     const { NodePolicyFeed: Feed } = await import('./node-policy-feed.js');
     if (this.#nodes.has(node)) return;
-    const { bus, clock, random } = this.parts;
+    const { bus, clock, random } = this.deps;
     this.#nodes.set(node, new Feed(node, bus, clock, random.uuid(), position));
     this.#wake();
   }
@@ -49,7 +49,7 @@ export class PolicyFeeds {
   }
 
   #counted(): Promise<View<true>> {
-    this.#count ??= this.parts.views
+    this.#count ??= this.deps.views
       .of(countSpec)
       .then((view) => {
         view.onChange(({ before, after }) => {
@@ -67,9 +67,9 @@ export class PolicyFeeds {
   readonly #wake = (): void => this.#roundAfter(COLLECT_MS);
 
   #roundAfter(delayMs: number): void {
-    if (this.#soon) return;
-    this.#soon = this.parts.clock.after(delayMs, () => {
-      this.#soon = undefined;
+    if (this.#debounceTimer) return;
+    this.#debounceTimer = this.deps.clock.after(delayMs, () => {
+      this.#debounceTimer = undefined;
       if (this.#working) return this.#wake();
       this.#working = this.#round()
         .catch(() => this.#roundAfter(RETRY_MS)) // The store is unavailable.
@@ -80,24 +80,24 @@ export class PolicyFeeds {
   async #round(): Promise<void> {
     const count = await this.#counted();
     if (count.size === 0) {
-      this.#cluster?.end();
+      this.#cluster?.stop();
       this.#cluster = undefined;
       for (const feed of this.#nodes.values()) feed.clear();
       return;
     }
     // Reading all pods of a large cluster takes longer than starting a pod that was created with the policy.
     if (!this.#cluster) for (const feed of this.#nodes.values()) feed.announce();
-    this.#cluster ??= await (await import('./cluster-policies.js')).ClusterPolicies.open(this.parts.views, this.#wake);
+    this.#cluster ??= await (await import('./cluster-policies.js')).ClusterPolicies.open(this.deps.views, this.#wake);
     this.#publish(this.#cluster);
   }
 
   #publish(cluster: ClusterPolicies): void {
     const used = new Set<string>();
     for (const [node, feed] of this.#nodes) {
-      const rules = cluster.rulesOf(node, !feed.hasBegun);
+      const rules = cluster.rulesOf(node, !feed.hasSentSnapshot);
       const sets: NodeSets | undefined =
         rules && new Map([...rules.sets].map(([name, set]) => [name, cluster.membersOf(name, set)]));
-      feed.tell(rules, sets);
+      feed.publishChanges(rules, sets);
       for (const name of feed.sets.keys()) used.add(name);
     }
     cluster.settle(used);

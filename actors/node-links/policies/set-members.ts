@@ -42,7 +42,7 @@ export class SetMembers {
   /** Recomputes the set after a namespace's labels have changed. */
   recount(pods: Iterable<PolicyPod>): void {
     const counts = this.#counted(pods);
-    for (const element of [...counts.keys(), ...this.#counts.keys()]) this.#note(element);
+    for (const element of [...counts.keys(), ...this.#counts.keys()]) this.#recordPrevious(element);
     this.#counts = counts;
   }
 
@@ -58,13 +58,13 @@ export class SetMembers {
   }
 
   #count(element: string, difference: number): void {
-    this.#note(element);
+    this.#recordPrevious(element);
     const count = (this.#counts.get(element) ?? 0) + difference;
     if (count > 0) this.#counts.set(element, count);
     else this.#counts.delete(element);
   }
 
-  #note(element: string): void {
+  #recordPrevious(element: string): void {
     if (!this.#before.has(element)) this.#before.set(element, this.#counts.has(element));
   }
 }

@@ -197,7 +197,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
       bound: this.#bound,
       cluster: this.#cluster,
       explainer: this.#explainer,
-      isIdle: () => !this.#hold.isOn && this.#pending.ready === 0,
+      isIdle: () => !this.#hold.isActive && this.#pending.ready === 0,
     };
     return Rebalancer.start(dependencies, rebalancing);
   }
@@ -306,7 +306,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
    * Starts the auction loop after this turn, so that pods which arrive together are batched. Does nothing if it runs.
    */
   #schedule(): void {
-    if (this.#isScheduled || this.#isBusy || this.#hold.isOn || this.#pending.ready === 0) return;
+    if (this.#isScheduled || this.#isBusy || this.#hold.isActive || this.#pending.ready === 0) return;
     this.#isScheduled = true;
     this.self.turn.afterThisTurn(() => {
       this.#isScheduled = false;
@@ -315,7 +315,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   }
 
   async #work(): Promise<void> {
-    if (this.#isBusy || this.#hold.isOn) return; // A run may have been scheduled before the hold began.
+    if (this.#isBusy || this.#hold.isActive) return; // A run may have been scheduled before the hold began.
     this.#isBusy = true;
     try {
       while (this.#pending.ready > 0 && !this.#stopped.signal.aborted) {

@@ -8,20 +8,20 @@ export const LATE_MS = 350;
 
 export interface BidDeadline {
   /** Resolves to false when `done` resolves in time, and to true when the deadline passes first. */
-  isLate(done: Promise<unknown>): Promise<boolean>;
+  isExceeded(done: Promise<unknown>): Promise<boolean>;
   /** Called when the call keeps waiting past the deadline because it has too few offers. */
   onWaiting(received: readonly PoolBid[], silent: readonly Pool[]): void;
 }
 
 export const noDeadline: BidDeadline = {
-  isLate: async (done) => {
+  isExceeded: async (done) => {
     await done;
     return false;
   },
   onWaiting: () => {},
 };
 
-/** The deadline of one call for bids. Each `isLate` allows `LATE_MS`. */
+/** The deadline of one call for bids. Each `isExceeded` allows `LATE_MS`. */
 export class SoftDeadline implements BidDeadline {
   readonly #startedMs: number;
 
@@ -32,7 +32,7 @@ export class SoftDeadline implements BidDeadline {
     this.#startedMs = clock.monotonic();
   }
 
-  isLate(done: Promise<unknown>): Promise<boolean> {
+  isExceeded(done: Promise<unknown>): Promise<boolean> {
     return new Promise((resolve, reject) => {
       const timer: Timer = this.clock.after(LATE_MS, () => resolve(true));
       done.then(() => resolve(false), reject).finally(() => timer.cancel());

@@ -59,13 +59,14 @@ export async function callForBids(
       (pool) => rules && cluster.forPool(rules, pool),
     );
   const done = ask(first);
-  let isLate = await deadline.isLate(done);
+  let isExceeded = await deadline.isExceeded(done);
   const needsMoreOffers = () => received.reduce((total, { bid }) => total + bid.offers.length, 0) < count;
   // A late pool must not hold up the auction, so the other pools are asked instead.
-  const asksAll = others.length === 0 || (needsMoreOffers() && (isLate || received.every(({ bid }) => bid.decline)));
+  const asksAll =
+    others.length === 0 || (needsMoreOffers() && (isExceeded || received.every(({ bid }) => bid.decline)));
   const allDone = others.length > 0 && asksAll ? Promise.all([done, ask(others)]) : done;
-  if (allDone !== done) isLate = await deadline.isLate(allDone);
-  if (isLate && needsMoreOffers()) {
+  if (allDone !== done) isExceeded = await deadline.isExceeded(allDone);
+  if (isExceeded && needsMoreOffers()) {
     deadline.onWaiting(received, silentOf(pools, received));
     await allDone;
   }

@@ -23,7 +23,7 @@ interface Ranked {
   /** 0 if one of the pool's nodes may fit the pod; 1 if none is known to. */
   readonly tier: 0 | 1;
   readonly load: number;
-  readonly chance: number;
+  readonly tieBreak: number;
 }
 
 /** Returns the pools to query first, and the remaining pools. */
@@ -43,9 +43,9 @@ export function choosePools(
   const ranked = pools.map((pool): Ranked => {
     const mayFit = hasRoom(pool.digest, request) && hasMatchingNode(pool, request, cluster.locations);
     const load = pool.digest ? emptiest * loadOf(pool.digest, request) : 0;
-    return { pool, tier: mayFit ? 0 : 1, load, chance: random() };
+    return { pool, tier: mayFit ? 0 : 1, load, tieBreak: random() };
   });
-  ranked.sort((a, b) => a.tier - b.tier || a.load - b.load || a.chance - b.chance);
+  ranked.sort((a, b) => a.tier - b.tier || a.load - b.load || a.tieBreak - b.tieBreak);
   const sorted = ranked.map(({ pool }) => pool);
   const first = rules ? bestByRules(sorted, queriedFirst, rules, cluster) : sorted.slice(0, queriedFirst);
   return [first, sorted.filter((pool) => !first.includes(pool))];

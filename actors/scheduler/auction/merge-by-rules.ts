@@ -40,7 +40,7 @@ export function mergeByRules(
     block.dropFirst();
     award(win, wins.length);
     wins.push(win);
-    blocks.placed(block);
+    blocks.handlePlacement(block);
   }
   return wins;
 }

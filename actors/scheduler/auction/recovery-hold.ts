@@ -33,7 +33,7 @@ const UNREACHABLE = 'node.kubernetes.io/unreachable';
 type Self = Pick<ActorContext, 'bus' | 'clock'>;
 
 export class RecoveryHold {
-  #isOn = false;
+  #isActive = false;
   #takeBackUntilMs = Number.NEGATIVE_INFINITY;
   readonly #generationLoaded = Promise.withResolvers<void>();
   /** The store generation of pods when the auctioneer started. */
@@ -45,8 +45,8 @@ export class RecoveryHold {
   ) {}
 
   /** While true, only pods that agents already run may be bound. */
-  get isOn(): boolean {
-    return this.#isOn;
+  get isActive(): boolean {
+    return this.#isActive;
   }
 
   /**
@@ -68,7 +68,7 @@ export class RecoveryHold {
     const { clock } = this.self;
     const { holdMs } = this.options;
     if (holdMs === 0) return this.#generationLoaded.resolve();
-    this.#isOn = true;
+    this.#isActive = true;
     try {
       const storeGeneration = (this.#storeGeneration = await this.#podsGeneration(stopped));
       if (storeGeneration > 0) this.#takeBackUntilMs = clock.monotonic() + TAKE_BACK_WINDOW_MS;
@@ -78,7 +78,7 @@ export class RecoveryHold {
     } catch {
       // The auctioneer was stopped.
     } finally {
-      this.#isOn = false;
+      this.#isActive = false;
     }
   }
 

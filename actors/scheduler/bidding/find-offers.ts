@@ -25,11 +25,11 @@ const NOMINATED_NODE_BONUS = 1e9;
 class FailureCounts {
   readonly reasons: Record<string, number> = {};
   nodes = 0;
-  hopeless = 0;
+  unresolvable = 0;
 
   count(failure: FilterFailure, nodes = 1): void {
     this.nodes += nodes;
-    if (failure.unresolvable) this.hopeless += nodes;
+    if (failure.unresolvable) this.unresolvable += nodes;
     for (const reason of failure.reasons) this.reasons[reason] = (this.reasons[reason] ?? 0) + nodes;
   }
 }
@@ -64,12 +64,12 @@ export function findOffers(ledger: Ledger, query: PlacementQuery, random: Random
     taken.push(node);
     rescore(block, query, random, counts);
     local?.add(block.domains);
-    blocks.placed(block);
+    blocks.handlePlacement(block);
   }
   for (const node of taken) node.use.change(request, -1);
   if (offers.length >= count) return { offers };
   for (const { failure, heap } of blocks.all) if (failure) counts.count(failure, heap.length);
-  return { offers, decline: { nodes: counts.nodes, reasons: counts.reasons, hopeless: counts.hopeless } };
+  return { offers, decline: { nodes: counts.nodes, reasons: counts.reasons, hopeless: counts.unresolvable } };
 }
 
 function candidatesIn(
@@ -119,5 +119,5 @@ function rescore(
   }
   first.score = first.staticScore + profile.resourceScore(facts, use, request);
   first.tieBreak = random.next();
-  block.reranked();
+  block.rerank();
 }

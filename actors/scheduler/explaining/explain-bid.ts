@@ -56,14 +56,14 @@ class ExplanationBuilder {
       this.#addObstacle(node, domains);
       return;
     }
-    const scored = this.#scored(node, domains);
+    const scored = this.#scoreNode(node, domains);
     this.#fitting.push(scored);
     if (isCurrentNode) this.#runsOn = scored;
   }
 
-  #scored({ facts, use }: LedgerNode, domains: Domains | undefined): ScoredNode {
+  #scoreNode({ facts, use }: LedgerNode, domains: Domains | undefined): ScoredNode {
     const { profile, request, images } = this.query;
-    const parts = { ...profile.parts(facts, use, request, images), ...this.#rulePoints(domains) };
+    const parts = { ...profile.breakdown(facts, use, request, images), ...this.#rulePoints(domains) };
     const total = Object.values(parts).reduce((sum, points) => sum + points, 0);
     return { node: facts.name, total, parts };
   }

@@ -43,7 +43,7 @@ export class Explainer {
     const { spec, status, metadata } = pod;
     const request = podRequestOf(pod);
     const profiles = [...configuration.profiles.keys()];
-    const standing = this.#standingOf(pod, profiles);
+    const standing = this.#schedulingStateOf(pod, profiles);
     const weights = configuration.profiles.get(request.profile)?.scores;
     const held = history.of(metadata.uid);
     const message = status?.conditions?.find(({ type }) => type === 'PodScheduled')?.message;
@@ -66,7 +66,7 @@ export class Explainer {
     };
   }
 
-  #standingOf({ spec, status, metadata }: Pod, profiles: readonly string[]): PodSchedulingState {
+  #schedulingStateOf({ spec, status, metadata }: Pod, profiles: readonly string[]): PodSchedulingState {
     if (metadata.deletionTimestamp !== undefined || isTerminalPhase(status?.phase)) return 'ended';
     if (!profiles.includes(spec.schedulerName ?? 'default-scheduler')) return 'foreign';
     if (spec.nodeName) return 'bound';
@@ -79,7 +79,7 @@ export class Explainer {
     const incoming = unboundPodOf(pod, key);
     const pools = manager.all.filter(({ nodes }) => nodes.size > 0);
     const calls = this.#callsFor(incoming, pod.spec.nodeName || undefined, pools);
-    const all = await Promise.all(pools.map((pool, i) => this.#ask(pool, calls[i]!)));
+    const all = await Promise.all(pools.map((pool, i) => this.#queryPool(pool, calls[i]!)));
     const bids = all.flatMap(({ bid }) => bid ?? []);
     const silent = all.filter(({ bid }) => bid === undefined);
     return {
@@ -111,7 +111,7 @@ export class Explainer {
     }));
   }
 
-  async #ask(pool: Pool, call: CallForExplanation): Promise<PoolAnswer> {
+  async #queryPool(pool: Pool, call: CallForExplanation): Promise<PoolAnswer> {
     const { pools: manager } = this.dependencies;
     if (!manager.isAssigned(pool)) return { pool, bid: undefined };
     try {

@@ -84,9 +84,9 @@ class ReducedSkew extends ReducedCount implements Skew {
     return this.skew.self;
   }
 
-  least(): number {
+  min(): number {
     const domain = this.domains[this.key];
-    return domain === undefined ? this.skew.least() : Math.min(this.skew.least(), this.of(domain));
+    return domain === undefined ? this.skew.min() : Math.min(this.skew.min(), this.of(domain));
   }
 }
 

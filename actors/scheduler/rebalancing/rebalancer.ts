@@ -40,7 +40,7 @@ export interface RebalancerDependencies {
 interface Misplaced {
   readonly pod: MovablePod;
   /** The reason, for the Rebalanced event. */
-  readonly why: string;
+  readonly reason: string;
   readonly isOverfull: boolean;
 }
 
@@ -82,7 +82,7 @@ export class Rebalancer {
     const loads = new NodeLoads(this.dependencies.bound.all());
     const [owners, targets] = [new Set<string>(), new Set<string>()];
     let dryRuns = 0;
-    for (const { pod, why, isOverfull } of this.#misplaced(loads)) {
+    for (const { pod, reason, isOverfull } of this.#misplaced(loads)) {
       if (this.#isStopped || !this.dependencies.isIdle() || dryRuns === DRY_RUNS_MAX) return;
       if (owners.size === this.settings.evictionsMax) return;
       if (owners.has(pod.owner)) continue;
@@ -91,7 +91,7 @@ export class Rebalancer {
       if (!target || !(await tryEvict(this.dependencies.self.client, pod.key, pod.uid))) continue;
       owners.add(pod.owner);
       targets.add(target);
-      this.#recordEvent(pod, `${why}; the pod fits on ${target}`);
+      this.#recordEvent(pod, `${reason}; the pod fits on ${target}`);
     }
   }
 
@@ -103,10 +103,10 @@ export class Rebalancer {
       const bound = this.dependencies.bound.get(pod.key);
       if (!node || bound?.uid !== pod.uid) continue;
       const reason = this.#findViolation(bound, node);
-      if (reason) found.push({ pod, why: `${node.name}: ${reason}`, isOverfull: false });
+      if (reason) found.push({ pod, reason: `${node.name}: ${reason}`, isOverfull: false });
       else if (this.#isOverfull(bound, node, loads)) {
         const percent = Math.round(loads.percent(node));
-        found.push({ pod, why: `${percent} % of ${node.name} is requested`, isOverfull: true });
+        found.push({ pod, reason: `${percent} % of ${node.name} is requested`, isOverfull: true });
       }
     }
     const rank = ({ isOverfull }: Misplaced) => (isOverfull ? 1 : 0);

@@ -21,7 +21,7 @@ export interface Scorer {
   /** The part of the score that changes with each pod placed on the node. */
   resourceScore(node: NodeFacts, use: ScoredUse, request: PodRequest): number;
   /** The weighted scores by plugin name, for explanations. */
-  parts(node: NodeFacts, use: ScoredUse, request: PodRequest, images?: PodImages): Record<string, number>;
+  breakdown(node: NodeFacts, use: ScoredUse, request: PodRequest, images?: PodImages): Record<string, number>;
 }
 
 export function scorerOf(profile: SchedulerProfile): Scorer {
@@ -51,7 +51,7 @@ export function scorerOf(profile: SchedulerProfile): Scorer {
       if (balance > 0) score += balance * balanceScore(node, use, request);
       return score;
     },
-    parts(node, use, request, images) {
+    breakdown(node, use, request, images) {
       const all = {
         TaintToleration: taints * taintToleration(node, request.tolerations),
         NodeAffinity: affinity * nodeAffinity(node, request.preferredTerms, added),

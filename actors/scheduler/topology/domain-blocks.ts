@@ -44,7 +44,7 @@ export class Block<T extends Ranked> {
   }
 
   /** Restores the order after the first candidate's score has changed. */
-  reranked(): void {
+  rerank(): void {
     siftDown(this.heap, 0);
   }
 
@@ -139,11 +139,11 @@ export class DomainBlocks<T extends Ranked> {
    * Updates the ranking after a pod was placed on the block's first candidate. The caller must already have rescored or
    * dropped that candidate, and counted the pod in the rules.
    */
-  placed(block: Block<T>): void {
+  handlePlacement(block: Block<T>): void {
     const { rules } = this;
     if (!rules) return this.#updateTotal(block);
     let affectsAll = this.#isFirst !== rules.isFirst();
-    for (let i = 0; i < rules.spread.length; i++) affectsAll ||= rules.spread[i]!.least() !== this.#minimums[i];
+    for (let i = 0; i < rules.spread.length; i++) affectsAll ||= rules.spread[i]!.min() !== this.#minimums[i];
     if (affectsAll) return this.#evaluateAll();
     for (let key = 0; key < block.domains.length; key++) {
       const domain = block.domains[key];
@@ -155,7 +155,7 @@ export class DomainBlocks<T extends Ranked> {
   #evaluateAll(): void {
     const { rules } = this;
     if (rules) {
-      this.#minimums = rules.spread.map((rule) => rule.least());
+      this.#minimums = rules.spread.map((rule) => rule.min());
       this.#isFirst = rules.isFirst();
     }
     for (const block of this.#blocks)

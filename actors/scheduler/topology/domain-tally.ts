@@ -50,8 +50,8 @@ export class SpreadTally implements Tally {
   /** Histogram: pod count → number of domains with that count. */
   readonly #domainsWith: number[] = [];
   /** Bounds on the lowest and highest count. They are tightened lazily, when read. */
-  #least = 0;
-  #most = 0;
+  #min = 0;
+  #max = 0;
   readonly #counting = new Set<string>();
 
   constructor(
@@ -64,21 +64,21 @@ export class SpreadTally implements Tally {
   }
 
   /** Returns the lowest pod count, or Infinity if there are no domains. */
-  least(): number {
+  min(): number {
     return this.leastExcept(NONE);
   }
 
   /** Returns the lowest pod count without certain domains, given as a histogram: `others[n]` of them have n pods. */
   leastExcept(others: readonly number[]): number {
     const counts = this.#domainsWith;
-    while (this.#least < this.#most && counts[this.#least] === 0) this.#least++;
-    for (let n = this.#least; n <= this.#most; n++) if ((counts[n] ?? 0) > (others[n] ?? 0)) return n;
+    while (this.#min < this.#max && counts[this.#min] === 0) this.#min++;
+    for (let n = this.#min; n <= this.#max; n++) if ((counts[n] ?? 0) > (others[n] ?? 0)) return n;
     return Number.POSITIVE_INFINITY;
   }
 
-  most(): number {
-    while (this.#most > 0 && !this.#domainsWith[this.#most]) this.#most--;
-    return this.#most;
+  max(): number {
+    while (this.#max > 0 && !this.#domainsWith[this.#max]) this.#max--;
+    return this.#max;
   }
 
   change(node: NodeFacts, by: number): void {
@@ -97,7 +97,7 @@ export class SpreadTally implements Tally {
 
   #add(name: string, nodes: number, pods: number): void {
     const domain = this.domains.get(name);
-    if (domain) this.#note(domain.pods, -1);
+    if (domain) this.#updateHistogram(domain.pods, -1);
     const changed = domain ?? { nodes: 0, pods: 0 };
     changed.nodes += nodes;
     changed.pods += pods;
@@ -106,15 +106,15 @@ export class SpreadTally implements Tally {
       return;
     }
     if (!domain) this.domains.set(name, changed);
-    this.#note(changed.pods, 1);
+    this.#updateHistogram(changed.pods, 1);
   }
 
-  #note(pods: number, by: number): void {
+  #updateHistogram(pods: number, by: number): void {
     while (this.#domainsWith.length <= pods) this.#domainsWith.push(0);
     this.#domainsWith[pods] = this.#domainsWith[pods]! + by;
     if (by < 0) return;
-    this.#least = Math.min(this.#least, pods);
-    this.#most = Math.max(this.#most, pods);
+    this.#min = Math.min(this.#min, pods);
+    this.#max = Math.max(this.#max, pods);
   }
 }
 

@@ -56,7 +56,7 @@ function liveSkew({ constraint, tally, self }: Counting, keys: Keys): LiveSkew {
     minDomains,
     self,
     of: (domain) => tally.of(domain),
-    least: () => (tally.domains.size < minDomains ? 0 : tally.least()),
+    min: () => (tally.domains.size < minDomains ? 0 : tally.min()),
   };
 }
 
@@ -68,10 +68,10 @@ function spreadPoints(all: readonly Counting[], weight: number, keys: Keys): Liv
   const logs = all.map(({ tally }) => Math.log(tally.domains.size + 2));
   const total = (pods: (counting: Counting) => number) =>
     all.reduce((sum, entry, i) => sum + logs[i]! * pods(entry) + entry.constraint.maxSkew - 1, 0);
-  const min = total(({ tally }) => (tally.domains.size > 0 ? tally.least() : 0));
+  const min = total(({ tally }) => (tally.domains.size > 0 ? tally.min() : 0));
   const offset = total(() => 0);
   const max = Math.max(
-    total(({ tally }) => tally.most()),
+    total(({ tally }) => tally.max()),
     total(({ self }) => self),
     1,
   );

@@ -31,7 +31,7 @@ class LocalSkew implements Skew, Changing {
   readonly #pods: Map<string, number>;
   /** Histogram: pod count → number of listed domains with that count. */
   readonly #domainsWith: number[] = [];
-  #leastHere = Number.POSITIVE_INFINITY;
+  #localMin = Number.POSITIVE_INFINITY;
 
   constructor(
     readonly key: number,
@@ -40,7 +40,7 @@ class LocalSkew implements Skew, Changing {
     this.#pods = new Map(rule.pods);
     for (const [, pods] of rule.pods) {
       this.#domainsWith[pods] = (this.#domainsWith[pods] ?? 0) + 1;
-      this.#leastHere = Math.min(this.#leastHere, pods);
+      this.#localMin = Math.min(this.#localMin, pods);
     }
   }
 
@@ -56,8 +56,8 @@ class LocalSkew implements Skew, Changing {
     return this.#pods.get(domain) ?? 0;
   }
 
-  least(): number {
-    return this.rule.isLeastZero ? 0 : Math.min(this.#leastHere, this.rule.leastElsewhere);
+  min(): number {
+    return this.rule.isLeastZero ? 0 : Math.min(this.#localMin, this.rule.leastElsewhere);
   }
 
   add(domains: Domains): void {
@@ -67,7 +67,7 @@ class LocalSkew implements Skew, Changing {
     this.#pods.set(domain!, pods + 1);
     this.#domainsWith[pods] = this.#domainsWith[pods]! - 1;
     this.#domainsWith[pods + 1] = (this.#domainsWith[pods + 1] ?? 0) + 1;
-    if (pods === this.#leastHere && this.#domainsWith[pods] === 0) this.#leastHere = pods + 1;
+    if (pods === this.#localMin && this.#domainsWith[pods] === 0) this.#localMin = pods + 1;
   }
 }
 

@@ -9,7 +9,7 @@ export function checkSpread({ spread }: Pick<TopologyRules, 'spread'>, domains: 
   for (const rule of spread) {
     const domain = domains[rule.key];
     if (domain === undefined) return UNLABELLED;
-    if (rule.of(domain) + rule.self - rule.least() > rule.maxSkew) return SKEWED;
+    if (rule.of(domain) + rule.self - rule.min() > rule.maxSkew) return SKEWED;
   }
   return undefined;
 }

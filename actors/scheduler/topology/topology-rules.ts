@@ -41,7 +41,7 @@ export interface Skew extends Counted {
   /** 1 if the incoming pod matches the constraint's selector. */
   readonly self: 0 | 1;
   /** Returns the lowest pod count of any domain. */
-  least(): number;
+  min(): number;
 }
 
 export interface Points {

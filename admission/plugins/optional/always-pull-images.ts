@@ -45,7 +45,7 @@ function otherPullPolicies(spec: Partial<PodSpec>): readonly (readonly [path: st
 
 export const alwaysPullImages: AdmissionPlugin = {
   name: 'AlwaysPullImages',
-  looksAt: isPodWrite,
+  handles: isPodWrite,
   change: (request) =>
     addsImages(request) && otherPullPolicies(specOf(request.object)).length > 0
       ? withSpec(request, alwaysPulled(specOf(request.object)))

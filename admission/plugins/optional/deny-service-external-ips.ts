@@ -9,9 +9,9 @@ const addressesOf = (service: KubeObject | undefined): readonly string[] => serv
 
 export const denyServiceExternalIps: AdmissionPlugin = {
   name: 'DenyServiceExternalIPs',
-  looksAt: ({ definition, operation, subresource }) =>
+  handles: ({ definition, operation, subresource }) =>
     definition.type === 'services' && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'),
-  letsPass: ({ object }) => addressesOf(object).length === 0,
+  canSkip: ({ object }) => addressesOf(object).length === 0,
   check({ object, oldObject }) {
     const before = addressesOf(oldObject);
     if (addressesOf(object).every((address) => before.includes(address))) return;

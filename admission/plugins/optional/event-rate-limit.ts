@@ -24,13 +24,13 @@ export function eventRateLimit(limits: readonly EventLimit[], clock: Clock): Adm
   const counted = limits.map((limit) => ({ ...limit, buckets: new TokenBuckets(limit, limit.keysMax, clock) }));
   return {
     name: 'EventRateLimit',
-    looksAt: ({ definition, operation }) =>
+    handles: ({ definition, operation }) =>
       definition.kind === 'Event' && definition.group === '' && (operation === 'CREATE' || operation === 'UPDATE'),
     check(request) {
       if (request.dryRun) return;
       const reached = counted.flatMap(({ type, buckets }) => {
         const key = KEYS[type](request);
-        return buckets.take(key) ? [] : [`limit reached on type ${type} for key ${key}`];
+        return buckets.tryAcquire(key) ? [] : [`limit reached on type ${type} for key ${key}`];
       });
       if (reached.length === 0) return;
       const reason = reached.length === 1 ? reached[0] : `[${reached.join(', ')}]`;

@@ -14,7 +14,7 @@ const isSame = (key: string) => (toleration: Toleration) =>
 
 export const extendedResourceToleration: AdmissionPlugin = {
   name: 'ExtendedResourceToleration',
-  looksAt: isPodWrite,
+  handles: isPodWrite,
   change(request) {
     const spec = specOf(request.object);
     const before: readonly Toleration[] = spec.tolerations ?? [];

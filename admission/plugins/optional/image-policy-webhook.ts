@@ -51,12 +51,12 @@ export function imagePolicyWebhook(rules: ImagePolicy, post: PostReview, clock: 
     if (known) return known;
     const review = { kind: 'ImageReview', apiVersion: 'imagepolicy.k8s.io/v1alpha1', spec };
     const verdict = verdictIn(await post(review, TIMEOUT_MS));
-    answers.keep(question, verdict, verdict.isAllowed ? rules.allowTtlMs : rules.denyTtlMs);
+    answers.set(question, verdict, verdict.isAllowed ? rules.allowTtlMs : rules.denyTtlMs);
     return verdict;
   };
   return {
     name: 'ImagePolicyWebhook',
-    looksAt: ({ definition, operation, subresource }) =>
+    handles: ({ definition, operation, subresource }) =>
       definition.type === 'pods' &&
       (operation === 'CREATE' || operation === 'UPDATE') &&
       (subresource === '' || subresource === DEBUGGING),

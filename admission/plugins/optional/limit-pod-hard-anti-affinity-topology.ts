@@ -11,8 +11,8 @@ const HOSTNAME = 'kubernetes.io/hostname';
 
 export const limitPodHardAntiAffinityTopology: AdmissionPlugin = {
   name: 'LimitPodHardAntiAffinityTopology',
-  looksAt: isPodWrite,
-  letsPass: ({ object }) => !specOf(object).affinity?.podAntiAffinity,
+  handles: isPodWrite,
+  canSkip: ({ object }) => !specOf(object).affinity?.podAntiAffinity,
   check({ object }) {
     const terms = specOf(object).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
     const other = terms.find(({ topologyKey }) => topologyKey !== HOSTNAME);

@@ -79,9 +79,9 @@ export function ownerReferencesPermissionEnforcement(
 
   return {
     name: 'OwnerReferencesPermissionEnforcement',
-    looksAt: ({ definition, operation, subresource }) =>
+    handles: ({ definition, operation, subresource }) =>
       (operation === 'CREATE' || operation === 'UPDATE') && !(definition.type === 'pods' && subresource === 'status'),
-    letsPass: ({ object }) => ownersOf(object).length === 0,
+    canSkip: ({ object }) => ownersOf(object).length === 0,
     check: (request) => (deepEqual(ownersOf(request.object), ownersOf(request.oldObject)) ? undefined : check(request)),
   };
 }

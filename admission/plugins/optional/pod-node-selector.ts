@@ -30,7 +30,7 @@ export function podNodeSelector(known: ObjectLookup, selectors: NodeSelectors): 
 
   return {
     name: 'PodNodeSelector',
-    looksAt: isNewPod,
+    handles: isNewPod,
     change: (request) =>
       andThen(wanted(request), (ofNamespace) => {
         const own = specOf(request.object).nodeSelector ?? {};

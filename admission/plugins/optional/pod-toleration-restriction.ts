@@ -47,7 +47,7 @@ export function podTolerationRestriction(known: ObjectLookup, rules: TolerationR
 
   return {
     name: 'PodTolerationRestriction',
-    looksAt: isPodWrite,
+    handles: isPodWrite,
     change: (request) =>
       andThen(namespaceOf(request.object), (namespace) => {
         const { object, operation } = request;

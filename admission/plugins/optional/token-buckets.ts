@@ -23,7 +23,7 @@ export class TokenBuckets {
   ) {}
 
   /** Takes a token, or returns false if there is none. An evicted key starts again with a full bucket. */
-  take(key: string): boolean {
+  tryAcquire(key: string): boolean {
     const { perSecond, burst } = this.rate;
     const atMs = this.clock.monotonic();
     const before = this.#buckets.get(key) ?? { left: burst, atMs };

@@ -76,7 +76,7 @@ export class ClusterFaults {
   }
 
   /** Clears the bus faults in all processes. */
-  async calm(): Promise<string[]> {
+  async clear(): Promise<string[]> {
     const [done, agents] = await Promise.all([
       this.operator.gather<ChaosResult>(chaosSubject, 'calm', {}, processesMax, listenMs),
       this.#sendToAllAgents('calm', {}),

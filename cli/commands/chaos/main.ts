@@ -9,8 +9,8 @@ import { ClusterFaults } from './cluster-faults.js';
 export function act(action: Action, options: OperatorOptions): Promise<void> {
   return withFaults(options, async (faults) => {
     const { lines } = await faults.act(action);
-    const isEnding = action.kind === 'bus';
-    return isEnding
+    const isTerminating = action.kind === 'bus';
+    return isTerminating
       ? [
           ...lines,
           `The fault expires after ${durationText(actionDurationMs(action))}; \`troupe chaos calm\` stops it now.`,
@@ -22,7 +22,7 @@ export function act(action: Action, options: OperatorOptions): Promise<void> {
 export function calm(options: OperatorOptions): Promise<void> {
   return withFaults(options, async (faults) => {
     await faults.processes();
-    return faults.calm();
+    return faults.clear();
   });
 }
 

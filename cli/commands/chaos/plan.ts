@@ -13,7 +13,7 @@ export interface Plan {
   /** The duration of the fault phase. */
   readonly forMs: number;
   /** The time that the cluster has to recover after the last fault. */
-  readonly calmMs: number;
+  readonly recoveryMs: number;
   readonly writesPerSecond: number;
   readonly steps: readonly Step[];
   readonly rates: readonly Rate[];
@@ -54,7 +54,7 @@ export function parsePlan(text: Uint8Array | string): Plan {
   return {
     seed: plan['seed'] === undefined ? undefined : number(plan['seed'], 'seed', Number.MAX_SAFE_INTEGER),
     forMs,
-    calmMs: duration(plan['calm'] ?? defaults.calm, 'calm', limits.calmMsMax),
+    recoveryMs: duration(plan['calm'] ?? defaults.calm, 'calm', limits.calmMsMax),
     writesPerSecond: number(
       load['writesPerSecond'] ?? defaults.writesPerSecond,
       'load.writesPerSecond',

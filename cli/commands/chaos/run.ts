@@ -78,7 +78,7 @@ class ChaosRun {
   #ownedAfterRecovery = this.#owned;
   #pausedUntilMs = 0;
   #startedMs = 0;
-  #isOver = false;
+  #isFinished = false;
 
   constructor(
     private readonly plan: Plan,
@@ -100,7 +100,7 @@ class ChaosRun {
     const processes = await this.#faults.processes();
     const schedule = buildSchedule(this.plan, this.#random);
     const whole = durationText(Math.round(this.plan.forMs / 1_000) * 1_000);
-    this.progress.say(
+    this.progress.print(
       `Chaos in cluster ${this.operator.cluster}, seed ${this.seed}: ${schedule.length} faults in ${whole}, ${processes.length} hosts and gateways accept faults. Press Ctrl-C to stop.`,
     );
     await this.#load?.prepare();
@@ -111,18 +111,18 @@ class ChaosRun {
     await this.#followPlan(schedule);
     const lastedMs = this.#sinceStart();
     await this.#recover();
-    this.#isOver = true;
+    this.#isFinished = true;
     await sampling;
     return this.#report(lastedMs);
   }
 
   async #followPlan(schedule: readonly ScheduledFault[]): Promise<void> {
     for (const planned of schedule) {
-      await this.#until(planned.atMs);
+      await this.#waitUntil(planned.atMs);
       if (this.interrupt.signal.aborted) return;
       await this.#inject(planned);
     }
-    await this.#until(this.plan.forMs);
+    await this.#waitUntil(this.plan.forMs);
   }
 
   async #inject({ action }: ScheduledFault): Promise<void> {
@@ -130,7 +130,7 @@ class ChaosRun {
     const text = actionText(action);
     try {
       const outcome = await this.#faults.act(action);
-      this.#note(outcome);
+      this.#recordOutcome(outcome);
       const isBus = action.kind === 'bus';
       if (action.kind === 'pause')
         this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#sinceStart() + action.forMs);
@@ -148,12 +148,12 @@ class ChaosRun {
     }
   }
 
-  #note({ what, name }: Outcome): void {
+  #recordOutcome({ what, name }: Outcome): void {
     if (what === 'host') this.#faultedHosts.add(name);
   }
 
   async #sampleUntilOver(): Promise<void> {
-    while (!this.#isOver) {
+    while (!this.#isFinished) {
       const beganMs = performance.now();
       const seen = await this.operator.hosts(sampleMs).catch(() => undefined);
       // If no host answers, the previous sample stays in effect and no fault counts as recovered.
@@ -176,22 +176,22 @@ class ChaosRun {
     }
   }
 
-  /** Clears the bus faults, waits for pauses to expire, and gives the cluster up to `calmMs` to recover. */
+  /** Clears the bus faults, waits for pauses to expire, and gives the cluster up to `recoveryMs` to recover. */
   async #recover(): Promise<void> {
-    this.progress.say('Stopping all faults.');
+    this.progress.print('Stopping all faults.');
     await this.#faults
-      .calm()
+      .clear()
       .catch((error: Error) =>
-        this.progress.say(`failed to stop some faults, which will expire on their own: ${error.message}`),
+        this.progress.print(`failed to stop some faults, which will expire on their own: ${error.message}`),
       );
     const nowMs = performance.now();
     this.#recovering = this.#recovering.map((entry) => ({ ...entry, fromMs: Math.min(entry.fromMs, nowMs) }));
     const asleepMs = this.#pausedUntilMs - this.#sinceStart();
     if (asleepMs > 0) {
-      this.progress.say(`Waiting ${Math.ceil(asleepMs / 1_000)} s for paused processes to resume.`);
+      this.progress.print(`Waiting ${Math.ceil(asleepMs / 1_000)} s for paused processes to resume.`);
       await pause(asleepMs);
     }
-    const endMs = performance.now() + this.plan.calmMs;
+    const endMs = performance.now() + this.plan.recoveryMs;
     while (performance.now() < endMs && (this.#recovering.length > 0 || this.#owned.withoutOwner.length > 0))
       await pause(sampleEveryMs);
     this.#ownedAfterRecovery = this.#owned;
@@ -237,7 +237,7 @@ class ChaosRun {
     return [writes, checks.answerCheck(load), checks.watchCheck(watch, load)];
   }
 
-  async #until(atMs: number): Promise<void> {
+  async #waitUntil(atMs: number): Promise<void> {
     const leftMs = atMs - this.#sinceStart();
     if (leftMs > 0) await pause(leftMs, undefined, { signal: this.interrupt.signal }).catch(() => {});
   }
@@ -247,7 +247,7 @@ class ChaosRun {
   }
 
   #log(line: string): void {
-    this.progress.say(`${(this.#sinceStart() / 1_000).toFixed(1).padStart(7)} s  ${line}`);
+    this.progress.print(`${(this.#sinceStart() / 1_000).toFixed(1).padStart(7)} s  ${line}`);
   }
 }
 
@@ -256,7 +256,7 @@ function handleInterrupt(progress: Progress): Interrupt {
   const controller = new AbortController();
   const onSignal = () => {
     if (controller.signal.aborted) process.exit(130);
-    progress.say(
+    progress.print(
       '\nInterrupted: stopping the faults, then printing the report. (Interrupt again to exit immediately; the faults then expire on their own.)',
     );
     controller.abort();
@@ -278,7 +278,7 @@ async function clientFor(
 ): Promise<ClusterClient | undefined> {
   if (writesPerSecond === 0) return undefined;
   if (kubeconfig || process.env['KUBECONFIG']) return ClusterClient.connect(kubeconfig ? { kubeconfig } : {});
-  progress.say('Without --kubeconfig, no load is generated and only shard ownership is checked.');
+  progress.print('Without --kubeconfig, no load is generated and only shard ownership is checked.');
   return undefined;
 }
 

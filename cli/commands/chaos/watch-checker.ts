@@ -75,14 +75,14 @@ export class WatchChecker {
 
   async #follow(): Promise<void> {
     while (!this.#isStopped) {
-      await this.#once().catch(() => {}); // Disconnects are expected; what is checked is the resume.
+      await this.#watchOnce().catch(() => {}); // Disconnects are expected; what is checked is the resume.
       if (this.#isStopped) return;
       this.#resumes++;
       await pause(resumeMs);
     }
   }
 
-  async #once(): Promise<void> {
+  async #watchOnce(): Promise<void> {
     const query = { watch: 'true', resourceVersion: this.#last, allowWatchBookmarks: 'true' };
     const response = await this.client.open('GET', this.#path, { query });
     this.#stream = response;

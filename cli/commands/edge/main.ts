@@ -22,8 +22,8 @@ const NOT_RUNNING =
 /** Throws a one-line Error that includes the fix. */
 export async function showIngressProxy(options: IngressProxyOptions): Promise<void> {
   await withClient(options, async (client) => {
-    const told = await fetchProxyStatus(client, options.node);
-    return { told, lines: formatProxyStatus(told, Date.now()) };
+    const status = await fetchProxyStatus(client, options.node);
+    return { status, lines: formatProxyStatus(status, Date.now()) };
   });
 }
 
@@ -35,7 +35,7 @@ export async function showIngressLog(options: IngressProxyOptions & { readonly t
       text(await client.open('GET', `${proxy}/edge/requests`, { query: { tailLines: options.tail } })),
     );
     const requests = lines.split('\n').slice(0, -1);
-    return { told: requests, lines: requests.length > 0 ? requests : ['No requests yet.'] };
+    return { status: requests, lines: requests.length > 0 ? requests : ['No requests yet.'] };
   });
 }
 
@@ -49,7 +49,7 @@ export async function traceIngressUrl(
   await withClient(options, async (client) => {
     const trace = traceUrl(await fetchProxyStatus(client, options.node), url, options.request.toUpperCase());
     if (trace.steps.some(({ remedy }) => remedy)) process.exitCode = 1;
-    return { told: trace, lines: [...trace.steps.flatMap(stepLines), trace.outcome] };
+    return { status: trace, lines: [...trace.steps.flatMap(stepLines), trace.outcome] };
   });
 }
 

@@ -8,7 +8,7 @@ export async function upgradeStatus(options: StoreOptions): Promise<void> {
   const access = storeAccess(options);
   const [format, users] = await withFormat(
     access,
-    async (store) => [await store.inUse(), await store.users()] as const,
+    async (store) => [await store.inUse(), await store.clients()] as const,
   );
   const rows = users.map(({ role, name, version = '<unsaid>', format }) => [role, name, version, String(format)]);
   const next =

@@ -23,7 +23,7 @@ export async function apply(session: Session, { filename, dryRun, namespace }: A
     try {
       const target = targetOf(session, object, namespace);
       const outcome = await serverSideApply(session, target, appliedAs(object, target), dryRun !== undefined);
-      session.say(`${target.shown} ${outcome}${dryRun ? ` (${dryRun} dry run)` : ''}`);
+      session.print(`${target.displayName} ${outcome}${dryRun ? ` (${dryRun} dry run)` : ''}`);
     } catch (error) {
       if (!(error instanceof ServerError || error instanceof ManifestError)) throw error;
       process.stderr.write(`${error.message}\n`);

@@ -22,7 +22,7 @@ export async function create(session: Session, args: readonly string[], options:
   let failed = 0;
   for (const object of objects) {
     try {
-      session.say(`${await createOne(session, object, options.namespace)} created`);
+      session.print(`${await createOne(session, object, options.namespace)} created`);
     } catch (error) {
       if (!(error instanceof ServerError || error instanceof ManifestError)) throw error;
       process.stderr.write(`${error.message}\n`);

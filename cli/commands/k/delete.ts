@@ -89,7 +89,7 @@ async function removeOne(
     ...(gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }),
   };
   const answer = await session.client.json<ApiObject & { details?: { uid?: string } }>('DELETE', where, { body });
-  session.say(
+  session.print(
     `${type.kind.toLowerCase()}${type.group ? `.${type.group}` : ''} "${name}" ${force ? 'force deleted' : 'deleted'}`,
   );
   return answer.kind === 'Status' ? answer.details?.uid : answer.metadata.uid;

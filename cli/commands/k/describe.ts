@@ -48,7 +48,7 @@ export async function describe(
   ).flat();
   if (objects.length === 0) process.stderr.write(`No resources found in ${session.namespace} namespace.\n`);
   for (const [i, object] of objects.entries())
-    session.say(`${i > 0 ? '\n\n' : ''}${(await linesOf(session, object)).join('\n')}`);
+    session.print(`${i > 0 ? '\n\n' : ''}${(await linesOf(session, object)).join('\n')}`);
   return 0;
 }
 

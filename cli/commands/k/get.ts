@@ -43,7 +43,7 @@ async function printTables(session: Session, targets: readonly Target[], options
         failed++;
       }
     }
-    if (lines.length > 0) session.say(`${shown++ > 0 && hasMany ? '\n' : ''}${lines.join('\n')}`);
+    if (lines.length > 0) session.print(`${shown++ > 0 && hasMany ? '\n' : ''}${lines.join('\n')}`);
   }
   if (shown === 0 && failed === 0) process.stderr.write(nothingFound(session, targets, options));
   return failed > 0 ? 1 : 0;
@@ -70,8 +70,8 @@ async function printObjects(session: Session, targets: readonly Target[], option
     : { apiVersion: 'v1', kind: 'List', metadata: { resourceVersion: '' }, items: found };
   if (options.output === 'name')
     for (const object of found)
-      session.say(shownName(session.types.ofObject(object.apiVersion, object.kind), object.metadata.name));
-  else session.say(options.output === 'json' ? JSON.stringify(whole, undefined, 2) : yamlText(whole).trimEnd());
+      session.print(shownName(session.types.requireForObject(object.apiVersion, object.kind), object.metadata.name));
+  else session.print(options.output === 'json' ? JSON.stringify(whole, undefined, 2) : yamlText(whole).trimEnd());
   return 0;
 }
 
@@ -86,7 +86,7 @@ async function watch(session: Session, target: Target, options: GetOptions): Pro
   const printer = new TablePrinter(viewOf(target.type, options, false));
   const asTable = !options.output || options.output === 'wide';
   const first = await client.json<Table>('GET', list, { query, accept: tableType });
-  const show = (table: Table) => printer.lines(table).forEach((line) => session.say(line));
+  const show = (table: Table) => printer.lines(table).forEach((line) => session.print(line));
   if (asTable) show(first);
   const call = {
     query: { ...query, watch: '1', resourceVersion: first.metadata?.resourceVersion },
@@ -96,9 +96,9 @@ async function watch(session: Session, target: Target, options: GetOptions): Pro
     if (event.type === 'BOOKMARK') continue;
     if (event.type === 'ERROR') throw new ServerError(event.object);
     if (asTable) show(event.object);
-    else if (options.output === 'name') session.say(shownName(target.type, event.object.metadata.name));
+    else if (options.output === 'name') session.print(shownName(target.type, event.object.metadata.name));
     else
-      session.say(
+      session.print(
         options.output === 'json'
           ? JSON.stringify(event.object, undefined, 2)
           : `---\n${yamlText(event.object).trimEnd()}`,

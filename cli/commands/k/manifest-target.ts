@@ -8,7 +8,7 @@ export interface ManifestTarget {
   /** Undefined for cluster-scoped types. */
   readonly namespace: string | undefined;
   readonly where: string;
-  readonly shown: string;
+  readonly displayName: string;
 }
 
 /** An error in a single manifest. The remaining manifests can still be processed. */
@@ -27,5 +27,5 @@ export function targetOf(session: Session, object: ApiObject, given: string | un
     );
   const namespace = type.namespaced ? own || session.namespace : undefined;
   const { name } = metadata;
-  return { type, name, namespace, where: pathOf(type, namespace, name), shown: shownName(type, name) };
+  return { type, name, namespace, where: pathOf(type, namespace, name), displayName: shownName(type, name) };
 }

@@ -16,7 +16,7 @@ const HASH = 'pod-template-hash';
 export async function revisionsOf(session: Session, owner: ApiObject): Promise<readonly Revision[]> {
   const { client, types, at } = session;
   const isDeployment = owner.kind === 'Deployment';
-  const type = types.ofObject('apps/v1', isDeployment ? 'ReplicaSet' : 'ControllerRevision');
+  const type = types.requireForObject('apps/v1', isDeployment ? 'ReplicaSet' : 'ControllerRevision');
   const { items } = await client.get<{ readonly items: readonly ApiObject[] }>(at(type));
   const own = items.filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid));
   return own.map(isDeployment ? fromReplicaSet : fromControllerRevision).toSorted((a, b) => a.number - b.number);

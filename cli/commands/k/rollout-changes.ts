@@ -8,7 +8,7 @@ import { columnsOf } from '../../output/table.js';
 
 interface Named {
   /** For example `deployment.apps/web`. */
-  readonly shown: string;
+  readonly displayName: string;
   readonly path: string;
   readonly object: ApiObject;
 }
@@ -19,7 +19,7 @@ async function* namedBy({ client, types, at }: Session, args: readonly string[])
       throw new Error('error: specify a deployment, daemonset or statefulset, for example deployment/web');
     for (const name of names) {
       const path = at(type, name);
-      yield { shown: shownName(type, name), path, object: await client.get<ApiObject>(path) };
+      yield { displayName: shownName(type, name), path, object: await client.get<ApiObject>(path) };
     }
   }
 }
@@ -32,9 +32,9 @@ async function patch({ client }: Session, { path, object }: Named, body: object)
 }
 
 export async function history(session: Session, args: readonly string[]): Promise<number> {
-  for await (const { shown, object } of namedBy(session, args)) {
+  for await (const { displayName, object } of namedBy(session, args)) {
     const rows = (await revisionsOf(session, object)).map(({ number, cause = '<none>' }) => [String(number), cause]);
-    session.say([shown, ...columnsOf([['REVISION', 'CHANGE-CAUSE'], ...rows]), ''].join('\n'));
+    session.print([displayName, ...columnsOf([['REVISION', 'CHANGE-CAUSE'], ...rows]), ''].join('\n'));
   }
   return 0;
 }
@@ -48,7 +48,7 @@ export async function undo(session: Session, args: readonly string[], toRevision
     const spec = { template: { ...template, $patch: 'replace' } };
     const isChanged = await patch(session, named, { metadata: { annotations }, spec });
     const skipped = `skipped rollback (current template already matches revision ${number})`;
-    session.say(`${named.shown} ${isChanged ? 'rolled back' : skipped}`);
+    session.print(`${named.displayName} ${isChanged ? 'rolled back' : skipped}`);
   }
   return 0;
 }
@@ -57,7 +57,7 @@ export async function restart(session: Session, args: readonly string[]): Promis
   for await (const named of namedBy(session, args)) {
     const annotations = { 'kubectl.kubernetes.io/restartedAt': formatTime(Date.now()) };
     await patch(session, named, { spec: { template: { metadata: { annotations } } } });
-    session.say(`${named.shown} restarted`);
+    session.print(`${named.displayName} restarted`);
   }
   return 0;
 }

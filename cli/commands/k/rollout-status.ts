@@ -32,6 +32,6 @@ export async function rolloutStatus(
 }
 
 function printIfChanged(session: Session, now: RolloutStatus, before: string): RolloutStatus {
-  if (now.message !== before) session.say(now.message);
+  if (now.message !== before) session.print(now.message);
   return now;
 }

@@ -10,7 +10,7 @@ export async function scale(session: Session, args: readonly string[], replicas:
         body: { spec: { replicas } },
         contentType: 'application/merge-patch+json',
       });
-      session.say(`${shownName(type, name)} scaled`);
+      session.print(`${shownName(type, name)} scaled`);
     }
   }
   return 0;

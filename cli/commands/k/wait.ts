@@ -42,7 +42,7 @@ async function waitForOne(session: Session, ref: ObjectRef, isReached: Goal, dea
     }
     await pause(pollMs);
   }
-  session.say(`${shownName(type, name)} condition met`);
+  session.print(`${shownName(type, name)} condition met`);
   return true;
 }
 

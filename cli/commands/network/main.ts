@@ -19,12 +19,12 @@ export interface NetworkOptions extends ConnectOptions {
 export async function showNetwork(options: NetworkOptions): Promise<void> {
   await withClient(options, async (client) => {
     const node = options.node ?? (await onlyNode(client));
-    const told = await fetchNetworkStatus(client, node, { namespace: options.namespace });
-    if (!told)
+    const status = await fetchNetworkStatus(client, node, { namespace: options.namespace });
+    if (!status)
       throw new Error(
         `node ${node} does not route Service addresses; its conditions show why (see docs/troubleshooting.md)`,
       );
-    return { told, lines: formatNetworkStatus(told) };
+    return { status, lines: formatNetworkStatus(status) };
   });
 }
 
@@ -41,18 +41,18 @@ export async function traceNetwork(podName: string, service: string, options: Ne
     if (!pod.spec?.nodeName) throw new Error(`pod ${name} is not scheduled yet; troupe explain-placement shows why`);
     const trace = traceConnection(await fetchTraceFacts(client, pod, reference));
     if (/not found|refused|no answer/.test(trace.outcome)) process.exitCode = 1;
-    return { told: trace, lines: traceLines(trace) };
+    return { status: trace, lines: traceLines(trace) };
   });
 }
 
 export async function withClient(
   options: NetworkOptions,
-  ask: (client: ClusterClient) => Promise<{ readonly told: object; readonly lines: readonly string[] }>,
+  ask: (client: ClusterClient) => Promise<{ readonly status: object; readonly lines: readonly string[] }>,
 ): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
-    const { told, lines } = await ask(client);
-    process.stdout.write(`${options.output === 'json' ? JSON.stringify(told, null, 2) : lines.join('\n')}\n`);
+    const { status, lines } = await ask(client);
+    process.stdout.write(`${options.output === 'json' ? JSON.stringify(status, null, 2) : lines.join('\n')}\n`);
   } finally {
     client.close();
   }

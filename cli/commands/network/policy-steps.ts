@@ -21,7 +21,7 @@ export interface PolicySteps {
 type Finding = Omit<Step, 'about' | 'says'> & {
   readonly way: Direction;
   readonly says: string;
-  readonly end: ServiceEndpoint;
+  readonly endpoint: ServiceEndpoint;
 };
 
 const NAMED_MAX = 3;
@@ -31,10 +31,10 @@ export function policySteps(facts: TraceFacts, endpoints: readonly ServiceEndpoi
   const findings = WAYS.flatMap((direction) =>
     endpoints.flatMap((end) => findingOf(facts, direction, end, protocol) ?? []),
   );
-  const groups = Map.groupBy(findings, ({ end: _end, ...finding }) => JSON.stringify(finding));
+  const groups = Map.groupBy(findings, ({ endpoint: _end, ...finding }) => JSON.stringify(finding));
   const steps = [...groups.values()].map((group): Step => {
-    const { way, says, end: _end, ...rest } = group[0]!;
-    const names = group.slice(0, NAMED_MAX).map(({ end }) => endpointText(facts, end));
+    const { way, says, endpoint: _end, ...rest } = group[0]!;
+    const names = group.slice(0, NAMED_MAX).map(({ endpoint }) => endpointText(facts, endpoint));
     const more = group.length > NAMED_MAX ? ` and ${group.length - NAMED_MAX} more` : '';
     return { about: directionNames[way], says: `to ${names.join(', ')}${more}: ${says}`, ...rest };
   });
@@ -42,35 +42,42 @@ export function policySteps(facts: TraceFacts, endpoints: readonly ServiceEndpoi
     podWith(facts, address)?.spec?.nodeName !== facts.client.spec?.nodeName;
   return {
     steps,
-    open: endpoints.filter((end) => !findings.some((finding) => finding.end === end && finding.remedy)),
-    closedToNode: findings.filter(({ way, end }) => way === 'in' && isElsewhere(end)).map(({ end }) => end),
+    open: endpoints.filter((end) => !findings.some((finding) => finding.endpoint === end && finding.remedy)),
+    closedToNode: findings
+      .filter(({ way, endpoint }) => way === 'in' && isElsewhere(endpoint))
+      .map(({ endpoint }) => endpoint),
   };
 }
 
 /** Returns undefined if no policy applies in that direction. */
-function findingOf(facts: TraceFacts, way: Direction, end: ServiceEndpoint, protocol: string): Finding | undefined {
+function findingOf(
+  facts: TraceFacts,
+  way: Direction,
+  endpoint: ServiceEndpoint,
+  protocol: string,
+): Finding | undefined {
   const { client, policies } = facts;
-  const server = podWith(facts, end.address);
+  const server = podWith(facts, endpoint.address);
   const connection: Connection = {
-    from: { address: addressFor(client, end), pod: policyPod(client) },
-    to: { address: end.address, pod: server && policyPod(server) },
+    from: { address: addressFor(client, endpoint), pod: policyPod(client) },
+    to: { address: endpoint.address, pod: server && policyPod(server) },
     protocol,
-    port: end.port,
+    port: endpoint.port,
   };
   const evaluated = evaluatePolicies(policies, way, connection);
   if (evaluated.length === 0) return undefined;
   const always = findExemption(facts, connection, server);
-  if (always) return { way, end, says: always };
-  const port = `${end.port}/${protocol}`;
+  if (always) return { way, endpoint, says: always };
+  const port = `${endpoint.port}/${protocol}`;
   const other = way === 'in' ? client.metadata.name : 'the endpoint';
   const rules = evaluated.flatMap((policy) => ruleLines(policy, way, other, port));
-  if (isAllowed(evaluated)) return { way, end, says: 'allowed by a rule', rules };
+  if (isAllowed(evaluated)) return { way, endpoint, says: 'allowed by a rule', rules };
   const node = (way === 'in' ? server : client)?.spec?.nodeName ?? '';
   if (policies.ignoredAt.includes(node))
-    return { way, end, says: `not allowed by any rule, but node ${node} does not enforce NetworkPolicies`, rules };
+    return { way, endpoint, says: `not allowed by any rule, but node ${node} does not enforce NetworkPolicies`, rules };
   const peerText = way === 'in' ? `from ${client.metadata.name}` : "to the pods (not to the Service's address)";
   const remedy = `one of these policies, or a new one, needs an ${directionNames[way]} rule ${peerText} for port ${port}`;
-  return { way, end, says: 'not allowed by any rule', rules, remedy };
+  return { way, endpoint, says: 'not allowed by any rule', rules, remedy };
 }
 
 /** A dual-stack pod connects from its address in the endpoint's IP family. */

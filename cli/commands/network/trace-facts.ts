@@ -15,7 +15,7 @@ export interface TraceFacts {
   readonly target: ServiceReference;
   readonly service?: Service | undefined;
   /** Other namespaces that have a Service of this name, if it was not found. */
-  readonly elsewhere: readonly string[];
+  readonly otherNamespaces: readonly string[];
   readonly slices: readonly EndpointSlice[];
   /** The pods in the Service's namespace. */
   readonly pods: readonly Pod[];
@@ -67,7 +67,7 @@ export async function fetchTraceFacts(
     client: pod,
     target: reference,
     service,
-    elsewhere: similar.map(({ metadata }) => metadata.namespace ?? ''),
+    otherNamespaces: similar.map(({ metadata }) => metadata.namespace ?? ''),
     slices,
     pods,
     node,

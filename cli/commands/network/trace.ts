@@ -46,8 +46,8 @@ export function traceConnection(facts: TraceFacts): Trace {
   return prepend([step], isHeadless ? traceHeadless(facts) : tracePort(facts, service));
 }
 
-function missingService({ target, elsewhere, client }: TraceFacts): Step {
-  const remote = elsewhere[0];
+function missingService({ target, otherNamespaces, client }: TraceFacts): Step {
+  const remote = otherNamespaces[0];
   const remedy = remote
     ? `it exists in namespace ${remote}: use ${target.name}.${remote}`
     : `kubectl get services -n ${target.namespace} lists the existing Services`;
@@ -105,8 +105,8 @@ function headlessTarget({ slices, target }: TraceFacts) {
 function tracePort(facts: TraceFacts, service: Service): Trace {
   const { target } = facts;
   const ports = service.spec?.ports ?? [];
-  const isAsked = ({ name, port }: Port) => String(port) === target.port || name === target.port;
-  const port = target.port === undefined ? ports[0] : ports.find(isAsked);
+  const needsProbing = ({ name, port }: Port) => String(port) === target.port || name === target.port;
+  const port = target.port === undefined ? ports[0] : ports.find(needsProbing);
   if (!port) {
     const known = ports.map(({ name, port: number }) => (name ? `${number} (${name})` : String(number))).join(', ');
     const says = `the Service has no port ${target.port}`;

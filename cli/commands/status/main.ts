@@ -40,7 +40,7 @@ interface StatusOptions {
 
 export async function showStatus({ output, data }: StatusOptions): Promise<void> {
   const wanted = data === undefined ? undefined : path.resolve(data);
-  const running = runningClusters().filter(({ folder }) => wanted === undefined || folder === wanted);
+  const running = runningClusters().filter(({ directory }) => wanted === undefined || directory === wanted);
   const fleets = runningFleets(FLEET_FILE).filter(({ fleet }) => wanted === undefined || fleet.data === wanted);
   const clusters = await Promise.all([...running.map(statusOf), ...fleets.map(fleetStatusOf)]);
   const lines = output === 'json' ? [JSON.stringify(clusters, undefined, 2)] : linesOf(clusters, wanted);
@@ -79,11 +79,11 @@ function stoppedFleet(wanted: string | undefined): string[] {
   return wanted === undefined || wanted === fleet.data ? [`${describeStopped(fleet)}.`] : [];
 }
 
-async function fleetStatusOf({ folder, fleet, pid, runtime, since }: RunningFleet): Promise<ClusterStatus> {
+async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningFleet): Promise<ClusterStatus> {
   const { cluster, machine, data, ports } = fleet;
   const own = localControlPlaneNode(fleet);
   const { address } = (hasFailoverManagers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
-  const nodes = own && (await countNodesWithTimeout({ kubeconfig: folder.kubeconfig }));
+  const nodes = own && (await countNodesWithTimeout({ kubeconfig: directory.kubeconfig }));
   return {
     folder: data,
     api: `https://${hostIn(address)}:${ports.api}`,
@@ -106,10 +106,17 @@ function describeNoCluster(wanted: string | undefined): string {
   return `No cluster is running ${where}.${isStopped ? ` The cluster in ${displayPath(directory)} is stopped; start it with: ${start}` : ''}`;
 }
 
-async function statusOf({ folder, run, since }: RunningCluster): Promise<ClusterStatus> {
+async function statusOf({ directory, run, since }: RunningCluster): Promise<ClusterStatus> {
   const { url, runtime, pid } = run;
-  const nodes = await countNodesWithTimeout({ data: folder });
-  return { folder, api: url, ...(nodes !== undefined && { nodes }), runtime, since: since.toISOString(), process: pid };
+  const nodes = await countNodesWithTimeout({ data: directory });
+  return {
+    folder: directory,
+    api: url,
+    ...(nodes !== undefined && { nodes }),
+    runtime,
+    since: since.toISOString(),
+    process: pid,
+  };
 }
 
 /** Counts nodes cheaply, by listing one and adding `remainingItemCount`. */

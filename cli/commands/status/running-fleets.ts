@@ -7,7 +7,7 @@ import { runningCluster } from '../../../server/process/run-file.js';
 import { troupeProcesses } from '../../../server/lifecycle/running-clusters.js';
 
 export interface RunningFleet {
-  readonly folder: FleetDirectory;
+  readonly directory: FleetDirectory;
   readonly fleet: Fleet;
   readonly pid: number;
   /** Empty if unknown. */
@@ -24,14 +24,14 @@ export function runningFleets(defaultFile: string, processes = '/proc'): Running
     try {
       const valueOf = (flag: string) =>
         args.flatMap((word) => word.split(/(?<=^--[a-z]+)=/)).find((_, i, all) => all[i - 1] === flag);
-      const folder = new FleetDirectory(valueOf('--fleet') ?? defaultFile);
-      const fleet = folder.read();
+      const directory = new FleetDirectory(valueOf('--fleet') ?? defaultFile);
+      const fleet = directory.read();
       const own = path.join(fleet.data, 'machine');
       const [pid, run] = [Number(path.basename(entry)), runningCluster(own)];
       if (process.getuid?.() === 0 && run?.pid !== pid) return [];
       const since = statSync(run ? path.join(own, 'run.json') : entry).mtime;
       const runtime = run?.runtime || runningCluster(path.join(fleet.data, 'node'))?.runtime || valueOf('--runtime');
-      return [{ folder, fleet, pid, runtime: runtime ?? '', since }];
+      return [{ directory, fleet, pid, runtime: runtime ?? '', since }];
     } catch {
       return []; // The process has exited, or it runs in a container with its own file system.
     }

@@ -22,14 +22,14 @@ export async function attach(
   progress: Progress,
 ): Promise<void> {
   const attached = options.detach || process.connected ? '.' : '; following its log. Ctrl-C leaves it running.';
-  progress.say(`Troupe is already running (process ${run.pid}, ${run.runtime} runtime)${attached}`);
+  progress.print(`Troupe is already running (process ${run.pid}, ${run.runtime} runtime)${attached}`);
   const others = ignoredFlags(options, run);
   if (others.length > 0)
-    progress.say(
+    progress.print(
       `The running cluster ignores ${others.join(', ')}. To change flags, stop it first (pods keep running): ${commandLine('down', [...dataFlag(dataDirectory), '--keep-pods'])}`,
     );
   if (!isOwnBuild(run))
-    progress.say(
+    progress.print(
       `That process runs a different version of Troupe. To switch without stopping containers: kill ${run.pid}, then ${commandLine('up', dataFlag(dataDirectory))}`,
     );
   const kubeconfigPath = path.join(dataDirectory, 'admin.kubeconfig');

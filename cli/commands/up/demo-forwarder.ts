@@ -14,7 +14,7 @@ export type SimulatedResponder = (pod: ReadyPod, request: IncomingMessage, respo
 
 /** Listens on 127.0.0.1:8080 or the next free port, and resolves with the URL. Does not keep the process alive. */
 export async function startForwarder(pods: ReadyPods, simulate?: SimulatedResponder): Promise<string> {
-  const server = http.createServer((request, response) => answer(pods.inTurn(), request, response, simulate));
+  const server = http.createServer((request, response) => answer(pods.roundRobin(), request, response, simulate));
   server.maxConnections = connectionsMax;
   for (let port = firstPort; ; port++) {
     try {

@@ -32,7 +32,7 @@ export async function startDemo(options: DemoOptions): Promise<void> {
   try {
     await run(options);
   } catch (error) {
-    options.progress.say(`Failed to start the demo: ${(error as Error).message}`);
+    options.progress.print(`Failed to start the demo: ${(error as Error).message}`);
   }
 }
 
@@ -43,16 +43,16 @@ const clientLine = ({ kubeconfigPath }: DemoOptions, ...args: readonly string[])
 async function run(options: DemoOptions): Promise<void> {
   const { kubeconfigPath, docker, progress } = options;
   const directory = exampleFile('hello');
-  progress.say('');
+  progress.print('');
   if (docker)
     await progress.step(`Building the demo image ${image}`, () => buildDemoImage(docker, image, directory, options));
   const session = await openSession({ kubeconfig: kubeconfigPath, namespace: 'default' });
   const lines: string[] = [];
   const failed = await apply(
-    { ...session, say: (line) => lines.push(line) },
+    { ...session, print: (line) => lines.push(line) },
     { filename: [exampleFile('hello.yaml')] },
   );
-  for (const line of lines) progress.say(line);
+  for (const line of lines) progress.print(line);
   if (failed) throw new Error('failed to apply deploy/examples/hello.yaml');
   const pods = new ReadyPods(session, 'app=hello');
   void pods.follow();
@@ -78,14 +78,14 @@ async function untilReady(pods: ReadyPods, options: DemoOptions): Promise<void> 
 
 function announce(url: string, pods: ReadyPods, options: DemoOptions): void {
   const { docker, progress } = options;
-  progress.say(
+  progress.print(
     `\nThe demo is running: ${pods.count} pods${docker ? '' : ' (simulated, so Troupe responds on their behalf)'}.`,
   );
-  progress.say(`  Open        ${url}  (each request goes to the next pod)`);
-  const [pod] = pods.inTurn();
-  if (pod && docker) progress.say(`  One pod     http://${pod.ip}:8080/  (${pod.name} directly)`);
+  progress.print(`  Open        ${url}  (each request goes to the next pod)`);
+  const [pod] = pods.roundRobin();
+  if (pod && docker) progress.print(`  One pod     http://${pod.ip}:8080/  (${pod.name} directly)`);
   const scale = ['scale', 'deployment', 'hello', '--replicas=5'];
-  progress.say(`  Then try    ${onPath('kubectl') ? `kubectl ${scale.join(' ')}` : clientLine(options, ...scale)}`);
+  progress.print(`  Then try    ${onPath('kubectl') ? `kubectl ${scale.join(' ')}` : clientLine(options, ...scale)}`);
 }
 
 /** Serves the demo page for a simulated pod, with a note that no container is involved. */

@@ -18,7 +18,9 @@ export async function startDetached(dataDirectory: string, logName: string, prog
     return;
   }
   const down = commandLine('down', dataFlag(dataDirectory));
-  progress.say(`\nThe cluster is running in the background and logs to ${displayPath(log)}. Stop it with \`${down}\`.`);
+  progress.print(
+    `\nThe cluster is running in the background and logs to ${displayPath(log)}. Stop it with \`${down}\`.`,
+  );
 }
 
 /**

@@ -12,12 +12,12 @@ export interface ClusterInfo {
 }
 
 export function printNextSteps({ url, kubeconfigPath, runtime }: ClusterInfo, progress: Progress): void {
-  progress.say(`  API         ${url}`);
-  progress.say(`  kubeconfig  ${displayPath(kubeconfigPath)}\n`);
-  progress.say('Try next:');
-  for (const command of commandsFor(kubeconfigPath, runtime)) progress.say(`  ${command}`);
+  progress.print(`  API         ${url}`);
+  progress.print(`  kubeconfig  ${displayPath(kubeconfigPath)}\n`);
+  progress.print('Try next:');
+  for (const command of commandsFor(kubeconfigPath, runtime)) progress.print(`  ${command}`);
   if (!onPath('kubectl'))
-    progress.say(
+    progress.print(
       `\nkubectl is not installed. Use the built-in client, \`${commandLine('k')}\`, or install kubectl: https://kubernetes.io/docs/tasks/tools/`,
     );
 }

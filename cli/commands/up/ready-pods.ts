@@ -13,7 +13,7 @@ const retryMs = 1_000;
 
 export class ReadyPods {
   readonly #ready = new Map<string, ReadyPod>();
-  #turn = 0;
+  #rotation = 0;
 
   constructor(
     private readonly session: Session,
@@ -25,9 +25,9 @@ export class ReadyPods {
   }
 
   /** Returns all ready pods, rotated by one more position at each call. */
-  inTurn(): ReadyPod[] {
+  roundRobin(): ReadyPod[] {
     const all = [...this.#ready.values()];
-    const start = this.#turn++ % Math.max(all.length, 1);
+    const start = this.#rotation++ % Math.max(all.length, 1);
     return [...all.slice(start), ...all.slice(0, start)];
   }
 

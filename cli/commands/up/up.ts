@@ -110,7 +110,7 @@ async function startInForeground(
   announce(cluster, apiPorts, machine, progress);
   // Unlike the port, the host is not reused: a flag from an earlier start must not expose the API.
   if (!api && persisted?.apiHost !== undefined && persisted.apiHost !== defaultHost)
-    progress.say(
+    progress.print(
       `The API listens on ${defaultHost} only. The last start used --api ${persisted.apiHost}:${persisted.apiPort}`,
     );
   if (options.kubeconfigMerge)
@@ -140,7 +140,7 @@ async function schedulerOf(options: UpOptions): Promise<SchedulerConfiguration |
 async function startCluster(
   options: UpOptions,
   apiPorts: readonly number[],
-  dataFolder: string,
+  dataDirectory: string,
   machine: MachineOptions,
   scheduler: SchedulerConfiguration | undefined,
   progress: Progress,
@@ -169,20 +169,20 @@ async function startCluster(
         ...(encryptionConfig !== undefined && { encryptionConfig }),
         api: { host: apiHost, ports: apiPorts },
       },
-      dataFolder,
+      dataDirectory,
     );
   }
   if (bus || store)
     throw new Error(`${bus ? '--store' : '--bus'} is required: --bus and --store must be used together`);
   if (allowChaos) throw new Error('--allow-chaos requires --bus and --store');
-  const logger = fileLogger(path.join(dataFolder, 'troupe.log'));
+  const logger = fileLogger(path.join(dataDirectory, 'troupe.log'));
   const onFatal = (error: Error) => {
-    progress.say(`troupe: ${error.message}`);
+    progress.print(`troupe: ${error.message}`);
     process.exit(1);
   };
   const name = cluster === unnamedCluster ? undefined : cluster;
   return startEmbeddedCluster({
-    dataFolder,
+    dataDirectory,
     cluster: name,
     machine,
     scheduler,
@@ -204,28 +204,28 @@ async function startCluster(
 
 function announce(cluster: Cluster, [wanted]: readonly number[], machine: MachineOptions, progress: Progress): void {
   if (wanted !== 0 && cluster.port !== wanted)
-    progress.say(`Port ${wanted} is in use, so the API listens on ${cluster.port}.`);
+    progress.print(`Port ${wanted} is in use, so the API listens on ${cluster.port}.`);
   const nodes =
     machine.runtime === 'docker'
       ? 'containers run in Docker'
       : `${machine.nodes} simulated node${machine.nodes === 1 ? '' : 's'}`;
   // performance.now() counts from the process's start.
-  progress.say(`\nTroupe is ready after ${(performance.now() / 1000).toFixed(2)} s (${nodes}).`);
-  if (cluster.notice !== undefined) progress.say(`${cluster.notice}\n`);
+  progress.print(`\nTroupe is ready after ${(performance.now() / 1000).toFixed(2)} s (${nodes}).`);
+  if (cluster.notice !== undefined) progress.print(`${cluster.notice}\n`);
   printNextSteps({ ...cluster, runtime: machine.runtime }, progress);
 }
 
 function stopOnSignals(cluster: Cluster, dataDirectory: string, machine: MachineOptions, progress: Progress): void {
   const command = (name: string) => commandLine(name, dataFlag(dataDirectory));
   onStopSignal(async (signal) => {
-    progress.say(
+    progress.print(
       `\n${signal}: stopping; the data is kept in ${displayPath(dataDirectory)}. (Send it again to exit immediately.)`,
     );
     const runningPods = machine.runtime === 'docker' ? countRunningPods(cluster) : 0;
     await cluster.stop();
     removeRunFile(dataDirectory);
     if (runningPods > 0)
-      progress.say(
+      progress.print(
         `${runningPods} pod${runningPods === 1 ? "'s containers keep" : "s' containers keep"} running: \`${command('up')}\` manages them again, \`${command('down')}\` removes them.`,
       );
     process.exit(0);

@@ -50,19 +50,24 @@ class Attempt {
 
   constructor(
     private readonly wanted: User,
-    private readonly asked: AccessAttributes,
+    private readonly attributes: AccessAttributes,
     private readonly authorizer: Pick<Authorizer, 'authorize'>,
     private readonly mode: Mode | undefined,
   ) {
     this.#verb = mode ? `impersonate:${mode.name}` : 'impersonate';
-    this.#requestor = mode === ASSOCIATED_NODE ? withKeysAlone(asked.user) : asked.user;
+    this.#requestor = mode === ASSOCIATED_NODE ? withKeysAlone(attributes.user) : attributes.user;
   }
 
   async run(): Promise<Impersonated> {
-    const { mode, asked, wanted } = this;
-    if (mode) await this.#need({ ...asked, user: this.#requestor, verb: `impersonate-on:${mode.name}:${asked.verb}` });
-    await this.#mayBe(this.#identity());
-    if (wanted.uid) await this.#mayBe({ ...targetAttributes('uids', wanted.uid), isAttribute: true });
+    const { mode, attributes, wanted } = this;
+    if (mode)
+      await this.#requireAccess({
+        ...attributes,
+        user: this.#requestor,
+        verb: `impersonate-on:${mode.name}:${attributes.verb}`,
+      });
+    await this.#authorizeImpersonation(this.#identity());
+    if (wanted.uid) await this.#authorizeImpersonation({ ...targetAttributes('uids', wanted.uid), isAttribute: true });
     await this.#mayHaveGroups(wanted.groups);
     await this.#mayHaveExtra(wanted.extra ?? {});
     const user = { ...wanted, groups: withImplicitGroup(wanted.name, this.#groups()) };
@@ -93,9 +98,9 @@ class Attempt {
         this.#deny(targetAttributes('groups', name), `impersonating the ${what} group is not allowed`);
       if (groups.includes('')) refuse('', 'empty string');
       if (groups.includes('system:masters')) refuse('system:masters', 'system:masters');
-      if (groups.length >= MANY && (await this.#is(targetAttributes('groups', '*')))) return;
+      if (groups.length >= MANY && (await this.#isAllowed(targetAttributes('groups', '*')))) return;
     }
-    for (const group of groups) await this.#mayBe(targetAttributes('groups', group));
+    for (const group of groups) await this.#authorizeImpersonation(targetAttributes('groups', group));
   }
 
   async #mayHaveExtra(extra: NonNullable<User['extra']>): Promise<void> {
@@ -105,9 +110,9 @@ class Attempt {
     if (this.mode) {
       const problem = validateExtra(extra);
       if (problem !== undefined) this.#deny(targetAttributes('userextras', ''), problem);
-      if (all.length >= MANY && (await this.#is(targetAttributes('userextras', '*', '*')))) return;
+      if (all.length >= MANY && (await this.#isAllowed(targetAttributes('userextras', '*', '*')))) return;
     }
-    for (const attributes of all) await this.#mayBe(attributes);
+    for (const attributes of all) await this.#authorizeImpersonation(attributes);
   }
 
   /** Legacy impersonation checks users, groups and service accounts in the core API group. */
@@ -116,15 +121,15 @@ class Attempt {
     return { ...attributes, user: this.#requestor, verb: this.#verb, group, version: 'v1' };
   }
 
-  #mayBe(attributes: Asked & { readonly isAttribute?: boolean }): Promise<void> {
-    return this.#need(this.#attributes(attributes));
+  #authorizeImpersonation(attributes: Asked & { readonly isAttribute?: boolean }): Promise<void> {
+    return this.#requireAccess(this.#attributes(attributes));
   }
 
-  async #is(attributes: Asked): Promise<boolean> {
+  async #isAllowed(attributes: Asked): Promise<boolean> {
     return (await this.authorizer.authorize(this.#attributes(attributes))).allowed;
   }
 
-  async #need(attributes: AccessAttributes): Promise<void> {
+  async #requireAccess(attributes: AccessAttributes): Promise<void> {
     const decision: AccessDecision = await this.authorizer.authorize(attributes);
     if (!decision.allowed) throw denialError(decision, attributes);
   }

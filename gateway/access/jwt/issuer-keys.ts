@@ -22,14 +22,14 @@ export class IssuerKeys {
   ) {}
 
   /** Whether one of the issuer's keys signed the token. Throws if the keys cannot be fetched. */
-  async haveSigned(token: WebToken): Promise<boolean> {
+  async verify(token: WebToken): Promise<boolean> {
     if (this.#isSigned(token)) return true;
-    await this.ask();
+    await this.refresh();
     return this.#isSigned(token);
   }
 
   /** Fetches the keys, at most once in ten seconds. Rejects if the issuer is unreachable or its response is invalid. */
-  ask(): Promise<void> {
+  refresh(): Promise<void> {
     const now = this.clock.monotonic();
     if (this.#fetching && now - this.#fetchedMs < FETCH_INTERVAL_MS) return this.#fetching;
     this.#fetchedMs = now;

@@ -33,27 +33,27 @@ export class JwtAuthenticator implements TokenVerifier {
 
   constructor(
     issuers: readonly TokenIssuerRules[],
-    private readonly parts: JwtAuthenticatorDependencies,
+    private readonly deps: JwtAuthenticatorDependencies,
   ) {
-    const { get, clock, logger } = parts;
+    const { get, clock, logger } = deps;
     this.#warnings = new RateLimitedWarnings(clock, logger);
     this.#issuers = new Map(issuers.map((rules) => [rules.url, { rules, keys: new IssuerKeys(rules, get, clock) }]));
   }
 
   /** Rejects if the signing keys of any issuer cannot be fetched. */
   async areReachable(): Promise<void> {
-    await Promise.all(Array.from(this.#issuers.values(), ({ keys }) => keys.ask()));
+    await Promise.all(Array.from(this.#issuers.values(), ({ keys }) => keys.refresh()));
   }
 
   async verify(token: string): Promise<User | undefined> {
-    const now = this.parts.clock.now();
+    const now = this.deps.clock.now();
     const known = this.#known.get(token);
     if (known && now < known.untilMs) return known.user;
     const parsed = parseWebToken(token);
     const issuer = parsed && this.#issuers.get(parsed.claims['iss']);
     if (!issuer) return undefined;
     try {
-      if (!(await issuer.keys.haveSigned(parsed))) return undefined;
+      if (!(await issuer.keys.verify(parsed))) return undefined;
       const user = userOf(issuer.rules, parsed, now / 1000);
       if (this.#known.size >= CACHED_MAX) this.#known.clear();
       const endMs = Number(parsed.claims['exp']) * 1000;

@@ -30,11 +30,11 @@ export class NodeAuthorizer implements Pick<Authorizer, 'authorize'> {
     const node = nodeOfUser(user.name, user.groups);
     if (!node) return denied(`unknown node for user ${JSON.stringify(user.name)}`);
     const rule = path === undefined ? NODE_RULES.get(`${group}/${resource}`) : undefined;
-    if (rule) return this.#decided(rule(attributes, node), attributes, node);
-    return this.#commonPermissions().allowing(attributes) ? ALLOWED : denied('');
+    if (rule) return this.#decide(rule(attributes, node), attributes, node);
+    return this.#commonPermissions().findAllowingRule(attributes) ? ALLOWED : denied('');
   }
 
-  #decided(ruling: NodeRuling, attributes: AccessAttributes, node: string): AccessDecision | Promise<AccessDecision> {
+  #decide(ruling: NodeRuling, attributes: AccessAttributes, node: string): AccessDecision | Promise<AccessDecision> {
     if (ruling === true) return ALLOWED;
     if (typeof ruling === 'string') return denied(ruling);
     if (!attributes.name) return denied('No Object name found');

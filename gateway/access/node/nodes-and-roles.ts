@@ -15,14 +15,14 @@ export class NodesAndRoles implements Authorizer {
   }
 
   authorize(attributes: AccessAttributes): AccessDecision | Promise<AccessDecision> {
-    return this.#for(attributes.user).authorize(attributes);
+    return this.#authorizerFor(attributes.user).authorize(attributes);
   }
 
   rulesFor(user: User, namespace: string): AccessRules | Promise<AccessRules> {
-    return this.#for(user).rulesFor(user, namespace);
+    return this.#authorizerFor(user).rulesFor(user, namespace);
   }
 
-  #for({ name, groups }: User): Authorizer {
+  #authorizerFor({ name, groups }: User): Authorizer {
     return nodeOfUser(name, groups) === undefined ? this.roles : this.#both;
   }
 }

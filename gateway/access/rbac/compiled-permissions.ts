@@ -49,15 +49,22 @@ export class CompiledPermissions {
   }
 
   /** Returns undefined if no rule allows the request. */
-  allowing({ verb, group, resource, subresource, name = '', path }: AccessAttributes): AccessDecision | undefined {
+  findAllowingRule({
+    verb,
+    group,
+    resource,
+    subresource,
+    name = '',
+    path,
+  }: AccessAttributes): AccessDecision | undefined {
     if (this.#rules.length === 0) return undefined; // True for most namespaces; avoids caching for them.
     if (path !== undefined)
       return this.#rules.find((rule) => has(rule.verbs, verb) && coversPath(rule, path))?.decision;
-    const byVerb = this.#of(group, resource, subresource ?? '');
+    const byVerb = this.#permissionsFor(group, resource, subresource ?? '');
     return allowed(byVerb.get(verb), name) ?? allowed(byVerb.get('*'), name);
   }
 
-  #of(group: string, resource: string, subresource: string): ByVerb {
+  #permissionsFor(group: string, resource: string, subresource: string): ByVerb {
     const known = this.#known.get(group)?.get(resource)?.get(subresource);
     if (known) return known;
     if (this.#knownCount++ >= cachedResourcesMax) {

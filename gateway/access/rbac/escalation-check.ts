@@ -30,7 +30,7 @@ export class EscalationCheck implements AdmissionPlugin {
 
   constructor(private readonly authorizer: RbacAuthorizer) {}
 
-  looksAt({ definition, operation, subresource }: Parameters<AdmissionPlugin['looksAt']>[0]): boolean {
+  handles({ definition, operation, subresource }: Parameters<AdmissionPlugin['handles']>[0]): boolean {
     return definition.group === RBAC_GROUP && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE');
   }
 
@@ -48,7 +48,7 @@ export class EscalationCheck implements AdmissionPlugin {
     const { plural } = request.definition;
     const { namespace, name } = role.metadata;
     const isNew = request.operation === 'CREATE'; // A create request is authorized without a name.
-    if (this.#may(user, 'escalate', plural, namespace, isNew ? undefined : name)) return;
+    if (this.#isAllowed(user, 'escalate', plural, namespace, isNew ? undefined : name)) return;
     this.#denyEscalation(request, role, user, role['rules'] ?? []);
     if (!aggregates(role) && !aggregates(request.oldObject)) return;
     const reason = 'must have cluster-admin privileges to use the aggregationRule';
@@ -57,11 +57,17 @@ export class EscalationCheck implements AdmissionPlugin {
 
   #checkBinding(request: AdmissionRequest, binding: KubeObject, user: User): void {
     const { roleRef, metadata } = binding;
-    if (this.#may(user, 'bind', `${roleRef.kind.toLowerCase()}s`, metadata.namespace, roleRef.name)) return;
+    if (this.#isAllowed(user, 'bind', `${roleRef.kind.toLowerCase()}s`, metadata.namespace, roleRef.name)) return;
     this.#denyEscalation(request, binding, user, this.authorizer.roles.rulesOf(roleRef, metadata.namespace));
   }
 
-  #may(user: User, verb: string, resource: string, namespace: string | undefined, name: string | undefined): boolean {
+  #isAllowed(
+    user: User,
+    verb: string,
+    resource: string,
+    namespace: string | undefined,
+    name: string | undefined,
+  ): boolean {
     const target = { namespace, name, subresource: undefined };
     return this.authorizer.authorize({ user, verb, group: RBAC_GROUP, version: '*', resource, ...target }).allowed;
   }

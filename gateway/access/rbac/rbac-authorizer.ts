@@ -44,11 +44,11 @@ export class RbacAuthorizer implements Authorizer {
     const { user, namespace } = attributes;
     if (isSuperuser(user)) return MASTER;
     const { everywhere, byNamespace } = this.#permissionsOf(user);
-    const decision = everywhere.allowing(attributes);
+    const decision = everywhere.findAllowingRule(attributes);
     if (decision) return decision;
     if (!namespace) return denied(everywhere.errors);
     const inNamespace = this.#permissionsIn(namespace, user, byNamespace);
-    return inNamespace.allowing(attributes) ?? denied([...everywhere.errors, ...inNamespace.errors]);
+    return inNamespace.findAllowingRule(attributes) ?? denied([...everywhere.errors, ...inNamespace.errors]);
   }
 
   rulesFor(user: User, namespace: string): AccessRules {

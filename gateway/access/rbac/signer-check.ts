@@ -23,7 +23,7 @@ export class SignerCheck implements AdmissionPlugin {
 
   constructor(private readonly authorizer: Pick<Authorizer, 'authorize'>) {}
 
-  looksAt({ definition, operation, subresource }: Parameters<AdmissionPlugin['looksAt']>[0]): boolean {
+  handles({ definition, operation, subresource }: Parameters<AdmissionPlugin['handles']>[0]): boolean {
     return definition.type === type && operation === 'UPDATE' && VERBS[subresource] !== undefined;
   }
 
@@ -33,13 +33,16 @@ export class SignerCheck implements AdmissionPlugin {
     if (verb === 'sign' && needsNoCheck(request)) return;
     // The stored signer is the one that will act, whatever signer the update specifies.
     const signer: string = request.oldObject?.['spec']?.signerName ?? '';
-    if ((await this.#may(request, verb, signer)) || (await this.#may(request, verb, `${signer.split('/', 1)[0]}/*`)))
+    if (
+      (await this.#isAllowed(request, verb, signer)) ||
+      (await this.#isAllowed(request, verb, `${signer.split('/', 1)[0]}/*`))
+    )
       return;
     const reason = `user not permitted to ${verb} requests with signerName ${quoted(signer)}`;
     throw new ForbiddenError({ group, resource: plural, name }, reason);
   }
 
-  async #may({ originator }: AdmissionRequest, verb: string, name: string): Promise<boolean> {
+  async #isAllowed({ originator }: AdmissionRequest, verb: string, name: string): Promise<boolean> {
     const { username, uid, groups, extra } = originator;
     const user = { name: username, uid, groups, extra };
     const target = { subresource: undefined, namespace: undefined, name };

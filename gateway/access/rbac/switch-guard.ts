@@ -14,7 +14,7 @@ export class SwitchGuard implements AdmissionPlugin {
   constructor(private readonly authorizer: RbacAuthorizer) {}
 
   /** Includes subresources, because they can change annotations too. */
-  looksAt({ definition, operation }: Parameters<AdmissionPlugin['looksAt']>[0]): boolean {
+  handles({ definition, operation }: Parameters<AdmissionPlugin['handles']>[0]): boolean {
     return definition.type === 'namespaces' && operation === 'UPDATE';
   }
 

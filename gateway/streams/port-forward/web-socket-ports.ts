@@ -53,7 +53,7 @@ async function copyInput(channels: ChannelSocket, clients: readonly ChannelPortC
   for await (const { channel, data } of channels.input) {
     if (channel % 2 === 0) await clients[channel / 2]?.input.push(data);
   }
-  for (const { input } of clients) input.end();
+  for (const { input } of clients) input.close();
 }
 
 class ChannelPortClient implements PortClient {

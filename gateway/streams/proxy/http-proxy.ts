@@ -36,7 +36,7 @@ export class HttpProxy implements RequestProxy {
   async pass(call: ProxyCall): Promise<ApiResponse> {
     const { request } = call;
     const sent = this.#begin(call, await this.#connect(call.target), {});
-    request.live?.onLeft(() => sent.destroy());
+    request.live?.onDisconnect(() => sent.destroy());
     const answer = new Promise<IncomingMessage>((resolve, reject) =>
       sent.once('response', resolve).on('error', reject),
     );

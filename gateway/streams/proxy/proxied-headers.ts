@@ -39,7 +39,7 @@ function withoutToken(protocols: string): string {
   return offered.filter((protocol) => !protocol.startsWith(BEARER_PROTOCOL)).join(', ');
 }
 
-export function requestHeaders({ request, prefix, path, target, asker }: ProxyCall): ResponseHeaders {
+export function requestHeaders({ request, prefix, path, target, identityHeaders }: ProxyCall): ResponseHeaders {
   const headers = withoutHops(request.headers);
   const isOwn = (name: string) => OWN.has(name) || name.startsWith('impersonate-') || name.startsWith('x-remote-');
   for (const name in headers) if (isOwn(name)) delete headers[name];
@@ -53,7 +53,7 @@ export function requestHeaders({ request, prefix, path, target, asker }: ProxyCa
   headers['x-forwarded-uri'] = prefix + (path.split('?', 1)[0] ?? '');
   // Without either header, Node sends the body of a DELETE unframed, as if it were the next request.
   if (request.live?.body && headers['content-length'] === undefined) headers['transfer-encoding'] = 'chunked';
-  return { ...headers, ...asker };
+  return { ...headers, ...identityHeaders };
 }
 
 function hostOf(headers: RequestHeaders): string | undefined {
@@ -74,7 +74,7 @@ export function linkThrough({ request, target, prefix }: ProxyCall, link: string
 
 export function responseHeaders(call: ProxyCall, headers: RequestHeaders): ResponseHeaders {
   const kept = withoutHops(headers);
-  if (call.asker) delete kept['audit-id']; // The gateway's response has its own.
+  if (call.identityHeaders) delete kept['audit-id']; // The gateway's response has its own.
   const { location } = kept;
   if (typeof location === 'string') kept['location'] = linkThrough(call, location);
   return kept;

@@ -63,7 +63,7 @@ export class SpdyCommandClient implements RemoteCommandClient {
     this.gone = this.#connection.closed;
     void this.gone.then(() => {
       this.#resolveReady(false);
-      this.#input.end();
+      this.#input.close();
     });
   }
 

@@ -9,7 +9,7 @@ export class SendWindow {
   #waiters: (() => void)[] = [];
 
   /** The bytes that may be sent now if the window is enforced. May be negative. */
-  get left(): number {
+  get available(): number {
     return this.#left;
   }
 

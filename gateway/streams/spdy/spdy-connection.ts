@@ -61,7 +61,7 @@ export class SpdyConnection implements StreamCarrier {
     this.#keepAlive = new KeepAlive(clock, {
       ping: () => this.#ping(),
       isReading: () => !this.#isBlocked,
-      onVanished: () => transport.destroy(),
+      onTimeout: () => transport.destroy(),
     });
     this.closed = this.#run();
   }
@@ -77,12 +77,12 @@ export class SpdyConnection implements StreamCarrier {
   }
 
   send(frame: Uint8Array): Promise<void> {
-    if (frame[0]! < CONTROL_BIT) this.#keepAlive.said();
+    if (frame[0]! < CONTROL_BIT) this.#keepAlive.markSent();
     return this.#isClosing ? Promise.resolve() : this.transport.write(frame);
   }
 
-  consumed(stream: SpdyStream, bytes: number): void {
-    if (!stream.isRemoteEnded) this.#grant(stream.id, bytes);
+  markConsumed(stream: SpdyStream, bytes: number): void {
+    if (!stream.isRemoteClosed) this.#grant(stream.id, bytes);
     this.#grant(0, bytes);
   }
 
@@ -94,7 +94,7 @@ export class SpdyConnection implements StreamCarrier {
   async #run(): Promise<void> {
     try {
       for await (const chunk of this.transport.bytes) {
-        this.#keepAlive.heard();
+        this.#keepAlive.markReceived();
         for (const frame of this.#parser.push(chunk)) {
           await (frame.kind === 'data' ? this.#onData(frame) : this.#onControl(frame));
         }
@@ -102,11 +102,11 @@ export class SpdyConnection implements StreamCarrier {
     } catch (error) {
       this.close(error instanceof SpdyProtocolError ? goAwayStatus.protocolError : goAwayStatus.internalError);
     } finally {
-      this.#over();
+      this.#handleClosed();
     }
   }
 
-  #over(): void {
+  #handleClosed(): void {
     this.#keepAlive.stop();
     this.#headers.close();
     for (const stream of this.#streams.values()) stream.finish();
@@ -117,7 +117,7 @@ export class SpdyConnection implements StreamCarrier {
 
   async #onData({ streamId, data, flags }: DataPiece): Promise<void> {
     const stream = this.#streams.get(streamId);
-    if (!stream || stream.isRemoteEnded) {
+    if (!stream || stream.isRemoteClosed) {
       this.#grant(0, data.length);
       return;
     }
@@ -126,7 +126,7 @@ export class SpdyConnection implements StreamCarrier {
       await stream.accept(data);
       this.#isBlocked = false;
     }
-    if ((flags & frameFlag.fin) !== 0) stream.endInput();
+    if ((flags & frameFlag.fin) !== 0) stream.closeInput();
   }
 
   async #onControl({ type, flags, payload }: ControlFrame): Promise<void> {
@@ -140,7 +140,7 @@ export class SpdyConnection implements StreamCarrier {
       case frameType.headers:
         // The headers are unused, but must be inflated to keep the zlib stream in sync.
         await this.#headers.read(payload.subarray(4));
-        if ((flags & frameFlag.fin) !== 0) this.#streams.get(word(0))?.endInput();
+        if ((flags & frameFlag.fin) !== 0) this.#streams.get(word(0))?.closeInput();
         return;
       case frameType.rstStream:
         return this.#streams.get(word(0) & 0x7fff_ffff)?.finish();
@@ -165,7 +165,7 @@ export class SpdyConnection implements StreamCarrier {
     stream.window.grant(this.#windowBytes - initialWindowBytes);
     this.#streams.set(id, stream);
     void this.send(synReplyFrame(id, this.#replies.write(noHeaders)));
-    if ((flags & frameFlag.fin) !== 0) stream.endInput();
+    if ((flags & frameFlag.fin) !== 0) stream.closeInput();
     begin(stream);
   }
 

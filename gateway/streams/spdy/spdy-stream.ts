@@ -14,7 +14,7 @@ export interface StreamCarrier {
   /** Whether the client has shown that it does flow control. */
   readonly isWindowed: boolean;
   send(frame: Uint8Array): Promise<void>;
-  consumed(stream: SpdyStream, bytes: number): void;
+  markConsumed(stream: SpdyStream, bytes: number): void;
   forget(stream: SpdyStream): void;
 }
 
@@ -28,8 +28,8 @@ export class SpdyStream {
   readonly gone: Promise<void>;
   #resolveGone!: () => void;
   #isGone = false;
-  #isLocalEnded: boolean;
-  #isRemoteEnded = false;
+  #isLocalClosed: boolean;
+  #isRemoteClosed = false;
   readonly #input: BoundedQueue<Uint8Array>;
 
   constructor(
@@ -38,14 +38,14 @@ export class SpdyStream {
     isReadOnly: boolean,
     private readonly carrier: StreamCarrier,
   ) {
-    this.#isLocalEnded = isReadOnly;
+    this.#isLocalClosed = isReadOnly;
     this.gone = new Promise((resolve) => {
       this.#resolveGone = resolve;
     });
     this.#input = new BoundedQueue(
       streamLimits.inputBytesMax,
       (data) => data.length,
-      (data) => carrier.consumed(this, data.length),
+      (data) => carrier.markConsumed(this, data.length),
     );
   }
 
@@ -54,14 +54,14 @@ export class SpdyStream {
     return this.#input;
   }
 
-  get isRemoteEnded(): boolean {
-    return this.#isRemoteEnded;
+  get isRemoteClosed(): boolean {
+    return this.#isRemoteClosed;
   }
 
   /** Resolves when more may be written. Rejects with StreamGoneError if the stream is closed. */
   async write(data: Uint8Array): Promise<void> {
     for (let at = 0; at < data.length; ) {
-      const length = await this.#room(Math.min(FRAME_BYTES_MAX, data.length - at));
+      const length = await this.#waitForWindow(Math.min(FRAME_BYTES_MAX, data.length - at));
       await this.carrier.send(dataFrame(this.id, data.subarray(at, at + length), false));
       at += length;
     }
@@ -69,8 +69,8 @@ export class SpdyStream {
 
   /** Closes the sending direction. Idempotent. */
   end(): void {
-    if (this.#isLocalEnded || this.#isGone) return;
-    this.#isLocalEnded = true;
+    if (this.#isLocalClosed || this.#isGone) return;
+    this.#isLocalClosed = true;
     void this.carrier.send(dataFrame(this.id, noBytes, true));
     this.#forgetIfDone();
   }
@@ -88,36 +88,36 @@ export class SpdyStream {
   }
 
   /** Called by the connection when the client has closed its side. */
-  endInput(): void {
-    this.#isRemoteEnded = true;
-    this.#input.end();
+  closeInput(): void {
+    this.#isRemoteClosed = true;
+    this.#input.close();
     this.#forgetIfDone();
   }
 
   /** Marks the stream as gone after a reset or the close of the connection. */
   finish(): void {
     this.#isGone = true;
-    this.#input.end();
+    this.#input.close();
     this.window.release();
     this.#resolveGone();
     this.carrier.forget(this);
   }
 
-  async #room(wanted: number): Promise<number> {
+  async #waitForWindow(wanted: number): Promise<number> {
     const { sessionWindow } = this.carrier;
     for (;;) {
-      if (this.#isGone || this.#isLocalEnded) throw new StreamGoneError('the stream is closed');
-      const room = this.carrier.isWindowed ? Math.min(wanted, this.window.left, sessionWindow.left) : wanted;
+      if (this.#isGone || this.#isLocalClosed) throw new StreamGoneError('the stream is closed');
+      const room = this.carrier.isWindowed ? Math.min(wanted, this.window.available, sessionWindow.available) : wanted;
       if (room > 0) {
         this.window.spend(room);
         sessionWindow.spend(room);
         return room;
       }
-      await (this.window.left <= 0 ? this.window : sessionWindow).changed();
+      await (this.window.available <= 0 ? this.window : sessionWindow).changed();
     }
   }
 
   #forgetIfDone(): void {
-    if (this.#isLocalEnded && this.#isRemoteEnded) this.carrier.forget(this);
+    if (this.#isLocalClosed && this.#isRemoteClosed) this.carrier.forget(this);
   }
 }

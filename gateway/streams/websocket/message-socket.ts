@@ -71,15 +71,15 @@ export class MessageSocket {
     this.#keepAlive = new KeepAlive(clock, {
       ping: () => webSocket.ping(),
       isReading: () => !webSocket.isPaused,
-      onVanished: () => webSocket.terminate(),
+      onTimeout: () => webSocket.terminate(),
     });
     this.closed = new Promise((resolve) => webSocket.once('close', () => resolve()));
     void this.closed.then(() => {
       this.#keepAlive.stop();
-      this.#messages.end();
+      this.#messages.close();
     });
     webSocket.on('message', (message: Buffer) => this.#onMessage(message));
-    for (const sign of ['ping', 'pong'] as const) webSocket.on(sign, () => this.#keepAlive.heard());
+    for (const sign of ['ping', 'pong'] as const) webSocket.on(sign, () => this.#keepAlive.markReceived());
     webSocket.on('error', () => webSocket.terminate());
   }
 
@@ -91,7 +91,7 @@ export class MessageSocket {
   /** Resolves when more may be sent. Rejects once the client has disconnected. */
   send(message: Uint8Array | string): Promise<void> {
     const { webSocket } = this;
-    this.#keepAlive.said();
+    this.#keepAlive.markSent();
     return new Promise((resolve, reject) => {
       webSocket.send(message, (error) => (error ? reject(error) : resolve()));
       if (webSocket.readyState === WebSocket.OPEN && webSocket.bufferedAmount <= streamLimits.outputBytesMax) resolve();
@@ -119,7 +119,7 @@ export class MessageSocket {
   }
 
   #onMessage(message: Buffer): void {
-    this.#keepAlive.heard();
+    this.#keepAlive.markReceived();
     void this.#messages.push(message);
     if (this.#messages.isFull) this.webSocket.pause();
   }

@@ -75,8 +75,8 @@ export class AnnotationValues {
     const text = this.text(name);
     if (text === undefined) return undefined;
     const encoded = encodeNonAscii(text);
-    const read = isToken(encoded) ? readTemplate(encoded) : { flaw: 'contains control characters' };
-    return typeof read === 'string' ? read : this.reject(name, read.flaw);
+    const read = isToken(encoded) ? readTemplate(encoded) : { problem: 'contains control characters' };
+    return typeof read === 'string' ? read : this.reject(name, read.problem);
   }
 
   /** Like Go's `strconv.ParseBool`, but case-insensitive. */

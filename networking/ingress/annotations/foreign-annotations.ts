@@ -22,7 +22,7 @@ const PRIVATE_NETWORK: readonly (readonly [RegExp, (value: string) => boolean])[
 export function foreignAnnotationProblems(annotations: Readonly<Record<string, string>> = {}): AnnotationProblem[] {
   return Object.entries(annotations).map(([name, value]) => ({
     name,
-    why: 'belongs to another Ingress controller and is not supported',
+    reason: 'belongs to another Ingress controller and is not supported',
     ...(restrictsAccess(name, value.trim()) && { closes: 'ingress' }),
   }));
 }

@@ -92,7 +92,7 @@ function snippetHeaders(values: AnnotationValues): Record<string, string> | unde
     if (!isHeader || value === undefined || !isLine(value) || statements.length > HEADERS_MAX)
       return values.reject('auth-snippet', 'may contain only proxy_set_header directives');
     const template = readTemplate(value);
-    if (typeof template !== 'string') return values.reject('auth-snippet', template.flaw);
+    if (typeof template !== 'string') return values.reject('auth-snippet', template.problem);
     headers.set(name.toLowerCase(), template);
   }
   return Object.fromEntries(headers);

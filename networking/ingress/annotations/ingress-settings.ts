@@ -20,7 +20,7 @@ export interface IngressSettings {
   readonly route: RouteSettings;
   readonly cors?: CorsPolicy | undefined;
   readonly canary?: CanarySettings | undefined;
-  readonly flaws: readonly AnnotationProblem[];
+  readonly problems: readonly AnnotationProblem[];
 }
 
 /** An annotation that is not applied. */
@@ -28,7 +28,7 @@ export interface AnnotationProblem {
   /** The full name, including the prefix. */
   readonly name: string;
   /** The problem, phrased to follow the name. */
-  readonly why: string;
+  readonly reason: string;
   /** Set if the annotation restricts access. All paths of the Ingress, or of its hosts, then reject every request. */
   readonly closes?: 'ingress' | 'host' | undefined;
 }
@@ -56,25 +56,25 @@ export function ingressSettings(item: Pick<IngressItem, 'annotations' | 'foreign
     canary: canarySettings(values),
   };
   flagUnsupported(values, supported);
-  const problems = Array.from(values.problems, ([name, why]): AnnotationProblem => {
-    return { name: `${NGINX_PREFIX}${name}`, why, closes: scopeToClose(values, name, why) };
+  const problems = Array.from(values.problems, ([name, reason]): AnnotationProblem => {
+    return { name: `${NGINX_PREFIX}${name}`, reason, closes: scopeToClose(values, name, reason) };
   });
   if (route.passesTls && restrictsAccess(access)) {
-    const why = 'bypasses the access rules of this Ingress';
-    problems.push({ name: `${NGINX_PREFIX}ssl-passthrough`, why, closes: 'ingress' });
+    const reason = 'bypasses the access rules of this Ingress';
+    problems.push({ name: `${NGINX_PREFIX}ssl-passthrough`, reason, closes: 'ingress' });
   }
-  return { ...settings, flaws: [...problems, ...foreignAnnotationProblems(item.foreignAnnotations)] };
+  return { ...settings, problems: [...problems, ...foreignAnnotationProblems(item.foreignAnnotations)] };
 }
 
 /** The message for the API warning and for the event. */
-export function describeAnnotationProblem({ name, why, closes }: AnnotationProblem): string {
-  if (closes === undefined) return `annotation ${name} ${why}`;
+export function describeAnnotationProblem({ name, reason, closes }: AnnotationProblem): string {
+  if (closes === undefined) return `annotation ${name} ${reason}`;
   const paths = closes === 'host' ? 'all paths of its hosts' : 'all paths of this Ingress';
-  return `annotation ${name} ${why}. It restricts access, so ${paths} return 503 until you correct or remove it`;
+  return `annotation ${name} ${reason}. It restricts access, so ${paths} return 503 until you correct or remove it`;
 }
 
-export const isClosedByProblem = ({ flaws }: IngressSettings): boolean =>
-  flaws.some(({ closes }) => closes !== undefined);
+export const isClosedByProblem = ({ problems }: IngressSettings): boolean =>
+  problems.some(({ closes }) => closes !== undefined);
 
 /** Whether the Ingress rejects any clients. */
 export const isGuarded = (settings: IngressSettings): boolean =>

@@ -30,8 +30,8 @@ const isKnown = (name: string): boolean =>
   (RULE_VARIABLES as readonly string[]).includes(name);
 
 /** Returns the template with each variable in braces and aliases resolved. */
-export function readTemplate(text: string): string | { readonly flaw: string } {
+export function readTemplate(text: string): string | { readonly problem: string } {
   const template = substitute(text, ALIASES);
   const unknown = variablesOf(template).find((name) => !isKnown(name));
-  return unknown === undefined ? template : { flaw: `uses the variable $${unknown}, which is not supported` };
+  return unknown === undefined ? template : { problem: `uses the variable $${unknown}, which is not supported` };
 }

@@ -63,7 +63,7 @@ export function negotiatedVersion(engine: string | undefined): string | undefine
 }
 
 /**
- * All requests go through `call`. Expensive ones (create, start, remove) use `heavy`, which limits their concurrency.
+ * All requests go through `call`. Expensive ones (create, start, remove) use `runLimited`, which limits their concurrency.
  */
 export class Engine {
   readonly docker: Docker;
@@ -89,12 +89,12 @@ export class Engine {
     });
   }
 
-  heavy<T>(request: (docker: Docker) => Promise<T>, kind: RuntimeError['kind'] = 'invalid'): Promise<T> {
+  runLimited<T>(request: (docker: Docker) => Promise<T>, kind: RuntimeError['kind'] = 'invalid'): Promise<T> {
     return this.heavyCalls.run(() => this.call(request, kind));
   }
 
   /**
-   * Like `heavy`, but goes first in the queue. A pod that is being started is finished before the next, so the first of
+   * Like `runLimited`, but goes first in the queue. A pod that is being started is finished before the next, so the first of
    * many pods run early.
    */
   urgent<T>(request: (docker: Docker) => Promise<T>, kind: RuntimeError['kind'] = 'invalid'): Promise<T> {
@@ -138,14 +138,14 @@ export class Engine {
   }
 
   private negotiate(): Promise<void> {
-    this.negotiated ??= this.askVersion().catch((error: unknown) => {
+    this.negotiated ??= this.queryVersion().catch((error: unknown) => {
       this.negotiated = undefined;
       throw asRuntimeError(error, 'unavailable');
     });
     return this.negotiated;
   }
 
-  private async askVersion(): Promise<void> {
+  private async queryVersion(): Promise<void> {
     const modem = this.docker.modem as { version?: string };
     if (modem.version) return;
     const version = negotiatedVersion((await this.withDeadline(this.docker.version(), 10_000)).ApiVersion);

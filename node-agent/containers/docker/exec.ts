@@ -88,7 +88,7 @@ export class DockerExec {
     const attach = { hijack: true, stdin: false, _query: query, _body: {} };
     const socket = (await this.engine.call(() => container.attach(attach))) as unknown as Socket;
     let isTooLate = false;
-    this.closeIfTooLate(container, socket).then(
+    this.closeIfExited(container, socket).then(
       (closed) => (isTooLate = closed),
       () => undefined,
     );
@@ -96,18 +96,18 @@ export class DockerExec {
     const onOutput = () => void (isReceived = true);
     const end = await pump(socket, stream, { tty, stdin, onResize: (size) => container.resize(size), onOutput });
     const isYoung = this.clock.now() - Date.parse(found.State.StartedAt) < YOUNG_MS;
-    if (end === 'output-ended' && !isReceived && isYoung) isTooLate ||= await this.hasSpoken(container);
+    if (end === 'output-ended' && !isReceived && isYoung) isTooLate ||= await this.hasLogOutput(container);
     if (isTooLate) throw new RuntimeError('not-found', `container ${found.Name.slice(1)} has exited`);
   }
 
   /** Whether the container wrote output before the client attached. kubectl falls back to the log when attach fails. */
-  private async hasSpoken(container: Container): Promise<boolean> {
+  private async hasLogOutput(container: Container): Promise<boolean> {
     const last = { stdout: true, stderr: true, follow: false, tail: 1 } as const;
     return (await this.engine.call(() => container.logs(last))).length > 0;
   }
 
   /** Docker accepts a connection to an exited container, sends nothing and never closes it. */
-  private async closeIfTooLate(container: Container, socket: Socket): Promise<boolean> {
+  private async closeIfExited(container: Container, socket: Socket): Promise<boolean> {
     const bytesBefore = socket.bytesRead;
     const { State } = await this.engine.call(() => container.inspect());
     if (State.Running) return false;

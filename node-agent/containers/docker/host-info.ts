@@ -55,7 +55,7 @@ function imageDirectoryOf(info: DockerInfo, here: HostName | undefined): string 
 
 /** The architecture uses Go's spelling (`amd64`), which is what nodes report. */
 export function runtimeInfo(info: DockerInfo, here?: HostName): RuntimeInfo {
-  const imageFolder = imageDirectoryOf(info, here);
+  const imageDirectory = imageDirectoryOf(info, here);
   return {
     name: 'docker',
     version: info.ServerVersion,
@@ -70,6 +70,6 @@ export function runtimeInfo(info: DockerInfo, here?: HostName): RuntimeInfo {
     hasRecursiveReadOnly:
       Number.parseInt(info.ServerVersion, 10) >= 25 && supportsRecursiveReadOnly(info.KernelVersion),
     hasAppArmor: info.SecurityOptions?.some((option) => option.includes('name=apparmor')) ?? false,
-    ...(imageFolder === undefined ? {} : { imageFolder }),
+    ...(imageDirectory === undefined ? {} : { imageDirectory }),
   };
 }

@@ -96,7 +96,7 @@ export class DockerImages {
     const remove = () => this.engine.find((docker) => docker.getContainer(name).remove({ force: true }));
     await remove();
     const options = { name, Image: id, Cmd: ['none'], NetworkDisabled: true };
-    await this.engine.heavy((docker) => docker.createContainer(options));
+    await this.engine.runLimited((docker) => docker.createContainer(options));
     try {
       await into(await this.engine.read(`/containers/${name}/export`, {}));
     } finally {
@@ -131,7 +131,7 @@ export class DockerImages {
         docker.createImage(authOf(auth) ?? {}, { ...options, abortSignal: stopped.signal }),
       );
       for await (const line of jsonLines<PullProgress & { readonly error?: string }>(stream)) {
-        watched.heard(line);
+        watched.onProgress(line);
         if (line.error) throw pullErrorOf(line.error);
         if (line.status) onProgress?.(line.id ? `${line.id}: ${line.status}` : line.status);
       }
@@ -141,7 +141,7 @@ export class DockerImages {
       const failure = asRuntimeError(error);
       throw failure.kind === 'invalid' || failure.kind === 'not-found' ? pullErrorOf(messageOf(error)) : failure;
     } finally {
-      watched.end();
+      watched.stop();
     }
   }
 }

@@ -27,7 +27,7 @@ export class OutOfMemory {
    * Handles Docker's OOM event for a container or its pod. Never rejects: a container that cannot be stopped now keeps
    * running.
    */
-  async heard(id: string): Promise<void> {
+  async handleEvent(id: string): Promise<void> {
     try {
       const found = await this.engine.find((docker) => docker.getContainer(id).inspect());
       const parent = found?.HostConfig.CgroupParent;

@@ -17,7 +17,7 @@ export class PullWatch {
   constructor(private readonly clock: Clock) {}
 
   /** Watches one pull. Calls `stalled` once if it stalls before it finishes. */
-  begin(stalled: () => void): { heard(progress: PullProgress): void; end(): void } {
+  begin(stalled: () => void): { onProgress(progress: PullProgress): void; stop(): void } {
     const queued = new Map<string, string>();
     let timer: Timer;
     const wait = () => {
@@ -25,14 +25,14 @@ export class PullWatch {
     };
     wait();
     return {
-      heard: ({ id, status = '' }) => {
+      onProgress: ({ id, status = '' }) => {
         this.#lastProgressMs = this.clock.monotonic();
         if (id !== undefined && /^(Waiting|Pulling fs layer)$/.test(status)) queued.set(id, status);
         else if (id !== undefined) queued.delete(id);
         timer.cancel();
         wait();
       },
-      end: () => timer.cancel(),
+      stop: () => timer.cancel(),
     };
   }
 

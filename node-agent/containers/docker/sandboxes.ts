@@ -89,20 +89,20 @@ export class DockerSandboxes {
     const id = await this.createOnce(spec, isWanted);
     const before = id.existed ? await this.inspect(id.id) : undefined;
     // A sandbox that has exited stays exited; the agent then requests the next attempt.
-    if (before && before.State.Status !== 'created') return this.opened(await this.joined(before, 'rejoin'));
+    if (before && before.State.Status !== 'created') return this.activate(await this.connect(before, 'rejoin'));
     await this.start(id.id);
     const found = await this.inspect(id.id);
     if (!found) throw new RuntimeError('not-found', `sandbox ${id.id} no longer exists`);
-    return this.opened(await this.joined(found, 'join'));
+    return this.activate(await this.connect(found, 'join'));
   }
 
   /**
    * Waits for the sandbox's network policies and host ports, which a host-network sandbox does not have. On failure the
    * sandbox stays, and the next attempt finds it.
    */
-  private async opened(sandbox: Sandbox): Promise<Sandbox> {
+  private async activate(sandbox: Sandbox): Promise<Sandbox> {
     if (!sandbox.running || sandbox.ips.length === 0) return sandbox;
-    await this.interfaces?.untilGuarded?.(sandbox.pod.uid);
+    await this.interfaces?.waitForPolicies?.(sandbox.pod.uid);
     if (portsOf(sandbox)) await this.hostPorts?.apply().catch(startFailed);
     return sandbox;
   }
@@ -110,15 +110,15 @@ export class DockerSandboxes {
   /** Adopts an existing sandbox. The previous agent may have exited before connecting it to the network. */
   async adopt(id: string): Promise<Sandbox | undefined> {
     const found = await this.inspect(id);
-    return found && this.joined(found, 'rejoin');
+    return found && this.connect(found, 'rejoin');
   }
 
   /**
    * Connects a sandbox whose address the agent assigned. A sandbox that cannot be connected is useless and is removed.
    */
-  private async joined(found: ContainerInspectInfo, action: 'join' | 'rejoin'): Promise<Sandbox> {
+  private async connect(found: ContainerInspectInfo, action: 'join' | 'rejoin'): Promise<Sandbox> {
     const address = (found.Config.Labels as Labels)[labels.address];
-    const sandbox = this.noted(found);
+    const sandbox = this.remember(found);
     if (!this.interfaces || address === undefined || !found.State.Running) return sandbox;
     const isRunning = async () => (await this.inspect(found.Id))?.State.Running === true;
     try {
@@ -144,7 +144,7 @@ export class DockerSandboxes {
 
   async find(id: string): Promise<Sandbox | undefined> {
     const found = await this.inspect(id);
-    return found && this.noted(found);
+    return found && this.remember(found);
   }
 
   /** Returns the namespaces that the sandbox's containers join. Throws `not-found`. */
@@ -153,7 +153,7 @@ export class DockerSandboxes {
     if (known) return known;
     const found = await this.inspect(id);
     if (!found) throw new RuntimeError('not-found', `sandbox ${id} no longer exists`);
-    this.noted(found);
+    this.remember(found);
     return namespacesOf(found);
   }
 
@@ -206,7 +206,7 @@ export class DockerSandboxes {
     return this.engine.find((docker) => docker.getContainer(id).inspect());
   }
 
-  private noted(found: ContainerInspectInfo): Sandbox {
+  private remember(found: ContainerInspectInfo): Sandbox {
     if (this.known.size >= NAMESPACES_MAX) this.known.clear();
     this.known.set(found.Id, namespacesOf(found));
     const sandbox = sandboxOf(found);
@@ -232,7 +232,7 @@ export class DockerSandboxes {
     const options = sandboxOptions(spec, this.owner, surroundings);
     try {
       if (address !== undefined) await this.hostPorts?.assertFree(spec.ports).catch(startFailed);
-      const made = await this.engine.heavy((docker) => {
+      const made = await this.engine.runLimited((docker) => {
         if (!isWanted())
           throw new RuntimeError('unwanted', `pod ${spec.pod.name} was terminated while its sandbox was queued`);
         return docker.createContainer(createRequest(options));
@@ -241,7 +241,7 @@ export class DockerSandboxes {
       if (address !== undefined) this.interfaces?.hold(made.id, address);
       return { id: made.id, existed: false };
     } catch (error) {
-      if (address !== undefined) this.interfaces?.giveBack(address);
+      if (address !== undefined) this.interfaces?.releaseAddress(address);
       // The pause image was pruned. The next attempt rebuilds it.
       if ((error as RuntimeError).kind === 'not-found') this.ready = undefined;
       const existing = await this.engine.find((docker) => docker.getContainer(sandboxNameOf(spec)).inspect());
@@ -251,7 +251,7 @@ export class DockerSandboxes {
   }
 
   private async takeAddress(): Promise<string | undefined> {
-    return this.interfaces?.take();
+    return this.interfaces?.allocate();
   }
 
   private async start(id: string): Promise<void> {

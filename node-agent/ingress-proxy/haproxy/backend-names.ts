@@ -20,7 +20,7 @@ export interface SpareBackend {
 
 export class BackendNames {
   readonly #numbers = new Map<string, number>();
-  readonly #earlier: ReadonlyMap<string, number>;
+  readonly #previous: ReadonlyMap<string, number>;
   /** Backends that a pool has released. */
   #left: ReadonlySet<number>;
   /** Backends that no pool has used. */
@@ -32,11 +32,11 @@ export class BackendNames {
   constructor(before?: BackendNames) {
     const isTooLarge = before && before.#count > TOO_MANY * (before.#numbers.size + SPARE_MIN);
     const reused = before && !isTooLarge ? before : undefined;
-    this.#earlier = reused ? reused.#numbers : new Map();
+    this.#previous = reused ? reused.#numbers : new Map();
     this.#left = reused ? reused.#left : new Set();
     this.#countBefore = reused ? reused.#count : 0;
     this.#count = this.#countBefore;
-    const known = new Set([...this.#earlier.values(), ...this.#left]);
+    const known = new Set([...this.#previous.values(), ...this.#left]);
     this.#free = Array.from({ length: this.#count }, (_, i) => i).filter((index) => !known.has(index));
   }
 
@@ -54,7 +54,7 @@ export class BackendNames {
   }
 
   nameOf(pool: string): string {
-    const number = this.#numbers.get(pool) ?? this.#earlier.get(pool) ?? this.#free.shift() ?? this.#count++;
+    const number = this.#numbers.get(pool) ?? this.#previous.get(pool) ?? this.#free.shift() ?? this.#count++;
     this.#numbers.set(pool, number);
     return nameWith(number);
   }
@@ -65,7 +65,7 @@ export class BackendNames {
     const isReloaded = this.#count > this.#countBefore;
     if (isReloaded)
       this.#count = Math.max(this.#count, used.size + Math.max(SPARE_MIN, Math.ceil(used.size * SPARE_SHARE)));
-    const left = isReloaded ? [] : [...this.#left, ...this.#earlier.values()].filter((index) => !used.has(index));
+    const left = isReloaded ? [] : [...this.#left, ...this.#previous.values()].filter((index) => !used.has(index));
     this.#left = new Set(left);
     return Array.from({ length: this.#count }, (_, number) => number)
       .filter((number) => !used.has(number))

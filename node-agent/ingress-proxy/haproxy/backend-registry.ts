@@ -52,13 +52,13 @@ export class BackendRegistry {
   private readonly backends = new Map<string, ProxyBackend>();
   readonly shared = new SharedSections();
   /** CA certificates in PEM, by file name. */
-  readonly authorities = new Map<string, string>();
+  readonly cas = new Map<string, string>();
 
   constructor(
     private readonly pools: RoutingTable['pools'],
     private readonly portOf: (port: number) => number,
     private readonly names: BackendNames,
-    private readonly place: Pick<ProxyNodeContext, 'ownCertificate' | 'nameservers'>,
+    private readonly context: Pick<ProxyNodeContext, 'ownCertificate' | 'nameservers'>,
   ) {}
 
   /** Returns all backends, including the spare ones. Call it after all rules have been added. */
@@ -72,7 +72,7 @@ export class BackendRegistry {
     return new Map([...this.backends, ...spare]);
   }
 
-  wayOf(source: ActionSource, action: ProxyAction): Pick<RuleRoute, 'backend' | 'split'> {
+  routeOf(source: ActionSource, action: ProxyAction): Pick<RuleRoute, 'backend' | 'split'> {
     if (action.kind === 'answer') return { backend: this.#filteredAnswer(source, 'answer', action) };
     if (action.kind === 'redirect') {
       const lines = redirectLines(source.path, action, this.portOf);
@@ -156,12 +156,12 @@ export class BackendRegistry {
 
   /** Each authentication server has a frontend on an abstract socket, to which the Lua script connects. */
   #authSocket(server: AuthServer): string {
-    if (server.kind === 'local') return innerSocketAddress(SUBREQUEST_SOCKET, this.place.ownCertificate);
+    if (server.kind === 'local') return innerSocketAddress(SUBREQUEST_SOCKET, this.context.ownCertificate);
     const name = `auth:${hash('sha256', JSON.stringify(server)).slice(0, 16)}`;
-    const socket = innerSocketAddress(name.replace(':', '-'), this.place.ownCertificate);
+    const socket = innerSocketAddress(name.replace(':', '-'), this.context.ownCertificate);
     const { lines, ...backend } =
       server.kind === 'external'
-        ? externalAuthBackend(this.shared, server, this.place.nameservers ?? [])
+        ? externalAuthBackend(this.shared, server, this.context.nameservers ?? [])
         : this.#backendOf(server.pool, this.pools[server.pool] ?? { source: '', protocol: 'http', ends: [] });
     // Each authentication request is the first of its connection, which by default never reuses one to the server.
     this.backends.set(name, { ...backend, lines: [...lines, 'http-reuse always'] });
@@ -176,7 +176,7 @@ export class BackendRegistry {
 
   #backendOf(id: string, pool: BackendPool): ProxyBackend {
     const { timeouts = {}, affinity, trust } = pool;
-    if (trust?.authorities) this.authorities.set(caFile(id), trust.authorities);
+    if (trust?.authorities) this.cas.set(caFile(id), trust.authorities);
     return {
       pool: id,
       lines: [

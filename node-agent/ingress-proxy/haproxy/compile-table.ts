@@ -116,7 +116,7 @@ export function compileTable(
     const scopes = serves.protocol === 'TLS' ? scopeRules(id, serves) : undefined;
     const isHostUsed = (scopes?.lines.length ?? 0) > 0;
     const rules = requestRules(id, serves.hosts, isHostUsed, (rule, host) =>
-      wayOf(registry, rule, host, guards, portOf),
+      routeOf(registry, rule, host, guards, portOf),
     );
     for (const [file, map] of [...rules.maps, ...(scopes?.maps ?? [])]) maps.set(file, map);
     const { hosts, protocol } = serves;
@@ -145,7 +145,7 @@ export function compileTable(
   const scripts = new Map([...used.map((file) => [file, sources[file]] as const), ...guards.scripts]);
   const global = globalLines(nodeContext, {
     missing: registry.answer({ status: 404, reason: 'no-route' }),
-    asksClients: table.listeners.some(({ serves }) => requestsClientCertificates(serves)),
+    requestsClientCertificates: table.listeners.some(({ serves }) => requestsClientCertificates(serves)),
     headerBytes: Object.values(table.pools).reduce((max, pool) => Math.max(max, pool.headerBytesMax ?? 0), 0),
     scripts: [...scripts.keys()],
   });
@@ -153,7 +153,7 @@ export function compileTable(
     lines: [...global, ...registry.shared.sectionLines, ...frontends],
     backends: registry.all(),
     maps: new Map([...maps, ...registry.shared.maps]),
-    certificates: new Map([...certificateTexts(table, ownCertificate), ...registry.authorities]),
+    certificates: new Map([...certificateTexts(table, ownCertificate), ...registry.cas]),
     scripts,
     lists,
   };
@@ -188,7 +188,7 @@ function bytesOf(
   };
 }
 
-function wayOf(
+function routeOf(
   registry: BackendRegistry,
   rule: ProxyRule | undefined,
   host: VirtualHost,
@@ -197,14 +197,14 @@ function wayOf(
 ): RuleRoute | undefined {
   const { name, otherwise } = host;
   if (!rule)
-    return otherwise && registry.wayOf({ id: `otherwise.${name}`, path: { kind: 'prefix', value: '/' } }, otherwise);
+    return otherwise && registry.routeOf({ id: `otherwise.${name}`, path: { kind: 'prefix', value: '/' } }, otherwise);
   const { toHttps, hasHsts, source } = rule;
   const flags: RuleFlag[] = [];
   if (source.startsWith('Ingress/')) flags.push('ingress');
   if (hasHsts) flags.push('hsts');
   if (guards.hosts.has(host)) flags.push('mixedGuards');
   return {
-    ...registry.wayOf(rule, rule.action),
+    ...registry.routeOf(rule, rule.action),
     flags,
     toHttps: toHttps && `${toHttps.status}-${portOf(toHttps.port)}`,
   };

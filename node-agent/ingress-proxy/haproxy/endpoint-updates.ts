@@ -9,7 +9,7 @@ import { isSoundPool } from './sound-table.js';
 /** A routing table with the files compiled from it. */
 export interface CompiledTable {
   readonly table: RoutingTable;
-  readonly place: ProxyNodeContext;
+  readonly context: ProxyNodeContext;
   readonly files: ProxyFiles;
 }
 
@@ -17,11 +17,11 @@ export interface CompiledTable {
 export function withUpdatedEndpoints(
   made: CompiledTable,
   table: RoutingTable,
-  place: ProxyNodeContext,
+  context: ProxyNodeContext,
 ): CompiledTable | undefined {
   const { table: before, files } = made;
   if (before.listeners !== table.listeners || before.certificates !== table.certificates) return undefined;
-  if (textOf(made.place) !== textOf(place)) return undefined;
+  if (textOf(made.context) !== textOf(context)) return undefined;
   const ids = Object.keys(table.pools);
   if (ids.length !== Object.keys(before.pools).length) return undefined;
   const moved = new Map<string, BackendPool>();
@@ -41,7 +41,7 @@ export function withUpdatedEndpoints(
     const pool = backend.pool === undefined ? undefined : moved.get(backend.pool);
     return [name, pool ? { ...backend, servers: serversOf(backend.pool!, pool) } : backend] as const;
   });
-  return { table, place, files: { ...files, backends: new Map(backends) } };
+  return { table, context, files: { ...files, backends: new Map(backends) } };
 }
 
 const textOf = (nodeContext: ProxyNodeContext): string =>

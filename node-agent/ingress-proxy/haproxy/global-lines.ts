@@ -18,7 +18,7 @@ export interface GlobalNeeds {
   /** The backend for requests that match no rule. */
   readonly missing: string;
   /** Client certificates are requested somewhere, so TLS sessions must not be resumed. */
-  readonly asksClients: boolean;
+  readonly requestsClientCertificates: boolean;
   /** The largest response header size that a pool requires. */
   readonly headerBytes: number;
   readonly scripts: readonly string[];
@@ -26,7 +26,7 @@ export interface GlobalNeeds {
 
 export const globalLines = (
   { user, settings = {} }: ProxyNodeContext,
-  { missing, asksClients, headerBytes, scripts }: GlobalNeeds,
+  { missing, requestsClientCertificates, headerBytes, scripts }: GlobalNeeds,
 ): string[] => [
   'global',
   `  stats socket unix@${WORKER_SOCKET} mode 600 level admin`,
@@ -41,7 +41,7 @@ export const globalLines = (
   ...scripts.map((file) => `  lua-load-per-thread ${file}`),
   '  ssl-default-bind-options ssl-min-ver TLSv1.2',
   '  tune.ssl.default-dh-param 2048',
-  ...(asksClients ? ['  tune.ssl.cachesize 0'] : []),
+  ...(requestsClientCertificates ? ['  tune.ssl.cachesize 0'] : []),
   'defaults tcp',
   '  mode tcp',
   '  timeout connect 5s',

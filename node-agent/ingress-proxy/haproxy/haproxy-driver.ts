@@ -38,28 +38,28 @@ export class HaproxyDriver {
     const served = this.#served;
     this.#served = undefined;
     const moved = served && withUpdatedEndpoints(served, table, nodeContext);
-    if (!served || !moved) return this.#serveAnew(table, nodeContext);
+    if (!served || !moved) return this.#serveWithReload(table, nodeContext);
     const { refused } = served;
     const applied = await this.#proxy.apply(moved.files);
     this.#served = { ...moved, refused };
     return { applied, refused };
   }
 
-  async #serveAnew(table: RoutingTable, place: ProxyNodeContext): Promise<Served> {
+  async #serveWithReload(table: RoutingTable, context: ProxyNodeContext): Promise<Served> {
     const { table: sound, refused: unsound } = soundTable(table);
     this.#refused.forgetChanged(sound);
     for (let checks = 1; ; checks++) {
       const names = new BackendNames(this.#names);
-      const files = compileTable(this.#refused.without(sound), place, names);
+      const files = compileTable(this.#refused.without(sound), context, names);
       try {
         const applied = await this.#proxy.apply(files);
         const refused = [...unsound, ...this.#refused.sources];
         this.#names = names;
-        this.#served = { table, place, files, refused };
+        this.#served = { table, context, files, refused };
         return { applied, refused };
       } catch (error) {
         if (!(error instanceof ProxyRefusedError)) throw error;
-        const isNew = this.#refused.note(error.message, textsOf(files).get(CONFIG_FILE)!, sound);
+        const isNew = this.#refused.record(error.message, textsOf(files).get(CONFIG_FILE)!, sound);
         if (!isNew || checks >= CHECKS_MAX) throw error;
       }
     }
@@ -70,13 +70,13 @@ export class HaproxyDriver {
   }
 
   /** The addresses that HAProxy already listens on, such as `127.0.0.1:80`. */
-  places(): Promise<ReadonlySet<string>> {
-    return this.#proxy.places();
+  listenAddresses(): Promise<ReadonlySet<string>> {
+    return this.#proxy.listenAddresses();
   }
 
   /** Terminates HAProxy and deletes its private keys. Idempotent. */
-  end(): Promise<void> {
-    return this.#proxy.end();
+  terminate(): Promise<void> {
+    return this.#proxy.terminate();
   }
 
   /** Releases the driver. HAProxy keeps running. */

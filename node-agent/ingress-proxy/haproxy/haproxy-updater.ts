@@ -12,8 +12,8 @@ import { Fingerprints, ProxyDirectory } from './proxy-directory.js';
 import { trialTexts } from './trial-texts.js';
 
 export interface HaproxyUpdaterDependencies {
-  readonly program: string;
-  readonly folder: string;
+  readonly executable: string;
+  readonly directory: string;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -33,7 +33,7 @@ const isTaken = (answer: string): boolean =>
     : /^New |already exists|^Transaction|deleted/im.test(answer));
 
 export class HaproxyUpdater {
-  readonly #folder: ProxyDirectory;
+  readonly #directory: ProxyDirectory;
   readonly #haproxy: Haproxy;
   readonly #marks = new Fingerprints();
   /** What HAProxy is serving; undefined if that is unknown. */
@@ -41,9 +41,9 @@ export class HaproxyUpdater {
   readonly #gone = new Set<string>();
   #deletion: Timer | undefined;
 
-  constructor(private readonly parts: HaproxyUpdaterDependencies) {
-    this.#folder = new ProxyDirectory(parts.folder);
-    this.#haproxy = new Haproxy(parts.program, parts.folder, parts.clock);
+  constructor(private readonly deps: HaproxyUpdaterDependencies) {
+    this.#directory = new ProxyDirectory(deps.directory);
+    this.#haproxy = new Haproxy(deps.executable, deps.directory, deps.clock);
   }
 
   /** Rejects with ProxyRefusedError, in which case the previous configuration keeps running. */
@@ -52,27 +52,27 @@ export class HaproxyUpdater {
     const mark = this.#marks.of(texts);
     const isPresent = await this.isRunning();
     if (!isPresent) this.#running = undefined;
-    if (isPresent && this.#folder.applied === mark) {
+    if (isPresent && this.#directory.applied === mark) {
       this.#running = files;
       return 'unchanged';
     }
     const change = this.#running && runtimeChange(this.#running, files);
-    const name = `${mark}-${this.parts.clock.now()}`; // Identifies the new worker.
+    const name = `${mark}-${this.deps.clock.now()}`; // Identifies the new worker.
     const described = new Map(texts).set(CONFIG_FILE, `${texts.get(CONFIG_FILE)}global\n  description ${name}\n`);
     if (!change) {
-      this.#folder.writeNext(trialTexts(described, files, this.#running), true);
-      await this.#haproxy.check(this.#folder.next); // A rejection here changes nothing.
+      this.#directory.writeNext(trialTexts(described, files, this.#running), true);
+      await this.#haproxy.check(this.#directory.next); // A rejection here changes nothing.
     }
-    this.#folder.writeNext(described, false);
+    this.#directory.writeNext(described, false);
     this.#running = undefined;
-    this.#folder.takeNext();
-    const isReported = change !== undefined && (await this.#tell(change));
+    this.#directory.activateStaged();
+    const isReported = change !== undefined && (await this.#sendCommands(change));
     if (!isPresent) await this.#haproxy.start(name);
     else if (!isReported) {
-      if (change) await this.#haproxy.check(this.parts.folder); // A check reports the cause; a reload only fails.
+      if (change) await this.#haproxy.check(this.deps.directory); // A check reports the cause; a reload only fails.
       await this.#haproxy.reload(name);
     }
-    this.#folder.applied = mark;
+    this.#directory.applied = mark;
     this.#running = files;
     if (!isPresent) return 'started';
     return isReported ? 'told' : 'reloaded';
@@ -83,7 +83,7 @@ export class HaproxyUpdater {
   }
 
   /** The addresses that HAProxy listens on, such as `127.0.0.1:80`; empty if it is not running. */
-  async places(): Promise<ReadonlySet<string>> {
+  async listenAddresses(): Promise<ReadonlySet<string>> {
     if (!(await this.isRunning())) return new Set();
     const config = this.#running?.lines.join('\n') ?? this.config ?? '';
     return new Set(Array.from(config.matchAll(/^ {2}bind (\S+)/gm), ([, address]) => address!));
@@ -91,14 +91,14 @@ export class HaproxyUpdater {
 
   /** The configuration last written by this agent or an earlier one. */
   get config(): string | undefined {
-    return this.#folder.read(CONFIG_FILE);
+    return this.#directory.read(CONFIG_FILE);
   }
 
   /** Terminates HAProxy and deletes its private keys. Idempotent. */
-  async end(): Promise<void> {
+  async terminate(): Promise<void> {
     this.#running = undefined;
-    await this.#haproxy.end();
-    this.#folder.clear();
+    await this.#haproxy.terminate();
+    this.#directory.clear();
   }
 
   /** Releases timers and sockets. HAProxy keeps running. */
@@ -108,15 +108,15 @@ export class HaproxyUpdater {
   }
 
   /** Returns false if a command was rejected. A reload then fixes the state. */
-  async #tell({ commands, gone }: RuntimeChange): Promise<boolean> {
+  async #sendCommands({ commands, gone }: RuntimeChange): Promise<boolean> {
     let newest = '';
     for (const { text, payload } of commands) {
       const answer = await this.#haproxy
-        .tell(text.replace(NEWEST, newest), payload)
+        .sendCommand(text.replace(NEWEST, newest), payload)
         .catch((error: Error) => error.message);
       newest = /^New version created: (\d+)/m.exec(answer)?.[1]?.replace(/^/, '@') ?? newest;
       if (isTaken(answer)) continue;
-      this.parts.logger.info({ command: text, answer }, 'HAProxy rejected a runtime command; reloading');
+      this.deps.logger.info({ command: text, answer }, 'HAProxy rejected a runtime command; reloading');
       return false;
     }
     this.#deleteLater(gone);
@@ -126,7 +126,7 @@ export class HaproxyUpdater {
   #deleteLater(servers: readonly string[]): void {
     for (const server of servers) if (this.#gone.size < GONE_MAX) this.#gone.add(server);
     if (this.#gone.size === 0) return;
-    this.#deletion ??= this.parts.clock.after(GONE_MS, () => {
+    this.#deletion ??= this.deps.clock.after(GONE_MS, () => {
       this.#deletion = undefined;
       void this.#deleteGone();
     });
@@ -138,6 +138,6 @@ export class HaproxyUpdater {
   async #deleteGone(): Promise<void> {
     const servers = [...this.#gone];
     this.#gone.clear();
-    for (const server of servers) await this.#haproxy.tell(`del server ${server}`).catch(() => '');
+    for (const server of servers) await this.#haproxy.sendCommand(`del server ${server}`).catch(() => '');
   }
 }

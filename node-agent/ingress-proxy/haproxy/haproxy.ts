@@ -25,11 +25,11 @@ export class Haproxy {
   readonly #sockets: ProxySockets;
 
   constructor(
-    private readonly program: string,
-    private readonly folder: string,
+    private readonly executable: string,
+    private readonly directory: string,
     private readonly clock: Clock,
   ) {
-    this.#sockets = new ProxySockets(folder);
+    this.#sockets = new ProxySockets(directory);
   }
 
   /** The pid of the master process; undefined if it is not running. */
@@ -42,7 +42,7 @@ export class Haproxy {
   async #processes(): Promise<string> {
     for (let waitedMs = 0; ; waitedMs += POLL_MS) {
       try {
-        return await this.#sockets.ask('master.sock', 'show proc');
+        return await this.#sockets.request('master.sock', 'show proc');
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code === 'ENOENT' || waitedMs >= DEAF_MS) return '';
         await sleep(this.clock, POLL_MS);
@@ -53,7 +53,7 @@ export class Haproxy {
   /** Rejects with ProxyRefusedError if the configuration in the directory is invalid. */
   check(directory: string): Promise<void> {
     return new Promise((resolve, reject) => {
-      execFile(this.program, ['-c', '-C', directory, '-f', CONFIG_FILE], (error, _, stderr) => {
+      execFile(this.executable, ['-c', '-C', directory, '-f', CONFIG_FILE], (error, _, stderr) => {
         if (error) reject(new ProxyRefusedError(stderr.trim() || error.message));
         else resolve();
       });
@@ -62,17 +62,17 @@ export class Haproxy {
 
   /** Resolves once HAProxy serves the configuration called `name`. Rejects with ProxyRefusedError. */
   async start(name: string): Promise<void> {
-    const logFile = path.join(this.folder, 'haproxy.log');
-    const requests = await openForWriter(this.folder);
+    const logFile = path.join(this.directory, 'haproxy.log');
+    const requests = await openForWriter(this.directory);
     const log = openSync(logFile, 'w', 0o600);
-    const flags = ['-W', '-q', '-S', 'unix@master.sock,mode,600', '-C', this.folder, '-f', CONFIG_FILE];
-    const child = spawn(this.program, flags, { detached: true, stdio: ['ignore', log, log, requests] });
+    const flags = ['-W', '-q', '-S', 'unix@master.sock,mode,600', '-C', this.directory, '-f', CONFIG_FILE];
+    const child = spawn(this.executable, flags, { detached: true, stdio: ['ignore', log, log, requests] });
     for (const fd of [log, requests]) closeSync(fd);
     let hasEnded = false;
     child.on('error', () => (hasEnded = true));
     child.on('exit', () => (hasEnded = true));
     child.unref();
-    if (await this.#serves(name, () => hasEnded)) return;
+    if (await this.#waitUntilServing(name, () => hasEnded)) return;
     if (!hasEnded) child.kill('SIGTERM');
     throw new ProxyRefusedError(
       readFileSync(logFile, 'utf8').trim().slice(0, LOG_CHARACTERS_MAX) || 'HAProxy did not start',
@@ -85,19 +85,20 @@ export class Haproxy {
    */
   async reload(name: string): Promise<void> {
     const failures = await this.#failures();
-    await this.#sockets.ask('master.sock', 'reload');
+    await this.#sockets.request('master.sock', 'reload');
     let polls = 0;
     const hasFailed = async () => ++polls % 10 === 0 && (await this.#failures()) > failures;
-    if (!(await this.#serves(name, hasFailed))) throw new ProxyRefusedError('the new HAProxy worker did not start');
+    if (!(await this.#waitUntilServing(name, hasFailed)))
+      throw new ProxyRefusedError('the new HAProxy worker did not start');
   }
 
   /** One command of the runtime API. */
-  tell(text: string, payload?: string): Promise<string> {
-    return this.#sockets.ask('worker.sock', text, payload);
+  sendCommand(text: string, payload?: string): Promise<string> {
+    return this.#sockets.request('worker.sock', text, payload);
   }
 
   /** Terminates HAProxy with its connections. Resolves once it has exited. */
-  async end(): Promise<void> {
+  async terminate(): Promise<void> {
     const pid = await this.pid();
     if (pid === undefined) return;
     process.kill(pid, 'SIGTERM');
@@ -109,9 +110,9 @@ export class Haproxy {
     this.#sockets.close();
   }
 
-  async #serves(name: string, hasFailed: () => boolean | Promise<boolean>): Promise<boolean> {
+  async #waitUntilServing(name: string, hasFailed: () => boolean | Promise<boolean>): Promise<boolean> {
     for (let waitedMs = 0; waitedMs < START_DEADLINE_MS; waitedMs += POLL_MS) {
-      const info = await this.#sockets.ask('worker.sock', 'show info').catch(() => '');
+      const info = await this.#sockets.request('worker.sock', 'show info').catch(() => '');
       if (info.includes(`description: ${name}`)) return true;
       if (await hasFailed()) return false;
       await sleep(this.clock, POLL_MS);

@@ -46,7 +46,7 @@ export class ProxyDirectory {
   }
 
   /** Replaces the active files with the staged ones, each atomically and the configuration last. */
-  takeNext(): void {
+  activateStaged(): void {
     const names = readdirSync(this.next).sort((a, b) => Number(a === CONFIG_FILE) - Number(b === CONFIG_FILE));
     for (const name of names) renameSync(path.join(this.next, name), path.join(this.path, name));
     rmSync(this.next, { recursive: true });

@@ -8,17 +8,17 @@ const ANSWER_BYTES_MAX = 1_000_000;
 export type ProxySocket = 'master.sock' | 'worker.sock';
 
 export class ProxySockets {
-  readonly #folder: number;
+  readonly #directoryFd: number;
 
   constructor(directory: string) {
-    this.#folder = openSync(directory, constants.O_RDONLY | constants.O_DIRECTORY);
+    this.#directoryFd = openSync(directory, constants.O_RDONLY | constants.O_DIRECTORY);
   }
 
   /** Rejects if HAProxy does not respond. */
-  ask(socket: ProxySocket, text: string, payload?: string): Promise<string> {
+  request(socket: ProxySocket, text: string, payload?: string): Promise<string> {
     const { promise, resolve, reject } = Promise.withResolvers<string>();
     // The directory's path may exceed the kernel's limit for socket paths.
-    const connection = connect({ path: `/proc/self/fd/${this.#folder}/${socket}` });
+    const connection = connect({ path: `/proc/self/fd/${this.#directoryFd}/${socket}` });
     let answer = '';
     connection.setEncoding('utf8');
     connection.setTimeout(DEADLINE_MS, () =>
@@ -35,6 +35,6 @@ export class ProxySockets {
   }
 
   close(): void {
-    closeSync(this.#folder);
+    closeSync(this.#directoryFd);
   }
 }

@@ -17,39 +17,39 @@ const HOLDERS_MAX = 5;
 
 export class RejectedEntries {
   /** Keyed by rule or certificate id. */
-  readonly #parts = new Map<string, Refused>();
+  readonly #entries = new Map<string, Refused>();
 
   get sources(): string[] {
-    return Array.from(this.#parts.values(), ({ source }) => source);
+    return Array.from(this.#entries.values(), ({ source }) => source);
   }
 
   /** Retries the parts that changed. Each retry costs a configuration check, so endpoint changes do not count. */
   forgetChanged(table: RoutingTable): void {
-    if (this.#parts.size === 0) return;
+    if (this.#entries.size === 0) return;
     const rules = rulesOf(table);
-    for (const [id, { text }] of this.#parts) {
+    for (const [id, { text }] of this.#entries) {
       const rule = rules.get(id);
       const isSame = rule ? textOf(table, rule) === text : id in table.certificates;
-      if (!isSame) this.#parts.delete(id);
+      if (!isSame) this.#entries.delete(id);
     }
   }
 
   /** Records the parts that HAProxy's error `message` about `config` blames. Returns whether any is new. */
-  note(message: string, config: string, table: RoutingTable): boolean {
-    const before = this.#parts.size;
+  record(message: string, config: string, table: RoutingTable): boolean {
+    const before = this.#entries.size;
     const rules = rulesOf(table);
     for (const id of findRejectedEntries(message, config.split('\n'))) {
       const rule = rules.get(id);
-      if (rule) this.#parts.set(id, { source: rule.source, text: textOf(table, rule) });
-      else if (id in table.certificates) this.#parts.set(id, { source: holdersOf(table, id), text: '' });
+      if (rule) this.#entries.set(id, { source: rule.source, text: textOf(table, rule) });
+      else if (id in table.certificates) this.#entries.set(id, { source: holdersOf(table, id), text: '' });
     }
-    return this.#parts.size > before;
+    return this.#entries.size > before;
   }
 
   /** Removes the rejected parts. A name whose certificate was rejected gets the node's self-signed one. */
   without(table: RoutingTable): RoutingTable {
-    if (this.#parts.size === 0) return table;
-    const isLeft = (id: string) => !this.#parts.has(id);
+    if (this.#entries.size === 0) return table;
+    const isLeft = (id: string) => !this.#entries.has(id);
     const left = (hosts: readonly VirtualHost[]) =>
       hosts.map((host) => ({ ...host, rules: host.rules.flatMap((rule) => this.#served(rule)) }));
     const listeners = table.listeners.map((listener) => {
@@ -69,7 +69,7 @@ export class RejectedEntries {
 
   /** If a rejected rule's path is a regular expression, it may be the invalid part. */
   #served(rule: ProxyRule): ProxyRule[] {
-    return this.#parts.has(rule.id) ? failClosed(rule, rule.path.kind !== 'regex') : [rule];
+    return this.#entries.has(rule.id) ? failClosed(rule, rule.path.kind !== 'regex') : [rule];
   }
 }
 

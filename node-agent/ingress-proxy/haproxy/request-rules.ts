@@ -36,7 +36,7 @@ export function requestRules(
   listener: string,
   hosts: readonly VirtualHost[],
   isHostUsed: boolean,
-  wayOf: (rule: ProxyRule | undefined, host: VirtualHost) => RuleRoute | undefined,
+  routeOf: (rule: ProxyRule | undefined, host: VirtualHost) => RuleRoute | undefined,
 ): RequestRules {
   const file = (name: string) => `${listener}.${name}.map`;
   const [names, oneLabel, any, paths, drawn] = Array.from({ length: 5 }, () => new Map<string, string>());
@@ -47,7 +47,7 @@ export function requestRules(
     if (host.name.startsWith('*')) setIfAbsent(host.labels === 'any' ? any! : oneLabel!, suffix, key);
     else if (host.name) setIfAbsent(names!, host.name, key);
     const ways = [...host.rules, undefined].flatMap((rule) => {
-      const way = wayOf(rule, host);
+      const way = routeOf(rule, host);
       const id = rule?.id ?? key;
       for (const [numbers, backend] of way?.split ? drawnBy(way.split) : [])
         setIfAbsent(drawn!, `${id}:${numbers}`, backend);

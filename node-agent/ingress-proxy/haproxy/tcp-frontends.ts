@@ -47,12 +47,12 @@ export function passedTls(
 ): TcpFrontend {
   const ways = new DrawnWays(registry);
   const inner = (name: string) => registry.inner(name, innerSocketAddress(name, ownCertificate));
-  const wayOf = (name: ServerName) => {
+  const routeOf = (name: ServerName) => {
     if (name.mode === 'passthrough') return ways.nameOf(name.targets ?? []);
     return inner(isEnded(name) ? terminatedId(listener) : listener);
   };
   const isHello = '{ req.ssl_hello_type 1 }';
-  const found = routesByName(`${listener}.passed`, serves.names, wayOf, 'req.ssl_sni', isHello);
+  const found = routesByName(`${listener}.passed`, serves.names, routeOf, 'req.ssl_sni', isHello);
   return {
     lines: [
       `frontend ${listener}.passed from tcp`,
@@ -98,7 +98,7 @@ export function terminatedTls(
 function routesByName(
   id: string,
   names: readonly ServerName[],
-  wayOf: (name: ServerName) => string,
+  routeOf: (name: ServerName) => string,
   sni: string,
   isReady: string,
 ): TcpFrontend {
@@ -107,7 +107,7 @@ function routesByName(
   for (const name of names.toSorted((a, b) => b.name.length - a.name.length)) {
     if (!name.name) continue;
     const map = name.name.startsWith('*') ? (name.labels === 'any' ? below! : oneLabel!) : exact!;
-    map.set(name.name.replace('*', ''), wayOf(name));
+    map.set(name.name.replace('*', ''), routeOf(name));
   }
   const isOpen = `if ${isReady} !{ var(txn.backend) -m found }`;
   const lookup = (converters: string, name: string) =>
@@ -118,7 +118,7 @@ function routesByName(
       lookup(',map_str', 'exact'),
       lookup(",regsub('^[^.]+',''),map_str", 'one'),
       lookup(',map_end', 'any'),
-      ...(any ? [`  tcp-request content set-var(txn.backend) str(${wayOf(any)}) ${isOpen}`] : []),
+      ...(any ? [`  tcp-request content set-var(txn.backend) str(${routeOf(any)}) ${isOpen}`] : []),
     ],
     maps: new Map([
       [file('exact'), exact!],
@@ -149,10 +149,10 @@ export function passedTcp(
 class DrawnWays {
   readonly #splits = new Map<string, Split>();
 
-  constructor(private readonly book: BackendRegistry) {}
+  constructor(private readonly registry: BackendRegistry) {}
 
   nameOf(targets: readonly WeightedTarget[]): string {
-    const { backend, split } = this.book.tcp(targets);
+    const { backend, split } = this.registry.tcp(targets);
     if (!split) return backend;
     const name = `drawn.${this.#splits.size}`;
     this.#splits.set(name, split);

@@ -25,21 +25,21 @@ export class RequestCounts {
   readonly answers = new Map<string, number>();
   readonly times = new Map<string, RuleTimes>();
 
-  note(lines: string): void {
+  record(lines: string): void {
     for (let at = 0; at < lines.length; ) {
       const end = lines.indexOf('\n', at);
-      this.#noteLine(lines.slice(at, end));
+      this.#recordLine(lines.slice(at, end));
       at = end + 1;
     }
   }
 
   /** Drops the counts of deleted rules. */
-  keepOnly(isKnown: (rule: string) => boolean): void {
+  retainOnly(isKnown: (rule: string) => boolean): void {
     for (const rule of this.times.keys()) if (!isKnown(rule)) this.times.delete(rule);
     for (const key of this.answers.keys()) if (!isKnown(key.slice(0, key.indexOf(' ')))) this.answers.delete(key);
   }
 
-  #noteLine(line: string): void {
+  #recordLine(line: string): void {
     const request = readRequest(line);
     if (!request) return;
     const { rule, method, status, bytes, seconds } = request;

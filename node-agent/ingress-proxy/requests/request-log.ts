@@ -21,7 +21,7 @@ export class RequestLog {
   /** `directory` is HAProxy's directory. */
   constructor(
     directory: string,
-    private readonly place: LogDestination,
+    private readonly destination: LogDestination,
   ) {
     this.#pipe = new RequestPipe(directory, (lines) => void this.#take(lines));
   }
@@ -38,7 +38,7 @@ export class RequestLog {
 
   /** Returns the last lines, up to the size limit of a response. */
   async tail(lines: number): Promise<string> {
-    const file = await open(this.place.file).catch(() => undefined);
+    const file = await open(this.destination.file).catch(() => undefined);
     if (!file) return '';
     try {
       const { size } = await file.stat();
@@ -58,8 +58,8 @@ export class RequestLog {
   async #take(text: string): Promise<void> {
     const lines = text.includes('Proxy ') ? text.replaceAll(OWN_LINES, '') : text;
     if (lines === '') return;
-    this.counts.note(lines);
-    this.#writer ??= this.place.open();
+    this.counts.record(lines);
+    this.#writer ??= this.destination.open();
     await (await this.#writer.catch(() => undefined))?.write(lines);
   }
 }

@@ -17,7 +17,7 @@ export function requestMetrics(
   certificateExpiries: ReadonlyMap<string, number>,
 ): string {
   const rules = labelsByRule(table);
-  counts.keepOnly((rule) => rules.has(rule));
+  counts.retainOnly((rule) => rules.has(rule));
   const answers = new Map<string, number>();
   for (const [key, value] of counts.answers) {
     const [rule = '', method = '', status = ''] = key.split(' ');

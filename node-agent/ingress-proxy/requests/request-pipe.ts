@@ -26,13 +26,13 @@ export class RequestPipe {
 
   /** `onLines` receives complete lines, including their line breaks. */
   constructor(
-    private readonly folder: string,
+    private readonly directory: string,
     private readonly onLines: (text: string) => void,
   ) {}
 
   /** Starts reading. Idempotent. Reading stops by itself when no HAProxy has the pipe open. */
   read(): void {
-    const file = path.join(this.folder, PIPE_FILE);
+    const file = path.join(this.directory, PIPE_FILE);
     if (this.#socket || !existsSync(file)) return;
     const fd = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
     const socket = new Socket({ fd, readable: true, writable: false });

@@ -3,11 +3,11 @@ import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { AnnouncerDependencies } from './announced-addresses.js';
 
 export function announceOnDemand(deps: AnnouncerDependencies): void {
-  const services = deps.feeds.hear(serviceFeed);
-  let isAsked = false;
+  const services = deps.feeds.subscribe(serviceFeed);
+  let needsProbing = false;
   const check = () => {
-    if (isAsked || ![...services.items.values()].some(({ announcer }) => announcer !== undefined)) return;
-    isAsked = true;
+    if (needsProbing || ![...services.items.values()].some(({ announcer }) => announcer !== undefined)) return;
+    needsProbing = true;
     leave();
     import('./announced-addresses.js')
       .then(({ AnnouncedAddresses }) => new AnnouncedAddresses(deps))

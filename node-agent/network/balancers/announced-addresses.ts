@@ -14,8 +14,8 @@ import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';
 
 export interface AnnouncerDependencies {
-  readonly feeds: Pick<FeedSubscriptions, 'hear' | 'onAnswered'>;
-  readonly place: { readonly node: string; readonly addresses: readonly string[] };
+  readonly feeds: Pick<FeedSubscriptions, 'subscribe' | 'onAnswered'>;
+  readonly location: { readonly node: string; readonly addresses: readonly string[] };
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -25,17 +25,17 @@ export class AnnouncedAddresses {
   /** Address → its interface. */
   readonly #held = new Map<string, string>();
   /** Address → when it was assigned to this node. */
-  readonly #askedMs = new Map<string, number>();
+  readonly #assignedMs = new Map<string, number>();
   /** When the last acknowledged heartbeat was sent. */
   #sentMs = Number.NEGATIVE_INFINITY;
   #working: Promise<void> = Promise.resolve();
   /** Undefined while the node announces no address. */
   #leased: LeasedAddresses | undefined;
 
-  constructor(private readonly parts: AnnouncerDependencies) {
-    this.#services = parts.feeds.hear(serviceFeed);
+  constructor(private readonly deps: AnnouncerDependencies) {
+    this.#services = deps.feeds.subscribe(serviceFeed);
     this.#services.onChange(() => this.#work());
-    parts.feeds.onAnswered((sentMs) => {
+    deps.feeds.onAnswered((sentMs) => {
       this.#sentMs = sentMs;
       this.#work();
     });
@@ -45,7 +45,7 @@ export class AnnouncedAddresses {
     this.#working = this.#working
       .then(() => this.#keep())
       .catch((error: Error) =>
-        this.parts.logger.warn({ error: error.message }, 'failed to announce load balancer addresses'),
+        this.deps.logger.warn({ error: error.message }, 'failed to announce load balancer addresses'),
       );
   }
 
@@ -54,7 +54,7 @@ export class AnnouncedAddresses {
     for (const [address, device] of this.#held) {
       if (wanted.has(address)) continue;
       this.#held.delete(address);
-      await this.#addresses().giveBack({ address, interface: device });
+      await this.#addresses().releaseAddress({ address, interface: device });
     }
     for (const address of wanted) await this.#hold(address);
     if (this.#held.size > 0) return;
@@ -64,8 +64,8 @@ export class AnnouncedAddresses {
 
   #addresses(): LeasedAddresses {
     if (this.#leased) return this.#leased;
-    const leased = new LeasedAddresses(this.parts);
-    void leased.ended.then(() => {
+    const leased = new LeasedAddresses(this.deps);
+    void leased.exited.then(() => {
       if (this.#leased === leased) this.#leased = undefined;
     });
     this.#leased = leased;
@@ -77,23 +77,23 @@ export class AnnouncedAddresses {
    * its lease there has expired.
    */
   #wanted(): ReadonlySet<string> {
-    const now = this.parts.clock.monotonic();
+    const now = this.deps.clock.monotonic();
     const requested = new Map<string, boolean>();
     for (const { announcer = '', balancerIPs = [], gatewayIP } of this.#services.items.values()) {
       const [node, isAfter] = announcer.split(' ');
-      if (node === this.parts.place.node)
+      if (node === this.deps.location.node)
         for (const ip of gatewayIP ? [gatewayIP] : balancerIPs) requested.set(ip, isAfter !== undefined);
     }
-    for (const address of this.#askedMs.keys()) if (!requested.has(address)) this.#askedMs.delete(address);
-    for (const address of requested.keys()) if (!this.#askedMs.has(address)) this.#askedMs.set(address, now);
-    const isOver = (address: string) => now - this.#askedMs.get(address)! >= ANNOUNCED_MS;
+    for (const address of this.#assignedMs.keys()) if (!requested.has(address)) this.#assignedMs.delete(address);
+    for (const address of requested.keys()) if (!this.#assignedMs.has(address)) this.#assignedMs.set(address, now);
+    const isOver = (address: string) => now - this.#assignedMs.get(address)! >= ANNOUNCED_MS;
     return new Set([...requested].flatMap(([ip, waits]) => (waits && !deviceWith(ip) && !isOver(ip) ? [] : [ip])));
   }
 
   async #hold(address: string): Promise<void> {
     const endMs = this.#sentMs + ANNOUNCED_MS;
-    const device = this.#held.get(address) ?? deviceWith(address) ?? deviceFor(address, this.parts.place.addresses);
-    if (endMs <= this.parts.clock.monotonic() || device === undefined) return;
+    const device = this.#held.get(address) ?? deviceWith(address) ?? deviceFor(address, this.deps.location.addresses);
+    if (endMs <= this.deps.clock.monotonic() || device === undefined) return;
     if (await this.#addresses().hold({ address, interface: device }, endMs)) this.#held.set(address, device);
   }
 }
@@ -107,10 +107,10 @@ const deviceWith = (address: string): string | undefined =>
 /** Returns the interface whose subnet contains the address, or else the one with the machine's own address. */
 function deviceFor(address: string, machine: readonly string[]): string | undefined {
   const ip = parseIp(address)!;
-  const isBeside = (cidr: string | null) => {
+  const isOnLink = (cidr: string | null) => {
     const range = cidr === null ? undefined : parseIpRange(cidr);
     return range !== undefined && range.bits < 32 && containsIp(range, ip);
   };
   const all = interfaces();
-  return (all.find(({ cidr }) => isBeside(cidr)) ?? all.find((entry) => machine.includes(entry.address)))?.device;
+  return (all.find(({ cidr }) => isOnLink(cidr)) ?? all.find((entry) => machine.includes(entry.address)))?.device;
 }

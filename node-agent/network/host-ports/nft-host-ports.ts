@@ -20,7 +20,7 @@ export class NftHostPorts implements HostPorts {
   /** Starts as false, because a previous agent may have left unknown rules. */
   #isLoaded = false;
   #working: Promise<void> = Promise.resolve();
-  #again: Timer | undefined;
+  #retryTimer: Timer | undefined;
   #isStopped = false;
 
   constructor(
@@ -61,14 +61,14 @@ export class NftHostPorts implements HostPorts {
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#working;
-    this.#again?.cancel();
+    this.#retryTimer?.cancel();
   }
 
   async #load(): Promise<void> {
     const open = [...this.#open.values()];
     this.#isLoaded = true;
-    this.#again?.cancel();
-    if (open.length > 0) this.#again = this.clock.after(RETRY_MS, () => this.#loadAgain());
+    this.#retryTimer?.cancel();
+    if (open.length > 0) this.#retryTimer = this.clock.after(RETRY_MS, () => this.#loadAgain());
     const again = `table inet ${this.table}\ndelete table inet ${this.table}\n`;
     await runExecutable('nft', ['-f', '-'], open.length > 0 ? `${again}${portTableText(this.table, open)}\n` : again);
     if (open.length === 0) return;

@@ -13,9 +13,9 @@ import { findExecutable } from '../executables.js';
 import { addressScript } from './address-script.js';
 
 interface Lease {
-  readonly endMs: number;
-  readonly timesTold: number;
-  readonly toldMs: number;
+  readonly expiresAtMs: number;
+  readonly announcements: number;
+  readonly announcedMs: number;
 }
 
 const GONE = 'the Perl helper process that manages virtual IPs has exited';
@@ -34,13 +34,13 @@ export class LeasedAddresses {
   readonly #leases = new Map<string, Lease>();
   #isGone = false;
   /** Resolves with the reason once the helper process has exited and no address can be held. */
-  readonly ended: Promise<string>;
+  readonly exited: Promise<string>;
 
   constructor(private readonly ports: { readonly clock: Clock; readonly logger: Logger }) {
     this.#perl = spawn(findExecutable('perl') ?? 'perl', addressScript(), { stdio: ['pipe', 'pipe', 'inherit'] });
     createInterface(this.#perl.stdout).on('line', (line) => this.#waiting.shift()?.(line));
     this.#perl.stdin.on('error', () => {}); // The exit of the process reports the failure.
-    this.ended = new Promise((resolve) => {
+    this.exited = new Promise((resolve) => {
       const end = () => {
         this.#isGone = true;
         for (const answer of this.#waiting.splice(0)) answer(GONE);
@@ -51,32 +51,34 @@ export class LeasedAddresses {
   }
 
   /**
-   * Holds the address for the whole seconds that remain until `endMs` (monotonic time). Returns false and does nothing
+   * Holds the address for the whole seconds that remain until `expiresAtMs` (monotonic time). Returns false and does nothing
    * if less than a second remains.
    */
-  async hold(shared: VirtualIp, endMs: number): Promise<boolean> {
+  async hold(shared: VirtualIp, expiresAtMs: number): Promise<boolean> {
     const { clock, logger } = this.ports;
     const { address } = shared;
     const kernelMs = Number(process.hrtime.bigint()) / 1e6;
     const nowMs = clock.monotonic();
     const known = this.#leases.get(address);
-    const lease = known && known.endMs > nowMs ? known : undefined;
-    const shouldAnnounce = !lease || lease.timesTold < ANNOUNCEMENTS || nowMs - lease.toldMs >= REANNOUNCE_MS;
-    const answer = await this.#ask(shouldAnnounce ? 'tell' : 'hold', shared, kernelMs + endMs - nowMs);
+    const lease = known && known.expiresAtMs > nowMs ? known : undefined;
+    const shouldAnnounce = !lease || lease.announcements < ANNOUNCEMENTS || nowMs - lease.announcedMs >= REANNOUNCE_MS;
+    const answer = await this.#sendCommand(shouldAnnounce ? 'tell' : 'hold', shared, kernelMs + expiresAtMs - nowMs);
     if (answer === 'late') return false;
     if (answer.startsWith('untold'))
       logger.warn({ address, answer }, 'failed to announce the virtual IP with gratuitous ARP');
     else if (answer !== '0') throw new Error(`failed to add the virtual IP ${address}: ${answer}`);
     if (!lease) logger.info({ address }, 'acquired the virtual IP');
-    const announcement = shouldAnnounce ? { timesTold: (lease?.timesTold ?? 0) + 1, toldMs: nowMs } : lease;
-    this.#leases.set(address, { ...announcement, endMs });
+    const announcement = shouldAnnounce
+      ? { announcements: (lease?.announcements ?? 0) + 1, announcedMs: nowMs }
+      : lease;
+    this.#leases.set(address, { ...announcement, expiresAtMs });
     return true;
   }
 
   /** Resolves once the address is no longer assigned to this machine. */
-  async giveBack(shared: VirtualIp): Promise<void> {
+  async releaseAddress(shared: VirtualIp): Promise<void> {
     this.#leases.delete(shared.address);
-    const answer = await this.#ask('drop', shared, 0);
+    const answer = await this.#sendCommand('drop', shared, 0);
     if (answer !== '0' && answer !== NOT_FOUND)
       throw new Error(`failed to remove the virtual IP ${shared.address}: ${answer}`);
   }
@@ -86,7 +88,7 @@ export class LeasedAddresses {
     this.#perl.kill();
   }
 
-  #ask(what: string, { interface: device, address }: VirtualIp, endMs: number): Promise<string> {
+  #sendCommand(what: string, { interface: device, address }: VirtualIp, endMs: number): Promise<string> {
     if (this.#isGone) return Promise.resolve(GONE);
     return new Promise((resolve) => {
       this.#waiting.push(resolve);

@@ -16,10 +16,10 @@ export class ApiTunnel {
   readonly #waiting = new Map<string, Socket>();
   #server: Server | undefined;
 
-  /** `ask` requests a stream and resolves once a gateway has opened it. */
+  /** `requestConnection` requests a stream and resolves once a gateway has opened it. */
   constructor(
     private readonly random: Random,
-    private readonly ask: (id: string) => Promise<unknown>,
+    private readonly requestConnection: (id: string) => Promise<unknown>,
   ) {}
 
   /**
@@ -28,7 +28,7 @@ export class ApiTunnel {
    */
   async open(host: string): Promise<number> {
     this.#server?.close();
-    const server = createServer({ allowHalfOpen: true }, (pod) => void this.#lead(pod));
+    const server = createServer({ allowHalfOpen: true }, (pod) => void this.#forward(pod));
     server.maxConnections = CONNECTIONS_MAX;
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject).listen({ host, port: 0 }, resolve);
@@ -52,10 +52,10 @@ export class ApiTunnel {
     this.#server?.close();
   }
 
-  async #lead(pod: Socket): Promise<void> {
+  async #forward(pod: Socket): Promise<void> {
     const id = this.random.uuid();
     this.#waiting.set(id, pod);
     pod.on('error', () => {}).once('close', () => this.#waiting.delete(id));
-    await this.ask(id).catch(() => pod.resetAndDestroy());
+    await this.requestConnection(id).catch(() => pod.resetAndDestroy());
   }
 }

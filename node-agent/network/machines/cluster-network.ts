@@ -51,13 +51,13 @@ export interface ClusterNetworkOptions extends NodeNetworkOptions {
   /** Receives the ranges to persist for the next start. */
   readonly onRanges: (ranges: OwnRanges) => void;
   /** Prints one line for the operator. */
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
 }
 
 interface Followed {
   readonly feeds: FeedSubscriptions;
   readonly node: string;
-  readonly placeOf: (network: Pick<NodeNetwork, 'gateway' | 'hasIpv6'>) => Promise<NodeNetworkContext>;
+  readonly resolveContext: (network: Pick<NodeNetwork, 'gateway' | 'hasIpv6'>) => Promise<NodeNetworkContext>;
 }
 
 export class ClusterNetwork {
@@ -66,13 +66,13 @@ export class ClusterNetwork {
   /** The ranges most recently assigned to this machine. */
   #own: OwnRanges | undefined;
   /** Whether those ranges are applied and Services are being synchronized. */
-  #isInForce = false;
+  #isApplied = false;
   #paths: PodPaths | undefined;
   #followed: Followed | undefined;
   #ranges: SubscribedFeed<PodRangeItem> | undefined;
   #services: SubscribedFeed<string> | undefined;
   #working: Promise<void> = Promise.resolve();
-  #again: Timer | undefined;
+  #retryTimer: Timer | undefined;
   #failure: string | undefined;
   #isStopped = false;
 
@@ -84,7 +84,7 @@ export class ClusterNetwork {
     private readonly wireguard: Wireguard | undefined,
   ) {
     this.links = new DeferredLinks(options.clock, () =>
-      options.say('The control plane has not assigned a pod CIDR to this node, so its pods use the Docker network.'),
+      options.print('The control plane has not assigned a pod CIDR to this node, so its pods use the Docker network.'),
     );
   }
 
@@ -111,25 +111,25 @@ export class ClusterNetwork {
     return this.#network?.taken ?? [];
   }
 
-  readonly told: NodeNetwork['told'] = async (question) => this.#network?.told(question);
+  readonly status: NodeNetwork['status'] = async (question) => this.#network?.status(question);
 
   /** Starts synchronizing Service rules and routes to other nodes' pods with the control plane. */
-  async follow(feeds: FeedSubscriptions, node: string, placeOf: Followed['placeOf']): Promise<void> {
-    this.#followed = { feeds, node, placeOf };
-    [this.#ranges, this.#services] = [feeds.hear(podRangesFeed), feeds.hear(serviceRangeFeed)];
+  async follow(feeds: FeedSubscriptions, node: string, resolveContext: Followed['resolveContext']): Promise<void> {
+    this.#followed = { feeds, node, resolveContext };
+    [this.#ranges, this.#services] = [feeds.subscribe(podRangesFeed), feeds.subscribe(serviceRangeFeed)];
     await this.#followServices();
-    for (const subscription of [this.#ranges, this.#services]) subscription.onChange(() => this.#look());
+    for (const subscription of [this.#ranges, this.#services]) subscription.onChange(() => this.#sync());
   }
 
   /** Leaves the machine's network configuration in place. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#again?.cancel();
+    this.#retryTimer?.cancel();
     await this.#working;
     await this.#close();
   }
 
-  #look(): void {
+  #sync(): void {
     if (this.#isStopped) return;
     this.#working = this.#working
       .then(() => this.#update())
@@ -142,12 +142,14 @@ export class ClusterNetwork {
     const item = items.get(this.#followed!.node);
     if (!item) return; // Keep the previous agent's configuration until a range is assigned.
     const own = this.#ownRanges(item);
-    if (own !== undefined && !(this.#isInForce && isSame(own, this.#own))) {
+    if (own !== undefined && !(this.#isApplied && isSame(own, this.#own))) {
       await this.#open(own);
       await this.#followServices();
     }
     const others = [...items].flatMap(([node, item]) => (node === this.#followed!.node ? [] : [item]));
-    this.#network?.setElsewhere(new Set(others.flatMap(({ range, range6 }) => (range6 ? [range, range6] : [range]))));
+    this.#network?.setRemotePodRanges(
+      new Set(others.flatMap(({ range, range6 }) => (range6 ? [range, range6] : [range]))),
+    );
     this.#paths?.set(others, item.isHub);
   }
 
@@ -165,7 +167,7 @@ export class ClusterNetwork {
   async #open(own: OwnRanges): Promise<void> {
     const { options, mtuBytes, wireguard } = this;
     const { machine, clusterId } = options;
-    this.#isInForce = false;
+    this.#isApplied = false;
     await this.#close();
     const ranges = rangesOfPods(clusterId, own);
     // Remove the old ranges, which may belong to another node by now.
@@ -191,17 +193,17 @@ export class ClusterNetwork {
 
   async #followServices(): Promise<void> {
     if (!this.#network || !this.#followed) return;
-    const { feeds, placeOf } = this.#followed;
-    this.#network.follow(feeds, await placeOf(this.#network));
-    this.#isInForce = true;
+    const { feeds, resolveContext } = this.#followed;
+    this.#network.follow(feeds, await resolveContext(this.#network));
+    this.#isApplied = true;
   }
 
   #fail(error: Error): void {
-    this.#again?.cancel();
-    if (!this.#isStopped) this.#again = this.options.clock.after(RETRY_MS, () => this.#look());
+    this.#retryTimer?.cancel();
+    if (!this.#isStopped) this.#retryTimer = this.options.clock.after(RETRY_MS, () => this.#sync());
     if (error.message === this.#failure) return;
     this.#failure = error.message;
-    if (error instanceof NoNetworkError) this.options.say(`The pod network is unavailable: ${error.message}.`);
+    if (error instanceof NoNetworkError) this.options.print(`The pod network is unavailable: ${error.message}.`);
     else this.options.logger.warn({ error: error.message }, 'failed to configure the pod network');
   }
 }

@@ -21,7 +21,7 @@ export class DeferredLinks implements PodInterfaces {
 
   constructor(
     private readonly clock: Clock,
-    private readonly onLate: () => void,
+    private readonly onLinksNeeded: () => void,
   ) {}
 
   /** Sets or replaces the implementation. Existing pods keep their addresses. */
@@ -31,17 +31,17 @@ export class DeferredLinks implements PodInterfaces {
     this.#arrival.resolve();
   }
 
-  async take(): Promise<string | undefined> {
-    await this.#untilThere();
-    return this.#links?.take();
+  async allocate(): Promise<string | undefined> {
+    await this.#waitForLinks();
+    return this.#links?.allocate();
   }
 
   pairOf(address: string): string | undefined {
     return this.#links?.pairOf?.(address);
   }
 
-  giveBack(address: string): void {
-    this.#links?.giveBack(address);
+  releaseAddress(address: string): void {
+    this.#links?.releaseAddress(address);
   }
 
   hold(sandbox: string, address: string): void {
@@ -63,18 +63,18 @@ export class DeferredLinks implements PodInterfaces {
     await this.#links?.rejoin(pid, address);
   }
 
-  async wholeOnes(): Promise<((address: string) => boolean) | undefined> {
-    return this.#links?.wholeOnes?.();
+  async checkConnected(): Promise<((address: string) => boolean) | undefined> {
+    return this.#links?.checkConnected?.();
   }
 
-  getsClients(address: string): boolean {
-    return this.#links?.getsClients?.(address) ?? false;
+  hasNewClients(address: string): boolean {
+    return this.#links?.hasNewClients?.(address) ?? false;
   }
 
-  #untilThere(): Promise<void> {
+  #waitForLinks(): Promise<void> {
     if (this.#links) return Promise.resolve();
     this.#waited ??= Promise.race([this.#arrival.promise, sleep(this.clock, WAIT_MS)]).then(() => {
-      if (!this.#links) this.onLate();
+      if (!this.#links) this.onLinksNeeded();
     });
     return this.#waited;
   }

@@ -27,7 +27,7 @@ export interface KernelPathsDependencies {
 }
 
 export class KernelPaths {
-  constructor(private readonly parts: KernelPathsDependencies) {}
+  constructor(private readonly deps: KernelPathsDependencies) {}
 
   /** Returns the routes of all Troupe clusters on the machine, as printed by `ip`. */
   routes(): Promise<string> {
@@ -36,7 +36,7 @@ export class KernelPaths {
 
   /** Installs the desired routes and removes this cluster's other routes. */
   async putRoutes(all: readonly KnownPeer[], hops: ReadonlyMap<Peer, Hop>): Promise<void> {
-    const { own, range } = this.parts;
+    const { own, range } = this.deps;
     const routes = new Map(all.flatMap(({ peer, choice }) => [...routesTo(peer, choice.ways, own, hops.get(peer))]));
     const gone = destinationsIn(await this.routes(), own.metric).filter((destination) => !routes.has(destination));
     await this.#ip([
@@ -47,7 +47,7 @@ export class KernelPaths {
   }
 
   async putTunnel(peers: readonly Peer[]): Promise<void> {
-    const { own, range, tunnel } = this.parts;
+    const { own, range, tunnel } = this.deps;
     await tunnel.open();
     const entries = peers.map((peer) => tunnelEntries(peer, own));
     const results = await Promise.allSettled([
@@ -61,7 +61,7 @@ export class KernelPaths {
    * Adds the tunnel endpoint address to the WireGuard interface, as the source address of the machine's own traffic.
    */
   putWireguard(): Promise<void> {
-    return this.#ip([this.#hasAddress(tunnelEnd(this.parts.range), this.parts.own.wireguard)]);
+    return this.#ip([this.#hasAddress(tunnelEnd(this.deps.range), this.deps.own.wireguard)]);
   }
 
   async #ip(lines: readonly string[]): Promise<void> {
@@ -73,7 +73,7 @@ export class KernelPaths {
   }
 
   get #family() {
-    return families[this.parts.range.family];
+    return families[this.deps.range.family];
   }
 }
 

@@ -76,7 +76,7 @@ export class MachinePaths {
     const kernel = new KernelPaths({ ...options, own });
     const paths = new MachinePaths(options, kernel);
     paths.#left = waysIn(await kernel.routes(), own);
-    paths.#leaders = (await wireguard?.left()) ?? new Map();
+    paths.#leaders = (await wireguard?.previousPeers()) ?? new Map();
     return paths;
   }
 
@@ -97,17 +97,17 @@ export class MachinePaths {
     this.#isStopped = true;
     this.#timer?.cancel();
     await this.#working;
-    for (const questions of this.#questions.values()) questions.end();
+    for (const questions of this.#questions.values()) questions.close();
   }
 
   #choiceFor({ range, next, key }: Peer): WayChoice {
     const ip = next === undefined ? undefined : parseIp(next);
-    const [left, leader] = [this.#left.get(ipRangeText(range)), this.#leaders.get(ipRangeText(range))];
+    const [previous, leader] = [this.#left.get(ipRangeText(range)), this.#leaders.get(ipRangeText(range))];
     return new WayChoice({
-      isBeside: ip !== undefined && this.options.networks.some((network) => containsIp(network, ip)),
+      isOnLink: ip !== undefined && this.options.networks.some((network) => containsIp(network, ip)),
       isSealable: key !== undefined,
-      left,
-      isByHub: left === 'wireguard' && leader !== undefined && leader !== key,
+      previous,
+      isByHub: previous === 'wireguard' && leader !== undefined && leader !== key,
     });
   }
 
@@ -127,7 +127,7 @@ export class MachinePaths {
       if (this.#isStopped) return;
       await this.#seal().catch(this.#warn);
       if (next.isPut) await this.#put().catch(this.#warn);
-      this.#ask();
+      this.#sendProbes();
     };
     this.#working = this.#working.then(work).catch(this.#warn);
   }
@@ -154,18 +154,18 @@ export class MachinePaths {
     const { wireguard, range } = this.options;
     if (!wireguard) return;
     const peers = sealedPeers(this.#peers, hopsTo(this.#peers, this.#isHub));
-    const reached = await wireguard.lead(range.family, peers);
+    const reached = await wireguard.setPeers(range.family, peers);
     if (peers.size > 0) await this.kernel.putWireguard();
-    for (const { peer, choice } of this.#peers) if (reached.has(peer.key ?? '')) choice.hear('wireguard');
+    for (const { peer, choice } of this.#peers) if (reached.has(peer.key ?? '')) choice.recordReply('wireguard');
   }
 
   async #listen(transport: Way, address: string): Promise<void> {
     if (this.#questions.has(transport)) return;
     const isPeer = (from: string) => this.#known.has(from);
-    const onAnswer = (from: string, isDeaf: boolean) => this.#known.get(from)?.choice.hear(transport, isDeaf);
-    const isDeaf = (from: string) => this.#known.get(from)?.choice.isDeaf(transport) ?? false;
+    const onAnswer = (from: string, isDeaf: boolean) => this.#known.get(from)?.choice.recordReply(transport, isDeaf);
+    const receivesNoReplies = (from: string) => this.#known.get(from)?.choice.receivesNoReplies(transport) ?? false;
     const { mtuBytes } = this.options;
-    this.#questions.set(transport, await WayQuestions.open({ address, mtuBytes, isPeer, onAnswer, isDeaf }));
+    this.#questions.set(transport, await WayQuestions.open({ address, mtuBytes, isPeer, onAnswer, receivesNoReplies }));
   }
 
   #nextRound(afterMs: number): void {
@@ -191,12 +191,12 @@ export class MachinePaths {
     this.#nextRound(isOpen ? SOON_MS : CALM_MS);
   }
 
-  #ask(): void {
+  #sendProbes(): void {
     for (const { peer, choice } of this.#peers) {
-      if (!choice.isAsked) continue;
+      if (!choice.needsProbing) continue;
       const { setUp } = choice.ways;
-      if (setUp.has('link')) this.#questions.get('link')?.ask(linkEnd(peer.range));
-      if (setUp.has('tunnel')) this.#questions.get('tunnel')?.ask(tunnelEnd(peer.range));
+      if (setUp.has('link')) this.#questions.get('link')?.probe(linkEnd(peer.range));
+      if (setUp.has('tunnel')) this.#questions.get('tunnel')?.probe(tunnelEnd(peer.range));
     }
   }
 }

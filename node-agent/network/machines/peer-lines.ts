@@ -132,9 +132,9 @@ export const destinationsIn = (listed: string, metric: number): string[] =>
 
 /** Like `destinationsIn`, but maps each destination to its path. */
 export function waysIn(listed: string, { device, wireguard, metric }: OwnSide): Map<string, Way> {
-  const wayOf = (words: readonly string[]): Way =>
+  const routeOf = (words: readonly string[]): Way =>
     words.includes(wireguard) ? 'wireguard' : words.includes(device) ? 'tunnel' : 'link';
-  return new Map(routesIn(listed, metric).map((words) => [words[0]!, wayOf(words)]));
+  return new Map(routesIn(listed, metric).map((words) => [words[0]!, routeOf(words)]));
 }
 
 const routesIn = (listed: string, metric: number): string[][] =>

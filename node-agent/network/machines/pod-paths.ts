@@ -38,7 +38,7 @@ export class PodPaths {
   /** `others` lists all nodes except this one. */
   set(others: readonly PodRangeItem[], isHub = false): void {
     // Other agents on this machine install the routes to their own pods.
-    const far = others.filter((item) => !this.#isHere(item));
+    const far = others.filter((item) => !this.#isLocal(item));
     this.four.set(
       far.flatMap((item) => this.#peerAt(item.range, item.machine, item)),
       isHub,
@@ -54,7 +54,7 @@ export class PodPaths {
    * counts as remote. If that peer is in fact an agent on this machine, its more specific per-pod routes take
    * precedence.
    */
-  #isHere({ machine, key }: PodRangeItem): boolean {
+  #isLocal({ machine, key }: PodRangeItem): boolean {
     return machine === this.options.machine && (key === undefined || this.options.wireguard === undefined);
   }
 

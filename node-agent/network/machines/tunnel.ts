@@ -23,14 +23,14 @@ export class Tunnel {
 
   /** Idempotent. A matching interface from a previous agent is kept, since it carries live connections. */
   open(): Promise<void> {
-    this.#opening ??= this.#make().catch((error: Error) => {
+    this.#opening ??= this.#create().catch((error: Error) => {
       this.#opening = undefined;
       throw error;
     });
     return this.#opening;
   }
 
-  async #make(): Promise<void> {
+  async #create(): Promise<void> {
     const { device, range, machine, mtuBytes } = this.options;
     const [number, local] = [`id ${tunnelNumber(range)}`, `local ${machine}`];
     const found = await runExecutable('ip', ['-d', 'link', 'show', 'dev', device]).catch(() => '');

@@ -13,11 +13,11 @@ const HOPELESS_ROUNDS = 10;
 
 export interface WayFacts {
   /** The peer is on one of this machine's subnets. */
-  readonly isBeside: boolean;
+  readonly isOnLink: boolean;
   /** Both machines have WireGuard. */
   readonly isSealable?: boolean;
   /** The path that the previous agent left in use. */
-  readonly left?: Way | undefined;
+  readonly previous?: Way | undefined;
   /** That path went through a hub. */
   readonly isByHub?: boolean;
 }
@@ -28,16 +28,16 @@ export class WayChoice {
   /** For each configured path, the number of rounds without a reply that counts. */
   readonly #silent = new Map<Way, number>();
   /** For each configured path, the number of rounds without any reply. */
-  readonly #deaf = new Map<Way, number>();
-  readonly #heard = new Set<Way>();
+  readonly #silentRounds = new Map<Way, number>();
+  readonly #replied = new Set<Way>();
   #way: Way;
   /** The number of rounds without a reply on the path that pod traffic takes. */
   #silentWay = 0;
   #isAnswered = false;
 
-  constructor({ isBeside, isSealable = false, left, isByHub = false }: WayFacts) {
-    this.#all = [...(isBeside ? ['link' as const] : []), 'tunnel', ...(isSealable ? ['wireguard' as const] : [])];
-    const start = Math.max(0, left === undefined ? 0 : this.#all.indexOf(left));
+  constructor({ isOnLink, isSealable = false, previous, isByHub = false }: WayFacts) {
+    this.#all = [...(isOnLink ? ['link' as const] : []), 'tunnel', ...(isSealable ? ['wireguard' as const] : [])];
+    const start = Math.max(0, previous === undefined ? 0 : this.#all.indexOf(previous));
     this.#way = this.#all[start]!;
     if (isByHub) this.#silentWay = HOPELESS_ROUNDS;
     // The cheaper paths were unresponsive when this path was chosen.
@@ -51,35 +51,35 @@ export class WayChoice {
   }
 
   /** Whether to probe. With a single candidate path, there is nothing to decide. */
-  get isAsked(): boolean {
+  get needsProbing(): boolean {
     return this.#all.length > 1;
   }
 
   /** Whether the peer's pods may still be unreachable, so that the next round should come soon. */
   get isOpen(): boolean {
-    return this.isAsked && !this.#isAnswered && this.#silentWay < HOPELESS_ROUNDS;
+    return this.needsProbing && !this.#isAnswered && this.#silentWay < HOPELESS_ROUNDS;
   }
 
-  /** Records a reply. `isDeaf` means that the peer receives no replies from this machine. */
-  hear(transport: Way, isDeaf = false): void {
-    this.#deaf.delete(transport);
-    if (!isDeaf) this.#heard.add(transport);
+  /** Records a reply. `receivesNoReplies` means that the peer receives no replies from this machine. */
+  recordReply(transport: Way, receivesNoReplies = false): void {
+    this.#silentRounds.delete(transport);
+    if (!receivesNoReplies) this.#replied.add(transport);
   }
 
   /** Whether this machine receives no replies on the path. Sent to the peer in each reply. */
-  isDeaf(transport: Way): boolean {
-    return (this.#deaf.get(transport) ?? 0) > SILENT_ROUNDS;
+  receivesNoReplies(transport: Way): boolean {
+    return (this.#silentRounds.get(transport) ?? 0) > SILENT_ROUNDS;
   }
 
   /** Call after each round of probes. Returns whether `ways` changed. */
   endRound(): boolean {
-    const responsive = new Set(this.#heard);
-    this.#heard.clear();
-    if (!this.isAsked) return false;
+    const responsive = new Set(this.#replied);
+    this.#replied.clear();
+    if (!this.needsProbing) return false;
     const before = this.#text;
     for (const [transport, rounds] of this.#silent) {
       this.#silent.set(transport, responsive.has(transport) ? 0 : rounds + 1);
-      this.#deaf.set(transport, (this.#deaf.get(transport) ?? 0) + 1);
+      this.#silentRounds.set(transport, (this.#silentRounds.get(transport) ?? 0) + 1);
     }
     this.#choose(responsive);
     this.#isAnswered = responsive.has(this.#way);

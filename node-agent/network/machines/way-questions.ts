@@ -18,9 +18,9 @@ export interface WayQuestionsOptions {
   readonly mtuBytes: number;
   /** Whether the address is a peer's endpoint of the same path. */
   readonly isPeer: (address: string) => boolean;
-  readonly onAnswer: (address: string, isDeaf: boolean) => void;
+  readonly onAnswer: (address: string, receivesNoReplies: boolean) => void;
   /** Whether this machine receives no replies from the address. */
-  readonly isDeaf: (address: string) => boolean;
+  readonly receivesNoReplies: (address: string) => boolean;
 }
 
 export class WayQuestions {
@@ -31,7 +31,7 @@ export class WayQuestions {
   ) {
     socket.on('message', (message, { address, port }) => {
       if (port !== WAYS_PORT || !options.isPeer(address)) return;
-      if (message[0] === QUESTION) this.#send(ANSWER, address, options.isDeaf(address) ? DEAF : 0);
+      if (message[0] === QUESTION) this.#send(ANSWER, address, options.receivesNoReplies(address) ? DEAF : 0);
       else if (message[0] === ANSWER) options.onAnswer(address, message[1] === DEAF);
     });
     socket.on('error', () => {}); // A failed send is treated as an unanswered probe.
@@ -47,11 +47,11 @@ export class WayQuestions {
     return new WayQuestions(socket, options.mtuBytes - HEADER_BYTES[type], options);
   }
 
-  ask(address: string): void {
+  probe(address: string): void {
     this.#send(QUESTION, address);
   }
 
-  end(): void {
+  close(): void {
     this.socket.close();
   }
 

@@ -23,7 +23,7 @@ export type SealedPeers = ReadonlyMap<string, SealedPeer>;
  */
 export class LivingPeers {
   /** Key → the bytes received from the peer, and when that count last changed. */
-  readonly #heard = new Map<string, { readonly bytes: string; readonly atS: number }>();
+  readonly #received = new Map<string, { readonly bytes: string; readonly atS: number }>();
 
   /**
    * Returns the keys of reachable peers. `dump` is the output of `wg show DEVICE dump`, whose first line describes this
@@ -32,8 +32,8 @@ export class LivingPeers {
   in(dump: string, nowS: number): Set<string> {
     const rows = rowsIn(dump);
     for (const { key, bytes } of rows)
-      if (this.#heard.get(key)?.bytes !== bytes) this.#heard.set(key, { bytes, atS: nowS });
-    const isReceived = (key: string) => nowS - this.#heard.get(key)!.atS < SILENT_S;
+      if (this.#received.get(key)?.bytes !== bytes) this.#received.set(key, { bytes, atS: nowS });
+    const isReceived = (key: string) => nowS - this.#received.get(key)!.atS < SILENT_S;
     return new Set(rows.flatMap(({ key, metS }) => (isAlive(metS, nowS) && isReceived(key) ? [key] : [])));
   }
 }

@@ -21,7 +21,7 @@ const MORE_BYTES = 10;
 
 export class Wireguard {
   readonly #wanted = new Map<IpFamily, SealedPeers>();
-  readonly #living = new LivingPeers();
+  readonly #livePeers = new LivingPeers();
   #isUp = false;
 
   private constructor(
@@ -43,12 +43,12 @@ export class Wireguard {
   }
 
   /** Maps each pod range to the key of the peer that the previous agent routed it through. */
-  async left(): Promise<ReadonlyMap<string, string>> {
+  async previousPeers(): Promise<ReadonlyMap<string, string>> {
     return leadersIn(await runExecutable('wg', ['show', this.device, 'dump']));
   }
 
   /** Sets the peers for one address family. Returns the keys of the reachable peers. */
-  async lead(family: IpFamily, peers: SealedPeers): Promise<ReadonlySet<string>> {
+  async setPeers(family: IpFamily, peers: SealedPeers): Promise<ReadonlySet<string>> {
     const before = this.#wanted.get(family);
     this.#wanted.set(family, peers);
     if (before?.size === 0 && peers.size === 0) return new Set();
@@ -56,12 +56,12 @@ export class Wireguard {
     const nowS = this.clock.now() / 1_000;
     const changes = peerChanges(dump, this.#all(), nowS);
     if (changes.length > 0) await runExecutable('wg', ['set', this.device, ...changes]);
-    if (peers.size > 0) await this.#up();
-    return this.#living.in(dump, nowS);
+    if (peers.size > 0) await this.#bringUp();
+    return this.#livePeers.in(dump, nowS);
   }
 
   /** Brings the interface up. WireGuard does not listen until then. */
-  async #up(): Promise<void> {
+  async #bringUp(): Promise<void> {
     if (this.#isUp) return;
     await runExecutable('ip', ['link', 'set', this.device, 'mtu', String(this.mtuBytes), 'up']);
     await addInterfaceForwardRules(this.device);

@@ -39,14 +39,14 @@ export class GuardedLinks implements PodInterfaces {
   }
 
   /** Must be called before the first pod starts. */
-  follow(feeds: Pick<FeedSubscriptions, 'hear' | 'onAnswered' | 'areUnsupported'>): void {
+  follow(feeds: Pick<FeedSubscriptions, 'subscribe' | 'onAnswered' | 'areUnsupported'>): void {
     const { clusterId, clock, logger } = this.options;
     const openRules = async () => {
       const { NftPolicyRules } = await import('./nft-policy-rules.js');
       return new NftPolicyRules(policyTableOf(clusterId), clock, logger);
     };
     const policies = new PolicyFollower({
-      heard: feeds.hear(policyFeed),
+      feed: feeds.subscribe(policyFeed),
       checkpoint: this.checkpoint,
       save: (checkpoint) => this.file.save(checkpoint),
       openRules,
@@ -65,19 +65,19 @@ export class GuardedLinks implements PodInterfaces {
   }
 
   /** Passes over each former address once, so that it is reused last. */
-  async take(): Promise<string | undefined> {
-    const address = await this.links?.take();
+  async allocate(): Promise<string | undefined> {
+    const address = await this.links?.allocate();
     if (address === undefined || !this.#former.delete(address)) return address;
-    this.giveBack(address);
-    return this.take();
+    this.releaseAddress(address);
+    return this.allocate();
   }
 
   pairOf(address: string): string | undefined {
     return this.links?.pairOf?.(address);
   }
 
-  giveBack(address: string): void {
-    this.links?.giveBack(address);
+  releaseAddress(address: string): void {
+    this.links?.releaseAddress(address);
   }
 
   hold(sandbox: string, address: string): void {
@@ -101,15 +101,15 @@ export class GuardedLinks implements PodInterfaces {
     await this.links?.rejoin(pid, address);
   }
 
-  async wholeOnes(): Promise<((address: string) => boolean) | undefined> {
-    return this.links?.wholeOnes?.();
+  async checkConnected(): Promise<((address: string) => boolean) | undefined> {
+    return this.links?.checkConnected?.();
   }
 
-  adopted(): void {
+  markAdopted(): void {
     this.#policies?.start();
   }
 
-  async untilGuarded(pod: string): Promise<void> {
-    await this.#policies?.untilGuarded(pod);
+  async waitForPolicies(pod: string): Promise<void> {
+    await this.#policies?.waitForPolicies(pod);
   }
 }

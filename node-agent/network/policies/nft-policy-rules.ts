@@ -51,12 +51,12 @@ export class NftPolicyRules implements PolicyRules {
   }
 
   async clear(): Promise<void> {
-    this.#session.end();
+    this.#session.close();
     await removePolicies(this.table);
   }
 
-  end(): void {
-    this.#session.end();
+  close(): void {
+    this.#session.close();
   }
 }
 

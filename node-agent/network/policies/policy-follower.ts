@@ -20,7 +20,7 @@ const CONTROL_PLANE_WAIT_MS = 3_000;
 const NOT_RECEIVED = 'the node has not received them; check its connection to the control plane';
 
 export interface PolicyFollowerDependencies {
-  readonly heard: SubscribedFeed<PolicyItem>;
+  readonly feed: SubscribedFeed<PolicyItem>;
   readonly checkpoint: LoadedCheckpoint;
   /** Never rejects. */
   readonly save: (checkpoint: PolicyCheckpoint) => Promise<void>;
@@ -49,10 +49,10 @@ export class PolicyFollower {
   #phase: 'adopting' | 'running' | 'stopped' = 'adopting';
   #failure = '';
 
-  constructor(private readonly parts: PolicyFollowerDependencies) {
-    this.#source = new PolicySource(parts.heard, parts.checkpoint);
-    parts.heard.onChange((keys) => this.#wake(keys));
-    this.#overdue = parts.clock.after(CONTROL_PLANE_WAIT_MS, () => {
+  constructor(private readonly deps: PolicyFollowerDependencies) {
+    this.#source = new PolicySource(deps.feed, deps.checkpoint);
+    deps.feed.onChange((keys) => this.#wake(keys));
+    this.#overdue = deps.clock.after(CONTROL_PLANE_WAIT_MS, () => {
       this.#source.isOverdue = true;
       if (!this.#source.isLive) this.#wake([]);
     });
@@ -91,7 +91,7 @@ export class PolicyFollower {
   /**
    * Resolves when the pod's policies are enforced in both directions. Rejects with the reason if that takes too long.
    */
-  async untilGuarded(uid: string): Promise<void> {
+  async waitForPolicies(uid: string): Promise<void> {
     if (this.#isGuarded(uid)) return;
     await new Promise<void>((resolve, reject) => {
       const check = () => {
@@ -100,7 +100,7 @@ export class PolicyFollower {
         this.#waiting.delete(check);
         resolve();
       };
-      const timer = this.parts.clock.after(GUARD_MS, () => {
+      const timer = this.deps.clock.after(GUARD_MS, () => {
         this.#waiting.delete(check);
         const reason = this.#state === 'failed' ? this.#failure : NOT_RECEIVED;
         reject(new Error(`the pod's network policies are not enforced yet: ${reason}`));
@@ -115,7 +115,7 @@ export class PolicyFollower {
     this.#overdue.cancel();
     this.#next?.cancel();
     await this.#working;
-    this.#rules?.end();
+    this.#rules?.close();
   }
 
   #isGuarded(uid: string): boolean {
@@ -138,11 +138,11 @@ export class PolicyFollower {
   }
 
   async #work(): Promise<void> {
-    const { clock, logger, heard, save } = this.parts;
+    const { clock, logger, feed, save } = this.deps;
     await Promise.resolve(); // Batch changes that arrive in the same tick.
     [this.#arriving, this.#changed, this.#isDirty] = [this.#changed, new Set(), false];
     const held = [...this.#held.values()].flat();
-    const saving = this.#source.isLive ? save({ items: [...heard.items], held }) : undefined;
+    const saving = this.#source.isLive ? save({ items: [...feed.items], held }) : undefined;
     try {
       await this.#apply(this.#arriving, held);
     } catch (error) {
@@ -159,7 +159,7 @@ export class PolicyFollower {
 
   async #apply(keys: ReadonlySet<string>, addresses: readonly HeldAddress[]): Promise<void> {
     const source = this.#source;
-    const rules = (this.#rules ??= await this.parts.openRules());
+    const rules = (this.#rules ??= await this.deps.openRules());
     if (!source.isLive) source.hadRules ??= await rules.exist();
     const items = source.items(addresses);
     if (!items) return void (this.#state = 'inherited');

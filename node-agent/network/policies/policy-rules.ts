@@ -23,5 +23,5 @@ export interface PolicyRules {
   /** Removes all policy rules. Idempotent. */
   clear(): Promise<void>;
   /** Releases resources and leaves the rules in place. */
-  end(): void;
+  close(): void;
 }

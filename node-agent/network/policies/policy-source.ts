@@ -25,7 +25,7 @@ export class PolicySource {
   #lastListed: ReadonlyMap<string, PodPolicies> = new Map();
 
   constructor(
-    private readonly heard: SubscribedFeed<PolicyItem>,
+    private readonly feed: SubscribedFeed<PolicyItem>,
     private readonly checkpoint: LoadedCheckpoint,
   ) {
     const { items = [], held = [] } = typeof checkpoint === 'object' ? checkpoint : {};
@@ -34,13 +34,13 @@ export class PolicySource {
   }
 
   get isLive(): boolean {
-    return this.heard.position !== INITIAL_POSITION;
+    return this.feed.position !== INITIAL_POSITION;
   }
 
   /** What the rules should enforce. Undefined if the kernel's rules are to stay as they are. */
   items(held: readonly HeldAddress[]): Items | undefined {
     const { checkpoint, hadRules } = this;
-    if (this.isLive) return this.heard.items;
+    if (this.isLive) return this.feed.items;
     if (checkpoint === 'damaged') return hadRules ? undefined : ISOLATE_ALL;
     if (checkpoint === 'missing' || !this.#saved.has(ANY_POLICY) || (hadRules && !this.isOverdue)) return undefined;
     // Remote peers are kept only if the kernel was admitting them anyway.
@@ -50,7 +50,7 @@ export class PolicySource {
   /** `open`: the pod needs no rules. `listed`: it may start once its rules are loaded. `unknown`: it must wait. */
   statusOf(uid: string): 'open' | 'listed' | 'unknown' {
     if (!this.isLive && !this.isOverdue) return 'unknown';
-    const items = this.isLive ? this.heard.items : this.#saved;
+    const items = this.isLive ? this.feed.items : this.#saved;
     if (items.has(ANY_POLICY)) return items.has(podItem(uid)) ? 'listed' : 'unknown';
     if (this.isLive) return 'open';
     if (this.hadRules !== false || this.checkpoint === 'damaged') return 'unknown';

@@ -15,7 +15,7 @@ interface Check {
 }
 
 export interface HealthChecksDependencies {
-  readonly place: NodeLocation & { readonly addresses: readonly string[] };
+  readonly location: NodeLocation & { readonly addresses: readonly string[] };
   readonly logger: Logger;
 }
 
@@ -24,10 +24,10 @@ export class HealthChecks {
   /** Whether the machine's Service rules are in sync. */
   isHealthy = false;
 
-  constructor(private readonly parts: HealthChecksDependencies) {}
+  constructor(private readonly deps: HealthChecksDependencies) {}
 
   /** Call whenever a Service or its endpoints change. */
-  note(key: string, service: ServiceItem | undefined, slices: readonly EndpointSliceItem[]): void {
+  record(key: string, service: ServiceItem | undefined, slices: readonly EndpointSliceItem[]): void {
     const port = service?.healthCheckNodePort;
     const before = this.#checks.get(key);
     if (before && before.port !== port) this.#close(key, before);
@@ -46,7 +46,7 @@ export class HealthChecks {
     const endpoints = slices.flatMap((slice) => (slice.family === slices[0]?.family ? slice.ends : []));
     return new Set(
       endpoints
-        .filter(({ ready, node }) => ready && node === this.parts.place.node)
+        .filter(({ ready, node }) => ready && node === this.deps.location.node)
         .map(({ addresses }) => addresses[0]),
     ).size;
   }
@@ -60,10 +60,10 @@ export class HealthChecks {
   }
 
   #listen(key: string, port: number): Server[] {
-    return this.parts.place.addresses.map((host) => {
+    return this.deps.location.addresses.map((host) => {
       const server = createServer((_, response) => this.#answer(key, response));
       server.on('error', ({ message }) =>
-        this.parts.logger.warn(
+        this.deps.logger.warn(
           { service: key, port, error: message },
           'failed to serve the health check node port of a Service',
         ),

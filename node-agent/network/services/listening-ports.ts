@@ -32,8 +32,8 @@ export function portsIn(table: string, state: string, addresses: readonly string
     .flatMap((line) => {
       const [, local = '', , status] = line.trim().split(/\s+/);
       const [address = '', port = ''] = local.split(':');
-      const isHere = /^0+$/.test(address) || own.has(address.replace(/^0{16}FFFF0000/, ''));
-      return status === state && isHere ? [Number.parseInt(port, 16)] : [];
+      const isLocal = /^0+$/.test(address) || own.has(address.replace(/^0{16}FFFF0000/, ''));
+      return status === state && isLocal ? [Number.parseInt(port, 16)] : [];
     });
 }
 

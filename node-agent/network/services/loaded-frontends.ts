@@ -20,7 +20,7 @@ const FRONTENDS_AT_ONCE = 250;
 
 export class LoadedFrontends {
   /** The frontends, with their endpoints in slot order. */
-  readonly #fronts = new Map<string, Frontend>();
+  readonly #frontends = new Map<string, Frontend>();
   /** Only for frontends with session affinity. */
   readonly #numbers = new Map<string, EndpointNumbers>();
   readonly #chains = new Set<PickChain>();
@@ -35,41 +35,41 @@ export class LoadedFrontends {
   put(frontend: Frontend): string[] {
     const key = frontendKey(frontend);
     const before = this.#elementsOf(key);
-    const placed = this.#place(key, frontend);
+    const placed = this.#assignSlots(key, frontend);
     return [...this.#newChains(placed), ...changeCommands(this.table, before, this.#elementsOf(key))];
   }
 
   drop(frontend: Frontend): string[] {
     const key = frontendKey(frontend);
     const before = this.#elementsOf(key);
-    this.#fronts.delete(key);
+    this.#frontends.delete(key);
     this.#numbers.delete(key);
     return changeCommands(this.table, before, NOTHING);
   }
 
   /** Replaces all frontends. Produces no commands; call `all` for those. */
   replace(frontends: readonly Frontend[]): void {
-    this.#fronts.clear();
+    this.#frontends.clear();
     this.#numbers.clear();
-    for (const frontend of frontends) this.#place(frontendKey(frontend), frontend);
+    for (const frontend of frontends) this.#assignSlots(frontendKey(frontend), frontend);
   }
 
   /** Yields the commands that fill an empty table. */
   *all(): Generator<string> {
     this.#chains.clear();
-    for (const frontend of this.#fronts.values()) yield* this.#newChains(frontend);
-    const keys = [...this.#fronts.keys()];
+    for (const frontend of this.#frontends.values()) yield* this.#newChains(frontend);
+    const keys = [...this.#frontends.keys()];
     for (let first = 0; first < keys.length; first += FRONTENDS_AT_ONCE) {
       const some = keys.slice(first, first + FRONTENDS_AT_ONCE);
       yield* changeCommands(this.table, NOTHING, new Map(some.flatMap((key) => [...this.#elementsOf(key)])));
     }
   }
 
-  #place(key: string, frontend: Frontend): Frontend {
-    const before = this.#fronts.get(key);
+  #assignSlots(key: string, frontend: Frontend): Frontend {
+    const before = this.#frontends.get(key);
     const ends = before ? inSlotsOf(before.ends, frontend.ends) : frontend.ends;
     const placed = ends === frontend.ends ? frontend : { ...frontend, ends };
-    this.#fronts.set(key, placed);
+    this.#frontends.set(key, placed);
     const numbers = this.#numbers.get(key);
     if (!frontend.affinitySeconds) this.#numbers.delete(key);
     else
@@ -81,7 +81,7 @@ export class LoadedFrontends {
   }
 
   #elementsOf(key: string): Elements {
-    const [frontend, numbers] = [this.#fronts.get(key), this.#numbers.get(key) ?? NONE];
+    const [frontend, numbers] = [this.#frontends.get(key), this.#numbers.get(key) ?? NONE];
     return frontend ? elementsOf(frontend, this.#driverOf(frontend), (end) => numbers.get(end)!) : NOTHING;
   }
 

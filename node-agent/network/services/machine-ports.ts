@@ -10,18 +10,18 @@ export interface MachinePortsDependencies {
   /** Returns the ports on which local processes listen, such as `80/TCP`. */
   listening(): Promise<ReadonlySet<string>>;
   /** Called whenever the list of conflicting ports changes. */
-  onTaken(ports: readonly string[]): void;
+  onConflictsChanged(ports: readonly string[]): void;
 }
 
 const NONE: ReadonlySet<string> = new Set();
 
 export class MachinePorts {
   /** Service → those of its ports that local processes use. */
-  readonly #takenOf = new Map<string, readonly string[]>();
+  readonly #conflictsByService = new Map<string, readonly string[]>();
   #listening = NONE;
-  #told = '';
+  #lastReported = '';
 
-  constructor(private readonly parts: MachinePortsDependencies) {}
+  constructor(private readonly deps: MachinePortsDependencies) {}
 
   get listening(): ReadonlySet<string> {
     return this.#listening;
@@ -31,21 +31,21 @@ export class MachinePorts {
    * Refreshes the listening ports; call before computing rules. If they changed, returns the Services whose rules must
    * be recomputed.
    */
-  async look(): Promise<readonly string[]> {
-    if (this.#takenOf.size === 0) return [];
+  async refresh(): Promise<readonly string[]> {
+    if (this.#conflictsByService.size === 0) return [];
     const before = this.#listening;
-    this.#listening = await this.parts.listening();
+    this.#listening = await this.deps.listening();
     const isSame = before.size === this.#listening.size && [...before].every((port) => this.#listening.has(port));
-    return isSame ? [] : [...this.#takenOf.keys()];
+    return isSame ? [] : [...this.#conflictsByService.keys()];
   }
 
   /**
    * Records a Service's port conflicts. A port does not conflict if the listener is the Service's own host-network
    * endpoint.
    */
-  note(key: string, service: ServiceItem | undefined, slices: readonly EndpointSliceItem[]): void {
-    if (!service || !this.#isHere(service)) {
-      this.#takenOf.delete(key);
+  record(key: string, service: ServiceItem | undefined, slices: readonly EndpointSliceItem[]): void {
+    if (!service || !this.#isLocal(service)) {
+      this.#conflictsByService.delete(key);
       return;
     }
     const taken = service.ports.filter((port) => this.#listening.has(portText(port)));
@@ -53,20 +53,20 @@ export class MachinePorts {
       slices.some(
         ({ ports, ends }) =>
           ports.some((item) => item.name === name && item.protocol === protocol && item.port === port) &&
-          ends.some(({ addresses }) => this.parts.addresses.includes(addresses[0] ?? '')),
+          ends.some(({ addresses }) => this.deps.addresses.includes(addresses[0] ?? '')),
       );
-    this.#takenOf.set(key, taken.filter((port) => !isOwn(port)).map(portText));
+    this.#conflictsByService.set(key, taken.filter((port) => !isOwn(port)).map(portText));
   }
 
-  tell(): void {
-    const taken = [...new Set([...this.#takenOf.values()].flat())].sort();
-    if (taken.join() === this.#told) return;
-    this.#told = taken.join();
-    this.parts.onTaken(taken);
+  report(): void {
+    const taken = [...new Set([...this.#conflictsByService.values()].flat())].sort();
+    if (taken.join() === this.#lastReported) return;
+    this.#lastReported = taken.join();
+    this.deps.onConflictsChanged(taken);
   }
 
   /** Every LoadBalancer Service counts, because it may be given this machine's address once its ports are free. */
-  #isHere({ type, externalIPs = [] }: ServiceItem): boolean {
-    return type === 'LoadBalancer' || externalIPs.some((address) => this.parts.addresses.includes(address));
+  #isLocal({ type, externalIPs = [] }: ServiceItem): boolean {
+    return type === 'LoadBalancer' || externalIPs.some((address) => this.deps.addresses.includes(address));
   }
 }

@@ -22,12 +22,12 @@ export class NftServiceRules implements ServiceRules {
   readonly #sets = new Map<FilledSet, ReadonlySet<string>>();
 
   constructor(
-    private readonly place: RuleTableConfig,
+    private readonly config: RuleTableConfig,
     clock: Clock,
     private readonly logger: Logger,
   ) {
-    this.#session = new NftSession(place.table, clock);
-    this.#loaded = new LoadedFrontends(place.table, place.driver);
+    this.#session = new NftSession(config.table, clock);
+    this.#loaded = new LoadedFrontends(config.table, config.driver);
   }
 
   async load(frontends: readonly Frontend[]): Promise<void> {
@@ -45,7 +45,7 @@ export class NftServiceRules implements ServiceRules {
     return this.#fill('bridged', addresses);
   }
 
-  setElsewhere(ranges: ReadonlySet<string>): Promise<void> {
+  setRemotePodRanges(ranges: ReadonlySet<string>): Promise<void> {
     return this.#fill('elsewhere', ranges);
   }
 
@@ -53,8 +53,8 @@ export class NftServiceRules implements ServiceRules {
     return this.#run([]);
   }
 
-  end(): void {
-    this.#session.end();
+  close(): void {
+    this.#session.close();
   }
 
   /** If the incremental update fails, reloads the whole table in one transaction. */
@@ -73,8 +73,8 @@ export class NftServiceRules implements ServiceRules {
   }
 
   *#whole(): Generator<string> {
-    const { table } = this.place;
-    yield `table inet ${table}\ndelete table inet ${table}\n${tableText(this.place)}\n`;
+    const { table } = this.config;
+    yield `table inet ${table}\ndelete table inet ${table}\n${tableText(this.config)}\n`;
     for (const [set, elements] of this.#sets)
       for (const command of this.#elements('add', set, [...elements])) yield `${command}\n`;
     for (const command of this.#loaded.all()) yield `${command}\n`;
@@ -82,11 +82,11 @@ export class NftServiceRules implements ServiceRules {
 
   /** Drops IPv6 frontends if pods have no IPv6. */
   #known(frontends: readonly Frontend[]): readonly Frontend[] {
-    return this.place.six ? frontends : frontends.filter(({ address }) => digitOf(address) === 4);
+    return this.config.six ? frontends : frontends.filter(({ address }) => digitOf(address) === 4);
   }
 
   #fill(name: 'bridged' | 'elsewhere', all: ReadonlySet<string>): Promise<void> {
-    const commands = (this.place.six ? ([4, 6] as const) : ([4] as const)).flatMap((digit) => {
+    const commands = (this.config.six ? ([4, 6] as const) : ([4] as const)).flatMap((digit) => {
       const set: FilledSet = `${name}${digit}`;
       const [before, now] = [
         this.#sets.get(set) ?? NOBODY,
@@ -102,6 +102,6 @@ export class NftServiceRules implements ServiceRules {
 
   #elements(verb: 'add' | 'delete', set: string, elements: readonly string[]): string[] {
     if (elements.length === 0) return [];
-    return [`${verb} element inet ${this.place.table} ${set} { ${elements.join(', ')} }`];
+    return [`${verb} element inet ${this.config.table} ${set} { ${elements.join(', ')} }`];
   }
 }

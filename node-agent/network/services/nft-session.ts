@@ -22,14 +22,14 @@ interface Waiting {
 export class NftSession {
   #process: ChildProcess | undefined;
   #output = '';
-  #told = 0;
+  #linesSent = 0;
   #waiting: Waiting | undefined;
   #idle: Timer | undefined;
 
   constructor(
     private readonly table: string,
     private readonly clock: Clock,
-    private readonly program = findExecutable('nft') ?? 'nft',
+    private readonly executable = findExecutable('nft') ?? 'nft',
   ) {}
 
   /**
@@ -37,31 +37,31 @@ export class NftSession {
    * table is missing; an empty list only checks for the table. Starts a new process if the previous one has exited.
    */
   async run(commands: readonly string[]): Promise<void> {
-    if (commands.length === 0 && !this.#process) return this.#ask();
+    if (commands.length === 0 && !this.#process) return this.#checkTable();
     if (commands.length > 0) {
       this.#idle?.cancel();
-      this.#idle = this.clock.after(IDLE_MS, () => this.end());
+      this.#idle = this.clock.after(IDLE_MS, () => this.close());
     }
     const process = (this.#process ??= this.#start());
     this.#output = '';
     const answered = new Promise<void>((resolve, reject) => (this.#waiting = { resolve, reject }));
     const timer = this.clock.after(ANSWER_MS, () => this.#fail('timed out waiting for nft'));
     const lines = `${commands.join('; ')}\n${this.#question}\n`;
-    this.#told += lines.length;
+    this.#linesSent += lines.length;
     process.stdin?.write(lines);
     await answered.finally(() => timer.cancel());
-    if (this.#told > TOLD_MAX) this.end();
+    if (this.#linesSent > TOLD_MAX) this.close();
   }
 
   /** Lets the process exit after it has run its pending commands. Idempotent. */
-  end(): void {
+  close(): void {
     this.#idle?.cancel();
     this.#process?.stdin?.end();
     this.#process = undefined;
   }
 
-  async #ask(): Promise<void> {
-    await runExecutable(this.program, this.#question.split(' '));
+  async #checkTable(): Promise<void> {
+    await runExecutable(this.executable, this.#question.split(' '));
   }
 
   get #question(): string {
@@ -69,10 +69,10 @@ export class NftSession {
   }
 
   #start(): ChildProcess {
-    this.#told = 0;
+    this.#linesSent = 0;
     // Merge stderr into stdout, so that the order shows which command an error belongs to. HOME is overridden because
     // nft would write every line to ~/.nft.history.
-    const started = spawn('/bin/sh', ['-c', 'HOME=/dev/null exec "$0" -i 2>&1', this.program], {
+    const started = spawn('/bin/sh', ['-c', 'HOME=/dev/null exec "$0" -i 2>&1', this.executable], {
       stdio: ['pipe', 'pipe', 'ignore'],
     });
     const ended = () => {
@@ -90,18 +90,18 @@ export class NftSession {
     const isLost = this.#output.includes(`${this.#question}\n`); // nft echoes only the commands that fail.
     const isDone = /\bset asked \{[^}]*\}\s*\}\s*$/.test(this.#output);
     if (isLost && /\^\s*$/.test(this.#output))
-      this.#settle(new Error(`the nftables table no longer exists: ${this.#words}`));
-    else if (isDone) this.#settle(/\bError: /.test(this.#output) ? new Error(this.#words) : undefined);
+      this.#settle(new Error(`the nftables table no longer exists: ${this.#errorText}`));
+    else if (isDone) this.#settle(/\bError: /.test(this.#output) ? new Error(this.#errorText) : undefined);
   }
 
-  get #words(): string {
+  get #errorText(): string {
     return this.#output.slice(0, WORDS_MAX).split('\ntable inet')[0]!.trim();
   }
 
   #fail(reason: string): void {
     this.#process?.kill();
     this.#process = undefined;
-    this.#settle(new Error(`${reason}: ${this.#words}`));
+    this.#settle(new Error(`${reason}: ${this.#errorText}`));
   }
 
   #settle(error: Error | undefined): void {

@@ -27,12 +27,12 @@ import type { StaleFlows } from './stale-flows.js';
 const CHECK_MS = 30_000;
 
 export interface ServiceFollowerDependencies {
-  readonly feeds: Pick<FeedSubscriptions, 'hear'>;
+  readonly feeds: Pick<FeedSubscriptions, 'subscribe'>;
   readonly rules: ServiceRules;
-  readonly place: NodeNetworkContext;
+  readonly context: NodeNetworkContext;
   readonly ports: MachinePorts;
-  readonly checks: Pick<HealthChecks, 'isHealthy' | 'note' | 'stop'>;
-  readonly flows: Pick<StaleFlows, 'end' | 'stop'>;
+  readonly checks: Pick<HealthChecks, 'isHealthy' | 'record' | 'stop'>;
+  readonly flows: Pick<StaleFlows, 'deleteStale' | 'stop'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -55,25 +55,25 @@ export class ServiceFollower {
   #claims = new FrontendClaims();
   readonly #changed = new Set<string>();
   /** Pending updates of the pod addresses outside this machine's pod range. */
-  readonly #others = new Map<'setBridged' | 'setElsewhere', ReadonlySet<string>>();
+  readonly #others = new Map<'setBridged' | 'setRemotePodRanges', ReadonlySet<string>>();
   #isLoaded = false;
   /** The last error, and (`#changedMs`) the time of the last successful change. */
   #problem: string | undefined;
   #changedMs: number | undefined;
   #working: Promise<void> | undefined;
-  #checkSoon: Timer | undefined;
+  #checkTimer: Timer | undefined;
   #isCheckDue = false;
   #stopped = false;
 
-  constructor(private readonly parts: ServiceFollowerDependencies) {
-    this.#services = parts.feeds.hear(serviceFeed);
-    this.#slices = parts.feeds.hear(endpointSliceFeed);
+  constructor(private readonly deps: ServiceFollowerDependencies) {
+    this.#services = deps.feeds.subscribe(serviceFeed);
+    this.#slices = deps.feeds.subscribe(endpointSliceFeed);
     this.#slicesOf = new SlicesByService(() => this.#slices.items);
-    this.#zones = parts.feeds.hear(zoneFeed);
+    this.#zones = deps.feeds.subscribe(zoneFeed);
     this.#services.onChange((keys) => this.#wake(keys));
     this.#slices.onChange((keys) => this.#wake(keys.flatMap((key) => this.#slicesOf.update(key))));
     this.#zones.onChange((nodes) => {
-      if (nodes.includes(parts.place.node)) this.#wake([...this.#services.items.keys()]);
+      if (nodes.includes(deps.context.node)) this.#wake([...this.#services.items.keys()]);
     });
     // The feeds may already have items.
     this.#wake([...this.#slices.items.keys()].flatMap((key) => this.#slicesOf.update(key)));
@@ -84,18 +84,18 @@ export class ServiceFollower {
     this.#wake([]);
   }
 
-  setElsewhere(ranges: ReadonlySet<string>): void {
-    this.#others.set('setElsewhere', ranges);
+  setRemotePodRanges(ranges: ReadonlySet<string>): void {
+    this.#others.set('setRemotePodRanges', ranges);
     this.#wake([]);
   }
 
   /** This node's zone. Undefined if none has been received. */
   get zone(): string | undefined {
-    return this.#zones.items.get(this.parts.place.node);
+    return this.#zones.items.get(this.deps.context.node);
   }
 
   /** The currently applied state. */
-  get told(): {
+  get applied(): {
     readonly claims: FrontendClaims;
     readonly problem?: string | undefined;
     readonly changedMs?: number | undefined;
@@ -109,11 +109,11 @@ export class ServiceFollower {
   /** Leaves the rules in place. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#checkSoon?.cancel();
+    this.#checkTimer?.cancel();
     await this.#working;
-    this.parts.checks.stop();
-    this.parts.flows.stop();
-    this.parts.rules.end();
+    this.deps.checks.stop();
+    this.deps.flows.stop();
+    this.deps.rules.close();
   }
 
   #wake(services: readonly string[]): void {
@@ -129,14 +129,14 @@ export class ServiceFollower {
   }
 
   async #work(): Promise<void> {
-    const { rules, logger } = this.parts;
+    const { rules, logger } = this.deps;
     await Promise.resolve(); // Batch updates from both feeds in the same tick.
     try {
       const isCheckDue = this.#isCheckDue;
       this.#isCheckDue = false;
       if (this.#isLoaded && isCheckDue) await rules.check();
       await (this.#isLoaded ? this.#change() : this.#load());
-      this.parts.ports.tell();
+      this.deps.ports.report();
       const others = [...this.#others];
       this.#others.clear();
       for (const [set, addresses] of others) await rules[set](addresses);
@@ -145,13 +145,13 @@ export class ServiceFollower {
       this.#problem = (error as Error).message;
       logger.warn({ error: (error as Error).message }, 'failed to apply Service rules');
     }
-    this.parts.checks.isHealthy = this.#isLoaded;
+    this.deps.checks.isHealthy = this.#isLoaded;
     this.#checkLater();
   }
 
   /** Changes do not reset the timer; otherwise the check would never run in a busy cluster. */
   #checkLater(): void {
-    if (!this.#stopped) this.#checkSoon ??= this.parts.clock.after(CHECK_MS, () => this.#check());
+    if (!this.#stopped) this.#checkTimer ??= this.deps.clock.after(CHECK_MS, () => this.#check());
   }
 
   async #load(): Promise<void> {
@@ -159,10 +159,10 @@ export class ServiceFollower {
     this.#claims = new FrontendClaims();
     await this.#claimAll([...this.#services.items.keys()]);
     const frontends = this.#claims.changes().flatMap(({ after }) => after ?? []);
-    await this.parts.rules.load(frontends);
-    this.parts.flows.end(frontends);
+    await this.deps.rules.load(frontends);
+    this.deps.flows.deleteStale(frontends);
     this.#isLoaded = true;
-    this.#changedMs = this.parts.clock.now();
+    this.#changedMs = this.deps.clock.now();
   }
 
   async #change(): Promise<void> {
@@ -172,36 +172,36 @@ export class ServiceFollower {
     const changes = this.#claims.changes();
     if (changes.length === 0) return;
     const gone = changes.flatMap(({ before, after }) => (before && !after ? [before] : []));
-    await this.parts.rules.change(
+    await this.deps.rules.change(
       changes.flatMap(({ after }) => after ?? []),
       gone,
     );
-    this.parts.flows.end(
+    this.deps.flows.deleteStale(
       changes.flatMap(({ before, after }) => after ?? (before ? { ...before, ends: [], endsFromInside: [] } : [])),
       changes.flatMap(removedEndpoints),
     );
-    this.#changedMs = this.parts.clock.now();
+    this.#changedMs = this.deps.clock.now();
   }
 
   async #claimAll(keys: readonly string[]): Promise<void> {
     for (const key of keys) this.#claim(key);
-    for (const key of await this.parts.ports.look()) this.#claim(key);
+    for (const key of await this.deps.ports.refresh()) this.#claim(key);
   }
 
   #claim(key: string): void {
     const service = this.#services.items.get(key);
     const slices = this.#slicesOf.of(key);
-    const { ports, checks, place } = this.parts;
-    ports.note(key, service, slices);
-    checks.note(key, service, slices);
+    const { ports, checks, context } = this.deps;
+    ports.record(key, service, slices);
+    checks.record(key, service, slices);
     this.#claims.put(
       key,
-      service ? frontendsOf(service, slices, { ...place, zone: this.zone, listening: ports.listening }) : [],
+      service ? frontendsOf(service, slices, { ...context, zone: this.zone, listening: ports.listening }) : [],
     );
   }
 
   #check(): void {
-    this.#checkSoon = undefined;
+    this.#checkTimer = undefined;
     this.#isCheckDue = true;
     this.#wake([]);
   }

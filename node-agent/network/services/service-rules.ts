@@ -9,9 +9,9 @@ export interface ServiceRules {
   /** Sets the addresses of the cluster's pods that are on Docker's bridge. */
   setBridged(addresses: ReadonlySet<string>): Promise<void>;
   /** Sets the cluster's pod ranges on other machines. */
-  setElsewhere(ranges: ReadonlySet<string>): Promise<void>;
+  setRemotePodRanges(ranges: ReadonlySet<string>): Promise<void>;
   /** Repairs external changes, since some tools flush all of a machine's rules. */
   check(): Promise<void>;
   /** Releases resources and leaves the rules in place. */
-  end(): void;
+  close(): void;
 }

@@ -22,9 +22,9 @@ const RETRY_MS = 5_000;
 export class StaleFlows {
   readonly #waiting = new Map<string, Frontend>();
   /** Removed endpoint → when to stop sweeping it. */
-  readonly #left = new Map<string, number>();
-  #lookMs = Number.POSITIVE_INFINITY;
-  #look: Timer | undefined;
+  readonly #removed = new Map<string, number>();
+  #cleanupAtMs = Number.POSITIVE_INFINITY;
+  #cleanupTimer: Timer | undefined;
   #isWorking = false;
   #isStopped = false;
 
@@ -36,14 +36,14 @@ export class StaleFlows {
   /**
    * Schedules a cleanup in the background; call after the rules are updated. `left` lists the removed TCP endpoints.
    */
-  end(frontends: readonly Frontend[], left: readonly ServiceEndpoint[] = []): void {
+  deleteStale(frontends: readonly Frontend[], left: readonly ServiceEndpoint[] = []): void {
     for (const frontend of frontends)
       if (frontend.protocol === 'UDP') this.#waiting.set(frontendKey(frontend), frontend);
     if (this.#waiting.size > 0 && !this.#isWorking) void this.#work();
     const untilMs = this.clock.monotonic() + LEFT_MS;
     const known = left.filter(({ address }) => !address.includes(':'));
-    for (const { address, port } of known) this.#left.set(`${address}:${port}`, untilMs);
-    if (known.length > 0) this.#lookAfter(SOON_MS);
+    for (const { address, port } of known) this.#removed.set(`${address}:${port}`, untilMs);
+    if (known.length > 0) this.#scheduleCleanup(SOON_MS);
   }
 
   async #work(): Promise<void> {
@@ -51,34 +51,34 @@ export class StaleFlows {
     while (this.#waiting.size > 0) {
       const frontends = [...this.#waiting.values()];
       this.#waiting.clear();
-      await this.#end(frontends, []);
+      await this.#deleteFlows(frontends, []);
     }
     this.#isWorking = false;
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#look?.cancel();
+    this.#cleanupTimer?.cancel();
   }
 
-  #lookAfter(ms: number): void {
+  #scheduleCleanup(ms: number): void {
     if (this.#isStopped) return;
     const atMs = this.clock.monotonic() + ms;
-    if (atMs >= this.#lookMs) return;
-    this.#lookMs = atMs;
-    this.#look?.cancel();
-    this.#look = this.clock.after(ms, () => void this.#lookAtLeft());
+    if (atMs >= this.#cleanupAtMs) return;
+    this.#cleanupAtMs = atMs;
+    this.#cleanupTimer?.cancel();
+    this.#cleanupTimer = this.clock.after(ms, () => void this.#cleanUpRemoved());
   }
 
-  async #lookAtLeft(): Promise<void> {
-    await this.#end([], [...this.#left.keys()]);
-    this.#lookMs = Number.POSITIVE_INFINITY;
+  async #cleanUpRemoved(): Promise<void> {
+    await this.#deleteFlows([], [...this.#removed.keys()]);
+    this.#cleanupAtMs = Number.POSITIVE_INFINITY;
     const now = this.clock.monotonic();
-    for (const [end, untilMs] of this.#left) if (untilMs <= now) this.#left.delete(end);
-    if (this.#left.size > 0) this.#lookAfter(RETRY_MS);
+    for (const [end, untilMs] of this.#removed) if (untilMs <= now) this.#removed.delete(end);
+    if (this.#removed.size > 0) this.#scheduleCleanup(RETRY_MS);
   }
 
-  async #end(frontends: readonly Frontend[], left: readonly string[]): Promise<void> {
+  async #deleteFlows(frontends: readonly Frontend[], left: readonly string[]): Promise<void> {
     await deleteStaleFlows(frontends, left).catch((error: Error) =>
       this.logger.warn(
         { error: error.message },

@@ -19,7 +19,7 @@ export class CsiDriver {
   ) {}
 
   /** Queries the driver's capabilities and node information. */
-  static async meet(name: string, client: GrpcClient): Promise<CsiDriver> {
+  static async connect(name: string, client: GrpcClient): Promise<CsiDriver> {
     const [{ capabilities = [] }, { id = '', volumesMax = 0, topology }] = await Promise.all([
       client.call(getCapabilities, {}, CALL_MS),
       client.call(getNode, {}, CALL_MS),

@@ -19,7 +19,7 @@ export class CsiDrivers implements PluginKind {
   constructor(
     private readonly clock: Clock,
     private readonly logger: Logger,
-    private readonly tell: (drivers: DriverReport) => Promise<void>,
+    private readonly report: (drivers: DriverReport) => Promise<void>,
   ) {}
 
   /** Throws VolumeError if the driver is not registered (yet). */
@@ -33,7 +33,7 @@ export class CsiDrivers implements PluginKind {
     if (!versions.some((version) => /^v?1(\.|$)/.test(version)))
       throw new Error(`driver ${name} supports CSI versions ${versions.join(', ')}, but this node requires 1.x`);
     const client = new GrpcClient(endpoint, this.clock);
-    const driver = await CsiDriver.meet(name, client).catch((error: unknown) => {
+    const driver = await CsiDriver.connect(name, client).catch((error: unknown) => {
       client.close();
       throw error;
     });
@@ -61,7 +61,7 @@ export class CsiDrivers implements PluginKind {
     const topology = Object.assign({}, ...all.map((driver) => driver.topology)) as Record<string, string>;
     let retryMs = RESYNC_MS;
     try {
-      await this.tell({ drivers: all.map(({ node }) => node), topology });
+      await this.report({ drivers: all.map(({ node }) => node), topology });
     } catch (error) {
       this.logger.warn({ error: (error as Error).message }, 'failed to report CSI drivers to the API; will retry');
       retryMs = RETRY_MS;

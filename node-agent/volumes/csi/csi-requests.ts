@@ -4,7 +4,7 @@ import { capabilityOf, type CsiVolume } from './csi-volume.js';
 
 export interface Mounting {
   readonly volume: CsiVolume;
-  readonly facts: CsiVolumeInfo;
+  readonly info: CsiVolumeInfo;
   /** Values of `nodeCapabilities`. */
   readonly can: ReadonlySet<number>;
   /** The pod's fsGroup, which gets write access. */
@@ -13,16 +13,16 @@ export interface Mounting {
   readonly stagingPath?: string | undefined;
 }
 
-const commonOf = ({ volume, facts, can, gid, stagingPath }: Mounting) => ({
+const commonOf = ({ volume, info, can, gid, stagingPath }: Mounting) => ({
   volumeId: volume.handle,
-  publishContext: facts.attachment?.metadata,
+  publishContext: info.attachment?.metadata,
   stagingPath,
   capability: capabilityOf(volume, can, gid),
 });
 
 export const stageRequest = (mounting: Mounting) => ({
   ...commonOf(mounting),
-  secrets: mounting.facts.secrets.stage,
+  secrets: mounting.info.secrets.stage,
   context: mounting.volume.attributes,
 });
 

@@ -39,10 +39,10 @@ const ATTACH_TRIES_MAX = 20;
 
 /** Reads and updates the API objects of one volume. */
 export interface CsiSources {
-  facts(): Promise<CsiVolumeInfo>;
+  getVolumeInfo(): Promise<CsiVolumeInfo>;
   token(audience: string, expirationSeconds: number): Promise<{ token: string; expiresAtMs: number }>;
   /** Reports that the filesystem has been resized to the volume's size. */
-  grown(): Promise<void>;
+  reportResized(): Promise<void>;
   /** Reports that the pod is waiting for a slow change of ownership. */
   ownershipIsSlow(): void;
 }
@@ -57,9 +57,9 @@ export class CsiVolumes {
   /** Unique volume names by mount directory. */
   readonly #inUse = new Map<string, string>();
 
-  constructor(private readonly parts: CsiVolumesDependencies) {
-    this.#records = new MountRecords(parts.root);
-    this.#staged = new StagedVolumes(parts.root, parts.bootId, this.#records);
+  constructor(private readonly deps: CsiVolumesDependencies) {
+    this.#records = new MountRecords(deps.root);
+    this.#staged = new StagedVolumes(deps.root, deps.bootId, this.#records);
   }
 
   /** Loads the mount records that an earlier agent left. */
@@ -77,17 +77,17 @@ export class CsiVolumes {
    * `setUp`.
    */
   async isSetUp(path: string): Promise<boolean> {
-    return (await this.#records.read(dirname(path)))?.doneIn === this.parts.bootId;
+    return (await this.#records.read(dirname(path)))?.doneIn === this.deps.bootId;
   }
 
   /** Returns the path of the mounted directory or device. Throws VolumeError or GrpcError. */
   setUp(pod: Pod, volume: CsiVolume, sources: CsiSources, group: FsGroup | undefined): Promise<string> {
-    const recordPath = this.#records.placeOf(pod.metadata.uid, volume.name);
+    const recordPath = this.#records.directoryOf(pod.metadata.uid, volume.name);
     const target = join(recordPath, 'mount');
-    return this.#mutex.take(uniqueName(volumeIdentityOf(volume)), async () => {
+    return this.#mutex.run(uniqueName(volumeIdentityOf(volume)), async () => {
       if (await this.isSetUp(target)) return target;
-      const driver = this.parts.driver(volume.driver);
-      const facts = await this.#factsOnceAttached(sources);
+      const driver = this.deps.driver(volume.driver);
+      const facts = await this.#waitForVolumeInfo(sources);
       const problem = validateLifecycleMode(volume, facts.driver) ?? findAttachProblem(facts);
       if (problem) throw new VolumeError(problem);
       const record = recordOf(volume);
@@ -100,10 +100,10 @@ export class CsiVolumes {
         !driver.can.has(nodeCapabilities.setGroup) &&
         shouldApplyFsGroup(volume, facts.driver?.fsGroupPolicy)
       )
-        await reportIfSlow(this.parts.asRoot({ kind: 'group', path: target, group }), this.parts.clock, () =>
+        await reportIfSlow(this.deps.asRoot({ kind: 'group', path: target, group }), this.deps.clock, () =>
           sources.ownershipIsSlow(),
         );
-      await this.#records.write(recordPath, { ...record, doneIn: this.parts.bootId });
+      await this.#records.write(recordPath, { ...record, doneIn: this.deps.bootId });
       return target;
     });
   }
@@ -113,11 +113,11 @@ export class CsiVolumes {
    * everything as it was.
    */
   async refresh(pod: Pod, volume: CsiVolume, sources: CsiSources, group: FsGroup | undefined): Promise<void> {
-    const target = join(this.#records.placeOf(pod.metadata.uid, volume.name), 'mount');
-    await this.#mutex.take(uniqueName(volumeIdentityOf(volume)), async () => {
+    const target = join(this.#records.directoryOf(pod.metadata.uid, volume.name), 'mount');
+    await this.#mutex.run(uniqueName(volumeIdentityOf(volume)), async () => {
       if (!(await this.isSetUp(target))) return;
-      const driver = this.parts.driver(volume.driver);
-      const facts = await sources.facts();
+      const driver = this.deps.driver(volume.driver);
+      const facts = await sources.getVolumeInfo();
       if (facts.driver?.requiresRepublish) await this.#publish(driver, pod, volume, target, facts, sources, group);
       if (!hasGrown(volume, facts) || !driver.can.has(nodeCapabilities.expand)) return;
       await driver.call(expandVolume, {
@@ -128,7 +128,7 @@ export class CsiVolumes {
         capability: capabilityOf(volume, driver.can, undefined),
         secrets: facts.secrets.expand,
       });
-      await sources.grown();
+      await sources.reportResized();
     });
   }
 
@@ -136,18 +136,18 @@ export class CsiVolumes {
   async tearDown(podUid: string): Promise<void> {
     for (const recordPath of await this.#records.ofPod(podUid)) {
       const record = await this.#records.read(recordPath);
-      if (record) await this.#mutex.take(uniqueName(record), () => this.#undo(recordPath, record));
+      if (record) await this.#mutex.run(uniqueName(record), () => this.#undo(recordPath, record));
       else await this.#records.remove(recordPath); // The agent was killed before it called the driver.
     }
     await this.#records.forgetPod(podUid);
   }
 
   /** Waits for the attachment. Sidecars attach within seconds, so reporting an error at once would be a false alarm. */
-  async #factsOnceAttached(sources: CsiSources): Promise<CsiVolumeInfo> {
+  async #waitForVolumeInfo(sources: CsiSources): Promise<CsiVolumeInfo> {
     for (let tries = 1; ; tries++) {
-      const facts = await sources.facts();
+      const facts = await sources.getVolumeInfo();
       if (tries === ATTACH_TRIES_MAX || findAttachProblem(facts) === undefined || facts.attachment?.error) return facts;
-      await sleep(this.parts.clock, ATTACH_POLL_MS);
+      await sleep(this.deps.clock, ATTACH_POLL_MS);
     }
   }
 
@@ -156,18 +156,18 @@ export class CsiVolumes {
     pod: Pod,
     volume: CsiVolume,
     targetPath: string,
-    facts: CsiVolumeInfo,
+    info: CsiVolumeInfo,
     sources: CsiSources,
     group: FsGroup | undefined,
   ): Promise<void> {
     const stagingPath = this.#staged.pathOf(driver, volume);
-    const mounting = { volume, facts, can: driver.can, gid: group?.gid, stagingPath };
-    const context = await volumeContext(pod, volume, facts, sources);
+    const mounting = { volume, info, can: driver.can, gid: group?.gid, stagingPath };
+    const context = await volumeContext(pod, volume, info, sources);
     await driver.call(publishVolume, publishRequest(mounting, targetPath, context));
   }
 
   async #undo(recordPath: string, record: MountRecord): Promise<void> {
-    const driver = this.parts.driver(record.driverName);
+    const driver = this.deps.driver(record.driverName);
     const target = join(recordPath, 'mount');
     await driver.call(unpublishVolume, { volumeId: record.volumeHandle, targetPath: target });
     if (await isMounted(target))

@@ -33,7 +33,7 @@ export class MountRecords {
   constructor(private readonly root: string) {}
 
   /** Returns the directory of a pod's volume, which holds its record. */
-  placeOf(podUid: string, volume: string): string {
+  directoryOf(podUid: string, volume: string): string {
     return join(this.root, 'pods', podUid, 'volumes', CSI_DIRECTORY, volume);
   }
 
@@ -61,7 +61,7 @@ export class MountRecords {
 
   /** Returns the directories of all CSI volumes of a pod. */
   async ofPod(podUid: string): Promise<readonly string[]> {
-    const directory = dirname(this.placeOf(podUid, 'any'));
+    const directory = dirname(this.directoryOf(podUid, 'any'));
     return (await namesIn(directory)).map((name) => join(directory, name));
   }
 
@@ -78,7 +78,7 @@ export class MountRecords {
 
   /** Removes the empty directories of a pod that has no volumes left. */
   async forgetPod(podUid: string): Promise<void> {
-    const volumes = dirname(dirname(this.placeOf(podUid, 'any')));
+    const volumes = dirname(dirname(this.directoryOf(podUid, 'any')));
     await removeEmpty(join(volumes, CSI_DIRECTORY));
     // A restore may have written files there while a volume was not mounted.
     for (const directory of [volumes, dirname(volumes)]) await removeEmpty(directory).catch(() => {});

@@ -15,7 +15,7 @@ export type DriverReport = Parameters<NodeUpProtocol['storageDrivers']>[0];
 
 export interface NodePluginsDependencies {
   /** The cluster's data directory, which identifies the owner of the kubelet directory. */
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   /** Defaults to the kubelet directory. */
   readonly root?: string;
   readonly clock: Clock;
@@ -23,7 +23,7 @@ export interface NodePluginsDependencies {
   readonly asRoot: RootWork;
   readonly bootId: string;
   /** Reports the registered CSI drivers to the API. Throws on failure. */
-  readonly tell: (drivers: DriverReport) => Promise<void>;
+  readonly reportDrivers: (drivers: DriverReport) => Promise<void>;
 }
 
 export class NodePlugins {
@@ -32,20 +32,20 @@ export class NodePlugins {
   #open: OpenPlugins | undefined;
   #lastError = '';
 
-  constructor(private readonly parts: NodePluginsDependencies) {
-    this.#root = parts.root ?? kubeletDirectory;
+  constructor(private readonly deps: NodePluginsDependencies) {
+    this.#root = deps.root ?? kubeletDirectory;
   }
 
   /** Resumes the plugins if an earlier agent claimed the kubelet directory. */
   async resume(): Promise<void> {
-    if (await isOwnedBy(this.#root, this.parts.dataFolder)) await this.#opened().catch(() => {});
+    if (await isOwnedBy(this.#root, this.deps.dataDirectory)) await this.#opened().catch(() => {});
   }
 
   /**
    * Called when a pod mounts this host path, in case the pod is a plugin. The mount proceeds even if plugins cannot be
    * enabled, since other software uses the path too.
    */
-  async wanted(path: string): Promise<void> {
+  async onHostPathMount(path: string): Promise<void> {
     if (path !== this.#root && !path.startsWith(`${this.#root}/`)) return;
     if (path.startsWith(`${this.#root}/seccomp`)) return;
     await this.#opened().catch(() => {});
@@ -66,7 +66,7 @@ export class NodePlugins {
   }
 
   /** Releases a pod's CSI volumes and devices. Can be retried after a failure. */
-  async leave(podUid: string): Promise<void> {
+  async releasePod(podUid: string): Promise<void> {
     await this.#open?.volumes.tearDown(podUid);
     await this.#open?.devices.forget(podUid);
   }
@@ -79,7 +79,7 @@ export class NodePlugins {
     this.#opening ??= this.#start().catch((error: Error) => {
       this.#opening = undefined;
       if (error.message !== this.#lastError)
-        this.parts.logger.warn({ why: error.message }, 'failed to enable CSI and device plugins');
+        this.deps.logger.warn({ why: error.message }, 'failed to enable CSI and device plugins');
       this.#lastError = error.message;
       throw error;
     });
@@ -88,7 +88,7 @@ export class NodePlugins {
 
   async #start(): Promise<OpenPlugins> {
     const { OpenPlugins: Plugins } = await import('./open-plugins.js');
-    this.#open = await Plugins.open(this.#root, this.parts);
+    this.#open = await Plugins.open(this.#root, this.deps);
     return this.#open;
   }
 }

@@ -17,9 +17,9 @@ export class OpenPlugins {
 
   /** Existing plugins register shortly afterwards. Throws if the directory cannot be claimed. */
   static async open(root: string, deps: NodePluginsDependencies): Promise<OpenPlugins> {
-    const { clock, logger, asRoot, bootId, tell, dataFolder } = deps;
-    await claimKubeletDirectory(root, dataFolder);
-    const drivers = new CsiDrivers(clock, logger, tell);
+    const { clock, logger, asRoot, bootId, reportDrivers, dataDirectory } = deps;
+    await claimKubeletDirectory(root, dataDirectory);
+    const drivers = new CsiDrivers(clock, logger, reportDrivers);
     const volumes = new CsiVolumes({ root, asRoot, clock, bootId, driver: (name) => drivers.get(name) });
     await volumes.open();
     const devices = new DevicePlugins(join(root, 'device-plugins'), clock);

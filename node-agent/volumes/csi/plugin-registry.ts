@@ -34,7 +34,7 @@ export class PluginRegistry {
   #isStopped = false;
 
   constructor(
-    private readonly folder: string,
+    private readonly directory: string,
     /** Handlers by plugin type. */
     private readonly kinds: Readonly<Record<string, PluginKind>>,
     private readonly clock: Clock,
@@ -53,14 +53,14 @@ export class PluginRegistry {
    */
   #watch(): void {
     try {
-      this.#watcher = watch(this.folder, () => void this.#rescan()).on('error', () => {
+      this.#watcher = watch(this.directory, () => void this.#rescan()).on('error', () => {
         this.#watcher = undefined;
         void this.#rescan();
       });
       this.#watcher.unref();
     } catch (error) {
       this.logger.debug(
-        { folder: this.folder, error: messageOf(error) },
+        { folder: this.directory, error: messageOf(error) },
         'cannot watch the plugin directory; polling instead',
       );
     }
@@ -95,8 +95,8 @@ export class PluginRegistry {
 
   async #sockets(): Promise<ReadonlyMap<string, string>> {
     const found = new Map<string, string>();
-    for (const name of await readdir(this.folder).catch(() => [])) {
-      const path = join(this.folder, name);
+    for (const name of await readdir(this.directory).catch(() => [])) {
+      const path = join(this.directory, name);
       const stat = await lstat(path).catch(() => undefined);
       if (stat?.isSocket()) found.set(`${path} ${stat.ino} ${stat.birthtimeMs}`, path);
     }

@@ -37,11 +37,11 @@ export class StagedVolumes {
   pathOf(driver: Pick<CsiDriver, 'stages'>, volume: CsiVolume): string | undefined {
     return volume.isInline || !driver.stages
       ? undefined
-      : join(this.#folderOf(volumeIdentityOf(volume)), STAGING_DIRECTORY);
+      : join(this.#directoryOf(volumeIdentityOf(volume)), STAGING_DIRECTORY);
   }
 
   /** Does nothing if the volume is already staged. Throws GrpcError. */
-  async stage(driver: CsiDriver, volume: CsiVolume, facts: CsiVolumeInfo, group: FsGroup | undefined): Promise<void> {
+  async stage(driver: CsiDriver, volume: CsiVolume, info: CsiVolumeInfo, group: FsGroup | undefined): Promise<void> {
     const stagingPath = this.pathOf(driver, volume);
     if (stagingPath === undefined) return;
     const directory = dirname(stagingPath);
@@ -49,13 +49,13 @@ export class StagedVolumes {
     const record = volumeIdentityOf(volume);
     await this.records.write(directory, record);
     await mkdir(stagingPath, { recursive: true, mode: 0o750 });
-    await driver.call(stageVolume, stageRequest({ volume, facts, can: driver.can, gid: group?.gid, stagingPath }));
+    await driver.call(stageVolume, stageRequest({ volume, info, can: driver.can, gid: group?.gid, stagingPath }));
     await this.records.write(directory, { ...record, doneIn: this.bootId });
   }
 
   /** Idempotent. Throws VolumeError or GrpcError. */
   async unstage(driver: CsiDriver, record: VolumeIdentity): Promise<void> {
-    const directory = this.#folderOf(record);
+    const directory = this.#directoryOf(record);
     if (!(await this.records.read(directory))) return;
     const stagingPath = join(directory, STAGING_DIRECTORY);
     await driver.call(unstageVolume, { volumeId: record.volumeHandle, stagingPath });
@@ -65,7 +65,7 @@ export class StagedVolumes {
     await this.records.remove(directory);
   }
 
-  #folderOf({ driverName, volumeHandle }: VolumeIdentity): string {
+  #directoryOf({ driverName, volumeHandle }: VolumeIdentity): string {
     const name = createHash('sha256').update(volumeHandle).digest('hex');
     return join(this.root, 'plugins/kubernetes.io/csi', driverName, name);
   }

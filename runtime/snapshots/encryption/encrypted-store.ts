@@ -46,7 +46,7 @@ function writeOverrides(store: SnapshotStore, keys: KeySource): Overrides {
   return {
     commit: (type, entries) => store.commit(type, encrypt(type, entries)),
     commitAll: (batches) => store.commitAll(new Map([...batches].map(([type, all]) => [type, encrypt(type, all)]))),
-    keyTrouble: () => keys.kmsError,
+    kmsError: () => keys.kmsError,
     writeBlocker: (type) => keys.ring.writeBlocker(type),
     async isOutdated(type, key) {
       if (!keys.ring.isNamed(type)) return false;
@@ -74,8 +74,9 @@ function readOverrides(store: SnapshotStore, keys: KeySource): Overrides {
     }
   };
   return {
-    survey: (type, visit) => store.survey?.(type, (snapshot) => visit(decrypt(type, snapshot))) ?? false,
-    near: (type, key) => store.near?.(type, key).map((snapshot) => decrypt(type, snapshot)) ?? [],
+    scan: (type, visit) => store.scan?.(type, (snapshot) => visit(decrypt(type, snapshot))) ?? false,
+    readWithNeighbours: (type, key) =>
+      store.readWithNeighbours?.(type, key).map((snapshot) => decrypt(type, snapshot)) ?? [],
     async *load(type, slots) {
       for await (const page of store.load(type, slots)) yield page.map((snapshot) => decrypt(type, snapshot));
     },

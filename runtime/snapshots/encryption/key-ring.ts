@@ -84,26 +84,26 @@ export class KeyRing {
 
   /** Returns why objects of the type cannot be written, or undefined if they can. */
   writeBlocker(type: string): string | undefined {
-    return this.#of(type).writer?.writeBlocker?.();
+    return this.#keysFor(type).writer?.writeBlocker?.();
   }
 
   encrypts(type: string): boolean {
-    return this.#of(type).writer !== undefined;
+    return this.#keysFor(type).writer !== undefined;
   }
 
   /** Whether the stored bytes use a different key, or lack of one, than a new write would. */
   isOutdated(type: string, bytes: Uint8Array): boolean {
-    const { isNamed, writer } = this.#of(type);
+    const { isNamed, writer } = this.#keysFor(type);
     if (!isNamed) return false;
     return writer ? !startsWith(bytes, writer) : isEncryptedValue(bytes);
   }
 
   isNamed(type: string): boolean {
-    return this.#of(type).isNamed;
+    return this.#keysFor(type).isNamed;
   }
 
   encrypt(type: string, bytes: Uint8Array, context: string): Uint8Array {
-    const { writer } = this.#of(type);
+    const { writer } = this.#keysFor(type);
     return writer ? Buffer.concat([writer.start, ...writer.cipher.encrypt(bytes, context)]) : bytes;
   }
 
@@ -121,7 +121,7 @@ export class KeyRing {
 
   #tryDecrypt(type: string, bytes: Uint8Array, context: string): Uint8Array | undefined {
     if (!isEncryptedValue(bytes)) return bytes;
-    for (const key of this.#of(type).readers) {
+    for (const key of this.#keysFor(type).readers) {
       if (!startsWith(bytes, key)) continue;
       try {
         return key.cipher.decrypt(bytes.subarray(key.start.length), context);
@@ -132,7 +132,7 @@ export class KeyRing {
     return undefined;
   }
 
-  #of(type: string): TypeKeys {
+  #keysFor(type: string): TypeKeys {
     const known = this.#types.get(type);
     if (known) return known;
     const rule = this.rules.find(({ resources }) => resources.some((name) => matchesResource(type, name)));

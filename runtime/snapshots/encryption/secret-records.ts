@@ -2,7 +2,7 @@
 import type { SnapshotStore } from '../snapshot-store.js';
 import { type KeyRing, requireKey } from './key-ring.js';
 
-type Records = Pick<SnapshotStore, 'getRecord' | 'putRecord' | 'keepRecord'>;
+type Records = Pick<SnapshotStore, 'getRecord' | 'putRecord' | 'putRecordIfAbsent'>;
 
 /** The records that hold private keys. They are encrypted with the providers for `secrets`. */
 export const secretRecords = [
@@ -30,7 +30,7 @@ export function encryptedRecords(store: Records, ring: () => KeyRing): Records {
       return bytes && decrypt(name, bytes);
     },
     putRecord: (name, bytes) => store.putRecord(name, encrypt(name, bytes)),
-    keepRecord: async (name, bytes) => decrypt(name, await store.keepRecord(name, encrypt(name, bytes))),
+    putRecordIfAbsent: async (name, bytes) => decrypt(name, await store.putRecordIfAbsent(name, encrypt(name, bytes))),
   };
 }
 

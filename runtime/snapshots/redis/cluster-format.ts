@@ -36,7 +36,7 @@ export class ClusterFormat {
   }
 
   /** Lists the connected hosts and gateways. Throws StoreUnusableError if the Redis user may not list clients. */
-  async users(): Promise<readonly StoreClient[]> {
+  async clients(): Promise<readonly StoreClient[]> {
     const queryClients = async (what: string) => String(await this.link.call('CLIENT', what));
     const [own, all] = await Promise.all([queryClients('INFO'), queryClients('LIST')]).catch((error: Error) => {
       throw new StoreUnusableError(
@@ -47,11 +47,11 @@ export class ClusterFormat {
   }
 
   /** Upgrades the format, unless it is already at least `format`. */
-  async raiseTo(format: number): Promise<void> {
+  async upgradeTo(format: number): Promise<void> {
     await this.link.run(BUMP_FORMAT, clusterTag(this.cluster), [format]);
   }
 
   close(): Promise<void> {
-    return this.link.end();
+    return this.link.quit();
   }
 }

@@ -14,7 +14,7 @@ interface Collecting {
   readonly answer: Promise<OwnerOf>;
 }
 
-const NO_OWNER: RecordedOwner = { token: undefined, leaseEnded: true };
+const NO_OWNER: RecordedOwner = { token: undefined, leaseExpired: true };
 const idOf = (type: StoreType, slot: number): string => `${type}#${slot}`;
 
 export class OwnerReads {
@@ -61,7 +61,7 @@ export class OwnerReads {
       const claim = claims.get(idOf(type, slot));
       if (!claim) return NO_OWNER;
       const last = claim.token.incarnation;
-      return claim.held ? { token: claim.token, leaseEnded: !live.has(last), last } : { ...NO_OWNER, last };
+      return claim.held ? { token: claim.token, leaseExpired: !live.has(last), last } : { ...NO_OWNER, last };
     };
   }
 

@@ -234,7 +234,7 @@ export class RedisLink {
    * Throws StoreUnavailableError if the server has become a replica, whose data may be stale. It sends WAIT, which a
    * replica rejects and a primary answers immediately.
    */
-  async assertMaster(): Promise<void> {
+  async assertPrimary(): Promise<void> {
     await this.call('WAIT', 0, 0).catch((error: Error) => {
       if (error.message.startsWith('ERR')) {
         this.drop('the server has become a read-only replica');
@@ -258,7 +258,7 @@ export class RedisLink {
   }
 
   /** Closes the connection after pending commands are answered. */
-  async end(): Promise<void> {
+  async quit(): Promise<void> {
     this.#closed = true;
     const answered = this.#ready ? this.#redis.quit().catch(() => {}) : undefined;
     this.#ready = false;

@@ -69,8 +69,8 @@ export class RedisLinks {
     this.#verified.set(link, runId);
   }
 
-  async end(): Promise<void> {
+  async quit(): Promise<void> {
     this.#closed = true;
-    await Promise.all([this.writes?.end(), this.reads.end()]);
+    await Promise.all([this.writes?.quit(), this.reads.quit()]);
   }
 }

@@ -63,13 +63,13 @@ class Parser extends Cursor {
    * Limits the depth of the tree, because all traversals are recursive. Chains (`a + b + c …`) deepen it as nesting
    * does.
    */
-  private deeper(rule: Rule): void {
+  private checkDepth(rule: Rule): void {
     if (++this.depths[rule] <= DEPTH_MAX) return;
     throw new SyntaxFailure({ at: -1, message: `expression recursion limit exceeded: ${DEPTH_MAX}` });
   }
 
   private expression(): Expression {
-    this.deeper('expression');
+    this.checkDepth('expression');
     let result = this.alternatives();
     const question = this.take('?');
     if (question) {
@@ -99,7 +99,7 @@ class Parser extends Cursor {
     let left = term();
     const before = this.depths[rule];
     while (operators.has(this.token.text) && this.peek(this.token.text)) {
-      this.deeper(rule);
+      this.checkDepth(rule);
       const { text, at } = this.tokens[this.next++]!;
       left = { kind: 'call', at, name: text === 'in' ? '@in' : `_${text}_`, args: [left, term()] };
     }
@@ -125,7 +125,7 @@ class Parser extends Cursor {
     const before = this.depths.member;
     let left = this.primary();
     for (;;) {
-      this.deeper('member');
+      this.checkDepth('member');
       const { at } = this.token;
       if (this.take('.')) left = this.afterDot(left, at);
       else if (this.take('[')) left = this.index(left, at);

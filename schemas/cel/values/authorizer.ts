@@ -63,7 +63,7 @@ export class Authorizer extends AuthorizationValue {
   /** `requestResource` is the resource of the request being admitted. */
   constructor(
     readonly user: AccessUser,
-    private readonly ask: CheckAccess,
+    private readonly checkAccess: CheckAccess,
     private readonly requestResource?: Partial<AccessTarget>,
   ) {
     super();
@@ -75,11 +75,11 @@ export class Authorizer extends AuthorizationValue {
   }
 
   of(user: AccessUser): Authorizer {
-    return new Authorizer(user, this.ask);
+    return new Authorizer(user, this.checkAccess);
   }
 
   decide(verb: string, target: AccessTarget): Decision {
-    return new Decision(this.ask({ user: this.user, verb, ...target, isQuestion: true }));
+    return new Decision(this.checkAccess({ user: this.user, verb, ...target, isQuestion: true }));
   }
 }
 
@@ -118,17 +118,17 @@ export class ResourceCheck extends AuthorizationValue {
 
   constructor(
     private readonly authorizer: Authorizer,
-    private readonly asked: AccessTarget,
+    private readonly target: AccessTarget,
   ) {
     super();
   }
 
   with(some: Partial<AccessTarget>): ResourceCheck {
-    return new ResourceCheck(this.authorizer, { ...this.asked, ...some });
+    return new ResourceCheck(this.authorizer, { ...this.target, ...some });
   }
 
   check(verb: string): Decision {
-    return this.authorizer.decide(verb, this.asked);
+    return this.authorizer.decide(verb, this.target);
   }
 }
 

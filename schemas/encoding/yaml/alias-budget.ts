@@ -13,7 +13,7 @@ export class AliasBudget {
     this.#nodes++;
     if (this.#open.size === 0) return;
     this.#aliased++;
-    if (this.#aliased > yaml.aliasedFreely && this.#nodes > yaml.nodesFreely && this.#aliased > this.#most())
+    if (this.#aliased > yaml.aliasedFreely && this.#nodes > yaml.nodesFreely && this.#aliased > this.#maxAliased())
       throw yamlError(line, 'document contains excessive aliasing');
   }
 
@@ -27,7 +27,7 @@ export class AliasBudget {
   }
 
   /** Nearly all nodes of a small document may come from aliases, but only a small share of a large one. */
-  #most(): number {
+  #maxAliased(): number {
     const { nodesSmall, nodesLarge, aliasedShareSmall, aliasedShareLarge } = yaml;
     const growth = Math.min(Math.max((this.#nodes - nodesSmall) / (nodesLarge - nodesSmall), 0), 1);
     return this.#nodes * (aliasedShareSmall - growth * (aliasedShareSmall - aliasedShareLarge));

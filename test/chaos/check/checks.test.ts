@@ -38,7 +38,7 @@ const operation = (some: Partial<Operation>): Operation => ({
   key,
   floor: 0,
   sentMs: 0,
-  endedMs: 0,
+  finishedMs: 0,
   answer: { kind: 'lost', why: '' },
   ...some,
 });

@@ -197,12 +197,12 @@ export class OperationCheck {
   }
 
   #broken(invariant: string, operation: Operation, detail: string): void {
-    const { verb, id, key, floor, seen, sentMs, endedMs, answer } = operation;
+    const { verb, id, key, floor, seen, sentMs, finishedMs, answer } = operation;
     const what =
       answer.kind === 'answered'
         ? `${answer.code} ${answer.body?.message ?? answer.body?.metadata?.resourceVersion ?? ''}`
         : answer.kind;
-    const when = `${new Date(sentMs).toISOString()} +${endedMs - sentMs} ms`;
+    const when = `${new Date(sentMs).toISOString()} +${finishedMs - sentMs} ms`;
     this.verdict.broken(
       invariant,
       `${verb} ${key} ${id} (${what}; seen ${JSON.stringify(seen ?? {})}, floor ${floor}, ${when}): ${detail}`,

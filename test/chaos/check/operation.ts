@@ -14,6 +14,6 @@ export interface Operation {
   /** The newest revision that any client had been told of when it was sent. */
   readonly floor: number;
   readonly sentMs: number;
-  readonly endedMs: number;
+  readonly finishedMs: number;
   readonly answer: Answer;
 }

@@ -15,9 +15,9 @@ export function noteClockJumps(diary: Diary, lead = () => Date.now() - performan
     const jumpedMs = Math.abs(lead() - former);
     former = lead();
     if (jumpedMs < jumpMinMs) return;
-    const endedMs = Date.now();
+    const finishedMs = Date.now();
     const what = "the machine's clock jumps";
-    diary.deeds.push({ what, beganMs: endedMs - jumpedMs - lookEveryMs, endedMs });
+    diary.deeds.push({ what, beganMs: finishedMs - jumpedMs - lookEveryMs, finishedMs });
     diary.tell(`${what} by ${(jumpedMs / 1_000).toFixed(1)} s`);
   }, lookEveryMs);
   return () => clearInterval(timer);

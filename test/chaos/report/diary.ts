@@ -5,7 +5,7 @@ export interface ChaosAction {
   readonly what: string;
   readonly beganMs: number;
   /** When it was over and healed. */
-  endedMs: number;
+  finishedMs: number;
 }
 
 export class Diary {
@@ -30,15 +30,15 @@ export class Diary {
 
   /** Runs a fault to its end, healing included. */
   async during(what: string, act: () => Promise<void>): Promise<void> {
-    const deed: ChaosAction = { what, beganMs: Date.now(), endedMs: Number.POSITIVE_INFINITY };
+    const deed: ChaosAction = { what, beganMs: Date.now(), finishedMs: Number.POSITIVE_INFINITY };
     this.deeds.push(deed);
     this.tell(what);
     await act();
-    deed.endedMs = Date.now();
+    deed.finishedMs = Date.now();
   }
 
   recovered(fault: string, tookMs: number): void {
-    const isAlone = this.deeds.filter(({ endedMs }) => endedMs === Number.POSITIVE_INFINITY).length < 2;
+    const isAlone = this.deeds.filter(({ finishedMs }) => finishedMs === Number.POSITIVE_INFINITY).length < 2;
     const from = isAlone ? fault : `${fault}, during another fault`;
     const times = this.recoveries.get(from);
     if (times) times.push(tookMs);
@@ -46,11 +46,11 @@ export class Diary {
     this.tell(`  recovered from ${from} after ${(tookMs / 1_000).toFixed(2)} s`);
   }
 
-  answered({ verb, answer, sentMs, endedMs }: Operation): void {
+  answered({ verb, answer, sentMs, finishedMs }: Operation): void {
     const what = answer.kind === 'answered' ? String(answer.code) : answer.kind;
     const name = /^[2-4]\d\d$/.test(what) && what !== '429' ? what : `${verb} ${what}`;
     this.answers.set(name, (this.answers.get(name) ?? 0) + 1);
-    const tookMs = endedMs - sentMs;
+    const tookMs = finishedMs - sentMs;
     this.latenciesMs.push(tookMs);
     if (tookMs <= this.#slowestMs) return;
     this.#slowestMs = tookMs;
@@ -59,6 +59,6 @@ export class Diary {
 
   /** Whether something had been done to the cluster at that time, or up to so long before. */
   isExcused(atMs: number, beforeMs: number): boolean {
-    return this.deeds.some(({ beganMs, endedMs }) => atMs >= beganMs && atMs <= endedMs + beforeMs);
+    return this.deeds.some(({ beganMs, finishedMs }) => atMs >= beganMs && atMs <= finishedMs + beforeMs);
   }
 }

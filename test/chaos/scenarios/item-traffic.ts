@@ -13,8 +13,8 @@ export interface Written {
   readonly name: string;
   readonly resourceVersion: string;
   /** Wall clock. */
-  readonly begunMs: number;
-  readonly endedMs: number;
+  readonly startedMs: number;
+  readonly finishedMs: number;
 }
 
 export class ItemTraffic {
@@ -62,12 +62,12 @@ export class ItemTraffic {
   }
 
   async #create(client: ApiClient): Promise<Written | undefined> {
-    const [name, begunMs] = [`item-${++this.#count}`, Date.now()];
+    const [name, startedMs] = [`item-${++this.#count}`, Date.now()];
     const answer = await client.request('POST', itemsPath, aConfigMap(name));
     if (answer.kind !== 'answered' || answer.code !== 201) return undefined;
     this.issued.told(answer.body, 'ADDED');
     const { resourceVersion } = answer.body.metadata;
-    const written = { name, resourceVersion, begunMs, endedMs: Date.now() };
+    const written = { name, resourceVersion, startedMs, finishedMs: Date.now() };
     this.written = [...this.written, written];
     return written;
   }

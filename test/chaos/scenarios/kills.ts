@@ -5,7 +5,7 @@ import { percentile } from '../report/figures.js';
 import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
 const servedMaxMs = 3_000;
-const calmMs = { min: 500, max: 2_500 };
+const recoveryMs = { min: 500, max: 2_500 };
 
 export function kills(count: number): Scenario {
   return {
@@ -16,7 +16,7 @@ export function kills(count: number): Scenario {
       const kill = faultNamed('kill-host');
       for (let i = 0; i < count; i++) {
         await kill.act(scene);
-        await pause(scene.random.between(calmMs.min, calmMs.max)); // Not in step with the renewals of leases.
+        await pause(scene.random.between(recoveryMs.min, recoveryMs.max)); // Not in step with the renewals of leases.
       }
       const times = [...scene.diary.recoveries.values()].flat();
       if (percentile(times, 0.99) > servedMaxMs)

@@ -10,7 +10,7 @@ import { cutAppendFile, frozenReplica, sameBackup, type TailLoss } from './tail-
 import { deploymentPods, TailPods } from './tail-pods.js';
 
 const tailMs = 1_000;
-const calmMs = 1_500;
+const recoveryMs = 1_500;
 const watchMs = 3_000;
 
 export const lostTail: Scenario = {
@@ -57,7 +57,7 @@ interface Clients {
 
 async function lose(scene: RunScene, { name, times, mark }: TailLoss, clients: Clients): Promise<void> {
   const { items, pods } = clients;
-  await pause(calmMs);
+  await pause(recoveryMs);
   const [waiting, deployed] = [await pods.wait(), await deploymentPods(scene)];
   const kept = [...items.written];
   const comeBack = await mark(scene.cluster);
@@ -69,7 +69,7 @@ async function lose(scene: RunScene, { name, times, mark }: TailLoss, clients: C
     await scene.diary.during(time === 1 ? name : `${name}, again`, () =>
       goBack(scene, name, comeBack, moment, clients),
     );
-    await pause(calmMs);
+    await pause(recoveryMs);
   }
 }
 
@@ -83,7 +83,7 @@ async function goBack(
   const { diary, beacons } = scene;
   const { items, pods } = clients;
   const endMs = Date.now();
-  const tail = items.written.filter(({ begunMs, endedMs }) => begunMs > moment.atMs && endedMs < endMs);
+  const tail = items.written.filter(({ startedMs, finishedMs }) => startedMs > moment.atMs && finishedMs < endMs);
   diary.tell(`  ${moment.kept.length} writes before the tail, ${tail.length} in its ${endMs - moment.atMs} ms`);
   await comeBack();
   const backMs = Date.now();
@@ -91,7 +91,7 @@ async function goBack(
   const present = await isPrefix(scene, moment, tail, endMs, items);
   await isAbove(scene, clients);
   await watchesAreTold(scene, clients.start, tail, present);
-  items.forget(({ name: item, begunMs }) => begunMs < backMs && !present.has(item));
+  items.forget(({ name: item, startedMs }) => startedMs < backMs && !present.has(item));
   await pods.judge(moment);
 }
 
@@ -107,17 +107,17 @@ async function isPrefix(
   const present = new Map<string, string>(
     body.items.map(({ metadata }: Json) => [metadata.name, metadata.resourceVersion]),
   );
-  const isThere = ({ name, resourceVersion }: Written) => present.get(name) === resourceVersion;
+  const exists = ({ name, resourceVersion }: Written) => present.get(name) === resourceVersion;
   const names = (some: readonly Written[]) => some.map(({ name }) => name).join(', ');
-  const lost = kept.filter((written) => !isThere(written));
+  const lost = kept.filter((written) => !exists(written));
   if (lost.length > 0) verdict.broken('nothing before the tail is lost', names(lost));
   const found = tail.filter((written) => present.has(written.name));
   if (found.length > 0 || tail.length === 0) verdict.broken('the tail is lost', `${names(found)} of ${tail.length}`);
   const inOrder = items.written
-    .filter(({ endedMs }) => endedMs < endMs)
+    .filter(({ finishedMs }) => finishedMs < endMs)
     .sort((a, b) => (BigInt(a.resourceVersion) < BigInt(b.resourceVersion) ? -1 : 1));
-  const firstGone = inOrder.findIndex((written) => !isThere(written));
-  const after = firstGone < 0 ? [] : inOrder.slice(firstGone).filter(isThere);
+  const firstGone = inOrder.findIndex((written) => !exists(written));
+  const after = firstGone < 0 ? [] : inOrder.slice(firstGone).filter(exists);
   if (after.length > 0) verdict.broken('exactly a suffix is lost', `${names(after)} after ${inOrder[firstGone]!.name}`);
   verdict.saw('lists after the loss');
   return present;

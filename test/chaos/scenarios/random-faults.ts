@@ -4,7 +4,7 @@ import type { RunScene } from '../chaos-run.js';
 import { faultNamed, pickFault } from '../faults/faults.js';
 import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
-const calmMs = { min: 2_000, max: 8_000 };
+const recoveryMs = { min: 2_000, max: 8_000 };
 const violationsMax = 100;
 
 /** `names`: only these, each once in turn. `pairShare`: how often two things happen at once. */
@@ -14,14 +14,14 @@ export function randomFaults(minutes: number, names: readonly string[], pairShar
     about,
     size: usualSize,
     traffic: usualTraffic,
-    act: (scene) => (names.length > 0 ? inTurn(scene, names) : storm(scene, minutes, pairShare)),
+    act: (scene) => (names.length > 0 ? roundRobin(scene, names) : storm(scene, minutes, pairShare)),
   };
 }
 
-async function inTurn(scene: RunScene, names: readonly string[]): Promise<void> {
+async function roundRobin(scene: RunScene, names: readonly string[]): Promise<void> {
   for (const name of names) {
     await faultNamed(name).act(scene);
-    await pause(calmMs.min);
+    await pause(recoveryMs.min);
   }
 }
 
@@ -30,6 +30,6 @@ async function storm(scene: RunScene, minutes: number, pairShare: number): Promi
     const fault = pickFault(scene.random);
     const faults = scene.random.chance(pairShare) ? [fault, pickFault(scene.random, fault)] : [fault];
     await Promise.all(faults.map((each) => each.act(scene)));
-    await pause(scene.random.between(calmMs.min, calmMs.max));
+    await pause(scene.random.between(recoveryMs.min, recoveryMs.max));
   }
 }

@@ -6,7 +6,7 @@ import { aConfigMap } from '../../harness/a-workload.js';
 import { faultNamed } from '../faults/faults.js';
 import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
-const calmMs = 1_000;
+const recoveryMs = 1_000;
 const place = '/api/v1/namespaces/default/configmaps';
 
 export function rolls(count: number): Scenario {
@@ -20,7 +20,7 @@ export function rolls(count: number): Scenario {
       for (let i = 0; i < count; i++) {
         for (const name of ['roll-host', 'roll-gateway']) {
           await faultNamed(name).act(scene);
-          await pause(calmMs);
+          await pause(recoveryMs);
         }
         await rollNats(scene, i);
       }
@@ -37,7 +37,7 @@ async function rollNats({ cluster, diary }: RunScene, i: number): Promise<void> 
   await diary.during('graceful restart of a NATS server (lame duck mode)', async () => {
     await server.lameDuck();
     await server.startAgain();
-    await pause(calmMs);
+    await pause(recoveryMs);
   });
 }
 

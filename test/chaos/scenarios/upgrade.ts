@@ -6,7 +6,7 @@ import type { RunScene } from '../chaos-run.js';
 import { unitEntryPointIn } from '../cluster/older-installation.js';
 import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
-const calmMs = 2_000;
+const recoveryMs = 2_000;
 const ownProgram = unitEntryPointIn(path.resolve(import.meta.dirname, '../../../..'));
 
 /** `from` is a commit, or a folder with a build of one. */
@@ -37,6 +37,6 @@ async function roll({ cluster, census, diary }: RunScene, what: string, program:
       await process.ready();
       if (process.options.role === 'host') await census.untilSettled(cluster.hosts.length);
     });
-    await pause(calmMs);
+    await pause(recoveryMs);
   }
 }

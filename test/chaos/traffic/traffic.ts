@@ -18,7 +18,7 @@ export interface TrafficSize {
   readonly names: number;
   readonly thinkMs: number;
   /** How long watches may take to catch up in the end. */
-  readonly calmMs?: number;
+  readonly recoveryMs?: number;
 }
 
 const namespace = 'chaos-load';
@@ -123,7 +123,7 @@ export class Traffic {
   async finish(): Promise<void> {
     for (const writer of this.#writers) writer.stop();
     await this.#writing;
-    for (const end = Date.now() + (this.size.calmMs ?? calmDeadlineMs); ; await pause(200)) {
+    for (const end = Date.now() + (this.size.recoveryMs ?? calmDeadlineMs); ; await pause(200)) {
       await this.#follower.caughtUp();
       const late = this.#watchChecks.filter((check) => check.missing() > 0);
       if (late.length === 0 && this.#waiting.length === 0) break;

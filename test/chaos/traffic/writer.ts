@@ -128,7 +128,7 @@ export class Writer {
     const [floor, sentMs] = [told.revision, Date.now()];
     recorder.began(id, key);
     const answer = await this.#send(method, path, bodyOf?.(id));
-    recorder.ended({ verb, id, key, floor, sentMs, endedMs: Date.now(), answer, ...(seen && { seen }) });
+    recorder.ended({ verb, id, key, floor, sentMs, finishedMs: Date.now(), answer, ...(seen && { seen }) });
     const isSuccess = answer.kind === 'answered' && answer.code < 300;
     // What a list of a cache or an old read tells is told as well: nobody may be shown less afterwards.
     if (isSuccess) told.hears(answer.body.metadata?.resourceVersion);

@@ -45,11 +45,11 @@ export const redis: Shop = {
 };
 
 /** Orders are what containers print. The folders are the engine's, where other tests' orders may be, too, and the test's own. */
-export const logCollector = (logFolder: string, stateFolder: string): Shop => ({
+export const logCollector = (logDirectory: string, stateFolder: string): Shop => ({
   name: 'log-collector',
   workload: 'ds/shop-log-collector',
   settings: [
-    { name: 'logFolder', usual: '/var/lib/docker/containers', value: logFolder },
+    { name: 'logFolder', usual: '/var/lib/docker/containers', value: logDirectory },
     { name: 'stateFolder', usual: '/var/lib/log-collector', value: stateFolder },
   ],
   change: { name: 'pauseSeconds', usual: '0.21', value: '0.22' },

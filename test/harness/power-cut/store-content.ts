@@ -23,7 +23,7 @@ export async function contentOf(store: SnapshotStore, type: StoreType): Promise<
     return digestOf(bytes);
   };
   const surveyed = new Map<string, readonly [number, string]>();
-  const isSurveyed = store.survey?.(type, ({ key, revision, bytes }) => {
+  const isSurveyed = store.scan?.(type, ({ key, revision, bytes }) => {
     if (surveyed.has(key)) garbled.push(`${key}, which a survey shows twice`);
     surveyed.set(key, [revision, digestOf(bytes)]);
   });

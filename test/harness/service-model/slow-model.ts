@@ -59,9 +59,9 @@ function answer(
   // "prefer the running pod over the terminating one" that had its address
   const isSame = (a: (typeof listed)[number], b: (typeof listed)[number]) =>
     a.number === b.number && a.end.addresses[0] === b.end.addresses[0];
-  const isEnding = ({ end }: (typeof listed)[number]) => end.conditions.terminating === true;
+  const isTerminating = ({ end }: (typeof listed)[number]) => end.conditions.terminating === true;
   const ends = listed.filter(
-    (one) => !isEnding(one) || !listed.some((other) => isSame(one, other) && !isEnding(other)),
+    (one) => !isTerminating(one) || !listed.some((other) => isSame(one, other) && !isTerminating(other)),
   );
   const isReady = ({ conditions }: GeneratedEndpoint) => conditions.ready !== false;
   // "serving terminating endpoints are used if there are no ready ones"

@@ -123,8 +123,8 @@ export class FullFaults extends HostFaults implements LinkFaults {
     return this.isQuiet ? 'well' : super.storeCallFate();
   }
 
-  override fateOf(): BatchOutcome {
-    return this.isQuiet ? { kind: 'flushed', afterMs: this.#dice.next() } : super.fateOf();
+  override outcomeOf(): BatchOutcome {
+    return this.isQuiet ? { kind: 'flushed', afterMs: this.#dice.next() } : super.outcomeOf();
   }
 
   override arrivalsMs(from: SimProcess, to: SimProcess, told?: string): readonly number[] {

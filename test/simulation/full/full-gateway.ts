@@ -61,15 +61,15 @@ export class FullGateway {
       apiPort: 6443,
       serviceAddress: '10.96.0.1',
     });
-    for (let isThere = false; !isThere; ) {
-      isThere = await ensureObjects(caches, client, objects).then(
+    for (let exists = false; !exists; ) {
+      exists = await ensureObjects(caches, client, objects).then(
         () => true,
         (error: { code?: number }) => {
           if ((error.code ?? 500) < 429) this.world.fail(error as Error);
           return false;
         },
       );
-      if (!isThere) await sleep(life.clock, RETRY_MS);
+      if (!exists) await sleep(life.clock, RETRY_MS);
     }
     if (this.#life === life) this.#core = core;
   }

@@ -11,7 +11,7 @@ export const fullMutations: readonly Mutation[] = [
   {
     name: 'nothing is held after a raise',
     module: 'actors/scheduler/auction/recovery-hold.js',
-    find: 'this.#isOn = true;',
+    find: 'this.#isActive = true;',
     replace: '',
   },
   {
@@ -23,7 +23,7 @@ export const fullMutations: readonly Mutation[] = [
   {
     name: 'an agent obeys a new generation before it has told what it runs',
     module: 'node-agent/node/pod-sync.js',
-    find: 'if (!bumped || this.parts.pods.size === 0)',
+    find: 'if (!bumped || this.deps.pods.size === 0)',
     replace: 'if (true)',
   },
   {

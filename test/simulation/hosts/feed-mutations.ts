@@ -96,7 +96,7 @@ export const feedMutations: readonly Mutation[] = [
   {
     name: 'a slow watch is given a bookmark for what it has not seen',
     module: 'gateway/watch/watch-hub.js',
-    find: 'if (isHere && !watcher.isClosed)',
+    find: 'if (isLocal && !watcher.isClosed)',
     replace: 'if (!watcher.isClosed)',
   },
   {

@@ -147,7 +147,7 @@ export class HostFaults implements StoreFaults, LinkFaults {
     return this.#random.next() * this.#random.pick([50, 500, 4_000]);
   }
 
-  fateOf(): BatchOutcome {
+  outcomeOf(): BatchOutcome {
     const random = this.#random;
     const afterMs = random.next() < 0.5 ? 0 : random.next();
     if (!this.isStorm) return { kind: 'flushed', afterMs };

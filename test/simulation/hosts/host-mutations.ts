@@ -89,26 +89,26 @@ export const hostMutations: readonly Mutation[] = [
   {
     name: 'a raise leaves the claims as they were',
     module: 'runtime/snapshots/type-ledger.js',
-    find: 'this.claims.voidAll();',
+    find: 'this.claims.invalidateAll();',
     replace: '',
   },
   {
     name: 'nobody raises the generation of another store process',
     module: 'runtime/shards/shard-claims.js',
-    find: 'await store.raise(types, membership.seenGeneration);',
+    find: 'await store.bumpGeneration(types, membership.seenGeneration);',
     replace: '',
   },
   {
     name: 'an ended lease is taken for a living one',
     module: 'runtime/shards/shard-claims.js',
-    find: 'return token === undefined || leaseEnded || token.incarnation === incarnation;',
+    find: 'return token === undefined || leaseExpired || token.incarnation === incarnation;',
     replace: 'return token === undefined || token.incarnation === incarnation;',
   },
   {
     name: 'a claim whose answer was lost is not made again',
     module: 'runtime/shards/shard-claims.js',
-    find: 'return token === undefined || leaseEnded || token.incarnation === incarnation;',
-    replace: 'return token === undefined || leaseEnded;',
+    find: 'return token === undefined || leaseExpired || token.incarnation === incarnation;',
+    replace: 'return token === undefined || leaseExpired;',
   },
   {
     name: 'an owner that ranks second gives nothing back',

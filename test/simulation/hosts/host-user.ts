@@ -199,9 +199,9 @@ export class HostUser {
 
   #written({ id, type }: Operation, { stored }: Written): void {
     const entry = this.audit.at(type, stored.resourceVersion);
-    const isThere =
+    const exists =
       entry !== undefined && opOf(entry) === id && stored.object.metadata.resourceVersion === stored.resourceVersion;
-    if (!isThere && !this.audit.wasLost(type, stored.resourceVersion))
+    if (!exists && !this.audit.wasLost(type, stored.resourceVersion))
       this.world.broken('nothing acknowledged is lost', `${id}: ${type} ${stored.resourceVersion}`);
   }
 

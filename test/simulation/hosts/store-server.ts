@@ -106,7 +106,7 @@ export class StoreServer {
       incarnation: 'server-1',
       faults,
       limits: { pageEntriesMax: 2 },
-      isLiving: (incarnation) => this.leases.isLiving(incarnation),
+      isAlive: (incarnation) => this.leases.isAlive(incarnation),
       onDurable: (type, entries) => audit.durable(type, entries),
     });
     this.#keepBackups();
@@ -254,16 +254,16 @@ export class StoreServer {
         const granted = this.#store.claim(type, slots, incarnation, ...seen);
         void granted.then((tokens) => {
           for (const [slot, token] of tokens)
-            this.audit.granted(type, slot, token, (other) => this.leases.isLiving(other));
+            this.audit.granted(type, slot, token, (other) => this.leases.isAlive(other));
         });
         return granted;
       });
     const store = this.#store;
-    const raise: SnapshotStore['raise'] = (types, seen) =>
+    const raise: SnapshotStore['bumpGeneration'] = (types, seen) =>
       connection.call('raise', async () => {
         const server = this.#servers;
         if (this.#raised !== server) this.audit.voided();
-        await store.raise(types, seen);
+        await store.bumpGeneration(types, seen);
         for (const { storeGeneration } of (await store.newest(types)).values())
           this.generation = Math.max(this.generation, storeGeneration);
         if (server !== this.#servers) return;
@@ -413,11 +413,11 @@ class Connection {
     });
   }
 
-  #send(isLate: boolean, arrive: () => void): void {
+  #send(isExceeded: boolean, arrive: () => void): void {
     const { faults } = this;
     const { world } = this.life;
     // What is late is left in an old connection: the calls after it take another one.
-    if (isLate) return void world.schedule(world.nature, faults.lateMs(), arrive);
+    if (isExceeded) return void world.schedule(world.nature, faults.lateMs(), arrive);
     if (this.#calls?.step === world.steps) return void this.#calls.calls.push(arrive);
     const packet = { step: world.steps, calls: [arrive] };
     this.#calls = packet;

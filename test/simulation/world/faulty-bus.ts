@@ -63,7 +63,7 @@ export class FaultyBus {
       gather: (subject, ask, expect) => this.#gather(life, subject, ask, expect),
       serveGather: (subject, handler) => this.#serveIn(this.#gatherers, life, subject, handler),
       openStream: unused,
-      serveStreams: () => ({ end() {} }),
+      serveStreams: () => ({ unsubscribe() {} }),
       isConnected: () => this.#isConnected(life),
       onConnection: (listener) => listening(this.#connections, life, listener),
       onGap: (listener) => listening(this.#gaps, life, listener),
@@ -109,7 +109,7 @@ export class FaultyBus {
     members.add(member);
     const end = () => void members.delete(member);
     life.onDeath(end);
-    return { end };
+    return { unsubscribe: end };
   }
 
   #ask(from: SimProcess, subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {
@@ -174,11 +174,11 @@ export class FaultyBus {
     if (from === to) return void to.clock.after(0, fn);
     const nowMs = to.world.elapsedMs;
     for (const delayMs of this.faults.arrivalsMs(from, to, told)) {
-      const isLate = delayMs > 100;
+      const isExceeded = delayMs > 100;
       const arrivals = this.#lastArrival.get(from) ?? new WeakMap<SimProcess, number>();
       this.#lastArrival.set(from, arrivals);
-      const atMs = isLate ? nowMs + delayMs : Math.max(nowMs + delayMs, arrivals.get(to) ?? 0);
-      if (!isLate) arrivals.set(to, atMs);
+      const atMs = isExceeded ? nowMs + delayMs : Math.max(nowMs + delayMs, arrivals.get(to) ?? 0);
+      if (!isExceeded) arrivals.set(to, atMs);
       to.clock.after(atMs - nowMs, fn);
     }
   }
@@ -188,5 +188,5 @@ function listening<L>(listeners: Map<L, SimProcess>, life: SimProcess, listener:
   listeners.set(listener, life);
   const end = () => void listeners.delete(listener);
   life.onDeath(end);
-  return { end };
+  return { unsubscribe: end };
 }

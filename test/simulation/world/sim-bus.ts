@@ -56,8 +56,8 @@ export class SimBus {
       openStream: (subject, open) => this.#openStream(subject, open),
       serveStreams: (subject, handler) => register(this.#streams, subject, { life, handler }),
       isConnected: () => true,
-      onConnection: () => ({ end() {} }),
-      onGap: () => ({ end() {} }),
+      onConnection: () => ({ unsubscribe() {} }),
+      onGap: () => ({ unsubscribe() {} }),
       roundTrip: () => Promise.resolve(),
     });
   }
@@ -111,7 +111,7 @@ export class SimBus {
     this.#gatherers.set(subject, members.add(member));
     const end = () => void members.delete(member);
     member.life.onDeath(end);
-    return { end };
+    return { unsubscribe: end };
   }
 
   #publish(from: SimProcess, subject: string, message: unknown): void {
@@ -143,7 +143,7 @@ export class SimBus {
     this.#subscribers.set(subject, subscribers.add(subscriber));
     const end = () => void subscribers.delete(subscriber);
     subscriber.life.onDeath(end);
-    return { end };
+    return { unsubscribe: end };
   }
 
   #openStream(subject: string, open: unknown): Promise<BusStream> {
@@ -161,5 +161,5 @@ function register<T extends { life: SimProcess }>(registry: Map<string, T>, subj
     if (registry.get(subject) === served) registry.delete(subject);
   };
   served.life.onDeath(end);
-  return { end };
+  return { unsubscribe: end };
 }

@@ -33,11 +33,11 @@ test('objects are at hand once somebody has asked, and follow what changes', asy
   const all = watchObjects(caches, 'configmaps');
   let told = 0;
   all.onChange(() => told++);
-  t.is(all.known, undefined);
+  t.is(all.current, undefined);
   await nextTurn();
-  t.deepEqual([all.known?.length, told], [1, 1]);
+  t.deepEqual([all.current?.length, told], [1, 1]);
   cache.put(aMap('b'));
-  t.deepEqual([all.known?.length, told], [2, 2]);
+  t.deepEqual([all.current?.length, told], [2, 2]);
 });
 
 test('presence changes with the first and the last object that is meant', async (t) => {
@@ -47,13 +47,13 @@ test('presence changes with the first and the last object that is meant', async 
   let told = 0;
   some.onChange(() => told++);
   cache.put(aMap('other'));
-  t.deepEqual([some.known, told], [false, 0]);
+  t.deepEqual([some.current, told], [false, 0]);
   cache.put(aMap('one', { a: 'b' }));
   cache.put(aMap('two', { a: 'b' }));
-  t.deepEqual([some.known, told], [true, 1]);
+  t.deepEqual([some.current, told], [true, 1]);
   cache.remove('default/one');
   cache.remove('default/two');
-  t.deepEqual([some.known, told], [false, 2]);
+  t.deepEqual([some.current, told], [false, 2]);
 });
 
 test('who could not be answered is told to ask again', async (t) => {
@@ -61,10 +61,10 @@ test('who could not be answered is told to ask again', async (t) => {
   const some = watchPresence(caches, 'configmaps');
   let told = 0;
   some.onChange(() => told++);
-  t.is(some.known, undefined);
+  t.is(some.current, undefined);
   await nextTurn();
   t.is(told, 1);
-  t.is(some.known, undefined);
+  t.is(some.current, undefined);
   await nextTurn();
-  t.deepEqual([some.known, told], [false, 2]);
+  t.deepEqual([some.current, told], [false, 2]);
 });

@@ -15,7 +15,7 @@ async function start(enabled: readonly string[]) {
     configurationOf: () => undefined,
     reviewsBy: () => () => Promise.reject(new Error('nobody is asked')),
   });
-  const { controlPlane } = await startStage({ plugInChoice: choice });
+  const { controlPlane } = await startStage({ pluginSelection: choice });
   const system = controlPlane.clientFor('test');
   const namespaceOf = async (name: string) => (await system.read('namespaces', name))?.object['status'];
   return { system, user: system.as({ username: 'jane', groups: [], class: 'user' }), namespaceOf };

@@ -43,9 +43,9 @@ function using(name: string, configuration?: unknown) {
   });
   let annotations = {};
   const known = { find: () => ({ object: { metadata: { name: 'shop', annotations } } }) };
-  const anchors = pluginNames.map((anchor) => ({ name: anchor, looksAt: () => false }));
-  const parts = { known, clock } as unknown as OptionalPluginDependencies;
-  const plugIn = choice.arranged(anchors, parts).find((one) => one.name === name && !anchors.includes(one as never))!;
+  const anchors = pluginNames.map((anchor) => ({ name: anchor, handles: () => false }));
+  const parts = { lookup: known, clock } as unknown as OptionalPluginDependencies;
+  const plugIn = choice.arrange(anchors, parts).find((one) => one.name === name && !anchors.includes(one as never))!;
   const write = async ({
     type = 'pods',
     spec = {},
@@ -64,7 +64,7 @@ function using(name: string, configuration?: unknown) {
       ...(before && { oldObject: { metadata, spec: before } }),
       warnings: [],
     } as unknown as AdmissionRequest;
-    if (!plugIn.looksAt(request)) return 'not looked at';
+    if (!plugIn.handles(request)) return 'not looked at';
     try {
       const object = (await plugIn.change?.(request, 1)) ?? request.object;
       await plugIn.check?.({ ...request, object });

@@ -20,7 +20,7 @@ test('what was served and heard before begins with the connection, unless it was
   const heard: unknown[] = [];
   const states: boolean[] = [];
   bus.serve('down.a.ask', async () => 'pong');
-  bus.serve('down.b.ask', async () => 'never').end();
+  bus.serve('down.b.ask', async () => 'never').unsubscribe();
   bus.subscribe('down.a.told', (message) => heard.push(message));
   bus.onConnection((isConnected) => states.push(isConnected));
   bus.attach(real);

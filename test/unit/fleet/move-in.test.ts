@@ -4,10 +4,10 @@ import { createMigrationRewrite } from '../../../fleet/move-in/migration-rewrite
 import { DIRECTORY_NODES, DIRECTORY_PROVISIONER } from '../../../schemas/kinds/storage/directory-volumes.js';
 import { PROVISIONED_BY } from '../../../schemas/kinds/storage/volume-annotations.js';
 
-const old = { folder: '/old', node: 'shed', isEncrypted: false, hasIdlePolicies: false, isOpen: false };
+const old = { directory: '/old', node: 'shed', isEncrypted: false, hasIdlePolicies: false, isOpen: false };
 const rewrite = createMigrationRewrite({
   nodes: ['m1-1'],
-  volumesFolder: '/new/volumes',
+  volumesDirectory: '/new/volumes',
   volumes: new Set(['shop_db_pvc-1']),
 });
 

@@ -49,7 +49,7 @@ test("a server's checks are found at the paths and under the names that they hav
   t.is((await ask('/healthz/poststarthook/none'))[0], 404);
   t.deepEqual(await ask('/readyz?verbose'), [200, '[+]ping ok\n[+]log ok\n[+]shutdown ok\nreadyz check passed\n']);
   t.regex((await ask('/metrics/slis'))[1], /^kubernetes_healthcheck\{name="shutdown",type="readyz"\} 1$/m);
-  core.end();
+  core.beginShutdown();
   t.is((await ask('/readyz'))[0], 500);
   t.deepEqual(await ask('/livez'), [200, 'ok']);
 });

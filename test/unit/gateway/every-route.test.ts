@@ -88,7 +88,7 @@ test('a route that the gateway answers without asking for rights is noticed', as
 test('the port of a node has nothing for a user without rights, or for nobody', async (t) => {
   const { server, authenticator } = (await startClosed(t)).core;
   const proxy = { pass: () => t.fail('passed on'), upgrade: () => t.fail('passed on') };
-  const node = new NodeServer('one', { ...server.parts, proxy }, authenticator);
+  const node = new NodeServer('one', { ...server.deps, proxy }, authenticator);
   const below = ['exec', 'attach', 'portForward', 'containerLogs'].map((name) => `/${name}/default/web/main`);
   const paths = [...findPathLiterals('node-agent/kubelet-api', 'gateway/nodes'), ...below];
   t.true(paths.includes('/stats/summary'));

@@ -48,7 +48,7 @@ class Topics {
   /** What is parsed from now on is the stored bytes. */
   forget(name: string): void {
     const cache = this.api.stage.controlPlane.caches.loaded('topics.kafka.example.com');
-    (cache!.get(`default/${name}`) as SlabEntry).forget();
+    (cache!.get(`default/${name}`) as SlabEntry).dropParsed();
   }
 }
 

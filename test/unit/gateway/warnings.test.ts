@@ -8,7 +8,7 @@ const PATH = '/api/v1/namespaces/default/configmaps';
 /** Warns of each value in a ConfigMap's data, and refuses it if it has a value `refused`. */
 const warning: AdmissionPlugin = {
   name: 'Warning',
-  looksAt: ({ definition, operation }) => definition.type === 'configmaps' && operation !== 'DELETE',
+  handles: ({ definition, operation }) => definition.type === 'configmaps' && operation !== 'DELETE',
   check: ({ object, warnings }) => {
     const texts = Object.values<string>(object!['data']);
     warnings.push(...texts);
@@ -17,7 +17,7 @@ const warning: AdmissionPlugin = {
 };
 
 const write = async (t: { teardown(end: () => void): void }, data: object, more: object = {}) => {
-  const api = await ApiStage.start(t, { plugIns: [warning] });
+  const api = await ApiStage.start(t, { plugins: [warning] });
   const { status, headers } = await api.request('POST', PATH, { metadata: { name: 'a' }, data, ...more });
   return { status, warnings: headers['warning'] as string[] | undefined };
 };

@@ -108,10 +108,10 @@ export class EndpointSliceController implements Controller {
     const shares = () => cpuShares([...this.#nodes.all()].map(([, node]) => node));
     return [...Map.groupBy(groups, ({ addressType }) => addressType)].flatMap(([family, some]) => {
       const before = own.filter(({ addressType }) => addressType === family).flatMap(({ endpoints = [] }) => endpoints);
-      const { groups: balanced, news } = balanceZones(service, some, before, shares);
-      if (news) {
-        const message = `${news.message}, addressType: ${family}`;
-        this.#context.events.record(service, news.type, news.reason, message);
+      const { groups: balanced, event } = balanceZones(service, some, before, shares);
+      if (event) {
+        const message = `${event.message}, addressType: ${family}`;
+        this.#context.events.record(service, event.type, event.reason, message);
       }
       return balanced;
     });

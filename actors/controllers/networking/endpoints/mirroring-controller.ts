@@ -56,13 +56,13 @@ export class MirroringController implements Controller {
       views.of(endpointsView),
       views.of(slicesView),
     ]);
-    context.watch(this.#services, (_, key) => this.#concerned(key));
-    context.watch(this.#endpoints, (_, key) => this.#concerned(key));
+    context.watch(this.#services, (_, key) => this.#affectedKeys(key));
+    context.watch(this.#endpoints, (_, key) => this.#affectedKeys(key));
     context.watch(this.#slices, (slice) => [serviceOf(slice)]);
   }
 
   /** Skips Services that are missing or have a selector, as most do, unless mirrored slices remain to be deleted. */
-  #concerned(key: ObjectKey): readonly ObjectKey[] {
+  #affectedKeys(key: ObjectKey): readonly ObjectKey[] {
     const service = this.#services.get(key);
     const isManual = service !== undefined && !hasSelector(service);
     return isManual || !this.#slices.by('service', key).next().done ? [key] : [];

@@ -126,7 +126,7 @@ function withHints(group: SliceGroup, served: ReadonlyMap<string, string>): Slic
 export interface BalanceResult {
   readonly groups: readonly SliceGroup[];
   /** An event to record on the Service. */
-  readonly news?: { readonly type: 'Normal' | 'Warning'; readonly reason: string; readonly message: string };
+  readonly event?: { readonly type: 'Normal' | 'Warning'; readonly reason: string; readonly message: string };
 }
 
 /** `groups` and `before` must have the same IP family. */
@@ -141,12 +141,12 @@ export function balanceZones(
     ({ type: 'Warning', reason: 'TopologyAwareHintsDisabled', message: reason }) as const;
   if (!isBalanced(service)) {
     const isLeft = wasHinted && !service.spec?.trafficDistribution;
-    return isLeft ? { groups, news: disabled('Topology Aware Hints has been disabled') } : { groups };
+    return isLeft ? { groups, event: disabled('Topology Aware Hints has been disabled') } : { groups };
   }
   const served = zonesServed(groups, before, shares());
-  if (typeof served === 'string') return { groups, news: disabled(served) };
+  if (typeof served === 'string') return { groups, event: disabled(served) };
   const hinted = groups.map((group) => withHints(group, served));
   if (wasHinted) return { groups: hinted };
   const message = 'Topology Aware Hints has been enabled';
-  return { groups: hinted, news: { type: 'Normal', reason: 'TopologyAwareHintsEnabled', message } };
+  return { groups: hinted, event: { type: 'Normal', reason: 'TopologyAwareHintsEnabled', message } };
 }

@@ -10,7 +10,7 @@ import { dueTime } from './due-time.js';
 import { scheduledJob } from './scheduled-job.js';
 
 /** The part of the plan that depends on the schedule. */
-interface Turn extends Pick<CronPlan, 'create' | 'againAtMs'> {
+interface Turn extends Pick<CronPlan, 'create' | 'requeueAtMs'> {
   readonly events?: readonly CronEvent[];
   readonly replaced?: readonly Job[];
 }
@@ -43,22 +43,22 @@ function turnOf(seen: CronObservation, tally: CronTally): Turn {
 
 function dueTurn(seen: CronObservation, tally: CronTally, schedule: Schedule): Turn {
   const { schedule: text, startingDeadlineSeconds: seconds } = seen.cronJob.spec;
-  const { dueMs, nextMs: againAtMs, events } = dueTime(seen, tally.lastMs, schedule);
+  const { dueMs, nextMs: requeueAtMs, events } = dueTime(seen, tally.lastMs, schedule);
   if (dueMs === undefined) {
     const message = `invalid schedule: ${text} : no matching time within five years`;
-    return againAtMs === undefined ? { events: [warning('InvalidSchedule', message, text)] } : { againAtMs };
+    return requeueAtMs === undefined ? { events: [warning('InvalidSchedule', message, text)] } : { requeueAtMs };
   }
   const deadlineMs = seconds === undefined ? undefined : dueMs + seconds * 1_000;
   if (deadlineMs !== undefined && deadlineMs < seen.nowMs) {
     const time = new Date(dueMs).toUTCString().replace('GMT', '+0000');
     return {
-      againAtMs,
+      requeueAtMs,
       events: [warning('MissSchedule', `Missed scheduled time to start a job: ${time}`, `${dueMs}`)],
     };
   }
   const turn = runAt(seen, tally, dueMs);
   const missedAtMs = deadlineMs === undefined ? undefined : deadlineMs + 1;
-  return { ...turn, events: turn.events ?? events, againAtMs: soonest([againAtMs, missedAtMs]) };
+  return { ...turn, events: turn.events ?? events, requeueAtMs: soonest([requeueAtMs, missedAtMs]) };
 }
 
 function runAt({ cronJob, jobs }: CronObservation, { active }: CronTally, dueMs: number): Turn {

@@ -71,7 +71,7 @@ export class CronJobController implements Controller {
     const { clock } = this.#context;
     const plan = decideCronJob({ cronJob, jobs, missing, firstStartMs, nowMs: clock.now() });
     await this.#applyPlan(cronJob, plan, client);
-    return plan.againAtMs === undefined ? done : again(Math.max(1, plan.againAtMs - clock.now()));
+    return plan.requeueAtMs === undefined ? done : again(Math.max(1, plan.requeueAtMs - clock.now()));
   }
 
   /** Enqueues all CronJobs after a clock jump. Timers notice neither a clock change nor a suspended machine. */
@@ -109,7 +109,7 @@ export class CronJobController implements Controller {
   #recordOnce(cronJob: CronJob, events: readonly CronEvent[]): void {
     const key = keyOfObject(cronJob);
     const before = this.#recorded.get(key);
-    const idOf = ({ reason, about }: CronEvent) => `${reason} ${about}`;
+    const idOf = ({ reason, subject }: CronEvent) => `${reason} ${subject}`;
     for (const event of events) if (!before?.has(idOf(event))) this.#record(cronJob, event);
     if (events.length > 0) this.#recorded.set(key, new Set(events.map(idOf)));
     else this.#recorded.delete(key);

@@ -17,20 +17,20 @@ export interface CronObservation {
 /** An event that is recorded once per subject, however often it is observed. */
 export interface CronEvent extends EventText {
   /** The subject: a Job's UID, a scheduled time or the schedule. */
-  readonly about: string;
+  readonly subject: string;
 }
 
-export const normal = (reason: string, message: string, about: string): CronEvent => ({
+export const normal = (reason: string, message: string, subject: string): CronEvent => ({
   type: 'Normal',
   reason,
   message,
-  about,
+  subject,
 });
-export const warning = (reason: string, message: string, about: string): CronEvent => ({
+export const warning = (reason: string, message: string, subject: string): CronEvent => ({
   type: 'Warning',
   reason,
   message,
-  about,
+  subject,
 });
 
 /** The actions are applied in field order. */
@@ -40,5 +40,5 @@ export interface CronPlan {
   readonly create?: Draft;
   readonly status: NonNullable<CronJob['status']>;
   /** When the decision will change through the passage of time alone. */
-  readonly againAtMs?: number | undefined;
+  readonly requeueAtMs?: number | undefined;
 }

@@ -21,7 +21,7 @@ export interface DaemonFacts {
   readonly goneNodes: ReadonlySet<string>;
   readonly revisions: OwnedRevisions;
   /** When each failed pod's backoff ends and it may be replaced, by UID. */
-  readonly overAtMs: ReadonlyMap<string, number>;
+  readonly backoffUntilMs: ReadonlyMap<string, number>;
 }
 
 /** Returns undefined for an empty selector, which would select all pods. */
@@ -35,7 +35,7 @@ export function decideDaemons(seen: WorkloadObservation<DaemonSet> & DaemonFacts
   const unchanged = () => owner.status;
   // Its revisions may already be deleted, and the status cannot be computed without them.
   if (owner.metadata.deletionTimestamp !== undefined) return { status: unchanged };
-  if (!selectorOf(owner)) return { steps: [{ tell: SELECTS_ALL }], status: unchanged };
+  if (!selectorOf(owner)) return { steps: [{ event: SELECTS_ALL }], status: unchanged };
   const history = historyFor(seen);
   const rules = rulesOf(seen, history);
   const nodePods = groupPodsByNode(daemonTemplate(owner), nodes, pods);
@@ -46,12 +46,12 @@ export function decideDaemons(seen: WorkloadObservation<DaemonSet> & DaemonFacts
     steps: [
       { write: history.writes },
       ...mergerOf(history, pods),
-      ...upkeep.tell.map((tell) => ({ tell })),
+      ...upkeep.events.map((event) => ({ event })),
       ...stepsOf(owner, history, isQuiet(upkeep) ? rolloutOf(owner, nodePods, rules) : upkeep),
       { write: history.removals },
     ],
     status: () => daemonStatus(owner, nodePods, rules, history.collisionCount),
-    againAtMs: soonest([...upkeep.waitsUntilMs, nextAvailableMs(pods, rules.minReadySeconds, rules.nowMs)]),
+    requeueAtMs: soonest([...upkeep.waitsUntilMs, nextAvailableMs(pods, rules.minReadySeconds, rules.nowMs)]),
   };
 }
 
@@ -68,7 +68,7 @@ function historyFor({ owner, pods, revisions }: WorkloadObservation<DaemonSet> &
 }
 
 function rulesOf(
-  { owner, nowMs, overAtMs, revisions }: WorkloadObservation<DaemonSet> & DaemonFacts,
+  { owner, nowMs, backoffUntilMs, revisions }: WorkloadObservation<DaemonSet> & DaemonFacts,
   history: History,
 ): DaemonRules {
   const today = revisionLabels(owner, history.hash);
@@ -76,7 +76,7 @@ function rulesOf(
   const others = hashesOf(revisions.owned.filter(({ metadata }) => metadata.name !== history.current));
   return {
     nowMs,
-    overAtMs,
+    backoffUntilMs,
     minReadySeconds: owner.spec.minReadySeconds ?? 0,
     hasSurge: rolloutLimits(owner, 1).surge > 0,
     isNew: (pod) => merged.has(hashOf(pod)) || hasCurrentTemplate(pod, today, others),
@@ -99,7 +99,7 @@ function rolloutOf(owner: DaemonSet, nodePods: readonly NodePods[], rules: Daemo
 function stepsOf(owner: DaemonSet, { hash }: History, { create, remove }: PodChanges): Step[] {
   const template = daemonTemplate(owner);
   const labels = revisionLabels(owner, hash);
-  const drafts = create.slice(0, BURST_MAX).map((node) => ({ template, labels, node, place: node }));
+  const drafts = create.slice(0, BURST_MAX).map((node) => ({ template, labels, node, distinguisher: node }));
   return [{ create: drafts }, { remove: remove.slice(0, BURST_MAX) }];
 }
 

@@ -22,7 +22,7 @@ export function rolloutLimits({ spec: { updateStrategy } }: Pick<DaemonSet, 'spe
 }
 
 interface Pair {
-  readonly place: NodePods;
+  readonly nodePods: NodePods;
   readonly newOne: PodItem | undefined;
   readonly oldOne: PodItem | undefined;
 }
@@ -35,12 +35,12 @@ export function nextReplacements(
   const isUp = (pod: PodItem | undefined) => pod !== undefined && isAvailable(pod, rules.minReadySeconds, rules.nowMs);
   const pairs = nodePods
     .filter(({ pods, starts }) => starts || pods.length > 0)
-    .map((place): Pair => {
-      const live = place.pods.filter(({ terminating }) => !terminating);
-      return { place, newOne: live.find(rules.isNew), oldOne: live.find((pod) => !rules.isNew(pod)) };
+    .map((nodePods): Pair => {
+      const live = nodePods.pods.filter(({ terminating }) => !terminating);
+      return { nodePods, newOne: live.find(rules.isNew), oldOne: live.find((pod) => !rules.isNew(pod)) };
     })
     .filter((pair) => !isLeftOut(pair))
-    .sort((a, b) => (a.place.node.name < b.place.node.name ? -1 : 1));
+    .sort((a, b) => (a.nodePods.node.name < b.nodePods.node.name ? -1 : 1));
   return surge === 0 ? rollWithoutSurge(pairs, unavailable, isUp) : rollWithSurge(pairs, surge, isUp);
 }
 
@@ -48,8 +48,8 @@ export function nextReplacements(
  * Skips a node that became unreachable before its pod was replaced, so that it does not block the rollout. It is
  * updated when it returns. A node that became unreachable afterwards counts, because the new pod may be the cause.
  */
-const isLeftOut = ({ place, newOne, oldOne }: Pair) =>
-  oldOne !== undefined && !newOne && place.node.taints.some(({ key }) => key === 'node.kubernetes.io/unreachable');
+const isLeftOut = ({ nodePods, newOne, oldOne }: Pair) =>
+  oldOne !== undefined && !newOne && nodePods.node.taints.some(({ key }) => key === 'node.kubernetes.io/unreachable');
 
 type IsUp = (pod: PodItem | undefined) => boolean;
 
@@ -68,8 +68,8 @@ function rollWithoutSurge(pairs: readonly Pair[], limit: number, isUp: IsUp): Po
 function rollWithSurge(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
   const unpaired = pairs.filter(({ newOne, oldOne }) => oldOne && !newOne);
   const [staying, leaving] = [
-    unpaired.filter(({ place }) => place.starts),
-    unpaired.filter(({ place }) => !place.starts),
+    unpaired.filter(({ nodePods }) => nodePods.starts),
+    unpaired.filter(({ nodePods }) => !nodePods.starts),
   ];
   const both = pairs.filter(({ newOne, oldOne }) => newOne && oldOne);
   const inProgress = both.filter(({ newOne }) => !isUp(newOne)).length;
@@ -78,7 +78,7 @@ function rollWithSurge(pairs: readonly Pair[], limit: number, isUp: IsUp): PodCh
     staying.filter(({ oldOne }) => !isUp(oldOne)),
   ];
   const available = pairs.filter(({ newOne, oldOne }) => isUp(oldOne ?? newOne)).length;
-  const desired = pairs.filter(({ place }) => place.starts).length;
+  const desired = pairs.filter(({ nodePods }) => nodePods.starts).length;
   const gone = [
     ...both.filter(({ newOne }) => isUp(newOne)),
     ...leaving.filter(({ oldOne }) => !isUp(oldOne)),
@@ -86,7 +86,7 @@ function rollWithSurge(pairs: readonly Pair[], limit: number, isUp: IsUp): PodCh
     ...leaving.filter(({ oldOne }) => isUp(oldOne)).slice(0, Math.max(0, available - desired)),
   ];
   return {
-    create: [...useless, ...useful.slice(0, Math.max(0, limit - inProgress))].map(({ place }) => place.node.name),
+    create: [...useless, ...useful.slice(0, Math.max(0, limit - inProgress))].map(({ nodePods }) => nodePods.node.name),
     remove: gone.flatMap(({ oldOne }) => oldOne ?? []),
   };
 }

@@ -43,15 +43,15 @@ async function openDaemons(
     const known = await revisionsOf(revisions, claimant, client);
     if (!known) return undefined;
     const failed = pods.filter(({ phase, terminating }) => phase === 'Failed' && !terminating);
-    const overAtMs = new Map<string, number>();
+    const backoffUntilMs = new Map<string, number>();
     // With surge, a node may have two failed pods.
     for (const [node, nodePods] of Map.groupBy(failed, ({ targetNode }) => targetNode)) {
       const uids = nodePods.map((pod) => pod.uid);
-      const atMs = backoff.overAtMs(`${uid}/${generation}/${node}/${pressuresOf(nodes.get(node))}`, uids, nowMs);
-      for (const one of uids) overAtMs.set(one, atMs);
+      const atMs = backoff.backoffUntilMs(`${uid}/${generation}/${node}/${pressuresOf(nodes.get(node))}`, uids, nowMs);
+      for (const one of uids) backoffUntilMs.set(one, atMs);
     }
     const goneNodes = await goneFor(pods, nodes, client);
-    return { revisions: known, nodes: [...nodes.all()].map(([, node]) => node), goneNodes, overAtMs };
+    return { revisions: known, nodes: [...nodes.all()].map(([, node]) => node), goneNodes, backoffUntilMs };
   };
 }
 

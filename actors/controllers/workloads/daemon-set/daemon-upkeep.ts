@@ -10,7 +10,7 @@ export interface PodChanges {
 }
 
 export interface Upkeep extends PodChanges {
-  readonly tell: EventText[];
+  readonly events: EventText[];
   /** When the backoffs of the retained failed pods end. */
   readonly waitsUntilMs: number[];
 }
@@ -23,11 +23,11 @@ export interface DaemonRules {
   /** Whether the pod has the current template. */
   readonly isNew: (pod: PodItem) => boolean;
   /** When each failed pod may be deleted, by UID. */
-  readonly overAtMs: ReadonlyMap<string, number>;
+  readonly backoffUntilMs: ReadonlyMap<string, number>;
 }
 
 export function upkeepOf(nodePods: readonly NodePods[], rules: DaemonRules): Upkeep {
-  const upkeep: Upkeep = { create: [], remove: [], tell: [], waitsUntilMs: [] };
+  const upkeep: Upkeep = { create: [], remove: [], events: [], waitsUntilMs: [] };
   for (const entry of nodePods) {
     const { node, pods, starts, stays } = entry;
     if (pods.length === 0) {
@@ -50,17 +50,17 @@ function keepOne({ node, pods, starts }: NodePods, upkeep: Upkeep, rules: Daemon
 /** Schedules a finished pod for deletion. Returns false if it failed and is still in backoff. */
 function removeFinished(
   pod: PodItem,
-  { remove, tell, waitsUntilMs }: Upkeep,
-  { nowMs, overAtMs }: DaemonRules,
+  { remove, events, waitsUntilMs }: Upkeep,
+  { nowMs, backoffUntilMs }: DaemonRules,
 ): boolean {
   const hasFailed = pod.phase === 'Failed';
-  const atMs = hasFailed ? (overAtMs.get(pod.uid) ?? nowMs) : nowMs;
+  const atMs = hasFailed ? (backoffUntilMs.get(pod.uid) ?? nowMs) : nowMs;
   if (atMs > nowMs) {
     waitsUntilMs.push(atMs);
     return false;
   }
   const where = `daemon pod ${pod.key} on node ${pod.targetNode}`;
-  tell.push(
+  events.push(
     hasFailed
       ? { type: 'Warning', reason: 'FailedDaemonPod', message: `Found failed ${where}, will try to kill it` }
       : { type: 'Normal', reason: 'SucceededDaemonPod', message: `Found succeeded ${where}, will try to delete it` },

@@ -40,7 +40,7 @@ export class IndexSet {
   }
 
   /** Returns the size of the intersection with `other`. */
-  sharedWith(other: IndexSet): number {
+  intersectionSize(other: IndexSet): number {
     let count = 0;
     for (let i = 0, k = 0; i < this.intervals.length && k < other.intervals.length; ) {
       const [own, two] = [this.intervals[i]!, other.intervals[k]!];

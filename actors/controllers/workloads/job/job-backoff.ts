@@ -42,11 +42,11 @@ const isFailure = (pod: JobPod, job: Job): boolean =>
 function outcomeHistory({ owner, pods, nowMs }: WorkloadObservation<Job, JobPod>, before = NOTHING): PodOutcomeHistory {
   const successMs = pods
     .filter(({ phase }) => phase === 'Succeeded')
-    .reduce((last, { endedMs }) => Math.max(last, endedMs), before.successMs);
-  const endOf = ({ uid, endedMs }: JobPod) => before.failures.get(uid) ?? Math.min(endedMs, nowMs);
-  const failed = pods.filter((pod) => isFailure(pod, owner)).map((pod) => [pod.uid, endOf(pod)] as const);
+    .reduce((last, { finishedMs }) => Math.max(last, finishedMs), before.successMs);
+  const closeType = ({ uid, finishedMs }: JobPod) => before.failures.get(uid) ?? Math.min(finishedMs, nowMs);
+  const failed = pods.filter((pod) => isFailure(pod, owner)).map((pod) => [pod.uid, closeType(pod)] as const);
   const newest = [...new Map([...before.failures, ...failed])]
-    .filter(([, endedMs]) => endedMs > successMs)
+    .filter(([, finishedMs]) => finishedMs > successMs)
     .sort(([, a], [, b]) => b - a)
     .slice(0, COUNTED_MAX);
   return { successMs, failures: new Map(newest) };

@@ -90,9 +90,9 @@ export interface Closing {
   /** The Job is failing, so all running pods count as failed. */
   readonly isFailed: boolean;
   /** The Job's result is already in its status, or the Job is being deleted. Running pods will not be counted. */
-  readonly isOver: boolean;
+  readonly isFinished: boolean;
   /** Pods that keep their finalizer until a replacement has taken over the failure count of their index. */
-  readonly kept: ReadonlySet<JobPod>;
+  readonly retained: ReadonlySet<JobPod>;
 }
 
 const NOBODY: ReadonlySet<JobPod> = new Set();
@@ -129,12 +129,12 @@ export function tallyJob(
 
 /** Returns how to count a pod now. `none` means that it has been counted or never will be. */
 function outcomeOf(pod: JobPod, job: Job, closing: Closing, counted: IndexSet): keyof Uids | 'later' | 'none' {
-  if (!hasValidIndex(pod, job)) return isFinished(pod) || pod.terminating || closing.isOver ? 'none' : 'later';
+  if (!hasValidIndex(pod, job)) return isFinished(pod) || pod.terminating || closing.isFinished ? 'none' : 'later';
   if (pod.phase === 'Succeeded') {
     if (!isIndexed(job)) return 'succeeded';
     return counted.has(pod.index) ? 'none' : 'later'; // Its index must be in the status first.
   }
-  if (!hasFailed(pod, job) && !closing.isFailed) return closing.isOver ? 'none' : 'later';
-  if (closing.kept.has(pod)) return 'later';
+  if (!hasFailed(pod, job) && !closing.isFailed) return closing.isFinished ? 'none' : 'later';
+  if (closing.retained.has(pod)) return 'later';
   return verdictOn(pod, job).action === 'Ignore' ? 'none' : 'failed';
 }

@@ -14,25 +14,25 @@ const NOTHING: Sizing = { create: [], remove: [] };
 
 export function decideJob(seen: JobObservation): Plan<Job> {
   const { owner, pods, nowMs } = seen;
-  const { ends, ending, isSaid, isClosed, closing, sizing } = prospectOf(seen);
+  const { outcomes, result, isRecorded, isClosed, closing, sizing } = prospectOf(seen);
   const tally = tallyJob(seen, closing);
   // Surplus pods must not count as failed, so their finalizer is removed before they are deleted.
   const released = new Set([...tally.done, ...sizing.remove.filter(({ isTracked }) => isTracked)]);
-  const isSettled = ending !== undefined && isSettledBy(seen, closing, released);
-  const events = eventsOf(seen, { ends, ending, isSaid, isSettled }, tally);
+  const isSettled = result !== undefined && isSettledBy(seen, closing, released);
+  const events = eventsOf(seen, { outcomes, result, isRecorded, isSettled }, tally);
   return {
     steps: [
       { write: [...released].map(untracked) },
-      { remove: isSaid ? remainingActivePods(pods) : sizing.remove },
+      { remove: isRecorded ? remainingActivePods(pods) : sizing.remove },
       { write: isClosed ? [] : untrackedActivePods(pods, sizing.remove).map(trackedAgain) },
       { create: sizing.create },
-      ...events.map((tell) => ({ tell })),
+      ...events.map((event) => ({ event })),
     ],
     status(failure) {
-      const outlook = { ends, ending, isSettled: isSettled && !failure };
+      const outlook = { outcomes, result, isSettled: isSettled && !failure };
       return jobStatus(seen, outlook, failure ? tally : tallyJob(seen, closing, released));
     },
-    againAtMs: soonest([deadlineMs(owner, nowMs), sizing.againAtMs]),
+    requeueAtMs: soonest([deadlineMs(owner, nowMs), sizing.requeueAtMs]),
   };
 }
 
@@ -52,18 +52,18 @@ interface Prospect extends Omit<JobProgress, 'isSettled'> {
 
 function prospectOf(seen: JobObservation): Prospect {
   const { owner } = seen;
-  const ends = outcomesOf(seen);
+  const outcomes = outcomesOf(seen);
   // The result is recorded before any pod is deleted because of it. The remaining pods may not reproduce it.
   const recorded = recordedJobResult(owner);
-  const ending = recorded ?? decideJobResult(seen, ends);
-  const isSaid = recorded !== undefined;
+  const result = recorded ?? decideJobResult(seen, outcomes);
+  const isRecorded = recorded !== undefined;
   const isGoing = owner.metadata.deletionTimestamp !== undefined;
-  const isClosed = ending !== undefined || isGoing;
-  const lastFailures = isClosed ? new Map<number, JobPod>() : lastFailuresOf(seen, ends);
-  const kept = new Set(lastFailures.values());
-  const closing = { isFailed: ending?.isSuccess === false, isOver: isSaid || isGoing, kept };
-  const sizing = isClosed ? NOTHING : sizingOf(seen, ends, lastFailures);
-  return { ends, ending, isSaid, isClosed, closing, sizing };
+  const isClosed = result !== undefined || isGoing;
+  const lastFailures = isClosed ? new Map<number, JobPod>() : lastFailuresOf(seen, outcomes);
+  const retained = new Set(lastFailures.values());
+  const closing = { isFailed: result?.isSuccess === false, isFinished: isRecorded || isGoing, retained };
+  const sizing = isClosed ? NOTHING : sizingOf(seen, outcomes, lastFailures);
+  return { outcomes, result, isRecorded, isClosed, closing, sizing };
 }
 
 /** Whether all pods have finished and been counted. */

@@ -16,7 +16,7 @@ const warning = (reason: string, message: string): EventText => ({ type: 'Warnin
 
 export interface JobProgress extends Outlook {
   /** The status already records the Job's result. */
-  readonly isSaid: boolean;
+  readonly isRecorded: boolean;
 }
 
 export function eventsOf(
@@ -25,20 +25,20 @@ export function eventsOf(
   tally: JobTally,
 ): readonly EventText[] {
   const { owner } = seen;
-  const { ending, isSettled } = course;
-  if (isSettled) return endOf(owner, course);
+  const { result, isSettled } = course;
+  if (isSettled) return closeType(owner, course);
   const disruptions = disruptionsIn(seen, tally);
-  if (ending) return [...disruptions, ...(course.isSaid ? [] : lastErrorEvents(seen, ending.reason))];
+  if (result) return [...disruptions, ...(course.isRecorded ? [] : lastErrorEvents(seen, result.reason))];
   const isWanted = owner.spec.suspend ?? false;
   if (owner.metadata.deletionTimestamp !== undefined || isWanted === isSuspended(owner.status)) return disruptions;
   return [...disruptions, isWanted ? normal('Suspended', 'Job suspended') : normal('Resumed', 'Job resumed')];
 }
 
-function endOf({ spec }: Job, { ending, ends }: JobProgress): readonly EventText[] {
-  if (!ending) return [];
-  if (!ending.isSuccess) return [warning(ending.reason, ending.message)];
+function closeType({ spec }: Job, { result, outcomes }: JobProgress): readonly EventText[] {
+  if (!result) return [];
+  if (!result.isSuccess) return [warning(result.reason, result.message)];
   const tooMany = warning('TooManySucceededPods', 'Too many succeeded pods running after completion count reached');
-  const isTooMany = ends.succeeded > (spec.completions ?? Number.POSITIVE_INFINITY);
+  const isTooMany = outcomes.succeeded > (spec.completions ?? Number.POSITIVE_INFINITY);
   return [...(isTooMany ? [tooMany] : []), normal('Completed', 'Job completed')];
 }
 

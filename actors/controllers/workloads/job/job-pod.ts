@@ -28,7 +28,7 @@ export interface JobPod extends PodItem {
   /** Total restarts of all containers. */
   readonly allRestarts: number;
   /** When the pod finished or began to terminate. */
-  readonly endedMs: number;
+  readonly finishedMs: number;
   /** Containers that exited with a non-zero code, init containers last. */
   readonly errors: readonly { readonly container: string; readonly exitCode: number }[];
   /** Conditions in the form `DisruptionTarget=True`. */
@@ -48,7 +48,7 @@ function jobFactsOf(pod: Pod): Omit<JobPod, keyof PodItem> {
     failures: countIn(annotations?.[FAILURES], 0),
     ignoredFailures: countIn(annotations?.[IGNORED], 0),
     allRestarts: containers.reduce((count, { restartCount }) => count + restartCount, 0),
-    endedMs: endedMs(pod),
+    finishedMs: finishedMs(pod),
     errors: containers.flatMap(errorOf),
     conditions: (pod.status?.conditions ?? []).map(({ type, status }) => `${type}=${status}`),
     lastError: containers.map(lastErrorOf).find((text) => text !== undefined),
@@ -76,7 +76,7 @@ function lastErrorOf({ name, state, lastState }: ContainerStatus): string | unde
  * When the last container or sidecar exited. Falls back to when the pod became unready, then to when its deletion was
  * requested, then to its creation.
  */
-function endedMs({ metadata, spec, status }: Pod): number {
+function finishedMs({ metadata, spec, status }: Pod): number {
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   const isSidecar = ({ name }: ContainerStatus) => sidecars.some((sidecar) => sidecar.name === name);
   const statuses = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? []).filter(isSidecar)];
@@ -119,7 +119,7 @@ export function indexedDraft(
   const end = `-${index}-`;
   const annotations = { ...template.metadata?.annotations, [INDEX]: `${index}`, ...(failed && failuresAfter(failed)) };
   return {
-    place: `${index}`,
+    distinguisher: `${index}`,
     prefix: `${name.slice(0, NAME_LENGTH_MAX - end.length)}${end}`,
     labels: { [INDEX]: `${index}` },
     template: { ...withIndexVariable(template, `${name}-${index}`), metadata: { ...template.metadata, annotations } },

@@ -6,7 +6,7 @@ import type { JobPod } from './job-pod.js';
 export interface Verdict {
   readonly action: 'Count' | 'FailIndex' | 'FailJob' | 'Ignore';
   /** The message, if the action is `FailJob`. */
-  readonly why?: string;
+  readonly message?: string;
 }
 
 const COUNT: Verdict = { action: 'Count' };
@@ -16,7 +16,7 @@ export function verdictOn(pod: JobPod, { spec: { podFailurePolicy } }: Job): Ver
   for (const [i, { action, onExitCodes, onPodConditions = [] }] of (podFailurePolicy?.rules ?? []).entries()) {
     const what = onExitCodes ? matchingExit(pod, onExitCodes) : matchingCondition(pod, onPodConditions);
     if (what === undefined) continue;
-    if (action === 'FailJob') return { action, why: `${what} matching FailJob rule at index ${i}` };
+    if (action === 'FailJob') return { action, message: `${what} matching FailJob rule at index ${i}` };
     return action === 'FailIndex' || action === 'Ignore' ? { action } : COUNT;
   }
   return COUNT;
@@ -45,7 +45,7 @@ export function enoughSuccesses({ spec }: Job, completed: IndexSet): string | un
   const at = (spec.successPolicy?.rules ?? []).findIndex(({ succeededIndexes, succeededCount }) => {
     if (succeededIndexes === undefined) return succeededCount !== undefined && completed.size >= succeededCount;
     const wanted = IndexSet.parse(succeededIndexes, spec.completions ?? 0);
-    return wanted.size > 0 && wanted.sharedWith(completed) >= (succeededCount ?? wanted.size);
+    return wanted.size > 0 && wanted.intersectionSize(completed) >= (succeededCount ?? wanted.size);
   });
   return at < 0 ? undefined : `Matched rules at index ${at}`;
 }

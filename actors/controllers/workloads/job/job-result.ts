@@ -36,8 +36,8 @@ export function recordedJobResult({ status }: Job): JobResult | undefined {
 function failureOf(seen: WorkloadObservation<Job, JobPod>, outcomes: PodOutcomes): JobResult | undefined {
   const { owner, pods, nowMs } = seen;
   for (const pod of pods) {
-    const { why } = hasFailed(pod, owner) ? verdictOn(pod, owner) : {};
-    if (why !== undefined) return failure('PodFailurePolicy', why);
+    const { message } = hasFailed(pod, owner) ? verdictOn(pod, owner) : {};
+    if (message !== undefined) return failure('PodFailurePolicy', message);
   }
   if (outcomes.failed > (owner.spec.backoffLimit ?? 6) || restartsTooOften(seen))
     return failure('BackoffLimitExceeded', 'Job has reached the specified backoff limit');

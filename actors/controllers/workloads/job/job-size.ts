@@ -16,7 +16,7 @@ const BURST_MAX = 500;
 export interface Sizing {
   readonly create: readonly PodDraft[];
   readonly remove: readonly JobPod[];
-  readonly againAtMs?: number | undefined;
+  readonly requeueAtMs?: number | undefined;
 }
 
 /** Returns the pods to delete because they are still active after the Job's result is known. */
@@ -37,7 +37,7 @@ export function sizingOf(
   const missing = Math.min(wanted - active.length - terminating.length, BURST_MAX);
   if (missing <= 0) return { create: [], remove };
   const overMs = owner.spec.backoffLimitPerIndex === undefined ? backoffUntilMs(seen) : 0;
-  if (overMs > nowMs) return { create: [], remove, againAtMs: overMs };
+  if (overMs > nowMs) return { create: [], remove, requeueAtMs: overMs };
   if (isIndexed(owner)) return newIndexes(seen, outcomes, lastFailures, [...active, ...terminating], missing);
   return { create: Array.from({ length: missing }, () => jobDraft(owner)), remove };
 }
@@ -92,11 +92,11 @@ function newIndexes(
   return {
     create: free.map((index) => indexedDraft(owner, index, isLimited ? failureOf(index) : undefined)),
     remove: [],
-    againAtMs: soonest(waiting.map(indexOverMs)),
+    requeueAtMs: soonest(waiting.map(indexOverMs)),
   };
 }
 
-const indexOverMs = (failed: JobPod): number => failed.endedMs + waitMs(triesOf(failed) + 1);
+const indexOverMs = (failed: JobPod): number => failed.finishedMs + waitMs(triesOf(failed) + 1);
 
 /**
  * With per-index limits, returns the last failed pod of each index that will be retried. That pod holds the only record

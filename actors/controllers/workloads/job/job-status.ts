@@ -13,35 +13,35 @@ type Status = NonNullable<Job['status']>;
 type Conditions = readonly NonNullable<Status['conditions']>[number][];
 
 export interface Outlook {
-  readonly ends: PodOutcomes;
-  readonly ending: JobResult | undefined;
+  readonly outcomes: PodOutcomes;
+  readonly result: JobResult | undefined;
   /** All pods have finished and been counted. */
   readonly isSettled: boolean;
 }
 
 export function jobStatus(
   seen: WorkloadObservation<Job, JobPod>,
-  { ends, ending, isSettled }: Outlook,
+  { outcomes, result, isSettled }: Outlook,
   tally: JobTally,
 ): Status {
   const { owner, pods, nowMs } = seen;
   const active = pods.filter(isActive);
   const now = formatTime(nowMs);
-  const conditions = ending ? withResult(owner, ending, isSettled, now) : withSuspension(owner, now);
-  const startTime = startOf(owner, ending !== undefined, now);
+  const conditions = result ? withResult(owner, result, isSettled, now) : withSuspension(owner, now);
+  const startTime = startOf(owner, result !== undefined, now);
   return {
     ...(startTime && { startTime }),
     ...countIfNonZero('active', active.length),
     ready: active.filter(({ ready }) => ready).length,
     terminating: pods.filter((pod) => pod.terminating && !isFinished(pod)).length,
-    ...countIfNonZero('succeeded', ends.completed?.size ?? tally.succeeded),
+    ...countIfNonZero('succeeded', outcomes.completed?.size ?? tally.succeeded),
     ...countIfNonZero('failed', tally.failed),
     uncountedTerminatedPods: uncountedOf(tally),
-    ...(ends.completed && ends.completed.size > 0 && { completedIndexes: ends.completed.text }),
-    ...(ends.failedIndexes && { failedIndexes: ends.failedIndexes.text }),
+    ...(outcomes.completed && outcomes.completed.size > 0 && { completedIndexes: outcomes.completed.text }),
+    ...(outcomes.failedIndexes && { failedIndexes: outcomes.failedIndexes.text }),
     ...(conditions.length > 0 && { conditions: [...conditions] }),
     // Never before the start time, even if the clock was set back.
-    ...(ending?.isSuccess && isSettled && { completionTime: startTime && startTime > now ? startTime : now }),
+    ...(result?.isSuccess && isSettled && { completionTime: startTime && startTime > now ? startTime : now }),
   };
 }
 
@@ -53,9 +53,9 @@ function uncountedOf({ uncounted: { succeeded, failed } }: JobTally): Status['un
 }
 
 /** Resuming a Job resets its start time, and so its deadline. A finishing Job always has a start time. */
-function startOf({ spec, status }: Job, isEnding: boolean, now: string): string | undefined {
-  if (spec.suspend && !isEnding) return undefined;
-  return isSuspended(status) && !isEnding ? now : (status?.startTime ?? now);
+function startOf({ spec, status }: Job, isTerminating: boolean, now: string): string | undefined {
+  if (spec.suspend && !isTerminating) return undefined;
+  return isSuspended(status) && !isTerminating ? now : (status?.startTime ?? now);
 }
 
 export const isSuspended = (status: Job['status']): boolean =>

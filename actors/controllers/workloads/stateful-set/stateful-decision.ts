@@ -24,25 +24,25 @@ export function decideStateful(seen: StatefulObservation): Plan<StatefulSet> {
   const versions = versionsOf(seen);
   const status = () => statefulStatus(seen, versions);
   if (owner.metadata.deletionTimestamp !== undefined) return { status };
-  const work: Work = { tell: [], write: [], claimed: [], create: [], remove: [], againAtMs: [] };
+  const work: Work = { events: [], write: [], claimed: [], create: [], remove: [], requeueAtMs: [] };
   const members = membersOf(seen);
   alignClaims(members, seen, work);
   if (keepWanted(members, seen, versions, work) && shrink(members, seen, work))
     updateNext(members, seen, versions, work);
-  const againAtMs = soonest([...work.againAtMs, nextAvailableMs(pods, owner.spec.minReadySeconds, nowMs)]);
-  return { steps: stepsOf(owner, versions, work), status, againAtMs };
+  const requeueAtMs = soonest([...work.requeueAtMs, nextAvailableMs(pods, owner.spec.minReadySeconds, nowMs)]);
+  return { steps: stepsOf(owner, versions, work), status, requeueAtMs };
 }
 
-function stepsOf(owner: StatefulSet, { history }: Versions, { tell, write, claimed, create, remove }: Work): Step[] {
+function stepsOf(owner: StatefulSet, { history }: Versions, { events, write, claimed, create, remove }: Work): Step[] {
   const [first] = create;
   return [
     { write: history.writes },
-    ...tell.map((event) => ({ tell: event })),
+    ...events.map((event) => ({ event })),
     {
       write,
       ...(first && { failed: (reason: string) => statefulPodEventMessages(owner, 'create', first.name ?? '', reason) }),
     },
-    ...claimed.map((event) => ({ tell: event })),
+    ...claimed.map((event) => ({ event })),
     { create },
     { remove },
     { write: history.removals },
@@ -71,9 +71,9 @@ function keepWanted({ wanted }: Members, seen: StatefulObservation, versions: Ve
  */
 function replaceHopeless(pod: StatefulPod, { owner }: StatefulObservation, { update }: Versions, work: Work): void {
   const isOld = revisionOf(pod) !== update.name && owner.spec.updateStrategy?.type !== 'OnDelete';
-  if (!isOld || !pod.trouble || pod.terminating || work.remove.includes(pod)) return;
-  const reason = `cannot start (${pod.trouble}) and has an outdated revision: replacing it with the new revision`;
-  work.tell.push({ type: 'Normal', reason: 'ReplacingBrokenPod', message: `Pod ${pod.name} ${reason}` });
+  if (!isOld || !pod.startError || pod.terminating || work.remove.includes(pod)) return;
+  const reason = `cannot start (${pod.startError}) and has an outdated revision: replacing it with the new revision`;
+  work.events.push({ type: 'Normal', reason: 'ReplacingBrokenPod', message: `Pod ${pod.name} ${reason}` });
   work.remove.push(pod);
 }
 
@@ -85,10 +85,10 @@ function shrink({ condemned }: Members, seen: StatefulObservation, work: Work): 
   // An unavailable pod is kept while a lower one is unavailable too, because it may be needed for that one's recovery.
   // A pod that cannot start is deleted regardless, or it would block the others forever.
   const lowestDown = condemned.findLast(({ pod }) => !isServing(pod, seen));
-  const isNext = isServing(highest.pod, seen) || highest.pod.trouble !== '' || highest === lowestDown;
+  const isNext = isServing(highest.pod, seen) || highest.pod.startError !== '' || highest === lowestDown;
   const next = isOrdered(seen.owner) ? (isNext ? [highest] : []) : condemned;
   for (const { pod, ordinal } of next.filter((entry) => !entry.pod.terminating)) {
-    work.tell.push(...conflictOf(seen, pod.name, ordinal));
+    work.events.push(...conflictOf(seen, pod.name, ordinal));
     work.remove.push(pod);
   }
   return !isOrdered(seen.owner);

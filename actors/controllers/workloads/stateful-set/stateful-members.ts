@@ -12,7 +12,7 @@ export interface StatefulFacts {
   readonly revisions: OwnedRevisions;
   readonly claims: KnownClaims;
   /** When each failed pod may be replaced, by UID. */
-  readonly overAtMs: ReadonlyMap<string, number>;
+  readonly backoffUntilMs: ReadonlyMap<string, number>;
 }
 
 export type StatefulObservation = WorkloadObservation<StatefulSet, StatefulPod> & StatefulFacts;

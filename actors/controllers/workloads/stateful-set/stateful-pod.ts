@@ -8,9 +8,9 @@ import { claimNamesOf } from './stateful-claims.js';
 
 export interface StatefulPod extends PodItem {
   /** The reason why the pod cannot start without intervention, or '' if none is known. */
-  readonly trouble: string;
+  readonly startError: string;
   /** When its deletion grace period ends, or 0 if it is not terminating. */
-  readonly goneByMs: number;
+  readonly deletionDeadlineMs: number;
   readonly finalizers: readonly string[];
 }
 
@@ -31,8 +31,8 @@ const HOPELESS = new Set([
 ]);
 
 export const statefulPodsView = podsViewOf('StatefulSet', (pod) => ({
-  trouble: startErrorOf(pod),
-  goneByMs: parseTime(pod.metadata.deletionTimestamp ?? '') || 0,
+  startError: startErrorOf(pod),
+  deletionDeadlineMs: parseTime(pod.metadata.deletionTimestamp ?? '') || 0,
   finalizers: pod.metadata.finalizers ?? NO_FINALIZERS,
 }));
 
@@ -71,7 +71,7 @@ export function statefulDraft(set: StatefulSet, ordinal: number, { name: revisio
   const network = { hostname: name, ...(serviceName && { subdomain: serviceName }) };
   return {
     name,
-    place: String(ordinal),
+    distinguisher: String(ordinal),
     template: { ...template, spec: { ...spec, ...network } },
     labels: { [REVISION]: revision, ...identityOf(name, ordinal) },
     ...(volumeClaimTemplates.length > 0 && { claims: claimNamesOf(set, ordinal) }),

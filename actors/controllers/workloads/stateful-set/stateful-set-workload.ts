@@ -21,7 +21,7 @@ export const statefulSetWorkload: Workload<StatefulSet, StatefulFacts, StatefulP
   pods: statefulPodsView,
   isMember: (owner, { name }) => ordinalOf(owner, name) !== undefined,
   isUntouched: ({ status }) => status?.observedGeneration === undefined,
-  words: statefulPodEventMessages,
+  eventMessages: statefulPodEventMessages,
   open: openStateful,
   decide: decideStateful,
 };
@@ -41,10 +41,10 @@ async function openStateful(
     const known = await revisionsOf(revisions, claimant, client);
     if (!known) return undefined;
     const finished = pods.filter((pod) => isFinished(pod) && !pod.terminating);
-    const overAtMs = new Map(
-      finished.map(({ uid, name }) => [uid, backoff.overAtMs(`${owner.metadata.uid}/${name}`, [uid], nowMs)]),
+    const backoffUntilMs = new Map(
+      finished.map(({ uid, name }) => [uid, backoff.backoffUntilMs(`${owner.metadata.uid}/${name}`, [uid], nowMs)]),
     );
-    return { revisions: known, claims, overAtMs };
+    return { revisions: known, claims, backoffUntilMs };
   };
 }
 

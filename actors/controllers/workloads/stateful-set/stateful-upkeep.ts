@@ -16,13 +16,13 @@ import {
 
 /** The actions of one reconcile, applied in field order. */
 export interface Work {
-  readonly tell: EventText[];
+  readonly events: EventText[];
   /** Claims are created before pods, and their owners are updated before any pod is deleted. */
   readonly write: ObjectWrite[];
   readonly claimed: EventText[];
   readonly create: PodDraft[];
   readonly remove: StatefulPod[];
-  readonly againAtMs: number[];
+  readonly requeueAtMs: number[];
 }
 
 /** A pod that is still terminating this long after its grace period is reported as stuck. */
@@ -34,13 +34,13 @@ export function makePod(ordinal: number, version: Version, seen: StatefulObserva
   const { name = '' } = draft;
   const terminating = findStaleClaim(owner, ordinal, claims);
   if (terminating) {
-    work.tell.push(statefulPodEventMessages(owner, 'create', name, `pvc ${terminating} is being deleted`));
+    work.events.push(statefulPodEventMessages(owner, 'create', name, `pvc ${terminating} is being deleted`));
     return;
   }
   const missing = missingClaims(owner, ordinal, claims);
   work.write.push(...missing);
   work.claimed.push(...missing.map(({ create }) => claimCreated(owner, create.metadata.name ?? '', name)));
-  work.tell.push(...conflictOf(seen, name, ordinal));
+  work.events.push(...conflictOf(seen, name, ordinal));
   work.create.push(draft);
 }
 
@@ -52,11 +52,11 @@ const claimCreated = ({ metadata }: StatefulSet, claim: string, pod: string): Ev
 
 /** Maintains an existing desired pod, whether or not it is available. */
 export function maintainPod(pod: StatefulPod, ordinal: number, seen: StatefulObservation, work: Work): void {
-  const { owner, claims, nowMs, overAtMs } = seen;
+  const { owner, claims, nowMs, backoffUntilMs } = seen;
   if (pod.terminating) return awaitTermination(pod, nowMs, work);
   if (isFinished(pod)) {
-    const atMs = overAtMs.get(pod.uid) ?? nowMs;
-    if (atMs > nowMs) work.againAtMs.push(atMs);
+    const atMs = backoffUntilMs.get(pod.uid) ?? nowMs;
+    if (atMs > nowMs) work.requeueAtMs.push(atMs);
     else work.remove.push(pod);
     return;
   }
@@ -66,10 +66,10 @@ export function maintainPod(pod: StatefulPod, ordinal: number, seen: StatefulObs
 }
 
 /** Waits for a terminating pod, whose name is free only once it is gone. On an unreachable node that may be never. */
-export function awaitTermination(pod: StatefulPod, nowMs: number, { tell, againAtMs }: Work): void {
-  const stuckAtMs = pod.goneByMs + STUCK_MS;
-  if (stuckAtMs > nowMs) againAtMs.push(stuckAtMs);
-  else tell.push({ type: 'Warning', reason: 'PodNotEnding', message: describeStuckPod(pod) });
+export function awaitTermination(pod: StatefulPod, nowMs: number, { events, requeueAtMs }: Work): void {
+  const stuckAtMs = pod.deletionDeadlineMs + STUCK_MS;
+  if (stuckAtMs > nowMs) requeueAtMs.push(stuckAtMs);
+  else events.push({ type: 'Warning', reason: 'PodNotEnding', message: describeStuckPod(pod) });
 }
 
 const STUCK_POD_ADVICE =

@@ -14,7 +14,7 @@ import { linesBetween, serverAfter, serverName, serversIn, type VirtualServer } 
 import { SERVERS_FILE } from './ipvs-support.js';
 
 export class IpvsServiceRules implements ServiceRules {
-  readonly #fronts = new Map<string, Frontend>();
+  readonly #frontends = new Map<string, Frontend>();
   /** The kernel's virtual servers, by name. */
   #servers = new Map<string, VirtualServer>();
 
@@ -26,9 +26,9 @@ export class IpvsServiceRules implements ServiceRules {
 
   async load(frontends: readonly Frontend[]): Promise<void> {
     const before = await servedBy(this.table);
-    this.#fronts.clear();
-    const names = new Set(this.#note(frontends).map(serverName));
-    await this.#leadAll();
+    this.#frontends.clear();
+    const names = new Set(this.#recordFrontends(frontends).map(serverName));
+    await this.#syncAllFrontends();
     await this.refusing.load(frontends);
     await this.#remove(before.filter((name) => !names.has(name)));
   }
@@ -38,9 +38,9 @@ export class IpvsServiceRules implements ServiceRules {
    * cached state is outdated, and triggers a full sync.
    */
   async change(frontends: readonly Frontend[], gone: readonly Frontend[]): Promise<void> {
-    await this.#lead(this.#note(frontends)).catch(() => this.#leadAll());
+    await this.#syncFrontends(this.#recordFrontends(frontends)).catch(() => this.#syncAllFrontends());
     await this.refusing.change(frontends, gone);
-    for (const frontend of gone) this.#fronts.delete(frontendKey(frontend));
+    for (const frontend of gone) this.#frontends.delete(frontendKey(frontend));
     await this.#remove(gone.filter(isRouted).map(serverName));
   }
 
@@ -48,33 +48,33 @@ export class IpvsServiceRules implements ServiceRules {
     return this.refusing.setBridged(addresses);
   }
 
-  setElsewhere(ranges: ReadonlySet<string>): Promise<void> {
-    return this.refusing.setElsewhere(ranges);
+  setRemotePodRanges(ranges: ReadonlySet<string>): Promise<void> {
+    return this.refusing.setRemotePodRanges(ranges);
   }
 
   /** Also removes draining endpoints once their last connection has closed. */
   async check(): Promise<void> {
-    await this.#leadAll();
+    await this.#syncAllFrontends();
     await this.refusing.check();
   }
 
-  end(): void {
-    this.refusing.end();
+  close(): void {
+    this.refusing.close();
   }
 
   /** Records and returns the IPv4 frontends. The nftables rules handle IPv6. */
-  #note(frontends: readonly Frontend[]): readonly Frontend[] {
+  #recordFrontends(frontends: readonly Frontend[]): readonly Frontend[] {
     const known = frontends.filter(isRouted);
-    for (const frontend of known) this.#fronts.set(frontendKey(frontend), frontend);
+    for (const frontend of known) this.#frontends.set(frontendKey(frontend), frontend);
     return known;
   }
 
-  async #leadAll(): Promise<void> {
+  async #syncAllFrontends(): Promise<void> {
     this.#servers = await loadedServers();
-    await this.#lead([...this.#fronts.values()]);
+    await this.#syncFrontends([...this.#frontends.values()]);
   }
 
-  async #lead(frontends: readonly Frontend[]): Promise<void> {
+  async #syncFrontends(frontends: readonly Frontend[]): Promise<void> {
     const lines = frontends.flatMap((frontend) => {
       const name = serverName(frontend);
       const before = this.#servers.get(name);

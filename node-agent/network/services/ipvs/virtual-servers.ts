@@ -13,7 +13,7 @@ export interface LoadedEndpoint {
 export interface VirtualServer {
   readonly affinitySeconds: number;
   /** Endpoint, such as `10.200.0.5:8080` → its state in the kernel. */
-  readonly ends: ReadonlyMap<string, LoadedEndpoint>;
+  readonly endpoints: ReadonlyMap<string, LoadedEndpoint>;
 }
 
 type Place = Pick<Frontend, 'address' | 'protocol' | 'port'>;
@@ -28,16 +28,16 @@ const endpointName = ({ address, port }: ServiceEndpoint): string => `${address}
 /** Parses `/proc/net/ip_vs` into virtual servers, keyed by name. */
 export function serversIn(table: string): Map<string, VirtualServer> {
   const servers = new Map<string, VirtualServer>();
-  let ends = new Map<string, LoadedEndpoint>();
+  let endpoints = new Map<string, LoadedEndpoint>();
   for (const line of table.split('\n').slice(3)) {
     const [kind = '', address = '', , ...rest] = line.trim().split(/\s+/);
     if (kind === '->') {
       const [weight, active, inactive] = rest.map(Number);
-      ends.set(placeOf(address), { weight: weight!, connections: active! + inactive! });
+      endpoints.set(placeOf(address), { weight: weight!, connections: active! + inactive! });
     } else if (isProtocol(kind)) {
-      ends = new Map();
+      endpoints = new Map();
       const affinitySeconds = rest[0] === 'persistent' ? Number(rest[1]) : 0;
-      servers.set(`${OPTIONS[kind]} ${placeOf(address)}`, { affinitySeconds, ends });
+      servers.set(`${OPTIONS[kind]} ${placeOf(address)}`, { affinitySeconds, endpoints });
     }
   }
   return servers;
@@ -61,10 +61,10 @@ const LEAVING: LoadedEndpoint = { weight: 0, connections: 1 };
  * flows never close, so UDP endpoints are deleted immediately.
  */
 export function serverAfter(frontend: Frontend, existing: VirtualServer | undefined): VirtualServer | undefined {
-  const ends = new Map(frontend.ends.map((end) => [endpointName(end), SERVING]));
-  for (const [end, { weight, connections }] of existing?.ends ?? [])
-    if (!ends.has(end) && frontend.protocol !== 'UDP' && weight + connections > 0) ends.set(end, LEAVING);
-  return ends.size > 0 ? { affinitySeconds: frontend.affinitySeconds ?? 0, ends } : undefined;
+  const endpoints = new Map(frontend.ends.map((end) => [endpointName(end), SERVING]));
+  for (const [end, { weight, connections }] of existing?.endpoints ?? [])
+    if (!endpoints.has(end) && frontend.protocol !== 'UDP' && weight + connections > 0) endpoints.set(end, LEAVING);
+  return endpoints.size > 0 ? { affinitySeconds: frontend.affinitySeconds ?? 0, endpoints } : undefined;
 }
 
 /** Returns the ipvsadm commands for an update. Serving endpoints come first, so that one is available at all times. */
@@ -77,12 +77,14 @@ export function linesBetween(
   const settings = `${name} -s rr${after.affinitySeconds > 0 ? ` -p ${after.affinitySeconds}` : ''}`;
   return [
     ...(before?.affinitySeconds === after.affinitySeconds ? [] : [`${before ? '-E' : '-A'} ${settings}`]),
-    ...[...after.ends].flatMap(([end, { weight }]) => {
-      const previousWeight = before?.ends.get(end)?.weight;
+    ...[...after.endpoints].flatMap(([end, { weight }]) => {
+      const previousWeight = before?.endpoints.get(end)?.weight;
       return previousWeight === weight
         ? []
         : [`${previousWeight === undefined ? '-a' : '-e'} ${name} -r ${end} -m -w ${weight}`];
     }),
-    ...[...(before?.ends.keys() ?? [])].filter((end) => !after.ends.has(end)).map((end) => `-d ${name} -r ${end}`),
+    ...[...(before?.endpoints.keys() ?? [])]
+      .filter((end) => !after.endpoints.has(end))
+      .map((end) => `-d ${name} -r ${end}`),
   ];
 }

@@ -12,7 +12,7 @@ import type { EncryptionKey } from '../encryption-configuration.js';
 import type { KeyService, KmsCiphertext } from './key-service.js';
 
 export interface DataKeysDependencies {
-  readonly store: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>;
+  readonly store: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -157,7 +157,7 @@ export class DataKeys {
       annotations: Object.fromEntries(Object.entries(annotations).map(([key, value]) => [key, base64(value)])),
       fromMs,
     };
-    await store.keepRecord(this.#recordAt(this.#read), Buffer.from(JSON.stringify(stored)));
+    await store.putRecordIfAbsent(this.#recordAt(this.#read), Buffer.from(JSON.stringify(stored)));
     await this.#loadNewKeys();
   }
 }

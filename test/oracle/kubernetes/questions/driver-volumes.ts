@@ -152,8 +152,8 @@ async function answer(question: Question): Promise<string> {
   const can = new Set(question.can);
   const group = writersOf(pod);
   const stagingPath = new StagedVolumes('/', '', records).pathOf({ stages: can.has(nodeCapabilities.stage) }, volume);
-  const mounting: Mounting = { volume, facts, can, gid: group?.gid, stagingPath };
-  const target = `${records.placeOf(pod.metadata.uid, volume.name)}/mount`;
+  const mounting: Mounting = { volume, info: facts, can, gid: group?.gid, stagingPath };
+  const target = `${records.directoryOf(pod.metadata.uid, volume.name)}/mount`;
   const told = await volumeContext(pod, volume, facts, { token });
   return sortedJson({
     IsRefused: false,

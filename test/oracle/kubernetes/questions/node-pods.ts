@@ -72,7 +72,7 @@ function container(pick: Pick, name: string, own: readonly (string | undefined)[
   } as Container;
 }
 
-const TOLD = { sandboxReady: true, passing: {} };
+const TOLD = { sandboxReady: true, transient: {} };
 const TIME = '2026-01-01T00:00:00Z';
 
 export const podStatuses: Mechanism<Pod> = {

@@ -70,7 +70,7 @@ class Life {
       volumesReady: true,
       containers: this.#containers,
       waiting: new Map(),
-      doomed: this.#doomed,
+      killDecisions: this.#doomed,
       probes: { started, ready: () => true },
     };
   }
@@ -87,9 +87,9 @@ class Life {
       this.#sandbox = { id: 's', pod: identity, attempt, running: true, ips: ['10.0.0.1'], createdAtMs: 0, labels: {} };
     }
     if (action.kind === 'kill') {
-      const { name, doom } = action;
-      if (this.#sandbox?.running && doom.message !== 'killing') this.log.push(`kill ${name}: ${doom.message}`);
-      this.#doomed.set(name, doom);
+      const { name, decision } = action;
+      if (this.#sandbox?.running && decision.message !== 'killing') this.log.push(`kill ${name}: ${decision.message}`);
+      this.#doomed.set(name, decision);
       this.#change(name, { state: 'exited', exitCode: ERROR });
     }
     if (action.kind === 'start') this.#start(action);

@@ -13,16 +13,20 @@ export async function openControllers(t: { teardown(fn: () => void): void }, mor
   t.teardown(() => controlPlane.stop());
   const client = controlPlane.clientFor('test');
   const dependencies = {
-    heartbeats: { inTouchSinceMs: 0, lastSeen: () => clock.monotonic(), stillSilent: async () => new Set<string>() },
+    heartbeats: {
+      connectedSinceMs: 0,
+      lastSeen: () => clock.monotonic(),
+      confirmSilent: async () => new Set<string>(),
+    },
     namespaceGuards: { close: async () => {}, open: async () => {} },
-    folders: new NodeDirectories(bus),
+    directories: new NodeDirectories(bus),
     usage: { of: async () => undefined },
     records: store,
     tokens: { issue: async () => ({ token: 'signed' }) },
     apis: noApis,
     servers: noServers,
     frontProxy,
-    authority: inertCa,
+    ca: inertCa,
     caCertificatePem: 'PEM',
   };
   await controlPlane.run(schedulerActors, [...controllers(dependencies), ...more]);

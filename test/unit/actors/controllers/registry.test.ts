@@ -12,15 +12,15 @@ import { Stage } from './fakes.js';
 
 const dependencies = {
   namespaceGuards: { close: async () => {}, open: async () => {} },
-  heartbeats: { inTouchSinceMs: 0, lastSeen: () => 0, stillSilent: async () => new Set<string>() },
-  folders: { make: async () => '/disk', remove: async () => {} },
+  heartbeats: { connectedSinceMs: 0, lastSeen: () => 0, confirmSilent: async () => new Set<string>() },
+  directories: { create: async () => '/disk', remove: async () => {} },
   usage: { of: async () => undefined },
-  records: { getRecord: async () => undefined, keepRecord: async (_: string, bytes: Uint8Array) => bytes },
+  records: { getRecord: async () => undefined, putRecordIfAbsent: async (_: string, bytes: Uint8Array) => bytes },
   tokens: { issue: async () => ({ token: 'signed' }) },
   apis: noApis,
   servers: noServers,
   frontProxy,
-  authority: inertCa,
+  ca: inertCa,
   caCertificatePem: 'PEM',
 };
 

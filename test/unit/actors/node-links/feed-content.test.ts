@@ -71,10 +71,10 @@ test('an agent that has not got a change yet has missed it only a second later',
   const { content, clock, change, position } = await contentOf({ a: '1' });
   const before = position();
   change({ a: '2' });
-  t.false(content.isMissedBy(before));
+  t.false(content.hasGapAt(before));
   await clock.advance(1_001);
-  t.true(content.isMissedBy(before));
-  t.false(content.isMissedBy(position()));
+  t.true(content.hasGapAt(before));
+  t.false(content.hasGapAt(position()));
 });
 
 test('the feed of a type that somebody may define is empty until then', async (t) => {

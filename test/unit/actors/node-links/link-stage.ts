@@ -33,7 +33,7 @@ export interface LinkStageOptions {
   readonly nodes?: readonly string[];
   readonly logger?: Logger;
   readonly care?: LoadHousekeeping;
-  readonly plugIns?: readonly AdmissionPlugin[];
+  readonly plugins?: readonly AdmissionPlugin[];
   readonly tokens?: TokenIssuer;
 }
 
@@ -49,7 +49,14 @@ export async function startLinkStage(options: LinkStageOptions = {}): Promise<Li
   const tokens = options.tokens ?? { issue: async () => ({ token: 'signed', expiresAtMs: clock.now() + 3_600_000 }) };
   await controlPlane.run(nodeLinkDefinitions({ caches: controlPlane.caches, heartbeats, tokens }), []);
   const { care } = options;
-  const fleet = new SimulatedFleet({ bus, clock, random: new SystemRandom(), turn: new SystemTurn(), logger, care });
+  const fleet = new SimulatedFleet({
+    bus,
+    clock,
+    random: new SystemRandom(),
+    turn: new SystemTurn(),
+    logger,
+    loadHousekeeping: care,
+  });
   const started = fleet.start(options.nodes ?? ['node-a']);
   for (let i = 0; i < 200; i++) await clock.advance(20);
   await started;

@@ -17,11 +17,11 @@ async function running() {
 /** What it resolves to, and how long that took. */
 async function timed<T>(stage: LinkStage, promise: Promise<T>): Promise<[T, number]> {
   const { clock } = stage;
-  const begunMs = clock.monotonic();
+  const startedMs = clock.monotonic();
   let result: { value: T } | undefined;
   void promise.then((value) => (result = { value }));
   await stage.until(() => result !== undefined);
-  return [result!.value, clock.monotonic() - begunMs];
+  return [result!.value, clock.monotonic() - startedMs];
 }
 
 test('what a pod uses is known a second after the first question, and from then on at once', async (t) => {
@@ -50,6 +50,6 @@ test('a window reaches back to the question before, and after a minute without a
 test('a node that is away, is unknown or answers nonsense is left out', async (t) => {
   const { stage, reader } = await running();
   stage.bus.serve(nodeAskSubject('odd'), async () => ({ timeMs: 'now' }));
-  const [found] = await timed(stage, reader.ofAll(['node-a', 'odd', 'away']));
+  const [found] = await timed(stage, reader.readAll(['node-a', 'odd', 'away']));
   t.deepEqual([...found.keys()], ['node-a']);
 });

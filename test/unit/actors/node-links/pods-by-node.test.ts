@@ -33,7 +33,7 @@ test('who is told of changes of his node hears of a reload though no pod of the 
   for (const node of ['a', 'b'])
     pods.listen(node, {
       changed: (changes) => heard.push(`${node}: ${changes.length} changed`),
-      reloaded: () => heard.push(`${node}: reloaded`),
+      onReloaded: () => heard.push(`${node}: reloaded`),
     });
   const web = { kind: 'modified', key: 'default/web', storeGeneration: 0, revision: 5 } as const;
   tell([{ ...web, entry: { fields: { 'spec.nodeName': 'a' } } } as unknown as ChangeEvent]);

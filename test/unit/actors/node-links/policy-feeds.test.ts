@@ -12,7 +12,7 @@ async function startPolicyStage() {
   const stage = await startLinkStage({ nodes: ['node-a', 'node-b'] });
   const { bus, clock, controlPlane, fleet } = stage;
   const seen: string[] = [];
-  let isDeaf = false;
+  let receivesNoReplies = false;
   const publish = bus.publish.bind(bus);
   bus.publish = (to, message) => {
     const { feed } = message as { feed?: FeedSnapshot | FeedDifference };
@@ -20,9 +20,9 @@ async function startPolicyStage() {
       seen.push([...feed.changed.map(([key]) => key), ...feed.gone.map((key) => `-${key}`)].join());
     if (feed?.kind === 'snapshot') seen.push(`snapshot of ${feed.items.length}`);
     if (feed && to !== nodeDownSubject('node-a')) seen.push(`to ${to}`);
-    if (!feed || !isDeaf) publish(to, message);
+    if (!feed || !receivesNoReplies) publish(to, message);
   };
-  const heard = fleet.machines.get('node-a')!.agent.feeds.hear(policyFeed);
+  const heard = fleet.machines.get('node-a')!.agent.feeds.subscribe(policyFeed);
   const client = controlPlane.clientFor('test');
   await clock.advance(12_000);
   const apply = (name: string, spec: object) =>
@@ -38,7 +38,7 @@ async function startPolicyStage() {
     heard,
     apply,
     seen: () => seen.splice(0),
-    setDeaf: (value: boolean) => void (isDeaf = value),
+    setDeaf: (value: boolean) => void (receivesNoReplies = value),
     items: (): Record<string, PolicyItem> => Object.fromEntries(heard.items),
   };
 }

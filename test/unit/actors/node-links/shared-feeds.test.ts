@@ -39,14 +39,14 @@ async function startFeedStage(): Promise<FeedStage> {
   for (const name of names) {
     bus.subscribe = (to: string, handler: EventHandler) => {
       const subscription = subscribe(to, (message, at) => deaf.has(name) || refused.has(name) || handler(message, at));
-      return { end: () => subscription.end(), isRefused: () => refused.has(name) };
+      return { unsubscribe: () => subscription.unsubscribe(), isRefused: () => refused.has(name) };
     };
-    fleet.machines.get(name)!.agent.feeds.hear(runtimeHandlers);
+    fleet.machines.get(name)!.agent.feeds.subscribe(runtimeHandlers);
   }
   bus.subscribe = subscribe;
   const client = controlPlane.clientFor('test');
   const handlerAt = (node: string, name: string) =>
-    fleet.machines.get(node)!.agent.feeds.hear(runtimeHandlers).get(name);
+    fleet.machines.get(node)!.agent.feeds.subscribe(runtimeHandlers).get(name);
   await clock.advance(12_000);
   return {
     ...stage,

@@ -20,7 +20,7 @@ test('what one host hears every host knows a second later, however many nodes th
   const { clock, bus, hosts } = twoHosts(t);
   const sizes: number[] = [];
   bus.subscribe(heartbeatsSubject, (message) => sizes.push((message as { nodes: string[] }).nodes.length));
-  for (let i = 0; i < 2_500; i++) hosts[0].seen(`node-${i}`);
+  for (let i = 0; i < 2_500; i++) hosts[0].record(`node-${i}`);
   t.is(hosts[1].lastSeen('node-2499'), undefined);
   await clock.advance(1_000);
   t.is(hosts[1].lastSeen('node-2499'), clock.monotonic());
@@ -31,7 +31,7 @@ test('of nodes that are asked whether they are there, those that answer are hear
   const { bus, hosts, clock } = twoHosts(t);
   bus.serve(nodeAskSubject('there'), async () => ({ storeGeneration: 0, revision: 3 }));
   bus.serve(nodeAskSubject('odd'), async () => ({ storeGeneration: 'x' }));
-  t.deepEqual(await hosts[0].stillSilent(['there', 'odd', 'gone']), new Set(['odd', 'gone']));
+  t.deepEqual(await hosts[0].confirmSilent(['there', 'odd', 'gone']), new Set(['odd', 'gone']));
   t.is(hosts[0].lastSeen('there'), clock.monotonic());
 });
 
@@ -39,6 +39,6 @@ test('a host that does not hear its own echo finds nobody silent, and gives all 
   const { clock, bus, hosts } = twoHosts(t);
   await clock.advance(60_000);
   bus.roundTrip = () => Promise.reject(new NoResponderError('NATS is away'));
-  t.deepEqual(await hosts[0].stillSilent(['gone']), new Set());
-  t.is(hosts[0].inTouchSinceMs, clock.monotonic());
+  t.deepEqual(await hosts[0].confirmSilent(['gone']), new Set());
+  t.is(hosts[0].connectedSinceMs, clock.monotonic());
 });

@@ -8,7 +8,7 @@ test('a token for a pod passes admission as a request of its node, which may sho
   const seen: unknown[] = [];
   const plugIn: AdmissionPlugin = {
     name: 'Tokens',
-    looksAt: ({ subresource }) => subresource === 'token',
+    handles: ({ subresource }) => subresource === 'token',
     change: ({ object }) => object && { ...object, spec: { ...object['spec'], expirationSeconds: 600 } },
     check({ originator, key, object }) {
       const { audiences, boundObjectRef } = object?.['spec'] ?? {};
@@ -17,7 +17,7 @@ test('a token for a pod passes admission as a request of its node, which may sho
     },
   };
   const issue = async ({ expirationSeconds = 0 }) => ({ token: `for ${expirationSeconds} s`, expiresAtMs: 2 ** 50 });
-  const stage = await startLinkStage({ plugIns: [plugIn], tokens: { issue } });
+  const stage = await startLinkStage({ plugins: [plugIn], tokens: { issue } });
   const { name, uid } = (await stage.createPod('web', 'node-a')).metadata;
   await stage.until(() => stage.pod('web')?.status?.phase === 'Running');
   const ask = (audience: string) => {

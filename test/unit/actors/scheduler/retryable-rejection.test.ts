@@ -15,9 +15,9 @@ function aHost(answers: Error[]) {
   const ids: string[] = [];
   const answer = async (_key: string, _message: unknown, { askId = '' }: AskOptions) => {
     ids.push(askId);
-    const error = refused.refusal(askId) ?? answers.shift();
+    const error = refused.getRejection(askId) ?? answers.shift();
     if (!error) return { stored: { resourceVersion: '7' } };
-    refused.note(askId, error);
+    refused.record(askId, error);
     throw error;
   };
   return { clock, ids, client: { bind: answer, evict: answer } as unknown as ResourceClient };

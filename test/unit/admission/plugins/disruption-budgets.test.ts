@@ -50,7 +50,7 @@ const open = (pod: any, ...budgets: any[]) => {
     },
   };
   const plugIn = disruptionBudgets({ loaded: () => cache } as any, new ManualClock());
-  const lookers = new Admission([plugIn]).lookersAt(definition, 'CREATE', 'eviction')!;
+  const lookers = new Admission([plugIn]).pluginsFor(definition, 'CREATE', 'eviction')!;
   const send = async (message: any): Promise<any> => {
     evictions.push(message);
     pod.status.phase = 'Running';

@@ -53,7 +53,7 @@ test('where no namespace is labelled, nobody looks at pods for it', (t) => {
   const cache = new FakeCache();
   const caches: any = { loaded: () => cache };
   const admission = new Admission([podSecurity(caches, stepping(0))]);
-  const isSeen = () => admission.lookersAt(definition, 'CREATE', '') !== undefined;
+  const isSeen = () => admission.pluginsFor(definition, 'CREATE', '') !== undefined;
   const enforced = { 'pod-security.kubernetes.io/enforce': 'baseline' };
   cache.put(aConfigMap('a', { other: 'x' }));
   t.false(isSeen());

@@ -77,7 +77,7 @@ test('where there are no LimitRanges, nobody looks at pods for them', async (t) 
   };
   const caches: any = { loaded: () => (isLoaded ? cache : undefined), of: load };
   const admission = new Admission([limitRanger(caches)]);
-  const isSeen = () => admission.lookersAt(definition, 'CREATE', '') !== undefined;
+  const isSeen = () => admission.pluginsFor(definition, 'CREATE', '') !== undefined;
   t.true(isSeen(), 'nobody knows yet');
   await new Promise(setImmediate);
   t.false(isSeen());

@@ -30,7 +30,7 @@ function asked(api: ApiStage, method: string, target: string, body: object) {
 test('a pod that is created right after its namespace gets the default account, which comes a moment later', async (t) => {
   const api = await started(t, ['service-account-controller']);
   const pods = ['a', 'b'].map((name) => asked(api, 'POST', PODS, aPod(name)));
-  const begunMs = api.stage.clock.monotonic();
+  const startedMs = api.stage.clock.monotonic();
   await api.until(() => pods.every(({ status }) => status !== undefined));
   t.deepEqual(
     pods.map(({ status, body }) => [status, body.spec.serviceAccountName]),
@@ -39,7 +39,7 @@ test('a pod that is created right after its namespace gets the default account, 
       [201, 'default'],
     ],
   );
-  t.true(api.stage.clock.monotonic() - begunMs < limits.defaultAccountMs, 'the account itself ended the wait');
+  t.true(api.stage.clock.monotonic() - startedMs < limits.defaultAccountMs, 'the account itself ended the wait');
 });
 
 test('a pod waits for its default account no longer than it may, and for another account not at all', async (t) => {

@@ -57,7 +57,7 @@ async function whyNot(...[operation, what, objects = {}]: Write) {
   const [type = '', subresource = ''] = whole.split('/');
   const definition = kinds.find((kind) => kind.type === type)!;
   const plugIn = start();
-  if (!plugIn.looksAt({ definition, operation, subresource })) return undefined;
+  if (!plugIn.handles({ definition, operation, subresource })) return undefined;
   const request = { definition, operation, subresource, key, originator: NODE_A, ...objects };
   try {
     await plugIn.change!(request as never, 1);

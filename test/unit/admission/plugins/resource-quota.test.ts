@@ -27,10 +27,10 @@ class Quotas {
   static async start(
     t: Parameters<typeof ApiStage.start>[0],
     quotas: readonly object[],
-    plugIns: readonly AdmissionPlugin[] = [],
+    plugins: readonly AdmissionPlugin[] = [],
   ): Promise<Quotas> {
     const controllers = ['resourcequota-controller', 'service-account-controller'];
-    const api = await ApiStage.start(t, { controllers, plugIns });
+    const api = await ApiStage.start(t, { controllers, plugins });
     const annotations = { [ENFORCED.annotation]: 'true' };
     await api.ok('PATCH', `/api/v1/namespaces/${ENFORCED.namespace}`, { metadata: { annotations } }, merge);
     await api.until(async () => (await api.request('GET', `${CORE}/serviceaccounts/default`)).status === 200);
@@ -183,9 +183,9 @@ test('what is charged stays charged until its write is seen, or can’t happen a
   const ends: (() => void)[] = [];
   const slow: AdmissionPlugin = {
     name: 'Slow',
-    looksAt: ({ definition, operation }) => definition.type === 'configmaps' && operation === 'CREATE',
+    handles: ({ definition, operation }) => definition.type === 'configmaps' && operation === 'CREATE',
     reserve: () => ({
-      take: () => new Promise((resolve) => ends.push(() => resolve(undefined))),
+      acquire: () => new Promise((resolve) => ends.push(() => resolve(undefined))),
       settle: async () => {},
     }),
   };

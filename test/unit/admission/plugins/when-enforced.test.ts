@@ -19,11 +19,11 @@ function wrapped(kubeSystem: object) {
   const acts: string[] = [];
   const plugIn: AdmissionPlugin = {
     name: 'Limits',
-    looksAt: () => true,
+    handles: () => true,
     change: () => void acts.push('change'),
     check: () => void acts.push('check'),
     reserve: () => ({
-      take: async () => void acts.push('take'),
+      acquire: async () => void acts.push('take'),
       settle: async () => void acts.push('settle'),
     }),
   };
@@ -35,7 +35,7 @@ async function written(plugIn: AdmissionPlugin): Promise<void> {
   await plugIn.change!({} as any, 1);
   await plugIn.check!({} as any);
   const hold = plugIn.reserve!({} as any, {} as any);
-  await hold.take();
+  await hold.acquire();
   await hold.settle(undefined);
 }
 

@@ -5,8 +5,8 @@ import { enforce } from '../../../harness/enforced.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 import { aMap, bindPolicy, MAPS } from './bound-policy.js';
 
-/** Only jane may use the verb `approve`. `isLate`: this takes a while. */
-async function start(t: ExecutionContext, isLate: boolean) {
+/** Only jane may use the verb `approve`. `isExceeded`: this takes a while. */
+async function start(t: ExecutionContext, isExceeded: boolean) {
   const asked: string[] = [];
   const others = new AllowAuthenticated();
   const authorizer: Authorizer = {
@@ -15,7 +15,7 @@ async function start(t: ExecutionContext, isLate: boolean) {
       if (verb !== 'approve') return others.authorize(attributes);
       asked.push(`${user.name} ${resource} ${namespace}/${name}`);
       const decision = { allowed: user.name === 'jane', reason: '' };
-      return isLate ? new Promise((resolve) => setImmediate(resolve, decision)) : decision;
+      return isExceeded ? new Promise((resolve) => setImmediate(resolve, decision)) : decision;
     },
     rulesFor: (user) => others.rulesFor(user),
   };
@@ -32,10 +32,10 @@ async function start(t: ExecutionContext, isLate: boolean) {
 
 const APPROVED = "authorizer.requestResource.check('approve').allowed()";
 
-for (const isLate of [false, true]) {
-  const how = isLate ? 'later' : 'at once';
+for (const isExceeded of [false, true]) {
+  const how = isExceeded ? 'later' : 'at once';
   test(`a validating policy asks what the writer may do, and is answered ${how}`, async (t) => {
-    const { api, as, asked } = await start(t, isLate);
+    const { api, as, asked } = await start(t, isExceeded);
     const validations = [{ expression: 'variables.approved', message: 'not approved' }, { expression: APPROVED }];
     const spec = { variables: [{ name: 'approved', expression: APPROVED }], validations };
     await bindPolicy(api, { kind: 'ValidatingAdmissionPolicy', spec, binding: { validationActions: ['Deny'] } });
@@ -45,7 +45,7 @@ for (const isLate of [false, true]) {
   });
 
   test(`a mutating policy and its condition ask, and are answered ${how}`, async (t) => {
-    const { api, as } = await start(t, isLate);
+    const { api, as } = await start(t, isExceeded);
     const changed = `Object{data: {'approved': string(${APPROVED}), 'by': request.userInfo.username}}`;
     const spec = {
       matchConditions: [

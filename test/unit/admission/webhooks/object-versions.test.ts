@@ -31,16 +31,16 @@ test('objects of a custom type are converted by its own webhook for a webhook th
     },
   });
   const kinds = new KindCatalog([]);
-  kinds.learn('widgets.example.com', type);
+  kinds.setCustomType('widgets.example.com', type);
   const caches: any = {};
   const versions = new ObjectVersions({ kinds, caches, random: new SystemRandom(), post: convert });
   const [first, second] = type.versions;
   const asked = { definition: first, subresource: '', operation: 'UPDATE', object: aWidget({ size: 3 }) };
   const request = { ...asked, oldObject: aWidget({ size: 2 }) } as AdmissionRequest;
-  const shown = await versions.shown(second!, request);
+  const shown = await versions.toWebhookVersion(second!, request);
   t.deepEqual([shown.object?.apiVersion, shown.object?.['spec']], ['example.com/v2', { width: 3 }]);
   t.deepEqual(shown.oldObject?.['spec'], { width: 2 });
-  const taken = await versions.taken(second!, { ...shown.object!, spec: { width: 5 } }, request);
+  const taken = await versions.fromWebhookVersion(second!, { ...shown.object!, spec: { width: 5 } }, request);
   t.deepEqual([taken.apiVersion, taken['spec']], ['example.com/v1', { size: 5 }]);
-  t.is(await versions.shown(first!, request), request);
+  t.is(await versions.toWebhookVersion(first!, request), request);
 });

@@ -40,7 +40,7 @@ function open(answer: (review: any) => unknown, more: object = {}) {
   const basics = { name: 'hook.example.com', sideEffects: 'None', admissionReviewVersions: ['v1'], clientConfig };
   const webhook: any = { ...basics, ...more };
   const invocation = { webhook, version, id: 'company/hook.example.com' };
-  const ask = (request = aRequest()) => caller.patchBy(invocation, request, true, 'round_0_index_3');
+  const ask = (request = aRequest()) => caller.call(invocation, request, true, 'round_0_index_3');
   const change = (request: AdmissionRequest) => callMutatingWebhook(invocation, request, caller, 'round_0_index_3');
   return { ask, change, posted, clock };
 }

@@ -31,7 +31,7 @@ const aSight = (more: Partial<Observation> = {}): Observation => ({
   fenceAgeMs: 60_000,
   viewAgeMs: 60_000,
   voterBackMs: 60_000,
-  beatAgeMs: 60_000,
+  heartbeatAgeMs: 60_000,
   ...more,
 });
 
@@ -56,7 +56,7 @@ test('a master that is silent is given up while its address runs out, if the vot
 test('the next master has the address only when that of the last one has surely ended', (t) => {
   const elected: FleetView = { ...view, number: 9, store: { ...reign, fenceMs: 1_300 } };
   const server = { ...master, mark: { term: 9, stream: 'x' } };
-  const step = (fenceAgeMs: number) => nextStep(elected, aSight({ me: 'm1', server, beatAgeMs: 0, fenceAgeMs }));
+  const step = (fenceAgeMs: number) => nextStep(elected, aSight({ me: 'm1', server, heartbeatAgeMs: 0, fenceAgeMs }));
   t.deepEqual([step(1_299).holds, step(1_299).view], [[], undefined]);
   t.deepEqual([step(1_300).holds, step(1_300).view?.store], [['store'], { ...reign, beat: 5 }]);
 });
@@ -106,7 +106,7 @@ test('a copy refuses lonely writes before it is the master', (t) => {
 test('whoever is elected is promoted, lets others copy, marks its data, and only then has the address', (t) => {
   const elected = (isOpen: boolean): FleetView => ({ ...view, number: 9, store: { ...reign, basis: 7, isOpen } });
   const step = (isOpen: boolean, server: StoreServerState) =>
-    nextStep(elected(isOpen), aSight({ me: 'm1', server, beatAgeMs: 0 }));
+    nextStep(elected(isOpen), aSight({ me: 'm1', server, heartbeatAgeMs: 0 }));
   t.deepEqual(step(false, aServer()).action, { kind: 'promote' });
   const opening = step(false, master);
   t.true(opening.view?.store.kind === 'reign' && opening.view.store.isOpen);
@@ -125,7 +125,7 @@ test('the third machine counts only after writes need a second copy, and one tha
   const members = (of: readonly string[], isGuarded: boolean, names = machines) =>
     nextStep(
       { ...view, members: of },
-      aSight({ me: 'm1', machines: names, server: { ...master, isGuarded }, isServing: true, beatAgeMs: 0 }),
+      aSight({ me: 'm1', machines: names, server: { ...master, isGuarded }, isServing: true, heartbeatAgeMs: 0 }),
     );
   const growing = members(['m1', 'm2'], false);
   t.deepEqual([growing.action, growing.view], [{ kind: 'guard', isOn: true }, undefined]);

@@ -22,12 +22,12 @@ test('a process that is restarted is not ready until it says so again, and its e
     data,
   };
   const told = new ProcessStatusFile(data);
-  told.hear('node: Node m2 of cluster c ready after 1 s.');
+  told.recordLine('node: Node m2 of cluster c ready after 1 s.');
   t.deepEqual(machineProblems(worker), []);
-  told.hear(`node: ${STARTING}`);
-  told.hear('node: troupe: no Docker');
+  told.recordLine(`node: ${STARTING}`);
+  told.recordLine('node: troupe: no Docker');
   t.deepEqual(machineProblems(worker), ['the node process is not ready: troupe: no Docker']);
   t.deepEqual(readProcessStatus(data).failed, { node: 'no Docker' });
-  told.hear(`node: ${STARTING}`);
+  told.recordLine(`node: ${STARTING}`);
   t.deepEqual(readProcessStatus(data).failed, {});
 });

@@ -14,7 +14,7 @@ function cluster(state: (machine: string) => Partial<SettingsStatus>) {
   const done = rollOut(['m1', 'm2', 'm3'], before, next, {
     monotonic: () => nowMs,
     pause: async (ms) => void (nowMs += ms),
-    say: () => {},
+    print: () => {},
     push: async (machine, settings) => {
       stored.set(machine, settings);
       pushed.push(`${machine} ${settings.revision}`);

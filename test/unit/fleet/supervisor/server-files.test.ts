@@ -16,7 +16,7 @@ const fleetOf = (count: number, own: number, more: Partial<Fleet> = {}): Fleet =
 });
 const passwords = { admin: 'a', replica: 'r' };
 const masterIn = (fleet: Fleet): string | undefined =>
-  /^replicaof (.*)$/m.exec(redisConfig(fleet, { folder: '/f', data: '/d', memoryBytes: 1 }, passwords))?.[1];
+  /^replicaof (.*)$/m.exec(redisConfig(fleet, { directory: '/f', data: '/d', memoryBytes: 1 }, passwords))?.[1];
 
 test('the first machine has the store’s master, until there are three and an address that keepers can move', (t) => {
   t.is(masterIn(fleetOf(1, 1)), 'no one');

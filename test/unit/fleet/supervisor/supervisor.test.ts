@@ -24,7 +24,7 @@ function aStage() {
       };
     },
   };
-  const supervisor = new Supervisor({ launcher, clock, say: () => {} });
+  const supervisor = new Supervisor({ launcher, clock, print: () => {} });
   const taken = () => done.splice(0);
   return { clock, supervisor, taken, crash };
 }

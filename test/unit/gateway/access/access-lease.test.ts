@@ -39,7 +39,7 @@ test('a request waits for the store only when the lease has ended, and it is ren
 test('a slow answer counts from when it was asked for, since a right may have been revoked meanwhile', async (t) => {
   const { clock, lease, request, answer } = stage();
   const early = request();
-  const revoked = lease.outlasted();
+  const revoked = lease.waitForExpiry();
   await clock.advance(100);
   await revoked;
   const late = request();

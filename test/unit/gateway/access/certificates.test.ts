@@ -81,8 +81,8 @@ test('a process that can’t write goes on with what is still good, and says so 
 
 test('a token is good until it expires, while what it is bound to is there, and only as it was signed', async (t) => {
   const clock = new ManualClock();
-  let isThere = true;
-  const tokens = await ServiceAccountTokens.open(memoryRecords(), clock, new SystemRandom(), () => isThere);
+  let exists = true;
+  const tokens = await ServiceAccountTokens.open(memoryRecords(), clock, new SystemRandom(), () => exists);
   const subject = {
     namespace: 'default',
     serviceAccount: { name: 'web', uid: 'u1' },
@@ -97,9 +97,9 @@ test('a token is good until it expires, while what it is bound to is there, and 
   const forged = Buffer.from(Buffer.from(claims, 'base64url').toString().replace(':web', ':adm')).toString('base64url');
   t.is(await tokens.verify(`${header}.${forged}.${signature}`), undefined);
   t.is(await tokens.verify('nonsense'), undefined);
-  isThere = false;
+  exists = false;
   t.is(await tokens.verify(token), undefined);
-  isThere = true;
+  exists = true;
   await clock.advance(661_000);
   t.is(await tokens.verify(token), undefined);
 });

@@ -17,9 +17,9 @@ test('whoever has the right already goes on at once, and all others are answered
   t.like(await late.authorize(asked('admin')), { allowed: true });
   const answers = Promise.all([late.authorize(asked('jane')), late.authorize(asked('eve'))]);
   const rules = late.rulesFor(asked('jane').user, 'default');
-  t.false(late.areThere);
+  t.false(late.areLoaded);
   roles.add('jane');
-  late.made(true);
+  late.markCreated(true);
   t.deepEqual(
     (await answers).map(({ allowed }) => allowed),
     [true, false],
@@ -31,7 +31,7 @@ test('whoever has the right already goes on at once, and all others are answered
 test('where the roles could not be made, nobody waits for ever, and the API is not called ready', async (t) => {
   const late = new LazyRoles(rights(new Set()));
   const answer = late.authorize(asked('jane'));
-  late.made(false);
+  late.markCreated(false);
   t.like(await answer, { allowed: false });
-  t.false(late.areThere);
+  t.false(late.areLoaded);
 });

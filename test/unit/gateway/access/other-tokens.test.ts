@@ -27,7 +27,7 @@ test('another server says whose token it is, and is asked once in a while', asyn
     if (answer instanceof Error) throw answer;
     return answer;
   };
-  const tokens = new WebhookTokens({ version: 'v1beta1', keptMs: 120_000 }, post, clock, silentLogger);
+  const tokens = new WebhookTokens({ version: 'v1beta1', cacheTtlMs: 120_000 }, post, clock, silentLogger);
   const user = { username: 'jane', uid: '7', groups: ['dev'], extra: { 'a.test/b': ['c'] } };
   answer = { status: { authenticated: true, user } };
   const jane = { name: 'jane', uid: '7', groups: ['dev', 'system:authenticated'], extra: user.extra };

@@ -11,8 +11,8 @@ const subject = { namespace: 'default', serviceAccount: { name: 'robot', uid: 'u
 
 test('a token is good for its own audiences, while it lasts and its account is there', async (t) => {
   const clock = new ManualClock();
-  let isThere = true;
-  const tokens = new ServiceAccountTokens(privateKey, clock, new SystemRandom(), () => isThere);
+  let exists = true;
+  const tokens = new ServiceAccountTokens(privateKey, clock, new SystemRandom(), () => exists);
   const { token } = tokens.issue({ ...subject, audiences: ['vault', 'mail'] });
   const reviewed = await tokens.review(token, ['mail', 'other']);
   t.is(reviewed?.user.name, 'system:serviceaccount:default:robot');
@@ -21,9 +21,9 @@ test('a token is good for its own audiences, while it lasts and its account is t
   t.is(await tokens.verify(token), undefined);
   const own = tokens.issue(subject).token;
   t.deepEqual((await tokens.review(own, []))?.audiences, ['https://kubernetes.default.svc.cluster.local']);
-  isThere = false;
+  exists = false;
   t.is(await tokens.review(own, []), undefined);
-  isThere = true;
+  exists = true;
   await clock.advance(3_660_000);
   t.is((await tokens.verify(own))?.name, 'system:serviceaccount:default:robot', 'clocks differ by up to a minute');
   await clock.advance(1_000);
@@ -62,13 +62,13 @@ test('others can verify a token by the keys that are told', (t) => {
 test('a token in a Secret has no end but its Secret’s, and says what Kubernetes’ own say', async (t) => {
   const clock = new ManualClock();
   let gone = '';
-  const isThere = (type: string, namespace: string | undefined, name: string, uid: string) =>
+  const exists = (type: string, namespace: string | undefined, name: string, uid: string) =>
     gone !== [type, namespace, name, uid].join();
-  const tokens = new ServiceAccountTokens(privateKey, clock, new SystemRandom(), isThere, {
+  const tokens = new ServiceAccountTokens(privateKey, clock, new SystemRandom(), exists, {
     issuers: [],
     secondsMax: 7200,
   });
-  const { token } = tokens.issue({ ...subject, secret: { name: 'key', uid: 's' }, isLasting: true });
+  const { token } = tokens.issue({ ...subject, secret: { name: 'key', uid: 's' }, isLegacy: true });
   const claims = JSON.parse(Buffer.from(token.split('.')[1]!, 'base64url').toString());
   t.is(claims.exp, undefined);
   t.like(claims, {
@@ -112,10 +112,10 @@ test('with another key and name, tokens of the former ones go on as long as thei
   const [old, fresh] = [former.issue(subject).token, now.issue(subject).token];
   const claims = JSON.parse(Buffer.from(fresh.split('.')[1]!, 'base64url').toString());
   t.like(claims, { iss: login, aud: [login] });
-  const isGood = async (tokens: ServiceAccountTokens, token: string) => (await tokens.verify(token)) !== undefined;
-  t.deepEqual([await isGood(now, old), await isGood(now, fresh)], [true, true]);
-  t.deepEqual([await isGood(after, old), await isGood(after, fresh)], [false, true]);
-  t.false(await isGood(former, fresh));
+  const isValid = async (tokens: ServiceAccountTokens, token: string) => (await tokens.verify(token)) !== undefined;
+  t.deepEqual([await isValid(now, old), await isValid(now, fresh)], [true, true]);
+  t.deepEqual([await isValid(after, old), await isValid(after, fresh)], [false, true]);
+  t.false(await isValid(former, fresh));
   const { body } = configurationAnswer(now, { headers: {} } as never, 'here:6443') as unknown as { body: Buffer };
   t.like(JSON.parse(body.toString()), { issuer: login, jwks_uri: `${login}/keys` });
 });

@@ -20,8 +20,8 @@ async function aside({ isAvailable = true, answers = {} as Record<string, object
   const parts = {
     apis: { size: 1, all: [api], of: (name: string) => (name === VERSION ? api : undefined), onChange: () => {} },
     servers: {
-      serverOf: async () => ({ to: { address: '10.0.0.1', port: 443 }, tls: { servername: 's.n.svc' } }),
-      ask: async (_: unknown, asked: string) => {
+      resolve: async () => ({ to: { address: '10.0.0.1', port: 443 }, tls: { servername: 's.n.svc' } }),
+      request: async (_: unknown, asked: string) => {
         const answer = answers[asked];
         return { status: answer ? 200 : 404, body: Buffer.from(JSON.stringify(answer ?? {})) };
       },
@@ -43,7 +43,7 @@ test('what is asked of another server goes there as it is, in the name of who as
   t.is((await ask('GET', `${path}?watch=true`)).status, 200);
   t.is((await ask('GET', '/api/v1/namespaces/n/pods')).status, 200);
   t.deepEqual(
-    passed.map((call) => [call.path, call.asker?.['x-remote-user'], call.target.host]),
+    passed.map((call) => [call.path, call.identityHeaders?.['x-remote-user'], call.target.host]),
     [[`${path}?watch=true`, 'admin', 's.n.svc:443']],
   );
 });

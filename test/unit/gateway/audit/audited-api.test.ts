@@ -13,7 +13,7 @@ async function audited(t: ExecutionContext, ...rules: readonly object[]) {
   const events: Event[] = [];
   const write = async (line: string) => void events.push(JSON.parse(line));
   const policy = parseAuditPolicy({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
-  const api = new AuditedApi({ policy, clock: stage.clock, sink: { write } }, core.server).seenFrom('::ffff:10.0.0.9');
+  const api = new AuditedApi({ policy, clock: stage.clock, sink: { write } }, core.server).forClient('::ffff:10.0.0.9');
   const ask = (method: string, target: string, body?: object, headers: Record<string, string> = {}) => {
     const identity = headers['authorization'] ? undefined : ADMIN;
     const bytes = body && Buffer.from(JSON.stringify(body));

@@ -13,7 +13,7 @@ const aMap = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata:
 
 const judge: AdmissionPlugin = {
   name: 'Judge',
-  looksAt: ({ definition, operation }) => definition.type === 'configmaps' && operation === 'CREATE',
+  handles: ({ definition, operation }) => definition.type === 'configmaps' && operation === 'CREATE',
   check({ key, originator }) {
     originator.annotate?.('example.com/judged', key);
     if (key === 'default/bad') throw new StatusError(403, 'Forbidden', 'not this one');
@@ -21,7 +21,7 @@ const judge: AdmissionPlugin = {
 };
 
 async function audited(t: ExecutionContext, ...rules: readonly object[]) {
-  const { clock, controlPlane } = await startStage({ plugIns: [judge] });
+  const { clock, controlPlane } = await startStage({ plugins: [judge] });
   t.teardown(() => controlPlane.stop());
   const events: any[] = [];
   const sink = { write: async (line: string) => void events.push(JSON.parse(line)) };

@@ -15,7 +15,7 @@ class Asker {
     readonly seats = 1,
   ) {}
 
-  decided(refusal: 'time-out' | undefined): void {
+  onDecided(refusal: 'time-out' | undefined): void {
     this.later = refusal ?? 'go';
   }
 }
@@ -121,7 +121,7 @@ test('whoever has lent seats gets them back before the borrower gets more', (t) 
   for (const one of borrowers) t.is(seats.enter(one), 'go');
   const [more, owner] = [new Asker('a', 'x'), new Asker('b', 'y')];
   t.deepEqual([seats.enter(more), seats.enter(owner)], ['wait', 'wait']);
-  seats.leave(borrowers[0]!);
+  seats.release(borrowers[0]!);
   t.deepEqual([more.later, owner.later], [undefined, 'go']);
 });
 
@@ -136,7 +136,7 @@ test('who has waited for fifteen seconds is refused, and no longer counts', (t) 
   t.is(late.later, undefined);
   clock.jump(1);
   t.deepEqual([late.later, next.later], ['time-out', undefined]);
-  seats.leave(first);
+  seats.release(first);
   t.is(next.later, 'go');
   clock.jump(WAIT_MS_MAX);
   t.is(next.later, 'go');
@@ -154,7 +154,7 @@ test('by chance: however much one flow asks for, a request of another begins aft
     let begunBefore = 0;
     while (!calm.later) {
       clock.jump(1 + Math.floor(random.next() * 20));
-      seats.leave(underWay.shift()!);
+      seats.release(underWay.shift()!);
       const begun = flood.filter((one) => one.later === 'go');
       for (const one of begun) flood.splice(flood.indexOf(one), 1);
       begunBefore += begun.length;
@@ -222,7 +222,7 @@ test('by chance: seats never exceed their limits, and nobody who could begin wai
       } else if (underWay.size > 0) {
         const one = [...underWay][pick(underWay.size)]!;
         underWay.delete(one);
-        seats.leave(one);
+        seats.release(one);
       }
       clock.jump(pick(20));
       check();
@@ -232,7 +232,7 @@ test('by chance: seats never exceed their limits, and nobody who could begin wai
       const [one] = underWay;
       if (!one) break;
       underWay.delete(one);
-      seats.leave(one);
+      seats.release(one);
       check();
     }
     t.is(waiting.size, 0, `seed ${seed}: ${waiting.size} wait although all others have left`);

@@ -24,15 +24,15 @@ test('long answers that nobody reads are refused when there are too many, and sh
   const answers = new LargeResponses(3 * MB);
   const response = aResponse(2 * MB);
   const reader = new Client(false);
-  t.is(answers.admitted(response), response);
+  t.is(answers.admit(response), response);
   const sending = answers.send(reader, response.body);
   await turn();
-  t.is(answers.admitted(response).status, 429);
+  t.is(answers.admit(response).status, 429);
   const short = aResponse(1000);
-  t.is(answers.admitted(short), short);
+  t.is(answers.admit(short), short);
   reader.destroy();
   await sending;
-  t.is(answers.admitted(response), response);
+  t.is(answers.admit(response), response);
 });
 
 test('who takes nothing is cut off, who goes on reading is not', async (t) => {

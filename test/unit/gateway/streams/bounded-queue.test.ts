@@ -14,9 +14,9 @@ test('who adds beyond the limit waits until the reader has caught up', async (t)
   t.true(hasRoom);
 });
 
-test('an ended queue is read to its end, an aborted one not, and neither holds a writer', async (t) => {
+test('a closed queue is drained, an aborted one is not, and neither blocks a writer', async (t) => {
   for (const [end, left] of [
-    ['end', [1, 2]],
+    ['close', [1, 2]],
     ['abort', []],
   ] as const) {
     const queue = new BoundedQueue<number>(1, () => 1);

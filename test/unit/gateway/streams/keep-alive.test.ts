@@ -5,7 +5,7 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 function start() {
   const clock = new ManualClock();
   let isGone = false;
-  const keepAlive = new KeepAlive(clock, { ping: () => {}, isReading: () => true, onVanished: () => (isGone = true) });
+  const keepAlive = new KeepAlive(clock, { ping: () => {}, isReading: () => true, onTimeout: () => (isGone = true) });
   return { clock, keepAlive, isGone: () => isGone };
 }
 
@@ -19,10 +19,10 @@ test('who answers no ping has vanished', async (t) => {
 
 test('who has something to read may take its time, since pings wait behind that', async (t) => {
   const { clock, keepAlive, isGone } = start();
-  keepAlive.said();
+  keepAlive.markSent();
   await clock.advance(3_600_000);
   t.false(isGone());
-  keepAlive.heard();
+  keepAlive.markReceived();
   await clock.advance(80_000);
   t.true(isGone());
 });

@@ -15,13 +15,13 @@ async function refusing(t: ExecutionContext) {
   const seen: unknown[] = [];
   const plugIn: AdmissionPlugin = {
     name: 'NoConnections',
-    looksAt: ({ operation }) => operation === 'CONNECT',
+    handles: ({ operation }) => operation === 'CONNECT',
     check({ object }) {
       seen.push(object);
       throw new StatusError(403, 'Forbidden', 'not here');
     },
   };
-  const { controlPlane } = await startStage({ plugIns: [plugIn] });
+  const { controlPlane } = await startStage({ plugins: [plugIn] });
   t.teardown(() => controlPlane.stop());
   const [proxy, podStreams] = [
     { pass: unreached, upgrade: unreached },

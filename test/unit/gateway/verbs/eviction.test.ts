@@ -16,8 +16,8 @@ test('an Eviction evicts in each version that clients know, and in no other', as
     await api.ok('POST', `${CORE}/pods`, { ...minimalObjects['pods'], metadata: { name } });
     const eviction = { apiVersion, kind: 'Eviction', metadata: { name, namespace: 'default' } };
     const { status, body: answer } = await api.request('POST', `${CORE}/pods/${name}/eviction`, eviction);
-    const isThere = (await api.request('GET', `${CORE}/pods/${name}`)).status === 200;
-    return [status, isThere, answer.status === 'Failure' ? answer.message : ''];
+    const exists = (await api.request('GET', `${CORE}/pods/${name}`)).status === 200;
+    return [status, exists, answer.status === 'Failure' ? answer.message : ''];
   };
   for (const version of ['policy/v1', 'policy/v1beta1', undefined]) t.deepEqual(await evict(version), [201, false, '']);
   const why = 'the API version in the data (policy/v2) does not match the expected API version (policy/v1)';

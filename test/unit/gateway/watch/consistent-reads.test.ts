@@ -78,7 +78,7 @@ test('on another server process reads are 503 and a host is asked to raise, once
   t.is((await reader.getWhile(`${path}/a`, ask.nobodyMs + 1_000)).status, 503);
   t.deepEqual(wishes[0], { types: ['configmaps'], storeGeneration: 0 });
   t.true(wishes.length <= (ask.nobodyMs + 1_000) / feed.raiseWishMs);
-  await stage.store.raise(['configmaps'], 0);
+  await stage.store.bumpGeneration(['configmaps'], 0);
   const answer = await reader.getWhile(path, 50);
   t.is(answer.status, 200);
   t.is(answer.body.metadata.resourceVersion, String(reader.cache.storeGeneration * 1e12 + 2));

@@ -200,8 +200,8 @@ test('bookmarks come every minute to those who asked', async (t) => {
 test('who is about to watch a cache that has just ended is ended too, to begin anew', (t) => {
   const hubs = new WatchHubs(new ManualClock(), new SystemTurn());
   const cache = new FakeCache();
-  hubs.end(cache);
+  hubs.closeCache(cache);
   let ends = 0;
-  hubs.of(cache).join({ end: () => ends++ } as unknown as Watcher);
+  hubs.of(cache).join({ close: () => ends++ } as unknown as Watcher);
   t.is(ends, 1);
 });

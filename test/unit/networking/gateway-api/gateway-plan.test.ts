@@ -262,7 +262,7 @@ test('a ListenerSet gives a Gateway listeners that it has not yet, from namespac
   t.is(outcome('a.example'), '404 no-route');
   t.is(outcome('b.example'), 'other/web:8080');
   const closed = { ...world, gateways: { 'shop/gw': { ...gateway, allowedListeners: undefined } } };
-  t.is(planOf(closed).sets.get('other/s')?.flaw?.reason, 'NotAllowed');
+  t.is(planOf(closed).sets.get('other/s')?.problem?.reason, 'NotAllowed');
   t.deepEqual(conditionsOf(closed, 'HTTPRoute/other/r')[0], 'Accepted=False NoMatchingParent');
 });
 
@@ -440,5 +440,5 @@ test('a Gateway shows its own certificate to pods that speak TLS, and no other G
     Object.values(pools).map(({ trust }) => trust?.certificate),
     [undefined, id],
   );
-  t.like(gateways.get('shop/wrong')!.backendCertificate, { flaw: { reason: 'RefNotPermitted' } });
+  t.like(gateways.get('shop/wrong')!.backendCertificate, { problem: { reason: 'RefNotPermitted' } });
 });

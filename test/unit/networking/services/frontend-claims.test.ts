@@ -11,16 +11,16 @@ const front = (kind: FrontendKind, end: string, address = '192.0.2.1'): Frontend
   whenEmpty: 'refuse',
 });
 
-const leadsTo = (claims: FrontendClaims) =>
+const externalTarget = (claims: FrontendClaims) =>
   claims.changes().map(({ before, after }) => [before?.ends[0]?.address, after?.ends[0]?.address]);
 
 test('an address from outside never takes what the cluster has given out, whichever came first', (t) => {
   const claims = new FrontendClaims();
   claims.put('a/thief', [front('externalIP', 'thief')]);
   claims.put('z/owner', [front('clusterIP', 'owner')]);
-  t.deepEqual(leadsTo(claims), [[undefined, 'owner']]);
+  t.deepEqual(externalTarget(claims), [[undefined, 'owner']]);
   claims.put('a/thief', [front('externalIP', 'other')]);
-  t.deepEqual(leadsTo(claims), [['owner', 'owner']]);
+  t.deepEqual(externalTarget(claims), [['owner', 'owner']]);
   t.deepEqual(
     claims.claimsTo(front('clusterIP', '')).map(({ service }) => service),
     ['z/owner', 'a/thief'],
@@ -31,11 +31,11 @@ test('of equals the same one has it on every node, and the next takes over when 
   const claims = new FrontendClaims();
   claims.put('b/two', [front('externalIP', 'two')]);
   claims.put('a/one', [front('externalIP', 'one')]);
-  t.deepEqual(leadsTo(claims), [[undefined, 'one']]);
+  t.deepEqual(externalTarget(claims), [[undefined, 'one']]);
   claims.put('a/one', []);
-  t.deepEqual(leadsTo(claims), [['one', 'two']]);
+  t.deepEqual(externalTarget(claims), [['one', 'two']]);
   claims.put('b/two', []);
-  t.deepEqual(leadsTo(claims), [['two', undefined]]);
+  t.deepEqual(externalTarget(claims), [['two', undefined]]);
   t.deepEqual([...claims.all()], []);
 });
 

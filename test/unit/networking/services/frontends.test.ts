@@ -24,7 +24,7 @@ interface Case {
   readonly service: ServiceItem;
   readonly states: readonly State[];
   /** The last numbers of the addresses that the only front leads to, or what it does instead. */
-  readonly leadsTo: readonly number[] | 'refuse' | 'drop';
+  readonly externalTarget: readonly number[] | 'refuse' | 'drop';
   readonly fromInside?: readonly number[];
 }
 
@@ -33,57 +33,86 @@ const localOutside: ServiceItem = { ...onNode, externalPolicy: 'Local' };
 const here: State = { node: 'a' };
 
 test('the API is reached where this node has it, whatever its endpoints are', (t) => {
-  const api = { host: '10.96.0.5', port: 80, end: { address: '10.200.0.1', port: 6_443 } };
+  const api = { host: '10.96.0.5', port: 80, endpoint: { address: '10.200.0.1', port: 6_443 } };
   const [front] = frontendsOf(plain, [ends({})], { ...place, api });
-  t.deepEqual(front?.ends, [api.end]);
+  t.deepEqual(front?.ends, [api.endpoint]);
   const spare = { ...api, isSpare: true };
-  t.deepEqual(frontendsOf(plain, [], { ...place, api: spare })[0]?.ends, [api.end]);
-  t.notDeepEqual(frontendsOf(plain, [ends({})], { ...place, api: spare })[0]?.ends, [api.end], 'an endpoint is nearer');
+  t.deepEqual(frontendsOf(plain, [], { ...place, api: spare })[0]?.ends, [api.endpoint]);
+  t.notDeepEqual(
+    frontendsOf(plain, [ends({})], { ...place, api: spare })[0]?.ends,
+    [api.endpoint],
+    'an endpoint is nearer',
+  );
   const [other] = frontendsOf({ ...plain, clusterIPs: ['10.96.0.6'] }, [ends({})], { ...place, api });
   t.deepEqual(other?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
 });
 
 const cases: readonly Case[] = [
-  { title: 'all ready ends serve, on whatever node', service: plain, states: [here, {}], leadsTo: [1, 2] },
-  { title: 'an end that is not ready gets nothing', service: plain, states: [unready, {}], leadsTo: [2] },
-  { title: 'one that leaves gets nothing while others serve', service: plain, states: [leaving, {}], leadsTo: [2] },
-  { title: 'the last that leave are better than nobody', service: plain, states: [leaving, unready], leadsTo: [1] },
+  { title: 'all ready ends serve, on whatever node', service: plain, states: [here, {}], externalTarget: [1, 2] },
+  { title: 'an end that is not ready gets nothing', service: plain, states: [unready, {}], externalTarget: [2] },
+  {
+    title: 'one that leaves gets nothing while others serve',
+    service: plain,
+    states: [leaving, {}],
+    externalTarget: [2],
+  },
+  {
+    title: 'the last that leave are better than nobody',
+    service: plain,
+    states: [leaving, unready],
+    externalTarget: [1],
+  },
   {
     title: 'one that leaves and answers no more is nobody',
     service: plain,
     states: [{ ...leaving, serving: false }],
-    leadsTo: 'refuse',
+    externalTarget: 'refuse',
   },
-  { title: 'where nobody serves a client is refused', service: plain, states: [], leadsTo: 'refuse' },
-  { title: 'a local Service leads to ends of this node alone', service: localInside, states: [here, {}], leadsTo: [1] },
-  { title: 'a local Service that is served elsewhere drops', service: localInside, states: [{}], leadsTo: 'drop' },
-  { title: 'a local Service that nobody serves refuses', service: localInside, states: [unready], leadsTo: 'refuse' },
+  { title: 'where nobody serves a client is refused', service: plain, states: [], externalTarget: 'refuse' },
+  {
+    title: 'a local Service leads to ends of this node alone',
+    service: localInside,
+    states: [here, {}],
+    externalTarget: [1],
+  },
+  {
+    title: 'a local Service that is served elsewhere drops',
+    service: localInside,
+    states: [{}],
+    externalTarget: 'drop',
+  },
+  {
+    title: 'a local Service that nobody serves refuses',
+    service: localInside,
+    states: [unready],
+    externalTarget: 'refuse',
+  },
   {
     title: 'a local end that leaves is taken if it is the last here',
     service: localInside,
     states: [{ ...here, ...leaving }, {}],
-    leadsTo: [1],
+    externalTarget: [1],
   },
-  { title: 'a node port leads to all ends', service: onNode, states: [here, {}], leadsTo: [1, 2] },
+  { title: 'a node port leads to all ends', service: onNode, states: [here, {}], externalTarget: [1, 2] },
   {
     title: 'a local node port is for all ends to who asks from inside',
     service: localOutside,
     states: [here, {}],
-    leadsTo: [1],
+    externalTarget: [1],
     fromInside: [1, 2],
   },
   {
     title: 'a local node port without ends here drops what is from outside',
     service: localOutside,
     states: [{}],
-    leadsTo: 'drop',
+    externalTarget: 'drop',
     fromInside: [1],
   },
   {
     title: 'ends for this zone are preferred',
     service: plain,
     states: [{ forZones: ['z1'] }, { forZones: ['z2'] }],
-    leadsTo: [1],
+    externalTarget: [1],
   },
   {
     title: 'ends for this node are preferred to those for its zone',
@@ -92,37 +121,37 @@ const cases: readonly Case[] = [
       { forZones: ['z1'], forNodes: ['b'] },
       { forZones: ['z1'], forNodes: ['a'] },
     ],
-    leadsTo: [2],
+    externalTarget: [2],
   },
   {
     title: 'hints are worth nothing where one end has none',
     service: plain,
     states: [{ forZones: ['z1'] }, {}],
-    leadsTo: [1, 2],
+    externalTarget: [1, 2],
   },
   {
     title: 'hints for other zones alone are worth nothing',
     service: plain,
     states: [{ forZones: ['z2'] }, { forZones: ['z3'] }],
-    leadsTo: [1, 2],
+    externalTarget: [1, 2],
   },
   {
     title: 'a hint of an end that is not ready does not count',
     service: plain,
     states: [{ ...unready, forZones: ['z1'] }, { forZones: ['z2'] }],
-    leadsTo: [2],
+    externalTarget: [2],
   },
 ];
 
 const numbersOf = (list: readonly { readonly address: string }[] = []) =>
   list.map(({ address }) => Number(address.split('.').at(-1)));
 
-for (const { title, service, states, leadsTo, fromInside } of cases)
+for (const { title, service, states, externalTarget, fromInside } of cases)
   test(title, (t) => {
     const [front, ...others] = frontendsOf(service, [ends(...states)], place);
     t.is(others.length, 0);
     const found = front!.ends.length > 0 ? numbersOf(front!.ends) : front!.whenEmpty;
-    t.deepEqual(found, leadsTo);
+    t.deepEqual(found, externalTarget);
     t.deepEqual(front!.endsFromInside && numbersOf(front!.endsFromInside), fromInside);
   });
 

@@ -31,7 +31,7 @@ async function aNode(t: ExecutionContext) {
 const wish = (pod: string, container: string, toys: number, isPassing = false) => ({
   pod,
   container,
-  isPassing,
+  isReusable: isPassing,
   amounts: { [TOY]: toys, 'example.com/by-hand': 1 },
 });
 

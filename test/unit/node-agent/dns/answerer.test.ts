@@ -27,7 +27,10 @@ function summary(answer: DnsAnswer | undefined): string[] | string {
   if (!answer) return 'upstream';
   if (answer.code === responseCodes.nameError) return 'NXDOMAIN';
   if (answer.answers.length === 0) return 'NODATA';
-  return [...answer.answers.map(told), ...(answer.leadsTo === undefined ? [] : [`then ${answer.leadsTo}`])];
+  return [
+    ...answer.answers.map(told),
+    ...(answer.externalTarget === undefined ? [] : [`then ${answer.externalTarget}`]),
+  ];
 }
 
 const svc = 'shop.svc.cluster.local';

@@ -52,7 +52,7 @@ test('a Service has the ready ends of all its slices, with the ports that have n
   ends.set('shop/db-b', { ...aSlice('shop/db', '10.0.0.2'), ends: [{ addresses: ['10.0.0.2'], ready: false }] });
   ends.set('shop/db-c', { ...aSlice('shop/db'), ends: [{ addresses: ['10.0.0.3'], ready: true, hostname: 'db-0' }] });
   const ports = [{ ...http, port: 8_080 }];
-  t.deepEqual(records.service('shop', 'db')?.ends, [
+  t.deepEqual(records.service('shop', 'db')?.endpoints, [
     { address: '10.0.0.1', hostname: undefined, ports },
     { address: '10.0.0.3', hostname: 'db-0', ports },
   ]);
@@ -62,7 +62,7 @@ test('a slice that goes, or becomes another Service’s, is no longer the first 
   const { services, ends, records } = aCluster();
   services.set('shop/a', aService());
   services.set('shop/b', aService());
-  const seen = () => ['a', 'b'].map((name) => records.service('shop', name)!.ends.length);
+  const seen = () => ['a', 'b'].map((name) => records.service('shop', name)!.endpoints.length);
   ends.set('shop/x', aSlice('shop/a', '10.0.0.1'));
   t.deepEqual(seen(), [1, 0]);
   ends.set('shop/x', aSlice('shop/b', '10.0.0.1'));

@@ -40,7 +40,7 @@ function aForwarder(behaviours: Record<string, Behaviour>, stubs: Record<string,
   });
   const ask = async (name: string) => {
     const question = questionOf(name, recordTypes.A);
-    const answer = await forwarder.ask(name, { question, checkingDisabled: false, wantsSignatures: false });
+    const answer = await forwarder.forward(name, { question, checkingDisabled: false, wantsSignatures: false });
     if (typeof answer === 'string') return answer;
     const code = answer.message[3]! & 0xf;
     return code === 0 ? answer.message.subarray(-4).join('.') : `code ${code}`;
@@ -101,7 +101,7 @@ test('a server that asks back here is found out by a name of its own, and left o
     const late = new Promise<never>((_, reject) => {
       made.clock.after(2_000, () => reject(new Error('no answer in time')));
     });
-    const again = made.forwarder.ask(name, { question, checkingDisabled: false, wantsSignatures: false });
+    const again = made.forwarder.forward(name, { question, checkingDisabled: false, wantsSignatures: false });
     const answer = await Promise.race([late, again]);
     if (typeof answer === 'string') return late;
     return answer.message;

@@ -27,7 +27,7 @@ async function ask(name: string, type: 'A' | 'AAAA' = 'A'): Promise<string> {
     records: recordsOf(),
     edgeAt: (asked) => (served.includes(asked) ? EDGE : undefined),
     forwarder: {
-      async ask(asked, { question }): Promise<AgedAnswer | NoAnswer> {
+      async forward(asked, { question }): Promise<AgedAnswer | NoAnswer> {
         const known = outside[asked] ?? 'nobody';
         if (typeof known === 'string') return known;
         const query = readQuery(Buffer.concat([aQuery('', 'A').subarray(0, HEADER_BYTES), question]));

@@ -25,7 +25,7 @@ const crowd = (count: number) =>
       name: 'crowd',
       addresses: [],
       ports: [],
-      ends: Array.from({ length: count }, (_, i) => ({ address: `10.200.${i >> 8}.${i & 255}`, ports: [] })),
+      endpoints: Array.from({ length: count }, (_, i) => ({ address: `10.200.${i >> 8}.${i & 255}`, ports: [] })),
     },
   ]);
 

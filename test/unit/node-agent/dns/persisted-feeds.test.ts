@@ -27,7 +27,7 @@ function tell<Item>(
   { name }: NodeFeed<Item>,
   items: readonly (readonly [string, Item])[],
 ): void {
-  feed.hear({ kind: 'snapshot', feed: name, replaces: [feed.position], position: 'p1', page: 0, pages: 1, items });
+  feed.receive({ kind: 'snapshot', feed: name, replaces: [feed.position], position: 'p1', page: 0, pages: 1, items });
 }
 
 const web: ServiceItem = { type: 'ClusterIP', clusterIPs: [], ports: [] };
@@ -51,9 +51,9 @@ test('an agent that starts alone answers with what it knew last, until it hears 
   const second = heard();
   const { feeds } = await PersistedFeeds.open(second, parts);
   const records = new FeedRecords(feeds, () => 0);
-  t.is(records.service('shop', 'web')?.ends[0]?.address, '10.0.0.1');
+  t.is(records.service('shop', 'web')?.endpoints[0]?.address, '10.0.0.1');
   tell(second.ends, endpointSliceFeed, []);
-  t.deepEqual(records.service('shop', 'web')?.ends, []);
+  t.deepEqual(records.service('shop', 'web')?.endpoints, []);
   tell(second.services, serviceFeed, []);
   t.is(records.service('shop', 'web'), undefined);
 });

@@ -11,29 +11,36 @@ export const services: readonly NamedService[] = [
     name: 'web',
     addresses: ['10.96.0.20', 'fd00::20'],
     ports: [http, metrics],
-    ends: [{ address: '10.200.1.5', ports: [podHttp] }],
+    endpoints: [{ address: '10.200.1.5', ports: [podHttp] }],
   },
   {
     namespace: 'shop',
     name: 'db',
     addresses: [],
     ports: [http],
-    ends: [
+    endpoints: [
       { address: '10.200.1.6', hostname: 'db-0', ports: [podHttp] },
       { address: '10.200.2.6', hostname: 'db-1', ports: [podHttp] },
       { address: '10.200.2.7', ports: [] },
     ],
   },
-  { namespace: 'shop', name: 'empty', addresses: [], ports: [http], ends: [] },
-  { namespace: 'shop', name: 'old', addresses: ['10.96.0.30'], ports: [http], ends: [] },
-  { namespace: 'shop', name: 'mail', addresses: [], ports: [], ends: [], externalName: 'mail.example.com' },
-  { namespace: 'shop', name: 'inner', addresses: [], ports: [], ends: [], externalName: 'web.shop.svc.cluster.local' },
+  { namespace: 'shop', name: 'empty', addresses: [], ports: [http], endpoints: [] },
+  { namespace: 'shop', name: 'old', addresses: ['10.96.0.30'], ports: [http], endpoints: [] },
+  { namespace: 'shop', name: 'mail', addresses: [], ports: [], endpoints: [], externalName: 'mail.example.com' },
+  {
+    namespace: 'shop',
+    name: 'inner',
+    addresses: [],
+    ports: [],
+    endpoints: [],
+    externalName: 'web.shop.svc.cluster.local',
+  },
   {
     namespace: 'shop',
     name: 'circle',
     addresses: [],
     ports: [],
-    ends: [],
+    endpoints: [],
     externalName: 'circle.shop.svc.cluster.local',
   },
 ];
@@ -44,6 +51,8 @@ export function recordsOf(some: readonly NamedService[] = services): ClusterReco
     service: (namespace, name) => some.find((one) => one.namespace === namespace && one.name === name),
     hasNamespace: (name) => name === 'bare' || some.some(({ namespace }) => namespace === name),
     withAddress: (address) =>
-      some.filter(({ addresses, ends }) => [...addresses, ...ends.map((end) => end.address)].includes(address)),
+      some.filter(({ addresses, endpoints }) =>
+        [...addresses, ...endpoints.map((end) => end.address)].includes(address),
+      ),
   };
 }

@@ -19,32 +19,32 @@ const page = (number: number, items: FeedSnapshot<string>['items'], more: Partia
 function heardFeed(): SubscribedFeed<string> {
   const heard = new SubscribedFeed(runtimeHandlers);
   heard.setFollowed(true);
-  heard.hear(page(1, [['b', 'runsc']]));
-  heard.hear(page(0, [['a', 'runc']]));
+  heard.receive(page(1, [['b', 'runsc']]));
+  heard.receive(page(0, [['a', 'runc']]));
   return heard;
 }
 
 test('a snapshot counts when all its pages are there, in whatever order', (t) => {
   const heard = new SubscribedFeed(runtimeHandlers);
   heard.setFollowed(true);
-  heard.hear(page(1, [['b', 'runsc']]));
+  heard.receive(page(1, [['b', 'runsc']]));
   t.deepEqual([heard.position, heard.get('b')], ['', undefined]);
-  heard.hear(page(0, [['a', 'runc']]));
+  heard.receive(page(0, [['a', 'runc']]));
   t.deepEqual([heard.position, heard.get('a'), heard.get('b')], ['p1', 'runc', 'runsc']);
 });
 
 test('pages of two snapshots do not mix', (t) => {
   const heard = new SubscribedFeed(runtimeHandlers);
-  heard.hear(page(0, [['a', 'old']]));
-  heard.hear(page(1, [['b', 'runsc']], { position: 'p2' }));
+  heard.receive(page(0, [['a', 'old']]));
+  heard.receive(page(1, [['b', 'runsc']], { position: 'p2' }));
   t.is(heard.position, '');
-  heard.hear(page(0, [['a', 'runc']], { position: 'p2' }));
+  heard.receive(page(0, [['a', 'runc']], { position: 'p2' }));
   t.deepEqual([heard.position, heard.items.get('a')], ['p2', 'runc']);
 });
 
 test('a snapshot for copies that are elsewhere changes nothing, so that an old one does not undo what is newer', (t) => {
   const heard = heardFeed();
-  heard.hear(page(0, [], { pages: 1, position: 'p0' }));
+  heard.receive(page(0, [], { pages: 1, position: 'p0' }));
   t.deepEqual([heard.position, heard.get('a')], ['p1', 'runc']);
 });
 
@@ -57,10 +57,10 @@ test('a difference is taken where it follows, known where it is there already, a
     changed: [['c', 'kata']],
     gone: ['a'],
   } as const;
-  t.true(heard.hear(difference));
+  t.true(heard.receive(difference));
   t.deepEqual([...heard.items.keys()], ['b', 'c']);
-  t.true(heard.hear(difference));
-  t.false(heard.hear({ ...difference, after: 'p3', position: 'p4' }));
+  t.true(heard.receive(difference));
+  t.false(heard.receive({ ...difference, after: 'p3', position: 'p4' }));
   t.is(heard.position, 'p2');
 });
 
@@ -75,11 +75,11 @@ test('whoever listens hears which items may be others, also of those that a snap
   const told: (readonly string[])[] = [];
   const end = heard.onChange((keys) => told.push(keys));
   const next = { kind: 'difference', after: 'p1', position: 'p2', changed: [['c', 'kata']], gone: ['a'] } as const;
-  heard.hear(next);
-  heard.hear(next);
-  heard.hear(page(0, [['d', 'runc']], { replaces: ['p2'], position: 'p3', pages: 1 }));
+  heard.receive(next);
+  heard.receive(next);
+  heard.receive(page(0, [['d', 'runc']], { replaces: ['p2'], position: 'p3', pages: 1 }));
   end();
-  heard.hear({ ...next, after: 'p3', position: 'p4' });
+  heard.receive({ ...next, after: 'p3', position: 'p4' });
   t.deepEqual(told, [
     ['c', 'a'],
     ['d', 'b', 'c'],

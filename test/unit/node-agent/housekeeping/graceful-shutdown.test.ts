@@ -9,21 +9,21 @@ test('before a machine goes down its pods end, critical ones last, and it takes 
   const never = new Promise<void>(() => {});
   const locks: ShutdownLock[] = [];
   const take = () => {
-    const lock = { begins: locks.length === 0 ? begins.promise : never, release: () => void order.push('released') };
+    const lock = { started: locks.length === 0 ? begins.promise : never, release: () => void order.push('released') };
     locks.push(lock);
     return lock;
   };
   const allow = async (seconds: number) => void order.push(`${seconds} s`);
   const stage = await startLinkStage({
     care: async (agent) => {
-      const shutdown = new GracefulShutdown({ agent, seconds: 30, locks: { allow, take } });
+      const shutdown = new GracefulShutdown({ agent, seconds: 30, locks: { allow, acquire: take } });
       await shutdown.start();
       const nothing = async () => undefined;
       return {
-        look: async () => 1e6,
-        follow: nothing,
-        pulled: nothing,
-        neededFor: nothing,
+        runOnce: async () => 1e6,
+        syncPods: nothing,
+        recordPull: nothing,
+        requiredCredentials: nothing,
         stop: () => shutdown.stop(),
       };
     },

@@ -6,9 +6,9 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 
 test('the image of a container stays although the agent has not heard of its pod yet', async (t) => {
   const clock = new ManualClock();
-  const pulled = new PulledImages({ isThere: () => false, read: async () => '{}', write: async () => {} }, clock);
+  const pulled = new PulledImages({ exists: () => false, read: async () => '{}', write: async () => {} }, clock);
   const images = ['used', 'unused'].map((id) => ({ id, names: [`docker.io/library/${id}:1`], sizeBytes: 1 }));
-  for (const { id, names } of images) await pulled.pulled(names[0]!, id, true);
+  for (const { id, names } of images) await pulled.recordPull(names[0]!, id, true);
   clock.jump(3_600_000);
   const removed: string[] = [];
   const runtime = {

@@ -23,21 +23,21 @@ test("logs are where a kubelet has them, as long as their containers are there, 
   const { root, container } = folders(t);
   const links = new LogLinks(root);
   const [first, second] = [container('aaa'), container('bbb', 1)];
-  await links.follow([first]);
-  await links.follow([first, second]);
+  await links.sync([first]);
+  await links.sync([first, second]);
   t.is(readFileSync(join(root, 'pods/default_web-0_u1/app/1.log'), 'utf8'), 'log of bbb');
   t.is(readFileSync(join(root, 'containers/web-0_default_app-aaa.log'), 'utf8'), 'log of aaa');
   t.false(await isUsedByKubelet(root));
   writeFileSync(join(root, 'containers/other.log'), '');
-  await links.follow([second]);
+  await links.sync([second]);
   t.deepEqual(readdirSync(join(root, 'pods/default_web-0_u1/app')), ['1.log']);
-  await links.follow([]);
+  await links.sync([]);
   t.deepEqual([readdirSync(join(root, 'pods')), readdirSync(join(root, 'containers'))], [[], ['other.log']]);
 });
 
 test("what a killed agent left goes once its containers are gone; what leads to another engine isn't touched", async (t) => {
   const { root, engine, container } = folders(t);
-  await new LogLinks(root).follow([container('aaa'), { ...container('bbb'), name: 'side' }]);
+  await new LogLinks(root).sync([container('aaa'), { ...container('bbb'), name: 'side' }]);
   symlinkSync('/nowhere/ccc/ccc-json.log', join(root, 'containers/foreign.log'));
   rmSync(join(engine, 'aaa'), { recursive: true });
   await removeDeadLinks(root, engine);

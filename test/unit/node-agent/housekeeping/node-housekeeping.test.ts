@@ -19,8 +19,8 @@ interface Machine {
 }
 
 async function startMachine(t: ExecutionContext): Promise<Machine> {
-  const dataFolder = mkdtempSync(join(tmpdir(), 'troupe-upkeep-'));
-  t.teardown(() => rmSync(dataFolder, { recursive: true }));
+  const dataDirectory = mkdtempSync(join(tmpdir(), 'troupe-upkeep-'));
+  t.teardown(() => rmSync(dataDirectory, { recursive: true }));
   const machine = { uses: {} as Record<string, number>, availableMemory: 1_000 };
   const gauge: MachineGauge = {
     observe: async (): Promise<Observations> => ({
@@ -35,8 +35,8 @@ async function startMachine(t: ExecutionContext): Promise<Machine> {
       return { whole, containers: [whole], network: [] };
     },
   } as unknown as UsageReader;
-  const options = { dataFolder, gauge, thresholds: parseThresholds('memory.available<100') };
-  const logs = { roots: [dataFolder, dataFolder], say: () => {} } as const;
+  const options = { dataDirectory, gauge, thresholds: parseThresholds('memory.available<100') };
+  const logs = { roots: [dataDirectory, dataDirectory], print: () => {} } as const;
   const images = { highPercent: 85, lowPercent: 80 };
   const stage = await startLinkStage({
     care: async (agent) =>

@@ -12,11 +12,11 @@ test('the list outlives its agent, has nothing that was there before, and a brok
   const file = join(folder, 'list.json');
   const clock = new ManualClock(1_000);
   const images = new PulledImages(new FileText(file), clock);
-  await images.pulled('nginx', 'a', true);
-  await images.pulled('shop:1', 'b', false);
+  await images.recordPull('nginx', 'a', true);
+  await images.recordPull('shop:1', 'b', false);
   await images.used(new Set(['a', 'b']));
   await clock.advance(500);
-  await images.pulled('nginx', 'a', false); // Again, as with imagePullPolicy Always: nothing is new.
+  await images.recordPull('nginx', 'a', false); // Again, as with imagePullPolicy Always: nothing is new.
   const known = await new PulledImages(new FileText(file), clock).all();
   t.deepEqual([...known], [['docker.io/library/nginx:latest', { id: 'a', pulledAtMs: 1_000, usedAtMs: 1_000 }]]);
   await images.forget(['docker.io/library/nginx:latest']);
@@ -29,10 +29,10 @@ test('an image needs one of the credentials that brought it, until somebody need
   const folder = await mkdtemp(join(tmpdir(), 'troupe-images-'));
   t.teardown(() => rm(folder, { recursive: true }));
   const images = new PulledImages(new FileText(join(folder, 'list.json')), new ManualClock());
-  await images.pulled('app', 'a', true, 'ann');
-  await images.pulled('app', 'a', false, 'bob');
-  t.deepEqual(await images.neededFor('app', 'a'), ['ann', 'bob']);
-  t.is(await images.neededFor('app', 'other'), undefined, 'somebody has built one of that name');
-  await images.pulled('app', 'a', false);
-  t.is(await images.neededFor('app', 'a'), undefined);
+  await images.recordPull('app', 'a', true, 'ann');
+  await images.recordPull('app', 'a', false, 'bob');
+  t.deepEqual(await images.requiredCredentials('app', 'a'), ['ann', 'bob']);
+  t.is(await images.requiredCredentials('app', 'other'), undefined, 'somebody has built one of that name');
+  await images.recordPull('app', 'a', false);
+  t.is(await images.requiredCredentials('app', 'a'), undefined);
 });

@@ -125,11 +125,11 @@ test('pods that come and go leave all other parts as they were', (t) => {
   const [id] = Object.keys(table.pools);
   const files = compileTable(table, place);
   const next = { ...table, pools: { [id!]: tableFor({ pods: 2 }).pools[id!]! } };
-  const moved = withUpdatedEndpoints({ table, place, files }, next, place)!;
+  const moved = withUpdatedEndpoints({ table, context: place, files }, next, place)!;
   t.deepEqual(moved.files, compileTable(next, place));
   t.is(moved.files.maps, files.maps);
-  t.is(withUpdatedEndpoints({ table, place, files }, tableFor({}), place), undefined);
-  t.is(withUpdatedEndpoints({ table, place, files }, next, { ...place, addresses: ['127.0.0.2'] }), undefined);
+  t.is(withUpdatedEndpoints({ table, context: place, files }, tableFor({}), place), undefined);
+  t.is(withUpdatedEndpoints({ table, context: place, files }, next, { ...place, addresses: ['127.0.0.2'] }), undefined);
 });
 
 test('HAProxy tries new certificates, and not once more those that it shows', (t) => {

@@ -56,10 +56,10 @@ test('what is read again and is the same is no change, and many are read less of
   t.true(await secrets.follow(keys, 0));
   t.false(secrets.isStale(99_000));
   t.true(secrets.isStale(101_000));
-  t.false(await secrets.again(101_000));
+  t.false(await secrets.refresh(101_000));
   t.is(asked.length, 2_000);
   there.set('shop/s1', tlsData('b.example'));
-  t.true(await secrets.again(300_000));
+  t.true(await secrets.refresh(300_000));
 });
 
 test('what could not be read again stays due, and its changes are still heard', async (t) => {
@@ -67,13 +67,13 @@ test('what could not be read again stays due, and its changes are still heard', 
   there.set('shop/own', tlsData('a.example'));
   await secrets.follow(new Set(['shop/own']), 0);
   state.isAway = true;
-  await t.throwsAsync(secrets.again(100_000));
+  await t.throwsAsync(secrets.refresh(100_000));
   t.true(secrets.isStale(100_001));
   state.isAway = false;
   there.set('shop/own', tlsData('b.example'));
-  t.true(await secrets.again(100_002));
+  t.true(await secrets.refresh(100_002));
   state.isAway = true;
-  await t.throwsAsync(secrets.again(200_000));
+  await t.throwsAsync(secrets.refresh(200_000));
   t.true(secrets.changed('shop/own'));
 });
 

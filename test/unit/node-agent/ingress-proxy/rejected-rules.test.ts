@@ -55,11 +55,11 @@ test('all rules that one check complains of are left out at once, and only they'
     alertFor(config, 'worse'),
     `[ALERT]    (7) : config : Error(s) found in configuration file : ${CONFIG_FILE}`,
   ].join('\n');
-  t.true(parts.note(message, config, table));
+  t.true(parts.record(message, config, table));
   t.deepEqual(parts.sources, ['Ingress/shop/bad', 'Ingress/shop/worse']);
   const left = configOf(parts.without(table));
   t.true(left.includes(' # good\n') && !left.includes(' # bad\n') && !left.includes(' # worse\n'));
-  t.false(parts.note('[ALERT]    (7) : config : out of memory', left, table), 'nothing new');
+  t.false(parts.record('[ALERT]    (7) : config : out of memory', left, table), 'nothing new');
 });
 
 test('a rule stays refused while pods come and go, and is tried again when it is mended or has gone', (t) => {
@@ -67,7 +67,7 @@ test('a rule stays refused while pods come and go, and is tried again when it is
   const table = tableOf(rules);
   const config = configOf(table);
   const parts = new RejectedEntries();
-  parts.note(`${alertFor(config, 'bad')}\n${alertFor(config, 'worse')}`, config, table);
+  parts.record(`${alertFor(config, 'bad')}\n${alertFor(config, 'worse')}`, config, table);
   parts.forgetChanged(tableOf(rules, 3));
   t.is(parts.sources.length, 2);
   parts.forgetChanged(tableOf([ruleOf('bad', '/()'), rules[1]!]));
@@ -82,7 +82,7 @@ test('a refused certificate is left out until it has gone', (t) => {
   const line = config.split('\n').findIndex((text) => text.includes('crt-list')) + 1;
   const parts = new RejectedEntries();
   const message = `[ALERT]    (7) : config : parsing [${CONFIG_FILE}:${line}] : 'bind' : unable to load\n  SSL Context 'weak.pem': ee key too small`;
-  t.true(parts.note(message, config, table));
+  t.true(parts.record(message, config, table));
   t.deepEqual(parts.sources, ['certificate of a.example']);
   t.deepEqual(parts.without(table).certificates, {});
   parts.forgetChanged(table);

@@ -13,7 +13,7 @@ test("a node tells of the ways to Services and to other machines' pods, and coun
     route('10.214.141.255/32', 'eth0'),
     route('192.0.2.0/24', 'eth0'),
   ];
-  const ranges = { pods: '10.214.140.0/24', services: '10.96.0.0/12', elsewhere: new Set(['10.214.141.0/24']) };
+  const ranges = { pods: '10.214.140.0/24', services: '10.96.0.0/12', remotePodRanges: new Set(['10.214.141.0/24']) };
   t.deepEqual(getRouteStatus(routes, ranges), {
     routes: [
       { to: '10.96.0.0/12', device: 'lo' },

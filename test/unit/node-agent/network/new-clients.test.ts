@@ -7,7 +7,7 @@ import { acceptedBy, NewClients } from '../../../../node-agent/network/new-clien
 function stopsAtMs(before: number, times: readonly number[]): number {
   let now = 0;
   const clients = new NewClients(() => before + times.filter((ms) => ms <= now).length, { monotonic: () => now });
-  while (clients.areComing()) now += 50;
+  while (clients.areArriving()) now += 50;
   return now;
 }
 

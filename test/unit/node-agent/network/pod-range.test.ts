@@ -21,17 +21,17 @@ test('where others have all that begins with 10 pods get addresses of another po
 
 test('an address is given out once, and again only after all others', (t) => {
   const addresses = new PodAddresses(range('10.200.0.0/29'));
-  const all = Array.from({ length: 5 }, () => addresses.take());
+  const all = Array.from({ length: 5 }, () => addresses.allocate());
   t.deepEqual(all, ['10.200.0.2', '10.200.0.3', '10.200.0.4', '10.200.0.5', '10.200.0.6']);
-  t.is(addresses.take(), undefined);
+  t.is(addresses.allocate(), undefined);
   addresses.release('10.200.0.3');
-  t.is(addresses.take(), '10.200.0.3');
+  t.is(addresses.allocate(), '10.200.0.3');
 });
 
 test('an address that a pod had before is not given out, nor is the one of the machine', (t) => {
   const addresses = new PodAddresses(range('10.200.0.0/29'));
   addresses.hold('10.200.0.2');
-  t.is(addresses.take(), '10.200.0.3');
+  t.is(addresses.allocate(), '10.200.0.3');
   t.is(gatewayOf(addresses.range), '10.200.0.1');
   t.is(addresses.indexOf('172.17.0.2'), undefined);
 });

@@ -26,20 +26,20 @@ function stage() {
 test('a sandbox that runs where it is not seen shows an engine elsewhere, until one is seen', async (t) => {
   const { processes, outcome } = stage();
   t.regex(await outcome(UNSEEN), /not visible on this machine/);
-  t.true(processes.areElsewhere);
+  t.true(processes.areRemote);
   t.is(await outcome(HERE), 'here');
-  t.false(processes.areElsewhere);
+  t.false(processes.areRemote);
 });
 
 test('one that has ended says nothing of the engine, also as the first', async (t) => {
   const { processes, outcome } = stage();
   t.regex(await outcome(UNSEEN, false), /exited before its network was set up/);
-  t.false(processes.areElsewhere);
+  t.false(processes.areRemote);
 });
 
 test('a slow one is waited for, and one that is too slow fails alone once another was seen', async (t) => {
   const { processes, outcome } = stage();
   t.is(await outcome(LATE), 'here');
   t.regex(await outcome(UNSEEN), /did not start within 3 s/);
-  t.false(processes.areElsewhere);
+  t.false(processes.areRemote);
 });

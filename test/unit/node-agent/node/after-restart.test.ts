@@ -110,12 +110,12 @@ test('what others say of a pod, and its end, stay when the agent has told its st
   desired.replace({ storeGeneration: 0, revision: 1, pods: [wanted] });
   const statusOf = () => desired.pods.get('u')!.status as unknown;
   const ready = { type: 'Ready', status: 'True' };
-  t.true(desired.told('u', { phase: 'Running', conditions: [ready] } as PodStatus));
+  t.true(desired.recordStatus('u', { phase: 'Running', conditions: [ready] } as PodStatus));
   t.deepEqual(statusOf(), { phase: 'Running', conditions: [ready, gate] });
-  desired.told('u', { phase: 'Failed' } as PodStatus);
-  desired.told('u', { phase: 'Running' } as PodStatus);
+  desired.recordStatus('u', { phase: 'Failed' } as PodStatus);
+  desired.recordStatus('u', { phase: 'Running' } as PodStatus);
   t.like(statusOf(), { phase: 'Failed' });
-  t.false(desired.told('other', { phase: 'Running' } as PodStatus));
+  t.false(desired.recordStatus('other', { phase: 'Running' } as PodStatus));
 });
 
 test('a new pod begins when what no pod wants any more has left the machine, not beside it', async (t) => {
@@ -146,7 +146,7 @@ test('what happened to a pod between the listing and its beginning is not believ
   await runtime.createSandbox(sandbox as never);
   await runtime.createSandbox({ ...sandbox, pod: { ...pod, uid: 'u2' } } as never);
   await adoption.list();
-  adoption.missed('u1');
+  adoption.markStale('u1');
   t.true(adoption.take('u1')?.isOld);
   t.false(adoption.take('u2')?.isOld);
   t.is(adoption.take('u1'), undefined);

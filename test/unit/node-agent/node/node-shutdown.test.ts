@@ -56,7 +56,7 @@ async function endedBy(wanted: readonly Wanted[], known = wanted) {
   while (!isOver) await clock.advance(500);
   await over;
   const seconds = (clock.monotonic() - startMs) / 1_000;
-  return { done, left: shutdown.left, isInTime: seconds <= secondsMax + 1, secondsMax };
+  return { done, left: shutdown.remaining, isInTime: seconds <= secondsMax + 1, secondsMax };
 }
 
 const critical = { priority: 2_000_000_000, terminationGracePeriodSeconds: 30 };

@@ -13,12 +13,12 @@ const running = (uid: string, cpu = '100m') => ({
 function openShares() {
   const clock = new ManualClock(0);
   const stage = { clock, pods: [] as ReturnType<typeof running>[], told: [] as string[], isRefused: false };
-  const shareOut = async (pods: readonly PodCgroup[]) => {
+  const applyPodCgroups = async (pods: readonly PodCgroup[]) => {
     stage.told.push(pods.map(({ parent }) => parent.at(-1)).join(''));
     if (stage.isRefused) throw new Error('refused');
   };
   const machine = { cgroupDriver: 'cgroupfs', hasUnifiedCgroups: false };
-  const shares = new PodCgroupSync({ clock, machine, runtime: { shareOut }, pods: () => stage.pods } as never);
+  const shares = new PodCgroupSync({ clock, machine, runtime: { applyPodCgroups }, pods: () => stage.pods } as never);
   const run = async (...pods: typeof stage.pods) => {
     stage.pods = pods;
     shares.changed();

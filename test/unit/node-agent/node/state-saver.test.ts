@@ -16,11 +16,11 @@ test('who waits for the saved state waits for its write, which begins at once; a
   };
   const parts = { nodeName: 'n', dataStore, clock: new ManualClock(), logger: silentLogger };
   const saver = new StateSaver(parts, new DesiredState());
-  await saver.saved();
+  await saver.flush();
   t.is(writes.length, 0, 'nothing has changed');
   saver.saveLater();
   let isSaved = false;
-  const saved = saver.saved().then(() => (isSaved = true));
+  const saved = saver.flush().then(() => (isSaved = true));
   await new Promise(setImmediate);
   t.deepEqual([writes.length, isSaved], [1, false]);
   writes[0]!.reject(new Error('no room'));

@@ -11,7 +11,7 @@ const aPod = (name: string): PodWorker =>
     reportable: true,
     pod: { metadata: { namespace: 'default', name, uid: name } },
     status: () => ({ phase: 'Running' }),
-    reported: () => undefined,
+    markReported: () => undefined,
   }) as unknown as PodWorker;
 
 /** Batches as they were sent; each waits for its answer. */

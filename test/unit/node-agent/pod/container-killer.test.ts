@@ -13,7 +13,7 @@ async function stopOf(pod: object, graceMs: number, edgeHearsMs: number): Promis
     clock,
     event() {},
     runtime: { stopContainer: async (_: string, seconds: number) => void stops.push(clock.monotonic(), seconds) },
-    isCountedOn: (address: string) => address === '10.1.0.1' && clock.monotonic() < edgeHearsMs,
+    isStillRouted: (address: string) => address === '10.1.0.1' && clock.monotonic() < edgeHearsMs,
   } as unknown as KillerServices);
   const order = { state: { id: 'c1', name: 'main' }, message: '', deadlineMs: () => graceMs, podIP: '10.1.0.1' };
   await Promise.all([killer.kill(pod as Pod, order as KillRequest), clock.advance(graceMs)]);

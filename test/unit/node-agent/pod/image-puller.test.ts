@@ -10,7 +10,7 @@ test('where a pull fails although the image is on the machine, the message says 
     const services = {
       clock: new ManualClock(),
       event: (_pod: object, _type: string, reason: string, message: string) => events.push(`${reason}: ${message}`),
-      imageNeeds: async () => undefined,
+      requiredCredentials: async () => undefined,
       runtime: {
         image: async () => (isPresent ? {} : undefined),
         pullImage: async () => {
@@ -85,8 +85,8 @@ test('an image that the registry gave for one pod’s credentials is pulled anew
     clock: new ManualClock(),
     event: () => undefined,
     config: { secret: async () => ({ data: { '.dockerconfigjson': btoa(config('shop.example', user)) } }) },
-    imageNeeds: async (name: string) => owners.get(name),
-    imagePulled: async (name: string, _id: string, _isNew: boolean, by: string) =>
+    requiredCredentials: async (name: string) => owners.get(name),
+    recordPull: async (name: string, _id: string, _isNew: boolean, by: string) =>
       owners.set(name, [...(owners.get(name) ?? []), by]),
     runtime: {
       image: async () => (pulls.length > 0 ? { id: 'i' } : undefined),

@@ -16,7 +16,7 @@ function start() {
   const services = { clock, event: () => {}, volumes: { prepare: async () => new Map(), refresh: write } };
   const probes = { started: () => true, ready: () => true };
   const host = { pod: { metadata: { namespace: 'default', name: 'web' }, spec: { containers: [] } }, stopped: false };
-  const chores = new PodTasks({ clock, poke: () => {}, onFailed: () => {} });
+  const chores = new PodTasks({ clock, wake: () => {}, onFailed: () => {} });
   const volumes = new MountedVolumes(
     services as unknown as PodServices,
     host as never,

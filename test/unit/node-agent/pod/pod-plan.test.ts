@@ -39,7 +39,7 @@ function seen(containers: ObservedContainer[], more: Partial<PodObservation> = {
     volumesReady: true,
     containers: new Map(containers.map((one) => [one.current.name, one])),
     waiting: new Map(),
-    doomed: new Map(),
+    killDecisions: new Map(),
     probes: { started: () => true, ready: () => true },
     ...more,
   };

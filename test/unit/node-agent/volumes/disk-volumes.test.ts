@@ -44,8 +44,8 @@ function aSource({
     configMap: async () => configMap as ConfigMap | undefined,
     secret: async () => secret as Secret | undefined,
     volume: async () => volume as PersistentVolume | undefined,
-    driverFacts: async () => ({ secrets: {} }),
-    volumeGrown: async () => {},
+    getVolumeInfo: async () => ({ secrets: {} }),
+    reportResized: async () => {},
     ownershipIsSlow: () => {},
     token: async (audience, seconds) => ({ token: `for ${audience}`, expiresAtMs: clock.now() + seconds * 1000 }),
   };
@@ -439,7 +439,7 @@ test('an image is unpacked once for all pods that have it as a volume, without w
   });
   const pod = aPod([{ name: 'v', image: { reference: 'model:1' } }]);
   const other = { ...pod, metadata: { ...pod.metadata, uid: 'uid-2' } };
-  await Promise.all([disk.placeImage(pod, 'v', image), disk.placeImage(other, 'v', image)]);
+  await Promise.all([disk.populateImageVolume(pod, 'v', image), disk.populateImageVolume(other, 'v', image)]);
   const path = await prepared(disk, pod);
   t.deepEqual([await readdir(path), unpacked], [['etc', 'model'], 1]);
   t.deepEqual(await readdir(outside), ['hosts']);

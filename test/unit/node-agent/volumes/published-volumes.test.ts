@@ -26,11 +26,11 @@ async function aMachine(t: ExecutionContext) {
   const root = join(base, 'kubelet');
   /** Its pod has the cluster's name as its UID, and a claim with one file. */
   const aCluster = async (name: string) => {
-    const dataFolder = join(base, name);
-    const data = join(dataFolder, 'claim');
+    const dataDirectory = join(base, name);
+    const data = join(dataDirectory, 'claim');
     await mkdir(data, { recursive: true });
     await writeFile(join(data, 'file'), name);
-    const published = new PublishedVolumes({ root, dataFolder, logger: silentLogger });
+    const published = new PublishedVolumes({ root, dataDirectory, logger: silentLogger });
     const api = { isDown: false };
     const sources = { volume: async () => (api.isDown ? Promise.reject(new Error('no answer')) : local) };
     const add = (uid: string, volume: object, mountPropagation?: string) => {
@@ -40,7 +40,7 @@ async function aMachine(t: ExecutionContext) {
     };
     await add(name, { persistentVolumeClaim: { claimName: 'data' } });
     return {
-      dataFolder,
+      dataDirectory,
       published,
       api,
       addAgent: (propagation?: string) => add(`agent-${name}`, { hostPath: { path: `${root}/pods` } }, propagation),
@@ -54,19 +54,19 @@ async function aMachine(t: ExecutionContext) {
 asRoot('volumes appear for a backup agent but not for a CSI driver, and their removal deletes no data', async (t) => {
   const { root, aCluster } = await aMachine(t);
   const a = await aCluster('a');
-  await claimKubeletDirectory(root, a.dataFolder);
+  await claimKubeletDirectory(root, a.dataDirectory);
   await a.addAgent('Bidirectional');
   t.deepEqual(await readdir(join(root, 'pods')), []);
   await a.addAgent();
   t.deepEqual([await readdir(join(root, 'pods')), await a.shown()], [['a', 'agent-a'], 'a']);
-  await new PublishedVolumes({ root, dataFolder: a.dataFolder, logger: silentLogger }).remove('a');
+  await new PublishedVolumes({ root, dataDirectory: a.dataDirectory, logger: silentLogger }).remove('a');
   t.deepEqual([await readdir(join(root, 'pods')), await a.stored()], [['agent-a'], 'a']);
 });
 
 asRoot('a claim whose volume cannot be looked up appears at the next try', async (t) => {
   const { root, aCluster } = await aMachine(t);
   const a = await aCluster('a');
-  await claimKubeletDirectory(root, a.dataFolder);
+  await claimKubeletDirectory(root, a.dataDirectory);
   a.api.isDown = true;
   await a.addAgent();
   t.deepEqual([await a.published.publish('a'), await a.shown()], [false, undefined]);
@@ -77,14 +77,14 @@ asRoot('a claim whose volume cannot be looked up appears at the next try', async
 asRoot('clusters share the directory, and the last one to be deleted removes it', async (t) => {
   const { base, root, aCluster } = await aMachine(t);
   const [a, b] = [await aCluster('a'), await aCluster('b')];
-  await claimKubeletDirectory(root, a.dataFolder);
+  await claimKubeletDirectory(root, a.dataDirectory);
   await a.addAgent();
   await b.addAgent();
   await a.published.remove('b');
   t.deepEqual([await a.shown(), await b.shown()], ['a', 'b']);
-  await releaseKubeletDirectory(root, a.dataFolder);
+  await releaseKubeletDirectory(root, a.dataDirectory);
   t.deepEqual([await a.shown(), await b.shown()], [undefined, 'b']);
-  await releaseKubeletDirectory(root, b.dataFolder);
+  await releaseKubeletDirectory(root, b.dataDirectory);
   t.deepEqual([existsSync(root), await mountsBelow(base), await a.stored(), await b.stored()], [false, [], 'a', 'b']);
 });
 

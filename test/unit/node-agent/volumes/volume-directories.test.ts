@@ -15,11 +15,11 @@ async function aDisk(t: ExecutionContext): Promise<string> {
 
 test('anybody may write into a new folder, and one that is there keeps its mode and its files', async (t) => {
   const folders = new VolumeDirectories(await aDisk(t), performRootTask);
-  const path = await folders.make(folder);
+  const path = await folders.create(folder);
   t.is((await stat(path)).mode & 0o7777, 0o777);
   await writeFile(join(path, 'log'), 'kept');
   await chmod(path, 0o700);
-  t.is(await folders.make(folder), path);
+  t.is(await folders.create(folder), path);
   t.is((await stat(path)).mode & 0o7777, 0o700);
   t.deepEqual(await readdir(path), ['log']);
 });
@@ -31,7 +31,7 @@ test('a folder is deleted once, however many ask, and what is gone is gone', asy
     removals++;
     return performRootTask(task);
   });
-  const path = await folders.make(folder);
+  const path = await folders.create(folder);
   await writeFile(join(path, 'log'), 'old');
   await Promise.all([folders.remove(folder), folders.remove(folder)]);
   t.is(removals, 1);
@@ -42,8 +42,8 @@ test('a folder is deleted once, however many ask, and what is gone is gone', asy
 test('folders say whose they are, however long the names, and no name leads elsewhere', async (t) => {
   const root = await aDisk(t);
   const folders = new VolumeDirectories(root, performRootTask);
-  await folders.make(folder);
-  await folders.make({ ...folder, claim: 'x'.repeat(253), volume: 'pvc-2' });
+  await folders.create(folder);
+  await folders.create({ ...folder, claim: 'x'.repeat(253), volume: 'pvc-2' });
   const owners = ownersOf(await readdir(root)).toSorted();
   t.is(owners[0], 'shop/data-db-0');
   t.regex(owners[1]!, /^shop\/x{80,}$/);

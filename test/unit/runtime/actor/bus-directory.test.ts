@@ -149,7 +149,7 @@ test('what somebody else does by now is neither sent nor tried again, and its ca
   const { clock, sent, directory } = aDirectory([nobody]);
   const heard: unknown[] = [];
   const ask = (id: string) =>
-    directory.ask({ ...asking, id, isOver: () => isOver }).then(
+    directory.ask({ ...asking, id, isSuperseded: () => isOver }).then(
       (answer) => heard.push(answer),
       (error) => heard.push(error),
     );

@@ -47,11 +47,11 @@ test('calls are answered with messages or with the status of the other side, and
   });
   const method = (path: string) => ({ path, request: fields, reply: fields });
   const refused = new GrpcError(grpcCode.notFound, 'no volume “x”');
-  let isAsked = () => {};
+  let needsProbing = () => {};
   server
     .answer(method('/s/Echo'), (request) => request)
     .answer(method('/s/Refuse'), () => Promise.reject(refused))
-    .answer(method('/s/Hang'), () => new Promise(() => isAsked()))
+    .answer(method('/s/Hang'), () => new Promise(() => needsProbing()))
     .stream(method('/s/Count'), async (_, send) => {
       for (const size of [1, 2, 3]) send({ size });
     });
@@ -67,7 +67,7 @@ test('calls are answered with messages or with the status of the other side, and
   const sizes: unknown[] = [];
   await client.listen(method('/s/Count'), {}, ({ size }) => sizes.push(size));
   t.deepEqual(sizes, [1, 2, 3]);
-  const asked = new Promise<void>((resolve) => (isAsked = resolve));
+  const asked = new Promise<void>((resolve) => (needsProbing = resolve));
   const late = client.call(method('/s/Hang'), {}, 1_000);
   await asked;
   void clock.advance(1_001);

@@ -31,7 +31,7 @@ async function aHost() {
     run: () => ({
       start: async () => void made.controllers++,
       stop: () => {},
-      figures: () => [{ name: 'job-controller', depth: 3, runs: 9, lastError: 'default/a: no' }],
+      stats: () => [{ name: 'job-controller', depth: 3, runs: 9, lastError: 'default/a: no' }],
     }),
   });
   await controllers.open('controller-job-controller');

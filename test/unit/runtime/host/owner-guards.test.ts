@@ -48,13 +48,13 @@ test('an actor whose former life wrote its guards last takes them all the same',
   const store = new MemoryStore({ clock: new ManualClock(), turn: new SystemTurn(), incarnation: 'server' });
   const slot = slotOf('bidder', 'pool-1');
   const token = formatToken((await store.claim('bidder', [slot], 'life-2')).get(slot)!);
-  let isLate = true;
+  let isExceeded = true;
   const late = {
     owner: store.owner.bind(store),
     guard: store.guard.bind(store),
     swapGuards: async (...swap: Parameters<typeof store.swapGuards>) => {
-      if (isLate) await store.setGuards('pods', new Map([['node/a', 'life-1']]));
-      isLate = false;
+      if (isExceeded) await store.setGuards('pods', new Map([['node/a', 'life-1']]));
+      isExceeded = false;
       return store.swapGuards(...swap);
     },
   };

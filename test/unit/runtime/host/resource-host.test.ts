@@ -29,7 +29,7 @@ async function aHost(handle: ResourceBehaviour['handle']) {
   const behaviour: ResourceBehaviour = {
     handle,
     guardError: () => new StatusError(409, 'Conflict', 'guard'),
-    repeated: (_method, { revision }) => revision,
+    replayReply: (_method, { revision }) => revision,
   };
   const host = new ResourceHost({
     bus,
@@ -156,7 +156,7 @@ test('a repeat is not answered with a commit that took the number of the one tha
   host.open(states, slot, token, [{ askId: 'x', slot, revision, key: 'default/a' }]);
   t.is(await ask('a', { id: 'x' }), revision);
   store.restore(backup, 'another');
-  await store.raise(['configmaps'], 0);
+  await store.bumpGeneration(['configmaps'], 0);
   const next = (await store.claim('configmaps', [slot], 'b')).get(slot)!;
   t.is(await commit(next, 'default/b'), revision, 'the number is given out again');
   await t.throwsAsync(ask('a', { id: 'x' }), { instanceOf: AnswerLostError });

@@ -42,17 +42,17 @@ function aCluster() {
   const turn = new SystemTurn();
   const leases = new MemoryHostLeases(clock);
   const bus = new MemoryBus(clock);
-  const isLiving = (incarnation: string) => leases.isLiving(incarnation);
-  const store = new MemoryStore({ clock, turn, incarnation: 'server', isLiving });
+  const isLiving = (incarnation: string) => leases.isAlive(incarnation);
+  const store = new MemoryStore({ clock, turn, incarnation: 'server', isAlive: isLiving });
   const begin = async (name: string) => {
-    const life = { isOn: true, isDeaf: false };
+    const life = { isOn: true, receivesNoReplies: false };
     const ownClock: Clock = {
       now: () => clock.now(),
       monotonic: () => clock.monotonic(),
       after: (ms, fn) => clock.after(ms, () => life.isOn && fn()),
     };
     const roundTrip = async () => {
-      if (life.isDeaf) throw new NoResponderError('NATS is out of reach');
+      if (life.receivesNoReplies) throw new NoResponderError('NATS is out of reach');
     };
     const own = new Proxy(bus, {
       get(target, member) {
@@ -79,7 +79,7 @@ function aCluster() {
         return (context.current as CacheEntry | undefined)?.revision;
       },
       guardError: () => new StatusError(409, 'Conflict', 'guard'),
-      repeated: (_method, { revision }) => revision,
+      replayReply: (_method, { revision }) => revision,
     });
     const tick = { name: 'tick', concurrency: 1, start: async () => {}, reconcile: async () => done };
     const running = await container.resolve(ShardHost).join(sharing.membership, {
@@ -87,7 +87,7 @@ function aCluster() {
       controllers: [new ControllerShard(() => [tick])],
     });
     const host = { ...running, directory: container.resolve(BusDirectory) };
-    return { host, kill: () => (life.isOn = false), hears: (hears: boolean) => (life.isDeaf = !hears) };
+    return { host, kill: () => (life.isOn = false), hears: (hears: boolean) => (life.receivesNoReplies = !hears) };
   };
   return { clock, store, begin };
 }

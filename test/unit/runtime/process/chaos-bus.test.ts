@@ -89,10 +89,10 @@ test('events are lost, doubled and late for each who hears them, and after its e
   fault({ subject: 'changes.*' });
   bus.publish('changes.pods', 'lost');
   bus.publish('changes.pods.more', 'other subject');
-  faults.calm();
+  faults.clear();
   fault({ effect: 'duplicate' });
   bus.publish('changes.pods', 'twice');
-  faults.calm();
+  faults.clear();
   fault({ effect: 'delay', delayMs: 100 });
   t.deepEqual(heard, ['other subject', 'twice', 'twice']);
   const late = aStage(() => 0.5);
@@ -103,10 +103,10 @@ test('events are lost, doubled and late for each who hears them, and after its e
   await late.clock.advance(50);
   t.deepEqual(lately, [1]);
   late.bus.publish('heads', 2);
-  ended.end();
+  ended.unsubscribe();
   await late.clock.advance(100);
   t.deepEqual(lately, [1]);
-  subscription.end();
+  subscription.unsubscribe();
   await clock.advance(0);
 });
 

@@ -8,7 +8,7 @@ import { commitOne, del, newestRevision, owned, put, revisionOf, TYPE } from '..
 /** A store whose next commits meet the given fates; then none. */
 function aStore(...fates: BatchOutcome[]) {
   const clock = new ManualClock();
-  const faults: StoreFaults = { ...NO_FAULTS, fateOf: () => fates.shift() ?? { kind: 'flushed', afterMs: 0 } };
+  const faults: StoreFaults = { ...NO_FAULTS, outcomeOf: () => fates.shift() ?? { kind: 'flushed', afterMs: 0 } };
   const turn = { afterThisTurn: (fn: () => void) => queueMicrotask(fn) };
   return { clock, store: new MemoryStore({ clock, turn, incarnation: 'one', faults }) };
 }
@@ -98,7 +98,7 @@ test('a server process that was not raised takes no commit and no claim', async 
   t.deepEqual(await commitOne(store, put(token, 'a', 2)), { kind: 'generation' });
   t.is((await store.claim(TYPE, [0], 'two')).size, 0);
   t.is((await store.newest([TYPE])).get(TYPE)?.runId, 'two');
-  await store.raise([TYPE], 5_000_000);
+  await store.bumpGeneration([TYPE], 5_000_000);
   t.is((await store.newest([TYPE])).get(TYPE)?.storeGeneration, 5_000_001);
   t.is(await revisionOf(store, put(await owned(store, 'two'), 'a', 2)), 3);
 });

@@ -272,7 +272,7 @@ test('who looks for lost events while a type is loaded waits for that load: the 
   const reader = new Reader(stage, 0);
   const loading = reader.caches.of(TYPE);
   await settle();
-  reader.feeds.lookAgain();
+  reader.feeds.resync();
   await stage.clock.advance(limits.retryFirstMs);
   for (let i = 0; i < 20; i++) await settle();
   t.is(loads, 1);

@@ -12,7 +12,7 @@ test('a version whose conversion took too long is served once that is done', asy
   const reader = await stage.reader();
   const version = {
     definition: { ...kindByType(TYPE)!, version: 'v2' },
-    async shown(objects: readonly KubeObject[]) {
+    async convert(objects: readonly KubeObject[]) {
       await sleep(stage.clock, limits.conversionMs + 1_000);
       return objects;
     },

@@ -136,7 +136,7 @@ test('of an object that nothing ties to others, the entry itself tells who it is
   for (const entry of [maker.fromSnapshot(state), maker.fromCommit(state, undefined)]) {
     t.is(entry.ties, entry);
     t.is(entry.uid, 'uid-x');
-    entry.forget();
+    entry.dropParsed();
     t.is(entry.ties, entry);
     t.is(entry.uid, 'uid-x');
   }

@@ -82,7 +82,7 @@ export class FeedStage {
 
   heads(): HeadPublisher {
     const { clock, store, bus } = this;
-    const heads = new HeadPublisher({ clock, store, bus, ownedTypes: () => [TYPE], onRaiseDue: () => {} });
+    const heads = new HeadPublisher({ clock, store, bus, ownedTypes: () => [TYPE], onGenerationBumpNeeded: () => {} });
     heads.start();
     return heads;
   }
@@ -90,7 +90,7 @@ export class FeedStage {
   /** The store is now another server, with what `backup` holds (undefined: with everything), and a host has raised. */
   async restart(incarnation: string, backup = this.store.backup(), isRaised = true): Promise<void> {
     this.store.restore(backup, incarnation);
-    if (isRaised) await this.store.raise([TYPE], 0);
+    if (isRaised) await this.store.bumpGeneration([TYPE], 0);
   }
 }
 

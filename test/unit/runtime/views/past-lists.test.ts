@@ -14,11 +14,11 @@ test('what was read for a page is there for the next one, and forgotten when nob
   first.add('default/a', entry(10));
   first.add('default/a', undefined);
   t.is(first.states.get('default/a')?.bytes.length, 10, 'the first state counts');
-  await clock.advance(limits.keptMs * 0.9);
+  await clock.advance(limits.cacheTtlMs * 0.9);
   t.is(lists.of(cache, 7), first);
-  await clock.advance(limits.keptMs * 0.9);
+  await clock.advance(limits.cacheTtlMs * 0.9);
   t.is(lists.of(cache, 7), first);
-  await clock.advance(limits.keptMs * 2.1);
+  await clock.advance(limits.cacheTtlMs * 2.1);
   t.not(lists.of(cache, 7), first);
 });
 

@@ -34,11 +34,11 @@ test('a view ends a while after the last of those that it was lent to', async (t
   const view = await one.of(names);
   t.is(await one.of(names), view);
   t.is(await other.of(names), view);
-  one.end();
+  one.close();
   await clock.advance(60_000);
   put('a');
   t.deepEqual([...view.all()], [['a', 'a']]);
-  other.end();
+  other.close();
   await clock.advance(5_000);
   t.is(listeners.size, 1);
   await clock.advance(5_000);
@@ -51,7 +51,7 @@ test('who asks again in time finds the same view, as it is now', async (t) => {
   const views = new LiveViews(caches, clock);
   const first = new ScopedViews(views);
   const view = await first.of(names);
-  first.end();
+  first.close();
   await clock.advance(5_000);
   put('a');
   t.is(await new ScopedViews(views).of(names), view);
@@ -66,7 +66,7 @@ test('a view that somebody keeps does not end with those that it was lent to', a
   const lent = new ScopedViews(views);
   await lent.of(names);
   await views.of(names);
-  lent.end();
+  lent.close();
   await clock.advance(60_000);
   t.is(listeners.size, 1);
 });

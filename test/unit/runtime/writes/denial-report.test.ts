@@ -9,8 +9,8 @@ const refused = (who: string) => ({ who, what: 'list pods', why: 'no role allows
 
 test('however many refusals there are, a bounded number is kept and the rest is counted', (t) => {
   const book = new DenialReport(new ManualClock(), async () => {});
-  for (let i = 0; i < limits.rowsMax + 5; i++) book.note(refused(`user-${i}`));
-  book.note(refused('user-0'));
+  for (let i = 0; i < limits.rowsMax + 5; i++) book.record(refused(`user-${i}`));
+  book.record(refused('user-0'));
   t.is(book.report.refusals.length, limits.rowsMax);
   t.is(book.report.dropped, 5);
   t.is(book.report.refusals[0]!.count, 2);
@@ -21,11 +21,11 @@ test('a new row is published soon, and a mere repetition with others of its minu
   const published: AccessReport[] = [];
   const book = new DenialReport(clock, async (report) => void published.push(report));
   const counts = () => published.map(({ refusals }) => refusals.map(({ count }) => count));
-  book.note(refused('jane'));
-  book.note(refused('jane'));
+  book.record(refused('jane'));
+  book.record(refused('jane'));
   await clock.advance(limits.newRowMs);
   t.deepEqual(counts(), [[2]]);
-  book.note(refused('jane'));
+  book.record(refused('jane'));
   await clock.advance(limits.newRowMs);
   t.deepEqual(counts(), [[2]]);
   await clock.advance(limits.recountMs);

@@ -30,7 +30,7 @@ function recorder(more: Partial<AdmissionPlugin> = {}) {
   const seen: { stage: string; request: AdmissionRequest }[] = [];
   const plugIn: AdmissionPlugin = {
     name: 'Recorder',
-    looksAt: ofMaps,
+    handles: ofMaps,
     change: (request, round) => void seen.push({ stage: `change ${round}`, request }),
     check: (request) => void seen.push({ stage: 'check', request }),
     ...more,
@@ -38,8 +38,8 @@ function recorder(more: Partial<AdmissionPlugin> = {}) {
   return { seen, plugIn, stages: () => seen.map(({ stage }) => stage) };
 }
 
-async function open(t: { teardown(end: () => void): void }, ...plugIns: AdmissionPlugin[]) {
-  const { container, controlPlane } = await startStage({ plugIns });
+async function open(t: { teardown(end: () => void): void }, ...plugins: AdmissionPlugin[]) {
+  const { container, controlPlane } = await startStage({ plugins });
   t.teardown(() => controlPlane.stop());
   return {
     ports: container.resolve<WiringPorts>(PORTS),
@@ -67,8 +67,8 @@ test('a plug-in changes what is written; what it adds belongs to nobody; a forei
   const { plugIn, stages } = recorder();
   const adding: AdmissionPlugin = {
     name: 'Adding',
-    looksAt: ofMaps,
-    isForeign: true,
+    handles: ofMaps,
+    isExternal: true,
     change: ({ object }) =>
       object?.['data'].by ? undefined : { ...object!, data: { ...object?.['data'], by: 'plug-in' } },
   };
@@ -109,7 +109,7 @@ test('a deletion is seen with what is deleted, and whoever refuses it keeps the 
 });
 
 test('a subresource is seen in its own kind', async (t) => {
-  const { seen, plugIn } = recorder({ looksAt: ({ subresource }) => subresource === 'scale' });
+  const { seen, plugIn } = recorder({ handles: ({ subresource }) => subresource === 'scale' });
   const { client } = await open(t, plugIn);
   const labels = { app: 'a' };
   const template = { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'i' }] } };
@@ -145,7 +145,7 @@ test('what was seen in an old state is seen again in the new one, but for a clie
     of: (type: string) => caches.of(type),
     loaded: (type: string) => (type === 'configmaps' ? { get: () => stale } : caches.loaded(type)),
   };
-  const container = createContainer({ ...ports, plugIns: [plugIn] });
+  const container = createContainer({ ...ports, plugins: [plugIn] });
   container.registerInstance(TypeCaches, lagging);
   const behind = container.resolve(ComponentClients).clientFor('test').as(ANNA);
   const { stored } = await behind.patch('configmaps', key, patch({ other: 'x' }));
@@ -161,9 +161,9 @@ test('what a write takes is taken after the checks, settled by what was written,
   const told: string[] = [];
   const quota: AdmissionPlugin = {
     name: 'Quota',
-    looksAt: (write) => ofMaps(write) && write.operation === 'CREATE',
+    handles: (write) => ofMaps(write) && write.operation === 'CREATE',
     reserve: ({ key: name }) => ({
-      take: async () => void told.push(`take ${name}`),
+      acquire: async () => void told.push(`take ${name}`),
       settle: async (written) => void told.push(written ? `keep ${written.stored.object.metadata.name}` : 'give back'),
     }),
   };
@@ -189,7 +189,7 @@ test('plug-ins are asked once which writes they look at, until they say that the
   let isOn = false;
   let again = () => {};
   const { plugIn, stages } = recorder({
-    looksAt: (write) => {
+    handles: (write) => {
       if (ofMaps(write)) asked++;
       return isOn && ofMaps(write);
     },
@@ -233,8 +233,8 @@ test('what plug-ins say reaches whoever has asked for a write, whatever becomes 
 });
 
 test('a new object that a plug-in lets pass is checked by the others alone', async (t) => {
-  const letsPass = ({ object }: AdmissionRequest) => object?.['data'].key === 'free';
-  const [some, all] = [recorder({ letsPass }), recorder()];
+  const canSkip = ({ object }: AdmissionRequest) => object?.['data'].key === 'free';
+  const [some, all] = [recorder({ canSkip }), recorder()];
   const { client } = await open(t, some.plugIn, all.plugIn);
   await client.create('configmaps', aMap({ key: 'free' }));
   await client.create('configmaps', aMap({ key: 'other' }, { name: 'b' }));

@@ -57,8 +57,8 @@ const formats: Readonly<Record<string, readonly [good: readonly string[], bad: r
 
 test('texts have their formats where Kubernetes finds that they do', (t) => {
   for (const [name, [good, bad]] of Object.entries(formats)) {
-    const isRight = formatRuleOf(name)!;
-    t.deepEqual([good.filter((text) => !isRight(text)), bad.filter(isRight)], [[], []], name);
+    const isUpToDate = formatRuleOf(name)!;
+    t.deepEqual([good.filter((text) => !isUpToDate(text)), bad.filter(isUpToDate)], [[], []], name);
   }
 });
 

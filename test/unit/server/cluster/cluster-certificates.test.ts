@@ -35,7 +35,7 @@ function aCluster() {
 
 test('hosts and gateways that run for years always have certificates that are good for months', async (t) => {
   const { clock, store, ports } = aCluster();
-  await store.keepRecord('keys/service-accounts', Buffer.from('{}'));
+  await store.putRecordIfAbsent('keys/service-accounts', Buffer.from('{}'));
   followCertificates(await ensureHostCertificates(store, ports), ports);
   let shown: ClusterCertificates = await loadGatewayCertificates(readOnly(store), '127.0.0.1', ports);
   const first = shown;
@@ -52,7 +52,7 @@ test('hosts and gateways that run for years always have certificates that are go
 
 test('a gateway starts in the last month of certificates that no host has renewed', async (t) => {
   const { clock, store, ports } = aCluster();
-  await store.keepRecord('keys/service-accounts', Buffer.from('{}'));
+  await store.putRecordIfAbsent('keys/service-accounts', Buffer.from('{}'));
   const { admin } = await ensureHostCertificates(store, ports);
   await clock.advance(350 * dayMs);
   const late = await loadGatewayCertificates(readOnly(store), '127.0.0.1', ports);

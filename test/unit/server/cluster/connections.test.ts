@@ -10,7 +10,7 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 test('a start waits for a store that goes away meanwhile, and says so, but not for one that can never be it', async (t) => {
   const clock = new ManualClock(0);
   const said: string[] = [];
-  const ports = { clock, progress: { say: (text: string) => said.push(text) } } as never;
+  const ports = { clock, progress: { print: (text: string) => said.push(text) } } as never;
   const troubles = [new StoreUnavailableError('it is away'), new UnknownOutcomeError('no answer'), undefined];
   const opened = retryUntilAvailable(ports, async () => {
     const trouble = troubles.shift();

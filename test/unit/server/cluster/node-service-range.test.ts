@@ -12,12 +12,12 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 import { SeededRandom } from '../../../simulation/world/seeded-random.js';
 
 function aNode(t: ExecutionContext) {
-  const dataFolder = mkdtempSync(path.join(tmpdir(), 'troupe-node-range-'));
-  t.teardown(() => rmSync(dataFolder, { recursive: true }));
-  resolveNetworkSwitch(dataFolder, undefined, true);
+  const dataDirectory = mkdtempSync(path.join(tmpdir(), 'troupe-node-range-'));
+  t.teardown(() => rmSync(dataDirectory, { recursive: true }));
+  resolveNetworkSwitch(dataDirectory, undefined, true);
   const [bus, clock, said] = [new MemoryBus(), new ManualClock(), new Array<string>()];
   const link = new UpLink(bus, 'a', new SeededRandom(1));
-  const parts = { clock, dataFolder, progress: { say: (line: string) => void said.push(line) } };
+  const parts = { clock, dataDirectory, progress: { print: (line: string) => void said.push(line) } };
   return {
     ...parts,
     said,
@@ -35,7 +35,7 @@ test('a new node waits for a host and says so once, and its next start needs non
   await node.clock.advance(2_000);
   t.is(await starting, '172.28.0.0/16');
   t.deepEqual(node.said, ['Waiting: failed to register the node: no host is responding']);
-  host.end();
+  host.unsubscribe();
   t.is(await node.start(), '172.28.0.0/16');
 });
 
@@ -47,7 +47,7 @@ test('hosts of an earlier release mean the usual range', async (t) => {
 
 test('a node that an earlier release has run needs no host, and says where the cluster has another range', async (t) => {
   const node = aNode(t);
-  writeFileSync(path.join(node.dataFolder, 'agent.json'), '{}');
+  writeFileSync(path.join(node.dataDirectory, 'agent.json'), '{}');
   t.is(await node.start(), '10.96.0.0/12');
   node.host(async () => '172.28.0.0/16');
   await node.compare('172.28.0.0/16');

@@ -12,7 +12,7 @@ function startOf(founded: boolean) {
     getRecord: async (name: string) => records.get(name),
     putRecord: async (name: string, bytes: Uint8Array) => void records.set(name, bytes),
   };
-  const tell = () => warnAboutUnservedIngresses(store, async () => ['shop/web'], { say: (text) => said.push(text) });
+  const tell = () => warnAboutUnservedIngresses(store, async () => ['shop/web'], { print: (text) => said.push(text) });
   return { store, said, tell };
 }
 

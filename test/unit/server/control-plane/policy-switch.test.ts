@@ -9,9 +9,14 @@ function startCluster(stored: readonly string[]) {
   };
   const said: string[] = [];
   return async (asked?: 'on' | 'off') => {
-    const progress = { say: (line: string) => void said.push(line) };
-    const areOn = await resolvePolicyEnforcement({ store, requested: asked, stored: async () => stored, progress });
-    return [areOn, said.splice(0).length];
+    const progress = { print: (line: string) => void said.push(line) };
+    const isEnforcing = await resolvePolicyEnforcement({
+      store,
+      requested: asked,
+      stored: async () => stored,
+      progress,
+    });
+    return [isEnforcing, said.splice(0).length];
   };
 }
 

@@ -5,9 +5,10 @@ function aStore(kept: Readonly<Record<string, string>>) {
   const records = new Map<string, Uint8Array>(Object.entries(kept).map(([name, text]) => [name, Buffer.from(text)]));
   const store = {
     getRecord: async (name: string) => records.get(name),
-    keepRecord: async (name: string, bytes: Uint8Array) => records.get(name) ?? records.set(name, bytes).get(name)!,
+    putRecordIfAbsent: async (name: string, bytes: Uint8Array) =>
+      records.get(name) ?? records.set(name, bytes).get(name)!,
   };
-  return (asked?: string) => ensureServiceRange({ store, requested: asked, progress: { say() {} } });
+  return (asked?: string) => ensureServiceRange({ store, requested: asked, progress: { print() {} } });
 }
 
 test('a cluster that an earlier version founded has the usual range, and no flag changes it', async (t) => {

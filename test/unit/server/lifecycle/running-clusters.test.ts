@@ -36,7 +36,7 @@ test('a cluster is found by its process, as often as it is attached to, and othe
   mkdirSync(path.join(folder, 'proc', '11'));
   const found = runningClusters(path.join(folder, 'proc'));
   t.deepEqual(
-    found.map((one) => one.folder),
+    found.map((one) => one.directory),
     [data],
   );
   t.is(found[0]!.run.pid, process.pid);
@@ -53,7 +53,7 @@ test('a cluster whose data directory is set in a configuration file is found by 
   for (const [descriptor, file] of ['/dev/null', 'socket:[1]', data].entries())
     symlinkSync(file, path.join(entry, 'fd', String(descriptor)));
   t.deepEqual(
-    runningClusters(path.join(data, 'proc')).map(({ folder }) => folder),
+    runningClusters(path.join(data, 'proc')).map(({ directory }) => directory),
     [data],
   );
 });

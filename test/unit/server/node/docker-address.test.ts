@@ -14,7 +14,7 @@ function aFolder(t: ExecutionContext): string {
 }
 
 const choice = (settings: Partial<DockerSettings>, kept?: DockerAddress): DockerAddress =>
-  resolveDockerAddress(kept, { configFolder: '/not/there', sockets: [], ...settings });
+  resolveDockerAddress(kept, { configDirectory: '/not/there', sockets: [], ...settings });
 
 test('DOCKER_HOST names a socket or a port, and TLS is what DOCKER_TLS_VERIFY asks for', (t) => {
   t.deepEqual(choice({ host: 'unix:///run/x.sock' }), { socketPath: '/run/x.sock' });
@@ -35,23 +35,23 @@ test('DOCKER_HOST names a socket or a port, and TLS is what DOCKER_TLS_VERIFY as
 });
 
 test('without DOCKER_HOST it is the engine that a cluster had, else that of the context in use, else the first socket that is there', (t) => {
-  const configFolder = aFolder(t);
+  const configDirectory = aFolder(t);
   const kept = { socketPath: '/kept.sock' };
   const id = createHash('sha256').update('rootless').digest('hex');
-  const meta = path.join(configFolder, 'contexts', 'meta', id);
+  const meta = path.join(configDirectory, 'contexts', 'meta', id);
   mkdirSync(meta, { recursive: true });
   writeFileSync(path.join(meta, 'meta.json'), '{"Endpoints":{"docker":{"Host":"unix:///run/user/1000/docker.sock"}}}');
   const rootless = { socketPath: '/run/user/1000/docker.sock' };
-  t.deepEqual(choice({ configFolder, context: 'rootless' }, kept), rootless);
-  const sockets = ['/not/there.sock', configFolder];
-  t.deepEqual(choice({ configFolder, sockets }), { socketPath: configFolder });
-  t.deepEqual(choice({ configFolder, sockets: ['/not/there.sock'] }), { socketPath: systemSocket });
-  writeFileSync(path.join(configFolder, 'config.json'), '{"currentContext":"rootless"}');
-  t.deepEqual(choice({ configFolder, sockets }), rootless);
-  t.deepEqual(choice({ configFolder, sockets }, kept), kept);
-  t.deepEqual(choice({ configFolder, host: 'unix:///other.sock' }, kept), { socketPath: '/other.sock' });
-  t.deepEqual(choice({ configFolder, context: 'default', sockets }), { socketPath: configFolder });
-  t.throws(() => choice({ configFolder, context: 'gone' }), { message: /context "gone" not found/ });
+  t.deepEqual(choice({ configDirectory, context: 'rootless' }, kept), rootless);
+  const sockets = ['/not/there.sock', configDirectory];
+  t.deepEqual(choice({ configDirectory, sockets }), { socketPath: configDirectory });
+  t.deepEqual(choice({ configDirectory, sockets: ['/not/there.sock'] }), { socketPath: systemSocket });
+  writeFileSync(path.join(configDirectory, 'config.json'), '{"currentContext":"rootless"}');
+  t.deepEqual(choice({ configDirectory, sockets }), rootless);
+  t.deepEqual(choice({ configDirectory, sockets }, kept), kept);
+  t.deepEqual(choice({ configDirectory, host: 'unix:///other.sock' }, kept), { socketPath: '/other.sock' });
+  t.deepEqual(choice({ configDirectory, context: 'default', sockets }), { socketPath: configDirectory });
+  t.throws(() => choice({ configDirectory, context: 'gone' }), { message: /context "gone" not found/ });
 });
 
 test('dockerode goes to the address that it is given, whatever the environment names', (t) => {

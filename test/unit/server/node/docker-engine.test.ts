@@ -49,11 +49,11 @@ test('a server that is no engine, and a port where nobody listens, are told apar
 });
 
 test('an engine that was named and is silent is neither installed nor started', async (t) => {
-  const dataFolder = mkdtempSync(path.join(tmpdir(), 'troupe-engine-'));
-  t.teardown(() => rmSync(dataFolder, { recursive: true }));
-  const docker = { socketPath: path.join(dataFolder, 'none.sock') };
-  const engine = await ensureEngine(docker, { assumeYes: false, dataFolder, progress: new Progress() });
-  t.deepEqual(engine, { kind: 'absent', why: `no Docker Engine is reachable at unix://${docker.socketPath}` });
+  const dataDirectory = mkdtempSync(path.join(tmpdir(), 'troupe-engine-'));
+  t.teardown(() => rmSync(dataDirectory, { recursive: true }));
+  const docker = { socketPath: path.join(dataDirectory, 'none.sock') };
+  const engine = await ensureEngine(docker, { assumeYes: false, dataDirectory, progress: new Progress() });
+  t.deepEqual(engine, { kind: 'absent', reason: `no Docker Engine is reachable at unix://${docker.socketPath}` });
 });
 
 test('where nobody sits at a terminal, nothing is installed without --yes', async (t) => {

@@ -17,8 +17,8 @@ const partsOn = (bus: Bus, clock: ManualClock): MachineDependencies => ({
   random: new SystemRandom(),
   turn: new SystemTurn(),
   logger: silentLogger,
-  progress: { say: () => {} },
-  dataFolder: '',
+  progress: { print: () => {} },
+  dataDirectory: '',
   clusterId: 'test',
   serviceRange: '10.96.0.0/12',
 });
@@ -37,7 +37,7 @@ test('a machine whose node is refused says so once, and holds up nothing else', 
   const said: string[] = [];
   const starting = startMachine(
     { runtime: 'simulated', nodes: 2 },
-    { ...partsOn(new MemoryBus(), clock), progress: { say: (line) => said.push(line) } },
+    { ...partsOn(new MemoryBus(), clock), progress: { print: (line) => said.push(line) } },
   );
   for (let seconds = 0; seconds < 60; seconds++) await clock.advance(1_000);
   const machine = await starting;

@@ -12,10 +12,11 @@ async function saidOf(told: Readonly<Record<string, object>>, isMultiNode = fals
   const telling = previewNetworkSwitch(feeds, {
     clock,
     isMultiNode,
-    progress: { say: (line) => void said.push(line) },
+    progress: { print: (line) => void said.push(line) },
   })();
   const page = { kind: 'snapshot', replaces: [''], position: '1', page: 0, pages: 1 } as const;
-  for (const [feed, items] of Object.entries(told)) feeds.told({ ...page, feed, items: Object.entries(items) });
+  for (const [feed, items] of Object.entries(told))
+    feeds.receiveDirect({ ...page, feed, items: Object.entries(items) });
   await clock.advance(5_000);
   await telling;
   return said;

@@ -23,9 +23,9 @@ test('the supervisor records readiness from a notification, or from the line tha
   mkdirSync(path.join(data, 'machine'));
   const status = new ProcessStatusFile(data);
   status.markReady('gateway');
-  status.hear('gateway: any wording');
-  status.hear('host: Host a of cluster c is ready after 1.00 s.');
+  status.recordLine('gateway: any wording');
+  status.recordLine('host: Host a of cluster c is ready after 1.00 s.');
   t.deepEqual(readProcessStatus(data).ready, ['gateway', 'host']);
-  status.hear(`gateway: ${STARTING}`);
+  status.recordLine(`gateway: ${STARTING}`);
   t.deepEqual(readProcessStatus(data).ready, ['host']);
 });

@@ -183,17 +183,17 @@ test('a kubelet is approved if it has the right, for its own name or for any; no
   t.deepEqual((await put({ username: 'jane' })).status, {});
 });
 
-for (const [title, types, asked, keptMs] of [
+for (const [title, types, asked, cacheTtlMs] of [
   ['undecided', [], {}, DAY_MS],
   ['denied', ['Denied'], {}, HOUR_MS],
   ['issued', ['Approved'], {}, HOUR_MS],
   ['issued for ten minutes', ['Approved'], { expirationSeconds: 600 }, 10 * MINUTE_MS],
   ['approved and left by its signer', ['Approved'], { signerName: 'example.com/mine' }, DAY_MS],
 ] as [string, string[], Asked, number][]) {
-  test(`a request that is ${title} is deleted after ${keptMs / MINUTE_MS} minutes`, async (t) => {
+  test(`a request that is ${title} is deleted after ${cacheTtlMs / MINUTE_MS} minutes`, async (t) => {
     const { put, after } = await start();
     await put(asked, ...types);
-    t.truthy(await after(keptMs - 1000));
+    t.truthy(await after(cacheTtlMs - 1000));
     t.is(await after(1000), undefined);
   });
 }

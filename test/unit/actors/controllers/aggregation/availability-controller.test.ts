@@ -29,7 +29,7 @@ async function begun(answers: (number | Error)[] = []) {
     if (answer instanceof Error) throw answer;
     return { status: answer, body: Buffer.from('{}') };
   };
-  const controller = new AvailabilityController({ ask });
+  const controller = new AvailabilityController({ request: ask });
   await stage.start(controller);
   const condition = () => stage.get(SERVICES, undefined, NAME).status?.conditions?.[0];
   const look = async () => {

@@ -20,7 +20,7 @@ const ofPods = (averageValue: string): IMetricSpec => {
   return { type: 'Pods', pods: { metric: { name: 'hits' }, target: { type: 'AverageValue', averageValue } } };
 };
 const describedObject = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', name: 'main' };
-const ofObject = (target: object): IMetricSpec => {
+const requireForObject = (target: object): IMetricSpec => {
   return { type: 'Object', object: { describedObject, metric: { name: 'hits' }, target: target as never } };
 };
 const external = (target: object): IMetricSpec => {
@@ -46,11 +46,17 @@ const cases: readonly Case[] = [
     pods: [{}, { phase: 'Pending' }],
     gives: 3,
   },
-  { is: 'an object at three times its value', metric: ofObject({ value: '100' }), told: [300], replicas: 2, gives: 6 },
-  { is: 'an object near its value', metric: ofObject({ value: '100' }), told: [95], replicas: 2, gives: 2 },
+  {
+    is: 'an object at three times its value',
+    metric: requireForObject({ value: '100' }),
+    told: [300],
+    replicas: 2,
+    gives: 6,
+  },
+  { is: 'an object near its value', metric: requireForObject({ value: '100' }), told: [95], replicas: 2, gives: 2 },
   {
     is: 'only pods that are ready are multiplied',
-    metric: ofObject({ value: '100' }),
+    metric: requireForObject({ value: '100' }),
     told: [300],
     replicas: 2,
     pods: [{}, { ready: { isTrue: false, sinceMs: NOW_MS } }],
@@ -64,7 +70,7 @@ const cases: readonly Case[] = [
     pods: [{}, {}, {}],
     gives: 4,
   },
-  { is: 'an object whose value is shared', metric: ofObject({ averageValue: '100' }), told: [450], gives: 5 },
+  { is: 'an object whose value is shared', metric: requireForObject({ averageValue: '100' }), told: [450], gives: 5 },
   { is: 'a queue of several parts', metric: external({ averageValue: '10' }), told: [20, 25], replicas: 1, gives: 5 },
   {
     is: 'a share that is nearly right leaves as many as there are',
@@ -103,21 +109,21 @@ test('a metric is named, shown and missed in Kubernetes’ words', (t) => {
     name: `external metric length(${inGo})`,
     status: { type: 'External', external: { metric: { name: 'length', selector }, current: { value: '2500m' } } },
   });
-  t.like(outcomeOf(ofObject({ value: '1' }), told), { name: 'Ingress metric hits' });
+  t.like(outcomeOf(requireForObject({ value: '1' }), told), { name: 'Ingress metric hits' });
   t.like(outcomeOf(ofPods('1'), told), {
     name: 'pods metric hits',
     status: { pods: { current: { averageValue: '2500m' } } },
   });
   const why = 'unable to fetch metrics';
-  t.deepEqual(outcomeOf(ofPods('1'), { why }), {
+  t.deepEqual(outcomeOf(ofPods('1'), { reason: why }), {
     reason: 'FailedGetPodsMetric',
     message: `unable to get metric hits: ${why}`,
     whole: `failed to get pods metric value: unable to get metric hits: ${why}`,
   });
-  t.like(outcomeOf(ofObject({ value: '1' }), { why }), {
+  t.like(outcomeOf(requireForObject({ value: '1' }), { reason: why }), {
     message: `unable to get metric hits: Ingress on shop main/${why}`,
   });
-  t.like(outcomeOf(external({ value: '1' }), { why }), {
+  t.like(outcomeOf(external({ value: '1' }), { reason: why }), {
     reason: 'FailedGetExternalMetric',
     message: `unable to get external metric shop/length/${inGo}: ${why}`,
   });

@@ -148,7 +148,7 @@ const warningsOf = ({ warnings = [] }: Decision) => warnings.map(([reason]) => r
 for (const { is, current, outcomes, knownSeconds, gives, says, warns = [], isFailed } of cases) {
   test(is, (t) => {
     const decision = decided(current, outcomes, knownSeconds);
-    t.deepEqual([decision.replicas, decision.why], [...gives]);
+    t.deepEqual([decision.replicas, decision.reason], [...gives]);
     t.deepEqual(reasonsOf(decision), says);
     t.deepEqual(warningsOf(decision), warns);
     t.is(decision.isFailed, isFailed);

@@ -18,8 +18,8 @@ function adaptersOf(versions: Readonly<Record<string, boolean>>, body: object = 
     asked.push(path);
     return { status, body: Buffer.from(JSON.stringify(body)) };
   };
-  const adapters = new MetricAdapters({ ...noApis, of }, { ask }, new KindCatalog(kinds));
-  return { asked, told: (spec: object) => adapters.told(spec as IMetricSpec, asking) };
+  const adapters = new MetricAdapters({ ...noApis, of }, { request: ask }, new KindCatalog(kinds));
+  return { asked, told: (spec: object) => adapters.query(spec as IMetricSpec, asking) };
 }
 
 test('each kind of metric is asked for where Kubernetes asks for it', async (t) => {
@@ -60,7 +60,7 @@ test('why there is no metric is said: no adapter, one that is away, one that ref
     [adaptersOf({ [version]: true }, refusal, 404), `${failed} no such queue`],
     [adaptersOf({ [version]: true }, { items: [] }), 'no metrics returned from external metrics API'],
   ] as const)
-    t.deepEqual(await told(spec), { why });
+    t.deepEqual(await told(spec), { reason: why });
   const customFailed = 'unable to fetch metrics from custom metrics API:';
   const anObject = (apiVersion: string, kind: string) => {
     return { object: { metric, target, describedObject: { apiVersion, kind, name: 'n' } } };
@@ -85,5 +85,5 @@ test('why there is no metric is said: no adapter, one that is away, one that ref
       'unable to map kind Nothing.x.io to resource: no matches for kind "Nothing" in group "x.io"',
     ],
   ] as const)
-    t.deepEqual(await told(metricSpec), { why: `${customFailed} ${why}` });
+    t.deepEqual(await told(metricSpec), { reason: `${customFailed} ${why}` });
 });

@@ -21,7 +21,7 @@ class Scaled {
   controller = this.#newController();
 
   #newController() {
-    const adapters = { told: async () => ({ why: 'no adapter' }) };
+    const adapters = { query: async () => ({ reason: 'no adapter' }) };
     return new PodAutoscaler(new KindCatalog(kinds), { of: async () => this.#ofNode() }, adapters);
   }
 

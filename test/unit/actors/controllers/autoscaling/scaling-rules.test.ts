@@ -127,13 +127,13 @@ for (const { is, current, proposed, behavior, before = [], changes = [], gives }
         grown === undefined
           ? { ...memory, changes: initialHistory(current, ago(seconds), NOW_MS).changes }
           : withChange(memory, grown, ago(seconds));
-    const { replicas, able, limit } = applyScalingRules(
+    const { replicas, ableToScale, limit } = applyScalingRules(
       behavior,
       { current, proposed, min: 2, max: 20 },
       memory,
       NOW_MS,
     );
-    t.deepEqual([replicas, able[0], limit[0]], gives as [number, string, string]);
+    t.deepEqual([replicas, ableToScale[0], limit[0]], gives as [number, string, string]);
   });
 }
 

@@ -131,7 +131,7 @@ const aWidgetsPod = (name: string) => {
 
 const ofWidget = test.macro(async (t, learned: 'before' | 'after' | 'late') => {
   const catalog = new KindCatalog(kinds);
-  const learn = () => catalog.learn(WIDGETS, widgets);
+  const learn = () => catalog.setCustomType(WIDGETS, widgets);
   if (learned === 'before') learn();
   const { stage, run, status } = await start(catalog);
   if (learned === 'after') learn();
@@ -155,7 +155,7 @@ test('a custom type may come after the pods of its objects', ofWidget, 'late');
 
 test('a custom resource without replicas stops all evictions', async (t) => {
   const catalog = new KindCatalog(kinds);
-  catalog.learn(WIDGETS, widgets);
+  catalog.setCustomType(WIDGETS, widgets);
   const { stage, run, status } = await start(catalog);
   stage.store.put(WIDGETS, aWidget({}));
   stage.store.put('pods', aWidgetsPod('a'));

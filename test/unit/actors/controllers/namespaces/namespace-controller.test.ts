@@ -108,7 +108,7 @@ test('what another server keeps in a namespace goes with it, and one that is awa
   const away = anApi('away.io/v1', false);
   const all = [anApi('example.com/v1', true), away, anApi('external.metrics.k8s.io/v1beta1', false)] as never;
   const guards = { close: async () => {}, open: async () => {} };
-  const remote = new RemoteContent({ ...noApis, all }, { ask });
+  const remote = new RemoteContent({ ...noApis, all }, { request: ask });
   const controller = new NamespaceController(guards, new KindCatalog(kinds), remote);
   await stage.start(controller);
   const said: string[] = [];
@@ -122,15 +122,15 @@ test('what another server keeps in a namespace goes with it, and one that is awa
     said[0],
     'Discovery failed for some groups, 1 failing: unable to retrieve the complete list of server APIs: away.io/v1: stale GroupVersion discovery: away.io/v1',
   );
-  const lookAgain = async () => {
+  const resync = async () => {
     stage.queue.add('team');
     await stage.run(controller);
     return stage.get('namespaces', undefined, 'team').spec.finalizers;
   };
-  t.deepEqual(await lookAgain(), ['kubernetes']);
+  t.deepEqual(await resync(), ['kubernetes']);
   t.deepEqual(left, []);
   away.isAvailable = true;
-  t.deepEqual(await lookAgain(), []);
+  t.deepEqual(await resync(), []);
   t.false(asked.some((one) => one.includes('metrics') || one.endsWith('/samples')));
 });
 

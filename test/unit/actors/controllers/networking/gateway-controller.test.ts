@@ -30,12 +30,12 @@ const aGateway = (name: string, more: object = {}) => ({
 async function start(pool: readonly PoolSpan[] = []) {
   const stage = new Stage();
   const records = new Map([['cluster/edge', Buffer.from('on')]]);
-  const defined: { isThere: boolean; without?: string; tell: (type: string) => void } = {
-    isThere: false,
+  const defined: { exists: boolean; without?: string; tell: (type: string) => void } = {
+    exists: false,
     tell: () => {},
   };
   const kinds = {
-    byType: (type: string) => (defined.isThere && type !== defined.without ? {} : undefined),
+    byType: (type: string) => (defined.exists && type !== defined.without ? {} : undefined),
     onChange: (listener: (type: string) => void) => {
       defined.tell = listener;
       return () => {};
@@ -45,7 +45,7 @@ async function start(pool: readonly PoolSpan[] = []) {
     kinds,
     {
       getRecord: async (name) => records.get(name),
-      keepRecord: async (name, bytes) => records.set(name, Buffer.from(bytes)) && bytes,
+      putRecordIfAbsent: async (name, bytes) => records.set(name, Buffer.from(bytes)) && bytes,
     },
     pool,
   );
@@ -69,7 +69,7 @@ test('once the types are defined there is a class, and Gateways and routes hear 
   const { stage, run, defined, saidOf } = await start();
   await run();
   t.deepEqual(stage.client.calls, []);
-  defined.isThere = true;
+  defined.exists = true;
   defined.tell(typeOf('gateways'));
   await run();
   t.true(stage.store.of(typeOf('gatewayclasses')).has('troupe'));
@@ -104,7 +104,7 @@ test('once the types are defined there is a class, and Gateways and routes hear 
 
 test('a Gateway names as many nodes as its type takes, and one whose status is refused keeps nobody else from theirs', async (t) => {
   const { stage, run, defined } = await start();
-  defined.isThere = true;
+  defined.exists = true;
   for (let i = 1; i <= 20; i++) stage.store.put('nodes', aNode(`node-${i}`, [], [`192.0.2.${i}`]));
   for (const name of ['bad', 'gw']) stage.store.put(typeOf('gateways'), aGateway(name));
   stage.client.refuse = (call, _, key) => {
@@ -126,7 +126,7 @@ test('a Gateway names as many nodes as its type takes, and one whose status is r
 
 test('Gateways keep their addresses while an agent that has begun anew says nothing of its edge', async (t) => {
   const { stage, run, defined } = await start();
-  defined.isThere = true;
+  defined.exists = true;
   stage.store.put('nodes', aNode('a', ['192.0.2.1'], ['127.0.0.1']));
   for (const [index, name] of ['one', 'two', 'three'].entries())
     stage.store.put(typeOf('gateways'), aGateway(name, { creationTimestamp: `2026-01-0${index + 1}T00:00:00Z` }));
@@ -146,7 +146,7 @@ test('Gateways keep their addresses while an agent that has begun anew says noth
 
 test('routes of a type that is defined while the others are being opened hear of their Gateways, too', async (t) => {
   const { stage, run, defined, saidOf } = await start();
-  Object.assign(defined, { isThere: true, without: typeOf('tcproutes') });
+  Object.assign(defined, { exists: true, without: typeOf('tcproutes') });
   stage.store.put(typeOf('gateways'), {
     ...aGateway('gw'),
     spec: { gatewayClassName: 'troupe', listeners: [{ name: 'tcp', port: 5432, protocol: 'TCP' }] },
@@ -176,7 +176,7 @@ const POOL = parseBalancerPool('192.0.2.200-192.0.2.201') as readonly PoolSpan[]
 async function rivalsAt(address: string, pool: readonly PoolSpan[]) {
   const started = await start(pool);
   const { stage, run, defined } = started;
-  defined.isThere = true;
+  defined.exists = true;
   stage.store.put('nodes', aNode('a', [address], [address]));
   for (const name of ['a', 'b']) stage.store.put(typeOf('gateways'), aGateway(name));
   defined.tell(typeOf('gateways'));
@@ -212,7 +212,7 @@ test('no Gateway gets a load balancer where there is no pool, or where the machi
 
 test("a Gateway's Service bears what its infrastructure says, and that of somebody else stays as it is", async (t) => {
   const { stage, run, defined } = await start();
-  defined.isThere = true;
+  defined.exists = true;
   defined.tell(typeOf('gateways'));
   const put = async (name: string, generation: number, infrastructure?: object) => {
     const gateway = aGateway(name, { generation, uid: name });
@@ -243,7 +243,7 @@ test("a Gateway's Service bears what its infrastructure says, and that of somebo
 
 test('a Gateway hears once which program has its port, and other Gateways hear nothing of it', async (t) => {
   const { stage, run, defined } = await start();
-  defined.isThere = true;
+  defined.exists = true;
   const taken = [{ listener: 'tcp-22', place: '192.0.2.1:22', why: 'sshd (process 7) listens there, and keeps it' }];
   const node = aNode('a', []);
   node.status.conditions.push({

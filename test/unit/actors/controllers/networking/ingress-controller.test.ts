@@ -36,7 +36,7 @@ async function start(edge = 'on') {
   const stage = new Stage();
   const controller = new IngressController({
     getRecord: async (name) => records.get(name),
-    keepRecord: async (name, bytes) => records.set(name, Buffer.from(bytes)) && bytes,
+    putRecordIfAbsent: async (name, bytes) => records.set(name, Buffer.from(bytes)) && bytes,
   });
   await stage.start(controller);
   const run = () => stage.run(controller);

@@ -18,9 +18,9 @@ const aSlice = (name: string, text: string, more: object = {}): any => ({
   ...more,
 });
 
-function next(before: readonly any[], wanted: string, more: { ports?: any; isRight?: () => boolean } = {}): string {
+function next(before: readonly any[], wanted: string, more: { ports?: any; isUpToDate?: () => boolean } = {}): string {
   const group = { addressType: 'IPv4', ports: more.ports ?? http, endpoints: endpoints(wanted) } as const;
-  const { written, removed } = nextSlices(before, [group], more.isRight ?? (() => true), MAX);
+  const { written, removed } = nextSlices(before, [group], more.isUpToDate ?? (() => true), MAX);
   const writes = written.map((one) => `${one.slice?.metadata.name ?? 'new'}=${textOf(one.endpoints)}`);
   return [...writes, ...removed.map(({ metadata }) => `-${metadata.name}`)].join(' ');
 }
@@ -65,5 +65,5 @@ test('the order of ports makes no difference', (t) => {
 });
 
 test('a slice whose metadata are not as they should be is written anew', (t) => {
-  t.is(next(slices('ab', 'cd'), 'abcd', { isRight: () => false }), 's1=ab s2=cd');
+  t.is(next(slices('ab', 'cd'), 'abcd', { isUpToDate: () => false }), 's1=ab s2=cd');
 });

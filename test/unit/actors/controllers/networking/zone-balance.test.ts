@@ -29,9 +29,9 @@ const endpointsOf = (zones: string, hints = '') =>
 
 function served(nodes: string, zones: string, before: readonly any[] = [], asked = service()): string {
   const group = { addressType: 'IPv4', ports: [], endpoints: endpointsOf(zones) } as const;
-  const { groups, news } = balanceZones(asked, [group], before, () => sharesOf(nodes));
+  const { groups, event } = balanceZones(asked, [group], before, () => sharesOf(nodes));
   const hints = groups[0]!.endpoints.map(({ hints }) => hints?.forZones?.[0]?.name ?? '.').join('');
-  return news ? `${hints} ${news.reason}: ${news.message}` : hints;
+  return event ? `${hints} ${event.reason}: ${event.message}` : hints;
 }
 
 const enabled = 'TopologyAwareHintsEnabled: Topology Aware Hints has been enabled';

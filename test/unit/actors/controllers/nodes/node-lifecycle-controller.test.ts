@@ -28,9 +28,9 @@ const watchOver = async (...names: string[]) => {
   const seen = new Map<string, number>();
   const answering = new Set<string>();
   const heartbeats = {
-    inTouchSinceMs: 0,
+    connectedSinceMs: 0,
     lastSeen: (node: string) => seen.get(node),
-    stillSilent: async (nodes: readonly string[]) => {
+    confirmSilent: async (nodes: readonly string[]) => {
       const silent = nodes.filter((node) => !answering.has(node));
       for (const node of nodes) if (answering.has(node)) seen.set(node, stage.clock.monotonic());
       return new Set(silent);
@@ -40,7 +40,7 @@ const watchOver = async (...names: string[]) => {
   /** Also in place of the one that is there: on another host, which knows nothing yet. */
   const begin = async () => {
     controller = new NodeLifecycleController(heartbeats, new SilentNodes());
-    heartbeats.inTouchSinceMs = stage.clock.monotonic();
+    heartbeats.connectedSinceMs = stage.clock.monotonic();
     await stage.start(controller);
     await stage.run(controller);
   };

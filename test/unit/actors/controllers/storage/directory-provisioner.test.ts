@@ -53,7 +53,7 @@ async function start() {
     if (machine.refuse) throw machine.refuse;
   };
   const controller = new DirectoryProvisioner({
-    async make(node, folder) {
+    async create(node, folder) {
       answer('make', node, folder);
       return '/disk/folder';
     },
@@ -194,7 +194,7 @@ test('the class is made once in the life of a cluster, and is no default beside 
     for (const each of classes) stage.store.put(CLASSES, each);
     const controller = new DefaultClassController({
       getRecord: async (name) => records.get(name),
-      keepRecord: async (name, bytes) => records.set(name, bytes).get(name)!,
+      putRecordIfAbsent: async (name, bytes) => records.set(name, bytes).get(name)!,
     });
     await stage.start(controller);
     await stage.run(controller);

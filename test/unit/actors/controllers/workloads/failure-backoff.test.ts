@@ -5,20 +5,20 @@ test('the first failed pod of a place makes room at once, the next ones later ea
   const backOff = new FailureBackoff(4_000);
   let nowMs = 1_000_000;
   const waits = ['a', 'b', 'c', 'd', 'e'].map((pod) => {
-    const overAtMs = backOff.overAtMs('n1', [pod], nowMs);
-    const waitMs = overAtMs - nowMs;
-    nowMs = overAtMs;
+    const backoffUntilMs = backOff.backoffUntilMs('n1', [pod], nowMs);
+    const waitMs = backoffUntilMs - nowMs;
+    nowMs = backoffUntilMs;
     return waitMs;
   });
   t.deepEqual(waits, [0, 1_000, 2_000, 4_000, 4_000]);
-  t.is(backOff.overAtMs('n1', ['e'], nowMs + 10_000), nowMs);
-  t.is(backOff.overAtMs('n2', ['x'], nowMs), nowMs);
-  t.is(backOff.overAtMs('n1', ['f'], nowMs + 8_001), nowMs + 8_001);
+  t.is(backOff.backoffUntilMs('n1', ['e'], nowMs + 10_000), nowMs);
+  t.is(backOff.backoffUntilMs('n2', ['x'], nowMs), nowMs);
+  t.is(backOff.backoffUntilMs('n1', ['f'], nowMs + 8_001), nowMs + 8_001);
 });
 
 test('two failed pods in one place do not put each other off, however often they are looked at', (t) => {
   const backOff = new FailureBackoff(900_000);
-  backOff.overAtMs('n1', ['first'], 0);
-  t.is(backOff.overAtMs('n1', ['new'], 0), 1_000);
-  for (const nowMs of [500, 1_000, 2_000]) t.is(backOff.overAtMs('n1', ['old', 'new'], nowMs), 1_000);
+  backOff.backoffUntilMs('n1', ['first'], 0);
+  t.is(backOff.backoffUntilMs('n1', ['new'], 0), 1_000);
+  for (const nowMs of [500, 1_000, 2_000]) t.is(backOff.backoffUntilMs('n1', ['old', 'new'], nowMs), 1_000);
 });

@@ -205,7 +205,7 @@ test('a rollout that stands still past its deadline has timed out, and is looked
   const sets = [aSet('v1', 8, 8, 1), aSet('v2', 5, 0, 2)];
   const waiting = look(aDeployment('v2', {}, progressing('2026-05-31T23:55:00Z')), sets);
   t.is(condition(waiting, 'Progressing').reason, 'ReplicaSetUpdated');
-  t.is(waiting.againAfterMs, 301_000);
+  t.is(waiting.requeueAfterMs, 301_000);
   const late = look(aDeployment('v2', {}, progressing('2026-05-31T23:49:00Z')), sets);
   t.like(condition(late, 'Progressing'), {
     status: 'False',

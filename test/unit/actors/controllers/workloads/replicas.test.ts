@@ -16,12 +16,12 @@ const aSet = (spec: object, metadata: object = {}) =>
 
 /** What it is to do, in short, and what the status says. */
 function decided(owner: ReplicaSet, pods: readonly PodItem[]) {
-  const { steps = [], status, againAtMs } = decideReplicas({ owner, pods, nowMs: NOW_MS, related: () => pods });
+  const { steps = [], status, requeueAtMs } = decideReplicas({ owner, pods, nowMs: NOW_MS, related: () => pods });
   const what = steps.map((step) => {
     if ('create' in step) return `create ${step.create.length}`;
     return 'remove' in step ? `remove ${step.remove.map(({ name }) => name).join()}` : 'write';
   });
-  return { what: what.join('; '), againAtMs, status: status() };
+  return { what: what.join('; '), requeueAtMs, status: status() };
 }
 
 const starting = { ready: false, readySinceMs: 0 };
@@ -50,9 +50,9 @@ const table: readonly [string, ReplicaSet, readonly PodItem[], string, number?][
   ],
 ];
 
-for (const [title, owner, pods, what, againAtMs] of table)
+for (const [title, owner, pods, what, requeueAtMs] of table)
   test(`replicas: ${title}`, (t) => {
-    t.like(decided(owner, pods), { what, againAtMs });
+    t.like(decided(owner, pods), { what, requeueAtMs });
   });
 
 test('the status is counted from what is seen, not from what is done', (t) => {

@@ -55,14 +55,14 @@ export function textOf(steps: readonly Step[] = []): string {
     if ('create' in step)
       return listed(
         'create',
-        step.create.map(({ name, place }) => name ?? place ?? ''),
+        step.create.map(({ name, distinguisher }) => name ?? distinguisher ?? ''),
       );
     if ('remove' in step)
       return listed(
         'remove',
         step.remove.map(({ name }) => name),
       );
-    return 'tell' in step ? step.tell.reason : [];
+    return 'event' in step ? step.event.reason : [];
   });
   return parts.join('; ');
 }

@@ -30,7 +30,7 @@ async function start(gather: Gather<KubeObject, object> = () => ({}), stored?: K
     decide({ pods }) {
       const steps: Step[] = [
         { write: [{ type: claims, create: aClaim }] },
-        { create: [{ template, name: 'web-0', place: '0', claims: { data: 'data-web-0' } }] },
+        { create: [{ template, name: 'web-0', distinguisher: '0', claims: { data: 'data-web-0' } }] },
       ];
       return {
         steps: pods.length > 0 ? [] : steps,

@@ -29,16 +29,16 @@ test('a store that was never raised holds nothing, and nobody takes pods back', 
   const { clock, hold, isOver } = held(0, { a: undefined });
   await clock.advance(1);
   t.true(isOver());
-  t.deepEqual([hold.isOn, await hold.allowsTakeBack(0)], [false, false]);
+  t.deepEqual([hold.isActive, await hold.allowsTakeBack(0)], [false, false]);
 });
 
 test('after a raise nothing is awarded until the agents that are behind have told what they run', async (t) => {
   const { clock, hold, known, isOver } = held(7, { a: 7, b: 0 });
   await clock.advance(3_000);
-  t.deepEqual([isOver(), hold.isOn, await hold.allowsTakeBack(7)], [false, true, true]);
+  t.deepEqual([isOver(), hold.isActive, await hold.allowsTakeBack(7)], [false, true, true]);
   known.set('b', 7);
   await clock.advance(500);
-  t.deepEqual([isOver(), hold.isOn], [true, false]);
+  t.deepEqual([isOver(), hold.isActive], [true, false]);
   await clock.advance(60_000);
   t.false(await hold.allowsTakeBack(7));
 });
@@ -61,10 +61,10 @@ test('while the store does not tell its generation nobody is refused to take his
   let takesBack: boolean | undefined;
   void hold.allowsTakeBack(7).then((answer) => (takesBack = answer));
   await clock.advance(20_000);
-  t.deepEqual([takesBack, hold.isOn], [undefined, true]);
+  t.deepEqual([takesBack, hold.isActive], [undefined, true]);
   isAway = false;
   await clock.advance(500);
-  t.deepEqual([takesBack, hold.isOn], [true, false]);
+  t.deepEqual([takesBack, hold.isActive], [true, false]);
 });
 
 test('an agent that stays behind is waited for ten seconds, no longer', async (t) => {

@@ -161,7 +161,7 @@ test('the sum is weighted by the profile, and a plug-in that is off is not in it
   const whole = scorerOf(defaultProfile);
   t.is(whole.staticScore(node(), pod) - whole.staticScore(tainted, pod), 3 * 75);
   t.is(whole.resourceScore(node(), use(), pod), 75 + 75);
-  t.deepEqual(whole.parts(node(), use(), pod), {
+  t.deepEqual(whole.breakdown(node(), use(), pod), {
     TaintToleration: 300,
     NodeAffinity: 0,
     NodeResourcesFit: 75,
@@ -175,5 +175,5 @@ test('the sum is weighted by the profile, and a plug-in that is off is not in it
   });
   t.is(packing.staticScore(tainted, pod), 0);
   t.is(packing.resourceScore(node(), use(1000), pod), 250);
-  t.deepEqual(packing.parts(node(), use(1000), pod), { NodeResourcesFit: 250 });
+  t.deepEqual(packing.breakdown(node(), use(1000), pod), { NodeResourcesFit: 250 });
 });

@@ -80,16 +80,16 @@ test('spreading counts empty domains of nodes that count, and leaves out pods th
   const locations = aCensus();
   locations.observe(pod('p1', 'n1', { app: 'x' }));
   const tally = locations.selected(ofApp('x'), true).spread(ZONE, 'all', ({ labels }) => labels[ZONE] !== undefined);
-  t.deepEqual([tally.least(), tally.most(), tally.domains.size], [0, 1, 2]);
+  t.deepEqual([tally.min(), tally.max(), tally.domains.size], [0, 1, 2]);
   locations.observe(pod('p2', 'n3', { app: 'x' }));
   locations.observe(pod('p3', 'n3', { app: 'x' }));
-  t.deepEqual([tally.least(), tally.most()], [1, 2]);
+  t.deepEqual([tally.min(), tally.max()], [1, 2]);
   locations.observe(pod('p3', 'n3', { app: 'x' }, { isTerminating: true }));
-  t.deepEqual([tally.least(), tally.most()], [1, 1]);
+  t.deepEqual([tally.min(), tally.max()], [1, 1]);
   t.is(tally.leastExcept([0, 1]), 1);
   t.is(tally.leastExcept([0, 2]), Number.POSITIVE_INFINITY);
   locations.setNode(node('n5', 'c'));
-  t.is(tally.least(), 0);
+  t.is(tally.min(), 0);
 });
 
 test('terms of pods are met by those whom they mean, for as long as somebody carries them', (t) => {

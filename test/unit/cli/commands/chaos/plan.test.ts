@@ -23,7 +23,7 @@ rates:
 
 test('a plan says what happens in order, and what happens by chance', (t) => {
   const plan = parsePlan(whole);
-  t.deepEqual([plan.seed, plan.forMs, plan.calmMs, plan.writesPerSecond], [7, 120_000, 10_000, 5]);
+  t.deepEqual([plan.seed, plan.forMs, plan.recoveryMs, plan.writesPerSecond], [7, 120_000, 10_000, 5]);
   t.deepEqual(
     plan.steps.map(({ afterMs, action }) => [afterMs, actionText(action)]),
     [

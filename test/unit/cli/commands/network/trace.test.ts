@@ -48,7 +48,7 @@ const traced = (changes: object) =>
     client: aPod('client', '10.200.0.9', { labels: { app: 'client' } }),
     target: { name: 'web', namespace: 'shop' },
     service,
-    elsewhere: [],
+    otherNamespaces: [],
     slices: [slice],
     pods: [aPod('web-1', '10.200.0.2')],
     node: told(front),
@@ -82,7 +82,7 @@ const cases: readonly Case[] = [
   { title: 'a pod that answers', changes: {}, outcome: 'connects', says: /every pod responds/ },
   {
     title: 'a Service of another namespace',
-    changes: { service: undefined, elsewhere: ['store'] },
+    changes: { service: undefined, otherNamespaces: ['store'] },
     outcome: 'name not found',
     says: /Service web not found in namespace shop \(the pod's namespace\)/,
     remedy: /use web\.store/,

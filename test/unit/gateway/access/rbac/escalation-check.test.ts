@@ -14,7 +14,7 @@ const NOT_HELD =
 /** Jane may write roles and read pods. */
 async function start(t: ExecutionContext, ...more: object[]) {
   const authorizer = new RbacAuthorizer();
-  const api = await ApiStage.start(t, { plugIns: [new EscalationCheck(authorizer)], authorizer });
+  const api = await ApiStage.start(t, { plugins: [new EscalationCheck(authorizer)], authorizer });
   await authorizer.follow(new LiveViews(api.stage.controlPlane.caches));
   await api.ok('POST', `${ROLES}/clusterroles`, { metadata: { name: 'own' }, rules: [GRANTING, READING, ...more] });
   const subjects = [{ kind: 'User', name: 'jane' }];

@@ -25,7 +25,7 @@ const conditions = (...types: string[]) => ({
 /** Jane may write both subresources. `verbs` is what she may do for `signer`. */
 async function start(t: ExecutionContext, verbs: readonly string[], signer: string) {
   const authorizer = new RbacAuthorizer();
-  const api = await ApiStage.start(t, { plugIns: [new SignerCheck(authorizer)], authorizer });
+  const api = await ApiStage.start(t, { plugins: [new SignerCheck(authorizer)], authorizer });
   await authorizer.follow(new LiveViews(api.stage.controlPlane.caches));
   const resources = ['certificatesigningrequests/approval', 'certificatesigningrequests/status'];
   const rules = [{ apiGroups: [GROUP], resources, verbs: ['patch'] }];

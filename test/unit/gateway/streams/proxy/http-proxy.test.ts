@@ -69,7 +69,7 @@ test('method, path, query, body and headers arrive as they were sent, but for wh
   };
   for (const method of ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']) {
     const body = Readable.from([Buffer.from('he'), Buffer.from('llo')]);
-    const call = aCall('/a%2Fb/?q=%20x', { method, headers, live: { body, onLeft: () => {} } });
+    const call = aCall('/a%2Fb/?q=%20x', { method, headers, live: { body, onDisconnect: () => {} } });
     const answer = await said(echo, call);
     t.is(answer.status, 207);
     t.is(answer.headers['x-kept'], 'yes');
@@ -87,10 +87,10 @@ test('method, path, query, body and headers arrive as they were sent, but for wh
 
 test('another server hears from us alone who asks, and gets a body whose length nobody has said', async (t) => {
   const headers = { 'x-remote-user': 'root', 'x-remote-group': 'system:masters', 'x-remote-extra-a': 'b' };
-  const live = { body: Readable.from([Buffer.from('hello')]), onLeft: () => {} };
+  const live = { body: Readable.from([Buffer.from('hello')]), onDisconnect: () => {} };
   const request = { method: 'DELETE', headers, live };
   const asker = { 'x-remote-user': 'bob', 'x-remote-group': ['a', 'b'], host: 's.n.svc:443' };
-  const seen = JSON.parse((await said(echo, { ...aCall('/', request), asker })).text);
+  const seen = JSON.parse((await said(echo, { ...aCall('/', request), identityHeaders: asker })).text);
   t.is(seen.body, 'hello');
   t.deepEqual(
     [

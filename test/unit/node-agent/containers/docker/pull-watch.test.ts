@@ -12,8 +12,8 @@ function twoPulls() {
 
 test('a pull that says nothing for two minutes has stalled', async (t) => {
   const { clock, stalled, first, second } = twoPulls();
-  first.heard({ id: 'a', status: 'Downloading' });
-  second.end();
+  first.onProgress({ id: 'a', status: 'Downloading' });
+  second.stop();
   await clock.advance(PULL_SILENCE_MS - 1);
   t.deepEqual(stalled, []);
   await clock.advance(1);
@@ -22,9 +22,9 @@ test('a pull that says nothing for two minutes has stalled', async (t) => {
 
 test('a pull whose layers wait behind those of others has not, however long that takes', async (t) => {
   const { clock, stalled, first, second } = twoPulls();
-  second.heard({ id: 'b', status: 'Pulling fs layer' });
+  second.onProgress({ id: 'b', status: 'Pulling fs layer' });
   for (let minute = 0; minute < 10; minute++) {
-    first.heard({ id: 'a', status: 'Downloading' });
+    first.onProgress({ id: 'a', status: 'Downloading' });
     await clock.advance(60_000);
   }
   t.deepEqual(stalled, []);
@@ -34,11 +34,11 @@ test('a pull whose layers wait behind those of others has not, however long that
 
 test('a layer of which the engine itself says that it waits may wait for pulls of other programs', async (t) => {
   const { clock, stalled, first, second } = twoPulls();
-  second.end();
-  first.heard({ id: 'a', status: 'Waiting' });
+  second.stop();
+  first.onProgress({ id: 'a', status: 'Waiting' });
   await clock.advance(10 * PULL_SILENCE_MS);
   t.deepEqual(stalled, []);
-  first.heard({ id: 'a', status: 'Downloading' });
+  first.onProgress({ id: 'a', status: 'Downloading' });
   await clock.advance(PULL_SILENCE_MS);
   t.deepEqual(stalled, ['first']);
 });

@@ -29,10 +29,10 @@ test('a line of the access log says which rule had a request, and how long that 
 
 test("Prometheus hears of requests by host and route, under ingress-nginx' names, and nothing of a rule that is gone", (t) => {
   const counts = new RequestCounts();
-  counts.note(
+  counts.record(
     line('GET /api HTTP/1.1', 200, 12) + line('GET /api HTTP/1.1', 200, 700) + line('FOO / HTTP/1.1', 404, 0, '-'),
   );
-  counts.note(line('GET / HTTP/1.1', 200, 1, 'shop.old.0.0'));
+  counts.record(line('GET / HTTP/1.1', 200, 1, 'shop.old.0.0'));
   const text = requestMetrics(table, counts, new Map([['a.example', 1_800_000_000]]));
   const own = 'namespace="shop",ingress="web",service="api",host="a.example",path="/api"';
   const none = 'namespace="",ingress="",service="",host="_",path=""';
@@ -59,7 +59,7 @@ test('a rule that several hosts have is shown under none of them, and rules with
   ];
   const counts = new RequestCounts();
   for (const [rule, ms] of Object.entries({ one: 1, two: 700, wide: 1 }))
-    counts.note(line('GET /api HTTP/1.1', 200, ms, rule));
+    counts.record(line('GET /api HTTP/1.1', 200, ms, rule));
   const listeners = [
     { id: 'http-80', port: 80, serves: { protocol: 'HTTP', hosts } as const },
     { id: 'http-81', port: 81, serves: { protocol: 'HTTP', hosts } as const },
@@ -81,7 +81,7 @@ test('a rule that several hosts have is shown under none of them, and rules with
 
 test('a pod that answers any number leaves room for the requests of others', (t) => {
   const counts = new RequestCounts();
-  for (let status = 100; status < 1_000; status++) counts.note(line('GET / HTTP/1.1', status, 1, 'strange'));
+  for (let status = 100; status < 1_000; status++) counts.record(line('GET / HTTP/1.1', status, 1, 'strange'));
   t.true(counts.answers.size < 100);
   t.is(counts.answers.get('strange GET 404'), 1);
   t.is(counts.answers.get('strange GET 9xx'), 100);

@@ -6,8 +6,8 @@ import { ManualClock } from '../../../../harness/manual-clock.js';
 const linksWith = (address: string) => {
   const held: string[] = [];
   const links: PodInterfaces = {
-    take: () => address,
-    giveBack: () => {},
+    allocate: () => address,
+    releaseAddress: () => {},
     hold: (sandbox, of) => void held.push(`${sandbox} ${of}`),
     release: () => {},
     join: async () => {},
@@ -21,7 +21,7 @@ test('a pod waits until the machine has a range, whose links hear of pods that w
   late.hold('old', '172.17.0.2');
   late.hold('gone', '172.17.0.3');
   late.release('gone');
-  const waiting = late.take();
+  const waiting = late.allocate();
   const { links, held } = linksWith('10.208.1.2');
   late.use(links);
   t.is(await waiting, '10.208.1.2');
@@ -32,11 +32,11 @@ test('where no range comes pods get the network of Docker, which is said once, a
   const clock = new ManualClock();
   let said = 0;
   const late = new DeferredLinks(clock, () => void said++);
-  const waiting = late.take();
+  const waiting = late.allocate();
   await clock.advance(20_000);
   t.is(await waiting, undefined);
-  t.is(await late.take(), undefined);
+  t.is(await late.allocate(), undefined);
   t.is(said, 1);
   late.use(linksWith('10.208.1.2').links);
-  t.is(await late.take(), '10.208.1.2');
+  t.is(await late.allocate(), '10.208.1.2');
 });

@@ -3,7 +3,7 @@ import type { Way } from '../../../../../node-agent/network/machines/peer-lines.
 import { WayChoice, type WayFacts } from '../../../../../node-agent/network/machines/way-choice.js';
 
 /** Rounds of questions; each letter is who answers: by the link, by the tunnel, by both ways, by WireGuard, or nobody. */
-const after = (rounds: string, facts: WayFacts = { isBeside: true }) => {
+const after = (rounds: string, facts: WayFacts = { isOnLink: true }) => {
   const choice = new WayChoice(facts);
   const heard: Record<string, readonly Way[]> = {
     l: ['link'],
@@ -13,7 +13,7 @@ const after = (rounds: string, facts: WayFacts = { isBeside: true }) => {
     '-': [],
   };
   const changes = rounds.split('').filter((round) => {
-    for (const way of heard[round]!) choice.hear(way);
+    for (const way of heard[round]!) choice.recordReply(way);
     return choice.endRound();
   });
   const { way, setUp } = choice.ways;
@@ -34,15 +34,15 @@ for (const [rounds, why, ...expected] of [
   });
 
 test('machines of different networks have the tunnel alone', (t) => {
-  t.deepEqual(after('', { isBeside: false }), ['tunnel', true, 0, false]);
-  t.deepEqual(after('---', { isBeside: false }), ['tunnel', true, 0, false]);
+  t.deepEqual(after('', { isOnLink: false }), ['tunnel', true, 0, false]);
+  t.deepEqual(after('---', { isOnLink: false }), ['tunnel', true, 0, false]);
 });
 
 const sealable = (rounds: string, left?: Way) => {
-  const choice = new WayChoice({ isBeside: true, isSealable: true, left });
+  const choice = new WayChoice({ isOnLink: true, isSealable: true, previous: left });
   const heard: Record<string, readonly Way[]> = { l: ['link'], t: ['tunnel'], w: ['wireguard'], '-': [] };
   for (const round of rounds.split('')) {
-    for (const way of heard[round]!) choice.hear(way);
+    for (const way of heard[round]!) choice.recordReply(way);
     choice.endRound();
   }
   const { way, setUp, isLost } = choice.ways;
@@ -66,20 +66,20 @@ test('a new agent goes on with the way that the last one has found', (t) => {
   t.deepEqual(sealable('-w-', 'wireguard'), ['wireguard', 'link,tunnel,wireguard', false]);
   t.deepEqual(sealable('t', 'tunnel'), ['tunnel', 'link,tunnel', false]);
   t.deepEqual(sealable('l', 'tunnel'), ['link', 'link,tunnel', false]);
-  t.deepEqual(after('', { isBeside: true, left: 'wireguard' }), ['link', false, 0, true]);
-  const byHub = new WayChoice({ isBeside: true, isSealable: true, left: 'wireguard', isByHub: true });
+  t.deepEqual(after('', { isOnLink: true, previous: 'wireguard' }), ['link', false, 0, true]);
+  const byHub = new WayChoice({ isOnLink: true, isSealable: true, previous: 'wireguard', isByHub: true });
   t.true(byHub.ways.isLost);
-  byHub.hear('wireguard');
+  byHub.recordReply('wireguard');
   byHub.endRound();
   t.false(byHub.ways.isLost);
 });
 
 test('an answer of a machine that gets none itself does not count, so that both find the same', (t) => {
-  const choice = new WayChoice({ isBeside: true });
+  const choice = new WayChoice({ isOnLink: true });
   const round = (...answers: readonly boolean[]) => {
-    for (const isDeaf of answers) choice.hear('link', isDeaf);
+    for (const receivesNoReplies of answers) choice.recordReply('link', receivesNoReplies);
     choice.endRound();
-    return [choice.ways.way, choice.ways.setUp.size, choice.isDeaf('link')];
+    return [choice.ways.way, choice.ways.setUp.size, choice.receivesNoReplies('link')];
   };
   t.deepEqual(round(false), ['link', 1, false]);
   for (let i = 0; i < 2; i++) t.deepEqual(round(true), ['link', 1, false]);

@@ -38,12 +38,12 @@ function startFollower({ checkpoint = 'missing', hasRules = false, isAdopting = 
     change: (_, keys, held) => take(`change ${[...keys].join()}`, held),
     exist: async () => hasRules,
     clear: () => take('clear'),
-    end() {},
+    close() {},
   };
   const openRules = async () => rules;
   const saved: PolicyCheckpoint[] = [];
   const save = async (next: PolicyCheckpoint) => void saved.push(next);
-  const follower = new PolicyFollower({ heard, checkpoint, save, clock, logger: silentLogger, openRules });
+  const follower = new PolicyFollower({ feed: heard, checkpoint, save, clock, logger: silentLogger, openRules });
   if (!isAdopting) follower.start();
   let position = 0;
   return {
@@ -56,10 +56,10 @@ function startFollower({ checkpoint = 'missing', hasRules = false, isAdopting = 
     told: () => told.splice(0),
     snapshot: (...items: readonly (readonly [string, PolicyItem])[]) => {
       const about = { kind: 'snapshot', feed: policyFeed.name, replaces: [heard.position], page: 0, pages: 1 } as const;
-      heard.hear({ ...about, position: String(++position), items });
+      heard.receive({ ...about, position: String(++position), items });
     },
     change: (...changed: readonly (readonly [string, PolicyItem])[]) => {
-      heard.hear({ kind: 'difference', after: heard.position, position: String(++position), changed, gone: [] });
+      heard.receive({ kind: 'difference', after: heard.position, position: String(++position), changed, gone: [] });
     },
   };
 }
@@ -79,7 +79,7 @@ test('a pod begins when the rules have its policies, and not before', async (t) 
   snapshot(any);
   await settle();
   follower.hold('sandbox-1', ['10.200.0.2'], 'uid-1');
-  const state = stateOf(follower.untilGuarded('uid-1'));
+  const state = stateOf(follower.waitForPolicies('uid-1'));
   await settle();
   t.is(state(), 'waits', 'nobody has said which policies it has');
   machine.isSlow = true;
@@ -94,7 +94,7 @@ test('a pod begins when the rules have its policies, and not before', async (t) 
 
 test('without policies pods begin at once, and what an earlier agent has left is removed', async (t) => {
   const { follower, snapshot, told } = startFollower();
-  const state = stateOf(follower.untilGuarded('uid-1'));
+  const state = stateOf(follower.waitForPolicies('uid-1'));
   await settle();
   t.is(state(), 'waits', 'nothing has been heard yet');
   snapshot();
@@ -107,12 +107,12 @@ test('where the machine refuses the rules a pod does not begin, and says why', a
   const { follower, machine, snapshot, clock } = startFollower();
   machine.isBroken = true;
   snapshot(any, [podItem('uid-1'), denied]);
-  const state = stateOf(follower.untilGuarded('uid-1'));
+  const state = stateOf(follower.waitForPolicies('uid-1'));
   await clock.advance(20_000);
   await settle();
   t.is(state(), "the pod's network policies are not enforced yet: no nft");
   machine.isBroken = false;
-  const again = stateOf(follower.untilGuarded('uid-1'));
+  const again = stateOf(follower.waitForPolicies('uid-1'));
   await clock.advance(5_000);
   await settle();
   t.is(again(), 'may begin');
@@ -141,7 +141,7 @@ const NOT_RECEIVED = /^the pod's network policies are not enforced yet: the node
 async function startOffline(options: FollowerOptions, uid = 'uid-1') {
   const started = startFollower(options);
   started.follower.hold('sandbox-1', ['10.200.0.7'], uid);
-  const state = stateOf(started.follower.untilGuarded(uid));
+  const state = stateOf(started.follower.waitForPolicies(uid));
   await settle();
   const early = state();
   await started.clock.advance(3_000);
@@ -182,7 +182,7 @@ test('a control plane without a policy feed holds up no pod, unless the node has
     [withPolicies, 'waits'],
   ] as const) {
     const { follower, clock } = startFollower({ checkpoint });
-    const state = stateOf(follower.untilGuarded('uid-2'));
+    const state = stateOf(follower.waitForPolicies('uid-2'));
     follower.setFeedUnsupported();
     await clock.advance(3_000);
     await settle();
@@ -207,7 +207,7 @@ test('the announcement of a first policy holds up new pods, and leaves running o
   follower.hold('sandbox-1', ['10.200.0.2'], 'uid-1');
   await settle();
   change(any);
-  const state = stateOf(follower.untilGuarded('uid-2'));
+  const state = stateOf(follower.waitForPolicies('uid-2'));
   await settle();
   t.deepEqual([state(), fallbacks()], ['waits', [{}]]);
 });

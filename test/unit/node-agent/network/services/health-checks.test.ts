@@ -26,7 +26,7 @@ const slice = (...ends: Partial<EndpointItem>[]): EndpointSliceItem => ({
 });
 
 test('a node with ready ends of its own answers 200 with their number, others answer 503', async (t) => {
-  const checks = new HealthChecks({ place: { node: 'a', addresses: ['127.0.0.1'] }, logger: silentLogger });
+  const checks = new HealthChecks({ location: { node: 'a', addresses: ['127.0.0.1'] }, logger: silentLogger });
   t.teardown(() => checks.stop());
   checks.isHealthy = true;
   const port = await freePort();
@@ -35,7 +35,7 @@ test('a node with ready ends of its own answers 200 with their number, others an
     { addresses: ['10.1.0.3'], ready: false },
     { addresses: ['10.1.0.4'], node: 'b' },
   ];
-  checks.note('shop/web', service(port), [slice({}, { addresses: ['10.1.0.2'] }, unready, elsewhere), slice({})]);
+  checks.record('shop/web', service(port), [slice({}, { addresses: ['10.1.0.2'] }, unready, elsewhere), slice({})]);
   const answer = await ask();
   t.is(answer.status, 200);
   t.is(answer.headers.get('x-load-balancing-endpoint-weight'), '2');
@@ -50,8 +50,8 @@ test('a node with ready ends of its own answers 200 with their number, others an
 \t"serviceProxyHealthy": true
 }`,
   );
-  checks.note('shop/web', service(port), [slice(elsewhere)]);
+  checks.record('shop/web', service(port), [slice(elsewhere)]);
   t.is((await ask()).status, 503);
-  checks.note('shop/web', undefined, []);
+  checks.record('shop/web', undefined, []);
   await t.throwsAsync(ask);
 });

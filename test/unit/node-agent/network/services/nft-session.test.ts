@@ -22,7 +22,7 @@ function aSession(t: ExecutionContext) {
   const starts = () => readFileSync(`${program}.starts`, 'utf8').trim().split('\n');
   const clock = new ManualClock();
   const session = new NftSession('t', clock, program);
-  t.teardown(() => session.end());
+  t.teardown(() => session.close());
   return { session, clock, starts, home: () => readFileSync(`${program}.home`, 'utf8').trim() };
 }
 

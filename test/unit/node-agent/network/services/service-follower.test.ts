@@ -59,22 +59,22 @@ function startFollower() {
     async setBridged(addresses) {
       told.push(`bridged ${[...addresses].join()}`);
     },
-    async setElsewhere(ranges) {
+    async setRemotePodRanges(ranges) {
       told.push(`elsewhere ${[...ranges].join()}`);
     },
     async check() {
       told.push('check');
     },
-    end() {},
+    close() {},
   };
   const heard = [services, ends, zones] as readonly SubscribedFeed<unknown>[];
   const feeds = {
-    hear: <Item>(feed: NodeFeed<Item>) => heard.find((one) => one.feed.name === feed.name) as SubscribedFeed<Item>,
+    subscribe: <Item>(feed: NodeFeed<Item>) => heard.find((one) => one.feed.name === feed.name) as SubscribedFeed<Item>,
   };
   const udp: string[] = [];
   const flows = {
     stop() {},
-    end: (list: readonly Frontend[]) =>
+    deleteStale: (list: readonly Frontend[]) =>
       void udp.push(...list.map(({ address, ends: to }) => `${address} ${to.length}`)),
   };
   const clock = new ManualClock();
@@ -83,13 +83,14 @@ function startFollower() {
   const ports = new MachinePorts({
     addresses: place.addresses,
     listening: async () => new Set(machine.listening),
-    onTaken: (taken) => void (machine.taken = taken),
+    onConflictsChanged: (taken) => void (machine.taken = taken),
   });
-  const checks = new HealthChecks({ place: { ...place, addresses: ['127.0.0.1'] }, logger: silentLogger });
-  const follow = () => new ServiceFollower({ feeds, rules, place, ports, checks, flows, clock, logger: silentLogger });
+  const checks = new HealthChecks({ location: { ...place, addresses: ['127.0.0.1'] }, logger: silentLogger });
+  const follow = () =>
+    new ServiceFollower({ feeds, rules, context: place, ports, checks, flows, clock, logger: silentLogger });
   const follower = follow();
   const snapshot = <Item>(feed: SubscribedFeed<Item>, items: FeedSnapshot<Item>['items']) =>
-    feed.hear({
+    feed.receive({
       kind: 'snapshot',
       feed: feed.feed.name,
       replaces: [feed.position],
@@ -103,7 +104,7 @@ function startFollower() {
     feed: SubscribedFeed<Item>,
     changed: readonly (readonly [string, Item])[],
     gone: readonly string[] = [],
-  ) => feed.hear({ kind: 'difference', after: feed.position, position: String(++position), changed, gone });
+  ) => feed.receive({ kind: 'difference', after: feed.position, position: String(++position), changed, gone });
   return {
     follower,
     machine,
@@ -248,7 +249,7 @@ test('one that begins when others have heard the feeds already knows all that is
   await follower.stop();
   fronts.clear();
   const late = follow();
-  late.setElsewhere(new Set(['10.208.1.0/24']));
+  late.setRemotePodRanges(new Set(['10.208.1.0/24']));
   await settled();
   t.deepEqual(Object.fromEntries(fronts), { '10.96.0.5': ['10.200.0.2'] });
 });

@@ -20,7 +20,7 @@ UDP  0A60000A:0035 rr
 `;
 
 class Kernel {
-  readonly servers = new Map<string, VirtualServer & { readonly ends: Map<string, LoadedEndpoint> }>();
+  readonly servers = new Map<string, VirtualServer & { readonly endpoints: Map<string, LoadedEndpoint> }>();
 
   obey(lines: readonly string[]): void {
     for (const line of lines) {
@@ -30,8 +30,9 @@ class Kernel {
       if (isNew === (server !== undefined)) throw new Error(`the kernel refuses ${line}`);
       const affinitySeconds = Number(/-p (\d+)/.exec(rest)?.[1] ?? 0);
       if (verb === 'D') this.servers.delete(name);
-      else if (isNew || verb === 'E') this.servers.set(name, { affinitySeconds, ends: server?.ends ?? new Map() });
-      else this.#changeEnd(verb, server!.ends, rest, line);
+      else if (isNew || verb === 'E')
+        this.servers.set(name, { affinitySeconds, endpoints: server?.endpoints ?? new Map() });
+      else this.#changeEnd(verb, server!.endpoints, rest, line);
     }
   }
 
@@ -61,7 +62,7 @@ const linesFor = (wanted: Frontend, there: VirtualServer | undefined) =>
 function after(kernel: Kernel, wanted: Frontend): Record<string, number> | undefined {
   const server = serverName(wanted);
   kernel.obey(linesFor(wanted, kernel.servers.get(server)));
-  const ends = kernel.servers.get(server)?.ends;
+  const ends = kernel.servers.get(server)?.endpoints;
   return ends && Object.fromEntries(Array.from(ends, ([end, { weight }]) => [end.split(/[.:]/)[3]!, weight]));
 }
 
@@ -69,17 +70,17 @@ test("the kernel's own table is read", (t) => {
   const servers = serversIn(table);
   t.deepEqual([...servers.keys()], ['-t 10.96.0.5:80', '-u 10.96.0.10:53']);
   t.is(servers.get(name)?.affinitySeconds, 10_800);
-  t.deepEqual(servers.get(name)?.ends.get('10.200.1.5:8080'), { weight: 1, connections: 5 });
-  t.is(servers.get('-u 10.96.0.10:53')?.ends.size, 0);
+  t.deepEqual(servers.get(name)?.endpoints.get('10.200.1.5:8080'), { weight: 1, connections: 5 });
+  t.is(servers.get('-u 10.96.0.10:53')?.endpoints.size, 0);
 });
 
 test('an end that leaves gets no new clients, and goes once its last has', (t) => {
   const kernel = new Kernel();
   t.deepEqual(after(kernel, front([1, 2])), { 1: 1, 2: 1 });
-  kernel.servers.get(name)!.ends.set('10.200.1.1:8080', { weight: 1, connections: 1 });
+  kernel.servers.get(name)!.endpoints.set('10.200.1.1:8080', { weight: 1, connections: 1 });
   t.deepEqual(after(kernel, front([2, 3])), { 1: 0, 2: 1, 3: 1 });
   t.deepEqual(after(kernel, front([2, 3])), { 1: 0, 2: 1, 3: 1 });
-  kernel.servers.get(name)!.ends.set('10.200.1.1:8080', { weight: 0, connections: 0 });
+  kernel.servers.get(name)!.endpoints.set('10.200.1.1:8080', { weight: 0, connections: 0 });
   t.deepEqual(after(kernel, front([2, 3])), { 2: 1, 3: 1 });
   t.deepEqual(after(kernel, front([1, 2, 3])), { 1: 1, 2: 1, 3: 1 });
 });

@@ -88,7 +88,7 @@ test('three minutes after the key service was last well nothing more is written 
   service.isAway = true;
   await later(120_000);
   t.is(store.writeBlocker?.('secrets'), undefined);
-  t.is(store.keyTrouble?.(), 'it is away');
+  t.is(store.kmsError?.(), 'it is away');
   await later(70_000);
   const why = store.writeBlocker?.('secrets') ?? '';
   t.regex(why, /^encryptedDEKSource with keyID hash "sha256:6b86b2\w+" expired at \S+:\d\dZ \(current time is \S+Z\)$/);
@@ -97,7 +97,7 @@ test('three minutes after the key service was last well nothing more is written 
   service.isAway = false;
   await later(10_000);
   t.is(store.writeBlocker?.('secrets'), undefined, 'it is asked every ten seconds while it is ill');
-  t.is(store.keyTrouble?.(), undefined);
+  t.is(store.kmsError?.(), undefined);
 });
 
 test('when the service takes another key, everybody can read by it before anybody writes by it', async (t) => {

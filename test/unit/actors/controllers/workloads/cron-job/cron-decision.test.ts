@@ -33,7 +33,7 @@ function decided({ now, spec, last, active = [], jobs = [], missing = [], metada
     ['tell', plan.events.map(({ reason }) => reason)],
     ['active', left.map(({ name }) => name)],
     ['last', lastScheduleTime === at(last ?? '') ? [] : [lastScheduleTime && timeOf(Date.parse(lastScheduleTime))]],
-    ['again', [plan.againAtMs === undefined ? undefined : timeOf(plan.againAtMs)]],
+    ['again', [plan.requeueAtMs === undefined ? undefined : timeOf(plan.requeueAtMs)]],
   ];
   return parts
     .flatMap(([does, names]) => {

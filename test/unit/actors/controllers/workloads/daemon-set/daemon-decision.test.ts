@@ -71,7 +71,7 @@ function decided({
     nodes: nodes.map(aNode),
     goneNodes: new Set(gone),
     revisions: { owned, isTaken: () => false },
-    overAtMs: new Map(waiting.map((name) => [`uid-${name}`, nowMs + 1_000])),
+    backoffUntilMs: new Map(waiting.map((name) => [`uid-${name}`, nowMs + 1_000])),
     nowMs,
   });
 }
@@ -209,7 +209,7 @@ test('the status counts nodes by their oldest pods, and keeps what others wrote 
     nodes: given.nodes.map(aNode),
     goneNodes: new Set<string>(),
     revisions: { owned: [], isTaken: () => false },
-    overAtMs: new Map(),
+    backoffUntilMs: new Map(),
     nowMs,
   };
   t.deepEqual(decideDaemons(seen).status() as any, {
@@ -235,7 +235,7 @@ test("a pod with the number of today's generation is replaced if it names anothe
     const left = { ...pods[0]!, labels: { ...pods[0]!.labels, ...labels } };
     const nodes = ['n1', 'n2'].map(aNode);
     const revisions = { owned, isTaken: () => false };
-    const facts = { nodes, revisions, goneNodes: new Set<string>(), overAtMs: new Map(), nowMs };
+    const facts = { nodes, revisions, goneNodes: new Set<string>(), backoffUntilMs: new Map(), nowMs };
     return textOf(decideDaemons({ owner: aDaemonSet(), pods: [left, pods[1]!], ...facts }).steps);
   };
   // An earlier DaemonSet of the same name has left it.
@@ -259,7 +259,7 @@ test('of two revisions of one template the newer stays: first its pods are relab
     nodes: [aNode('n1')],
     goneNodes: new Set(),
     revisions: { owned: [revisionOf('a', 1), revisionOf('b', 2)], isTaken: () => false },
-    overAtMs: new Map(),
+    backoffUntilMs: new Map(),
     nowMs,
   });
   const writes = plan.steps!.flatMap((step) => ('write' in step ? step.write : []));

@@ -16,7 +16,7 @@ test('a set of indexes answers as a list of numbers would, and reads what it wri
         all.filter((index) => some.includes(index)),
       );
       t.is(a.size, some.length);
-      t.is(a.sharedWith(b), some.filter((index) => others.includes(index)).length);
+      t.is(a.intersectionSize(b), some.filter((index) => others.includes(index)).length);
       t.is(a.and(b).text, setOf(...some, ...others).text);
       t.deepEqual(a.missing(END, 3), all.filter((index) => !some.includes(index)).slice(0, 3));
       t.is(IndexSet.parse(a.text, END).text, a.text);

@@ -41,8 +41,8 @@ class World {
 
   #writesOf(step: Step): (() => void)[] {
     if ('create' in step)
-      return step.create.map(({ place = '' }) => () => {
-        const pod = aJobPod(`p${this.#made++} ${place}`);
+      return step.create.map(({ distinguisher = '' }) => () => {
+        const pod = aJobPod(`p${this.#made++} ${distinguisher}`);
         this.pods.set(pod.uid, pod);
       });
     if ('remove' in step)
@@ -72,7 +72,7 @@ class World {
     const pod = running[nth % running.length];
     if (!pod) return;
     if (!pod.terminating) this.ends.set(pod.uid, phase);
-    this.#set(pod.uid, { phase: pod.terminating ? 'Failed' : phase, endedMs: this.nowMs });
+    this.#set(pod.uid, { phase: pod.terminating ? 'Failed' : phase, finishedMs: this.nowMs });
   }
 }
 

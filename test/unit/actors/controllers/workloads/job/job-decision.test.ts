@@ -191,7 +191,7 @@ for (const [what, spec, pods, reason, status] of ends) {
 test('a pod that is being deleted has failed, unless only those are replaced that say so', (t) => {
   const look = (podReplacementPolicy: string) => {
     const { plan, after } = decided({ podReplacementPolicy }, ['a ready ending']);
-    return [plan.againAtMs, after.uncountedTerminatedPods, after.terminating];
+    return [plan.requeueAtMs, after.uncountedTerminatedPods, after.terminating];
   };
   t.deepEqual(look('TerminatingOrFailed'), [nowMs + 10_000, { failed: ['uid-a'] }, 1]);
   t.deepEqual(look('Failed'), [undefined, {}, 1]);
@@ -218,7 +218,7 @@ test('a Job that has ended must have begun, and not after its end', (t) => {
 /** What events say, beside that pods came and went. */
 function told(...given: Parameters<typeof decided>): string[] {
   const { steps = [] } = decided(...given).plan;
-  return steps.flatMap((step) => ('tell' in step ? `${step.tell.reason}: ${step.tell.message}` : []));
+  return steps.flatMap((step) => ('event' in step ? `${step.event.reason}: ${step.event.message}` : []));
 }
 
 test('an event tells that a pod which was evicted counts as a failure, unless a policy says what that is', (t) => {

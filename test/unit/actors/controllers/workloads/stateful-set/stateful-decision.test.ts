@@ -26,7 +26,7 @@ const decide = (owner: StatefulSet, owned: readonly ControllerRevision[] = [], m
     pods: [],
     revisions: { owned, isTaken: () => false },
     claims: new Map(),
-    overAtMs: new Map(),
+    backoffUntilMs: new Map(),
     nowMs,
     ...more,
   });
@@ -63,7 +63,7 @@ function decided({ pods = [], spec, waiting = [] }: Given) {
   const status = { replicas: 3, currentRevision: old.metadata.name };
   return decide(aSet(spec, 'x', { status }), [old, current], {
     pods: pods.map(aMember),
-    overAtMs: new Map(waiting.map((name) => [`uid-${name}`, nowMs + 1_000])),
+    backoffUntilMs: new Map(waiting.map((name) => [`uid-${name}`, nowMs + 1_000])),
   });
 }
 
@@ -127,7 +127,7 @@ for (const [title, given, expected] of table)
   test(`StatefulSet: ${title}`, (t) => t.is(textOf(decided(given).steps), expected));
 
 const toldBy = ({ steps = [] }: ReturnType<typeof decide>) =>
-  steps.flatMap((step) => ('tell' in step ? step.tell.message : [])).join('; ');
+  steps.flatMap((step) => ('event' in step ? step.event.message : [])).join('; ');
 
 const createdBy = (given: Given) => decided(given).steps!.flatMap((step) => ('create' in step ? step.create : []));
 
@@ -137,7 +137,7 @@ test('a pod below the partition comes back as it was, others as they shall be', 
   t.deepEqual([low!.template.spec!.containers[0]!.image, high!.template.spec!.containers[0]!.image], ['old', 'x']);
   t.is(low!.labels!['controller-revision-hash'], old.metadata.name);
   t.is(high!.labels!['controller-revision-hash'], current.metadata.name);
-  t.like(low, { name: 'db-0', place: '0', template: { spec: { hostname: 'db-0', subdomain: 'db' } } });
+  t.like(low, { name: 'db-0', distinguisher: '0', template: { spec: { hostname: 'db-0', subdomain: 'db' } } });
 });
 
 test('a lost label is written anew', (t) => {
@@ -235,9 +235,9 @@ test('a claim is written before the pod goes that takes it along, and comes back
 });
 
 test('a pod that a silent node never ends is told of, with the ways out', (t) => {
-  const { steps, againAtMs } = decided({ pods: ['0 new ready ending'] });
+  const { steps, requeueAtMs } = decided({ pods: ['0 new ready ending'] });
   t.is(textOf(steps), '');
-  t.is(againAtMs, nowMs + 60_000);
+  t.is(requeueAtMs, nowMs + 60_000);
   const later = decide(aSet(), [current], { pods: [aMember('0 new ready ending')], nowMs: nowMs + 60_000 });
   t.is(textOf(later.steps), 'PodNotEnding');
   t.regex(toldBy(later), /node n1 has not confirmed .*out-of-service:NoExecute, delete the node, or .* --force$/);
