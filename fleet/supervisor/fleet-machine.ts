@@ -100,11 +100,11 @@ export class FleetMachine {
   #reconcile(): Promise<void> {
     return this.#enqueue(async () => {
       const isControlPlane = localControlPlaneNode(this.#fleet) !== undefined;
-      const wasInvalid = isControlPlane && hasInvalidCertificate(this.directory, this.context.clock.now());
+      const isInvalidated = isControlPlane && hasInvalidCertificate(this.directory, this.context.clock.now());
       if (isControlPlane && ensureFleetCertificates(this.directory, this.#fleet, this.context))
         this.#joinServer?.reloadCertificate();
       this.#joinServer?.feed.notify();
-      if (wasInvalid) {
+      if (isInvalidated) {
         this.context.progress.print(
           "This machine's certificate had expired or was not yet valid, and has been renewed.",
         );

@@ -10,7 +10,7 @@ const SECONDS_DEFAULT = 3600;
  * The lifetime that a pod's automatically mounted token requests. Such tokens stay valid for a year, because old
  * applications read their token only once.
  */
-const UNASKED_SECONDS = 3607;
+const AUTOMOUNT_SECONDS = 3607;
 const EXTENDED_SECONDS = 365 * 24 * 3600;
 
 export interface Claims {
@@ -30,8 +30,8 @@ export interface Claims {
 }
 
 /**
- * `api` supplies the issuer and the API's audiences. `reportedExpiry` is the expiry reported to the client, which may be earlier
- * than `exp`. Times are in seconds.
+ * `api` supplies the issuer and the API's audiences. `reportedExpiry` is the expiry reported to the client, which may
+ * be earlier than `exp`. Times are in seconds.
  */
 export function claimsFor(
   { namespace, serviceAccount, pod, secret, node, ...subject }: TokenSubject,
@@ -43,12 +43,12 @@ export function claimsFor(
   const seconds = Math.min(expirationSeconds, api.secondsMax ?? expirationSeconds);
   const audiences = subject.audiences?.length ? subject.audiences : [api.issuer];
   const reportedExpiry = issuedAt + seconds;
-  const isUnrequested =
-    pod !== undefined && seconds === UNASKED_SECONDS && audiences.every((name) => api.audiences.includes(name));
-  const bound = { pod, secret, node, warnafter: isUnrequested ? reportedExpiry : undefined };
+  const isAutomounted =
+    pod !== undefined && seconds === AUTOMOUNT_SECONDS && audiences.every((name) => api.audiences.includes(name));
+  const bound = { pod, secret, node, warnafter: isAutomounted ? reportedExpiry : undefined };
   const claims = {
     aud: audiences,
-    exp: isUnrequested ? issuedAt + EXTENDED_SECONDS : reportedExpiry,
+    exp: isAutomounted ? issuedAt + EXTENDED_SECONDS : reportedExpiry,
     iat: issuedAt,
     iss: api.issuer,
     jti,

@@ -15,10 +15,10 @@ import type { InternalWrite } from './internal-request.js';
 type Arguments<M extends keyof ResourceClient> = Parameters<ResourceClient[M]>;
 
 /** Calls `recordAttempt` with the request body if there is something to write. */
-type Writing<W> = (client: ResourceClient, sends: (body: unknown) => void) => Promise<W>;
+type WriteOperation<W> = (client: ResourceClient, recordAttempt: (body: unknown) => void) => Promise<W>;
 
 export class AuditedClient extends ResourceClient {
-  readonly #plain: ResourceClient;
+  readonly #unaudited: ResourceClient;
 
   /** `clientOf` creates the underlying client. */
   constructor(
@@ -27,7 +27,7 @@ export class AuditedClient extends ResourceClient {
     private readonly clientOf: (originator: Originator) => ResourceClient,
   ) {
     super();
-    this.#plain = clientOf(originator);
+    this.#unaudited = clientOf(originator);
   }
 
   /** Writes by users are not wrapped, because their HTTP requests are audited already. */
@@ -43,53 +43,53 @@ export class AuditedClient extends ResourceClient {
 
   create(...[type, draft, options]: Arguments<'create'>): Promise<Written> {
     const write = { verb: 'create', type, namespace: draft.metadata.namespace } as const;
-    return this.#sent(write, draft, (client) => client.create(type, draft, options));
+    return this.#auditWrite(write, draft, (client) => client.create(type, draft, options));
   }
 
   replace(...[type, object, options]: Arguments<'replace'>): Promise<Written> {
     const write = writeOf('update', type, keyOfObject(object), options?.target);
-    return this.#sent(write, object, (client) => client.replace(type, object, options));
+    return this.#auditWrite(write, object, (client) => client.replace(type, object, options));
   }
 
   patch(...[type, key, message, options]: Arguments<'patch'>): Promise<Written> {
     const write = writeOf('patch', type, key, message.target);
-    return this.#sent(write, message.patch, (client) => client.patch(type, key, message, options));
+    return this.#auditWrite(write, message.patch, (client) => client.patch(type, key, message, options));
   }
 
   /** Expiry is not audited, because no client requested it. */
   delete(...[type, key, message, options]: Arguments<'delete'>): Promise<Written> {
-    const act = (client: ResourceClient) => client.delete(type, key, message, options);
+    const perform = (client: ResourceClient) => client.delete(type, key, message, options);
     const body = { kind: 'DeleteOptions', apiVersion: 'v1', ...message };
-    return options?.isExpiry ? act(this.#plain) : this.#sent(writeOf('delete', type, key), body, act);
+    return options?.isExpiry ? perform(this.#unaudited) : this.#auditWrite(writeOf('delete', type, key), body, perform);
   }
 
   /** A Binding from an external scheduler was already audited by the gateway that received it. */
   bind(...[key, message, options]: Arguments<'bind'>): Promise<Written> {
-    const act = (client: ResourceClient) => client.bind(key, message, options);
-    if (message.isAdmitted) return act(this.#plain);
-    return this.#sent(writeOf('create', 'pods', key, 'binding'), bindingOf(key, message), act);
+    const perform = (client: ResourceClient) => client.bind(key, message, options);
+    if (message.isAdmitted) return perform(this.#unaudited);
+    return this.#auditWrite(writeOf('create', 'pods', key, 'binding'), bindingOf(key, message), perform);
   }
 
   evict(...[key, message, options]: Arguments<'evict'>): Promise<Written> {
-    return this.#sent(writeOf('delete', 'pods', key), undefined, (client) => client.evict(key, message, options));
+    return this.#auditWrite(writeOf('delete', 'pods', key), undefined, (client) => client.evict(key, message, options));
   }
 
   evictWithinBudgets(...[key, message, eviction]: Arguments<'evictWithinBudgets'>): Promise<Written> {
-    const act = (client: ResourceClient) => client.evictWithinBudgets(key, message, eviction);
-    return this.#sent(writeOf('create', 'pods', key, 'eviction'), eviction ?? evictionOf(key, message), act);
+    const perform = (client: ResourceClient) => client.evictWithinBudgets(key, message, eviction);
+    return this.#auditWrite(writeOf('create', 'pods', key, 'eviction'), eviction ?? evictionOf(key, message), perform);
   }
 
   account(...[quota, message]: Arguments<'account'>): Promise<Written> {
     const write = writeOf('update', 'resourcequotas', quota, 'status');
-    return this.#sent(write, undefined, (client) => client.account(quota, message));
+    return this.#auditWrite(write, undefined, (client) => client.account(quota, message));
   }
 
   admit(...write: Arguments<'admit'>): Promise<KubeObject> {
-    return this.#plain.admit(...write);
+    return this.#unaudited.admit(...write);
   }
 
   read(...args: Arguments<'read'>): ReturnType<ResourceClient['read']> {
-    return this.#plain.read(...args);
+    return this.#unaudited.read(...args);
   }
 
   updateStatus<T extends KubeObject>(
@@ -98,10 +98,10 @@ export class AuditedClient extends ResourceClient {
     uid: string,
     change: (object: T) => T['status'] | undefined,
   ): Promise<Written | undefined> {
-    return this.#logged(writeOf('update', type, key, 'status'), (client, sends) =>
+    return this.#auditAttempts(writeOf('update', type, key, 'status'), (client, recordAttempt) =>
       client.updateStatus<T>(type, key, uid, (object) => {
         const status = change(object);
-        if (status !== undefined) sends({ ...object, status });
+        if (status !== undefined) recordAttempt({ ...object, status });
         return status;
       }),
     );
@@ -113,30 +113,34 @@ export class AuditedClient extends ResourceClient {
     uid: string,
     change: (object: T) => T | undefined,
   ): Promise<Written | undefined> {
-    return this.#logged(writeOf('update', type, key), (client, sends) =>
+    return this.#auditAttempts(writeOf('update', type, key), (client, recordAttempt) =>
       client.update<T>(type, key, uid, (object) => {
         const next = change(object);
-        if (next !== undefined && next !== object) sends(next);
+        if (next !== undefined && next !== object) recordAttempt(next);
         return next;
       }),
     );
   }
 
-  #sent(write: InternalWrite, body: unknown, act: (client: ResourceClient) => Promise<Written>): Promise<Written> {
-    return this.#logged(write, (client, sends) => {
-      sends(body);
-      return act(client);
+  #auditWrite(
+    write: InternalWrite,
+    body: unknown,
+    perform: (client: ResourceClient) => Promise<Written>,
+  ): Promise<Written> {
+    return this.#auditAttempts(write, (client, recordAttempt) => {
+      recordAttempt(body);
+      return perform(client);
     });
   }
 
   /** Internal types, which the API does not serve, are not audited. */
-  #logged<W extends Written | undefined>(write: InternalWrite, act: Writing<W>): Promise<W> {
+  #auditAttempts<W extends Written | undefined>(write: InternalWrite, perform: WriteOperation<W>): Promise<W> {
     const { deps, originator } = this;
     const definition = deps.kinds.byType(write.type);
     const audit = definition && AuditedWrite.createIfAudited(deps, originator, write, definition);
-    if (!audit || deps.kinds.versionsOf(write.type).length === 0) return act(this.#plain, () => {});
-    return audit.of(
-      act(this.clientOf({ ...originator, annotate: audit.annotate }), (body) => audit.recordAttempt(body)),
+    if (!audit || deps.kinds.versionsOf(write.type).length === 0) return perform(this.#unaudited, () => {});
+    return audit.logOutcome(
+      perform(this.clientOf({ ...originator, annotate: audit.annotate }), (body) => audit.recordAttempt(body)),
     );
   }
 }

@@ -45,7 +45,7 @@ export class AuditedWrite {
   readonly annotate: AuditedRequest['annotate'] = (...annotation) => this.#request?.annotate(...annotation);
 
   /** Settles like `writing`, after the outcome has been logged. */
-  async of<W extends Written | undefined>(writing: Promise<W>): Promise<W> {
+  async logOutcome<W extends Written | undefined>(writing: Promise<W>): Promise<W> {
     const written = await writing.catch(async (error: unknown) => {
       await this.#request?.responded(errorResponse(error));
       throw error;

@@ -22,13 +22,13 @@ interface BatchDependencies {
 
 /** Size limits are needed too, because one event may contain a whole list. */
 const [WAITING_CHARS_MAX, BATCH_CHARS_MAX] = [64 * 1024 * 1024, 10 * 1024 * 1024];
-const POST_MS = 30_000;
+const POST_TIMEOUT_MS = 30_000;
 /** A shorter timeout for use during shutdown. */
-const LAST_POST_MS = 3_000;
+const SHUTDOWN_POST_TIMEOUT_MS = 3_000;
 /** The delay before each retry. */
-const PAUSES_MS = [10_000, 15_000, 22_500, 33_750];
+const RETRY_DELAYS_MS = [10_000, 15_000, 22_500, 33_750];
 /** Kubernetes omits `kind` and `apiVersion` from the items of a list. */
-const SAME = '"kind":"Event","apiVersion":"audit.k8s.io/v1",';
+const TYPE_META = '"kind":"Event","apiVersion":"audit.k8s.io/v1",';
 
 export class EventBatches implements AuditSink {
   readonly #waiting: string[] = [];
@@ -59,7 +59,7 @@ export class EventBatches implements AuditSink {
     this.#timer?.cancel();
     this.#resume?.();
     await this.#sending;
-    while (this.#waiting.length > 0 && (await this.#isSent(this.#take())));
+    while (this.#waiting.length > 0 && (await this.#post(this.#takeBatch())));
     if (this.#waiting.length > 0) this.deps.lost(this.#waiting.length, new Error('audit backend shut down'));
   }
 
@@ -79,12 +79,12 @@ export class EventBatches implements AuditSink {
   }
 
   async #sendFull(): Promise<void> {
-    do await this.#isSent(this.#take());
+    do await this.#post(this.#takeBatch());
     while (this.#waiting.length >= this.limits.eventsMax && !this.#isClosed);
   }
 
   /** Takes the oldest events that fit into one batch, and at least one. */
-  #take(): readonly string[] {
+  #takeBatch(): readonly string[] {
     let [count, chars] = [0, 0];
     for (const line of this.#waiting) {
       if (count === this.limits.eventsMax || (count > 0 && chars + line.length > BATCH_CHARS_MAX)) break;
@@ -95,15 +95,16 @@ export class EventBatches implements AuditSink {
     return this.#waiting.splice(0, count);
   }
 
-  async #isSent(lines: readonly string[]): Promise<boolean> {
-    const items = lines.map((line) => line.replace(SAME, '').trimEnd()).join(',');
+  /** Posts one batch, with retries. Returns false if its events were dropped. */
+  async #post(lines: readonly string[]): Promise<boolean> {
+    const items = lines.map((line) => line.replace(TYPE_META, '').trimEnd()).join(',');
     const body = Buffer.from(`{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[${items}]}`);
     for (let tries = 0; ; tries++) {
       try {
-        await this.deps.post(body, this.#isClosed ? LAST_POST_MS : POST_MS);
+        await this.deps.post(body, this.#isClosed ? SHUTDOWN_POST_TIMEOUT_MS : POST_TIMEOUT_MS);
         return true;
       } catch (error) {
-        const pauseMs = PAUSES_MS[tries];
+        const pauseMs = RETRY_DELAYS_MS[tries];
         if (pauseMs !== undefined && !this.#isClosed) await this.#pause(pauseMs);
         else {
           this.deps.lost(lines.length, error as Error);

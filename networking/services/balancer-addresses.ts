@@ -3,7 +3,7 @@
  * every node on which its ports are free. Another implementation is selected with `spec.loadBalancerClass`.
  */
 import type { Node, Service } from '../../schemas/meta/object.js';
-import { announcerIn } from '../../schemas/addresses/balancer-pool.js';
+import { announcerOf } from '../../schemas/addresses/balancer-pool.js';
 import { portText } from './frontends.js';
 import { takenPortsOf } from './node-network-condition.js';
 
@@ -58,7 +58,7 @@ export function balancedService(key: string, service: Service): BalancedService 
   const { metadata, spec, status } = service;
   if (spec?.type !== 'LoadBalancer' || spec.loadBalancerClass || metadata.deletionTimestamp) return undefined;
   const ingress = status?.loadBalancer?.ingress ?? [];
-  if (ingress.some(({ ipMode }) => ipMode !== 'Proxy') && announcerIn(service) === undefined) return undefined;
+  if (ingress.some(({ ipMode }) => ipMode !== 'Proxy') && announcerOf(service) === undefined) return undefined;
   return {
     key,
     uid: metadata.uid,

@@ -58,15 +58,17 @@ export const isInPool = (pool: readonly PoolSpan[], address: string): boolean =>
 export interface PooledService {
   readonly key: ObjectKey;
   readonly uid: string;
+  /** Whether `externalTrafficPolicy` is Local. */
   readonly isLocal: boolean;
-  readonly isOfGateway?: boolean;
+  readonly isForGateway?: boolean;
   /** The address requested in `spec.loadBalancerIP`. */
   readonly wanted?: string | undefined;
   readonly address?: string | undefined;
+  /** The message of the {@link ANNOUNCED} condition. */
   readonly announcer?: string | undefined;
 }
 
-export const announcerIn = ({ status }: Service): string | undefined =>
+export const announcerOf = ({ status }: Service): string | undefined =>
   status?.conditions?.find(({ type }) => type === ANNOUNCED)?.message;
 
 /** The Service's other conditions. */
@@ -93,25 +95,28 @@ export function choosePoolAddress(
   return undefined;
 }
 
-/** `silent`: the node's heartbeats stopped long enough ago that its addresses have expired. */
-export type PoolNode = { readonly name: string; readonly state: 'ready' | 'silent' | 'passed over' };
+/**
+ * `silent`: the node's heartbeats stopped long enough ago that its addresses have expired. `excluded`: the node is not
+ * eligible, but may still hold addresses.
+ */
+export type PoolNode = { readonly name: string; readonly state: 'ready' | 'silent' | 'excluded' };
 
 /**
  * Chooses the node that announces the Service's address. The current one continues as long as it is eligible. If
- * `served` is given, only those nodes, which have ready endpoints, are eligible.
+ * `endpointNodes` is given, only those nodes, which have ready endpoints, are eligible.
  */
 export function chooseAnnouncer(
   { key, announcer = '' }: PooledService,
   nodes: readonly PoolNode[],
-  served: ReadonlySet<string> | undefined,
+  endpointNodes: ReadonlySet<string> | undefined,
 ): string | undefined {
-  const [before = ''] = announcer.split(' ');
-  const eligible = nodes.filter(({ name, state }) => state === 'ready' && served?.has(name) !== false);
-  if (eligible.some(({ name }) => name === before)) return announcer;
+  const [current = ''] = announcer.split(' ');
+  const eligible = nodes.filter(({ name, state }) => state === 'ready' && endpointNodes?.has(name) !== false);
+  if (eligible.some(({ name }) => name === current)) return announcer;
   const rank = ({ name }: PoolNode) => hash('sha1', `${key} ${name}`);
   const [next] = eligible.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
-  const isOver = before === '' || nodes.some(({ name, state }) => name === before && state === 'silent');
+  const isReleased = current === '' || nodes.some(({ name, state }) => name === current && state === 'silent');
   // With no eligible node, keep recording the one that may still hold the address.
-  if (!next) return isOver ? undefined : announcer;
-  return isOver ? next.name : `${next.name} after ${before}`;
+  if (!next) return isReleased ? undefined : announcer;
+  return isReleased ? next.name : `${next.name} after ${current}`;
 }

@@ -5,7 +5,7 @@
 import type { EndpointSlice } from '../kinds/networking/endpoint-slice.js';
 import { NO_ADDRESS, type ServiceSpec } from '../kinds/networking/service-spec.js';
 import type { KubeObject, Service } from '../meta/object.js';
-import { announcerIn, GATEWAY_BALANCER } from '../addresses/balancer-pool.js';
+import { announcerOf, GATEWAY_BALANCER } from '../addresses/balancer-pool.js';
 import type { NodeFeed } from './node-link-feeds.js';
 
 export type Protocol = 'TCP' | 'UDP' | 'SCTP';
@@ -77,7 +77,7 @@ export const serviceFeed: NodeFeed<ServiceItem> = {
   name: 'services',
   type: 'services',
   project: (service: KubeObject & Service) =>
-    service.spec ? serviceItem(service.spec, service.status, announcerIn(service)) : undefined,
+    service.spec ? serviceItem(service.spec, service.status, announcerOf(service)) : undefined,
 };
 
 export const endpointSliceFeed: NodeFeed<EndpointSliceItem> = {

@@ -37,11 +37,11 @@ export const tokenSecretsView: ViewSpec<TokenSecret> = {
 
 const isDay = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(text);
 
-/** Whether the token was created and last used before the day `limit`. A malformed date counts as in use. */
-export const isUnused = ({ createdOn, lastUsed }: TokenSecret, limit: string): boolean =>
-  createdOn < limit && (lastUsed === '' || (isDay(lastUsed) && lastUsed < limit));
+/** Whether the token was created and last used before the day `cutoff`. A malformed date counts as in use. */
+export const isUnused = ({ createdOn, lastUsed }: TokenSecret, cutoff: string): boolean =>
+  createdOn < cutoff && (lastUsed === '' || (isDay(lastUsed) && lastUsed < cutoff));
 
-export const wasInvalid = ({ invalidSince }: TokenSecret): boolean => isDay(invalidSince);
+export const isInvalidated = ({ invalidSince }: TokenSecret): boolean => isDay(invalidSince);
 
 /** Returns every string below a field whose name contains "secret". A false positive is safer than a missed use. */
 function secretsIn(value: unknown, isSecret = false): string[] {

@@ -67,9 +67,9 @@ const labelIndexKeys = ({ namespace, labels = {} }: MeteredPod): string[] => [
 
 const isPod = (object: { kind: string }): object is Pod => object.kind === 'Pod';
 
-/** Indexed by `place`. Opened only if an autoscaler exists. */
+/** Indexed by `label`. Opened only if an autoscaler exists. */
 export const meteredPodsView: ViewSpec<MeteredPod> = {
   type: 'pods',
   project: (object, key) => (isPod(object) ? projectPod(object, key) : undefined),
-  indexes: { place: labelIndexKeys },
+  indexes: { label: labelIndexKeys },
 };

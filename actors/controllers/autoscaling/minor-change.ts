@@ -7,7 +7,7 @@ import { milliOf } from '../../../schemas/meta/quantity.js';
 type Status = NonNullable<HorizontalPodAutoscaler['status']>;
 
 /** Fraction of the larger value. It equals the default tolerance for scaling. */
-const MINOR = 0.1;
+const TOLERANCE = 0.1;
 
 function amountOf({ resource, containerResource, pods, object, external }: IMetricStatus): number | undefined {
   const {
@@ -21,7 +21,7 @@ function amountOf({ resource, containerResource, pods, object, external }: IMetr
 function isNear(before: IMetricStatus | undefined, after: IMetricStatus): boolean {
   const [a, b] = [before && amountOf(before), amountOf(after)];
   if (a === undefined || b === undefined) return deepEqual(before, after);
-  return Math.abs(a - b) <= MINOR * Math.max(a, b);
+  return Math.abs(a - b) <= TOLERANCE * Math.max(a, b);
 }
 
 /** Whether the statuses differ only by small changes in their metrics. */

@@ -43,10 +43,10 @@ const SYNC_PERIOD_MS = 15_000;
  * Retry interval while a new autoscaler fails, usually for lack of metrics. Tools that wait for a rollout treat it as
  * broken until then.
  */
-const SOON_MS = 5_000;
-const NEW_MS = 60_000;
+const STARTUP_RETRY_MS = 5_000;
+const STARTUP_PERIOD_MS = 60_000;
 /** How stale the metrics in a status may become if they have changed only slightly. */
-const MINOR_MS = 60_000;
+const STATUS_AGE_MAX_MS = 60_000;
 
 const isAutoscaler = (object: KubeObject): object is HorizontalPodAutoscaler =>
   object.kind === 'HorizontalPodAutoscaler';
@@ -57,7 +57,7 @@ const autoscalersView: ViewSpec<HorizontalPodAutoscaler> = {
 };
 
 /** Returns the error's message. Rethrows transient errors, so that the key is retried. */
-function findNoneReason(error: unknown): string {
+function permanentErrorMessage(error: unknown): string {
   if (error instanceof StatusError && [503, 504].includes(error.code)) throw error;
   return messageOf(error);
 }
@@ -109,7 +109,7 @@ export class PodAutoscaler implements Controller {
       this.#forget(key);
       return done;
     }
-    const target = await targetOf(autoscaler, this.kinds, client).catch(findNoneReason);
+    const target = await targetOf(autoscaler, this.kinds, client).catch(permanentErrorMessage);
     const current = typeof target === 'string' ? (autoscaler.status?.currentReplicas ?? 0) : target.replicas;
     const decision =
       typeof target === 'string'
@@ -117,7 +117,7 @@ export class PodAutoscaler implements Controller {
         : await this.#applyDecision(key, autoscaler, target, client);
     for (const [reason, message] of decision.warnings ?? []) this.#warnings.record(autoscaler, reason, message);
     await this.#writeStatus(key, autoscaler, current, decision, client);
-    const pauseMs = decision.isFailed && this.#isNew(autoscaler) ? SOON_MS : SYNC_PERIOD_MS;
+    const pauseMs = decision.isFailed && this.#isNew(autoscaler) ? STARTUP_RETRY_MS : SYNC_PERIOD_MS;
     return again(alignToSecond(pauseMs, this.#context.clock.monotonic()));
   }
 
@@ -127,14 +127,14 @@ export class PodAutoscaler implements Controller {
   }
 
   #isNew({ metadata }: HorizontalPodAutoscaler): boolean {
-    return this.#context.clock.now() - parseTime(metadata.creationTimestamp) < NEW_MS;
+    return this.#context.clock.now() - parseTime(metadata.creationTimestamp) < STARTUP_PERIOD_MS;
   }
 
   async #decide(key: ObjectKey, autoscaler: HorizontalPodAutoscaler, target: ScaleTarget): Promise<Decision> {
     const { spec, metadata } = autoscaler;
     const { replicas, present, selector } = target;
     const { namespace = '' } = metadata;
-    const known = this.#stateOf(key, autoscaler, replicas);
+    const state = this.#stateOf(key, autoscaler, replicas);
     const simple = decideWithoutMetrics(spec!, replicas);
     if (simple) return simple;
     if (selector === '') {
@@ -143,9 +143,9 @@ export class PodAutoscaler implements Controller {
     }
     const pods = this.#selectors.select(key, namespace, selector, await this.#podsView());
     if (typeof pods === 'string') return decideWithoutPods(replicas, 'InvalidSelector', pods);
-    const rivals = this.#selectors.of(pods);
-    if (rivals.size > 1) {
-      const message = `pods by selector ${selector} are controlled by multiple HPAs: [${[...rivals].sort().join(' ')}]`;
+    const autoscalers = this.#selectors.autoscalersOf(pods);
+    if (autoscalers.size > 1) {
+      const message = `pods by selector ${selector} are controlled by multiple HPAs: [${[...autoscalers].sort().join(' ')}]`;
       return decideWithoutPods(replicas, 'AmbiguousSelector', message);
     }
     const metrics = spec!.metrics ?? [];
@@ -164,14 +164,14 @@ export class PodAutoscaler implements Controller {
         );
       }),
     );
-    const decision = decideByMetrics(spec!, replicas, outcomes, known.memory, this.#context.clock.monotonic());
-    if (decision.memory) known.memory = decision.memory;
+    const decision = decideByMetrics(spec!, replicas, outcomes, state.memory, this.#context.clock.monotonic());
+    if (decision.memory) state.memory = decision.memory;
     return decision;
   }
 
   #stateOf(key: ObjectKey, { metadata: { uid }, status }: HorizontalPodAutoscaler, replicas: number): AutoscalerState {
-    const known = this.#states.get(key);
-    if (known?.uid === uid) return known;
+    const state = this.#states.get(key);
+    if (state?.uid === uid) return state;
     // The history uses monotonic time. Otherwise setting the clock back would delay scale-down by as much.
     const { clock } = this.#context;
     const agoMs = status?.lastScaleTime ? Math.max(0, clock.now() - parseTime(status.lastScaleTime)) : undefined;
@@ -208,8 +208,8 @@ export class PodAutoscaler implements Controller {
     }
     const { events, clock } = this.#context;
     events.record(autoscaler, 'Normal', 'SuccessfulRescale', `New size: ${replicas}; reason: ${reason}`);
-    const known = this.#states.get(key);
-    if (known) known.memory = withChange(known.memory, replicas - target.replicas, clock.monotonic());
+    const state = this.#states.get(key);
+    if (state) state.memory = withChange(state.memory, replicas - target.replicas, clock.monotonic());
     return withSuccessfulRescale(decision);
   }
 
@@ -222,12 +222,12 @@ export class PodAutoscaler implements Controller {
   ): Promise<void> {
     const nowMs = this.#context.clock.monotonic();
     const status = statusAfter(autoscaler.status, current, decision, this.#context.clock.now());
-    const known = this.#states.get(key);
-    const isRecent = known !== undefined && nowMs - known.writtenMs < MINOR_MS;
+    const state = this.#states.get(key);
+    const isRecent = state !== undefined && nowMs - state.writtenMs < STATUS_AGE_MAX_MS;
     if (isRecent ? isMinorChange(autoscaler.status, status) : deepEqual(status, autoscaler.status)) return;
     const { uid, resourceVersion } = autoscaler.metadata;
     const preconditions = { uid, resourceVersion };
     await client.replace(AUTOSCALERS, { ...autoscaler, status } as KubeObject, { target: 'status', preconditions });
-    if (known) known.writtenMs = nowMs;
+    if (state) state.writtenMs = nowMs;
   }
 }

@@ -5,12 +5,12 @@ import type { PodUsage } from '../../../schemas/messages/node-usage.js';
 import type { MeteredPod } from './metered-pod.js';
 
 /** A third of an autoscaler's evaluation interval. */
-const SHARED_MS = 5_000;
+const CACHE_TTL_MS = 5_000;
 
-type OfNode = ReadonlyMap<string, PodUsage>;
+type NodeUsage = ReadonlyMap<string, PodUsage>;
 
 export class RecentUsages {
-  #ofNodes = new Map<string, Promise<OfNode>>();
+  #byNode = new Map<string, Promise<NodeUsage>>();
   #sinceMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -21,23 +21,25 @@ export class RecentUsages {
   /** Returns usage by pod UID, omitting pods without data. Never rejects. */
   async of(pods: readonly MeteredPod[]): Promise<ReadonlyMap<string, PodUsage>> {
     const nodes = [...new Set(pods.map(({ nodeName }) => nodeName))].filter((name) => name !== '');
-    const usages = new Map(await Promise.all(nodes.map(async (name) => [name, await this.#ofNode(name)] as const)));
+    const usages = new Map(
+      await Promise.all(nodes.map(async (name) => [name, await this.#usageOfNode(name)] as const)),
+    );
     const known = pods.map(({ uid, nodeName }) => [uid, usages.get(nodeName)?.get(uid)] as const);
     return new Map(known.filter((entry): entry is [string, PodUsage] => entry[1] !== undefined));
   }
 
-  #ofNode(name: string): Promise<OfNode> {
+  #usageOfNode(name: string): Promise<NodeUsage> {
     const nowMs = this.clock.monotonic();
-    if (nowMs - this.#sinceMs > SHARED_MS) {
-      this.#ofNodes = new Map();
+    if (nowMs - this.#sinceMs > CACHE_TTL_MS) {
+      this.#byNode = new Map();
       this.#sinceMs = nowMs;
     }
-    let usage = this.#ofNodes.get(name);
-    if (!usage) this.#ofNodes.set(name, (usage = this.#request(name)));
+    let usage = this.#byNode.get(name);
+    if (!usage) this.#byNode.set(name, (usage = this.#request(name)));
     return usage;
   }
 
-  async #request(name: string): Promise<OfNode> {
+  async #request(name: string): Promise<NodeUsage> {
     const usage = await this.reader.of(name);
     return new Map(usage?.pods.map((pod) => [pod.uid, pod]));
   }

@@ -5,7 +5,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { InvolvedObject, ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
 
-const RETRY_MS = 5 * 60_000;
+const REPEAT_INTERVAL_MS = 5 * 60_000;
 const CACHED_MAX = 10_000;
 
 export class RepeatedWarnings {
@@ -17,12 +17,12 @@ export class RepeatedWarnings {
     private readonly clock: Clock,
   ) {}
 
-  record(about: InvolvedObject, reason: string, message: string): void {
-    const id = `${about.metadata.uid} ${reason} ${message}`;
+  record(object: InvolvedObject, reason: string, message: string): void {
+    const id = `${object.metadata.uid} ${reason} ${message}`;
     const nowMs = this.clock.monotonic();
-    if (nowMs - (this.#recordedMs.get(id) ?? Number.NEGATIVE_INFINITY) < RETRY_MS) return;
+    if (nowMs - (this.#recordedMs.get(id) ?? Number.NEGATIVE_INFINITY) < REPEAT_INTERVAL_MS) return;
     if (this.#recordedMs.size >= CACHED_MAX) this.#recordedMs.clear();
     this.#recordedMs.set(id, nowMs);
-    this.events.record(about, 'Warning', reason, message);
+    this.events.record(object, 'Warning', reason, message);
   }
 }

@@ -5,10 +5,10 @@ import type { HorizontalPodAutoscaler, ObjectKey } from '../../../schemas/meta/o
  * Autoscalers that an earlier release stored but never ran may all rescale at once, so their first evaluations are
  * staggered within this period.
  */
-const UNTOUCHED_MS = 5 * 60_000;
-const UNTOUCHED_STEP_MS = 1_000;
+const STAGGER_PERIOD_MS = 5 * 60_000;
+const STAGGER_STEP_MAX_MS = 1_000;
 
-const SHARED_MS = 1_000;
+const SECOND_MS = 1_000;
 
 export interface InitialSchedule {
   /** Delay of each first evaluation. The delays are spread so that evaluations do not all run at once. */
@@ -23,7 +23,7 @@ export function initialSchedule(
 ): InitialSchedule {
   const groups = Map.groupBy(all, ([, { status }]) => (status?.conditions?.length ? 'known' : 'untouched'));
   const [known = [], untouched = []] = [groups.get('known'), groups.get('untouched')];
-  const stepMs = Math.min(UNTOUCHED_STEP_MS, UNTOUCHED_MS / untouched.length);
+  const stepMs = Math.min(STAGGER_STEP_MAX_MS, STAGGER_PERIOD_MS / untouched.length);
   return {
     afterMs: new Map([
       ...known.map(([key], i) => [key, (i * intervalMs) / known.length] as const),
@@ -38,4 +38,4 @@ export function initialSchedule(
  * which cost more than the evaluation itself.
  */
 export const alignToSecond = (pauseMs: number, nowMs: number): number =>
-  Math.round((nowMs + pauseMs) / SHARED_MS) * SHARED_MS - nowMs;
+  Math.round((nowMs + pauseMs) / SECOND_MS) * SECOND_MS - nowMs;

@@ -8,7 +8,7 @@ import type { ObjectKey } from '../../../schemas/meta/object.js';
 import { messageOf } from '../write-errors.js';
 import { type MeteredPod, labelIndexKey } from './metered-pod.js';
 
-interface Selecting {
+interface CompiledSelector {
   readonly text: string;
   /** An index key under which all selected pods are found. */
   readonly indexKey: string;
@@ -19,53 +19,53 @@ interface Selecting {
 const EQUALITY = /(?:^|,)([^=!<>(),\s]+)=([^=!<>(),\s]*)(?=,|$)/;
 
 export class TargetSelectors {
-  readonly #known = new Map<ObjectKey, Selecting>();
+  readonly #selectors = new Map<ObjectKey, CompiledSelector>();
   readonly #byIndexKey = new Map<string, Set<ObjectKey>>();
 
   /** Returns the selected pods, or an error message: a custom resource's selector can be any string. */
   select(autoscaler: ObjectKey, namespace: string, text: string, pods: View<MeteredPod>): MeteredPod[] | string {
-    let selecting: Selecting;
+    let selector: CompiledSelector;
     try {
-      selecting = this.#learn(autoscaler, namespace, text);
+      selector = this.#compile(autoscaler, namespace, text);
     } catch (error) {
       this.forget(autoscaler);
       return `couldn't convert selector into a corresponding internal selector object: ${messageOf(error)}`;
     }
-    const { indexKey, matches } = selecting;
+    const { indexKey, matches } = selector;
     const found: MeteredPod[] = [];
-    for (const pod of pods.by('place', indexKey)) if (matches(pod.labels)) found.push(pod);
+    for (const pod of pods.by('label', indexKey)) if (matches(pod.labels)) found.push(pod);
     return found;
   }
 
   /** The autoscalers whose targets select one of the pods. */
-  of(pods: readonly MeteredPod[]): ReadonlySet<ObjectKey> {
+  autoscalersOf(pods: readonly MeteredPod[]): ReadonlySet<ObjectKey> {
     const found = new Set<ObjectKey>();
     for (const { namespace, labels = {} } of pods) {
       const indexKeys = Object.entries(labels).map(([label, value]) => labelIndexKey(namespace, label, value));
       for (const indexKey of [labelIndexKey(namespace), ...indexKeys])
         for (const key of this.#byIndexKey.get(indexKey) ?? [])
-          if (this.#known.get(key)?.matches(labels)) found.add(key);
+          if (this.#selectors.get(key)?.matches(labels)) found.add(key);
     }
     return found;
   }
 
   forget(autoscaler: ObjectKey): void {
-    const indexKey = this.#known.get(autoscaler)?.indexKey ?? '';
-    this.#known.delete(autoscaler);
+    const indexKey = this.#selectors.get(autoscaler)?.indexKey ?? '';
+    this.#selectors.delete(autoscaler);
     const keys = this.#byIndexKey.get(indexKey);
     keys?.delete(autoscaler);
     if (keys?.size === 0) this.#byIndexKey.delete(indexKey);
   }
 
-  #learn(autoscaler: ObjectKey, namespace: string, text: string): Selecting {
-    const known = this.#known.get(autoscaler);
+  #compile(autoscaler: ObjectKey, namespace: string, text: string): CompiledSelector {
+    const known = this.#selectors.get(autoscaler);
     if (known?.text === text) return known;
     const [, label, value] = EQUALITY.exec(text) ?? [];
-    const selecting = { text, indexKey: labelIndexKey(namespace, label, value), matches: compileLabelSelector(text) };
+    const selector = { text, indexKey: labelIndexKey(namespace, label, value), matches: compileLabelSelector(text) };
     this.forget(autoscaler);
-    this.#known.set(autoscaler, selecting);
-    const keys = this.#byIndexKey.get(selecting.indexKey) ?? new Set();
-    this.#byIndexKey.set(selecting.indexKey, keys.add(autoscaler));
-    return selecting;
+    this.#selectors.set(autoscaler, selector);
+    const keys = this.#byIndexKey.get(selector.indexKey) ?? new Set();
+    this.#byIndexKey.set(selector.indexKey, keys.add(autoscaler));
+    return selector;
   }
 }

@@ -20,7 +20,7 @@ import { balancerNode } from '../../../networking/services/balancer-addresses.js
 import {
   choosePoolAddress,
   ANNOUNCED,
-  announcerIn,
+  announcerOf,
   chooseAnnouncer,
   otherConditions,
   GATEWAY_BALANCER,
@@ -43,7 +43,7 @@ const nodesView: ViewSpec<SeenNode> = {
   project(object) {
     const node = object as Node;
     const ready = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status;
-    const state = balancerNode(node) ? 'ready' : ready === 'Unknown' ? 'silent' : 'passed over';
+    const state = balancerNode(node) ? 'ready' : ready === 'Unknown' ? 'silent' : 'excluded';
     const hasEdgeProblem = 'problem' in (ingressProxyOf(node) ?? {});
     return {
       name: node.metadata.name,
@@ -102,8 +102,8 @@ export class BalancerPoolController implements Controller {
     const others = Array.from(this.#services.all(), ([, other]) => other).filter((other) => other.key !== key);
     const address = choosePoolAddress(this.pool, service, new Set(others.flatMap((other) => other.address ?? [])));
     const nodes = Array.from(this.#nodes.all(), ([, node]) => node);
-    const served = service.isOfGateway ? proxyNodesAmong(nodes) : this.#nodesWithEndpoints(service);
-    const announcer = address === undefined ? undefined : chooseAnnouncer(service, nodes, served);
+    const endpointNodes = service.isForGateway ? proxyNodesAmong(nodes) : this.#nodesWithEndpoints(service);
+    const announcer = address === undefined ? undefined : chooseAnnouncer(service, nodes, endpointNodes);
     if (address === undefined)
       this.#recordEvent(service, 'Warning', 'SyncLoadBalancerFailed', noAddressMessage(service));
     if (address === service.address && announcer === service.announcer) return done;
@@ -161,19 +161,19 @@ const noAddressMessage = ({ wanted }: PooledService): string =>
 function pooledService(pool: readonly PoolSpan[], key: ObjectKey, service: Service): PooledService | undefined {
   const { metadata, spec, status } = service;
   if (spec?.type !== 'LoadBalancer' || metadata.deletionTimestamp) return undefined;
-  const isOfGateway = spec.loadBalancerClass === GATEWAY_BALANCER;
-  if (spec.loadBalancerClass && !isOfGateway) return undefined;
+  const isForGateway = spec.loadBalancerClass === GATEWAY_BALANCER;
+  if (spec.loadBalancerClass && !isForGateway) return undefined;
   const [first] = status?.loadBalancer?.ingress ?? [];
-  const isOthers = first !== undefined && first.ipMode !== 'Proxy' && !isInPool(pool, first.ip ?? '');
-  if (isOthers && announcerIn(service) === undefined) return undefined;
+  const isForeign = first !== undefined && first.ipMode !== 'Proxy' && !isInPool(pool, first.ip ?? '');
+  if (isForeign && announcerOf(service) === undefined) return undefined;
   return {
     key,
     uid: metadata.uid,
     isLocal: spec.externalTrafficPolicy === 'Local',
-    isOfGateway,
+    isForGateway,
     wanted: spec.loadBalancerIP || undefined,
     address: first?.ip && isInPool(pool, first.ip) ? first.ip : undefined,
-    announcer: announcerIn(service),
+    announcer: announcerOf(service),
   };
 }
 

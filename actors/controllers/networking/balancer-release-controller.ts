@@ -4,7 +4,7 @@ import { type Controller, type ControllerContext, done, type Outcome } from '../
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
 import { internalAddressOf } from '../../../networking/services/balancer-addresses.js';
-import { announcerIn, otherConditions } from '../../../schemas/addresses/balancer-pool.js';
+import { announcerOf, otherConditions } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
 
 const nodeAddressesView: ViewSpec<string> = {
@@ -44,7 +44,7 @@ export class BalancerReleaseController implements Controller {
   }
 
   #hasOwnAddress(service: Service): boolean {
-    if (announcerIn(service) !== undefined) return true;
+    if (announcerOf(service) !== undefined) return true;
     if (service.spec?.loadBalancerClass) return false;
     const ingress = service.status?.loadBalancer?.ingress ?? [];
     return ingress.some(({ ip = '', ipMode }) => ipMode === 'Proxy' && !this.#nodes.by('address', ip).next().done);

@@ -26,7 +26,7 @@ export interface DryRunNode {
 export interface VictimQuery extends Pick<CallForVictims, 'request' | 'priority' | 'count' | 'rules'> {
   readonly profile: Pick<CompiledProfile, 'checkEligibility' | 'checkCapacity'>;
   /** Present if topology rules apply: the rules, and the pods that they select. */
-  readonly topology?: { readonly rules: LocalRules; readonly of: PreemptorSelectors } | undefined;
+  readonly topology?: { readonly rules: LocalRules; readonly selectors: PreemptorSelectors } | undefined;
 }
 
 interface Candidate {
@@ -44,7 +44,11 @@ class NodeDryRun implements DryRun {
   ) {
     const { topology } = query;
     if (!topology) return;
-    this.#topology = new TopologyDryRun(topology.rules, topology.of, domainsOf(topology.rules, node.facts.labels));
+    this.#topology = new TopologyDryRun(
+      topology.rules,
+      topology.selectors,
+      domainsOf(topology.rules, node.facts.labels),
+    );
   }
 
   remove(occupant: Occupant): void {
@@ -91,9 +95,9 @@ export class VictimSearch {
     while (offers.length < this.query.count && candidates.length > 0) {
       const best = candidates.shift()!;
       offers.push(best.offer);
-      undo.push(this.#take(best));
-      const again = this.#candidate(best.node);
-      if (again) insert(candidates, again);
+      undo.push(this.#applyOffer(best));
+      const next = this.#candidate(best.node);
+      if (next) insert(candidates, next);
     }
     for (const step of undo) step();
     return { kind: 'victims', offers, nodes: this.#nodes, outcomes: this.#outcomes };
@@ -128,7 +132,7 @@ export class VictimSearch {
   }
 
   /** Applies an offer as if it were accepted. Returns a function that restores the ledger. */
-  #take({ node, victimSet }: Candidate): () => void {
+  #applyOffer({ node, victimSet }: Candidate): () => void {
     const { request, topology } = this.query;
     for (const victim of victimSet.victims) {
       node.use.change(victim.request, -1);

@@ -37,7 +37,7 @@ export interface PreemptorCallbacks {
   retry(pod: UnboundPod): void;
 }
 
-const NEVER = 'not eligible due to preemptionPolicy=Never.';
+const PREEMPTION_NEVER = 'not eligible due to preemptionPolicy=Never.';
 const VICTIMS_TERMINATING = 'not eligible due to a terminating pod on the nominated node.';
 
 const formatOutcomes = (nodes: number, outcomes: Readonly<Record<string, number>>): string =>
@@ -98,7 +98,7 @@ export class Preemptor {
   async preempt(pods: readonly UnboundPod[], decline: Decline, dependsOnOtherPods: boolean): Promise<void> {
     const [first] = pods;
     if (!first) return;
-    if (first.neverPreempts) return this.#reportUnschedulable(pods, decline, NEVER);
+    if (first.neverPreempts) return this.#reportUnschedulable(pods, decline, PREEMPTION_NEVER);
     if (decline.hopeless >= decline.nodes || !this.#hasLower(first.priority)) {
       return this.#reportUnschedulable(pods, decline, withoutVictims(decline));
     }

@@ -6,7 +6,7 @@ import type { PodIdentity, PodRequest } from '../../../schemas/messages/auction.
 import { compileSelector } from '../../../schemas/meta/label-selector.js';
 import type { FilterFailure } from '../filters/filter-failure.js';
 import {
-  type Counted,
+  type DomainCounts,
   type Domains,
   type TopologyRules,
   type Skew,
@@ -52,12 +52,13 @@ export class PreemptorSelectors {
   }
 }
 
-class ReducedCount implements Counted {
+/** The counts of a rule without the pods that the dry run has removed. */
+class ReducedCount implements DomainCounts {
   removed = 0;
 
   constructor(
     readonly key: number,
-    private readonly counts: readonly Counted[],
+    private readonly counts: readonly DomainCounts[],
   ) {}
 
   /** The pod count minus the removed pods. Valid only for the domain of the node under test. */
@@ -97,6 +98,7 @@ interface ReducedRules extends Omit<TopologyRules, 'spread' | 'affinity' | 'anti
   readonly existing: readonly ReducedCount[];
 }
 
+/** `domains` are those of the node under test. */
 export class TopologyDryRun {
   readonly #rules: ReducedRules;
 
@@ -105,7 +107,7 @@ export class TopologyDryRun {
     private readonly selectors: PreemptorSelectors,
     private readonly domains: Domains,
   ) {
-    const reduced = (count: Counted) => new ReducedCount(count.key, [count]);
+    const reduced = (count: DomainCounts) => new ReducedCount(count.key, [count]);
     this.#rules = {
       ...rules,
       isFirst: () => rules.isFirst(),

@@ -33,7 +33,10 @@ export class VictimSearches {
   search(call: CallForVictims, profile: CompiledProfile, nodes: Iterable<DryRunNode>): VictimsBid {
     const { request, identity, rules, leaving = [] } = call;
     const labelsOf = (namespace: string) => this.namespaces.get(namespace);
-    const topology = rules && { rules: localRules(rules), of: new PreemptorSelectors(request, identity, labelsOf) };
+    const topology = rules && {
+      rules: localRules(rules),
+      selectors: new PreemptorSelectors(request, identity, labelsOf),
+    };
     const allowance = new BudgetAllowance(this.budgets);
     for (const { key } of leaving) {
       const pod = this.pods.get(key);

@@ -2,13 +2,13 @@
  * The InterPodAffinity filter: the pod's required affinity and anti-affinity, and the anti-affinity of existing pods.
  */
 import { resolvable, unresolvable, type FilterFailure } from '../filters/filter-failure.js';
-import type { Counted, Domains, TopologyRules } from './topology-rules.js';
+import type { DomainCounts, Domains, TopologyRules } from './topology-rules.js';
 
 const AFFINITY_MISMATCH = unresolvable("node(s) didn't match pod affinity rules");
 const ANTI_AFFINITY_MISMATCH = resolvable("node(s) didn't match pod anti-affinity rules");
 const EXISTING_ANTI_AFFINITY_MISMATCH = resolvable("node(s) didn't satisfy existing pods anti-affinity rules");
 
-function hasMatchInDomain(rules: readonly Counted[], domains: Domains): boolean {
+function hasMatchInDomain(rules: readonly DomainCounts[], domains: Domains): boolean {
   for (const rule of rules) {
     const domain = domains[rule.key];
     if (domain !== undefined && rule.of(domain) > 0) return true;

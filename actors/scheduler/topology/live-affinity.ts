@@ -6,9 +6,9 @@ import type { PodIdentity, PodTerm } from '../../../schemas/messages/auction.js'
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { DomainTally } from './domain-tally.js';
 import type { TrackedTerm, PodLocations } from './pod-locations.js';
-import type { IncomingPod, Counted, Keys, Points } from './topology-rules.js';
+import type { IncomingPod, DomainCounts, Keys, Points } from './topology-rules.js';
 
-export interface LiveCount extends Counted {
+export interface LiveCount extends DomainCounts {
   readonly tally: DomainTally;
   readonly countsItself: boolean;
 }

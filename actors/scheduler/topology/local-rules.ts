@@ -1,13 +1,13 @@
 /** The bidder's copy of the topology rules in a call for bids. Its counts are updated with each offer that it makes. */
 import type { DomainRule, DomainRules, DomainScore, SpreadRule } from '../../../schemas/messages/auction.js';
-import { type Counted, type Domains, Keys, type TopologyRules, type Points, type Skew } from './topology-rules.js';
+import { type DomainCounts, type Domains, Keys, type TopologyRules, type Points, type Skew } from './topology-rules.js';
 
 interface Changing {
   /** Counts one pod of the call as placed in these domains. */
   add(domains: Domains): void;
 }
 
-class LocalCount implements Counted, Changing {
+class LocalCount implements DomainCounts, Changing {
   readonly #pods: Map<string, number>;
 
   constructor(

@@ -29,14 +29,16 @@ export class Keys {
 /** A node's value for each topology key of the rules, or undefined where it lacks the label. */
 export type Domains = readonly (string | undefined)[];
 
-export interface Counted {
+/** The number of pods that match one rule, per domain of its topology key. */
+export interface DomainCounts {
   /** The index of the topology key. */
   readonly key: number;
   /** Returns the number of matching pods in the domain. */
   of(domain: string): number;
 }
 
-export interface Skew extends Counted {
+/** The counts of a topology spread constraint. */
+export interface Skew extends DomainCounts {
   readonly maxSkew: number;
   /** 1 if the incoming pod matches the constraint's selector. */
   readonly self: 0 | 1;
@@ -44,6 +46,7 @@ export interface Skew extends Counted {
   min(): number;
 }
 
+/** The score that one preferred rule gives to each domain. */
 export interface Points {
   readonly key: number;
   readonly isSpread: boolean;
@@ -53,9 +56,10 @@ export interface Points {
 export interface TopologyRules {
   readonly keys: readonly string[];
   readonly spread: readonly Skew[];
-  readonly affinity: readonly Counted[];
-  readonly antiAffinity: readonly Counted[];
-  readonly existing: readonly Counted[];
+  readonly affinity: readonly DomainCounts[];
+  readonly antiAffinity: readonly DomainCounts[];
+  /** The required anti-affinity terms of existing pods that match the incoming pod. */
+  readonly existing: readonly DomainCounts[];
   readonly points: readonly Points[];
   /** True if no pod matches the affinity terms yet but the incoming pod does. It may then start in any domain. */
   isFirst(): boolean;

@@ -46,9 +46,9 @@ test('whoever answers for an address goes on, and nobody else does before its ti
   t.true(first === 'a' || first === 'b');
   t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'ready'), undefined), 'b');
   t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'silent'), undefined), 'a', 'it has run out there');
-  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'passed over'), undefined), 'a after b');
+  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'excluded'), undefined), 'a after b');
   t.is(chooseAnnouncer(service({ announcer: 'gone' }), nodes('ready'), undefined), 'a after gone');
   t.is(chooseAnnouncer(service({ announcer: 'a after b' }), nodes('ready', 'ready'), undefined), 'a after b');
   t.is(chooseAnnouncer(service({ announcer: 'a' }), nodes('ready', 'ready'), new Set(['b'])), 'b after a');
-  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('passed over', 'passed over'), undefined), 'b');
+  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('excluded', 'excluded'), undefined), 'b');
 });
