@@ -32,7 +32,7 @@ export class PluginDryRun {
 
   /** Skips the rehearsal if too many are running, so that a hanging webhook cannot pile them up. */
   #rehearse(request: AdmissionRequest, act: (dry: AdmissionRequest) => Promise<void>): void {
-    if (request.dryRun || this.#inFlight >= limits.rehearsalsMax) return;
+    if (request.dryRun || this.#inFlight >= limits.dryRunsMax) return;
     this.#inFlight++;
     act({ ...request, dryRun: true, warnings: [], options: { ...request.options } })
       .catch((error: unknown) => this.#record(request, error))

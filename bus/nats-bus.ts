@@ -40,7 +40,7 @@ export interface NatsBusOptions extends Omit<ConnectOptions, 'name'> {
   /**
    * Receives a one-line report of each background problem: a lost connection, a malformed message, a denied subject.
    */
-  readonly trouble?: ((message: string) => void) | undefined;
+  readonly onProblem?: ((message: string) => void) | undefined;
 }
 
 export interface NatsBusStats {
@@ -58,7 +58,7 @@ export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> 
   const ping = identity.role === 'agent' ? natsLimits.agentPingIntervalMs : natsLimits.pingIntervalMs;
   const name = `troupe.${cluster}.${selfToken(identity)}`;
   const nats = await connectNats({ pingIntervalMs: ping, ...options, name }, random);
-  const onProblem = options.trouble ?? (() => {});
+  const onProblem = options.onProblem ?? (() => {});
   return new NatsBus(new Connection(nats, options.clock, onProblem), subjects, { ...options, onProblem });
 }
 

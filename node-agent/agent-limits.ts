@@ -29,7 +29,7 @@ export const agentLimits = {
    * How long SIGTERM is delayed while a deleted pod may still receive new connections. Capped at half the grace period.
    */
   clientsWaitMaxMs: 10_000,
-  clientsLookMs: 50,
+  clientsPollMs: 50,
   /** Caps the grace period of force-deleted pods. Other pods may already be bound and waiting for their resources. */
   forcedGraceSecondsMax: 30,
   terminationMessageBytesMax: 4_096,

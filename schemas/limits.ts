@@ -63,13 +63,13 @@ export const ask = {
    * Timeout of the first attempt on a lossy transport, and the maximum for later attempts. An ask to a dead host is
    * retried as soon as another host can have taken over its shards.
    */
-  tryFirstMs: 1_000,
-  tryMaxMs: 5_000,
+  firstAttemptMs: 1_000,
+  attemptMaxMs: 5_000,
   /**
    * If an address has not replied for this long, the store or the hosts are considered unavailable and the caller gets
    * a 503 with Retry-After. While any host is alive, no shard is unowned for this long.
    */
-  nobodyMs: 10_000,
+  unavailableAfterMs: 10_000,
   /** Attempts of a read-modify-write that conflicts. */
   conflictTriesMax: 5,
   /** Attempts after generateName collisions, as in Kubernetes. */
@@ -87,10 +87,10 @@ export const admission = {
    * When a namespace gets a stricter Pod Security level, existing pods are checked in order to warn the client. These
    * bound the number of pods and the time, as in Kubernetes.
    */
-  judgedPodsMax: 3_000,
-  judgedPodsMs: 1_000,
+  checkedPodsMax: 3_000,
+  checkPodsTimeoutMs: 1_000,
   /** Pods checked per event loop turn. One pod takes about 0.1 ms, including parsing. */
-  judgedPodsPerTurn: 100,
+  checkedPodsPerTurn: 100,
 } as const;
 
 /** Charges of writes against resource quotas. */
@@ -141,11 +141,11 @@ export const eviction = {
  */
 export const yaml = {
   /**
-   * The alias ratio is not checked while at most `aliasedFreely` nodes come from aliases, or while the value has at
-   * most `nodesFreely` nodes in total.
+   * The alias ratio is not checked while at most `uncheckedAliasedNodes` nodes come from aliases, or while the value has at
+   * most `uncheckedNodes` nodes in total.
    */
-  aliasedFreely: 100,
-  nodesFreely: 1_000,
+  uncheckedAliasedNodes: 100,
+  uncheckedNodes: 1_000,
   /** The allowed ratio of aliased nodes, which decreases between these two document sizes. */
   nodesSmall: 400_000,
   aliasedShareSmall: 0.99,
@@ -169,11 +169,11 @@ export const events = {
   writtenPerTick: 64,
   tickMs: 50,
   /**
-   * After a batch, the writer pauses `restPerMs` for each millisecond that the batch took, up to `restMaxMs`. Events
+   * After a batch, the writer pauses `pausePerMs` for each millisecond that the batch took, up to `pauseMaxMs`. Events
    * thus get an eighth of a busy cluster's time.
    */
-  restPerMs: 7,
-  restMaxMs: 5_000,
+  pausePerMs: 7,
+  pauseMaxMs: 5_000,
   /**
    * Attempts to generate an Event name that maps to one of this host's shards. This nearly always succeeds with few
    * hosts, and costs only a microsecond with many.
@@ -192,7 +192,7 @@ export const actors = {
   restartFirstMs: 20,
   restartMaxMs: 30_000,
   /** Retry interval for an actor that cannot start because the store is unavailable. */
-  startAgainMs: 250,
+  startRetryMs: 250,
 } as const;
 
 /** The change log of each type. See docs/concepts/protocol.md, Revisions. */
@@ -240,12 +240,12 @@ export const hosts = {
    * Interval of lease checks while a host has missed an announcement. It detects a dead host's expired lease a quarter
    * of a second sooner.
    */
-  lookIntervalMs: 100,
+  leaseCheckIntervalMs: 100,
   /**
    * After a store outage, or after the store voided all claims, live hosts reclaim their own shards within this time. A
    * host that does not may have failed together with the store's machine.
    */
-  backWithinMs: 500,
+  reclaimWithinMs: 500,
   /**
    * A host that has not received its own echo over the bus for this long is considered cut off from the bus. Delays on
    * a busy machine are shorter.
@@ -255,7 +255,7 @@ export const hosts = {
    * Renewals after which a host that is cut off from the bus hands its shards to connected hosts. The delay lets the
    * other hosts find out whether they are cut off too.
    */
-  deafRenewals: 4,
+  disconnectedRenewals: 4,
   /**
    * How long a departed host stays in the shard ranking. Otherwise the other hosts would take over its shards
    * immediately.
@@ -276,7 +276,7 @@ export const feed = {
    * How long to wait for events from other hosts to fill a gap in the revisions. The bus reorders events by less than
    * this, even when hosts are busy.
    */
-  holeMs: 150,
+  gapMs: 150,
   /** Random jitter, so that the readers of a type don't all query the store in the same millisecond. */
   holdJitterMs: 10,
   /** Buffer for events that arrived out of order. Any beyond it are read from the log. */
@@ -291,7 +291,7 @@ export const feed = {
   /** How often the owner of a type's slot 0 checks the type's newest revision. */
   headIntervalMs: 1_000,
   /** Minimum interval between requests to advance a type's revision. */
-  raiseWishMs: 250,
+  bumpRequestIntervalMs: 250,
 } as const;
 
 /** Consistent reads. See docs/concepts/protocol.md, Changes. */
@@ -299,7 +299,7 @@ export const freshness = {
   /** Concurrent reads of the newest revisions. Requests that arrive meanwhile share the next read. */
   newestReadsMax: 2,
   /** If the store has not replied by then, it is considered unavailable and the read returns 503. */
-  storeAnswerMs: 2_000,
+  storeTimeoutMs: 2_000,
   /** How long a read waits for its cache to catch up before it returns 503. */
   catchUpMs: 5_000,
   /** How long a read waits for its type to be converted to another version: the timeout of a conversion webhook. */
@@ -321,7 +321,7 @@ export const usage = {
   /** Timeout for a node link's reply, which may need two samples from its agent. */
   linkBudgetMs: 12_000,
   /** Nodes queried concurrently for one list. With 5,000 nodes, the list takes a few seconds. */
-  nodesAtOnceMax: 1_000,
+  concurrentNodesMax: 1_000,
 } as const;
 
 /** Authorization. */
@@ -330,7 +330,7 @@ export const access = {
    * Individual permissions (one verb on one resource) in a role that a user writes or binds; the user must hold each
    * one. Kubernetes' largest roles have a few hundred, but a rule's five lists multiply.
    */
-  rightsGrantedMax: 10_000,
+  permissionsGrantedMax: 10_000,
 } as const;
 
 /** The report of requests that access rules would deny, in a cluster that doesn't enforce them. */
@@ -343,7 +343,7 @@ export const accessReport = {
    * Concurrent report-only admission checks, which run alongside writes. This bounds the memory held by a hanging
    * webhook.
    */
-  rehearsalsMax: 16,
+  dryRunsMax: 16,
   /** Delay before a new row is written, so that rows are batched. */
   newRowMs: 2_000,
   /** Delay before a changed count alone is written, because busy clients repeat the same requests. */

@@ -8,7 +8,7 @@ import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
 
 /** Number of agent incarnations to remember, because their reports may still be in flight. */
-const LIVES_MAX = 8;
+const INCARNATIONS_MAX = 8;
 
 export class ReportOrder {
   /** The highest serial number received from each agent incarnation. */
@@ -49,7 +49,7 @@ export class ReportOrder {
     this.#newest.delete(incarnation);
     this.#newest.set(incarnation, number);
     for (const oldest of this.#newest.keys()) {
-      if (this.#newest.size <= LIVES_MAX) return;
+      if (this.#newest.size <= INCARNATIONS_MAX) return;
       this.#newest.delete(oldest);
     }
   }

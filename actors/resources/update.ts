@@ -38,14 +38,19 @@ export function applyReplace(
 ): Change {
   const change = message.isJudged
     ? { object: deepEqual(message.object, previous) ? previous : message.object, warnings: [] }
-    : judgedObject(message, previous, definition, rules);
+    : validatedObject(message, previous, definition, rules);
   if (message.managers !== undefined) return { ...change, managers: message.managers };
   // managedFields in a subresource's body are ignored.
   const sentManagers = message.target === '' ? message.object.metadata['managedFields'] : undefined;
   return sentManagers === undefined ? change : { ...change, sentManagers };
 }
 
-function judgedObject(message: Replace, previous: KubeObject, definition: KindDefinition, rules: RuleContext): Change {
+function validatedObject(
+  message: Replace,
+  previous: KubeObject,
+  definition: KindDefinition,
+  rules: RuleContext,
+): Change {
   const { object, target, isStatusAlone } = message;
   const whole = isStatusAlone ? { ...previous, status: object['status'] } : object;
   const next = target === 'scale' ? applyScaleOfKind(previous, object, definition) : whole;

@@ -41,16 +41,16 @@ export async function existingPodWarnings(
   clock: Clock,
 ): Promise<readonly string[]> {
   const beyond = new Map<string, string[]>();
-  const endMs = clock.monotonic() + limits.judgedPodsMs;
+  const endMs = clock.monotonic() + limits.checkPodsTimeoutMs;
   let evaluatedCount = 0;
-  for (const pod of firstOfEach(pods).slice(0, limits.judgedPodsMax)) {
+  for (const pod of firstOfEach(pods).slice(0, limits.checkedPodsMax)) {
     const reasons = reasonsOf(pod.object);
     const names = beyond.get(reasons) ?? [];
     if (reasons) beyond.set(reasons, names);
     names.push(pod.name);
     evaluatedCount++;
     if (clock.monotonic() >= endMs) break;
-    if (evaluatedCount % limits.judgedPodsPerTurn === 0) await sleep(clock, 0);
+    if (evaluatedCount % limits.checkedPodsPerTurn === 0) await sleep(clock, 0);
   }
   const some = `new PodSecurity enforce level only checked against the first ${evaluatedCount} of ${pods.length} existing pods`;
   const head = `existing pods in namespace "${namespace.name}" violate the new PodSecurity enforce level "${namespace.level}"`;

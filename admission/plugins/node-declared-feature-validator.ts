@@ -19,7 +19,7 @@ function neededFeatures({ spec: after }: Pod, { spec: before }: Pod): readonly s
   ];
 }
 
-export const nodeDeclaredFeatureValidator = (known: ObjectLookup): AdmissionPlugin => ({
+export const nodeDeclaredFeatureValidator = (lookup: ObjectLookup): AdmissionPlugin => ({
   name: 'NodeDeclaredFeatureValidator',
   // Only `resize` can change resources.
   handles: ({ definition, operation, subresource }) =>
@@ -32,7 +32,7 @@ export const nodeDeclaredFeatureValidator = (known: ObjectLookup): AdmissionPlug
     const refuse = (reason: string): never => {
       throw new ForbiddenError({ group: '', resource: 'pods', name: pod.metadata.name }, reason);
     };
-    const node = (await known.find('nodes', nodeName))?.object;
+    const node = (await lookup.find('nodes', nodeName))?.object;
     if (!node) return refuse(`node ${quoted(nodeName)} not found`);
     const declared: readonly string[] = node['status']?.declaredFeatures ?? [];
     const missing = needed.filter((feature) => !declared.includes(feature));

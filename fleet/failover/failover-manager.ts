@@ -68,8 +68,8 @@ export class FailoverManager {
     for (const name of this.#held) if (!step.holds.includes(name)) await this.#release(name);
     if (step.action) await this.#act(step.action);
     if (step.view) await this.#commit(read, step.view, step);
-    const isCalm = read.view?.store.kind === 'reign' && read.view.store.isOpen && !step.action;
-    return isCalm ? failoverTimings.beatEveryMs / 4 : failoverTimings.hurryMs;
+    const isSteady = read.view?.store.kind === 'reign' && read.view.store.isOpen && !step.action;
+    return isSteady ? failoverTimings.beatEveryMs / 4 : failoverTimings.hurryMs;
   }
 
   async #observeServer(): Promise<StoreServerState | undefined> {

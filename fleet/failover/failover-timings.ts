@@ -12,7 +12,7 @@ export const failoverTimings = {
    * The address lease, in whole seconds as the kernel counts. Three heartbeats can be late before a live owner loses
    * it.
    */
-  addressLifeMs: 1_000,
+  addressLeaseMs: 1_000,
   /** A lease is renewed only within this time after its etcd write was started. */
   renewWithinMs: 300,
   /** The kernel checks for expired addresses at most once a second. */
@@ -39,4 +39,4 @@ export const failoverTimings = {
 
 /** An owner whose heartbeat has not changed for this long has lost its address. */
 export const ownerExpiryMs =
-  failoverTimings.renewWithinMs + failoverTimings.addressLifeMs + failoverTimings.kernelLateMs;
+  failoverTimings.renewWithinMs + failoverTimings.addressLeaseMs + failoverTimings.kernelLateMs;

@@ -69,7 +69,7 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
 function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, VirtualIp | undefined>>): VirtualIps {
   return {
     renew: async (name, untilMs) =>
-      all[name] !== undefined && leased.hold(all[name], untilMs + failoverTimings.addressLifeMs),
+      all[name] !== undefined && leased.hold(all[name], untilMs + failoverTimings.addressLeaseMs),
     release: async (name) => all[name] && leased.releaseAddress(all[name]),
   };
 }

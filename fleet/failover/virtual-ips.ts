@@ -7,7 +7,7 @@ export type AddressName = 'store' | 'api';
 
 export interface VirtualIps {
   /**
-   * Holds the address for another `failoverTimings.addressLifeMs`. Does nothing if the lease would start after
+   * Holds the address for another `failoverTimings.addressLeaseMs`. Does nothing if the lease would start after
    * `untilMs` (monotonic time). Resolves with whether it was renewed.
    */
   renew(name: AddressName, untilMs: number): Promise<boolean>;

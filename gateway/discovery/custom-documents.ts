@@ -21,7 +21,7 @@ const unpack = promisify(gunzip);
 const fast = { level: 1 };
 const info = { title: 'Kubernetes CRD Swagger', version: 'v0.1.0' };
 
-interface Made {
+interface CachedDocument {
   readonly kinds: readonly KindDefinition[];
   readonly document: OpenApiDocument;
 }
@@ -35,7 +35,7 @@ interface Whole {
 
 export class CustomDocuments {
   /** By path. */
-  readonly #documents = new Map<string, Made>();
+  readonly #documents = new Map<string, CachedDocument>();
   #whole: Whole | undefined;
   #shared: Json | undefined;
 

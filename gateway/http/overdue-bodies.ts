@@ -4,7 +4,7 @@
  */
 const CHECK_INTERVAL_MS = 10_000;
 /** Gives a body one minute, the same as the timeout that Node enforces for HTTP/1.1. */
-const LOOKS_MAX = 6;
+const CHECKS_MAX = 6;
 
 /**
  * A node in a linked list, ordered by start time. A Map would be resized constantly as batches of requests come and go.
@@ -57,7 +57,7 @@ export class OverdueBodies<Source extends object> {
 
   #check(): void {
     this.#checks++;
-    for (let body = this.#first; body && this.#checks - body.startedAtCheck > LOOKS_MAX; body = this.#first) {
+    for (let body = this.#first; body && this.#checks - body.startedAtCheck > CHECKS_MAX; body = this.#first) {
       this.stop(body);
       this.onOverdue(body.source);
     }

@@ -3,9 +3,9 @@ export const dnsLimits = {
   /** The timeout per upstream server. glibc gives up after 5 s, which leaves time for two servers. */
   upstreamMs: 2_000,
   /** A server that did not respond is tried last for this long. */
-  upstreamRestMs: 10_000,
+  upstreamPenaltyMs: 10_000,
   /** A server that causes a forwarding loop is skipped for this long, after which it may have been fixed. */
-  loopRestMs: 60_000,
+  loopPenaltyMs: 60_000,
   /** Distinct queries in flight upstream. Further ones fail immediately, and their clients retry. */
   questionsMax: 1_000,
   /** Client queries that are waiting for a response. Many of them may share one upstream query. */

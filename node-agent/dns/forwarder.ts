@@ -96,7 +96,7 @@ export class Forwarder {
         { server: textOf(server), error: (error as Error).message },
         'upstream DNS server did not respond',
       );
-      this.#penalize(server, dnsLimits.upstreamRestMs, false);
+      this.#penalize(server, dnsLimits.upstreamPenaltyMs, false);
       this.#probe(server);
       return undefined;
     }
@@ -124,7 +124,7 @@ export class Forwarder {
   }
 
   #onLoop(server: UpstreamServer): NoAnswer {
-    this.#penalize(server, dnsLimits.loopRestMs, true);
+    this.#penalize(server, dnsLimits.loopPenaltyMs, true);
     const message = `DNS forwarding loop: upstream server ${textOf(server)} forwards queries back to the cluster DNS and is skipped. Specify another server with --dns-upstream`;
     this.deps.logger.warn({ server: textOf(server) }, message);
     return 'silence';

@@ -10,7 +10,7 @@ import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
 import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
-import { machineRoutes, networkInTheWay } from '../network/machine-routes.js';
+import { machineRoutes, findOverlappingNetwork } from '../network/machine-routes.js';
 import { recordsFile } from './dns-files.js';
 import { FeedRecords } from './feed-records.js';
 import { Forwarder } from './forwarder.js';
@@ -60,7 +60,7 @@ export class NodeDns {
     const routes = await machineRoutes();
     // Using an address from a host network would make its real owner unreachable from this machine.
     const isFree = (candidate: string) =>
-      candidate !== address || !networkInTheWay(parseIpRange(`${candidate}/32`)!, routes);
+      candidate !== address || !findOverlappingNetwork(parseIpRange(`${candidate}/32`)!, routes);
     let failure: unknown;
     for (const candidate of new Set([...(before ? [before] : []), address, ...FALLBACK_ADDRESSES].filter(isFree))) {
       const dns = new NodeDns(deps, candidate);
@@ -78,7 +78,10 @@ export class NodeDns {
   }
 
   /** `ingressAddressOf` returns the address at which pods reach a host name that this node's ingress proxy serves. */
-  async serveFrom(subscriptions: FeedSubscriptions, edgeAt?: (name: string) => string | undefined): Promise<void> {
+  async serveFrom(
+    subscriptions: FeedSubscriptions,
+    ingressAddressOf?: (name: string) => string | undefined,
+  ): Promise<void> {
     const { clock, dataDirectory, domain, upstream } = this.deps;
     const feeds = {
       services: subscriptions.subscribe(serviceFeed),
@@ -89,7 +92,7 @@ export class NodeDns {
     this.#resolver = new Resolver({
       zone: { domain, addresses: [this.address] },
       records: new FeedRecords(this.#persisted.feeds, () => clock.now()),
-      edgeAt,
+      ingressAddressOf,
       forwarder: new Forwarder({
         ...this.deps,
         exchange,

@@ -26,7 +26,7 @@ export interface ResolverDependencies {
    * Returns the address at which pods reach a host name served by this machine's ingress proxy, or undefined for other
    * names.
    */
-  readonly edgeAt?: ((name: string) => string | undefined) | undefined;
+  readonly ingressAddressOf?: ((name: string) => string | undefined) | undefined;
 }
 
 export class Resolver {
@@ -45,7 +45,7 @@ export class Resolver {
     if (own && own.externalTarget === undefined)
       return fitted(query, writeAnswer(query, rotateAddresses(own, query.id), TTL_SECONDS), limitBytes);
     if (this.#waiting >= dnsLimits.queriesMax) return failureReply(query, 'silence');
-    const proxyAddresses = isForAddress(query) ? this.deps.edgeAt?.(query.name) : undefined;
+    const proxyAddresses = isForAddress(query) ? this.deps.ingressAddressOf?.(query.name) : undefined;
     this.#waiting++;
     try {
       if (own) return await this.#followed(query, own, limitBytes);

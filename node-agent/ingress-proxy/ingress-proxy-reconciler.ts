@@ -34,9 +34,9 @@ import { ReadConfig } from './read-config.js';
 import { certificateExpiries, buildIngressProxyStatus } from './build-status.js';
 
 /** The debounce delay. A rollout changes several objects at once. */
-const COLLECT_MS = 20;
+const DEBOUNCE_MS = 20;
 /** The interval for noticing that HAProxy was killed or installed, or that a port became free. */
-const CHECK_MS = 5_000;
+const CHECK_INTERVAL_MS = 5_000;
 const PORTS = { http: 80, https: 443 } as const;
 const EMPTY: RoutingTable = { listeners: [], pools: {}, certificates: {} };
 
@@ -50,22 +50,24 @@ export class IngressProxyReconciler {
   #driver: HaproxyDriver | undefined;
   #plan: RoutingPlan | undefined;
   /** Something other than endpoints may have changed since the plan was made. */
-  #isPlanOld = true;
+  #isPlanStale = true;
   /** The table that is being served. */
   #table = EMPTY;
   /** The plan and node zone from which `#table` was built. */
   #tableSource: { readonly plan: RoutingPlan; readonly zone: string | undefined } | undefined;
   /** Services whose endpoints may differ from those in the table. */
-  #moved = new Set<string>();
-  #isNamed = servedNames(EMPTY);
+  #changedServices = new Set<string>();
+  #isServedName = servedNames(EMPTY);
   #podsAddress: string | undefined;
+  /** Listen addresses that another process uses or that this node does not have. */
   #taken: readonly UnavailableAddress[] = [];
+  /** The entries of the table that HAProxy or the driver rejected. */
   #refused: readonly string[] = [];
   #problem: string | undefined;
   #changedMs: number | undefined;
   #debounceTimer: Timer | undefined;
-  #check: Timer | undefined;
-  #working: Promise<void> | undefined;
+  #checkTimer: Timer | undefined;
+  #round: Promise<void> | undefined;
   #isStale = false;
   #stopped = false;
 
@@ -76,13 +78,13 @@ export class IngressProxyReconciler {
     private readonly report: (ingressProxy: NodeIngressProxy | undefined) => void,
   ) {
     const { feeds, ingressSecrets, ingressCaBundles } = agent;
-    const ofPlan = {
+    const planFeeds = {
       ingresses: feeds.subscribe(ingressFeed),
       classes: feeds.subscribe(ingressClassFeed),
       services: feeds.subscribe(serviceFeed),
       nodes: feeds.subscribe(ingressProxyNodeFeed),
     };
-    this.#feeds = { ...ofPlan, ends: feeds.subscribe(endpointSliceFeed), zones: feeds.subscribe(zoneFeed) };
+    this.#feeds = { ...planFeeds, ends: feeds.subscribe(endpointSliceFeed), zones: feeds.subscribe(zoneFeed) };
     const { ends } = this.#feeds;
     this.#slicesOf = new SlicesByService(() => ends.items);
     for (const key of ends.items.keys()) this.#slicesOf.update(key); // The feed may already have items.
@@ -90,9 +92,9 @@ export class IngressProxyReconciler {
     this.#secrets = new ReadConfig(ingressSecrets, ({ data }) => parseSecret(data));
     this.#caBundles = new ReadConfig(ingressCaBundles, ({ data }) => readCaBundle(data));
     this.#gateways = new GatewaySubscriptions(feeds, () => this.#replan());
-    for (const feed of Object.values(ofPlan)) feed.onChange(() => this.#replan());
+    for (const feed of Object.values(planFeeds)) feed.onChange(() => this.#replan());
     ends.onChange((keys) => {
-      for (const key of keys) for (const service of this.#slicesOf.update(key)) this.#moved.add(service);
+      for (const key of keys) for (const service of this.#slicesOf.update(key)) this.#changedServices.add(service);
       this.#wake();
     });
     ingressSecrets.onChange((key) => {
@@ -113,7 +115,7 @@ export class IngressProxyReconciler {
 
   /** The address at which pods reach a hostname that the proxy serves; undefined for other names. */
   addressFor(name: string): string | undefined {
-    return this.#isNamed(name) ? this.#podsAddress : undefined;
+    return this.#isServedName(name) ? this.#podsAddress : undefined;
   }
 
   /**
@@ -143,14 +145,14 @@ export class IngressProxyReconciler {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#debounceTimer?.cancel();
-    this.#check?.cancel();
-    await this.#working;
+    this.#checkTimer?.cancel();
+    await this.#round;
     this.#driver?.stop();
     await this.requests.stop();
   }
 
   #replan(): void {
-    this.#isPlanOld = true;
+    this.#isPlanStale = true;
     this.#wake();
   }
 
@@ -159,37 +161,37 @@ export class IngressProxyReconciler {
     // Until all feeds have synced, keep the configuration that an earlier agent left.
     const isKnown = [ingresses, classes, services, ends, nodes].every(({ position }) => position !== INITIAL_POSITION);
     this.#isStale = true;
-    if (!isKnown || !this.#gateways.isKnown || this.#stopped || this.#working) return;
-    this.#debounceTimer ??= this.deps.clock.after(COLLECT_MS, () => {
+    if (!isKnown || !this.#gateways.isKnown || this.#stopped || this.#round) return;
+    this.#debounceTimer ??= this.deps.clock.after(DEBOUNCE_MS, () => {
       this.#debounceTimer = undefined;
       this.#isStale = false;
-      this.#working = this.#work().finally(() => {
-        this.#working = undefined;
+      this.#round = this.#reconcile().finally(() => {
+        this.#round = undefined;
         if (this.#isStale) this.#wake();
         else this.#checkLater();
       });
     });
   }
 
-  async #work(): Promise<void> {
+  async #reconcile(): Promise<void> {
     const { logger, clock } = this.deps;
-    this.#check?.cancel();
+    this.#checkTimer?.cancel();
     try {
-      if (this.#isPlanOld || !this.#plan) {
-        this.#isPlanOld = false; // Later changes belong to the next round.
+      if (this.#isPlanStale || !this.#plan) {
+        this.#isPlanStale = false; // Later changes belong to the next round.
         this.#plan = await this.#getPlan();
       }
       const zone = this.#feeds.zones.items.get(this.deps.node);
       const table = this.#tableOf(this.#plan, zone);
       await this.#serve(table);
-      if (table.listeners !== this.#table.listeners) this.#isNamed = servedNames(table);
+      if (table.listeners !== this.#table.listeners) this.#isServedName = servedNames(table);
       this.#table = table;
       this.#tableSource = { plan: this.#plan, zone };
       this.#problem = undefined;
       this.#changedMs = clock.now();
     } catch (error) {
       const { message } = error as Error;
-      [this.#isPlanOld, this.#tableSource] = [true, undefined];
+      [this.#isPlanStale, this.#tableSource] = [true, undefined];
       if (message !== this.#problem) {
         logger.warn({ error: message }, 'failed to update the ingress proxy');
         this.agent.recordEvent('Warning', 'EdgeFailed', message);
@@ -218,17 +220,18 @@ export class IngressProxyReconciler {
 
   /** Rebuilds only the pools of Services whose endpoints changed. */
   #tableOf(plan: RoutingPlan, zone: string | undefined): RoutingTable {
-    const moved = this.#moved;
-    this.#moved = new Set(); // Later changes belong to the next round.
-    const isKept = plan === this.#tableSource?.plan && zone === this.#tableSource.zone;
-    const keptOf = (id: string, service: string) => (isKept && !moved.has(service) ? this.#table.pools[id] : undefined);
+    const changed = this.#changedServices;
+    this.#changedServices = new Set(); // Later changes belong to the next round.
+    const isSamePlan = plan === this.#tableSource?.plan && zone === this.#tableSource.zone;
+    const unchangedPool = (id: string, service: string) =>
+      isSamePlan && !changed.has(service) ? this.#table.pools[id] : undefined;
     const { items } = this.#feeds.services;
     return buildRoutingTable(
       plan,
       items,
       (service) => this.#slicesOf.of(service),
       { node: this.deps.node, zone },
-      keptOf,
+      unchangedPool,
     );
   }
 
@@ -237,7 +240,7 @@ export class IngressProxyReconciler {
       const { removeIngressProxy } = await import('./remove-ingress-proxy.js');
       return removeIngressProxy(this.deps.directory);
     }
-    this.#driver ??= await this.#opened();
+    this.#driver ??= await this.#createDriver();
     const nodeContext = await this.#resolveNodeContext(table, this.#driver);
     const isOpen = table.listeners.some((listener) =>
       listenAddressesOf(listener, nodeContext).some((address) => !nodeContext.taken.has(address)),
@@ -247,7 +250,7 @@ export class IngressProxyReconciler {
     this.requests.read();
   }
 
-  async #opened(): Promise<HaproxyDriver> {
+  async #createDriver(): Promise<HaproxyDriver> {
     const executable = await this.deps.executable();
     if ('reason' in executable) throw new Error(executable.reason);
     return new HaproxyDriver({ ...this.deps, executable: executable.path });
@@ -270,8 +273,8 @@ export class IngressProxyReconciler {
     );
     // These do not affect external clients.
     const takenFromPods = await findUnavailableAddresses(forPods.filter(isFree));
-    const before = new Set(this.#withheld(table, this.#taken).map(({ place }) => place));
-    for (const { place, why } of this.#withheld(table, taken))
+    const before = new Set(this.#unavailableListeners(table, this.#taken).map(({ place }) => place));
+    for (const { place, why } of this.#unavailableListeners(table, taken))
       if (!before.has(place))
         this.agent.recordEvent('Warning', 'EdgePortTaken', `The ingress proxy cannot listen on ${place}: ${why}`);
     this.#taken = taken;
@@ -288,32 +291,32 @@ export class IngressProxyReconciler {
   }
 
   /** A load balancer address is on one node at a time, so its absence on this node is not a problem. */
-  #withheld({ listeners }: RoutingTable, taken: readonly UnavailableAddress[]): UnavailableListener[] {
+  #unavailableListeners({ listeners }: RoutingTable, taken: readonly UnavailableAddress[]): UnavailableListener[] {
     return listeners.flatMap((listener) => {
       const addresses = listenAddressesOf(listener, this.deps);
-      const isElsewhere = (reason: string) => listener.address !== undefined && reason === NO_SUCH_ADDRESS;
-      const own = taken.filter(({ place, why }) => addresses.includes(place) && !isElsewhere(why));
+      const isOnOtherNode = (reason: string) => listener.address !== undefined && reason === NO_SUCH_ADDRESS;
+      const own = taken.filter(({ place, why }) => addresses.includes(place) && !isOnOtherNode(why));
       return own.map((entry) => ({ ...entry, listener: listener.id }));
     });
   }
 
   #state(): NodeIngressProxy | undefined {
-    const ofWeb = this.#taken.filter(({ place }) => this.#isForWeb(place));
-    const taken = this.#withheld(this.#table, this.#taken).filter(({ place }) => !this.#isForWeb(place));
-    const isServing = this.#table.listeners.length > 0 && ofWeb.length === 0;
+    const webConflicts = this.#taken.filter(({ place }) => this.#isWebPort(place));
+    const taken = this.#unavailableListeners(this.#table, this.#taken).filter(({ place }) => !this.#isWebPort(place));
+    const isServing = this.#table.listeners.length > 0 && webConflicts.length === 0;
     if (isServing) return { addresses: this.deps.reachedAt, taken };
-    const problem = this.#problem ?? ofWeb.map(({ place, why }) => `${place}: ${why}`).join('; ');
+    const problem = this.#problem ?? webConflicts.map(({ place, why }) => `${place}: ${why}`).join('; ');
     return problem === '' ? undefined : { problem, taken };
   }
 
   /** Ports other than 80 and 443 belong to individual Gateways. */
-  #isForWeb(address: string): boolean {
+  #isWebPort(address: string): boolean {
     return Object.values(PORTS).some((port) => listenAddressesOf({ port }, this.deps).includes(address));
   }
 
   #checkLater(): void {
     if (this.#stopped) return;
-    this.#check = this.deps.clock.after(CHECK_MS, () => void this.#checkNow());
+    this.#checkTimer = this.deps.clock.after(CHECK_INTERVAL_MS, () => void this.#checkNow());
   }
 
   /** Re-reads stale Secrets and ConfigMaps, in case a change notification was missed. */
@@ -328,6 +331,6 @@ export class IngressProxyReconciler {
     if (await this.#isOutdated()) return this.#replan();
     const isHealthy = this.#problem === undefined && this.#taken.length === 0;
     if (!isHealthy || (this.#table.listeners.length > 0 && !(await this.#driver?.isRunning()))) this.#wake();
-    else if (!this.#working && !this.#debounceTimer) this.#checkLater();
+    else if (!this.#round && !this.#debounceTimer) this.#checkLater();
   }
 }

@@ -2,14 +2,14 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { OWN_CERTIFICATE } from './haproxy/certificate-files.js';
+import { DEFAULT_CERTIFICATE } from './haproxy/certificate-files.js';
 
 const RENEW_MS = 30 * 86_400_000;
 
 /** Reuses the existing certificate while it is valid, because users may have told their browsers to trust it. */
 export async function ownCertificate(directory: string, nowMs: number, make: () => Promise<string>): Promise<string> {
   try {
-    const persisted = readFileSync(path.join(directory, OWN_CERTIFICATE), 'utf8');
+    const persisted = readFileSync(path.join(directory, DEFAULT_CERTIFICATE), 'utf8');
     const { validFromDate, validToDate } = new X509Certificate(persisted);
     if (validFromDate.getTime() <= nowMs && validToDate.getTime() > nowMs + RENEW_MS) return persisted;
   } catch {

@@ -1,7 +1,7 @@
 /** Derives current CPU usage, per id, from successive samples of cumulative CPU time. */
 import type { Clock } from '../../runtime/process/clock.js';
 
-interface Look {
+interface Sample {
   readonly atMs: number;
   readonly cpuSeconds: number;
   readonly nanoCores: number | undefined;
@@ -11,8 +11,8 @@ interface Look {
 const SPAN_MS = 1_000;
 
 export class CpuRates {
-  #samples = new Map<string, Look>();
-  #seen = new Map<string, Look>();
+  #samples = new Map<string, Sample>();
+  #seen = new Map<string, Sample>();
 
   constructor(private readonly clock: Clock) {}
 
@@ -37,5 +37,5 @@ export class CpuRates {
   }
 }
 
-const rateOf = (before: Look, cpuSeconds: number, passedMs: number): number =>
+const rateOf = (before: Sample, cpuSeconds: number, passedMs: number): number =>
   Math.max(0, Math.round(((cpuSeconds - before.cpuSeconds) * 1e12) / passedMs));

@@ -11,12 +11,12 @@ export interface ClaimedVolume {
   readonly disk: DiskUsage;
 }
 
-interface Claimed extends Omit<ClaimedVolume, 'disk'> {
+interface VolumeLocation extends Omit<ClaimedVolume, 'disk'> {
   readonly directory: string;
 }
 
 /** A network file system may hang forever if its server is unavailable. */
-const ANSWER_MS = 1_000;
+const QUERY_TIMEOUT_MS = 1_000;
 
 export class VolumeUsage {
   /** Pending queries by directory, so that a hung file system is queried only once. */
@@ -37,25 +37,25 @@ export class VolumeUsage {
     return all.filter((volume) => volume !== undefined);
   }
 
-  async #measure({ directory, ...volume }: Claimed): Promise<ClaimedVolume | undefined> {
-    const disk = await Promise.race([this.#query(directory), sleep(this.clock, ANSWER_MS)]);
+  async #measure({ directory, ...volume }: VolumeLocation): Promise<ClaimedVolume | undefined> {
+    const disk = await Promise.race([this.#query(directory), sleep(this.clock, QUERY_TIMEOUT_MS)]);
     return disk ? { ...volume, disk } : undefined;
   }
 
   #query(directory: string): Promise<DiskUsage | undefined> {
     const pending = this.#pendingQueries.get(directory);
     if (pending) return pending;
-    const answer = this.reader
+    const query = this.reader
       .disk(directory)
       .catch(() => undefined)
       .finally(() => this.#pendingQueries.delete(directory));
-    this.#pendingQueries.set(directory, answer);
-    return answer;
+    this.#pendingQueries.set(directory, query);
+    return query;
   }
 }
 
 /** Lists a pod's claimed volumes, except raw block devices: only the pod knows how full those are. */
-function claimedBy({ pod, volumePaths }: KnownPod): Claimed[] {
+function claimedBy({ pod, volumePaths }: KnownPod): VolumeLocation[] {
   const devices = new Set(
     pod.spec.containers.flatMap(({ volumeDevices = [] }) => volumeDevices.map(({ name }) => name)),
   );

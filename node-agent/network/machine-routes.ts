@@ -19,7 +19,7 @@ export const ownNetworks = (routes: readonly MachineRoute[]): readonly MachineRo
   routes.filter(({ device }) => device !== 'lo');
 
 /** Describes a network of the machine that overlaps the range, such as `10.100.0.0/16 at eth1`. */
-export function networkInTheWay(range: IpRange, routes: readonly MachineRoute[]): string | undefined {
+export function findOverlappingNetwork(range: IpRange, routes: readonly MachineRoute[]): string | undefined {
   const other = ownNetworks(routes).find((route) => overlaps(route.range, range));
   return other && `${ipRangeText(other.range)} at ${other.device}`;
 }

@@ -14,7 +14,7 @@ import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import { addForwardRules } from './forwarding.js';
 import { markOf } from './machines/paths-removal.js';
 import { hasTable, findExecutable, runExecutable } from './executables.js';
-import { type MachineRoute, machineRoutes, networkInTheWay } from './machine-routes.js';
+import { type MachineRoute, machineRoutes, findOverlappingNetwork } from './machine-routes.js';
 import { announceOnDemand } from './balancers/announce-on-demand.js';
 import { PodAddresses } from './pod-addresses.js';
 import { interfacesOf, PodLinks } from './pod-links.js';
@@ -87,7 +87,7 @@ export class NodeNetwork {
     const gateway = gatewayOf(pods);
     const paired = options.services6 === undefined ? undefined : new PairedAddresses(options.clusterId, options.pods6);
     const four = { pods: ipRangeText(pods), podAddresses: addressesIn(pods), services: options.services, gateway };
-    const six = paired && pairedPlace(four, paired, options.services6!);
+    const six = paired && pairedConfig(four, paired, options.services6!);
     const mark = markOf(options.clusterId);
     const interfaces = interfacesOf(mark);
     const context = { ...four, six, interfaces, table: tableOf(options.clusterId), driver: options.driver };
@@ -171,7 +171,7 @@ export class NodeNetwork {
   }
 }
 
-const pairedPlace = (four: PodNetworkConfig, paired: PairedAddresses, services: string): PodNetworkConfig => ({
+const pairedConfig = (four: PodNetworkConfig, paired: PairedAddresses, services: string): PodNetworkConfig => ({
   pods: paired.ofRange(four.pods),
   podAddresses: four.podAddresses.map((address) => paired.of(address)),
   services,
@@ -199,7 +199,7 @@ export async function assertMachineFits(services: string): Promise<readonly Mach
   const missing = PROGRAMS.filter((name) => findExecutable(name) === undefined);
   if (missing.length > 0) throw new NoNetworkError(`${missing.join(' and ')} missing (Debian: nftables, iproute2)`);
   const routes = await machineRoutes();
-  const other = networkInTheWay(parseIpRange(services)!, routes);
+  const other = findOverlappingNetwork(parseIpRange(services)!, routes);
   if (other === undefined) return routes;
   const fix = 'Change the addresses of that network, or create a new cluster with another --service-cidr';
   throw new NoNetworkError(`the Service CIDR ${services} overlaps a network of this machine (${other}). ${fix}`);

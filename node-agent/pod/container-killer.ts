@@ -54,7 +54,7 @@ export class ContainerKiller {
       const requestedMs = this.services.clock.monotonic();
       await killing.hookFinished;
       while (this.#shouldWaitForDrain(pod, order, requestedMs))
-        await sleep(this.services.clock, agentLimits.clientsLookMs);
+        await sleep(this.services.clock, agentLimits.clientsPollMs);
       // Grant the minimum grace even past the deadline: a sidecar that is stopped last may still need to flush.
       await this.services.runtime.stopContainer(id, this.#secondsLeft(order, agentLimits.graceSecondsMin));
     } finally {

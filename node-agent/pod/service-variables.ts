@@ -26,15 +26,15 @@ export function linkVariables(
 }
 
 /** Cached so that all containers share the same strings. */
-const apiVariablesMade = new WeakMap<ApiService, ReadonlyMap<string, string>>();
+const apiVariablesCache = new WeakMap<ApiService, ReadonlyMap<string, string>>();
 
 /** Returns the variables of the `kubernetes` Service, which every pod gets. */
 export function apiVariables(service: ApiService | undefined): ReadonlyMap<string, string> {
-  const made = service && apiVariablesMade.get(service);
+  const made = service && apiVariablesCache.get(service);
   if (made) return made;
   const variables = new Map<string, string>();
   if (!service) return variables;
-  apiVariablesMade.set(service, variables);
+  apiVariablesCache.set(service, variables);
   const { host, port } = service;
   addVariables(variables, 'kubernetes', { clusterIPs: [host], ports: [{ name: 'https', protocol: 'TCP', port }] });
   return variables;

@@ -31,10 +31,11 @@ export class ContainedRoot {
 
   /** Throws VolumeError. */
   readonly run: RootWork = async (task) => {
-    const whyNotOurselves = await tryAsCurrentUser(task);
-    if (whyNotOurselves === undefined) return;
+    const currentUserError = await tryAsCurrentUser(task);
+    if (currentUserError === undefined) return;
     const reason = await this.#send(task).catch(
-      (error: unknown) => `${whyNotOurselves}; the retry as root in a Docker container failed too: ${messageOf(error)}`,
+      (error: unknown) =>
+        `${currentUserError}; the retry as root in a Docker container failed too: ${messageOf(error)}`,
     );
     if (reason !== undefined) throw new VolumeError(reason);
   };

@@ -141,7 +141,7 @@ class Attempts {
     this.#startedMs = directory.monotonic();
     this.#deadlineMs = this.#startedMs + ask.budgetMs;
     // A request may be resent before its reply arrives only if it has an id for deduplication.
-    this.#replyTimeout = ask.id === '' ? undefined : new BackOff(limits.tryFirstMs, limits.tryMaxMs);
+    this.#replyTimeout = ask.id === '' ? undefined : new BackOff(limits.firstAttemptMs, limits.attemptMaxMs);
   }
 
   async begin(): Promise<unknown> {
@@ -182,14 +182,14 @@ class Attempts {
     if (isLost && ask.id === '') throw unknownOutcome(ask);
     const nowMs = directory.monotonic();
     // There has been no owner for longer than a takeover lasts. Fail now, while the caller is still waiting.
-    const hasNoOwner = !this.#isUncertain && nowMs - this.#startedMs >= limits.nobodyMs;
+    const hasNoOwner = !this.#isUncertain && nowMs - this.#startedMs >= limits.unavailableAfterMs;
     if (hasNoOwner || nowMs + this.#backOff.delayMs >= this.#deadlineMs)
       throw this.#isUncertain || this.#mayHaveExecuted
         ? unknownOutcome(ask)
         : new ServiceUnavailableError(`no host is serving ${ask.address} at the moment`);
     await directory.pause(this.#backOff.next());
     // Any takeover has finished by now, so the owner is probably overloaded. Wait longer for each reply.
-    const isBusy = isLost && nowMs - this.#startedMs >= limits.nobodyMs;
+    const isBusy = isLost && nowMs - this.#startedMs >= limits.unavailableAfterMs;
     if (isBusy) this.#replyTimeout?.next();
   }
 }

@@ -295,7 +295,7 @@ export class ActorHost implements ShardServer {
     if (!shard.isOwned || activation.notBeforeMs > 0) return;
     this.dependencies.logger.warn({ address, error: error.message }, 'failed to start actor; retrying');
     stopActivation(activation);
-    this.#scheduleRestart(shard, address, activation, error, limits.startAgainMs);
+    this.#scheduleRestart(shard, address, activation, error, limits.startRetryMs);
   }
 
   #scheduleRestart(shard: ActorShard, address: string, activation: Activation, error: Error, pauseMs: number): void {

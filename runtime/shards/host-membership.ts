@@ -175,7 +175,7 @@ export class HostMembership {
           'failed to renew the host lease',
         );
       this.#storeFailed = true;
-      this.#scheduleTick(limits.lookIntervalMs);
+      this.#scheduleTick(limits.leaseCheckIntervalMs);
     } finally {
       this.#isBusy = false;
     }
@@ -209,7 +209,7 @@ export class HostMembership {
   #schedulePoll(): void {
     this.#pollTimer?.cancel();
     if (this.#isStopped || !this.#incarnations.some((incarnation) => this.#isSilent(incarnation))) return;
-    this.#pollTimer = this.dependencies.clock.after(limits.lookIntervalMs, () => void this.#pollLeases());
+    this.#pollTimer = this.dependencies.clock.after(limits.leaseCheckIntervalMs, () => void this.#pollLeases());
   }
 
   #isSilent(incarnation: string): boolean {
@@ -218,7 +218,7 @@ export class HostMembership {
     const hasAnnounced = announced?.incarnation === incarnation;
     return (
       !hasAnnounced ||
-      this.dependencies.clock.monotonic() - announced.atMs > limits.renewIntervalMs + limits.lookIntervalMs
+      this.dependencies.clock.monotonic() - announced.atMs > limits.renewIntervalMs + limits.leaseCheckIntervalMs
     );
   }
 
@@ -254,7 +254,7 @@ export class HostMembership {
     }
     const { leases } = this.dependencies;
     await leases.markDisconnected(this.#incarnation, 2 * limits.leaseTtlMs);
-    if (++this.#disconnectedRenewals < limits.deafRenewals) return;
+    if (++this.#disconnectedRenewals < limits.disconnectedRenewals) return;
     const disconnected = await leases.listDisconnected();
     const isConnectedPeer = (incarnation: string) =>
       incarnation !== this.#incarnation && !disconnected.includes(incarnation);

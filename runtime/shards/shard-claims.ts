@@ -149,11 +149,11 @@ export class ShardClaims {
     this.dependencies.logger.warn({ error: error.message }, 'failed to claim shards; retrying');
     this.#startGracePeriod();
     this.#retryTimer?.cancel();
-    this.#retryTimer = this.dependencies.clock.after(limits.lookIntervalMs, () => this.requestRound());
+    this.#retryTimer = this.dependencies.clock.after(limits.leaseCheckIntervalMs, () => this.requestRound());
   }
 
   /** Starts a grace period, during which shards that other hosts may reclaim are left to them. */
-  #startGracePeriod(ms: number = limits.backWithinMs): void {
+  #startGracePeriod(ms: number = limits.reclaimWithinMs): void {
     this.#graceUntilMs = this.dependencies.clock.monotonic() + ms;
     this.#graceTimer?.cancel();
     this.#graceTimer = this.dependencies.clock.after(ms, () => this.requestRound());

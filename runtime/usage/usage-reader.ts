@@ -27,7 +27,7 @@ export class UsageReader {
         if (usage) found.set(node, usage);
       }
     };
-    await Promise.all(Array.from({ length: Math.min(names.size, limits.nodesAtOnceMax) }, worker));
+    await Promise.all(Array.from({ length: Math.min(names.size, limits.concurrentNodesMax) }, worker));
     return found;
   }
 }

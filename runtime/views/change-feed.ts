@@ -208,7 +208,7 @@ export class ChangeFeed {
     const { clock, random, turn } = this.dependencies;
     const mayStillArrive =
       this.#syncedGeneration === this.#seenGeneration && !this.#buffer.lacksBytesAfter(this.cache.revision);
-    const waitMs = (mayStillArrive ? limits.holeMs : limits.holdMs) + random.next() * limits.holdJitterMs;
+    const waitMs = (mayStillArrive ? limits.gapMs : limits.holdMs) + random.next() * limits.holdJitterMs;
     // A busy process runs its timers before reading pending messages, so let the turn finish first.
     const timer = clock.after(waitMs, () => turn.afterThisTurn(() => this.#timer === timer && this.#checkGap()));
     this.#timer = timer;

@@ -81,7 +81,7 @@ export class ChangeFeeds implements Freshness {
   async #retryFresh(type: string, beganMs: number, failure: unknown): Promise<void> {
     const { clock } = this.ports;
     for (let error = failure; ; ) {
-      const isTimedOut = clock.monotonic() - beganMs >= askLimits.nobodyMs;
+      const isTimedOut = clock.monotonic() - beganMs >= askLimits.unavailableAfterMs;
       if (isTimedOut || !(error instanceof ServiceUnavailableError)) throw error;
       await sleep(clock, RETRY_MS);
       try {
@@ -141,7 +141,7 @@ export class ChangeFeeds implements Freshness {
 
   #requestGenerationBump(type: string): void {
     const nowMs = this.ports.clock.monotonic();
-    if (nowMs - (this.#bumpRequestedMs.get(type) ?? Number.NEGATIVE_INFINITY) < limits.raiseWishMs) return;
+    if (nowMs - (this.#bumpRequestedMs.get(type) ?? Number.NEGATIVE_INFINITY) < limits.bumpRequestIntervalMs) return;
     this.#bumpRequestedMs.set(type, nowMs);
     this.ports.bus.publish(generationBumpSubject, {
       types: [type],

@@ -36,7 +36,7 @@ export class ConvertedCache {
   readonly #broken = Promise.withResolvers<never>();
   #pending: ChangeEvent[] = [];
   #isReloadDue = true;
-  #isWorking = false;
+  #isConverting = false;
   #loaded: Promise<void> | undefined;
 
   /**
@@ -59,13 +59,13 @@ export class ConvertedCache {
     this.#unsubscribe = stored.subscribe((changes, isReload) => {
       if (isReload) this.#isReloadDue = true;
       else this.#pending.push(...changes);
-      void this.#work();
+      void this.#convertPending();
     });
   }
 
   /** Resolves once all objects are converted. */
   async load(): Promise<TypeCache> {
-    void this.#work();
+    void this.#convertPending();
     this.#loaded ??= this.#fresh();
     try {
       await this.#loaded;
@@ -87,18 +87,18 @@ export class ConvertedCache {
     await this.stored.fresh();
     const { revision, storeGeneration } = this.stored;
     // A new store generation that has no commits yet produces no change event.
-    if (this.cache.storeGeneration < storeGeneration && !this.#isWorking) {
+    if (this.cache.storeGeneration < storeGeneration && !this.#isConverting) {
       this.#isReloadDue = true;
-      void this.#work();
+      void this.#convertPending();
     }
     const reached = this.cache.reached(revision, limits.conversionMs, storeGeneration);
     if (!(await Promise.race([reached, this.#broken.promise])))
       throw new ServiceUnavailableError(`timed out converting ${this.cache.type}`);
   }
 
-  async #work(): Promise<void> {
-    if (this.#isWorking) return;
-    this.#isWorking = true;
+  async #convertPending(): Promise<void> {
+    if (this.#isConverting) return;
+    this.#isConverting = true;
     try {
       while (this.#isReloadDue || this.#pending.length > 0) {
         if (this.#isReloadDue) await this.#reload();
@@ -107,7 +107,7 @@ export class ConvertedCache {
     } catch (error) {
       this.close(error as Error);
     } finally {
-      this.#isWorking = false;
+      this.#isConverting = false;
     }
   }
 
@@ -128,9 +128,9 @@ export class ConvertedCache {
   /** Converts the objects, leaving undefined elements in place. */
   async #convert(objects: readonly (KubeObject | undefined)[]): Promise<(KubeObject | undefined)[]> {
     const given = objects.filter((object) => object !== undefined);
-    const convert = given.length > 0 ? await this.version.convert(given) : given;
+    const converted = given.length > 0 ? await this.version.convert(given) : given;
     let next = 0;
-    return objects.map((object) => object && convert[next++]);
+    return objects.map((object) => object && converted[next++]);
   }
 
   /** Wraps the store, so that reads return objects in this version. */

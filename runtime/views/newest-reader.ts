@@ -73,7 +73,7 @@ export class NewestReader {
       if (this.#inFlight < limits.newestReadsMax) this.#sendCollected();
     };
     const fail = () => finish(() => reject(new ServiceUnavailableError('the store is not responding')));
-    const timer = this.clock.after(limits.storeAnswerMs, fail);
+    const timer = this.clock.after(limits.storeTimeoutMs, fail);
     this.store.newest(types).then((newest) => finish(() => resolve(newest)), fail);
   }
 }

@@ -136,10 +136,10 @@ export class BatchingEventRecorder {
   async #tick(): Promise<void> {
     const startedMs = this.clock.monotonic();
     await Promise.all(this.#queue.splice(0, limits.writtenPerTick).map((known) => this.#write(known)));
-    const restMs = limits.restPerMs * (this.clock.monotonic() - startedMs);
+    const restMs = limits.pausePerMs * (this.clock.monotonic() - startedMs);
     this.#timer = undefined;
     if (this.#queue.length === 0 || this.#stopped) return;
-    const pauseMs = Math.min(limits.restMaxMs, Math.max(limits.tickMs, restMs));
+    const pauseMs = Math.min(limits.pauseMaxMs, Math.max(limits.tickMs, restMs));
     this.#timer = this.clock.after(pauseMs, () => void this.#tick());
   }
 

@@ -21,9 +21,9 @@ export function openBus(options: ClusterOptions, identity: BusIdentity, ports: P
   const settings = busSettings(options);
   if (options.store) storeSettings(options); // Validate now, not after waiting for NATS.
   const { clock, random, turn } = ports;
-  const trouble = createBusErrorReporter(options.cluster, identity, ports);
+  const onProblem = createBusErrorReporter(options.cluster, identity, ports);
   return retryUntilAvailable(ports, () =>
-    connectNatsBus({ ...settings, cluster: options.cluster, identity, clock, random, turn, trouble }),
+    connectNatsBus({ ...settings, cluster: options.cluster, identity, clock, random, turn, onProblem }),
   );
 }
 

@@ -1,5 +1,5 @@
 /** Picks a Service CIDR for a new cluster that does not overlap any of this machine's networks. */
-import { machineRoutes, networkInTheWay, ownNetworks } from '../../node-agent/network/machine-routes.js';
+import { machineRoutes, findOverlappingNetwork, ownNetworks } from '../../node-agent/network/machine-routes.js';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
 import { freeServiceRange, DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import type { ServiceRangeOptions } from './service-ranges.js';
@@ -16,7 +16,7 @@ export async function chooseServiceRange({
   const routes = await machineRoutes();
   const free = freeServiceRange([...ownNetworks(routes).map(({ range }) => range), ...(pods ? [pods] : [])]);
   const wanted = requested ?? DEFAULT_SERVICE_RANGE;
-  const other = networkInTheWay(parseIpRange(wanted)!, routes);
+  const other = findOverlappingNetwork(parseIpRange(wanted)!, routes);
   if (requested !== undefined && other)
     throw new Error(
       `--service-cidr ${requested} overlaps a network of this machine (${other}): use ${free ?? 'another CIDR'}`,

@@ -7,7 +7,7 @@ import { MemoryBus } from '../../bus/memory-bus.js';
 import { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
 import { runExecutable } from '../../node-agent/network/executables.js';
 import { ClusterNetwork, type OwnRanges } from '../../node-agent/network/machines/cluster-network.js';
-import { linkEnd } from '../../node-agent/network/machines/peer-lines.js';
+import { linkEnd } from '../../node-agent/network/machines/peer-routes.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { FeedName } from '../../schemas/messages/node-link-feeds.js';

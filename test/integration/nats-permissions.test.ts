@@ -40,15 +40,15 @@ async function start() {
   );
   const server = await NatsServer.start({ config: `authorization { users: [ ${users.join('\n')} ] }` });
   const urlOf = (who: Who) => `nats://${who}:p@127.0.0.1:${server.port}`;
-  const bus = (who: Who, trouble: (message: string) => void = () => {}) =>
-    connectBus(urlOf(who), { identity: identities[who], trouble });
+  const bus = (who: Who, onProblem: (message: string) => void = () => {}) =>
+    connectBus(urlOf(who), { identity: identities[who], onProblem });
   return { server, bus };
 }
 
 realTest('each role can do its work with its permissions, without a denial', async (t) => {
   const { server, bus } = await start();
-  const trouble: string[] = [];
-  const connected = (who: Who) => bus(who, (message) => trouble.push(`${who}: ${message}`));
+  const problems: string[] = [];
+  const connected = (who: Who) => bus(who, (message) => problems.push(`${who}: ${message}`));
   const host = await connected('host');
   const gateway = await connected('gateway');
   const agent = await connected('agent');
@@ -80,13 +80,13 @@ realTest('each role can do its work with its permissions, without a denial', asy
   host.publish(nodeDownSubject('node.a'), {});
   await settled(...buses);
   t.deepEqual(seen.toSorted(), ['agent told', 'gateway changes', 'host up.node_a.hello']);
-  t.deepEqual(trouble, []);
+  t.deepEqual(problems, []);
 });
 
 realTest('an ask that NATS denies fails immediately, and a denied subscription is reported', async (t) => {
   const { server, bus } = await start();
-  const trouble: string[] = [];
-  const agent = await bus('agent', (message) => trouble.push(message));
+  const problems: string[] = [];
+  const agent = await bus('agent', (message) => problems.push(message));
   t.teardown(async () => {
     await agent.close();
     await server.remove();
@@ -94,7 +94,7 @@ realTest('an ask that NATS denies fails immediately, and a denied subscription i
   await t.throwsAsync(agent.ask(nodeUpSubject('node.b'), anAsk('1', {}, 60_000)), { name: 'NoResponderError' });
   agent.subscribe(changesSubject('pods'), () => {});
   await settled(agent);
-  t.true(trouble.some((message) => /refused the subscription to test\.changes\.pods/.test(message)));
+  t.true(problems.some((message) => /refused the subscription to test\.changes\.pods/.test(message)));
 });
 
 /** Tries what was refused again after a moment. */
@@ -109,12 +109,12 @@ realTest('a denied subscription recovers once the permissions are corrected, wit
     `authorization { users: [ { user: host, password: p }, { user: agent, password: p, permissions: { subscribe: ["${subject}"] } } ] }`;
   const server = await NatsServer.start({ config: configOf('none') });
   const urlOf = (user: string) => `nats://${user}:p@127.0.0.1:${server.port}`;
-  const [trouble, heard]: [string[], unknown[]] = [[], []];
+  const [problems, received]: [string[], unknown[]] = [[], []];
   const host = await connectBus(urlOf('host'), { identity: identities.host });
   const agent = await connectBus(urlOf('agent'), {
     identity: identities.agent,
     clock: new HurriedClock(),
-    trouble: (message) => trouble.push(message),
+    onProblem: (message) => problems.push(message),
   });
   t.teardown(async () => {
     await Promise.all([host.close(), agent.close()]);
@@ -122,21 +122,21 @@ realTest('a denied subscription recovers once the permissions are corrected, wit
   });
   let gaps = 0;
   agent.onGap(() => gaps++);
-  agent.subscribe(nodeDownSubject('node.a'), (message) => heard.push(message));
+  agent.subscribe(nodeDownSubject('node.a'), (message) => received.push(message));
   await waitFor(() => (server.log.match(/Violation/g) ?? []).length > 2, 'it is asked for again');
-  t.is(trouble.length, 1, 'what is refused again is no news');
+  t.is(problems.length, 1, 'what is refused again is no news');
   server.reload(configOf('test.>'));
   await waitFor(() => gaps > 0, 'readers look for what they have missed');
-  t.regex(trouble.at(-1)!, /^NATS now allows the subscription to test\.down\.node_a\./);
+  t.regex(problems.at(-1)!, /^NATS now allows the subscription to test\.down\.node_a\./);
   host.publish(nodeDownSubject('node.a'), 'at last');
   await settled(host, agent);
-  t.deepEqual(heard, ['at last']);
+  t.deepEqual(received, ['at last']);
 });
 
 realTest('an agent cannot make a host publish on a subject that is denied to the agent', async (t) => {
   const { server, bus } = await start();
-  const trouble: string[] = [];
-  const host = await bus('host', (message) => trouble.push(message));
+  const problems: string[] = [];
+  const host = await bus('host', (message) => problems.push(message));
   const gateway = await bus('gateway');
   const raw = await connect({ servers: `127.0.0.1:${server.port}`, user: 'agent', pass: 'p' });
   t.teardown(async () => {
@@ -159,5 +159,5 @@ realTest('an agent cannot make a host publish on a subject that is denied to the
   t.deepEqual(asked, ['honest']);
   t.deepEqual(forged, []);
   t.is(host.stats().failures, 5);
-  t.true(trouble.some((message) => /not allowed to use the reply subject/.test(message)));
+  t.true(problems.some((message) => /not allowed to use the reply subject/.test(message)));
 });

@@ -16,7 +16,7 @@ import { bufferOf } from '../../../schemas/meta/buffer-of.js';
 const EVENT_TTL_MS = 3_600_000;
 const ROUND_MS = 30_000;
 /** Events per batch. This bounds how long the scan blocks the process. */
-const LOOK_MAX = 1_000;
+const SCAN_BATCH_MAX = 1_000;
 const NEXT_CHECK_MS = 50;
 const CREATED = Buffer.from('"creationTimestamp":"');
 const TIME_LENGTH = '2026-01-01T00:00:00Z'.length;
@@ -58,7 +58,7 @@ export class EventExpiry {
     const oldestMs = this.clock.now() - EVENT_TTL_MS;
     const oldest = formatTime(oldestMs);
     const expired: CacheEntry[] = [];
-    for (let i = 0; i < LOOK_MAX; i++) {
+    for (let i = 0; i < SCAN_BATCH_MAX; i++) {
       const { done, value: entry } = events.next();
       if (done) return { expired, isLast: true };
       // Most Events were created too recently, which can be checked without parsing them.

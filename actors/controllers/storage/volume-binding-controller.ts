@@ -114,18 +114,18 @@ export class VolumeBindingController implements Controller {
   async #unbind(volume: PersistentVolume, client: ResourceClient): Promise<void> {
     const { name, uid } = volume.metadata;
     await client.update<PersistentVolume>(VOLUMES, name, uid, (stored) =>
-      isAsJudged(stored, volume) ? withoutClaimRef(stored) : undefined,
+      isAsEvaluated(stored, volume) ? withoutClaimRef(stored) : undefined,
     );
   }
 
   async #enter(phase: Phase, volume: PersistentVolume, client: ResourceClient): Promise<void> {
     const { name, uid } = volume.metadata;
     await client.updateStatus<PersistentVolume>(VOLUMES, name, uid, (stored) =>
-      stored.status?.phase !== phase && isAsJudged(stored, volume) ? { phase } : undefined,
+      stored.status?.phase !== phase && isAsEvaluated(stored, volume) ? { phase } : undefined,
     );
   }
 }
 
 /** Whether the volume's claim and phase are unchanged since it was observed. */
-const isAsJudged = (stored: PersistentVolume, seen: PersistentVolume): boolean =>
+const isAsEvaluated = (stored: PersistentVolume, seen: PersistentVolume): boolean =>
   stored.spec.claimRef?.uid === seen.spec.claimRef?.uid && stored.status?.phase === seen.status?.phase;

@@ -5,7 +5,7 @@
 import { backOffMs } from '../../../schemas/back-off.js';
 
 const FIRST_MS = 1_000;
-const PLACES_MAX = 50_000;
+const ENTRIES_MAX = 50_000;
 
 interface Failures {
   /** UIDs of the most recently failed pods. */
@@ -40,6 +40,6 @@ export class FailureBackoff {
     this.#failures.delete(slot);
     this.#failures.set(slot, failures);
     const [oldest] = this.#failures.keys();
-    if (this.#failures.size > PLACES_MAX && oldest !== undefined) this.#failures.delete(oldest);
+    if (this.#failures.size > ENTRIES_MAX && oldest !== undefined) this.#failures.delete(oldest);
   }
 }

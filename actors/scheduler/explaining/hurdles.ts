@@ -43,19 +43,19 @@ export function hurdlesOf(
   { barred, rules, domains }: ClusterConstraints = {},
 ): Hurdle[] {
   const checksFeatures = input.profile.settings.filters.includes('NodeDeclaredFeatures');
-  const blockers = [
-    ...eligibilityBlockers(input, node),
-    ...ruleBlockers(checksFeatures ? checkDeclaredFeatures(node, input.request) : undefined),
-    ...portBlockers(input, use),
-    ...resourceBlockers(input, node, use),
-    ...ruleBlockers(barred),
+  const hurdles = [
+    ...eligibilityHurdles(input, node),
+    ...ruleHurdles(checksFeatures ? checkDeclaredFeatures(node, input.request) : undefined),
+    ...portHurdles(input, use),
+    ...resourceHurdles(input, node, use),
+    ...ruleHurdles(barred),
   ];
   if (rules && domains)
-    blockers.push(...ruleBlockers(checkSpread(rules, domains), checkInterPodAffinity(rules, domains)));
-  return blockers;
+    hurdles.push(...ruleHurdles(checkSpread(rules, domains), checkInterPodAffinity(rules, domains)));
+  return hurdles;
 }
 
-function* eligibilityBlockers(
+function* eligibilityHurdles(
   { profile: { settings }, request }: HurdleInput,
   node: NodeFacts,
 ): IterableIterator<Hurdle> {
@@ -74,7 +74,7 @@ function* eligibilityBlockers(
   yield* labelHurdles(request, node);
 }
 
-function* portBlockers({ request }: HurdleInput, use: NodeUse): IterableIterator<Hurdle> {
+function* portHurdles({ request }: HurdleInput, use: NodeUse): IterableIterator<Hurdle> {
   for (const port of request.hostPorts) {
     if (isPortInUse(port, use)) yield { kind: 'port', what: `${port.port}/${port.protocol}` };
   }
@@ -82,11 +82,7 @@ function* portBlockers({ request }: HurdleInput, use: NodeUse): IterableIterator
 
 const INSUFFICIENT = 'Insufficient ';
 
-function* resourceBlockers(
-  { profile, portless }: HurdleInput,
-  node: NodeFacts,
-  use: NodeUse,
-): IterableIterator<Hurdle> {
+function* resourceHurdles({ profile, portless }: HurdleInput, node: NodeFacts, use: NodeUse): IterableIterator<Hurdle> {
   for (const reason of profile.checkCapacity(node, use, portless)?.reasons ?? []) {
     if (reason === 'Too many pods') yield { kind: 'resource', what: 'pods' };
     else if (reason.startsWith(INSUFFICIENT)) yield { kind: 'resource', what: reason.slice(INSUFFICIENT.length) };
@@ -94,7 +90,7 @@ function* resourceBlockers(
   }
 }
 
-const ruleBlockers = (...failures: (FilterFailure | undefined)[]): Hurdle[] =>
+const ruleHurdles = (...failures: (FilterFailure | undefined)[]): Hurdle[] =>
   failures.flatMap((failure) => (failure?.reasons ?? []).map((what) => ({ kind: 'rule' as const, what })));
 
 /** Returns how much of a resource the node lacks: CPU in millicores, other resources in their base units. */

@@ -8,7 +8,7 @@ export function actorLines(report: OwnedActorReport): string[] {
     ['Kind', kinds[kind]],
     ['Host', host],
     ['Shard', `${shard} (epoch ${epoch}, store generation ${storeGeneration})`],
-    ['Running', livingText(report)],
+    ['Running', formatLiveness(report)],
     [kind === 'controller' ? 'Queue' : 'Mailbox', `${waiting} ${kind === 'controller' ? 'keys' : 'messages'}`],
     ['Restarts', String(restarts)],
     ['Last error', lastError ?? '<none>'],
@@ -23,7 +23,7 @@ const kinds = {
   controller: 'controller (keeps no snapshot)',
 } as const;
 
-function livingText({ kind, isLiving }: OwnedActorReport): string {
+function formatLiveness({ kind, isLiving }: OwnedActorReport): string {
   if (isLiving) return 'yes';
   return kind === 'resource' ? 'no (its next message starts it)' : 'no';
 }

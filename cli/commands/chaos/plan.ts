@@ -36,7 +36,12 @@ export interface ScheduledFault {
   readonly action: Action;
 }
 
-const limits = { forMsMax: 60 * 60_000, calmMsMax: 10 * 60_000, faultsMax: 1_000, writesPerSecondMax: 500 } as const;
+const limits = {
+  forMsMax: 60 * 60_000,
+  recoveryMsMax: 10 * 60_000,
+  faultsMax: 1_000,
+  writesPerSecondMax: 500,
+} as const;
 const defaults = { calm: '30s', writesPerSecond: 20 } as const;
 
 /** Parses a YAML plan. Throws a one-line ChaosError for the first problem. */
@@ -54,7 +59,7 @@ export function parsePlan(text: Uint8Array | string): Plan {
   return {
     seed: plan['seed'] === undefined ? undefined : number(plan['seed'], 'seed', Number.MAX_SAFE_INTEGER),
     forMs,
-    recoveryMs: duration(plan['calm'] ?? defaults.calm, 'calm', limits.calmMsMax),
+    recoveryMs: duration(plan['calm'] ?? defaults.calm, 'calm', limits.recoveryMsMax),
     writesPerSecond: number(
       load['writesPerSecond'] ?? defaults.writesPerSecond,
       'load.writesPerSecond',

@@ -25,10 +25,10 @@ type Finding = Omit<Step, 'about' | 'says'> & {
 };
 
 const NAMED_MAX = 3;
-const WAYS: readonly Direction[] = ['out', 'in'];
+const DIRECTIONS: readonly Direction[] = ['out', 'in'];
 
 export function policySteps(facts: TraceFacts, endpoints: readonly ServiceEndpoint[], protocol: string): PolicySteps {
-  const findings = WAYS.flatMap((direction) =>
+  const findings = DIRECTIONS.flatMap((direction) =>
     endpoints.flatMap((end) => findingOf(facts, direction, end, protocol) ?? []),
   );
   const groups = Map.groupBy(findings, ({ endpoint: _end, ...finding }) => JSON.stringify(finding));

@@ -36,7 +36,7 @@ export function findEscalation(
   { rules: held, errors }: Pick<CompiledPermissions, 'rules' | 'errors'>,
 ): string | undefined {
   const count = rules.reduce((sum, rule) => sum + countOf(rule), 0);
-  if (count > limits.rightsGrantedMax)
+  if (count > limits.permissionsGrantedMax)
     return `its rules expand to ${count} individual permissions, which is too many to check`;
   const missing = rules
     .flatMap(splitIntoPermissions)

@@ -2,13 +2,13 @@
 import { hash } from 'node:crypto';
 import type { ServerName, RoutingTable, TlsService } from '../../../networking/proxy/routing-table.js';
 
-export const OWN_CERTIFICATE = 'own.pem';
+export const DEFAULT_CERTIFICATE = 'own.pem';
 
 export const fileOf = (certificate: string): string => `${certificate}.pem`;
 
 export function certificateTexts({ certificates, listeners }: RoutingTable, own: string): Map<string, string> {
   const texts = new Map([
-    [OWN_CERTIFICATE, own],
+    [DEFAULT_CERTIFICATE, own],
     ...Object.entries(certificates).map(
       ([id, { chain, key }]) => [fileOf(id), withoutEmptyLines(`${chain}\n${key}\n`)] as const,
     ),
@@ -56,15 +56,15 @@ const NO_NAME = 'none.invalid';
  */
 export function certificateList(serves: TlsService): Map<string, readonly string[]> {
   const { otherNames } = serves;
-  const names = ignoresInvalidClientCertificates(serves) ? serves.names : serves.names.map(uninvited);
+  const names = ignoresInvalidClientCertificates(serves) ? serves.names : serves.names.map(withoutOptionalClientAuth);
   const list = new Map<string, string[]>();
-  const any = names.find(({ name }) => name === '');
-  for (const file of any?.certificates?.length ? filesOf(any) : [])
-    list.set(file, [...clientAuthOptions(any!), NO_NAME]);
-  if (list.size === 0 && (any || otherNames === 'serve')) list.set(OWN_CERTIFICATE, [NO_NAME]);
-  const ended = names.filter(({ name, mode }) => name !== '' && mode !== 'passthrough');
-  for (const entry of ended) {
-    const below = entry.name.startsWith('*.') ? ended.filter(({ name }) => isBelow(name, entry.name)) : [];
+  const catchAll = names.find(({ name }) => name === '');
+  for (const file of catchAll?.certificates?.length ? filesOf(catchAll) : [])
+    list.set(file, [...clientAuthOptions(catchAll!), NO_NAME]);
+  if (list.size === 0 && (catchAll || otherNames === 'serve')) list.set(DEFAULT_CERTIFICATE, [NO_NAME]);
+  const terminating = names.filter(({ name, mode }) => name !== '' && mode !== 'passthrough');
+  for (const entry of terminating) {
+    const below = entry.name.startsWith('*.') ? terminating.filter(({ name }) => isBelow(name, entry.name)) : [];
     for (const file of filesOf(entry)) {
       const others = below.filter((other) => !filesOf(other).includes(file));
       list.set(file, [
@@ -77,7 +77,7 @@ export function certificateList(serves: TlsService): Map<string, readonly string
   return list;
 }
 
-const uninvited = (name: ServerName): ServerName =>
+const withoutOptionalClientAuth = (name: ServerName): ServerName =>
   name.invited === undefined ? name : { ...name, invited: undefined };
 
 /** The client certificate options, which precede the names. */
@@ -90,7 +90,7 @@ function clientAuthOptions(name: ServerName): readonly string[] {
 }
 
 const plainFilesOf = ({ certificates = [] }: ServerName): readonly string[] =>
-  certificates.length > 0 ? certificates.map(fileOf) : [OWN_CERTIFICATE];
+  certificates.length > 0 ? certificates.map(fileOf) : [DEFAULT_CERTIFICATE];
 
 function filesOf(name: ServerName): readonly string[] {
   const caBundle = caBundleOf(name);

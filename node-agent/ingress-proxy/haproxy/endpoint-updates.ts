@@ -4,7 +4,7 @@ import type { RoutingTable } from '../../../networking/proxy/routing-table.js';
 import type { ProxyNodeContext } from './compile-table.js';
 import { serversOf } from './pool-servers.js';
 import type { ProxyFiles } from './proxy-files.js';
-import { isSoundPool } from './sound-table.js';
+import { isSafePool } from './sanitize-table.js';
 
 /** A routing table with the files compiled from it. */
 export interface CompiledTable {
@@ -15,30 +15,25 @@ export interface CompiledTable {
 
 /** Returns undefined if more than endpoints changed. Listeners and certificates are compared by identity. */
 export function withUpdatedEndpoints(
-  made: CompiledTable,
+  compiled: CompiledTable,
   table: RoutingTable,
   context: ProxyNodeContext,
 ): CompiledTable | undefined {
-  const { table: before, files } = made;
+  const { table: before, files } = compiled;
   if (before.listeners !== table.listeners || before.certificates !== table.certificates) return undefined;
-  if (textOf(made.context) !== textOf(context)) return undefined;
+  if (textOf(compiled.context) !== textOf(context)) return undefined;
   const ids = Object.keys(table.pools);
   if (ids.length !== Object.keys(before.pools).length) return undefined;
-  const moved = new Map<string, BackendPool>();
+  const changed = new Map<string, BackendPool>();
   for (const id of ids) {
     const [previous, next] = [before.pools[id], table.pools[id]!];
     if (previous === next) continue;
-    if (
-      !previous ||
-      !differsOnlyInEndpoints(previous, next) ||
-      !isSoundPool([id, previous]) ||
-      !isSoundPool([id, next])
-    )
+    if (!previous || !differsOnlyInEndpoints(previous, next) || !isSafePool([id, previous]) || !isSafePool([id, next]))
       return undefined;
-    moved.set(id, next);
+    changed.set(id, next);
   }
   const backends = Array.from(files.backends, ([name, backend]) => {
-    const pool = backend.pool === undefined ? undefined : moved.get(backend.pool);
+    const pool = backend.pool === undefined ? undefined : changed.get(backend.pool);
     return [name, pool ? { ...backend, servers: serversOf(backend.pool!, pool) } : backend] as const;
   });
   return { table, context, files: { ...files, backends: new Map(backends) } };

@@ -7,7 +7,7 @@ import { ProxyRefusedError } from './haproxy.js';
 import { type CompiledTable, withUpdatedEndpoints } from './endpoint-updates.js';
 import { CONFIG_FILE, textsOf } from './proxy-files.js';
 import { RejectedEntries } from './rejected-entries.js';
-import { soundTable } from './sound-table.js';
+import { sanitizeTable } from './sanitize-table.js';
 
 export interface Served {
   readonly applied: Applied;
@@ -46,7 +46,7 @@ export class HaproxyDriver {
   }
 
   async #serveWithReload(table: RoutingTable, context: ProxyNodeContext): Promise<Served> {
-    const { table: sound, refused: unsound } = soundTable(table);
+    const { table: sound, refused: unsound } = sanitizeTable(table);
     this.#refused.forgetChanged(sound);
     for (let checks = 1; ; checks++) {
       const names = new BackendNames(this.#names);

@@ -22,7 +22,7 @@ export interface HaproxyUpdaterDependencies {
 export type Applied = 'started' | 'reloaded' | 'told' | 'unchanged';
 
 /** How long a removed server may finish its in-flight requests before it is deleted. */
-const GONE_MS = 60_000;
+const SERVER_DRAIN_MS = 60_000;
 const GONE_MAX = 10_000;
 
 /** Whether HAProxy's response means success. Slow commands first report that they have started. */
@@ -126,7 +126,7 @@ export class HaproxyUpdater {
   #deleteLater(servers: readonly string[]): void {
     for (const server of servers) if (this.#gone.size < GONE_MAX) this.#gone.add(server);
     if (this.#gone.size === 0) return;
-    this.#deletion ??= this.deps.clock.after(GONE_MS, () => {
+    this.#deletion ??= this.deps.clock.after(SERVER_DRAIN_MS, () => {
       this.#deletion = undefined;
       void this.#deleteGone();
     });

@@ -13,7 +13,7 @@ import { openForWriter } from '../requests/request-pipe.js';
 
 const START_DEADLINE_MS = 30_000;
 const POLL_MS = 50;
-const DEAF_MS = 1_000;
+const MASTER_SOCKET_WAIT_MS = 1_000;
 const LOG_CHARACTERS_MAX = 2_000;
 
 /** The message is HAProxy's own output. */
@@ -44,7 +44,7 @@ export class Haproxy {
       try {
         return await this.#sockets.request('master.sock', 'show proc');
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code === 'ENOENT' || waitedMs >= DEAF_MS) return '';
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT' || waitedMs >= MASTER_SOCKET_WAIT_MS) return '';
         await sleep(this.clock, POLL_MS);
       }
     }

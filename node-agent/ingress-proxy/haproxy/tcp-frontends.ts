@@ -45,10 +45,10 @@ export function passedTls(
   ownCertificate: string,
   registry: BackendRegistry,
 ): TcpFrontend {
-  const ways = new DrawnWays(registry);
+  const backends = new WeightedBackends(registry);
   const inner = (name: string) => registry.inner(name, innerSocketAddress(name, ownCertificate));
   const routeOf = (name: ServerName) => {
-    if (name.mode === 'passthrough') return ways.nameOf(name.targets ?? []);
+    if (name.mode === 'passthrough') return backends.nameOf(name.targets ?? []);
     return inner(isEnded(name) ? terminatedId(listener) : listener);
   };
   const isHello = '{ req.ssl_hello_type 1 }';
@@ -59,10 +59,10 @@ export function passedTls(
       ...addresses.map((address) => `  bind ${address}`),
       `  tcp-request inspect-delay ${HELLO}`,
       ...found.lines,
-      ...ways.lines(isHello),
+      ...backends.lines(isHello),
       `  tcp-request content accept if ${isHello}`,
       '  use_backend %[var(txn.backend)] if { var(txn.backend) -m found }',
-      `  default_backend ${hasRequests(serves) ? inner(listener) : ways.nameOf([])}`,
+      `  default_backend ${hasRequests(serves) ? inner(listener) : backends.nameOf([])}`,
     ],
     maps: found.maps,
   };
@@ -78,17 +78,17 @@ export function terminatedTls(
   registry: BackendRegistry,
 ): TcpFrontend {
   const id = terminatedId(listener);
-  const ways = new DrawnWays(registry);
+  const backends = new WeightedBackends(registry);
   const isReady = '{ always_true }';
-  const found = routesByName(id, names, ({ targets = [] }) => ways.nameOf(targets), 'ssl_fc_sni', isReady);
+  const found = routesByName(id, names, ({ targets = [] }) => backends.nameOf(targets), 'ssl_fc_sni', isReady);
   return {
     lines: [
       `frontend ${id} from tcp`,
       `  bind ${innerSocketAddress(id, ownCertificate)} accept-proxy ssl crt-list ${id}.list`,
       ...found.lines,
-      ...ways.lines(isReady),
+      ...backends.lines(isReady),
       '  use_backend %[var(txn.backend)] if { var(txn.backend) -m found }',
-      `  default_backend ${ways.nameOf([])}`,
+      `  default_backend ${backends.nameOf([])}`,
     ],
     maps: found.maps,
   };
@@ -134,19 +134,19 @@ export function passedTcp(
   addresses: readonly string[],
   registry: BackendRegistry,
 ): string[] {
-  const ways = new DrawnWays(registry);
-  const way = ways.nameOf(targets);
+  const backends = new WeightedBackends(registry);
+  const way = backends.nameOf(targets);
   return [
     `frontend ${listener} from tcp`,
     ...addresses.map((address) => `  bind ${address}`),
     `  tcp-request content set-var(txn.backend) str(${way})`,
-    ...ways.lines('{ always_true }'),
+    ...backends.lines('{ always_true }'),
     '  use_backend %[var(txn.backend)]',
   ];
 }
 
 /** The backends for TCP connections. If a name has several, each connection picks one at random by weight. */
-class DrawnWays {
+class WeightedBackends {
   readonly #splits = new Map<string, Split>();
 
   constructor(private readonly registry: BackendRegistry) {}

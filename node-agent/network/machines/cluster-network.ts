@@ -22,7 +22,7 @@ import { assertMachineFits, NodeNetwork, type NodeNetworkOptions, NoNetworkError
 import { DeferredLinks } from './deferred-links.js';
 import { networksOfMachine } from './machine-networks.js';
 import { markOf, rangesOfPods, removeRange } from './paths-removal.js';
-import { wireguardDevice } from './peer-lines.js';
+import { wireguardDevice } from './peer-routes.js';
 import { PodPaths } from './pod-paths.js';
 import { Wireguard } from './wireguard.js';
 

@@ -15,8 +15,8 @@ import {
   routesTo,
   tunnelEnd,
   tunnelEntries,
-} from './peer-lines.js';
-import type { KnownPeer } from './sealed-peers.js';
+} from './peer-routes.js';
+import type { KnownPeer } from './wireguard-routing.js';
 import type { Tunnel } from './tunnel.js';
 
 export interface KernelPathsDependencies {
@@ -37,7 +37,7 @@ export class KernelPaths {
   /** Installs the desired routes and removes this cluster's other routes. */
   async putRoutes(all: readonly KnownPeer[], hops: ReadonlyMap<Peer, Hop>): Promise<void> {
     const { own, range } = this.deps;
-    const routes = new Map(all.flatMap(({ peer, choice }) => [...routesTo(peer, choice.ways, own, hops.get(peer))]));
+    const routes = new Map(all.flatMap(({ peer, choice }) => [...routesTo(peer, choice.state, own, hops.get(peer))]));
     const gone = destinationsIn(await this.routes(), own.metric).filter((destination) => !routes.has(destination));
     await this.#ip([
       this.#hasAddress(linkEnd(range), 'lo'),

@@ -12,21 +12,21 @@ import {
   type Peer,
   tunnelDevice,
   tunnelEnd,
-  type Way,
-  waysIn,
+  type Transport,
+  transportsIn,
   wireguardDevice,
-} from './peer-lines.js';
-import { hopsTo, sealedPeers } from './sealed-peers.js';
+} from './peer-routes.js';
+import { hopsTo, wireguardPeers } from './wireguard-routing.js';
 import type { Tunnel } from './tunnel.js';
-import { WayChoice } from './way-choice.js';
-import { WayQuestions } from './way-questions.js';
+import { TransportChoice } from './transport-choice.js';
+import { TransportProbes } from './transport-probes.js';
 import type { Wireguard } from './wireguard.js';
 
-const SOON_MS = 2_000;
+const PROBE_INTERVAL_MS = 2_000;
 /**
  * The probe interval when all paths are settled. Also bounds how long a route stays missing after an external removal.
  */
-const CALM_MS = 20_000;
+const SETTLED_PROBE_INTERVAL_MS = 20_000;
 
 export interface MachinePathsOptions {
   /** This machine's pod range. */
@@ -43,26 +43,26 @@ export interface MachinePathsOptions {
   readonly logger: Logger;
 }
 
-interface Known {
+interface PeerState {
   readonly peer: Peer;
-  readonly choice: WayChoice;
+  readonly choice: TransportChoice;
 }
 
 export class MachinePaths {
   /** Peers by link endpoint and by tunnel endpoint address. */
-  readonly #known = new Map<string, Known>();
-  readonly #questions = new Map<Way, WayQuestions>();
+  readonly #known = new Map<string, PeerState>();
+  readonly #probes = new Map<Transport, TransportProbes>();
   /** Destination → the path that the previous agent chose. */
-  #left: ReadonlyMap<string, Way> = new Map();
+  #previousTransports: ReadonlyMap<string, Transport> = new Map();
   /** Destination → the key of the WireGuard peer that the previous agent routed it through. */
-  #leaders: ReadonlyMap<string, string> = new Map();
-  #peers: readonly Known[] = [];
+  #previousHops: ReadonlyMap<string, string> = new Map();
+  #peers: readonly PeerState[] = [];
   /** A hub relays traffic between other machines, so it never routes through a relay itself. */
   #isHub = false;
   #timer: Timer | undefined;
   #working: Promise<void> = Promise.resolve();
   /** The queued work. Undefined while nothing is queued. */
-  #waiting: { isPut: boolean } | undefined;
+  #waiting: { updatesRoutes: boolean } | undefined;
   #isStopped = false;
 
   private constructor(
@@ -75,8 +75,8 @@ export class MachinePaths {
     const own = { device: tunnelDevice(mark), wireguard: wireguardDevice(mark), metric: metricOf(mark) };
     const kernel = new KernelPaths({ ...options, own });
     const paths = new MachinePaths(options, kernel);
-    paths.#left = waysIn(await kernel.routes(), own);
-    paths.#leaders = (await wireguard?.previousPeers()) ?? new Map();
+    paths.#previousTransports = transportsIn(await kernel.routes(), own);
+    paths.#previousHops = (await wireguard?.previousPeers()) ?? new Map();
     return paths;
   }
 
@@ -89,7 +89,7 @@ export class MachinePaths {
     for (const known of this.#peers)
       for (const end of [linkEnd, tunnelEnd]) this.#known.set(end(known.peer.range), known);
     this.#work(true);
-    this.#nextRound(SOON_MS);
+    this.#nextRound(PROBE_INTERVAL_MS);
   }
 
   /** Leaves the routes and interfaces in place. */
@@ -97,36 +97,39 @@ export class MachinePaths {
     this.#isStopped = true;
     this.#timer?.cancel();
     await this.#working;
-    for (const questions of this.#questions.values()) questions.close();
+    for (const probes of this.#probes.values()) probes.close();
   }
 
-  #choiceFor({ range, next, key }: Peer): WayChoice {
+  #choiceFor({ range, next, key }: Peer): TransportChoice {
     const ip = next === undefined ? undefined : parseIp(next);
-    const [previous, leader] = [this.#left.get(ipRangeText(range)), this.#leaders.get(ipRangeText(range))];
-    return new WayChoice({
+    const [previous, hop] = [
+      this.#previousTransports.get(ipRangeText(range)),
+      this.#previousHops.get(ipRangeText(range)),
+    ];
+    return new TransportChoice({
       isOnLink: ip !== undefined && this.options.networks.some((network) => containsIp(network, ip)),
-      isSealable: key !== undefined,
+      hasWireguard: key !== undefined,
       previous,
-      isByHub: previous === 'wireguard' && leader !== undefined && leader !== key,
+      isRelayed: previous === 'wireguard' && hop !== undefined && hop !== key,
     });
   }
 
   /**
-   * Queues a probe of all peers, preceded by a route update if `isPut` is set. Calls made while the work is queued are
+   * Queues a probe of all peers, preceded by a route update if `updatesRoutes` is set. Calls made while the work is queued are
    * coalesced, since a thousand nodes may join at once.
    */
-  #work(isPut: boolean): void {
+  #work(updatesRoutes: boolean): void {
     if (this.#waiting) {
-      this.#waiting.isPut ||= isPut;
+      this.#waiting.updatesRoutes ||= updatesRoutes;
       return;
     }
-    const next = { isPut };
+    const next = { updatesRoutes };
     this.#waiting = next;
     const work = async () => {
       this.#waiting = undefined;
       if (this.#isStopped) return;
-      await this.#seal().catch(this.#warn);
-      if (next.isPut) await this.#put().catch(this.#warn);
+      await this.#updateWireguard().catch(this.#warn);
+      if (next.updatesRoutes) await this.#updateRoutes().catch(this.#warn);
       this.#sendProbes();
     };
     this.#working = this.#working.then(work).catch(this.#warn);
@@ -138,9 +141,9 @@ export class MachinePaths {
       'failed to update routes; pods on other nodes may be unreachable',
     );
 
-  async #put(): Promise<void> {
+  async #updateRoutes(): Promise<void> {
     const { range } = this.options;
-    const tunnelled = this.#peers.filter(({ choice }) => choice.ways.setUp.has('tunnel'));
+    const tunnelled = this.#peers.filter(({ choice }) => choice.state.setUp.has('tunnel'));
     if (tunnelled.length > 0) {
       await this.kernel.putTunnel(tunnelled.map(({ peer }) => peer)).catch(this.#warn);
       await this.#listen('tunnel', tunnelEnd(range)).catch(this.#warn);
@@ -150,22 +153,23 @@ export class MachinePaths {
   }
 
   /** Configures WireGuard for the peers that no other path reaches, and for the peers relayed through them. */
-  async #seal(): Promise<void> {
+  async #updateWireguard(): Promise<void> {
     const { wireguard, range } = this.options;
     if (!wireguard) return;
-    const peers = sealedPeers(this.#peers, hopsTo(this.#peers, this.#isHub));
+    const peers = wireguardPeers(this.#peers, hopsTo(this.#peers, this.#isHub));
     const reached = await wireguard.setPeers(range.family, peers);
     if (peers.size > 0) await this.kernel.putWireguard();
     for (const { peer, choice } of this.#peers) if (reached.has(peer.key ?? '')) choice.recordReply('wireguard');
   }
 
-  async #listen(transport: Way, address: string): Promise<void> {
-    if (this.#questions.has(transport)) return;
+  async #listen(transport: Transport, address: string): Promise<void> {
+    if (this.#probes.has(transport)) return;
     const isPeer = (from: string) => this.#known.has(from);
-    const onAnswer = (from: string, isDeaf: boolean) => this.#known.get(from)?.choice.recordReply(transport, isDeaf);
+    const onAnswer = (from: string, hasNoReplies: boolean) =>
+      this.#known.get(from)?.choice.recordReply(transport, hasNoReplies);
     const receivesNoReplies = (from: string) => this.#known.get(from)?.choice.receivesNoReplies(transport) ?? false;
     const { mtuBytes } = this.options;
-    this.#questions.set(transport, await WayQuestions.open({ address, mtuBytes, isPeer, onAnswer, receivesNoReplies }));
+    this.#probes.set(transport, await TransportProbes.open({ address, mtuBytes, isPeer, onAnswer, receivesNoReplies }));
   }
 
   #nextRound(afterMs: number): void {
@@ -179,24 +183,24 @@ export class MachinePaths {
   #round(): void {
     const changed = this.#peers.filter(({ choice }) => choice.endRound());
     for (const { peer, choice } of changed) {
-      const { way, isLost } = choice.ways;
+      const { transport, isLost } = choice.state;
       const pods = ipRangeText(peer.range);
       this.options.logger.info(
-        { pods, machine: peer.machine, way, isLost },
+        { pods, machine: peer.machine, way: transport, isLost },
         'changed the route to the pods of another node',
       );
     }
     const isOpen = this.#peers.some(({ choice }) => choice.isOpen);
     this.#work(changed.length > 0 || !isOpen);
-    this.#nextRound(isOpen ? SOON_MS : CALM_MS);
+    this.#nextRound(isOpen ? PROBE_INTERVAL_MS : SETTLED_PROBE_INTERVAL_MS);
   }
 
   #sendProbes(): void {
     for (const { peer, choice } of this.#peers) {
       if (!choice.needsProbing) continue;
-      const { setUp } = choice.ways;
-      if (setUp.has('link')) this.#questions.get('link')?.probe(linkEnd(peer.range));
-      if (setUp.has('tunnel')) this.#questions.get('tunnel')?.probe(tunnelEnd(peer.range));
+      const { setUp } = choice.state;
+      if (setUp.has('link')) this.#probes.get('link')?.probe(linkEnd(peer.range));
+      if (setUp.has('tunnel')) this.#probes.get('tunnel')?.probe(tunnelEnd(peer.range));
     }
   }
 }

@@ -14,7 +14,7 @@ import {
   tunnelDevice,
   tunnelEnd,
   wireguardDevice,
-} from './peer-lines.js';
+} from './peer-routes.js';
 
 export const markOf = (clusterId: string): string => hash('sha1', clusterId).slice(0, 7);
 

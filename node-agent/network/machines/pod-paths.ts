@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import type { PodRangeItem } from '../../../schemas/messages/pod-ranges-feed.js';
 import { type IpRange, parseIpRange } from '../../../schemas/go/ip-address.js';
 import { MachinePaths, type MachinePathsOptions } from './machine-paths.js';
-import { type Peer, tunnelDevice } from './peer-lines.js';
+import { type Peer, tunnelDevice } from './peer-routes.js';
 import { Tunnel } from './tunnel.js';
 
 export interface PodPathsOptions

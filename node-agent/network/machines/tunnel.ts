@@ -3,7 +3,7 @@
  */
 import type { IpRange } from '../../../schemas/go/ip-address.js';
 import { runExecutable } from '../executables.js';
-import { macOf, tunnelNumber } from './peer-lines.js';
+import { macOf, tunnelNumber } from './peer-routes.js';
 
 const VXLAN_PORT = 4_789;
 

@@ -8,7 +8,7 @@ const SILENT_S = 40;
 /** WireGuard rekeys after two minutes and discards session keys after three. */
 const ALIVE_S = 190;
 
-export interface SealedPeer {
+export interface WireguardPeer {
   /** The address that the peer reports. It may not be reachable there. */
   readonly machine: string;
   /** The pod ranges on the peer or relayed through it. */
@@ -16,12 +16,12 @@ export interface SealedPeer {
 }
 
 /** Keyed by public key. */
-export type SealedPeers = ReadonlyMap<string, SealedPeer>;
+export type WireguardPeers = ReadonlyMap<string, WireguardPeer>;
 
 /**
  * Tracks which peers are reachable by their received bytes. Handshake times alone would reveal a failure minutes late.
  */
-export class LivingPeers {
+export class LivePeers {
   /** Key → the bytes received from the peer, and when that count last changed. */
   readonly #received = new Map<string, { readonly bytes: string; readonly atS: number }>();
 
@@ -39,7 +39,7 @@ export class LivingPeers {
 }
 
 /** Returns the arguments for `wg set DEVICE`, or none if nothing needs to change. */
-export function peerChanges(dump: string, wanted: SealedPeers, nowS: number): string[] {
+export function peerChanges(dump: string, wanted: WireguardPeers, nowS: number): string[] {
   const rows = new Map(rowsIn(dump).map((row) => [row.key, row]));
   const gone = [...rows.keys()].filter((key) => !wanted.has(key));
   return [

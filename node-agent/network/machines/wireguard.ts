@@ -8,11 +8,11 @@ import type { IpFamily } from '../../../schemas/go/ip-address.js';
 import { addInterfaceForwardRules } from '../forwarding.js';
 import { findExecutable, runExecutable } from '../executables.js';
 import {
-  LivingPeers,
+  LivePeers,
   leadersIn,
   peerChanges,
-  type SealedPeer,
-  type SealedPeers,
+  type WireguardPeer,
+  type WireguardPeers,
   WIREGUARD_PORT,
 } from './wireguard-peers.js';
 
@@ -20,8 +20,8 @@ import {
 const MORE_BYTES = 10;
 
 export class Wireguard {
-  readonly #wanted = new Map<IpFamily, SealedPeers>();
-  readonly #livePeers = new LivingPeers();
+  readonly #wanted = new Map<IpFamily, WireguardPeers>();
+  readonly #livePeers = new LivePeers();
   #isUp = false;
 
   private constructor(
@@ -48,7 +48,7 @@ export class Wireguard {
   }
 
   /** Sets the peers for one address family. Returns the keys of the reachable peers. */
-  async setPeers(family: IpFamily, peers: SealedPeers): Promise<ReadonlySet<string>> {
+  async setPeers(family: IpFamily, peers: WireguardPeers): Promise<ReadonlySet<string>> {
     const before = this.#wanted.get(family);
     this.#wanted.set(family, peers);
     if (before?.size === 0 && peers.size === 0) return new Set();
@@ -68,8 +68,8 @@ export class Wireguard {
     this.#isUp = true;
   }
 
-  #all(): SealedPeers {
-    const all = new Map<string, SealedPeer>();
+  #all(): WireguardPeers {
+    const all = new Map<string, WireguardPeer>();
     for (const peers of this.#wanted.values())
       for (const [key, { machine, ranges }] of peers)
         all.set(key, { machine, ranges: [...(all.get(key)?.ranges ?? []), ...ranges] });

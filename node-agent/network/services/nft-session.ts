@@ -10,9 +10,9 @@ import { findExecutable, runExecutable } from '../executables.js';
 const ANSWER_MS = 20_000;
 /** An idle session is closed to free the process's 3 MB. */
 const IDLE_MS = 60_000;
-const WORDS_MAX = 2_000;
+const ERROR_CHARS_MAX = 2_000;
 /** nft keeps every line in its history, so the process is replaced after this many characters. */
-const TOLD_MAX = 4_000_000;
+const SENT_CHARS_MAX = 4_000_000;
 
 interface Waiting {
   readonly resolve: () => void;
@@ -50,7 +50,7 @@ export class NftSession {
     this.#linesSent += lines.length;
     process.stdin?.write(lines);
     await answered.finally(() => timer.cancel());
-    if (this.#linesSent > TOLD_MAX) this.close();
+    if (this.#linesSent > SENT_CHARS_MAX) this.close();
   }
 
   /** Lets the process exit after it has run its pending commands. Idempotent. */
@@ -95,7 +95,7 @@ export class NftSession {
   }
 
   get #errorText(): string {
-    return this.#output.slice(0, WORDS_MAX).split('\ntable inet')[0]!.trim();
+    return this.#output.slice(0, ERROR_CHARS_MAX).split('\ntable inet')[0]!.trim();
   }
 
   #fail(reason: string): void {

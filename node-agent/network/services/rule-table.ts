@@ -5,7 +5,7 @@
  * rules. Pure.
  */
 import { parseIpRange } from '../../../schemas/go/ip-address.js';
-import { linkEnd, tunnelEnd } from '../machines/peer-lines.js';
+import { linkEnd, tunnelEnd } from '../machines/peer-routes.js';
 import { frontendOf, type RuleFamily, ruleFamilies } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
 

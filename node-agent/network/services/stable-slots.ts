@@ -8,11 +8,11 @@ export function inSlotsOf(
   before: readonly ServiceEndpoint[],
   endpoints: readonly ServiceEndpoint[],
 ): readonly ServiceEndpoint[] {
-  const placed = placedBeside(before, endpoints);
+  const placed = keepSlots(before, endpoints);
   return placed.every((end, slot) => end === endpoints[slot]) ? endpoints : placed;
 }
 
-function placedBeside(
+function keepSlots(
   before: readonly ServiceEndpoint[],
   endpoints: readonly ServiceEndpoint[],
 ): readonly ServiceEndpoint[] {

@@ -13,7 +13,11 @@ export class AliasBudget {
     this.#nodes++;
     if (this.#open.size === 0) return;
     this.#aliased++;
-    if (this.#aliased > yaml.aliasedFreely && this.#nodes > yaml.nodesFreely && this.#aliased > this.#maxAliased())
+    if (
+      this.#aliased > yaml.uncheckedAliasedNodes &&
+      this.#nodes > yaml.uncheckedNodes &&
+      this.#aliased > this.#maxAliased()
+    )
       throw yamlError(line, 'document contains excessive aliasing');
   }
 

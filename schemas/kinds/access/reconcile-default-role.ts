@@ -51,4 +51,4 @@ const union = <T extends object>(own: readonly T[], more: readonly T[]): readonl
 /** Whether every permission of the rule is granted by one of the others. Nearly always, one of them is identical. */
 const isCovered = (rule: IPolicyRule, others: readonly IPolicyRule[]): boolean =>
   others.some((other) => deepEqual(rule, other)) ||
-  splitIntoPermissions(rule).every((right) => others.some((other) => grantsPermission(other, right)));
+  splitIntoPermissions(rule).every((permission) => others.some((other) => grantsPermission(other, permission)));

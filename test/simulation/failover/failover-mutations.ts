@@ -14,7 +14,7 @@ export const failoverMutations: readonly Mutation[] = [
   {
     name: 'the next master has the address before that of the last one has ended',
     module: 'fleet/failover/failover-timings.js',
-    find: 'failoverTimings.renewWithinMs + failoverTimings.addressLifeMs + failoverTimings.kernelLateMs',
+    find: 'failoverTimings.renewWithinMs + failoverTimings.addressLeaseMs + failoverTimings.kernelLateMs',
     replace: '700',
   },
   {

@@ -36,7 +36,7 @@ export class SimNet {
   /** The kernel looks for ended ones at most once a second. */
   renew(address: string, machine: string): void {
     const lateMs = this.#random.next() * failoverTimings.kernelLateMs;
-    this.#endsMs.set(`${address} ${machine}`, this.world.elapsedMs + failoverTimings.addressLifeMs + lateMs);
+    this.#endsMs.set(`${address} ${machine}`, this.world.elapsedMs + failoverTimings.addressLeaseMs + lateMs);
   }
 
   /** As a virtual machine: its kernel counts no time meanwhile. */

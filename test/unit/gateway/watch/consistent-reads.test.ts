@@ -59,7 +59,7 @@ test('where the store stays silent reads are 503 with Retry-After, and resourceV
   await writer.put('a');
   stage.store.newest = () => new Promise(() => {});
   const waiting = reader.get(`${path}/a`);
-  for (let ms = 0; ms < ask.nobodyMs + 5_000; ms += 100) await stage.clock.advance(100);
+  for (let ms = 0; ms < ask.unavailableAfterMs + 5_000; ms += 100) await stage.clock.advance(100);
   const answer = await waiting;
   t.is(answer.status, 503);
   t.is(answer.body.reason, 'ServiceUnavailable');
@@ -75,9 +75,9 @@ test('on another server process reads are 503 and a host is asked to raise, once
   const wishes: unknown[] = [];
   stage.bus.subscribe('raise', (message) => wishes.push(message));
   await stage.restart('second', undefined, false);
-  t.is((await reader.getWhile(`${path}/a`, ask.nobodyMs + 1_000)).status, 503);
+  t.is((await reader.getWhile(`${path}/a`, ask.unavailableAfterMs + 1_000)).status, 503);
   t.deepEqual(wishes[0], { types: ['configmaps'], storeGeneration: 0 });
-  t.true(wishes.length <= (ask.nobodyMs + 1_000) / feed.raiseWishMs);
+  t.true(wishes.length <= (ask.unavailableAfterMs + 1_000) / feed.bumpRequestIntervalMs);
   await stage.store.bumpGeneration(['configmaps'], 0);
   const answer = await reader.getWhile(path, 50);
   t.is(answer.status, 200);

@@ -25,7 +25,7 @@ async function ask(name: string, type: 'A' | 'AAAA' = 'A'): Promise<string> {
   const resolver = new Resolver({
     zone: { domain: 'cluster.local', addresses: ['10.96.0.10'] },
     records: recordsOf(),
-    edgeAt: (asked) => (served.includes(asked) ? EDGE : undefined),
+    ingressAddressOf: (asked) => (served.includes(asked) ? EDGE : undefined),
     forwarder: {
       async forward(asked, { question }): Promise<AgedAnswer | NoAnswer> {
         const known = outside[asked] ?? 'nobody';

@@ -52,12 +52,12 @@ test('an ask with an id is repeated when its answer is late, because its owner m
   const answer = directory.ask({ ...asking, id: 'x' });
   await clock.advance(1_000);
   t.is(await answer, 'done');
-  t.is(sent[0]!.waitMs, limits.tryFirstMs);
+  t.is(sent[0]!.waitMs, limits.firstAttemptMs);
 });
 
 test('while its shard may be on its way to another host, an ask is sent again each second, and more seldom to one that is only slow', async (t) => {
   const late: Try = async (_ask, clock) => {
-    await new Promise<void>((resolve) => void clock.after(limits.tryFirstMs, resolve));
+    await new Promise<void>((resolve) => void clock.after(limits.firstAttemptMs, resolve));
     throw new AskTimeoutError('late');
   };
   const { clock, sent, directory } = aDirectory([late]);
@@ -65,9 +65,9 @@ test('while its shard may be on its way to another host, an ask is sent again ea
   await clock.advance(21_000);
   await answer;
   const waits = (isFirst: boolean) =>
-    sent.filter(({ atMs }) => atMs < limits.nobodyMs === isFirst).map(({ waitMs }) => waitMs);
-  t.deepEqual(new Set(waits(true)), new Set([limits.tryFirstMs]));
-  t.is(waits(false).at(-1), limits.tryMaxMs);
+    sent.filter(({ atMs }) => atMs < limits.unavailableAfterMs === isFirst).map(({ waitMs }) => waitMs);
+  t.deepEqual(new Set(waits(true)), new Set([limits.firstAttemptMs]));
+  t.is(waits(false).at(-1), limits.attemptMaxMs);
 });
 
 test('without an id a late answer is unknown at once: nobody would know the repeat again', async (t) => {
@@ -81,7 +81,7 @@ test('where nobody is there for ten seconds the caller is told 503, long before 
   const answer = t.throwsAsync(directory.ask({ ...asking, id: 'x', budgetMs: 60_000 }), {
     instanceOf: ServiceUnavailableError,
   });
-  await clock.advance(limits.nobodyMs + 1_000);
+  await clock.advance(limits.unavailableAfterMs + 1_000);
   await answer;
 });
 
@@ -158,7 +158,7 @@ test('what somebody else does by now is neither sent nor tried again, and its ca
   t.is(sent.length, 1);
   isOver = true;
   void ask('y');
-  await clock.advance(limits.nobodyMs + 1_000);
+  await clock.advance(limits.unavailableAfterMs + 1_000);
   t.is(sent.length, 1);
   t.deepEqual(heard, []);
 });

@@ -71,7 +71,7 @@ test('a controller does not start while the store does not tell what is newest',
   const { stage, runner, runs } = await aRunner();
   stage.store.newest = () => Promise.reject(new Error('away'));
   const refused = t.throwsAsync(runner.start(), { message: /the store is not responding/ });
-  await stage.clock.advance(ask.nobodyMs + 1_000);
+  await stage.clock.advance(ask.unavailableAfterMs + 1_000);
   await refused;
   t.deepEqual(runs, []);
 });

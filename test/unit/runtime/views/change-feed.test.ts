@@ -41,7 +41,7 @@ test('a lost event is read from the log a while after the next one came, once fo
     else stage.loud();
     await writer.put(name);
   }
-  await stage.clock.advance(limits.holeMs - 1);
+  await stage.clock.advance(limits.gapMs - 1);
   t.deepEqual(reader.names, []);
   await stage.clock.advance(1);
   t.deepEqual(reader.names, ['a@2', 'b@3', 'c@4', 'd@5']);
@@ -76,7 +76,7 @@ test('a new owner tells the head at once', async (t) => {
   await writer.put('a');
   stage.loud();
   await heads.publishNow(['configmaps']);
-  await stage.clock.advance(limits.holeMs + 10);
+  await stage.clock.advance(limits.gapMs + 10);
   t.deepEqual(reader.names, ['a@2']);
 });
 
@@ -125,7 +125,7 @@ test('where the log no longer reaches back the type is loaded anew: views go on,
   await writer.markers(2_001);
   stage.loud();
   await writer.put('last');
-  await stage.clock.advance(limits.holeMs + 10);
+  await stage.clock.advance(limits.gapMs + 10);
   t.deepEqual(reader.names, ['last@2007', 'new@5', 'stays@3']);
   t.deepEqual(changes.sort(), ['added default/last true', 'added default/new true', 'deleted default/gone true']);
   t.deepEqual(receivedEvents(sink), ['ERROR 410']);
@@ -294,5 +294,5 @@ test('a read waits while the store moves to another machine, and is refused wher
   await stage.clock.advance(1_000);
   t.is(await answer, 200);
   stage.store.newest = away;
-  t.is((await reader.getWhile('/api/v1/configmaps', ask.nobodyMs + 1_000)).status, 503);
+  t.is((await reader.getWhile('/api/v1/configmaps', ask.unavailableAfterMs + 1_000)).status, 503);
 });

@@ -71,5 +71,5 @@ test('the longer a batch of Events takes, the longer the next one waits', async 
   for (let i = 0; i <= limits.writtenPerTick; i++) recorder.record(about(`pod-${i}`, 'Started'));
   await clock.advance(2_000);
   t.is(sentMs.length, limits.writtenPerTick + 1);
-  t.is(sentMs.at(-1)! - sentMs[0]!, 200 + 200 * limits.restPerMs);
+  t.is(sentMs.at(-1)! - sentMs[0]!, 200 + 200 * limits.pausePerMs);
 });

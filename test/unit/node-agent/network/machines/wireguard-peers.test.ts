@@ -1,5 +1,5 @@
 import test from 'ava';
-import { leadersIn, LivingPeers, peerChanges } from '../../../../../node-agent/network/machines/wireguard-peers.js';
+import { leadersIn, LivePeers, peerChanges } from '../../../../../node-agent/network/machines/wireguard-peers.js';
 
 const NOW_S = 1_000_000;
 const dump = [
@@ -11,7 +11,7 @@ const dump = [
 const at = (machine: string, ...ranges: readonly string[]) => ({ machine, ranges });
 
 test('a machine is reached while its keys are young and something comes from there', (t) => {
-  const living = new LivingPeers();
+  const living = new LivePeers();
   t.deepEqual(living.in(`${dump}\n`, NOW_S), new Set(['A']));
   t.deepEqual(living.in(dump, NOW_S + 39), new Set(['A']));
   t.deepEqual(living.in(dump, NOW_S + 40), new Set());

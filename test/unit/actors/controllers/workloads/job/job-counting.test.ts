@@ -10,7 +10,7 @@ import { fc } from '../../../../../harness/fast-check.js';
 import { aJob, aJobPod } from './job-cases.js';
 
 const HOUR = 3_600_000;
-const LOOKS_MAX = 400;
+const CHECKS_MAX = 400;
 
 class World {
   readonly pods = new Map<string, JobPod>();
@@ -91,7 +91,7 @@ for (const [what, spec] of [
           world.look(luck);
           world.end(nth, fails ? 'Failed' : 'Succeeded');
         }
-        for (let looks = 0; !world.isOver && looks < LOOKS_MAX; looks++) {
+        for (let looks = 0; !world.isOver && looks < CHECKS_MAX; looks++) {
           world.look(1e9);
           world.end(0, 'Succeeded');
         }

@@ -4,50 +4,50 @@
  * every configured path. A reply counts only if the peer also receives replies, so that both choose the same path.
  * Pure.
  */
-import type { Way, Ways } from './peer-lines.js';
+import type { Transport, TransportState } from './peer-routes.js';
 
 /** Unanswered rounds before the next path is tried. Single packets may be lost, and the peer may still be starting. */
 const SILENT_ROUNDS = 3;
 /** After this many unanswered rounds, the peer is probably down. */
-const HOPELESS_ROUNDS = 10;
+const PEER_DOWN_ROUNDS = 10;
 
-export interface WayFacts {
+export interface PeerFacts {
   /** The peer is on one of this machine's subnets. */
   readonly isOnLink: boolean;
   /** Both machines have WireGuard. */
-  readonly isSealable?: boolean;
+  readonly hasWireguard?: boolean;
   /** The path that the previous agent left in use. */
-  readonly previous?: Way | undefined;
+  readonly previous?: Transport | undefined;
   /** That path went through a hub. */
-  readonly isByHub?: boolean;
+  readonly isRelayed?: boolean;
 }
 
-export class WayChoice {
+export class TransportChoice {
   /** The candidate paths, cheapest first. */
-  readonly #all: readonly Way[];
+  readonly #all: readonly Transport[];
   /** For each configured path, the number of rounds without a reply that counts. */
-  readonly #silent = new Map<Way, number>();
+  readonly #silent = new Map<Transport, number>();
   /** For each configured path, the number of rounds without any reply. */
-  readonly #silentRounds = new Map<Way, number>();
-  readonly #replied = new Set<Way>();
-  #way: Way;
+  readonly #silentRounds = new Map<Transport, number>();
+  readonly #replied = new Set<Transport>();
+  #transport: Transport;
   /** The number of rounds without a reply on the path that pod traffic takes. */
-  #silentWay = 0;
+  #silentInUse = 0;
   #isAnswered = false;
 
-  constructor({ isOnLink, isSealable = false, previous, isByHub = false }: WayFacts) {
-    this.#all = [...(isOnLink ? ['link' as const] : []), 'tunnel', ...(isSealable ? ['wireguard' as const] : [])];
+  constructor({ isOnLink, hasWireguard = false, previous, isRelayed = false }: PeerFacts) {
+    this.#all = [...(isOnLink ? ['link' as const] : []), 'tunnel', ...(hasWireguard ? ['wireguard' as const] : [])];
     const start = Math.max(0, previous === undefined ? 0 : this.#all.indexOf(previous));
-    this.#way = this.#all[start]!;
-    if (isByHub) this.#silentWay = HOPELESS_ROUNDS;
+    this.#transport = this.#all[start]!;
+    if (isRelayed) this.#silentInUse = PEER_DOWN_ROUNDS;
     // The cheaper paths were unresponsive when this path was chosen.
     this.#all
       .slice(0, start + 1)
       .forEach((transport, i) => void this.#silent.set(transport, i < start ? SILENT_ROUNDS : 0));
   }
 
-  get ways(): Ways {
-    return { way: this.#way, setUp: new Set(this.#silent.keys()), isLost: this.#isLost };
+  get state(): TransportState {
+    return { transport: this.#transport, setUp: new Set(this.#silent.keys()), isLost: this.#isLost };
   }
 
   /** Whether to probe. With a single candidate path, there is nothing to decide. */
@@ -57,21 +57,21 @@ export class WayChoice {
 
   /** Whether the peer's pods may still be unreachable, so that the next round should come soon. */
   get isOpen(): boolean {
-    return this.needsProbing && !this.#isAnswered && this.#silentWay < HOPELESS_ROUNDS;
+    return this.needsProbing && !this.#isAnswered && this.#silentInUse < PEER_DOWN_ROUNDS;
   }
 
   /** Records a reply. `receivesNoReplies` means that the peer receives no replies from this machine. */
-  recordReply(transport: Way, receivesNoReplies = false): void {
+  recordReply(transport: Transport, receivesNoReplies = false): void {
     this.#silentRounds.delete(transport);
     if (!receivesNoReplies) this.#replied.add(transport);
   }
 
   /** Whether this machine receives no replies on the path. Sent to the peer in each reply. */
-  receivesNoReplies(transport: Way): boolean {
+  receivesNoReplies(transport: Transport): boolean {
     return (this.#silentRounds.get(transport) ?? 0) > SILENT_ROUNDS;
   }
 
-  /** Call after each round of probes. Returns whether `ways` changed. */
+  /** Call after each round of probes. Returns whether `state` changed. */
   endRound(): boolean {
     const responsive = new Set(this.#replied);
     this.#replied.clear();
@@ -82,8 +82,8 @@ export class WayChoice {
       this.#silentRounds.set(transport, (this.#silentRounds.get(transport) ?? 0) + 1);
     }
     this.#choose(responsive);
-    this.#isAnswered = responsive.has(this.#way);
-    this.#silentWay = this.#isAnswered ? 0 : this.#silentWay + 1;
+    this.#isAnswered = responsive.has(this.#transport);
+    this.#silentInUse = this.#isAnswered ? 0 : this.#silentInUse + 1;
     return before !== this.#text;
   }
 
@@ -91,12 +91,12 @@ export class WayChoice {
    * Picks the cheapest responsive path once all cheaper ones have been silent for several rounds. If all configured
    * paths are silent, configures the next one.
    */
-  #choose(responsive: ReadonlySet<Way>): void {
+  #choose(responsive: ReadonlySet<Transport>): void {
     for (const transport of this.#all) {
       const rounds = this.#silent.get(transport);
       if (rounds === undefined) return void this.#silent.set(transport, 0);
       if (responsive.has(transport)) {
-        this.#way = transport;
+        this.#transport = transport;
         // Stop using WireGuard, which would otherwise keep sending keepalives.
         if (transport !== 'wireguard') this.#silent.delete('wireguard');
         return;
@@ -110,10 +110,10 @@ export class WayChoice {
    * probes are dropped.
    */
   get #isLost(): boolean {
-    return this.#all.includes('wireguard') && this.#silentWay >= HOPELESS_ROUNDS;
+    return this.#all.includes('wireguard') && this.#silentInUse >= PEER_DOWN_ROUNDS;
   }
 
   get #text(): string {
-    return [this.#way, this.#isLost, ...this.#silent.keys()].join(' ');
+    return [this.#transport, this.#isLost, ...this.#silent.keys()].join(' ');
   }
 }

@@ -26,7 +26,7 @@ export interface Peer {
  * - `tunnel`: VXLAN encapsulation.
  * - `wireguard`: an encrypted tunnel that either side can initiate.
  */
-export type Way = 'link' | 'tunnel' | 'wireguard';
+export type Transport = 'link' | 'tunnel' | 'wireguard';
 
 /** The routing protocol number that marks Troupe's routes. */
 export const PROTOCOL = 84;
@@ -46,7 +46,7 @@ export interface OwnSide {
 }
 
 /** Command-line details that depend on the address family. */
-interface FamilyOfPrograms {
+interface FamilyOptions {
   readonly bits: number;
   readonly flag: string;
   /** The suffix of each command that adds an address. */
@@ -54,7 +54,7 @@ interface FamilyOfPrograms {
   readonly tables: 'iptables' | 'ip6tables';
 }
 
-export const families: Readonly<Record<IpFamily, FamilyOfPrograms>> = {
+export const families: Readonly<Record<IpFamily, FamilyOptions>> = {
   IPv4: { bits: 32, flag: '-4', added: '', tables: 'iptables' },
   // Without `nodad`, duplicate address detection delays the address by a second.
   IPv6: { bits: 128, flag: '-6', added: ' nodad', tables: 'ip6tables' },
@@ -85,11 +85,11 @@ export const tunnelNumber = ({ family, base, bits }: IpRange): number =>
   Number((base >> BigInt(families[family].bits - bits)) & 0xffffffn);
 
 /** The state of the paths to a peer. */
-export interface Ways {
+export interface TransportState {
   /** The path that pod traffic takes. */
-  readonly way: Way;
+  readonly transport: Transport;
   /** The paths that are configured, if only for probing. */
-  readonly setUp: ReadonlySet<Way>;
+  readonly setUp: ReadonlySet<Transport>;
   /** No path works. */
   readonly isLost: boolean;
 }
@@ -98,23 +98,28 @@ export interface Ways {
  * Returns destination → route in installation order: the route to a tunnel endpoint precedes the routes that use it.
  * `by` is the relay for a peer that is not directly reachable.
  */
-export function routesTo(peer: Peer, { way, setUp }: Ways, own: OwnSide, by?: Hop): Map<string, string> {
+export function routesTo(
+  peer: Peer,
+  { transport, setUp }: TransportState,
+  own: OwnSide,
+  by?: Hop,
+): Map<string, string> {
   const end = `proto ${PROTOCOL} metric ${own.metric}`;
   const { range, next } = peer;
   const routes = new Map<string, string>();
   if (setUp.has('tunnel')) routes.set(tunnelEnd(range), `dev ${own.device} ${end}`);
   if (setUp.has('link')) routes.set(linkEnd(range), `via ${next} ${end}`);
-  return routes.set(ipRangeText(range), `${gatewayAt(by ?? { peer, way }, own)} ${end}`);
+  return routes.set(ipRangeText(range), `${gatewayAt(by ?? { peer, transport }, own)} ${end}`);
 }
 
 export interface Hop {
   readonly peer: Peer;
-  readonly way: Way;
+  readonly transport: Transport;
 }
 
-function gatewayAt({ peer, way }: Hop, { device, wireguard }: OwnSide): string {
-  if (way === 'link') return `via ${peer.next}`;
-  return way === 'tunnel' ? `via ${tunnelEnd(peer.range)} dev ${device} onlink` : `dev ${wireguard}`;
+function gatewayAt({ peer, transport }: Hop, { device, wireguard }: OwnSide): string {
+  if (transport === 'link') return `via ${peer.next}`;
+  return transport === 'tunnel' ? `via ${tunnelEnd(peer.range)} dev ${device} onlink` : `dev ${wireguard}`;
 }
 
 /** Returns a peer's VXLAN entries: a neighbor entry for `ip` and a forwarding entry for `bridge`. */
@@ -131,8 +136,8 @@ export const destinationsIn = (listed: string, metric: number): string[] =>
   routesIn(listed, metric).map(([destination]) => destination!);
 
 /** Like `destinationsIn`, but maps each destination to its path. */
-export function waysIn(listed: string, { device, wireguard, metric }: OwnSide): Map<string, Way> {
-  const routeOf = (words: readonly string[]): Way =>
+export function transportsIn(listed: string, { device, wireguard, metric }: OwnSide): Map<string, Transport> {
+  const routeOf = (words: readonly string[]): Transport =>
     words.includes(wireguard) ? 'wireguard' : words.includes(device) ? 'tunnel' : 'link';
   return new Map(routesIn(listed, metric).map((words) => [words[0]!, routeOf(words)]));
 }

@@ -1,11 +1,11 @@
 import test from 'ava';
-import type { Way } from '../../../../../node-agent/network/machines/peer-lines.js';
-import { WayChoice, type WayFacts } from '../../../../../node-agent/network/machines/way-choice.js';
+import type { Transport } from '../../../../../node-agent/network/machines/peer-routes.js';
+import { TransportChoice, type PeerFacts } from '../../../../../node-agent/network/machines/transport-choice.js';
 
 /** Rounds of questions; each letter is who answers: by the link, by the tunnel, by both ways, by WireGuard, or nobody. */
-const after = (rounds: string, facts: WayFacts = { isOnLink: true }) => {
-  const choice = new WayChoice(facts);
-  const heard: Record<string, readonly Way[]> = {
+const after = (rounds: string, facts: PeerFacts = { isOnLink: true }) => {
+  const choice = new TransportChoice(facts);
+  const heard: Record<string, readonly Transport[]> = {
     l: ['link'],
     t: ['tunnel'],
     b: ['link', 'tunnel'],
@@ -13,16 +13,16 @@ const after = (rounds: string, facts: WayFacts = { isOnLink: true }) => {
     '-': [],
   };
   const changes = rounds.split('').filter((round) => {
-    for (const way of heard[round]!) choice.recordReply(way);
+    for (const transport of heard[round]!) choice.recordReply(transport);
     return choice.endRound();
   });
-  const { way, setUp } = choice.ways;
-  return [way, setUp.has('tunnel'), changes.length, choice.isOpen];
+  const { transport, setUp } = choice.state;
+  return [transport, setUp.has('tunnel'), changes.length, choice.isOpen];
 };
 
 for (const [rounds, why, ...expected] of [
   ['', 'plain routes are taken before anybody was asked', 'link', false, 0, true],
-  ['l', 'a way that works is not asked for again soon', 'link', false, 0, false],
+  ['l', 'a transport that works is not asked for again soon', 'link', false, 0, false],
   ['l--l', 'lost packets change nothing', 'link', false, 0, false],
   ['---', 'after three silent rounds the tunnel is tried', 'link', true, 1, true],
   ['---t', 'which is taken where it answers', 'tunnel', true, 2, false],
@@ -38,15 +38,15 @@ test('machines of different networks have the tunnel alone', (t) => {
   t.deepEqual(after('---', { isOnLink: false }), ['tunnel', true, 0, false]);
 });
 
-const sealable = (rounds: string, left?: Way) => {
-  const choice = new WayChoice({ isOnLink: true, isSealable: true, previous: left });
-  const heard: Record<string, readonly Way[]> = { l: ['link'], t: ['tunnel'], w: ['wireguard'], '-': [] };
+const sealable = (rounds: string, left?: Transport) => {
+  const choice = new TransportChoice({ isOnLink: true, hasWireguard: true, previous: left });
+  const heard: Record<string, readonly Transport[]> = { l: ['link'], t: ['tunnel'], w: ['wireguard'], '-': [] };
   for (const round of rounds.split('')) {
-    for (const way of heard[round]!) choice.recordReply(way);
+    for (const transport of heard[round]!) choice.recordReply(transport);
     choice.endRound();
   }
-  const { way, setUp, isLost } = choice.ways;
-  return [way, [...setUp].join(), isLost];
+  const { transport, setUp, isLost } = choice.state;
+  return [transport, [...setUp].join(), isLost];
 };
 
 for (const [rounds, why, ...expected] of [
@@ -61,25 +61,25 @@ for (const [rounds, why, ...expected] of [
     t.deepEqual(sealable(rounds), expected);
   });
 
-test('a new agent goes on with the way that the last one has found', (t) => {
+test('a new agent goes on with the transport that the last one has found', (t) => {
   t.deepEqual(sealable('', 'wireguard'), ['wireguard', 'link,tunnel,wireguard', false]);
   t.deepEqual(sealable('-w-', 'wireguard'), ['wireguard', 'link,tunnel,wireguard', false]);
   t.deepEqual(sealable('t', 'tunnel'), ['tunnel', 'link,tunnel', false]);
   t.deepEqual(sealable('l', 'tunnel'), ['link', 'link,tunnel', false]);
   t.deepEqual(after('', { isOnLink: true, previous: 'wireguard' }), ['link', false, 0, true]);
-  const byHub = new WayChoice({ isOnLink: true, isSealable: true, previous: 'wireguard', isByHub: true });
-  t.true(byHub.ways.isLost);
+  const byHub = new TransportChoice({ isOnLink: true, hasWireguard: true, previous: 'wireguard', isRelayed: true });
+  t.true(byHub.state.isLost);
   byHub.recordReply('wireguard');
   byHub.endRound();
-  t.false(byHub.ways.isLost);
+  t.false(byHub.state.isLost);
 });
 
 test('an answer of a machine that gets none itself does not count, so that both find the same', (t) => {
-  const choice = new WayChoice({ isOnLink: true });
+  const choice = new TransportChoice({ isOnLink: true });
   const round = (...answers: readonly boolean[]) => {
     for (const receivesNoReplies of answers) choice.recordReply('link', receivesNoReplies);
     choice.endRound();
-    return [choice.ways.way, choice.ways.setUp.size, choice.receivesNoReplies('link')];
+    return [choice.state.transport, choice.state.setUp.size, choice.receivesNoReplies('link')];
   };
   t.deepEqual(round(false), ['link', 1, false]);
   for (let i = 0; i < 2; i++) t.deepEqual(round(true), ['link', 1, false]);

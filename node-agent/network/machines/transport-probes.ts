@@ -5,14 +5,14 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 
-const WAYS_PORT = 6_784;
+const PROBE_PORT = 6_784;
 /** The combined size of the IP and UDP headers. */
 const HEADER_BYTES = { udp4: 28, udp6: 48 };
-const [QUESTION, ANSWER] = [1, 2];
+const [PROBE, REPLY] = [1, 2];
 /** The second byte of a reply whose sender receives no replies itself. */
-const DEAF = 1;
+const NO_REPLIES = 1;
 
-export interface WayQuestionsOptions {
+export interface TransportProbesOptions {
   /** This machine's endpoint address for the path. */
   readonly address: string;
   readonly mtuBytes: number;
@@ -23,41 +23,41 @@ export interface WayQuestionsOptions {
   readonly receivesNoReplies: (address: string) => boolean;
 }
 
-export class WayQuestions {
+export class TransportProbes {
   private constructor(
     private readonly socket: Socket,
     private readonly messageBytes: number,
-    options: Omit<WayQuestionsOptions, 'address' | 'mtuBytes'>,
+    options: Omit<TransportProbesOptions, 'address' | 'mtuBytes'>,
   ) {
     socket.on('message', (message, { address, port }) => {
-      if (port !== WAYS_PORT || !options.isPeer(address)) return;
-      if (message[0] === QUESTION) this.#send(ANSWER, address, options.receivesNoReplies(address) ? DEAF : 0);
-      else if (message[0] === ANSWER) options.onAnswer(address, message[1] === DEAF);
+      if (port !== PROBE_PORT || !options.isPeer(address)) return;
+      if (message[0] === PROBE) this.#send(REPLY, address, options.receivesNoReplies(address) ? NO_REPLIES : 0);
+      else if (message[0] === REPLY) options.onAnswer(address, message[1] === NO_REPLIES);
     });
     socket.on('error', () => {}); // A failed send is treated as an unanswered probe.
   }
 
   /** Rejects if the address or port cannot be bound. */
-  static async open(options: WayQuestionsOptions): Promise<WayQuestions> {
+  static async open(options: TransportProbesOptions): Promise<TransportProbes> {
     const type = options.address.includes(':') ? 'udp6' : 'udp4';
     const socket = createSocket(type);
-    socket.bind(WAYS_PORT, options.address);
+    socket.bind(PROBE_PORT, options.address);
     await once(socket, 'listening');
     socket.unref();
-    return new WayQuestions(socket, options.mtuBytes - HEADER_BYTES[type], options);
+    return new TransportProbes(socket, options.mtuBytes - HEADER_BYTES[type], options);
   }
 
   probe(address: string): void {
-    this.#send(QUESTION, address);
+    this.#send(PROBE, address);
   }
 
   close(): void {
     this.socket.close();
   }
 
-  #send(kind: number, address: string, note = 0): void {
+  #send(kind: number, address: string, flags = 0): void {
     const message = Buffer.alloc(this.messageBytes);
-    message.set([kind, note]);
-    this.socket.send(message, WAYS_PORT, address, () => {});
+    message.set([kind, flags]);
+    this.socket.send(message, PROBE_PORT, address, () => {});
   }
 }

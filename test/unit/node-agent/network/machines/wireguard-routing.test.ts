@@ -1,9 +1,9 @@
 import test from 'ava';
-import type { Way } from '../../../../../node-agent/network/machines/peer-lines.js';
-import { hopsTo, sealedPeers } from '../../../../../node-agent/network/machines/sealed-peers.js';
+import type { Transport } from '../../../../../node-agent/network/machines/peer-routes.js';
+import { hopsTo, wireguardPeers } from '../../../../../node-agent/network/machines/wireguard-routing.js';
 import { parseIpRange } from '../../../../../schemas/go/ip-address.js';
 
-const known = (number: number, way: Way, { isLost = false, isHub = false } = {}) => ({
+const known = (number: number, transport: Transport, { isLost = false, isHub = false } = {}) => ({
   peer: {
     range: parseIpRange(`10.208.${number}.0/24`)!,
     machine: `10.0.0.${number}`,
@@ -11,7 +11,9 @@ const known = (number: number, way: Way, { isLost = false, isHub = false } = {})
     key: `key-${number}`,
     isHub,
   },
-  choice: { ways: { way, setUp: new Set<Way>(way === 'link' ? ['link'] : ['tunnel', 'wireguard']), isLost } },
+  choice: {
+    state: { transport, setUp: new Set<Transport>(transport === 'link' ? ['link'] : ['tunnel', 'wireguard']), isLost },
+  },
 });
 
 const lost = known(4, 'tunnel', { isLost: true });
@@ -21,7 +23,7 @@ test('a machine that no way leads to is reached by the first control machine tha
   const dead = known(1, 'tunnel', { isLost: true, isHub: true });
   const hops = hopsTo([lost, ...hubs, dead], false);
   t.deepEqual([...hops.keys()], [lost.peer, dead.peer]);
-  for (const hop of hops.values()) t.deepEqual(hop, { peer: hubs[1]!.peer, way: 'wireguard' });
+  for (const hop of hops.values()) t.deepEqual(hop, { peer: hubs[1]!.peer, transport: 'wireguard' });
 });
 
 test('nobody is reached by a machine that is none of the control plane, nor by one from another', (t) => {
@@ -32,7 +34,7 @@ test('nobody is reached by a machine that is none of the control plane, nor by o
 test('its pods are taken from that machine alone, while it is still tried itself', (t) => {
   const all = [known(2, 'wireguard', { isHub: true }), lost, known(5, 'link')];
   t.deepEqual(
-    [...sealedPeers(all, hopsTo(all, false))],
+    [...wireguardPeers(all, hopsTo(all, false))],
     [
       ['key-2', { machine: '10.0.0.2', ranges: ['10.208.2.0/24', '10.208.4.0/24'] }],
       ['key-4', { machine: '10.0.0.4', ranges: [] }],

@@ -16,26 +16,26 @@ import { isHostName, isLine, isToken } from '../../../networking/proxy/safe-stri
 import { failClosed } from '../../../networking/proxy/guarded-rules.js';
 import { isName } from './config-text.js';
 
-export interface SoundTable {
+export interface SanitizedTable {
   readonly table: RoutingTable;
   /** Descriptions of the dropped parts, for users. */
   readonly refused: readonly string[];
 }
 
-export function soundTable(table: RoutingTable): SoundTable {
+export function sanitizeTable(table: RoutingTable): SanitizedTable {
   const refused: string[] = [];
-  const keep = <Part>(parts: readonly Part[], isSound: (part: Part) => boolean, nameOf: (part: Part) => string) =>
+  const keep = <Part>(parts: readonly Part[], isSafe: (part: Part) => boolean, nameOf: (part: Part) => string) =>
     parts.filter((part) => {
-      if (isSound(part)) return true;
+      if (isSafe(part)) return true;
       refused.push(JSON.stringify(nameOf(part)));
       return false;
     });
   const hostsOf = (hosts: readonly VirtualHost[]): VirtualHost[] =>
-    keep(hosts, isSoundHost, ({ name }) => name).map((host) => ({
+    keep(hosts, isSafeHost, ({ name }) => name).map((host) => ({
       ...host,
       rules: host.rules.flatMap((rule) => {
-        const [sound] = keep([rule], isSoundRule, ({ source, path }) => `${source} ${path.value}`);
-        if (sound) return [{ ...sound, path: canonicalPathMatch(sound.path) }];
+        const [safe] = keep([rule], isSafeRule, ({ source, path }) => `${source} ${path.value}`);
+        if (safe) return [{ ...safe, path: canonicalPathMatch(safe.path) }];
         return isName(rule.id) ? failClosed(rule, false) : [];
       }),
     }));
@@ -47,10 +47,10 @@ export function soundTable(table: RoutingTable): SoundTable {
     const { serves } = listener;
     if (serves.protocol === 'TCP') return listener;
     if (serves.protocol === 'HTTP') return { ...listener, serves: { ...serves, hosts: hostsOf(serves.hosts) } };
-    const names = keep(serves.names, isSoundHost, ({ name }) => name);
+    const names = keep(serves.names, isSafeHost, ({ name }) => name);
     return { ...listener, serves: { ...serves, names, hosts: hostsOf(serves.hosts) } };
   });
-  const pools = keep(Object.entries(table.pools), isSoundPool, ([, { source }]) => source);
+  const pools = keep(Object.entries(table.pools), isSafePool, ([, { source }]) => source);
   const certificates = keep(
     Object.entries(table.certificates),
     ([id]) => isName(id),
@@ -62,14 +62,14 @@ export function soundTable(table: RoutingTable): SoundTable {
   };
 }
 
-const isSoundHost = ({ name }: { readonly name: string }): boolean => name === '' || isHostName(name);
+const isSafeHost = ({ name }: { readonly name: string }): boolean => name === '' || isHostName(name);
 
-const isSoundRule = (rule: ProxyRule): boolean => isName(rule.id) && isSoundPath(rule.path) && hasOnlyLines(rule);
+const isSafeRule = (rule: ProxyRule): boolean => isName(rule.id) && isSafePath(rule.path) && hasOnlyLines(rule);
 
-const isSoundPath = ({ kind, value }: PathMatch): boolean =>
+const isSafePath = ({ kind, value }: PathMatch): boolean =>
   isToken(value) && (kind === 'regex' || value.startsWith('/'));
 
-export const isSoundPool = ([id, pool]: [string, BackendPool]): boolean =>
+export const isSafePool = ([id, pool]: [string, BackendPool]): boolean =>
   isName(id) &&
   pool.ends.every(({ address }) => isIP(address) !== 0) &&
   hasOnlyLines(pool.affinity ?? {}) &&

@@ -7,16 +7,20 @@ import {
   tunnelEnd,
   tunnelEntries,
   tunnelNumber,
-  type Way,
-  waysIn,
-} from '../../../../../node-agent/network/machines/peer-lines.js';
+  type Transport,
+  transportsIn,
+} from '../../../../../node-agent/network/machines/peer-routes.js';
 import { networksOfMachine } from '../../../../../node-agent/network/machines/machine-networks.js';
 import { parseIpRange } from '../../../../../schemas/go/ip-address.js';
 
 const range = parseIpRange('10.208.2.0/24')!;
 const peer = { range, machine: '10.99.0.2', next: '10.99.0.2' };
 const own = { device: 'vxlanabc', wireguard: 'wg-abc', metric: 7 };
-const ways = (way: Way, ...setUp: readonly Way[]) => ({ way, setUp: new Set(setUp), isLost: false });
+const ways = (transport: Transport, ...setUp: readonly Transport[]) => ({
+  transport,
+  setUp: new Set(setUp),
+  isLost: false,
+});
 
 test('pods of a machine beside this one are reached by a plain route, and so is the end by which it is asked', (t) => {
   t.deepEqual(
@@ -65,8 +69,8 @@ test('what WireGuard seals takes its interface, also when it is for a machine be
   const hub = { range: parseIpRange('10.208.1.0/24')!, machine: '10.99.0.1', next: '10.99.0.1' };
   const routeOf = (...by: Parameters<typeof routesTo>) => routesTo(...by).get('10.208.2.0/24');
   t.is(routeOf(peer, ways('wireguard'), own), 'dev wg-abc proto 84 metric 7');
-  t.is(routeOf(peer, ways('link'), own, { peer: hub, way: 'wireguard' }), 'dev wg-abc proto 84 metric 7');
-  t.is(routeOf(peer, ways('link'), own, { peer: hub, way: 'link' }), 'via 10.99.0.1 proto 84 metric 7');
+  t.is(routeOf(peer, ways('link'), own, { peer: hub, transport: 'wireguard' }), 'dev wg-abc proto 84 metric 7');
+  t.is(routeOf(peer, ways('link'), own, { peer: hub, transport: 'link' }), 'via 10.99.0.1 proto 84 metric 7');
 });
 
 test('of the routes that are listed only those of this cluster are known', (t) => {
@@ -75,7 +79,7 @@ test('of the routes that are listed only those of this cluster are known', (t) =
   t.deepEqual(destinationsIn(listed, 7), ['10.208.2.0/24', '10.208.2.0']);
   t.deepEqual(destinationsIn('', 7), []);
   t.deepEqual(
-    [...waysIn(`${listed}10.208.4.0/24 dev wg-abc scope link metric 7 \n`, own)],
+    [...transportsIn(`${listed}10.208.4.0/24 dev wg-abc scope link metric 7 \n`, own)],
     [
       ['10.208.2.0/24', 'link'],
       ['10.208.2.0', 'tunnel'],
