@@ -1,4 +1,6 @@
-/** A cluster that an older version founded reports what access rules would refuse, until `troupe access enforce`. */
+/**
+ * A cluster created by an older version only reports what RBAC and admission would deny, until `troupe access enforce`.
+ */
 import { aPod } from '../harness/a-workload.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';

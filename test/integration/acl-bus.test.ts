@@ -1,4 +1,4 @@
-/** What each role is refused by a real nats-server whose accounts `troupe rights` made. */
+/** What a real nats-server denies to each role, with the accounts that `troupe rights` generates. */
 import { setImmediate as turn } from 'node:timers/promises';
 import { connect, nkeyAuthenticator, type NatsConnection } from '@nats-io/transport-node';
 import test, { type ExecutionContext } from 'ava';
@@ -8,7 +8,7 @@ import { AclStage } from './acl-stage.js';
 const found = findServer('nats-server');
 const real = found.binary === undefined ? (title: string) => test.skip(`${title} (${found.why})`, () => {}) : test;
 
-/** One of everything that is said on the bus, by whomever, and what a stranger might try. */
+/** One subject of each kind that any role uses, and subjects that an outsider might try. */
 const within = [
   'ask.pods.3',
   'changes.pods',
@@ -139,7 +139,7 @@ async function connectedAs(
   return connection;
 }
 
-/** Those that the server let pass. */
+/** Publishes to each subject, and returns those that the server allowed. */
 async function said(connection: NatsConnection, subjects: readonly string[]): Promise<string[]> {
   const refused = new Set<string>();
   const statuses = connection.status();

@@ -1,4 +1,7 @@
-/** The cluster of deploy/compose, each service's own command as a process: with the rights of their roles and no others all of it works, and nothing that it tries is refused. */
+/**
+ * Runs the cluster of deploy/compose, with each service's command as a process. Everything must work with only the
+ * permissions of each role, and no operation may be denied.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -81,9 +84,9 @@ real(
     const asOperator = ['--cluster', 'prod', '--bus', `nats://127.0.0.1:${nats.port}`, '--bus-nkey-file', key];
     const { stdout } = await runTroupe(['actors', ...asOperator]);
     for (const host of ['host-1', 'host-2', 'host-3']) t.true(stdout.includes(host), host);
-    await first!.stop(); // Its shards move, and everything goes on.
+    await first!.stop(); // Its shards move, and the cluster keeps working.
     await other.ok('scale deployment web --replicas=1');
-    await redis.restart(); // What it says then is what it has kept.
+    await redis.restart(); // Afterwards Redis serves only what it persisted.
     await other.ok('scale deployment web --replicas=2');
     await other.ok('rollout status deployment/web --timeout=60s');
     await k.ok('delete deployment web --timeout=60s');
@@ -92,7 +95,7 @@ real(
     t.deepEqual(nats.log.match(/.*Violation.*/g), null);
     const admin = stage.redisAs(redis, 'troupe.admin', 'redis-admin.password');
     const refused = (await admin.call('ACL', 'LOG')) as string[][];
-    // Hosts look at settings where they may: without CONFIG, an operator sees to these.
+    // Hosts check the Redis settings if they are allowed to. Without CONFIG, the operator is responsible for them.
     t.deepEqual(
       refused.map((entry) => entry[entry.indexOf('object') + 1]).filter((object) => object !== 'config|get'),
       [],
@@ -110,7 +113,7 @@ real(
   },
 );
 
-/** What redis.conf says besides where the server is. */
+/** The settings of redis.conf, except for addresses and paths. */
 function settingsOf(config: string): Record<string, string> {
   const lines = config.split('\n').filter((line) => /^[a-z]/.test(line) && !/^(bind|port|dir|aclfile) /.test(line));
   return Object.fromEntries(lines.map((line) => [line.split(' ')[0]!, line.slice(line.indexOf(' ') + 1)]));

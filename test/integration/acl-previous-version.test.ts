@@ -1,4 +1,4 @@
-/** An agent with the rights that `troupe rights` made before there were feeds for all nodes. */
+/** An agent with the ACL that `troupe rights` generated before feeds for all nodes existed. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

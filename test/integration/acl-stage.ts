@@ -1,4 +1,4 @@
-/** A NATS and a Redis with the users that `troupe rights` makes. */
+/** A NATS and a Redis server with the users that `troupe rights` generates. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -11,7 +11,7 @@ export class AclStage {
   readonly out = mkdtempSync(path.join(tmpdir(), 'troupe-rights-'));
   readonly #ends: (() => unknown)[] = [];
 
-  /** Everything that was begun ends with the test. */
+  /** Everything that the stage starts is stopped at the test's teardown. */
   constructor(t: { teardown(fn: () => Promise<void>): void }) {
     t.teardown(async () => {
       for (const end of this.#ends.toReversed()) await end();
@@ -25,7 +25,7 @@ export class AclStage {
 
   /** `config` includes the accounts. */
   async nats(config = 'accounts {\n  include "nats.d/accounts.conf"\n}'): Promise<NatsServer> {
-    // What is included must lie beside what includes it, and the server listens where it is free.
+    // An included file must be next to the including one, so inline it. The server listens on a free port.
     const whole = config
       .replace('include "nats.d/accounts.conf"', () => this.secret('nats.d/accounts.conf'))
       .replaceAll(/^(listen|http): .*$/gm, '');
@@ -42,7 +42,7 @@ export class AclStage {
     return redis;
   }
 
-  /** As this user of Redis. */
+  /** Connects as the given Redis user. */
   redisAs(redis: RedisServer, user: string, passwordFile: string): Redis {
     const client = new Redis({
       port: redis.port,

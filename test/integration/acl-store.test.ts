@@ -1,4 +1,4 @@
-/** What each role is refused by a real redis-server whose users `troupe rights` made. */
+/** What a real redis-server denies to each role, with the users that `troupe rights` generates. */
 import { Redis } from 'ioredis';
 import test from 'ava';
 import { COMMIT, COMMIT_ABOVE_LIMIT, TRIM } from '../../runtime/snapshots/redis/commit-script.js';
@@ -14,7 +14,7 @@ const real = why === undefined ? test : (title: string) => test.skip(`${title} (
 type Command = readonly [string, ...(string | number)[]];
 
 const own = '{prod/apps/deployments}:meta';
-/** Of another cluster on the same server, whose name begins alike, and of nobody. */
+/** Keys of other clusters on the same server, one with a similar name, and a key of no cluster. */
 const foreign = ['{prod2/apps/deployments}:meta', '{test/}:records', 'plain'];
 const never: readonly Command[] = [
   ['CONFIG', 'SET', 'appendonly', 'no'],
@@ -86,7 +86,7 @@ real('a login without a name, with a wrong password or as a removed member is re
     const client = stage.redisAs(redis, user, file);
     await t.throwsAsync(client.ping(), undefined, user);
   }
-  // The user `default` has all rights, which nobody may use.
+  // The user `default` has all permissions, but no client may log in as it.
   const nobody = new Redis({ port: redis.port, protocol: 2, retryStrategy: null, enableReadyCheck: false });
   nobody.on('error', () => {});
   stage.ends(() => nobody.disconnect());
@@ -145,7 +145,7 @@ test("hosts may run every command in the store's scripts, and gateways every com
 async function stageOf(t: { teardown(fn: () => Promise<void>): void }) {
   const stage = new AclStage(t);
   stage.make({ cluster: 'prod', hosts: '1', gateways: '1', nodes: 'a' });
-  const redis = await stage.redis({ 'enable-debug-command': 'yes' }); // So that nothing but the rights refuses it.
+  const redis = await stage.redis({ 'enable-debug-command': 'yes' }); // So that only the ACL denies DEBUG.
   const [host, gateway] = ['host.host-1', 'gateway.gateway-1'].map((id) =>
     stage.redisAs(redis, `prod.${id}`, `prod/${id}/store.password`),
   ) as [Redis, Redis];

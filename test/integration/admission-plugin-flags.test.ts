@@ -1,4 +1,4 @@
-/** `--enable-admission-plugins` and `--admission-control-config-file`: what an administrator chooses counts for users and for controllers. */
+/** `--enable-admission-plugins` and `--admission-control-config-file` apply to both users and controllers. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

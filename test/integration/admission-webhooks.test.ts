@@ -1,4 +1,4 @@
-/** Webhooks over real TLS, on the way of writes through the API. */
+/** Admission webhooks over real TLS, called for writes through the API. */
 import test from 'ava';
 import { patching, webhookServer } from '../harness/webhook-server.js';
 import { MAPS, WebhookStage } from '../harness/webhook-stage.js';
@@ -161,7 +161,7 @@ test('a hanging webhook times out, and blocks no other write meanwhile', async (
   t.is((await create('fast')).status, 201);
   await waitFor(() => held.length > 0);
   t.is(held.length, 1);
-  held[0]!(); // Only now can it be over.
+  held[0]!(); // The slow write can complete only now.
   t.is((await slow).status, 201);
 });
 

@@ -1,4 +1,6 @@
-/** The agent over a real Docker Engine, with a control plane in memory: pods from bound to gone. */
+/**
+ * The pod lifecycle from binding to deletion, with the agent on a real Docker Engine and an in-memory control plane.
+ */
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
@@ -28,7 +30,7 @@ import { nfsMounts, startNfsServer } from '../harness/nfs-server.js';
 import { waitFor } from '../harness/deadlines.js';
 
 const found = await findDocker();
-// Skipped where no Docker Engine answers: there is nothing else to run pods on.
+// Skipped without a reachable Docker Engine, because the pods need one.
 const withDocker = found.docker ? test.serial : test.serial.skip;
 const docker = found.docker as Docker;
 const clock = new SystemClock();
@@ -120,7 +122,7 @@ withDocker(
     await controlPlane.clientFor('test').update('configmaps', 'default/settings', uid, slower as never);
     let mode = '';
     await until('the volume is live', () => {
-      // A look that comes late finds the container gone.
+      // A late check can fail because the container is already gone.
       runtime.execSync(idOf('web'), ['cat', '/settings/mode'], 5_000).then(
         ({ output }) => (mode = output),
         () => undefined,

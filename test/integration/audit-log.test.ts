@@ -1,4 +1,6 @@
-/** `--audit-policy`: what kubectl does stands in the log, and secrets don't; another server gets the same. */
+/**
+ * `--audit-policy`: kubectl's requests are logged without Secret data, and an audit webhook receives the same events.
+ */
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -13,7 +15,7 @@ import { root } from '../harness/source-rules.js';
 
 const policy = path.join(root, 'deploy', 'examples', 'audit-policy.yaml');
 
-/** Ids of requests that were answered, as another server hears of them. */
+/** The audit IDs of completed requests that the webhook has received. */
 const received = new Set<string>();
 const receiver = createServer((request, response) => {
   void json(request).then((list) => {
@@ -31,7 +33,7 @@ writeFileSync(kubeconfig, JSON.stringify({ clusters: [{ name: 'receiver', cluste
 const webhook = ['--audit-webhook-config-file', kubeconfig, '--audit-webhook-batch-max-wait', '100ms'];
 const check = await onCluster({ flags: ['--audit-policy-file', policy, '--audit-log-path', log, ...webhook] });
 
-/** A line that is being written has no end yet. */
+/** Skips the last line, which may be only partly written. */
 const logged = (namespace: string) =>
   readFileSync(log, 'utf8')
     .split('\n')

@@ -1,4 +1,4 @@
-/** What isn't right is refused with Kubernetes' code, reason and causes, and nothing of it is stored. */
+/** Invalid requests are rejected with Kubernetes' code, reason and causes, and nothing is stored. */
 import type { ExecutionContext } from 'ava';
 import { parse } from 'yaml';
 import { aConfigMap, aDeployment, aPod } from '../harness/a-workload.js';
@@ -29,7 +29,7 @@ function isRefused(t: ExecutionContext, answer: RawAnswer, { status, reason, mes
   if (causes) t.deepEqual(said, causes);
 }
 
-/** Runs, and sees that the namespace's objects are what they were. */
+/** Runs `act` and asserts that the namespace's objects are unchanged. */
 async function storesNothing(t: ExecutionContext, { k }: ClusterTestContext, act: () => Promise<void>): Promise<void> {
   const all = async () =>
     (await k.get('cm,pods,deploy,secrets,services')).items.map(
@@ -452,7 +452,7 @@ check('a patch that does not apply, or produces an invalid object, changes nothi
       '{"spec":{"template":{"spec":{"containers":[{"image":"nameless"}]}}}}',
       { type: 'application/strategic-merge-patch+json' },
     );
-    // Kubernetes' own answer, which is a server error.
+    // Kubernetes also responds with a server error here.
     t.deepEqual([strategic.status, strategic.body.kind], [500, 'Status']);
     t.regex(strategic.body.message, /does not contain declared merge key: name/);
     isRefused(t, await send('PATCH', `${maps(place)}/none`, '{}', { type: 'application/merge-patch+json' }), {

@@ -1,4 +1,7 @@
-/** What npm's scripts start, in a small checkout whose npm, compiler and bundler only write down that they were called. */
+/**
+ * Tests the entry point of the npm scripts in a minimal checkout, whose npm, compiler and bundler only record their
+ * calls.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -24,9 +27,9 @@ import { root } from '../harness/source-rules.js';
 interface Checkout {
   readonly folder: string;
   readonly start: (command?: string, more?: NodeJS.ProcessEnv) => ChildProcess;
-  /** What was called, in order. */
+  /** The recorded calls, in order. */
   readonly calls: () => string[];
-  /** The file of what was printed. */
+  /** The path of the file that captures stderr. */
   readonly log: string;
 }
 

@@ -1,4 +1,4 @@
-/** Faults on purpose where each process has the rights of its role and no others. */
+/** Fault injection in a cluster where each process has only the permissions of its role. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
