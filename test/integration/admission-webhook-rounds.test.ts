@@ -44,7 +44,11 @@ test('a webhook receives the object being deleted, and can deny the deletion but
   const { object, oldObject, options, name } = hook.asked.at(-1);
   t.deepEqual([object, oldObject.data, options.kind, name], [null, { key: 'value' }, 'DeleteOptions', 'a']);
   t.is((await stage.api.request('DELETE', MAPS)).status, 400);
-  t.deepEqual([hook.asked.at(-1).name, hook.asked.at(-1).oldObject.metadata.name], [undefined, 'a'], 'of a collection');
+  t.deepEqual(
+    [hook.asked.at(-1).name, hook.asked.at(-1).oldObject.metadata.name],
+    [undefined, 'a'],
+    'when a collection is deleted',
+  );
   await label('none');
   t.is((await stage.api.request('DELETE', `${MAPS}/a`)).status, 200);
 });
@@ -149,7 +153,7 @@ test("a webhook's changes to managedFields are stored", async (t) => {
   }
 });
 
-test('an applier keeps its fields where a webhook adds to a custom object or to a Service', async (t) => {
+test('server-side apply keeps its field ownership when a webhook mutates a custom resource or a Service', async (t) => {
   const hook = await webhookServer(t, {
     '/': patching({ op: 'add', path: '/metadata/labels', value: { by: 'hook' } }),
   });

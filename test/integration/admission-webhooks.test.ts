@@ -32,7 +32,7 @@ test('a validating webhook denies a ConfigMap and a pod with its own message, co
   t.deepEqual(hook.called, ['/maps?timeout=10s', '/pods?timeout=10s']);
 });
 
-test('a mutating webhook changes a ConfigMap and a pod, which get their defaults after it', async (t) => {
+test('a mutating webhook changes a ConfigMap and a pod, and defaults are applied afterwards', async (t) => {
   const container = { name: 'added', image: 'b', ports: [{ containerPort: 80 }] };
   const hook = await webhookServer(t, {
     '/maps': patching({ op: 'add', path: '/data/by', value: 'hook' }),

@@ -104,7 +104,7 @@ async function remove(name: string): Promise<void> {
 }
 
 withDocker(
-  'a pod runs with its volumes, keeps its containers over a restart of the agent, and leaves nothing',
+  'a pod runs with its volumes, keeps its containers across an agent restart, and is cleaned up',
   async (t) => {
     const volumes = [{ name: 'settings', configMap: { name: 'settings' } }];
     const volumeMounts = [{ name: 'settings', mountPath: '/settings' }];
@@ -149,51 +149,48 @@ withDocker(
   },
 );
 
-withDocker(
-  'a container has the files of an image as a volume, and a disk as a device, which it may not write',
-  async (t) => {
-    const disk = join(folder, 'disk');
-    execFileSync('mknod', [disk, 'b', '7', '250']);
-    const client = controlPlane.clientFor('test');
-    const metadata = { name: 'raw', namespace: 'default' };
-    const common = { accessModes: ['ReadWriteOnce'], volumeMode: 'Block', storageClassName: '' };
-    const resources = { requests: { storage: '1Mi' } };
-    const [kind, apiVersion] = ['PersistentVolumeClaim', 'v1'];
-    const spec = { ...common, resources, volumeName: 'raw' };
-    const { stored } = await client.create('persistentvolumeclaims', { apiVersion, kind, metadata, spec });
-    const claimRef = { ...metadata, uid: stored.object.metadata.uid };
-    const terms = [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['here'] }] }];
-    await client.create('persistentvolumes', {
-      apiVersion,
-      kind: 'PersistentVolume',
-      metadata: { name: 'raw' },
-      spec: {
-        ...common,
-        capacity: resources.requests,
-        claimRef,
-        local: { path: disk },
-        nodeAffinity: { required: { nodeSelectorTerms: terms } },
-      },
-    });
-    const volumes = [
-      { name: 'tools', image: { reference: TEST_IMAGE, pullPolicy: 'IfNotPresent' } },
-      { name: 'disk', persistentVolumeClaim: { claimName: 'raw', readOnly: true } },
-    ];
-    const volumeMounts = [{ name: 'tools', mountPath: '/tools' }];
-    const volumeDevices = [{ name: 'disk', devicePath: '/dev/raw' }];
-    await create('tooled', RUNS, { volumeMounts, volumeDevices }, { volumes });
-    await until('it runs', () => first('tooled')?.state?.running !== undefined);
-    const say = async (script: string) =>
-      (await runtime.execSync(idOf('tooled'), ['sh', '-c', script], 5_000)).output.trim();
-    t.is(await say('ls /tools/bin | grep -x busybox; touch /tools/x 2>&1 | grep -o Read-only'), 'busybox\nRead-only');
-    t.is(
-      await say('test -b /dev/raw && echo disk; (: > /dev/raw) 2>&1 | grep -o "not permitted"'),
-      'disk\nnot permitted',
-    );
-    await remove('tooled');
-    t.deepEqual([await readdir(join(folder, 'image-volumes')), await readdir(join(folder, 'pods'))], [[], []]);
-  },
-);
+withDocker('a container gets a read-only image volume and a read-only block device', async (t) => {
+  const disk = join(folder, 'disk');
+  execFileSync('mknod', [disk, 'b', '7', '250']);
+  const client = controlPlane.clientFor('test');
+  const metadata = { name: 'raw', namespace: 'default' };
+  const common = { accessModes: ['ReadWriteOnce'], volumeMode: 'Block', storageClassName: '' };
+  const resources = { requests: { storage: '1Mi' } };
+  const [kind, apiVersion] = ['PersistentVolumeClaim', 'v1'];
+  const spec = { ...common, resources, volumeName: 'raw' };
+  const { stored } = await client.create('persistentvolumeclaims', { apiVersion, kind, metadata, spec });
+  const claimRef = { ...metadata, uid: stored.object.metadata.uid };
+  const terms = [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['here'] }] }];
+  await client.create('persistentvolumes', {
+    apiVersion,
+    kind: 'PersistentVolume',
+    metadata: { name: 'raw' },
+    spec: {
+      ...common,
+      capacity: resources.requests,
+      claimRef,
+      local: { path: disk },
+      nodeAffinity: { required: { nodeSelectorTerms: terms } },
+    },
+  });
+  const volumes = [
+    { name: 'tools', image: { reference: TEST_IMAGE, pullPolicy: 'IfNotPresent' } },
+    { name: 'disk', persistentVolumeClaim: { claimName: 'raw', readOnly: true } },
+  ];
+  const volumeMounts = [{ name: 'tools', mountPath: '/tools' }];
+  const volumeDevices = [{ name: 'disk', devicePath: '/dev/raw' }];
+  await create('tooled', RUNS, { volumeMounts, volumeDevices }, { volumes });
+  await until('it runs', () => first('tooled')?.state?.running !== undefined);
+  const say = async (script: string) =>
+    (await runtime.execSync(idOf('tooled'), ['sh', '-c', script], 5_000)).output.trim();
+  t.is(await say('ls /tools/bin | grep -x busybox; touch /tools/x 2>&1 | grep -o Read-only'), 'busybox\nRead-only');
+  t.is(
+    await say('test -b /dev/raw && echo disk; (: > /dev/raw) 2>&1 | grep -o "not permitted"'),
+    'disk\nnot permitted',
+  );
+  await remove('tooled');
+  t.deepEqual([await readdir(join(folder, 'image-volumes')), await readdir(join(folder, 'pods'))], [[], []]);
+});
 
 const hasNfs = Boolean(process.env['TROUPE_TEST_NFS']);
 
@@ -220,7 +217,7 @@ const hasNfs = Boolean(process.env['TROUPE_TEST_NFS']);
 
     await remove('writer');
     t.is(nfsMounts(), 1);
-    t.deepEqual(await readdir(served), ['file'], 'a volume is unmounted before its folder is deleted');
+    t.deepEqual(await readdir(served), ['file'], 'a volume is unmounted before its directory is deleted');
     await server.stop();
     await remove('reader');
     t.is(nfsMounts(), 0);

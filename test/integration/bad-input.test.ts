@@ -185,7 +185,7 @@ check('wrong types are bad requests that name the field', async (t, place) => {
   });
 });
 
-check('illegal values are unprocessable, every cause with its field', async (t, place) => {
+check('invalid values are rejected with 422 and a cause for each field', async (t, place) => {
   await storesNothing(t, place, async () => {
     const post = (path: string, object: object) => api(place)('POST', path, JSON.stringify(object));
     isRefused(t, await post(maps(place), aConfigMap('Not_Legal')), {
@@ -264,7 +264,7 @@ check('immutable fields cannot be changed', async (t, place) => {
 });
 
 check(
-  'unknown kinds, versions and paths are not found; a body of another kind, name or namespace is refused',
+  'unknown kinds, versions and paths get 404; a body with the wrong kind, name or namespace gets 400',
   async (t, place) => {
     await storesNothing(t, place, async () => {
       const send = api(place);

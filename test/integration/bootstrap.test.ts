@@ -81,7 +81,7 @@ test('of concurrent starts in a fresh checkout only one installs and compiles, a
   t.deepEqual(calls(), ['install', 'install', 'compile', 'run', 'run', 'run']);
 });
 
-test('a checkout that went through an archive, which cuts times to whole seconds, is not compiled again', async (t) => {
+test('a checkout is not recompiled after an archive truncates its timestamps to whole seconds', async (t) => {
   const { folder, start, calls } = aCheckout(t);
   const source = path.join(folder, 'cli', 'main.ts');
   utimesSync(source, 1_700_000_000.25, 1_700_000_000.25);
@@ -91,7 +91,7 @@ test('a checkout that went through an archive, which cuts times to whole seconds
   t.deepEqual(calls(), ['install', 'compile', 'run', 'run']);
   utimesSync(source, 1_700_000_001, 1_700_000_001);
   await codeOf(start());
-  t.deepEqual(calls().slice(4), ['compile', 'run'], 'a changed source is');
+  t.deepEqual(calls().slice(4), ['compile', 'run'], 'a changed source file is recompiled');
 });
 
 test('npm pack in a fresh checkout installs and compiles first, and npm install without a compiler does neither', async (t) => {
