@@ -4,7 +4,7 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { cpuWeightOf, type PodCgroup, applyPodCgroups } from '../../../../node-agent/cgroups/cgroup-shares.js';
 
-/** A folder that looks like the kernel's: file → its content, and one of each pod that isn't ours. */
+/** Creates a fake cgroup mount from a map of file paths to contents. `now` reads those files back. */
 function aMount(t: ExecutionContext, files: Readonly<Record<string, string>>) {
   const mount = mkdtempSync(path.join(tmpdir(), 'cgroups-'));
   t.teardown(() => rmSync(mount, { recursive: true }));

@@ -11,7 +11,7 @@ const metered = (cgroup: string | undefined, ...ids: string[]) => ({
   containers: ids.map((id) => ({ state: { id } as never, spec: { name: 'main' } })),
 });
 
-/** A folder with these files, as the kernel shows cgroups. */
+/** Creates a fake cgroup mount with the given files. */
 function aMount(t: ExecutionContext, files: Record<string, string>): string {
   const mount = mkdtempSync(path.join(tmpdir(), 'cgroup-'));
   t.teardown(() => rmSync(mount, { recursive: true }));

@@ -41,7 +41,7 @@ test('devices are counted, and a container keeps its own over restarts of itself
   await plugin.start(clock);
   await waitFor(() => first.counts.allocatable[TOY] === '3');
   const [granted] = await first.grant(wish('p1', 'main', 2));
-  t.deepEqual(granted!.env, { TOYS: 'b,c' }); // As the plug-in prefers.
+  t.deepEqual(granted!.env, { TOYS: 'b,c' }); // The plugin's preferred allocation.
   t.deepEqual(granted!.devices, [{ hostPath: '/dev/null', containerPath: '/dev/toy', permissions: 'rw' }]);
   await t.throwsAsync(first.grant(wish('p2', 'main', 2)), { message: /Requested: 2, Available: 1$/ });
   plugin.setHealthy(['b', 'c']);

@@ -1,9 +1,9 @@
-/** Queries as a resolver sends them. */
+/** Builds DNS queries in wire format. */
 import { recordTypes } from '../../../../node-agent/dns/message-format.js';
 
 interface QueryOptions {
   readonly id?: number;
-  /** What it takes over UDP, for a client that speaks EDNS. */
+  /** The UDP payload size that an EDNS client advertises. */
   readonly edns?: number;
 }
 

@@ -19,7 +19,7 @@ const answers =
 const silent: Behaviour = () => Promise.reject(new Error('no answer in time'));
 const fails: Behaviour = (query) => codeOnly({ ...query, code: responseCodes.serverFailure });
 
-/** Servers upstream by address, and what they were asked. */
+/** Creates a forwarder with fake upstream servers, keyed by address, and records their queries. */
 function aForwarder(behaviours: Record<string, Behaviour>, stubs: Record<string, string[]> = {}) {
   const clock = new ManualClock();
   const asked: string[] = [];

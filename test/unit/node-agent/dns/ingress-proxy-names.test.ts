@@ -11,7 +11,7 @@ import { recordsOf } from './records-of-a-shop.js';
 const EDGE = '10.200.0.1';
 const served = ['shop.example', 'web.localhost', 'www.bank.example', 'mixed.example', 'new.example', 'lost.example'];
 
-/** What others say of a name: its addresses, a code, or no answer. */
+/** The upstream response for each name: addresses, a response code or no answer. */
 const outside: Readonly<Record<string, readonly string[] | number | NoAnswer>> = {
   'shop.example': ['127.0.0.1'],
   'www.bank.example': ['192.0.2.1'],

@@ -17,7 +17,7 @@ function read(message: Buffer): DnsQuery {
   return query;
 }
 
-/** A headless Service with so many ends. */
+/** A headless Service with `count` endpoints. */
 const crowd = (count: number) =>
   recordsOf([
     {

@@ -1,4 +1,4 @@
-/** The Services that tests of DNS ask for. */
+/** Service fixtures for the DNS tests. */
 import type { ClusterRecords, NamedService } from '../../../../node-agent/dns/cluster-records.js';
 
 const http = { name: 'http', protocol: 'TCP', port: 80 };

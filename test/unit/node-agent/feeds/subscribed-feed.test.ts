@@ -15,7 +15,7 @@ const page = (number: number, items: FeedSnapshot<string>['items'], more: Partia
     items,
   }) satisfies FeedSnapshot<string>;
 
-/** At `p1`, with the handlers a and b. */
+/** A feed at position `p1` with the handlers a and b. */
 function heardFeed(): SubscribedFeed<string> {
   const heard = new SubscribedFeed(runtimeHandlers);
   heard.setFollowed(true);

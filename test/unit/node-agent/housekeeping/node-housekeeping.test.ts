@@ -1,4 +1,4 @@
-/** What a machine does when it runs out of something, with a whole agent and control plane in virtual time. */
+/** Tests node-pressure eviction with a complete agent and control plane in virtual time. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ const NOTHING = { cpuSeconds: 0, memoryBytes: 0, rssBytes: 0, swapBytes: 0 };
 
 interface Machine {
   readonly stage: LinkStage;
-  /** Bytes of memory by the pod's name. */
+  /** Memory usage in bytes, by pod name. */
   readonly uses: Record<string, number>;
   availableMemory: number;
 }

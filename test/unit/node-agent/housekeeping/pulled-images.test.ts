@@ -16,7 +16,7 @@ test('the list outlives its agent, has nothing that was there before, and a brok
   await images.recordPull('shop:1', 'b', false);
   await images.used(new Set(['a', 'b']));
   await clock.advance(500);
-  await images.recordPull('nginx', 'a', false); // Again, as with imagePullPolicy Always: nothing is new.
+  await images.recordPull('nginx', 'a', false); // A repeated pull, as with imagePullPolicy Always, changes nothing.
   const known = await new PulledImages(new FileText(file), clock).all();
   t.deepEqual([...known], [['docker.io/library/nginx:latest', { id: 'a', pulledAtMs: 1_000, usedAtMs: 1_000 }]]);
   await images.forget(['docker.io/library/nginx:latest']);

@@ -23,7 +23,7 @@ test('a backend that was left is nobody else’s until HAProxy begins anew', (t)
   const all = named(names, ...others);
   t.false(all.given.includes(left));
   t.deepEqual(all.spare, [{ name: left, pool: '-' }]);
-  // One more has no room, so HAProxy is reloaded, and nothing is left over.
+  // One more pool does not fit, so HAProxy reloads and the released backend becomes a plain spare.
   ({ names } = named(all.names, ...others, 'more'));
   t.true(names.spare().every(({ pool }) => pool === undefined));
 });

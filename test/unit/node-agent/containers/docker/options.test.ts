@@ -49,7 +49,8 @@ test('a pod on the network of its machine binds no port and keeps the hostname o
 test('a pod of a runtime class has its containers run by what the machine calls so, and what only waits by any', (t) => {
   const sandbox = sandboxOptions(aSandbox(pod, { runtimeHandler: 'gvisor' }), owner, surroundings);
   t.is(sandbox.HostConfig?.Runtime, undefined);
-  t.is(sandbox.Labels?.['io.troupe.runtime-handler'], 'gvisor'); // Who comes later finds it there.
+  // Containers created later read the handler from this label.
+  t.is(sandbox.Labels?.['io.troupe.runtime-handler'], 'gvisor');
   const runtimeOf = (runtimeHandler?: string) =>
     containerOptions(aContainer(pod, 'image'), owner, { ...joined, runtimeHandler }, { oomScoreAdjMin: 0 }).HostConfig
       ?.Runtime;

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import test from 'ava';
 import { pauseElf } from '../../../../../node-agent/containers/docker/pause-elf.js';
 
-const onX86 = process.platform === 'linux' && process.arch === 'x64' ? test : test.skip; // It runs the file.
+// The test executes the binary.
+const onX86 = process.platform === 'linux' && process.arch === 'x64' ? test : test.skip;
 
 test('the waiting process is a static executable of less than 300 bytes for either architecture', (t) => {
   for (const [architecture, machine] of [
@@ -31,6 +32,7 @@ onX86('it waits until it is told to end', async (t) => {
   const end = new Promise((resolve) => child.once('exit', (code, signal) => resolve(signal ?? code)));
   child.kill('SIGCHLD');
   child.kill('SIGTERM');
-  t.true([0, 'SIGTERM'].includes((await end) as string)); // By its handler, or before that is set.
+  // Exits through its handler, or by the signal if the handler is not installed yet.
+  t.true([0, 'SIGTERM'].includes((await end) as string));
   await rm(directory, { recursive: true });
 });
