@@ -21,7 +21,7 @@ const GiB = 1024 ** 3;
 const share = { cpuMillis: 500, cpuMillisMax: 1_000, memoryBytesMax: GiB };
 const free = { cpuMillis: 0, cpuMillisMax: undefined, memoryBytesMax: undefined };
 
-test('on cgroup v1 a pod has its weight and its bounds, and its tier weighs as all pods in it, also those of others', async (t) => {
+test('cgroup v1: a pod gets its shares and limits, and its QoS tier sums the shares of all cgroups in it', async (t) => {
   const { mount, now } = aMount(t, {
     'cpu/troupe/burstable/cpu.shares': '1024',
     'cpu/troupe/burstable/pod1/cpu.shares': '1024',
@@ -48,7 +48,7 @@ test('on cgroup v1 a pod has its weight and its bounds, and its tier weighs as a
   });
 });
 
-test('on cgroup v2 with systemd the same is said in weights, and containers are killed as a whole', async (t) => {
+test('cgroup v2 with systemd: a pod gets its weight and limits, and containers are OOM-killed as a group', async (t) => {
   const tier = 'troupe.slice/troupe-burstable.slice';
   const pod = `${tier}/troupe-burstable-podu_1.slice`;
   const { mount, now } = aMount(t, {
@@ -70,6 +70,6 @@ test('on cgroup v2 with systemd the same is said in weights, and containers are 
   });
 });
 
-test('weights of cgroup v2 are those of the container runtimes', (t) => {
+test('CPU shares convert to the same cgroup v2 weights as in container runtimes', (t) => {
   t.deepEqual([0, 2, 102, 512, 1_024, 4_096, 262_144].map(cpuWeightOf), [1, 1, 17, 59, 100, 303, 10_000]);
 });

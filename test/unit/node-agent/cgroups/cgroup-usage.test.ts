@@ -22,7 +22,7 @@ function aMount(t: ExecutionContext, files: Record<string, string>): string {
   return mount;
 }
 
-test('usage is read from cgroups of version 2, below the slices of systemd', async (t) => {
+test('usage is read from cgroup v2 under systemd slices', async (t) => {
   const folder = 'troupe.slice/troupe-podu.slice/docker-c1.scope';
   const mount = aMount(t, {
     'cgroup.controllers': 'cpu io memory pids\n',
@@ -48,7 +48,7 @@ test('usage is read from cgroups of version 2, below the slices of systemd', asy
   t.like(usage?.details?.memory, { cacheBytes: 60, pageFaults: 5, limitHits: 4, oomKills: 1 });
 });
 
-test('usage is read from cgroups of version 1; what is gone uses nothing', async (t) => {
+test('usage is read from cgroup v1, and a missing cgroup reports zero', async (t) => {
   const mount = aMount(t, {
     'cpuacct/troupe/podu/c1/cpuacct.usage': '2500000000\n',
     'cpu/troupe/podu/c1/cpu.stat': 'nr_periods 8\nnr_throttled 3\nthrottled_time 250000000\n',
@@ -71,13 +71,13 @@ test('usage is read from cgroups of version 1; what is gone uses nothing', async
   });
   t.true(
     network.every(({ name }) => name !== 'lo'),
-    'that of a process of the pod',
+    'network stats come from a process of the pod and exclude loopback',
   );
   t.is(gone?.memoryBytes, 0);
   t.is((await reader.pod(metered(undefined, 'c1'), false)).containers[0]?.cpuSeconds, 0);
 });
 
-test('the engine is asked about containers that are counted elsewhere', async (t) => {
+test('usage comes from the container engine when the cgroups are not visible', async (t) => {
   const asked: string[] = [];
   const engine = async (id: string) => {
     asked.push(id);
@@ -92,7 +92,7 @@ test('the engine is asked about containers that are counted elsewhere', async (t
   t.deepEqual(asked, ['c1', 'c2', 'gone']);
 });
 
-test('the machine has a disk with a name, and uses something', async (t) => {
+test('the node reports a named disk and nonzero CPU and memory usage', async (t) => {
   const reader = new CgroupUsage(tmpdir());
   const disk = await reader.disk();
   t.true(disk.capacityBytes > 0);
@@ -101,7 +101,7 @@ test('the machine has a disk with a name, and uses something', async (t) => {
   t.true(usage.cpuSeconds > 0 && usage.workingSetBytes > 0);
 });
 
-test('traffic is counted by interface, without the loopback and the machine’s ends of containers’ cables', (t) => {
+test('traffic is counted per interface, excluding loopback and host-side veth interfaces', (t) => {
   const numbers = '100 10 1 2 0 0 0 0 200 20 3 4 0 0 0 0';
   const text = `Inter-| Receive | Transmit\n face |bytes |bytes\n    lo: ${numbers}\n  eth0:${numbers}\nveth1: ${numbers}\n`;
   t.deepEqual(networkOf(text), [

@@ -21,12 +21,12 @@ test('short names are completed as Docker does', (t) => {
   t.is(full(`busybox:1@${DIGEST}`), `docker.io/library/busybox:1@${DIGEST}`);
 });
 
-test('what is no reference is none', (t) => {
+test('invalid image references are rejected', (t) => {
   for (const text of ['', 'UPPER', 'a:b:c', 'a b', 'name:', 'x@sha256:12', 'http://x/y', '0'.repeat(64)])
     t.is(full(text), undefined, text);
 });
 
-test('what is wrong with a name is said as Docker says it', (t) => {
+test('invalid image references get the same error messages as in Docker', (t) => {
   t.is(validateImageReference('busybox'), undefined);
   t.is(validateImageReference('bad::x'), 'invalid reference format');
   t.is(validateImageReference('Bad'), 'invalid reference format: repository name (library/Bad) must be lowercase');

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { matchRegistryPattern } from '../../../../node-agent/containers/registry-pattern.js';
 
-test('a star stands for text within one label, ports must be the same, and a path is a beginning', (t) => {
+test('in a registry pattern, * matches within one label, ports must be equal and the path is a prefix', (t) => {
   for (const [pattern, image, fit] of [
     ['*.dkr.ecr.*.amazonaws.com', '123.dkr.ecr.eu-west-1.amazonaws.com/shop', 0],
     ['*.azurecr.*', 'shop.azurecr.io/app:1', 0],

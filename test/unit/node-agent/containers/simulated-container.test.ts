@@ -13,7 +13,7 @@ function lifeOf(owner: string, annotations: Record<string, string> = {}) {
   return [exitAfterMs, exitCode];
 }
 
-test("the containers of a Job's pod end by themselves, unless the pod says otherwise; those of others run on", (t) => {
+test('simulated Job containers exit unless an annotation overrides it; other containers keep running', (t) => {
   t.deepEqual(lifeOf('Job'), [1_000, 0]);
   t.deepEqual(lifeOf('ReplicaSet'), [undefined, 0]);
   t.deepEqual(lifeOf('Job', { 'simulated.troupe.dev/exit-after': 'never' }), [undefined, 0]);

@@ -35,7 +35,7 @@ const wish = (pod: string, container: string, toys: number, isPassing = false) =
   amounts: { [TOY]: toys, 'example.com/by-hand': 1 },
 });
 
-test('devices are counted, and a container keeps its own over restarts of itself and of the agent', async (t) => {
+test('devices are counted, and a container keeps its allocation across an agent restart', async (t) => {
   const { plugin, start, folder } = await aNode(t);
   const first = await start();
   await plugin.start(clock);
@@ -57,7 +57,7 @@ test('devices are counted, and a container keeps its own over restarts of itself
   t.is(plugin.calls.join('; '), 'allocate b,c; start b,c; start b,c');
 });
 
-test('a pod’s containers may have the devices of its init containers, and others those of pods that are gone', async (t) => {
+test('app containers reuse the devices of init containers, and a removed pod frees its devices', async (t) => {
   const { plugin, start } = await aNode(t);
   const node = await start();
   await plugin.start(clock);
@@ -70,7 +70,7 @@ test('a pod’s containers may have the devices of its init containers, and othe
   await node.grant(wish('p2', 'main', 1));
 });
 
-test('what a container may choose from', (t) => {
+test('a container can choose from free devices and reusable devices of its own pod', (t) => {
   const held = (pod: string, isPassing: boolean, ...ids: string[]): DeviceAllocation => ({
     pod,
     container: 'x',

@@ -93,7 +93,7 @@ for (const [name, type, expected] of cases)
     t.deepEqual(summary(answerOf(records, zone, name, recordTypes[type])), expected);
   });
 
-test('what has no answer names the authority, and SRV brings the addresses along', (t) => {
+test('negative answers carry the SOA record, and SRV answers carry addresses as additional records', (t) => {
   for (const name of [`none.${svc}`, 'svc.cluster.local'])
     t.deepEqual(answerOf(records, zone, name, recordTypes.A)!.authority!.map(told), [
       'ns.dns.cluster.local hostmaster.cluster.local 7',

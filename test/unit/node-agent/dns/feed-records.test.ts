@@ -45,7 +45,7 @@ function aCluster() {
   return { ...feeds, time, records: new FeedRecords(feeds, () => time.ms) };
 }
 
-test('a Service has the ready ends of all its slices, with the ports that have numbers', (t) => {
+test('a Service has the ready endpoints of all its EndpointSlices, with only the numbered ports', (t) => {
   const { services, ends, records } = aCluster();
   services.set('shop/db', aService());
   ends.set('shop/db-a', aSlice('shop/db', '10.0.0.1'));
@@ -58,7 +58,7 @@ test('a Service has the ready ends of all its slices, with the ports that have n
   ]);
 });
 
-test('a slice that goes, or becomes another Service’s, is no longer the first one’s', (t) => {
+test('a Service loses the endpoints of an EndpointSlice that is deleted or moves to another Service', (t) => {
   const { services, ends, records } = aCluster();
   services.set('shop/a', aService());
   services.set('shop/b', aService());
@@ -73,7 +73,7 @@ test('a slice that goes, or becomes another Service’s, is no longer the first 
   t.is(records.service('shop', 'a'), undefined);
 });
 
-test('an address leads to its Services, and the serial follows the time of changes', (t) => {
+test('an address resolves to its Services, and the SOA serial follows the time of the last change', (t) => {
   const { services, ends, records, time } = aCluster();
   services.set('shop/web', aService({ clusterIPs: ['10.96.0.20'] }));
   ends.set('shop/x', aSlice('shop/web', '10.0.0.1'));
@@ -88,7 +88,7 @@ test('an address leads to its Services, and the serial follows the time of chang
   t.is(records.serial, 9);
 });
 
-test('namespaces are those that are told, or where none are told those of Services', (t) => {
+test('namespaces come from the namespace feed, or from Services while that feed is empty', (t) => {
   const { services, namespaces, records } = aCluster();
   services.set('shop/web', aService());
   t.deepEqual([records.hasNamespace('shop'), records.hasNamespace('bare')], [true, false]);
@@ -96,7 +96,7 @@ test('namespaces are those that are told, or where none are told those of Servic
   t.deepEqual([records.hasNamespace('shop'), records.hasNamespace('bare')], [false, true]);
 });
 
-test('the target of an ExternalName is compared as names are', (t) => {
+test('an ExternalName target is lowercased and loses its trailing dot', (t) => {
   const { services, records } = aCluster();
   services.set('shop/mail', aService({ type: 'ExternalName', externalName: 'Mail.Example.com.' }));
   t.is(records.service('shop', 'mail')?.externalName, 'mail.example.com');

@@ -48,7 +48,7 @@ function aForwarder(behaviours: Record<string, Behaviour>, stubs: Record<string,
   return { ask, asked, clock, forwarder };
 }
 
-test('an answer is kept as long as it lives, and 30 s at most', async (t) => {
+test('an answer with a long TTL is cached for at most 30 s', async (t) => {
   const { ask, asked, clock } = aForwarder({ '10.0.0.1': answers('1.2.3.4', 3_600) });
   t.is(await ask('www.example.com'), '1.2.3.4');
   clock.jump(29_000);
@@ -59,13 +59,13 @@ test('an answer is kept as long as it lives, and 30 s at most', async (t) => {
   t.is(asked.length, 2);
 });
 
-test('many who ask the same ask once', async (t) => {
+test('concurrent identical queries share one upstream query', async (t) => {
   const { ask, asked } = aForwarder({ '10.0.0.1': answers('1.2.3.4', 0) });
   t.deepEqual(await Promise.all([ask('a.b'), ask('a.b'), ask('c.d')]), ['1.2.3.4', '1.2.3.4', '1.2.3.4']);
   t.deepEqual(asked, ['10.0.0.1 a.b', '10.0.0.1 c.d']);
 });
 
-test('a silent server is asked last for a while, and one that fails lets the next one try', async (t) => {
+test('a server that times out is tried last for a while, and SERVFAIL falls through to the next server', async (t) => {
   const { ask, asked, clock } = aForwarder({ '10.0.0.1': silent, '10.0.0.2': fails, '10.0.0.3': answers('1.2.3.4') });
   t.is(await ask('a.b'), '1.2.3.4');
   t.is(await ask('c.d'), '1.2.3.4');
@@ -75,7 +75,7 @@ test('a silent server is asked last for a while, and one that fails lets the nex
   t.is(asked[5], '10.0.0.1 e.f');
 });
 
-test('where all fail the failure is told, and not kept', async (t) => {
+test('when all servers fail, the failure is returned and not cached', async (t) => {
   const { ask, asked } = aForwarder({ '10.0.0.1': fails });
   t.deepEqual([await ask('a.b'), await ask('a.b')], ['code 2', 'code 2']);
   t.is(asked.length, 2);
@@ -83,7 +83,7 @@ test('where all fail the failure is told, and not kept', async (t) => {
   t.is(await aForwarder({}).ask('a.b'), 'nobody');
 });
 
-test('a stub domain has its own servers, the longest one decides', async (t) => {
+test('a stub domain uses its own servers, and the longest matching domain wins', async (t) => {
   const { ask } = aForwarder(
     { '10.0.0.1': answers('1.1.1.1'), '10.0.0.2': answers('2.2.2.2'), '10.0.0.3': answers('3.3.3.3') },
     { corp: ['10.0.0.2'], 'lab.corp': ['10.0.0.3'] },
@@ -96,7 +96,7 @@ test('a stub domain has its own servers, the longest one decides', async (t) => 
   ]);
 });
 
-test('a server that asks back here is found out by a name of its own, and left out for a minute', async (t) => {
+test('a forwarding loop is detected with a probe name, and the server is skipped for a minute', async (t) => {
   const circle: Behaviour = async ({ question, name }) => {
     const late = new Promise<never>((_, reject) => {
       made.clock.after(2_000, () => reject(new Error('no answer in time')));
@@ -120,7 +120,7 @@ test('a server that asks back here is found out by a name of its own, and left o
   t.is(made.asked.length, 2);
 });
 
-test('servers are written as addresses, with a port if it is another', (t) => {
+test('a server is parsed as an IP address with an optional port', (t) => {
   t.deepEqual(serverOf('10.0.0.1'), { address: '10.0.0.1', port: 53 });
   t.deepEqual(serverOf('10.0.0.1:5353'), { address: '10.0.0.1', port: 5_353 });
   t.deepEqual(serverOf('fd00::2'), { address: 'fd00::2', port: 53 });
@@ -129,7 +129,7 @@ test('servers are written as addresses, with a port if it is another', (t) => {
     t.throws(() => serverOf(bad), { message: /is not a valid DNS server: use an IP address/ }, bad);
 });
 
-test('a list names servers, and those of single domains', (t) => {
+test('the upstream list holds default servers and stub domain servers', (t) => {
   const { servers, stubs } = upstreamChoice('10.0.0.2, Corp.example.=10.1.0.53,corp.example=[fd00::2]:54');
   t.deepEqual(servers, [{ address: '10.0.0.2', port: 53 }]);
   t.deepEqual(stubFor(stubs, 'a.corp.example'), [

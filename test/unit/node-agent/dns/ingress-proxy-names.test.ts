@@ -47,16 +47,16 @@ async function ask(name: string, type: 'A' | 'AAAA' = 'A'): Promise<string> {
   return `${reply[3]! & 0xf} ${addresses.join(' ')}`.trim();
 }
 
-test("pods find the edge's hosts where others have no such name, or one that leads to 127.0.0.1", async (t) => {
+test('an Ingress host resolves to the ingress proxy if upstream returns NXDOMAIN or only 127.0.0.1', async (t) => {
   t.is(await ask('new.example'), `0 ${EDGE}`);
   t.is(await ask('shop.example'), `0 ${EDGE}`);
   t.is(await ask('web.localhost'), `0 ${EDGE}`);
-  t.is(await ask('new.example', 'AAAA'), '0', 'a client that hears that there is no such name asks no further');
+  t.is(await ask('new.example', 'AAAA'), '0', 'NODATA, because a client stops querying after NXDOMAIN');
 });
 
-test("an Ingress takes nobody's name, also while that can't be asked for", async (t) => {
+test('an Ingress does not override an external name, even when upstream is unreachable', async (t) => {
   t.is(await ask('www.bank.example'), '0 192.0.2.1');
   t.is(await ask('mixed.example'), '0 127.0.0.1 192.0.2.1');
   t.is(await ask('lost.example'), '2');
-  t.is(await ask('other.example'), '0 127.0.0.1', 'it has no Ingress');
+  t.is(await ask('other.example'), '0 127.0.0.1', 'this name has no Ingress');
 });

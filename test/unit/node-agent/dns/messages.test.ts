@@ -37,7 +37,7 @@ function counts(message: Buffer): { answers: number; isTruncated: boolean; addit
   };
 }
 
-test('a query is read in lower case, and its question is kept as it came', (t) => {
+test('the query name is lowercased, and the raw question keeps its case', (t) => {
   const query = read(aQuery('Web.SHOP.svc', 'AAAA', { id: 77, edns: 4_096 }));
   t.like(query, { id: 77, name: 'web.shop.svc', type: recordTypes.AAAA, class: 1 });
   t.is(query.question.toString('latin1', 1, 4), 'Web');
@@ -45,13 +45,13 @@ test('a query is read in lower case, and its question is kept as it came', (t) =
   t.is(read(aQuery('', 'NS')).name, '');
 });
 
-test('a dot within a label is no border between two', (t) => {
+test('a dot inside a label is escaped, not treated as a separator', (t) => {
   const message = aQuery('aXb.shop', 'A');
   message[14] = 0x2e;
   t.is(read(message).name, String.raw`a\.b.shop`);
 });
 
-test('an address takes 16 bytes: 29 fit where EDNS is unknown, and who gets fewer than there are is told so', (t) => {
+test('an answer that exceeds the size limit is truncated and flagged; 29 A records fit without EDNS', (t) => {
   const name = `crowd.${svc}`;
   const whole = (count: number, query: DnsQuery) =>
     writeAnswer(query, answerOf(crowd(count), zone, name, recordTypes.A)!, 5);
@@ -73,7 +73,7 @@ test('an address takes 16 bytes: 29 fit where EDNS is unknown, and who gets fewe
   t.is(recordOffsets(byTcp, HEADER_BYTES + modern.question.length)!.length, counts(byTcp).answers + 1);
 });
 
-test('what is kept a while lives shorter, and goes to whoever asks the same in other letters', (t) => {
+test('a cached answer has a reduced TTL, and takes the ID and letter case of the new query', (t) => {
   const first = read(aQuery(`web.${svc}`, 'A', { id: 1 }));
   const whole = writeAnswer(first, answerOf(recordsOf(), zone, first.name, first.type)!, 5);
   const second = read(aQuery(`WEB.${svc}`, 'A', { id: 2 }));
@@ -83,7 +83,7 @@ test('what is kept a while lives shorter, and goes to whoever asks the same in o
   t.is(reply.readUInt32BE(recordOffsets(reply, HEADER_BYTES + second.question.length)![0]!.ttlAt), 2);
 });
 
-test('bad queries get their code, scraps and answers get nothing', (t) => {
+test('malformed queries get an error code; short messages and responses are ignored', (t) => {
   const good = aQuery('web', 'A', { id: 9, edns: 1_232 });
   const changed = (at: number, byte: number) => {
     const message = Buffer.from(good);

@@ -38,7 +38,7 @@ const ends: EndpointSliceItem = {
   ends: [{ addresses: ['10.0.0.1'], ready: true }],
 };
 
-test('an agent that starts alone answers with what it knew last, until it hears what is true now', async (t) => {
+test('a restarted agent serves its persisted DNS records until it receives new snapshots', async (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-dns-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const parts = { file: path.join(folder, 'records.json'), clock: new ManualClock(), logger: silentLogger };

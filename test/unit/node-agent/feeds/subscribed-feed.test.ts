@@ -24,7 +24,7 @@ function heardFeed(): SubscribedFeed<string> {
   return heard;
 }
 
-test('a snapshot counts when all its pages are there, in whatever order', (t) => {
+test('a snapshot applies once all its pages have arrived, in any order', (t) => {
   const heard = new SubscribedFeed(runtimeHandlers);
   heard.setFollowed(true);
   heard.receive(page(1, [['b', 'runsc']]));
@@ -42,13 +42,13 @@ test('pages of two snapshots do not mix', (t) => {
   t.deepEqual([heard.position, heard.items.get('a')], ['p2', 'runc']);
 });
 
-test('a snapshot for copies that are elsewhere changes nothing, so that an old one does not undo what is newer', (t) => {
+test('a snapshot meant for another position is ignored, so it cannot overwrite newer data', (t) => {
   const heard = heardFeed();
   heard.receive(page(0, [], { pages: 1, position: 'p0' }));
   t.deepEqual([heard.position, heard.get('a')], ['p1', 'runc']);
 });
 
-test('a difference is taken where it follows, known where it is there already, and shows else that something was missed', (t) => {
+test('a diff is applied in sequence, ignored if repeated and rejected after a gap', (t) => {
   const heard = heardFeed();
   const difference = {
     kind: 'difference',
@@ -64,13 +64,13 @@ test('a difference is taken where it follows, known where it is there already, a
   t.is(heard.position, 'p2');
 });
 
-test('what a host does not follow is not known: its changes would not be heard', (t) => {
+test('a feed that the host does not follow returns no items, as they could be stale', (t) => {
   const heard = heardFeed();
   heard.setFollowed(false);
   t.is(heard.get('a'), undefined);
 });
 
-test('whoever listens hears which items may be others, also of those that a snapshot no longer has', (t) => {
+test('listeners receive the keys that may have changed, including those that a snapshot removes', (t) => {
   const heard = heardFeed();
   const told: (readonly string[])[] = [];
   const end = heard.onChange((keys) => told.push(keys));

@@ -3,7 +3,7 @@ import { GracefulShutdown } from '../../../../node-agent/housekeeping/graceful-s
 import type { ShutdownLock } from '../../../../node-agent/housekeeping/logind.js';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';
 
-test('before a machine goes down its pods end, critical ones last, and it takes no others until that is called off', async (t) => {
+test('node shutdown terminates pods, critical ones last, and rejects new pods until it is cancelled', async (t) => {
   const order: string[] = [];
   const begins = Promise.withResolvers<void>();
   const never = new Promise<void>(() => {});

@@ -4,7 +4,7 @@ import { PulledImages } from '../../../../node-agent/housekeeping/pulled-images.
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('the image of a container stays although the agent has not heard of its pod yet', async (t) => {
+test('an image used by a container is kept even if the agent does not know its pod yet', async (t) => {
   const clock = new ManualClock();
   const pulled = new PulledImages({ exists: () => false, read: async () => '{}', write: async () => {} }, clock);
   const images = ['used', 'unused'].map((id) => ({ id, names: [`docker.io/library/${id}:1`], sizeBytes: 1 }));

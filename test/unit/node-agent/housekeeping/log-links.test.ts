@@ -19,7 +19,7 @@ function folders(t: ExecutionContext) {
   return { root, engine, container };
 }
 
-test("logs are where a kubelet has them, as long as their containers are there, and others' stay", async (t) => {
+test('log links use the kubelet paths and go away with their containers; foreign files are kept', async (t) => {
   const { root, container } = folders(t);
   const links = new LogLinks(root);
   const [first, second] = [container('aaa'), container('bbb', 1)];
@@ -35,7 +35,7 @@ test("logs are where a kubelet has them, as long as their containers are there, 
   t.deepEqual([readdirSync(join(root, 'pods')), readdirSync(join(root, 'containers'))], [[], ['other.log']]);
 });
 
-test("what a killed agent left goes once its containers are gone; what leads to another engine isn't touched", async (t) => {
+test('dead links left by a killed agent are removed; links to another engine are kept', async (t) => {
   const { root, engine, container } = folders(t);
   await new LogLinks(root).sync([container('aaa'), { ...container('bbb'), name: 'side' }]);
   symlinkSync('/nowhere/ccc/ccc-json.log', join(root, 'containers/foreign.log'));
@@ -45,7 +45,7 @@ test("what a killed agent left goes once its containers are gone; what leads to 
   t.deepEqual(readdirSync(join(root, 'pods/default_web-0_u1')), ['side']);
 });
 
-test('where a kubelet writes files of its own, the place is taken; and no name is too long for a file system', async (t) => {
+test('a log directory used by a kubelet is detected, and link names are capped at 255 characters', async (t) => {
   const { root } = folders(t);
   mkdirSync(join(root, 'pods/default_x_u2/app'), { recursive: true });
   writeFileSync(join(root, 'pods/default_x_u2/app/0.log'), '');

@@ -48,7 +48,7 @@ async function startMachine(t: ExecutionContext): Promise<Machine> {
 const condition = ({ stage }: Machine, type: string) =>
   stage.node('node-a')!.status!.conditions!.find((one) => one.type === type)?.status;
 
-test('of all pods the one that exceeds its request most goes, is told why, and new ones are refused until a while after', async (t) => {
+test('memory pressure evicts the pod furthest over its request, and new pods are rejected for a while', async (t) => {
   const machine = await startMachine(t);
   const { stage, uses } = machine;
   const requests = (memory: string) => ({

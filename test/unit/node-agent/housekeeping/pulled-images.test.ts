@@ -6,7 +6,7 @@ import { FileText } from '../../../../node-agent/housekeeping/persisted-text.js'
 import { PulledImages } from '../../../../node-agent/housekeeping/pulled-images.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('the list outlives its agent, has nothing that was there before, and a broken one is empty', async (t) => {
+test('the pulled image list persists, omits pre-existing images and is empty if its file is corrupt', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'troupe-images-'));
   t.teardown(() => rm(folder, { recursive: true }));
   const file = join(folder, 'list.json');
@@ -25,14 +25,14 @@ test('the list outlives its agent, has nothing that was there before, and a brok
   t.is((await new PulledImages(new FileText(file), clock).all()).size, 0);
 });
 
-test('an image needs one of the credentials that brought it, until somebody needed none', async (t) => {
+test('an image requires one of the credentials that pulled it, until it is pulled without any', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'troupe-images-'));
   t.teardown(() => rm(folder, { recursive: true }));
   const images = new PulledImages(new FileText(join(folder, 'list.json')), new ManualClock());
   await images.recordPull('app', 'a', true, 'ann');
   await images.recordPull('app', 'a', false, 'bob');
   t.deepEqual(await images.requiredCredentials('app', 'a'), ['ann', 'bob']);
-  t.is(await images.requiredCredentials('app', 'other'), undefined, 'somebody has built one of that name');
+  t.is(await images.requiredCredentials('app', 'other'), undefined, 'a locally built image with the same name');
   await images.recordPull('app', 'a', false);
   t.is(await images.requiredCredentials('app', 'a'), undefined);
 });

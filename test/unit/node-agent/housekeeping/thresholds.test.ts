@@ -1,7 +1,7 @@
 import test from 'ava';
 import { shortagesOf, parseThresholds } from '../../../../node-agent/housekeeping/thresholds.js';
 
-test('the list has the form of a kubelet flag, and 0% watches nothing', (t) => {
+test('thresholds use the kubelet flag syntax, and 0% disables a signal', (t) => {
   t.deepEqual(parseThresholds(' memory.available<1Gi, nodefs.available<10%,nodefs.inodesFree<0%'), [
     { signal: 'memory.available', least: '1Gi' },
     { signal: 'nodefs.available', least: '10%' },
@@ -18,11 +18,11 @@ for (const [text, why] of [
   ['nodefs.available<101%', /at most 100%/],
   ['nodefs.available<-5%', /./],
 ] as const)
-  test(`--eviction-hard ${text} is refused`, (t) => {
+  test(`--eviction-hard ${text} is rejected`, (t) => {
     t.regex(t.throws(() => parseThresholds(text))!.message, why);
   });
 
-test('memory is relieved before everything else, and what the machine can not tell is no shortage', (t) => {
+test('memory is reclaimed first, and an unobserved signal is not a shortage', (t) => {
   const thresholds = parseThresholds('nodefs.available<10%,imagefs.available<10%,memory.available<100');
   const seen = {
     'nodefs.available': { capacity: 1_000, available: 99 },

@@ -14,7 +14,7 @@ const pulled = (id: string, more: Partial<PulledImage> = {}): PulledImage => ({
 const unused = (stored: ReturnType<typeof image>[], list: Record<string, PulledImage>, inUse: string[] = []) =>
   unusedImages(stored, new Map(Object.entries(list)), new Set(inUse), NOW_MS).map(({ id }) => id);
 
-test('only images of the own list go: not what a user built, tagged or named anew', (t) => {
+test('only images that the agent pulled are removed, not those that a user built, tagged or rebuilt', (t) => {
   const digest = 'shop@sha256:0000000000000000000000000000000000000000000000000000000000000000';
   const stored = [
     image('ours', 'nginx:1', digest),
@@ -32,7 +32,7 @@ test('only images of the own list go: not what a user built, tagged or named ane
   t.deepEqual(unused(stored, list, ['ours']), []);
 });
 
-test('two names of one image are both taken from it where both were pulled', (t) => {
+test('both names of an image are removed if the agent pulled both', (t) => {
   const list = { 'docker.io/library/a:1': pulled('x'), 'registry:5000/a:1': pulled('x') };
   const [found] = unusedImages(
     [image('x', 'a:1', 'registry:5000/a:1')],
@@ -43,10 +43,10 @@ test('two names of one image are both taken from it where both were pulled', (t)
   t.deepEqual(found?.names, ['docker.io/library/a:1', 'registry:5000/a:1']);
 });
 
-test("on a large disk of its user's own images stay while 2 GB are free", (t) => {
+test('with a free space limit, images on a large disk are kept while 2 GB are free', (t) => {
   const GB = 1024 ** 3;
   const room = { highPercent: 85, lowPercent: 80, freeBytes: { least: 2 * GB, enough: 3 * GB } };
   t.is(bytesToFree({ capacity: 500 * GB, available: 2 * GB }, room), 0);
   t.is(bytesToFree({ capacity: 500 * GB, available: GB }, room), 2 * GB);
-  t.is(bytesToFree({ capacity: 10 * GB, available: GB }, room), GB, 'on a small one as on any machine');
+  t.is(bytesToFree({ capacity: 10 * GB, available: GB }, room), GB, 'a small disk uses the percentage thresholds');
 });

@@ -14,7 +14,7 @@ test('a new pool takes a spare backend, and others keep theirs', (t) => {
   t.is(second.spare.length, first.spare.length);
 });
 
-test('a backend that was left is nobody else’s until HAProxy begins anew', (t) => {
+test('a released backend is not reused until HAProxy reloads', (t) => {
   const first = named(undefined, 'a');
   const left = first.given[0]!;
   let { names } = named(first.names);
@@ -28,7 +28,7 @@ test('a backend that was left is nobody else’s until HAProxy begins anew', (t)
   t.true(names.spare().every(({ pool }) => pool === undefined));
 });
 
-test('another agent reads them from the configuration', (t) => {
+test('a new agent recovers the backend names from the HAProxy configuration', (t) => {
   const first = named(undefined, 'a', 'b', 'c');
   const second = named(first.names, 'b');
   const config = [

@@ -3,7 +3,7 @@ import { certificateExpiries } from '../../../../node-agent/ingress-proxy/build-
 import type { ServerName, RoutingTable } from '../../../../networking/proxy/routing-table.js';
 import { tlsData } from '../../../harness/ingress-fixtures.js';
 
-test('a certificate is read once, however many hosts have it and however often somebody asks when it ends', (t) => {
+test('a certificate is parsed once, however many hosts use it and however often its expiry is read', (t) => {
   const atMs = Date.UTC(2026, 0, 1);
   const chain = Buffer.from(tlsData('a.example', atMs)['tls.crt']!, 'base64').toString();
   let reads = 0;

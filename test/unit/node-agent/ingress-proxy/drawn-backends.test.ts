@@ -1,7 +1,7 @@
 import test from 'ava';
 import { drawnBy, splitOf } from '../../../../node-agent/ingress-proxy/haproxy/drawn-backends.js';
 
-test('each number leads to one backend, and each has its share of them', (t) => {
+test('each random number maps to one backend, in proportion to the weights', (t) => {
   for (const weights of [
     [1, 1],
     [1, 99],

@@ -51,7 +51,7 @@ const changed = (before: World, after: World) => runtimeChange(...filesFor(befor
 
 const texts = (commands: readonly RuntimeCommand[] = []): string[] => commands.map(({ text }) => text);
 
-test('a new pod is added ready, and one that has gone gets nothing more until it can be deleted', (t) => {
+test('a new pod is added as a ready server, and a removed pod is put into maintenance', (t) => {
   const server = 'pool.0/10.1.0.2:3000';
   t.deepEqual(texts(changed({}, { pods: 2 })?.commands), [
     `add server ${server} 10.1.0.2:3000`,
@@ -61,7 +61,7 @@ test('a new pod is added ready, and one that has gone gets nothing more until it
   t.deepEqual(changed({ pods: 2 }, {}), { commands: [{ text: `set server ${server} state maint` }], gone: [server] });
 });
 
-test('a new host is there once its rules are, and gone before them', (t) => {
+test('a host is added after its path rules and removed before them', (t) => {
   const hosts = ['a.example', 'b.example'];
   const { commands = [] } = changed({}, { hosts }) ?? {};
   t.deepEqual(
@@ -80,7 +80,7 @@ test('a new host is there once its rules are, and gone before them', (t) => {
   ]);
 });
 
-test('many hosts are whole maps, each at once, and no text of theirs stands in a command', (t) => {
+test('many new hosts replace each map atomically, and no host name appears in a command line', (t) => {
   const hosts = Array.from({ length: 200 }, (_, i) => `h${i}.example`);
   const { commands = [] } = changed({}, { hosts }) ?? {};
   t.true(texts(commands).every((text) => !text.includes('.example')));
@@ -91,7 +91,7 @@ test('many hosts are whole maps, each at once, and no text of theirs stands in a
   ]);
 });
 
-test('a renewed certificate is there before the old one goes', (t) => {
+test('a renewed certificate is added before the old one is deleted', (t) => {
   const [old, renewed] = [tlsData('tls.example'), tlsData('tls.example')];
   const said = texts(changed({ secret: old }, { secret: renewed })?.commands).map((text) =>
     text.replace(/\w{32}/, 'ID'),
@@ -106,7 +106,7 @@ test('a renewed certificate is there before the old one goes', (t) => {
   ]);
 });
 
-test('nothing is said where nothing has changed, and another Service has its pods before anybody is led there', (t) => {
+test('no change sends no commands, and a new backend gets its servers before traffic is routed to it', (t) => {
   t.deepEqual(changed({}, {}), { commands: [], gone: [] });
   const { commands = [], gone } = changed({}, { port: 9_090 }) ?? {};
   t.deepEqual(texts(commands), [
@@ -120,7 +120,7 @@ test('nothing is said where nothing has changed, and another Service has its pod
   t.deepEqual(gone, ['pool.0/10.1.0.1:3000']);
 });
 
-test('pods that come and go leave all other parts as they were', (t) => {
+test('an endpoint change reuses the rest of the compiled configuration', (t) => {
   const table = tableFor({ secret: tlsData('tls.example') });
   const [id] = Object.keys(table.pools);
   const files = compileTable(table, place);
@@ -132,7 +132,7 @@ test('pods that come and go leave all other parts as they were', (t) => {
   t.is(withUpdatedEndpoints({ table, context: place, files }, next, { ...place, addresses: ['127.0.0.2'] }), undefined);
 });
 
-test('HAProxy tries new certificates, and not once more those that it shows', (t) => {
+test('the HAProxy configuration check includes new certificates and skips those already served', (t) => {
   const [old, next] = [tlsData('tls.example'), tlsData('tls.example')];
   const [before, after] = filesFor({ secret: old }, { secret: next });
   const certificates = (texts: ReadonlyMap<string, string>) =>
@@ -144,7 +144,7 @@ test('HAProxy tries new certificates, and not once more those that it shows', (t
   t.deepEqual(trialTexts(whole, after, undefined), whole);
 });
 
-test('a certificate that pods see is there for the trial, although clients see it already', (t) => {
+test('a client certificate for backends is included in the check even if it is already served', (t) => {
   const table = tableFor({ secret: tlsData('tls.example') });
   const [certificate] = Object.keys(table.certificates);
   const trust = { name: 'pod.example', certificate: certificate! };

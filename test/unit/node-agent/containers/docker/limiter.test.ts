@@ -1,7 +1,7 @@
 import test from 'ava';
 import { Limiter } from '../../../../../node-agent/containers/docker/limiter.js';
 
-test('no more than the most run at once, what is urgent goes before what waits, and a failure frees its place', async (t) => {
+test('the limiter caps concurrency, runs urgent tasks first and frees the slot of a failed task', async (t) => {
   const limiter = new Limiter(1);
   const order: string[] = [];
   let release = () => {};

@@ -26,7 +26,7 @@ function linesOf(chunks: readonly Buffer[], tty = false): string[] {
   );
 }
 
-test('the pieces of a line are joined per stream, and the line has the time of its first piece', (t) => {
+test('partial log entries are joined per stream and take the timestamp of the first part', (t) => {
   const all = Buffer.concat([
     frame(1, `${T1} one `),
     frame(2, `${T2} error\n`),
@@ -35,15 +35,15 @@ test('the pieces of a line are joined per stream, and the line has the time of i
   ]);
   const expected = [`stderr ${T2} error\n`, `stdout ${T1} one two\n`, `stdout ${T2} open`];
   t.deepEqual(linesOf([all]), expected);
-  t.deepEqual(linesOf([...all].map((byte) => Buffer.from([byte]))), expected, 'however the bytes arrive');
+  t.deepEqual(linesOf([...all].map((byte) => Buffer.from([byte]))), expected, 'regardless of chunk boundaries');
 });
 
-test('a terminal has no frames, so a piece of 16 kB without a newline is followed by the time of the next', (t) => {
+test('unframed TTY output is rejoined where a long line was split at 16 kB', (t) => {
   const text = `${T1} ${'x'.repeat(16_384)}${T2} rest\n${T2} next\n`;
   t.deepEqual(linesOf([Buffer.from(text)], true), [`stdout ${T1} ${'x'.repeat(16_384)}rest\n`, `stdout ${T2} next\n`]);
 });
 
-test('the limit counts bytes as they are sent, with their times, and since drops whole lines', (t) => {
+test('limitBytes counts output bytes including timestamps, and since drops whole lines', (t) => {
   const lines: LogLine[] = [T1, T2].map((timestamp) => ({ source: 'stdout', timestamp, data: Buffer.from('text\n') }));
   const formatter = new LogFormatter({ since: T2, timestamps: true, limitBytes: 33 });
   t.is(formatter.format(lines).toString(), `${T2} te`);

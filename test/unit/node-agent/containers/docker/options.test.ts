@@ -12,7 +12,7 @@ const owner = { nodeName: 'n', clusterId: 'c' };
 const surroundings = { image: 'pause', network: 'bridge', oomScoreAdjMin: -1000 };
 const joined = { id: 's', hostNetwork: false, hostPID: false, hostIPC: false, sharedPid: false };
 
-test('host ports, names and DNS are put on the sandbox, since Docker refuses them on who joins it', (t) => {
+test('host ports, hostname and sysctls are set on the sandbox, which containers then join', (t) => {
   const ports = [
     { hostPort: 8080, containerPort: 80, protocol: 'TCP' as const },
     { hostIP: '127.0.0.1', hostPort: 8081, containerPort: 80, protocol: 'TCP' as const },
@@ -31,13 +31,13 @@ test('host ports, names and DNS are put on the sandbox, since Docker refuses the
   t.deepEqual(options.HostConfig?.Sysctls, { 'net.ipv4.tcp_syncookies': '0' });
 });
 
-test('Docker has no part in the network of a pod that has its address from the agent', (t) => {
+test('Docker networking is disabled for a pod whose IP is assigned by the agent', (t) => {
   const optionsOf = (address?: string) => sandboxOptions(aSandbox(pod), owner, { ...surroundings, address });
   t.like(optionsOf('10.244.0.7'), { NetworkDisabled: true, HostConfig: { NetworkMode: 'none' } });
   t.is(optionsOf().NetworkDisabled, undefined);
 });
 
-test('a pod on the network of its machine binds no port and keeps the hostname of its machine', (t) => {
+test('a hostNetwork pod binds no ports and keeps the hostname of the node', (t) => {
   const ports = [{ hostPort: 80, containerPort: 80, protocol: 'TCP' as const }];
   const options = sandboxOptions(aSandbox(pod, { hostNetwork: true, ports }), owner, surroundings);
   t.is(options.HostConfig?.NetworkMode, 'host');
@@ -46,7 +46,7 @@ test('a pod on the network of its machine binds no port and keeps the hostname o
   t.deepEqual(options.HostConfig?.PortBindings, {});
 });
 
-test('a pod of a runtime class has its containers run by what the machine calls so, and what only waits by any', (t) => {
+test('a runtime handler applies to the containers of a pod, while its sandbox uses the default runtime', (t) => {
   const sandbox = sandboxOptions(aSandbox(pod, { runtimeHandler: 'gvisor' }), owner, surroundings);
   t.is(sandbox.HostConfig?.Runtime, undefined);
   // Containers created later read the handler from this label.
@@ -57,7 +57,7 @@ test('a pod of a runtime class has its containers run by what the machine calls 
   t.deepEqual([runtimeOf('gvisor'), runtimeOf()], ['gvisor', undefined]);
 });
 
-test('a container joins its sandbox, has no swap beyond its memory, and a mount whose source is missing is refused', (t) => {
+test('a container joins its sandbox, gets no swap and uses bind mounts that require an existing source', (t) => {
   const mounts = [{ hostPath: '/a', containerPath: '/b', readOnly: true, propagation: 'HostToContainer' as const }];
   const resources = { cpuShares: 0, cpuQuotaMicros: 10, memoryBytes: 99, oomScoreAdj: -997 };
   const spec = aContainer(pod, 'image', { command: ['/run'], mounts, resources });
@@ -77,7 +77,7 @@ test('a container joins its sandbox, has no swap beyond its memory, and a mount 
   t.like(host?.Mounts, [{ Type: 'bind', Source: '/a', Target: '/b', ReadOnly: true, BindOptions }]);
 });
 
-test('a seccomp profile of the machine is given as its text, and unmasked paths as empty lists', (t) => {
+test('a Localhost seccomp profile is passed inline, and unmasked paths as empty lists', (t) => {
   const base = aContainer(pod, 'image');
   const security = {
     ...base.security,
@@ -91,14 +91,14 @@ test('a seccomp profile of the machine is given as its text, and unmasked paths 
   t.deepEqual([host?.MaskedPaths, host?.ReadonlyPaths], [[], []]);
 });
 
-test('the version spoken is the older of both sides, compared as numbers', (t) => {
+test('the negotiated Docker API version is the lower of the two, compared numerically', (t) => {
   t.is(negotiatedVersion('1.41'), '1.41');
   t.is(negotiatedVersion('1.9'), '1.9');
   t.is(negotiatedVersion('1.60'), '1.47');
   t.is(negotiatedVersion(undefined), undefined);
 });
 
-test('a lost connection is unavailable, a missing container not found, a missing executable a failed start', (t) => {
+test('Docker errors are classified as unavailable, not-found or start-failed', (t) => {
   const refused = (statusCode: number | undefined, message: string) =>
     Object.assign(new Error(message), { statusCode });
   t.is(asRuntimeError(refused(undefined, 'connect ECONNREFUSED')).kind, 'unavailable');
@@ -110,7 +110,7 @@ test('a lost connection is unavailable, a missing container not found, a missing
   t.deepEqual([missing.kind, missing.message], ['start-failed', 'exec: "x": not found']);
 });
 
-test('what a registry answers is told apart: missing, private, broken', (t) => {
+test('pull errors are classified as image-not-found, unauthorized or pull-failed', (t) => {
   t.is(
     pullErrorOf("pull access denied for x, repository does not exist or may require 'docker login'").kind,
     'image-not-found',
@@ -120,7 +120,7 @@ test('what a registry answers is told apart: missing, private, broken', (t) => {
   t.is(pullErrorOf('dial tcp 127.0.0.1:1: connect: connection refused').kind, 'pull-failed');
 });
 
-test('both cgroup drivers are read from what Docker says of itself', (t) => {
+test('the cgroup driver and version are read from Docker info', (t) => {
   const debian11 = {
     ServerVersion: '20.10.5',
     OSType: 'linux',
@@ -141,7 +141,7 @@ test('both cgroup drivers are read from what Docker says of itself', (t) => {
   });
 });
 
-test('the end of a sandbox is told as such, and its start is nobody else to tell', (t) => {
+test('a sandbox exit becomes a sandbox-exited event; sandbox starts and execs are ignored', (t) => {
   const Attributes = { 'io.troupe.type': 'sandbox', 'io.kubernetes.pod.uid': 'u-1' };
   t.is(runtimeEventOf({ Action: 'die', Actor: { ID: 's', Attributes }, timeNano: 1 })?.kind, 'sandbox-exited');
   t.is(runtimeEventOf({ Action: 'start', Actor: { ID: 's', Attributes }, timeNano: 1 }), undefined);

@@ -8,7 +8,7 @@ import { pauseElf } from '../../../../../node-agent/containers/docker/pause-elf.
 // The test executes the binary.
 const onX86 = process.platform === 'linux' && process.arch === 'x64' ? test : test.skip;
 
-test('the waiting process is a static executable of less than 300 bytes for either architecture', (t) => {
+test('the pause binary is an ELF executable under 300 bytes for both architectures', (t) => {
   for (const [architecture, machine] of [
     ['x86_64', 62],
     ['aarch64', 183],
@@ -21,7 +21,7 @@ test('the waiting process is a static executable of less than 300 bytes for eith
   }
 });
 
-onX86('it waits until it is told to end', async (t) => {
+onX86('the pause process runs until it receives SIGTERM', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'troupe-pause-'));
   const path = join(directory, 'pause');
   await writeFile(path, pauseElf('x86_64'));

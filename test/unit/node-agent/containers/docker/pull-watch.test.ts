@@ -10,7 +10,7 @@ function twoPulls() {
   return { clock, stalled, first: pull('first'), second: pull('second') };
 }
 
-test('a pull that says nothing for two minutes has stalled', async (t) => {
+test('a pull that reports no progress for two minutes has stalled', async (t) => {
   const { clock, stalled, first, second } = twoPulls();
   first.onProgress({ id: 'a', status: 'Downloading' });
   second.stop();
@@ -20,7 +20,7 @@ test('a pull that says nothing for two minutes has stalled', async (t) => {
   t.deepEqual(stalled, ['first']);
 });
 
-test('a pull whose layers wait behind those of others has not, however long that takes', async (t) => {
+test('a pull queued behind other pulls has not stalled while those make progress', async (t) => {
   const { clock, stalled, first, second } = twoPulls();
   second.onProgress({ id: 'b', status: 'Pulling fs layer' });
   for (let minute = 0; minute < 10; minute++) {
@@ -29,10 +29,10 @@ test('a pull whose layers wait behind those of others has not, however long that
   }
   t.deepEqual(stalled, []);
   await clock.advance(3 * PULL_SILENCE_MS);
-  t.deepEqual(stalled.toSorted(), ['first', 'second'], 'nobody moves on any more');
+  t.deepEqual(stalled.toSorted(), ['first', 'second'], 'neither pull makes progress any more');
 });
 
-test('a layer of which the engine itself says that it waits may wait for pulls of other programs', async (t) => {
+test('a layer that Docker reports as Waiting does not stall, as it may be queued behind external pulls', async (t) => {
   const { clock, stalled, first, second } = twoPulls();
   second.stop();
   first.onProgress({ id: 'a', status: 'Waiting' });

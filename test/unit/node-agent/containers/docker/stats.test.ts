@@ -17,7 +17,7 @@ const eth0 = {
   tx_dropped: 8,
 };
 
-test('what Docker says of a container is read from either version of cgroups', (t) => {
+test('Docker container stats are parsed for cgroup v1 and v2', (t) => {
   const common = { cpu_stats: cpu, pids_stats: { current: 2 }, networks: { eth0 } };
   const bytes = [io('read', 4096), io('write', 512)];
   const unified = engineStats({
