@@ -8,7 +8,7 @@ function stage() {
   const reads: (() => void)[] = [];
   const cache = { fresh: () => new Promise<void>((resolve) => void reads.push(resolve)) } as ResourceCache;
   const lease = new AccessLease({ loaded: (type) => (type === 'serviceaccounts' ? cache : undefined) }, clock);
-  /** A request, and whether it may be judged by now. */
+  /** Starts a request and tracks whether it may proceed to authorization. */
   const request = () => {
     const waits = lease.held();
     const state = { isLetOn: !waits };

@@ -7,7 +7,7 @@ import { startStage } from '../../../harness/stage.js';
 import { RbacStage } from '../../../harness/rbac-stage.js';
 import { gatewayOptions } from '../on-stage.js';
 
-/** The codes of requests that say nothing about who sends them. */
+/** The status codes of anonymous requests. */
 async function codes(t: { teardown(end: () => void): void }, anonymous?: AnonymousRules) {
   const { controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());

@@ -19,7 +19,7 @@ function start() {
     const data = { [name]: JSON.stringify({ name, groups: [], refusedBefore }) };
     entry = { uid: 'u', resourceVersion: String(++version), object: { data } };
   };
-  /** Signed now. */
+  /** Connects with a certificate that is issued now. */
   const connect = (name: string, groups: readonly string[] = [], lifeMs = HOUR_MS) => {
     const certificate = { fromMs: clock.now() - 5 * MINUTE_MS, untilMs: clock.now() + lifeMs };
     const identity = { name, groups, certificate };
@@ -34,7 +34,7 @@ function start() {
   return { clock, refuse, connect, forget: () => (entry = undefined) };
 }
 
-/** Who is known without a wait must be who is found with one. */
+/** The synchronous and asynchronous authentication paths must return the same user. */
 function sameUser(known: object | undefined, user: object | undefined): void {
   if (known && known !== user) throw new Error('two answers');
 }

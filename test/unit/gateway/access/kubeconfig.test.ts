@@ -13,7 +13,7 @@ test('a kubeconfig leads where it was written for, also with what people have ad
   t.true(kubeconfigMatches(kubeconfig(facts).replace('    user:', '    namespace: shop\n    user:'), facts));
 });
 
-// Base64 has groups of three bytes, so the length decides whether one text is found within the other.
+// Base64 encodes groups of three bytes, so the length determines whether one encoding contains the other.
 for (const caPem of ['new', 'new1', 'new12'])
   test(`one that trusts a further authority is outdated, beside one of ${caPem.length} bytes`, (t) => {
     for (const both of [`${caPem}old`, `old${caPem}`])

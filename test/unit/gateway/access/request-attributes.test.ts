@@ -6,7 +6,7 @@ import { ApiStage } from '../../../harness/api-stage.js';
 
 const JANE = authenticated({ name: 'jane', groups: [] });
 
-/** Allows what `isAllowed` says, and notes what it is asked. */
+/** An authorizer that decides with `isAllowed` and records each request. */
 function noting(isAllowed: (asked: AccessAttributes) => boolean = () => false) {
   const asked: string[] = [];
   const authorizer: Authorizer = {

@@ -10,7 +10,7 @@ import { aGateway } from '../on-stage.js';
 const VERSION = 'wardle.example.com/v1';
 const path = `/apis/${VERSION}/namespaces/n/flunders`;
 
-/** A gateway that knows of one API of another server, whose answers are `answers`, by path. */
+/** A gateway with one aggregated API, whose server responds with `answers`, keyed by path. */
 async function aside({ isAvailable = true, answers = {} as Record<string, object>, refusal = undefined as unknown }) {
   const spec = { group: 'wardle.example.com', version: 'v1', groupPriorityMinimum: 2_000, versionPriority: 10 };
   const status = { conditions: [{ type: 'Available', status: isAvailable ? 'True' : 'False' }] };

@@ -22,7 +22,7 @@ const AGENT: User = {
   extra: { 'authentication.kubernetes.io/node-name': ['a'], 'authentication.kubernetes.io/pod-name': ['x'] },
 };
 
-/** Asks for the pods of `shop`. Answers who it is then, or why not. */
+/** Lists the pods of `shop` with impersonation. Returns the resulting user, or the reason for the denial. */
 async function as(wanted: Partial<User>, rights: readonly string[], requestor: User = { name: 'ann', groups: [] }) {
   const asked: string[] = [];
   const authorizer: Pick<Authorizer, 'authorize'> = {

@@ -86,7 +86,10 @@ function start() {
 
 const nodeA = { name: 'system:node:a', groups: ['system:nodes', 'system:authenticated'] };
 
-/** `get secrets shop/key`, with `apps/deployments` for a group and `pods/status` after a colon: `update :pods/status shop/web`. */
+/**
+ * Parses a request such as `get secrets shop/key`. An API group precedes a colon (`list apps:deployments`), and a
+ * subresource follows a slash (`patch pods/status shop/web`).
+ */
 function asked(line: string, user = nodeA): AccessAttributes {
   const [verb = '', what = '', place = '', fieldSelector] = line.split(' ');
   const [group = '', whole = ''] = what.includes(':') ? what.split(':') : ['', what];
@@ -159,7 +162,7 @@ const cases: readonly (readonly [string, string | undefined])[] = [
   ],
   [
     `impersonate ${SLICE} of-a`,
-    /* no verb of resources */ 'only the following verbs are allowed for a ResourceSlice: get, watch, list, create, update, patch, delete, deletecollection',
+    /* not a resource verb */ 'only the following verbs are allowed for a ResourceSlice: get, watch, list, create, update, patch, delete, deletecollection',
   ],
   ['get nodes a', ALLOWED],
   ['get nodes b', "node 'a' cannot read 'b', only its own Node object"],

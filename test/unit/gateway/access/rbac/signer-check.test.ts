@@ -22,7 +22,7 @@ const conditions = (...types: string[]) => ({
   status: { conditions: types.map((type) => ({ type, status: 'True', reason: 'Test' })) },
 });
 
-/** Jane may write both subresources. `verbs` is what she may do for `signer`. */
+/** Jane may write both subresources. `verbs` are her permissions for `signer`. */
 async function start(t: ExecutionContext, verbs: readonly string[], signer: string) {
   const authorizer = new RbacAuthorizer();
   const api = await ApiStage.start(t, { plugins: [new SignerCheck(authorizer)], authorizer });
