@@ -22,7 +22,7 @@ function stage() {
   return { clock, reads, lease, request, answer };
 }
 
-test('a request waits for the store only when the lease has ended, and it is renewed before that', async (t) => {
+test('a request waits for the store only if the lease has expired, and the lease is renewed early', async (t) => {
   const { clock, reads, request, answer } = stage();
   const first = request();
   t.false(first.isLetOn);
@@ -36,7 +36,7 @@ test('a request waits for the store only when the lease has ended, and it is ren
   t.false(request().isLetOn);
 });
 
-test('a slow answer counts from when it was asked for, since a right may have been revoked meanwhile', async (t) => {
+test('the lease counts from when a slow read started, since a permission may be revoked meanwhile', async (t) => {
   const { clock, lease, request, answer } = stage();
   const early = request();
   const revoked = lease.waitForExpiry();
@@ -49,7 +49,7 @@ test('a slow answer counts from when it was asked for, since a right may have be
   t.true(late.isLetOn);
 });
 
-test('without the store a request waits a second and those after it not at all, but one much later does again', async (t) => {
+test('without the store, the first request waits a second, the next do not, and a much later one does', async (t) => {
   const { clock, reads, request } = stage();
   const first = request();
   await clock.advance(1_000);

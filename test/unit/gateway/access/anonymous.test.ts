@@ -20,7 +20,7 @@ async function codes(t: { teardown(end: () => void): void }, anonymous?: Anonymo
   return (await Promise.all(answers)).map(({ status }) => status);
 }
 
-test('whoever says nothing about himself sees health and version, and what roles give him where he is let in', async (t) => {
+test('anonymous clients can read health and version, and RBAC applies where anonymous auth is enabled', async (t) => {
   t.deepEqual(await codes(t), [200, 200, 401, 401]);
   t.deepEqual(await codes(t, { isEnabled: false }), [401, 401, 401, 401]);
   t.deepEqual(await codes(t, { isEnabled: true }), [200, 200, 403, 403]);

@@ -24,14 +24,18 @@ const silent = (reason: string) => ({ allowed: false, reason });
 const ALLOWED = { allowed: true, reason: 'by the last' };
 
 const cases: readonly (readonly [string, readonly (AccessDecision | Promise<AccessDecision>)[], AccessDecision])[] = [
-  ['the first who allows is heard', [silent('a'), ALLOWED], ALLOWED],
+  ['the first authorizer that allows a request decides', [silent('a'), ALLOWED], ALLOWED],
   [
-    'who refuses for good ends it',
+    'an explicit denial stops the chain',
     [{ ...silent('never'), isFinal: true }, ALLOWED],
     { ...silent('never'), isFinal: true },
   ],
-  ['nobody means no, with all reasons', [silent('a'), silent(''), silent('b')], silent('a\nb')],
-  ['who takes time is waited for', [Promise.resolve(silent('a')), Promise.resolve(ALLOWED)], ALLOWED],
+  [
+    'a request that no authorizer allows is denied with all reasons',
+    [silent('a'), silent(''), silent('b')],
+    silent('a\nb'),
+  ],
+  ['asynchronous authorizers are awaited', [Promise.resolve(silent('a')), Promise.resolve(ALLOWED)], ALLOWED],
 ];
 
 for (const [title, answers, expected] of cases)
@@ -39,7 +43,7 @@ for (const [title, answers, expected] of cases)
     t.deepEqual(await new AuthorizerChain(answers.map(saying)).authorize(asked('jane')), expected);
   });
 
-test('administrators are never asked about', (t) => {
+test('system:masters bypasses the chain', (t) => {
   const chain = new AuthorizerChain([saying({ ...silent('never'), isFinal: true })]);
   t.like(chain.authorize(asked('root', ['system:masters'])), { allowed: true });
 });
@@ -65,7 +69,7 @@ function aWebhook(failurePolicy: string, post: (review: object) => Promise<unkno
   return { clock, authorizer: new WebhookAuthorizer(rules, post, clock, silentLogger) };
 }
 
-test('a webhook is asked once a minute for the same, and not for whom its conditions leave out', async (t) => {
+test('webhook decisions are cached for the TTL, and match conditions skip the webhook', async (t) => {
   const reviews: object[] = [];
   const { clock, authorizer } = aWebhook('Deny', async (review) => {
     reviews.push(review);
@@ -85,7 +89,7 @@ test('a webhook is asked once a minute for the same, and not for whom its condit
   t.is(reviews.length, 2);
 });
 
-test('a webhook that fails refuses for good, or has no opinion, as its policy says', async (t) => {
+test('a failing webhook denies or has no opinion, depending on its failure policy', async (t) => {
   const failing = () => Promise.reject(new Error('away'));
   t.true((await aWebhook('Deny', failing).authorizer.authorize(asked('jane'))).isFinal);
   t.falsy((await aWebhook('NoOpinion', failing).authorizer.authorize(asked('jane'))).isFinal);

@@ -22,7 +22,7 @@ async function verify(token: string, data: Readonly<Record<string, string | unde
   return new BootstrapTokens({ of: async () => cache as never }, new ManualClock(NOW_MS), others).verify(token);
 }
 
-test('a token is a user of its own, in the groups that it names', async (t) => {
+test('a bootstrap token authenticates as its own user, with its extra groups', async (t) => {
   const groups = ['system:bootstrappers', 'system:authenticated'];
   t.deepEqual(await verify(TOKEN, GOOD), { name: 'system:bootstrap:abcdef', groups });
   const extra = { 'auth-extra-groups': 'system:bootstrappers:workers' };
@@ -32,17 +32,17 @@ test('a token is a user of its own, in the groups that it names', async (t) => {
 });
 
 for (const [title, token, data, more] of [
-  ['with another secret', 'abcdef.0123456789abcdee', {}, {}],
-  ['that nobody made', 'abcdeg.0123456789abcdef', {}, {}],
-  ['that has ended', TOKEN, { expiration: '2026-06-01T00:00:00Z' }, {}],
-  ['whose end nobody can read', TOKEN, { expiration: 'tomorrow' }, {}],
-  ['for signing alone', TOKEN, { 'usage-bootstrap-authentication': 'yes' }, {}],
-  ['that gives more than it may', TOKEN, { 'auth-extra-groups': 'system:masters' }, {}],
-  ['of another id than its name', TOKEN, { 'token-id': 'abcdeg' }, {}],
+  ['with the wrong secret', 'abcdef.0123456789abcdee', {}, {}],
+  ['with an unknown ID', 'abcdeg.0123456789abcdef', {}, {}],
+  ['that has expired', TOKEN, { expiration: '2026-06-01T00:00:00Z' }, {}],
+  ['with an unparsable expiration', TOKEN, { expiration: 'tomorrow' }, {}],
+  ['that is not enabled for authentication', TOKEN, { 'usage-bootstrap-authentication': 'yes' }, {}],
+  ['with an extra group outside system:bootstrappers', TOKEN, { 'auth-extra-groups': 'system:masters' }, {}],
+  ['whose ID differs from the name of its Secret', TOKEN, { 'token-id': 'abcdeg' }, {}],
   ['in a Secret of another type', TOKEN, {}, { type: 'Opaque' }],
   ['that is being deleted', TOKEN, {}, { metadata: { deletionTimestamp: '2026-06-01T00:00:00Z' } }],
 ] as const) {
-  test(`a token ${title} is refused`, async (t) => {
+  test(`a token ${title} is rejected`, async (t) => {
     t.is(await verify(token, { ...GOOD, ...data }, more), undefined);
   });
 }

@@ -41,7 +41,7 @@ function sameUser(known: object | undefined, user: object | undefined): void {
 
 const refused = { instanceOf: UnauthorizedError };
 
-test('a connection ends to count when its certificate does', async (t) => {
+test('an open connection is no longer authenticated once its client certificate expires', async (t) => {
   const { clock, connect } = start();
   const jane = connect('jane', [], 10 * MINUTE_MS);
   t.is(await jane(), 'jane');
@@ -52,7 +52,7 @@ test('a connection ends to count when its certificate does', async (t) => {
   t.is(await jane({ authorization: 'Bearer other' }), 'other');
 });
 
-test('who was removed is refused with the next request, and welcome with a later certificate', async (t) => {
+test('a removed user is rejected on the next request, and accepted with a newer certificate', async (t) => {
   const { clock, refuse, connect, forget } = start();
   const [jane, john] = [connect('jane'), connect('john')];
   t.is(await jane(), 'jane');
@@ -68,7 +68,7 @@ test('who was removed is refused with the next request, and welcome with a later
   t.is(await jane(), 'jane');
 });
 
-test('the administrator can not be locked out by a ConfigMap', async (t) => {
+test('the administrator cannot be locked out by a ConfigMap', async (t) => {
   const { clock, refuse, connect } = start();
   const admin = connect('kubernetes-admin', ['system:masters']);
   refuse('kubernetes-admin', clock.now() + HOUR_MS);

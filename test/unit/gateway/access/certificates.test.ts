@@ -14,7 +14,7 @@ const NAMES: ServerNames = {
 };
 const DAY_MS = 86_400_000;
 
-test('the server certificate covers all names, is signed by the CA, and began an hour ago', async (t) => {
+test('the server certificate covers all names, is signed by the CA, and is backdated by an hour', async (t) => {
   const clock = new ManualClock();
   const { ca, server } = await new Certificates(memoryRecords(), clock, new SystemRandom()).ensure(NAMES);
   const certificate = new X509Certificate(server.certificatePem);
@@ -31,7 +31,7 @@ test('the admin is a user in system:masters', async (t) => {
   t.deepEqual(subject, { commonName: 'kubernetes-admin', organizations: ['system:masters'] });
 });
 
-test('certificates are kept; only the server’s is made anew when an address is new, all leaves before they expire', async (t) => {
+test('certificates are reused, but reissued for a new server address and before they expire', async (t) => {
   const clock = new ManualClock();
   const store = memoryRecords();
   const ensure = (names: ServerNames) => new Certificates(store, clock, new SystemRandom()).ensure(names);
@@ -47,7 +47,7 @@ test('certificates are kept; only the server’s is made anew when an address is
   t.not(late.admin.certificatePem, first.admin.certificatePem);
 });
 
-test('the authority is renewed at half its life and keeps its key: what was signed before and after is good for both', async (t) => {
+test('the CA is renewed at half its lifetime with the same key, so old and new certificates verify', async (t) => {
   const clock = new ManualClock();
   const store = memoryRecords();
   const ensure = () => new Certificates(store, clock, new SystemRandom()).ensure(NAMES);
@@ -64,10 +64,13 @@ test('the authority is renewed at half its life and keeps its key: what was sign
   }
   await clock.advance(11 * 365 * DAY_MS);
   const { ca } = await ensure();
-  t.true(new X509Certificate(ca.certificatePem).publicKey.equals(before!.publicKey), 'also when it had ended');
+  t.true(
+    new X509Certificate(ca.certificatePem).publicKey.equals(before!.publicKey),
+    'the key is also kept after the CA has expired',
+  );
 });
 
-test('a process that can’t write goes on with what is still good, and says so when it has ended', async (t) => {
+test('a read-only process uses certificates that are still valid, and fails once they expire', async (t) => {
   const clock = new ManualClock();
   const store = memoryRecords();
   const first = await new Certificates(store, clock, new SystemRandom()).ensure(NAMES);
@@ -79,7 +82,7 @@ test('a process that can’t write goes on with what is still good, and says so 
   await t.throwsAsync(ensure, { message: 'only reads' });
 });
 
-test('a token is good until it expires, while what it is bound to is there, and only as it was signed', async (t) => {
+test('a token is valid only while it is unexpired, unmodified and its bound object exists', async (t) => {
   const clock = new ManualClock();
   let exists = true;
   const tokens = await ServiceAccountTokens.open(memoryRecords(), clock, new SystemRandom(), () => exists);
@@ -104,7 +107,7 @@ test('a token is good until it expires, while what it is bound to is there, and 
   t.is(await tokens.verify(token), undefined);
 });
 
-test('who wants certificates for ten years gets them at once, from an authority that outlives each of them', async (t) => {
+test('a ten-year lifetime takes effect immediately, and the CA outlives every certificate', async (t) => {
   const clock = new ManualClock();
   const store = memoryRecords();
   const ensure = (years?: number) => new Certificates(store, clock, new SystemRandom(), years).ensure(NAMES);

@@ -11,7 +11,7 @@ function rights(roles: Set<string>): any {
   };
 }
 
-test('whoever has the right already goes on at once, and all others are answered by the roles that come', async (t) => {
+test('an already allowed request proceeds immediately, and others wait for the default roles', async (t) => {
   const roles = new Set(['admin']);
   const late = new LazyRoles(rights(roles));
   t.like(await late.authorize(asked('admin')), { allowed: true });
@@ -25,10 +25,10 @@ test('whoever has the right already goes on at once, and all others are answered
     [true, false],
   );
   t.deepEqual((await rules).resourceRules as unknown, ['admin', 'jane']);
-  t.deepEqual(late.authorize(asked('eve')), { allowed: false, reason: '' }, 'at once from then on');
+  t.deepEqual(late.authorize(asked('eve')), { allowed: false, reason: '' }, 'later decisions are synchronous');
 });
 
-test('where the roles could not be made, nobody waits for ever, and the API is not called ready', async (t) => {
+test('if the roles cannot be created, waiting requests are answered and the API is not ready', async (t) => {
   const late = new LazyRoles(rights(new Set()));
   const answer = late.authorize(asked('jane'));
   late.markCreated(false);

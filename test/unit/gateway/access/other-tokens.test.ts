@@ -4,7 +4,7 @@ import { WebhookTokens } from '../../../../gateway/access/webhook-tokens.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('a file of tokens names their users, with quotes where groups have commas', (t) => {
+test('a static token file maps tokens to users, supports quoted fields and rejects invalid lines', (t) => {
   const tokens = new StaticTokens('abc,jane,7,"dev,ops"\n\nxyz,"joe ""j""",\r\n');
   t.deepEqual(tokens.verify('abc'), { name: 'jane', uid: '7', groups: ['dev', 'ops', 'system:authenticated'] });
   t.deepEqual(tokens.verify('xyz'), { name: 'joe "j"', groups: ['system:authenticated'] });
@@ -18,7 +18,7 @@ test('a file of tokens names their users, with quotes where groups have commas',
   for (const [text, message] of refused) t.throws(() => new StaticTokens(text), { message });
 });
 
-test('another server says whose token it is, and is asked once in a while', async (t) => {
+test('a token webhook authenticates tokens, and its responses are cached for the TTL', async (t) => {
   const clock = new ManualClock();
   const sent: unknown[] = [];
   let answer: unknown = {};
@@ -41,5 +41,5 @@ test('another server says whose token it is, and is asked once in a while', asyn
   t.is(sent.length, 3);
   for (answer of [new Error('it is away'), 'no review', { status: { authenticated: true, user: {} } }])
     t.is(await tokens.verify('new'), undefined);
-  t.is(sent.length, 6, 'what went wrong is not remembered');
+  t.is(sent.length, 6, 'failures are not cached');
 });

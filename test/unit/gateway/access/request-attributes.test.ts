@@ -23,7 +23,7 @@ function noting(isAllowed: (asked: AccessAttributes) => boolean = () => false) {
   return { asked, authorizer };
 }
 
-test('what one needs the right to is read from path and method, before anybody looks whether it exists', async (t) => {
+test('request attributes come from the path and method, before checking that the resource exists', async (t) => {
   const { asked, authorizer } = noting();
   const { core } = await ApiStage.start(t, { authorizer });
   const cases = {
@@ -46,7 +46,7 @@ test('what one needs the right to is read from path and method, before anybody l
   t.deepEqual(asked, Object.values(cases));
 });
 
-test('a refusal names the subresource, and shows no tags to a browser', async (t) => {
+test('a denial names the subresource and escapes HTML', async (t) => {
   const { core } = await ApiStage.start(t, { authorizer: noting().authorizer });
   const target = '/api/v1/namespaces/default/pods/web/%3Cb%3E';
   const { body } = (await core.server.handle({
@@ -62,7 +62,7 @@ test('a refusal names the subresource, and shows no tags to a browser', async (t
   );
 });
 
-test('whoever may only get runs no command over a WebSocket, which begins with a GET', async (t) => {
+test('exec over a WebSocket requires the create verb, although the request is a GET', async (t) => {
   const { asked, authorizer } = noting(({ verb }) => verb === 'get');
   const unused = async (): Promise<never> => t.fail() as never;
   const { core } = await ApiStage.start(t, { authorizer, podStreams: { log: unused, upgrade: unused } });

@@ -8,7 +8,7 @@ const NAMES = {
   extraPrefixes: ['x-remote-extra-'],
 };
 
-test('the first header with a name counts, groups and extras are taken from all, by whatever letters and in UTF-8', (t) => {
+test('the first non-empty user header wins, groups and extras are merged, in any case and in UTF-8', (t) => {
   const latin = (text: string) => Buffer.from(text).toString('latin1');
   const lines = [
     'X-Login',
@@ -42,7 +42,7 @@ test('the first header with a name counts, groups and extras are taken from all,
   t.deepEqual(userFromHeaders(NAMES, ['x-remote-user', 'jane']), { name: 'jane', uid: undefined, groups: [] });
 });
 
-test('nobody behind the API sees them', (t) => {
+test('identity headers are removed from the request', (t) => {
   const headers: Record<string, string> = { 'x-login': 'a', 'x-team': 'b', 'x-remote-extra-c': 'd', accept: '*/*' };
   removeIdentityHeaders(NAMES, headers);
   t.deepEqual(headers, { accept: '*/*' });

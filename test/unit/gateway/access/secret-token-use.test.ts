@@ -16,7 +16,7 @@ function start() {
   return { clock, days, use: new SecretTokenUse({ patch }, clock) };
 }
 
-test('the use of a token is noted once a day, and whether that works is no matter of whoever uses it', async (t) => {
+test('token use is recorded once a day, and a failure to record it does not reject the token', async (t) => {
   const { clock, days, use } = start();
   t.true(use.allows(aSecret()));
   t.true(use.allows(aSecret()));
@@ -26,7 +26,7 @@ test('the use of a token is noted once a day, and whether that works is no matte
   t.deepEqual(days, ['2026-03-01', '2026-03-02']);
 });
 
-test('a token that was made invalid is refused, and noted as used all the same', (t) => {
+test('an invalidated token is rejected, but its use is still recorded', (t) => {
   const { days, use } = start();
   const labels = { 'kubernetes.io/legacy-token-invalid-since': '2026-01-01' };
   t.false(use.allows(aSecret(labels)));

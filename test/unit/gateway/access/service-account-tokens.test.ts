@@ -9,7 +9,7 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const subject = { namespace: 'default', serviceAccount: { name: 'robot', uid: 'u' } };
 
-test('a token is good for its own audiences, while it lasts and its account is there', async (t) => {
+test('a token is valid for its audiences until it expires or its service account is deleted', async (t) => {
   const clock = new ManualClock();
   let exists = true;
   const tokens = new ServiceAccountTokens(privateKey, clock, new SystemRandom(), () => exists);
@@ -25,12 +25,12 @@ test('a token is good for its own audiences, while it lasts and its account is t
   t.is(await tokens.review(own, []), undefined);
   exists = true;
   await clock.advance(3_660_000);
-  t.is((await tokens.verify(own))?.name, 'system:serviceaccount:default:robot', 'clocks differ by up to a minute');
+  t.is((await tokens.verify(own))?.name, 'system:serviceaccount:default:robot', 'a minute of clock skew is tolerated');
   await clock.advance(1_000);
   t.is(await tokens.verify(own), undefined);
 });
 
-test('a token that a pod gets unasked goes on for a year, as programs may never read it again', async (t) => {
+test('an automounted token is extended to a year, since applications may never reload it', async (t) => {
   const clock = new ManualClock();
   const tokens = new ServiceAccountTokens(privateKey, clock, new SystemRandom(), () => true);
   const pod = { name: 'web', uid: 'p' };
@@ -48,7 +48,7 @@ test('a token that a pod gets unasked goes on for a year, as programs may never 
   t.is(await tokens.verify(unasked.token), undefined);
 });
 
-test('others can verify a token by the keys that are told', (t) => {
+test('a token can be verified with the published keys', (t) => {
   const tokens = new ServiceAccountTokens(privateKey, new ManualClock(), new SystemRandom(), () => true);
   const [header = '', body = '', signature = ''] = tokens.issue(subject).token.split('.');
   const { kid, alg } = JSON.parse(Buffer.from(header, 'base64url').toString()) as { kid: string; alg: string };
@@ -59,7 +59,7 @@ test('others can verify a token by the keys that are told', (t) => {
   t.true(verify('sha256', text, { key, dsaEncoding: 'ieee-p1363' }, Buffer.from(signature, 'base64url')));
 });
 
-test('a token in a Secret has no end but its Secret’s, and says what Kubernetes’ own say', async (t) => {
+test('a legacy Secret token has the Kubernetes claims and is valid as long as its Secret exists', async (t) => {
   const clock = new ManualClock();
   let gone = '';
   const exists = (type: string, namespace: string | undefined, name: string, uid: string) =>
@@ -88,7 +88,7 @@ test('a token in a Secret has no end but its Secret’s, and says what Kubernete
   }
 });
 
-test('no pod gets a token for longer than the administrator wants', (t) => {
+test('token lifetime is capped at the configured maximum', (t) => {
   const rules = { issuers: [], secondsMax: 7200 };
   const clock = new ManualClock();
   const tokens = new ServiceAccountTokens(privateKey, clock, new SystemRandom(), () => true, rules);
@@ -97,7 +97,7 @@ test('no pod gets a token for longer than the administrator wants', (t) => {
   t.is(lifeOf({ expirationSeconds: 3_600 }), 3_600);
 });
 
-test('with another key and name, tokens of the former ones go on as long as their key is known', async (t) => {
+test('after a change of signing key and issuer, old tokens stay valid while their key is trusted', async (t) => {
   const start = (rules?: TokenRules) =>
     new ServiceAccountTokens(privateKey, new ManualClock(), new SystemRandom(), () => true, rules);
   const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 });

@@ -49,14 +49,14 @@ async function stage(isOn: boolean) {
   return { rights, roles, cache, book };
 }
 
-test('where rules are enforced only roles decide, and nothing is reported', async (t) => {
+test('with RBAC enforced, only roles decide and no denials are reported', async (t) => {
   const { rights, book } = await stage(true);
   t.true((await rights.authorize(listing(jane, 'pods'))).allowed);
   t.false((await rights.authorize(listing(jane, 'secrets'))).allowed);
   t.deepEqual(book.report.refusals, []);
 });
 
-test('a cluster of an older version allows what it did, and counts what roles would refuse', async (t) => {
+test('a cluster from an older version keeps allowing requests, and counts those RBAC would deny', async (t) => {
   const { rights, book, cache } = await stage(false);
   for (const resource of ['pods', 'secrets', 'secrets'])
     t.true((await rights.authorize(listing(jane, resource))).allowed);
@@ -65,10 +65,10 @@ test('a cluster of an older version allows what it did, and counts what roles wo
   const rows = book.report.refusals.map(({ who, what, why, count }) => [who, what, why, count]);
   t.deepEqual(rows, [['jane', 'list secrets in shop', 'no role allows it', 2]]);
   cache.put(kubeSystem(true) as never);
-  t.false((await rights.authorize(listing(jane, 'secrets'))).allowed, 'switched on, it acts with the next request');
+  t.false((await rights.authorize(listing(jane, 'secrets'))).allowed, 'enforcement applies from the next request');
 });
 
-test('only who may do everything ends the enforcement', async (t) => {
+test('only a cluster admin can disable enforcement', async (t) => {
   const { roles } = await stage(true);
   const guard = new SwitchGuard(roles);
   const change = (groups: string[], isOn: boolean, key = 'kube-system') => {

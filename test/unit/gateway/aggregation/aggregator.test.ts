@@ -38,7 +38,7 @@ async function aside({ isAvailable = true, answers = {} as Record<string, object
   return { passed, ask: aGateway(controlPlane, { aggregation: parts }) };
 }
 
-test('what is asked of another server goes there as it is, in the name of who asks', async (t) => {
+test('requests for an aggregated API are proxied unchanged, with the identity of the caller', async (t) => {
   const { passed, ask } = await aside({});
   t.is((await ask('GET', `${path}?watch=true`)).status, 200);
   t.is((await ask('GET', '/api/v1/namespaces/n/pods')).status, 200);
@@ -48,7 +48,7 @@ test('what is asked of another server goes there as it is, in the name of who as
   );
 });
 
-test('a server that is away or does not answer is said to be unavailable, in the page that clients expect', async (t) => {
+test('an unavailable or unreachable aggregated server results in a plain-text 503', async (t) => {
   const { passed, ask } = await aside({ isAvailable: false });
   const { status, headers, body } = await ask('GET', path);
   t.deepEqual([status, body], [503, 'service unavailable\n']);
@@ -59,7 +59,7 @@ test('a server that is away or does not answer is said to be unavailable, in the
   t.deepEqual([silent.status, silent.body], [503, 'connection refused\n']);
 });
 
-test('both kinds of discovery have what another server answers for, with what it says of it', async (t) => {
+test('legacy and aggregated discovery both include aggregated APIs', async (t) => {
   const resources = [{ name: 'flunders', namespaced: true, kind: 'Flunder', verbs: ['get'] }];
   const { ask } = await aside({ answers: { [`/apis/${VERSION}`]: { groupVersion: VERSION, resources } } });
   const groupOf = (groups: any[]) =>
@@ -71,7 +71,7 @@ test('both kinds of discovery have what another server answers for, with what it
   t.is((await ask('GET', `/apis/${VERSION.split('/')[0]}`)).body.kind, 'APIGroup');
 });
 
-test('the documents of OpenAPI have what another server says of its API, and nothing else of what it says', async (t) => {
+test('the OpenAPI documents include only the paths and definitions of the registered aggregated API', async (t) => {
   const ref = (name: string) => ({ $ref: `#/definitions/${name}` });
   const definitions = {
     Flunder: { properties: { metadata: ref('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta'), spec: ref('Spec') } },

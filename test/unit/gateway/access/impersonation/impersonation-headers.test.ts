@@ -15,7 +15,7 @@ async function whoAmI(headers: RequestHeaders, identity: User = ADMIN) {
   return status === 201 ? body.status.userInfo : `${status} ${body.message}`;
 }
 
-test('an administrator acts as whom the request names, with nothing of his own', async (t) => {
+test('an administrator who impersonates a user keeps nothing of the original identity', async (t) => {
   t.deepEqual(await whoAmI({ 'impersonate-user': 'bob' }), { username: 'bob', groups: ['system:authenticated'] });
   const all = {
     'impersonate-user': 'bob',
@@ -34,7 +34,7 @@ test('an administrator acts as whom the request names, with nothing of his own',
   t.deepEqual(await whoAmI({ 'impersonate-user': account }), { username: account, groups });
 });
 
-test('others are refused, also where they ask for another protocol', async (t) => {
+test('impersonation without permission is forbidden, including in upgrade requests', async (t) => {
   const reviews = 'selfsubjectreviews';
   const why = (mode: string) =>
     `${reviews}.authentication.k8s.io is forbidden: User "anna" cannot impersonate-on:${mode}:create resource "${reviews}" in API group "authentication.k8s.io" at the cluster scope`;
@@ -53,7 +53,7 @@ test('others are refused, also where they ask for another protocol', async (t) =
   });
 });
 
-test('whatever else is said of nobody is a mistake', async (t) => {
+test('impersonating groups, a UID or extras without a user name is a bad request', async (t) => {
   const without = 'without impersonating a user name';
   const cases: readonly (readonly [RequestHeaders, string])[] = [
     [

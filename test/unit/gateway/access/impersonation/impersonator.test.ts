@@ -56,27 +56,27 @@ interface Case {
 }
 
 const cases: Readonly<Record<string, Case>> = {
-  'both rights let somebody act as another': {
+  'impersonation is allowed with both the identity and the action permission': {
     rights: [ON_PODS, BE_BOB],
     expected: { as: 'bob system:authenticated', by: 'impersonate:user-info' },
   },
-  'the right to be somebody is nothing without one for the request': {
+  'the identity permission is not enough without the action permission': {
     rights: [BE_BOB],
     expected: {
       why: 'pods is forbidden: User "ann" cannot impersonate-on:user-info:list resource "pods" in API group "" in the namespace "shop"',
     },
   },
-  'the right for the request is nothing without one to be that user': {
+  'the action permission is not enough without the identity permission': {
     rights: [ON_PODS],
     expected: {
       why: 'users.authentication.k8s.io "bob" is forbidden: User "ann" cannot impersonate:user-info resource "users" in API group "authentication.k8s.io" at the cluster scope',
     },
   },
-  'the older right is enough': {
+  'the legacy impersonate verb is enough': {
     rights: ['impersonate users bob'],
     expected: { as: 'bob system:authenticated', by: undefined },
   },
-  'groups, a uid and more need rights of their own': {
+  'groups, a UID and extras need their own permissions': {
     wanted: { uid: '7', groups: ['dev'], extra: { 'a.io/b': ['c'] } },
     rights: [
       ON_PODS,
@@ -87,19 +87,19 @@ const cases: Readonly<Record<string, Case>> = {
     ],
     expected: { as: 'bob dev system:authenticated', by: 'impersonate:user-info' },
   },
-  'many groups are let in by one right to all': {
+  'one wildcard permission covers many groups': {
     wanted: { groups: ['a', 'b', 'c', 'd'] },
     rights: [ON_PODS, BE_BOB, 'impersonate:user-info auth groups *'],
     expected: { as: 'bob a b c d system:authenticated' },
   },
-  'nobody becomes an administrator by the new rights': {
+  'constrained impersonation never allows system:masters': {
     wanted: { groups: ['system:masters'] },
     rights: [ON_PODS, BE_BOB, 'impersonate:user-info auth groups system:masters'],
     expected: {
       why: 'groups.authentication.k8s.io "system:masters" is forbidden: User "ann" cannot impersonate:user-info resource "groups" in API group "authentication.k8s.io" at the cluster scope: impersonating the system:masters group is not allowed',
     },
   },
-  'an account has its groups': {
+  'an impersonated service account gets its default groups': {
     wanted: { name: 'system:serviceaccount:shop:ci' },
     rights: [
       'impersonate-on:serviceaccount:list pods shop/',
@@ -110,23 +110,23 @@ const cases: Readonly<Record<string, Case>> = {
       by: 'impersonate:serviceaccount',
     },
   },
-  'an account with groups of the client’s choice needs the older right': {
+  'a service account with custom groups needs the legacy impersonate verb': {
     wanted: { name: 'system:serviceaccount:shop:ci', groups: ['dev'] },
     rights: ['impersonate serviceaccounts shop/ci', 'impersonate groups dev'],
     expected: { as: 'system:serviceaccount:shop:ci dev system:authenticated', by: undefined },
   },
-  'a node is in the group of nodes': {
+  'an impersonated node is in system:nodes': {
     wanted: { name: 'system:node:b' },
     rights: ['impersonate-on:arbitrary-node:list pods shop/', 'impersonate:arbitrary-node auth nodes b'],
     expected: { as: 'system:node:b system:nodes system:authenticated', by: 'impersonate:arbitrary-node' },
   },
-  'an agent may be the node on which it runs': {
+  'an agent may impersonate the node that it runs on': {
     wanted: { name: 'system:node:a' },
     by: AGENT,
     rights: ['impersonate-on:associated-node:list pods shop/', 'impersonate:associated-node auth nodes *'],
     expected: { as: 'system:node:a system:nodes system:authenticated', by: 'impersonate:associated-node' },
   },
-  'an agent may not be another node': {
+  'an agent may not impersonate another node': {
     wanted: { name: 'system:node:b' },
     by: AGENT,
     rights: ['impersonate-on:associated-node:list pods shop/', 'impersonate:associated-node auth nodes *'],
@@ -134,12 +134,12 @@ const cases: Readonly<Record<string, Case>> = {
       why: 'pods is forbidden: User "system:serviceaccount:infra:agent" cannot impersonate-on:arbitrary-node:list resource "pods" in API group "" in the namespace "shop"',
     },
   },
-  'nobody in particular is in the group of those': {
+  'the impersonated anonymous user is in system:unauthenticated': {
     wanted: { name: 'system:anonymous' },
     rights: [ON_PODS, 'impersonate:user-info auth users system:anonymous'],
     expected: { as: 'system:anonymous system:unauthenticated' },
   },
-  'a key that says no domain is refused': {
+  'an extra key without a domain prefix is rejected': {
     wanted: { extra: { scopes: ['c'] } },
     rights: [ON_PODS, BE_BOB],
     expected: {

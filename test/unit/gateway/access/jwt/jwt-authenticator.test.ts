@@ -31,7 +31,7 @@ function tokensOf(
   return { tokens, asked };
 }
 
-test('claims become a user, by names and by expressions', async (t) => {
+test('claims are mapped to a user by claim name and by expression', async (t) => {
   const { tokens } = tokensOf({
     claimMappings: {
       username: USERNAME,
@@ -54,24 +54,24 @@ const unsigned = (header: object) => {
 };
 
 const refused: Readonly<Record<string, string>> = {
-  'that has ended': signedBy(KEY, { ...CLAIMS, exp: seconds - 1 }),
-  'without an end': signedBy(KEY, { ...CLAIMS, exp: undefined }),
-  'that begins tomorrow': signedBy(KEY, { ...CLAIMS, nbf: seconds + 86_400 }),
-  'for others': signedBy(KEY, { ...CLAIMS, aud: ['shop'] }),
-  'of another issuer': signedBy(KEY, { ...CLAIMS, iss: 'https://other.test' }),
-  'signed with a key of the same name': signedBy(aKey('one'), CLAIMS),
+  'that has expired': signedBy(KEY, { ...CLAIMS, exp: seconds - 1 }),
+  'without an expiry': signedBy(KEY, { ...CLAIMS, exp: undefined }),
+  'that is not valid until tomorrow': signedBy(KEY, { ...CLAIMS, nbf: seconds + 86_400 }),
+  'for another audience': signedBy(KEY, { ...CLAIMS, aud: ['shop'] }),
+  'from another issuer': signedBy(KEY, { ...CLAIMS, iss: 'https://other.test' }),
+  'signed by another key with the same key ID': signedBy(aKey('one'), CLAIMS),
   'without a signature': unsigned({ alg: 'none' }),
-  'signed with the public key as a secret': unsigned({ alg: 'HS256', kid: 'one' }),
-  'without a name': signedBy(KEY, { ...CLAIMS, sub: '' }),
-  'that is none': 'a.b.c',
+  'that specifies a symmetric algorithm': unsigned({ alg: 'HS256', kid: 'one' }),
+  'with an empty username': signedBy(KEY, { ...CLAIMS, sub: '' }),
+  'that is malformed': 'a.b.c',
 };
 
 for (const [what, token] of Object.entries(refused))
-  test(`a token ${what} is nobody's`, async (t) => {
+  test(`a token ${what} is rejected`, async (t) => {
     t.is(await tokensOf().tokens.verify(token), undefined);
   });
 
-test('rules refuse tokens and users', async (t) => {
+test('claim and user validation rules reject tokens', async (t) => {
   const token = signedBy(KEY, CLAIMS);
   const isLetIn = async (more: Parameters<typeof tokensOf>[0]) =>
     (await tokensOf(more).tokens.verify(token)) !== undefined;
@@ -84,7 +84,7 @@ test('rules refuse tokens and users', async (t) => {
   t.false(await isLetIn({ claimMappings: { username }, userValidationRules: [rule] }));
 });
 
-test('made-up tokens make nobody ask the issuer for each of them', async (t) => {
+test('tokens signed by an unknown key do not each cause a request to the issuer', async (t) => {
   const { tokens, asked } = tokensOf();
   const forged = signedBy(aKey('two'), CLAIMS);
   for (let i = 0; i < 5; i++) t.is(await tokens.verify(forged), undefined);

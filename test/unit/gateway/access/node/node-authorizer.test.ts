@@ -199,7 +199,7 @@ for (const [line, expected] of cases)
     t.deepEqual(decision, { allowed: expected === ALLOWED, reason: expected ?? '' });
   });
 
-test('who is no node gets no opinion, and nothing is loaded for him', async (t) => {
+test('a user that is not a node gets no opinion, and no cache is loaded', async (t) => {
   const { authorizer, loaded } = start();
   const silent = { allowed: false, reason: '' };
   for (const user of [
@@ -216,7 +216,7 @@ test('who is no node gets no opinion, and nothing is loaded for him', async (t) 
   t.deepEqual(loaded, []);
 });
 
-test('after the first question of a kind a node is answered at once', async (t) => {
+test('node requests are authorized synchronously once the caches they need are loaded', async (t) => {
   const { authorizer, loaded } = start();
   await authorizer.authorize(asked('get secrets storage/disk'));
   t.deepEqual(loaded, ['pods', 'persistentvolumes']);

@@ -30,7 +30,7 @@ async function start(t: ExecutionContext, ...more: object[]) {
 const aRole = (name: string, ...rules: object[]) => ({ metadata: { name }, rules });
 const aBinding = (name: string, role: string) => ({ metadata: { name }, roleRef: { kind: 'ClusterRole', name: role } });
 
-test('a role may give what its writer has, and a refusal lists the rest by resource', async (t) => {
+test('a role may grant only permissions that its author holds, and the error lists the missing ones', async (t) => {
   const { api, asJane } = await start(t);
   t.is(await asJane('POST', 'clusterroles', aRole('less', { ...READING, verbs: ['get'] })), 201);
   const more = { ...READING, resources: ['secrets', 'pods'], verbs: ['get', 'delete', 'watch'] };
@@ -48,7 +48,7 @@ test('a role may give what its writer has, and a refusal lists the rest by resou
   t.is(await asJane('PATCH', 'clusterroles/more', { rules: [more, paths] }, patch), why);
 });
 
-test('a binding needs all rights of its role, or the right to bind it in that namespace', async (t) => {
+test('a binding requires all permissions of its role, or the bind verb in that namespace', async (t) => {
   const { api, asJane } = await start(t);
   await api.ok('POST', `${ROLES}/clusterroles`, aRole('admin', { apiGroups: ['*'], resources: ['*'], verbs: ['*'] }));
   const bindings = 'namespaces/default/rolebindings';
@@ -70,7 +70,7 @@ test('a binding needs all rights of its role, or the right to bind it in that na
   t.regex(String(await asJane('POST', 'clusterrolebindings', aBinding('b', 'admin'))), /^403 /);
 });
 
-test('who may escalate writes what he likes, and only an administrator aggregates', async (t) => {
+test('the escalate verb allows any role, and aggregationRule otherwise requires cluster-admin', async (t) => {
   const everything = { apiGroups: ['*'], resources: ['*'], verbs: ['*'] };
   const rule = { clusterRoleSelectors: [{ matchLabels: { a: 'b' } }] };
   const { asJane } = await start(t);
@@ -82,7 +82,7 @@ test('who may escalate writes what he likes, and only an administrator aggregate
   t.is(await other.asJane('POST', 'clusterroles', { ...aRole('whole', everything), aggregationRule: rule }), 201);
 });
 
-test('owners and finalizers of a role may be changed by who lacks its rights', async (t) => {
+test('the finalizers of a role can be changed without holding its permissions, but not its labels', async (t) => {
   const { api, asJane } = await start(t);
   await api.ok('POST', `${ROLES}/clusterroles`, aRole('more', { ...READING, verbs: ['delete'] }));
   const patch = { 'content-type': 'application/merge-patch+json' };
@@ -91,14 +91,14 @@ test('owners and finalizers of a role may be changed by who lacks its rights', a
   t.regex(String(await change({ labels: { a: 'b' } })), /^403 .*not currently held/);
 });
 
-test('lists that multiply to more rights than can be checked are refused', async (t) => {
+test('rules that expand to too many permissions to check are rejected', async (t) => {
   const many = Array.from({ length: 200 }, (_, i) => `v${i}`);
   const { asJane } = await start(t);
   const said = await asJane('POST', 'clusterroles', aRole('huge', { apiGroups: many, resources: many, verbs: many }));
   t.regex(String(said), /its rules expand to 8000000 individual permissions, which is too many to check$/);
 });
 
-test('an update or an apply that creates needs the right to create', async (t) => {
+test('an update or apply that creates an object requires the create permission', async (t) => {
   const { api } = await start(t, { apiGroups: [''], resources: ['services'], verbs: ['update', 'patch'] });
   const path = '/api/v1/namespaces/default/services/web';
   const web = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec: { ports: [{ port: 80 }] } };

@@ -26,7 +26,7 @@ const get = (asked: Partial<AccessAttributes> = {}): AccessAttributes => ({
   ...asked,
 });
 
-test('an answer names the binding that allows it, in the words of Kubernetes', async (t) => {
+test('a decision names the binding that allows the request, in the Kubernetes format', async (t) => {
   const everywhere = await RbacStage.with(ROLE, binding({ kind: 'Group', name: 'dev' }));
   t.deepEqual(everywhere.authorizer.authorize(get()), {
     allowed: true,
@@ -40,7 +40,7 @@ test('an answer names the binding that allows it, in the words of Kubernetes', a
   );
 });
 
-test('a plain refusal has no reason, and one beside a binding to a missing role names that', async (t) => {
+test('a denial has no reason unless a binding refers to a missing role', async (t) => {
   const stage = await RbacStage.with(ROLE);
   t.deepEqual(stage.authorizer.authorize(get()), { allowed: false, reason: '' });
   stage.put(binding({ kind: 'User', name: 'jane' }, undefined, 'gone'));
@@ -49,20 +49,20 @@ test('a plain refusal has no reason, and one beside a binding to a missing role 
   t.is(stage.authorizer.rulesFor(JANE, 'default').evaluationError, reason);
 });
 
-test('administrators need no role, and nobody else gets an answer before roles are known', async (t) => {
+test('system:masters needs no role, and other requests fail until roles are loaded', async (t) => {
   const { authorizer } = new RbacStage();
   t.true(authorizer.authorize(get({ user: { name: 'root', groups: ['system:masters'] } })).allowed);
   t.throws(() => authorizer.authorize(get()), { message: 'roles are not loaded yet' });
 });
 
-test('slashes in what is asked for lead to no other resource', async (t) => {
+test('a resource name that contains a slash does not match a subresource rule', async (t) => {
   const rules = [{ apiGroups: ['*'], resources: ['*/log'], verbs: ['get'] }];
   const stage = await RbacStage.with({ ...ROLE, rules }, binding({ kind: 'User', name: 'jane' }));
   t.true(stage.authorizer.authorize(get({ subresource: 'log' })).allowed);
   t.false(stage.authorizer.authorize(get({ resource: 'pods/log' })).allowed);
 });
 
-test('a review lists the rules of a namespace beside those that count everywhere', async (t) => {
+test('a rules review lists both namespaced and cluster-wide rules', async (t) => {
   const jane = { kind: 'User', name: 'jane' };
   const paths = { nonResourceURLs: ['/api'], verbs: ['get'] };
   const named = { ...READ, resourceNames: ['web'] };

@@ -8,7 +8,7 @@ const clusters = 100;
 const requestsEach = 100;
 const objectsFirst = 30;
 
-test('10,000 generated requests are answered as the documentation says, while roles and bindings come and go', async (t) => {
+test('10,000 generated requests match the reference model while roles and bindings change', async (t) => {
   let allowed = 0;
   for (let seed = 1; seed <= clusters; seed++) {
     const pick = seededPick(seed);
@@ -30,5 +30,8 @@ test('10,000 generated requests are answered as the documentation says, while ro
       if (expected) allowed++;
     }
   }
-  t.true(allowed > 1_000 && allowed < 9_000, `${allowed} were allowed, so the cases say little`);
+  t.true(
+    allowed > 1_000 && allowed < 9_000,
+    `${allowed} requests were allowed, so the generated cases are too one-sided`,
+  );
 });

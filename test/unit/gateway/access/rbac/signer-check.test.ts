@@ -51,7 +51,7 @@ for (const [verbs, signer, approval, status] of [
   [['approve', 'sign'], 'example.com/other', refused('approve'), refused('sign')],
   [['approve', 'sign'], 'example.org/*', refused('approve'), refused('sign')],
 ] as const) {
-  test(`the right to ${verbs.join(' and ')} for ${signer} counts for it alone`, async (t) => {
+  test(`permission to ${verbs.join(' and ')} for ${signer} applies only to those verbs and signers`, async (t) => {
     const asJane = await start(t, verbs, signer);
     t.is(await asJane('status', conditions('Failed')), status);
     t.is(await asJane('approval', conditions('Failed', 'Approved')), approval);
@@ -59,7 +59,7 @@ for (const [verbs, signer, approval, status] of [
   });
 }
 
-test('nobody may ask for a certificate of an administrator, not even an administrator', async (t) => {
+test('a client CSR for system:masters is forbidden, even for an administrator', async (t) => {
   const api = await ApiStage.start(t, {});
   const client = 'kubernetes.io/kube-apiserver-client';
   const answer = await api.request('POST', REQUESTS, aRequest('more', client, ['dev', 'system:masters']));
