@@ -1,4 +1,4 @@
-/** Certificates that say nothing about their owner, over real TLS. */
+/** Client certificates that must not authenticate their holder, tested over real TLS. */
 import { randomBytes } from 'node:crypto';
 import { Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
@@ -32,7 +32,10 @@ async function start(t: ExecutionContext, proxies?: TrustedProxies) {
   const server = new GatewayServer(options, { ...own, caPem: ca.certificatePem, proxies });
   const port = await server.start('127.0.0.1', 0);
   t.teardown(() => server.stop());
-  /** Each call of what it answers uses the same connection, and tells who the server takes us for, or its refusal. */
+  /**
+   * Returns a function whose calls share one connection. Each reports the authenticated user, or the status of the
+   * rejection.
+   */
   const connect = (shown?: ReturnType<typeof makeCertificate>) => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     t.teardown(() => agent.destroy());

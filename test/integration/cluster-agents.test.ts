@@ -1,4 +1,7 @@
-/** Agents with real containers behind one connection to NATS: long streams, NATS and agents that go away, and containers that don't mind. */
+/**
+ * Agents that run real containers and have one connection to NATS: long streams, and outages of NATS and agents that
+ * must not affect the containers.
+ */
 import '../harness/in-cluster-setting.js';
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -37,7 +40,7 @@ const megabyte = 1_024 * 1_024;
 const containerOf = async (pod: string): Promise<any> => (await k.get(`pod ${pod}`)).status.containerStatuses[0];
 const idOf = (status: { containerID: string }) => status.containerID.replace('docker://', '');
 
-/** Resident megabytes of a process. */
+/** The resident set size of a process, in MB. */
 const megabytesOf = (pid: number): number =>
   Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) / 1_024;
 
@@ -55,7 +58,7 @@ check(`200 MB through a stream, and a stalled reader, increase the memory of no 
   const look = setInterval(() => pids.forEach((pid, i) => (most[i] = Math.max(most[i]!, megabytesOf(pid)))), 100);
   t.teardown(() => clearInterval(look));
   const endless = k.start(['exec', 'p', '--', 'cat', '/dev/zero']);
-  endless.child.stdout!.removeAllListeners('data').pause(); // Nobody reads.
+  endless.child.stdout!.removeAllListeners('data').pause(); // Simulates a stalled reader.
   let bytes = 0;
   const copy = k.start(['exec', 'p', '--', 'head', '-c', String(200 * megabyte), '/dev/zero']);
   copy.child.stdout!.removeAllListeners('data').on('data', (chunk: Buffer) => (bytes += chunk.length));
@@ -74,7 +77,8 @@ check(`a restart of NATS ends streams with an error instead of a hang, and the n
   const endless = k.start(['exec', 'p', '--', 'sh', '-c', 'while :; do echo on; sleep 0.1; done']);
   await endless.prints(/on\n/);
   const follow = k.start('logs -f p');
-  await follow.prints(/up\n/); // Asked only while NATS is away, it would wait and go on.
+  // The stream must be open first: one requested during the outage would wait and then continue.
+  await follow.prints(/up\n/);
   await cluster.nats.kill();
   await cluster.nats.startAgain();
   const timeout = pause(deadlineFor(20_000), undefined, { ref: false });
@@ -93,7 +97,7 @@ check(
   async (t) => {
     const [agent] = cluster.nodes;
     const [p, q] = [idOf(await containerOf('p')), idOf(await containerOf('q'))];
-    // Tests beside this one have pods of these names, too.
+    // Concurrent tests have pods with the same names.
     const uids = { p: (await k.get('pod p')).metadata.uid, q: (await k.get('pod q')).metadata.uid };
     const running = async (pod: keyof typeof uids) => {
       const filters = {

@@ -1,4 +1,4 @@
-/** In a cluster of processes each one logs what begins there. */
+/** In a multi-process cluster, each process audits the requests that originate in it. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
@@ -11,7 +11,7 @@ import { root } from '../harness/source-rules.js';
 const why = whyNoCluster();
 const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test.serial;
 
-/** A line that is being written has no end yet. */
+/** Skips the last line, which may be only partly written. */
 const loggedIn = ({ dataDirectory }: { readonly dataDirectory: string }): string[] =>
   readFileSync(path.join(dataDirectory, 'audit.log'), 'utf8')
     .split('\n')

@@ -1,4 +1,4 @@
-/** A node answers for names of Services while no control plane is there, also when its agent starts only then. */
+/** A node resolves Service names while the control plane is down, even if its agent starts during the outage. */
 import '../harness/in-cluster-setting.js';
 import { Resolver } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ check(`names resolve without a control plane${why ? ` (skipped: ${why})` : ''}`,
   const { clusterIP } = (await cluster.kubectl.in('default').get('service web')).spec;
   const found = async (timeout = 500) => {
     const client = new Resolver({ timeout, tries: 1 });
-    // Another cluster of this machine may have taken the address while this node was away.
+    // Another cluster on this machine may have taken the address while this node was down.
     client.setServers([readFileSync(path.join(node!.dataDirectory, 'dns-address'), 'utf8').trim()]);
     return client.resolve4('web.default.svc.cluster.local').catch((error: Error) => [error.message]);
   };

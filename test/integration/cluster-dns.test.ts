@@ -1,4 +1,7 @@
-/** Pods find each other by name, on a real Docker Engine. What they ask for outside the cluster comes to a server of this test. */
+/**
+ * Pods resolve each other by name on a real Docker Engine. Queries for external names go to a server that this test
+ * runs.
+ */
 import test from 'ava';
 import { aPod } from '../harness/a-workload.js';
 import { DnsServer } from '../../node-agent/dns/dns-server.js';
@@ -32,7 +35,7 @@ const aService = (name: string, spec: object) => ({
   spec: { selector: { app: 'db' }, ports: [port], ...spec },
 });
 
-/** What a pod's own C library finds: ping names the address before it sends, which it does on `lo` alone. */
+/** Resolves a name with the pod's own C library. ping prints the address before it sends, and sends only on `lo`. */
 async function found(k: KubectlSession, name: string): Promise<string> {
   const { stdout, stderr } = await k.run(`exec tool -- ping -c1 -W1 -I lo ${name}`);
   return /^PING \S+ \((.+?)\)/.exec(stdout)?.[1] ?? stderr;
@@ -96,7 +99,8 @@ check('pods get the address of kube-dns, and no event reports missing DNS', asyn
   await k.ok('wait --for=condition=Ready pod tool --timeout=60s');
   const lines = (await k.ok('exec tool -- cat /etc/resolv.conf')).trim().split('\n');
   t.regex(lines[0]!, new RegExp(`^search ${namespace}.svc.cluster.local svc.cluster.local cluster.local`));
-  t.regex(lines[1]!, /^nameserver (10\.96\.0\.10|169\.254\.20\.\d+)$/); // The second where another cluster of this machine has the first.
+  // The second is used if another cluster on this machine has the first.
+  t.regex(lines[1]!, /^nameserver (10\.96\.0\.10|169\.254\.20\.\d+)$/);
   t.is(lines[2], 'options ndots:5');
   t.is((await k.get('service kube-dns -n kube-system')).spec.clusterIP, '10.96.0.10');
   t.notRegex(await k.ok('get events'), /MissingClusterDNS/);

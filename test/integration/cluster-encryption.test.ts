@@ -1,4 +1,7 @@
-/** `--encryption-config` for hosts and gateways on Redis: nothing there tells a Secret, and a running cluster changes its key. `troupe doctor` looks at the same one. */
+/**
+ * `--encryption-config` for hosts and gateways on Redis: Redis holds no readable Secret, and a running cluster can
+ * rotate its key. `troupe doctor` is tested on the same cluster.
+ */
 import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
@@ -31,7 +34,7 @@ check(
     const k = cluster.kubectl.in('default');
     const holds = async (words: string) => {
       const { control } = cluster.redis;
-      await control.config('SET', 'rdbcompression', 'no'); // Or a dump would hide words.
+      await control.config('SET', 'rdbcompression', 'no'); // Compression would hide the text in a dump.
       const dumps = await Promise.all((await control.keys('*')).map((key) => control.dumpBuffer(key)));
       return dumps.some((dump) => dump.includes(words));
     };

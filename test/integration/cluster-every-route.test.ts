@@ -1,3 +1,5 @@
-/** Every route again, over NATS and Redis with two hosts, a gateway and an agent as processes of their own. */
+/**
+ * Repeats the test of every route over NATS and Redis, with two hosts, a gateway and an agent as separate processes.
+ */
 import '../harness/in-cluster-setting.js';
 import './every-route.test.js';

@@ -8,4 +8,4 @@ import './kubectl-custom.test.js';
 import './kubectl-limits.test.js';
 import './kubectl-top.test.js';
 import '../conformance/real-clients.test.js';
-import './kubectl-claims.test.js'; // Last: it takes the default StorageClass away.
+import './kubectl-claims.test.js'; // Must be last: it removes the default StorageClass.

@@ -1,4 +1,7 @@
-/** Redis comes back from a backup: what was bound since is unbound there, and runs on its node all the same. */
+/**
+ * Redis is restored from a backup. A pod that was bound after the backup is unbound in the store, but still runs on its
+ * node.
+ */
 import '../harness/in-cluster-setting.js';
 import test from 'ava';
 import { aPod } from '../harness/a-workload.js';

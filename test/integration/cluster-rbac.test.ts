@@ -1,4 +1,4 @@
-/** The gateway of a new cluster follows the roles and bindings that hosts keep. */
+/** The gateway of a new cluster enforces the roles and bindings that the hosts store. */
 import test from 'ava';
 import { aPod } from '../harness/a-workload.js';
 import { ClusterProcesses } from '../harness/cluster-processes.js';

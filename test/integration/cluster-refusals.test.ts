@@ -1,4 +1,7 @@
-/** What `troupe host`, `gateway` and `node` say of servers that they can't use: one line with cause and remedy, and an end; or they wait for what may come. */
+/**
+ * How `troupe host`, `gateway` and `node` handle servers that they cannot use: they exit with one line that gives the
+ * cause and the fix, or wait if the problem may be temporary.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -16,12 +19,12 @@ const real = why === undefined ? test : (title: string) => test.skip(`${title} (
 
 interface Place {
   readonly folder: string;
-  /** A file with this text. */
+  /** Writes the text to a new file and returns its path. */
   file(text: string): string;
   nats(options?: NatsServerOptions): Promise<NatsServer>;
   redis(options?: RedisServerOptions): Promise<RedisServer>;
   start(role: RoleName, ...flags: readonly string[]): RoleProcess;
-  /** What it says as it ends. */
+  /** Starts a process that must fail, and returns its error line. */
   refused(role: RoleName, ...flags: readonly string[]): Promise<string>;
 }
 

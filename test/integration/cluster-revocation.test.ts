@@ -1,4 +1,7 @@
-/** A right that is taken away is over with the next request, in a cluster of processes whose bus loses every event: only the store can tell a gateway. */
+/**
+ * A revoked permission is denied from the next request on. The bus of this multi-process cluster drops every event, so
+ * a gateway can learn of the change only from the store.
+ */
 import path from 'node:path';
 import test from 'ava';
 import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
@@ -16,7 +19,7 @@ const HOME = 'namespaces/default';
 const ACCOUNTS = `/api/v1/${HOME}/serviceaccounts`;
 const rules = [{ apiGroups: [''], resources: ['pods'], verbs: ['list'] }];
 
-/** A way to take the right from the account of a name: a write, and what the account is told afterwards. */
+/** A write that revokes the permission of a service account, and the status that the account gets afterwards. */
 interface Revocation {
   readonly method: 'DELETE' | 'PATCH';
   readonly collection: string;
@@ -41,7 +44,10 @@ async function ok(api: RawApi, method: string, target: string, body?: object) {
   return answer.body;
 }
 
-/** An account, a role and a binding of one name. Answers what the account is told when it lists pods at a gateway. */
+/**
+ * Creates a service account, a role and a binding with the same name. Returns a function that lists pods at a gateway
+ * as that account and returns the status.
+ */
 async function grant(api: RawApi, name: string, { collection }: Revocation) {
   const [place, kind] = collection.includes(HOME) ? [`${HOME}/`, 'Role'] : ['cluster', 'ClusterRole'];
   const metadata = { name };

@@ -32,7 +32,7 @@ test('a waiting worker stores a new list of control-plane nodes, although the fi
   let fleet: Fleet = { ...base, machine: 'm2', controlMachines: [m1!, m2!], revision: 1 };
   ensureFleetCertificates(control, fleet, { clock, random: new SystemRandom() });
   const facts = () => ({ authorityPem: control.secret('ca'), fleet });
-  // Its time stands still, so only a change ends a wait.
+  // The feed's clock never advances, so only a change ends a wait.
   const feed = new FactsFeed(facts, new ManualClock());
   const held = Promise.withResolvers<void>();
   const tls = { cert: control.secret('certificate'), key: control.secret('key') };

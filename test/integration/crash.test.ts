@@ -1,6 +1,6 @@
 /**
- * kill -9 in the middle of a rollout, and the next start: nothing acknowledged is lost, running containers stay the same ones, the rollout completes.
- * TROUPE_CRASH_PODS sets how many containers Docker runs for it.
+ * kill -9 in the middle of a rollout, then a restart: no acknowledged write is lost, running containers are kept, and
+ * the rollout completes. TROUPE_CRASH_PODS sets the number of containers that Docker runs.
  */
 import { rmSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
@@ -17,7 +17,7 @@ import { newDataDirectory, startTroupe, type TroupeOptions, type TroupeProcess }
 const dockerPods = Number(process.env['TROUPE_CRASH_PODS'] ?? sized({ short: 8, long: 24 }));
 const simulatedPods = 200;
 const writesInFlight = 8;
-/** Docker does one or two pods a second on a busy machine. */
+/** Docker starts one or two pods per second on a busy machine. */
 const deadlineMs = Math.max(280, dockerPods * 5) * 1_000;
 const deadline = `${deadlineMs / 1_000}s`;
 const patient = { timeoutMs: deadlineMs + 20_000 };
@@ -39,7 +39,7 @@ interface Container {
   readonly restartCount: number;
 }
 
-/** The running containers of ready pods, by the pods' names. */
+/** The running containers of ready pods, by pod name. */
 async function readyContainers(k: KubectlSession, selector: string): Promise<Map<string, Container>> {
   const { items } = await k.get(`pods -l ${selector}`);
   const found = new Map<string, Container>();
@@ -56,7 +56,7 @@ async function readyContainers(k: KubectlSession, selector: string): Promise<Map
   return found;
 }
 
-/** Creates config maps until the server is gone. Answers with the names and resourceVersions that it acknowledged. */
+/** Creates ConfigMaps until the server is down. Returns the names and resourceVersions that it acknowledged. */
 function writeUntilGone(api: RawApi): { readonly acknowledged: Map<string, string>; readonly ended: Promise<unknown> } {
   const acknowledged = new Map<string, string>();
   let count = 0;
@@ -78,7 +78,7 @@ function writeUntilGone(api: RawApi): { readonly acknowledged: Map<string, strin
   return { acknowledged, ended: Promise.all(Array.from({ length: writesInFlight }, write)) };
 }
 
-/** Kills without warning once part of the pods is new, while others write. */
+/** Sends SIGKILL during concurrent writes, once some of the pods have been replaced. */
 async function crash(
   troupe: TroupeProcess,
   newPodsAtLeast: number,
@@ -148,7 +148,7 @@ async function survivesACrash(t: ExecutionContext, options: TroupeOptions, pods:
   await leavesNothing(t, second, options);
 }
 
-/** Deletes everything, and sees that nothing of it is left on the machine. */
+/** Deletes all workloads, and checks that nothing of them remains on the machine. */
 async function leavesNothing(t: ExecutionContext, troupe: TroupeProcess, { runtime }: TroupeOptions): Promise<void> {
   await troupe.kubectl.ok(`delete deploy,pods --all --timeout=${deadline}`, patient);
   await until(

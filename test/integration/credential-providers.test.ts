@@ -1,4 +1,4 @@
-/** Programs that give logins for registries, as a kubelet runs them: real ones, and in the end for a real pull. */
+/** Kubelet image credential providers, run as real executables. The last test uses one for a real pull. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -22,7 +22,10 @@ const auth = { '*.shop.example': { username: 'node', password: 'open-sesame' } }
 const answerOf = (more: object) =>
   JSON.stringify({ apiVersion, kind: 'CredentialProviderResponse', cacheKeyType: 'Registry', auth, ...more });
 
-/** It notes each request in the file of its argument, and says what a variable holds. */
+/**
+ * A provider that appends each request to the file in its argument, and responds with the value of an environment
+ * variable.
+ */
 function aProvider(t: ExecutionContext, answer: string, more: object = {}) {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-provider-'));
   t.teardown(() => rmSync(folder, { recursive: true }));

@@ -1,4 +1,4 @@
-/** Starting where something is in the way: a taken port, a damaged or foreign data folder, a cluster that runs already. */
+/** Obstacles at startup: a port in use, a corrupt or unrelated data directory, a cluster that is already running. */
 import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -20,7 +20,7 @@ function aFolder(t: ExecutionContext): string {
   return folder;
 }
 
-/** Every file with a hash of its bytes, but for the lock and the log of whoever tries. */
+/** The hash of every file, except for the lock and the log, which any start attempt writes. */
 function contentOf(folder: string): Record<string, string> {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const paths = files.map(({ parentPath, name }) => path.join(parentPath, name));
@@ -29,7 +29,7 @@ function contentOf(folder: string): Record<string, string> {
   return Object.fromEntries(theirs.map((file) => [path.relative(folder, file), hash(file)]));
 }
 
-/** A start that has to end by itself with a single line. */
+/** Runs a start that must exit with code 1, and returns its output. */
 async function refusal(data: string, api = '127.0.0.1:0'): Promise<string> {
   const { code, output } = await new TroupeProcess({ data, api }).ended();
   if (code !== 1) throw new Error(`exit code ${code}: ${output}`);

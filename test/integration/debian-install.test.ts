@@ -1,4 +1,4 @@
-/** What keeps Debian's packages from starting their services must not outlive their installation. */
+/** The policy-rc.d that stops Debian packages from starting their services must be removed after the installation. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** `npm start -- --demo`, and what `npm run down -- --purge` leaves of it. */
+/** `npm start -- --demo`, and its cleanup by `npm run down -- --purge`. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -18,7 +18,7 @@ interface Who {
   readonly ip: string;
 }
 
-/** Runs the demo until `body` is done, then takes everything away by `down`. */
+/** Runs the demo until `body` is done, then removes everything with `down`. */
 async function duringDemo(
   t: ExecutionContext,
   runtime: 'docker' | 'simulated',

@@ -1,4 +1,6 @@
-/** The DNS server on real sockets of 127.0.0.1, asked by c-ares, which is Node's own resolver and shares no code with it. */
+/**
+ * The DNS server on real sockets at 127.0.0.1. The client is c-ares, Node's own resolver, which shares no code with it.
+ */
 import { Resolver as Client } from 'node:dns/promises';
 import { connect } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
@@ -22,7 +24,7 @@ async function started(t: ExecutionContext, reply: Reply): Promise<DnsServer> {
   return server;
 }
 
-/** A resolver whose upstream is the given port, or nobody. */
+/** A resolver whose upstream server is at the given port. Without a port it has none. */
 function resolverOf(records: ClusterRecords, domain: string, upstreamPort?: number): Resolver {
   const forwarder = new Forwarder({
     clock: new SystemClock(),
