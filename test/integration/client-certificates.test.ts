@@ -65,9 +65,9 @@ test('only a currently valid client certificate signed by the cluster authentica
   t.is(await who(made({}, ca)), 'jane');
   t.is(await who(made({ notAfterMs: Date.now() - 1000 }, ca)), 401, 'expired');
   t.is(await who(made({ notBeforeMs: Date.now() + 60_000 }, ca)), 401, 'not yet valid');
-  t.is(await who(made({}, anAuthority())), 401, 'of another authority with the same name');
-  t.is(await who(made({})), 401, 'signed by itself');
-  t.is(await who(made({ use: 'server' }, ca)), 401, 'for servers');
+  t.is(await who(made({}, anAuthority())), 401, 'signed by another CA with the same name');
+  t.is(await who(made({})), 401, 'self-signed');
+  t.is(await who(made({ use: 'server' }, ca)), 401, 'a server certificate');
   const between = made({ organizations: ['system:masters'] }, ca);
   t.is(await who(made({}, between)), 401, 'signed by a client');
 });
@@ -101,18 +101,22 @@ test('only a proxy whose certificate is signed by the front proxy CA can specify
     groups: ['dev', 'sales, north', 'system:authenticated'],
     extra: { 'a/b': ['c'] },
   });
-  t.is((await proxy({ 'x-remote-user': 'john' })).who, 'john', 'the next request is another user’s');
-  t.is((await proxy()).who, 401, 'the proxy itself is nobody');
+  t.is((await proxy({ 'x-remote-user': 'john' })).who, 'john', 'the next request can specify another user');
+  t.is((await proxy()).who, 401, 'the proxy itself is not a user');
 
-  t.is((await connect(made({ commonName: 'other' }, authority))(jane)).who, 401, 'not the name of a proxy');
+  t.is(
+    (await connect(made({ commonName: 'other' }, authority))(jane)).who,
+    401,
+    'the common name is not an allowed proxy name',
+  );
   t.is(
     (await connect(made({ commonName: 'login' }, ca))(jane)).who,
     'login',
-    'a user of the cluster speaks for himself',
+    'the headers of an ordinary cluster user are ignored',
   );
-  t.is((await connect(made({ commonName: 'login' }, anAuthority()))(jane)).who, 401, 'of a stranger’s authority');
-  t.is((await connect()(jane)).who, 403, 'without a certificate he is anonymous, whatever he says');
+  t.is((await connect(made({ commonName: 'login' }, anAuthority()))(jane)).who, 401, 'signed by an untrusted CA');
+  t.is((await connect()(jane)).who, 403, 'a client without a certificate is anonymous, regardless of its headers');
 
   proxies.trust(anAuthority().certificatePem);
-  t.like(await proxy(jane), { who: 401, isReused: true }, 'the authority has changed');
+  t.like(await proxy(jane), { who: 401, isReused: true }, 'the front proxy CA has changed');
 });

@@ -48,10 +48,10 @@ check(`pods reach the API over the bus when the gateway listens only locally${sk
   const reached = await k.run(['exec', 'p', '--', 'nc', '-w', '5', 'kubernetes.default', '443']);
   t.deepEqual([reached.code, reached.stderr], [0, '']);
   const answer = await requestApiFromPod(k, 'p', '/api/v1/namespaces/default/secrets');
-  t.is(answer, '403', 'by roles, with a certificate for this address');
+  t.is(answer, '403', 'RBAC denies the request, and the certificate is valid for this address');
 });
 
-check(`200 MB through a stream, and a stalled reader, increase the memory of no process${skipped}`, async (t) => {
+check(`streaming 200 MB while another reader stalls grows no process by 100 MB${skipped}`, async (t) => {
   const pids = [cluster.gateway.pid, cluster.nodes[0]!.pid, cluster.nats.pid];
   const before = pids.map(megabytesOf);
   const most = [...before];
@@ -93,7 +93,7 @@ check(`a restart of NATS ends streams with an error instead of a hang, and the n
 });
 
 check(
-  `without NATS an agent restarts what crashes, also after kill -9 and a start of its own, and adopts the rest${skipped}`,
+  `without NATS an agent restarts crashed containers, also after its own kill -9, and adopts the rest${skipped}`,
   async (t) => {
     const [agent] = cluster.nodes;
     const [p, q] = [idOf(await containerOf('p')), idOf(await containerOf('q'))];

@@ -61,8 +61,8 @@ function placeOf(t: ExecutionContext): Place {
     async refused(role, ...flags) {
       const one = start(role, ...flags);
       const [, line] = await one.prints(/^(troupe: .*)\n/m);
-      t.is(await one.ended(), 1, 'it ends, as failed');
-      t.is(one.output, `${line}\n`, 'it says one line and nothing else');
+      t.is(await one.ended(), 1, 'the process exits with code 1');
+      t.is(one.output, `${line}\n`, 'the process prints only one line');
       t.notRegex(one.output + one.log(), /s3cret/);
       return line!;
     },
@@ -133,7 +133,7 @@ real('a node without a host reports what it waits for, and becomes ready once th
   await node.prints(/^Waiting: .*: no host is responding$/m);
   place.start('host', '--bus', nats.url, '--store', redis.url);
   await node.prints(/ ready after/);
-  t.is(node.output.match(/Waiting/g)!.length, 1, 'it says so once');
+  t.is(node.output.match(/Waiting/g)!.length, 1, 'the message is printed once');
 });
 
 real('a NATS that rejects the password or key, or has a small max_payload, is reported with the fix', async (t) => {
@@ -213,7 +213,7 @@ real('a Redis with TLS is verified against the specified CA only', async (t) => 
   await t.notThrowsAsync(host.prints(/ ready after/));
 });
 
-real('two clusters on one NATS and one Redis know nothing of each other', async (t) => {
+real('two clusters that share a NATS and a Redis are isolated from each other', async (t) => {
   const place = placeOf(t);
   const [nats, redis] = await Promise.all([place.nats(), place.redis()]);
   const start = async (cluster: string) => {
@@ -238,5 +238,5 @@ real('two clusters on one NATS and one Redis know nothing of each other', async 
     'get',
     'nodes',
   ]);
-  t.not(cross.code, 0, 'a key of one cluster opens nothing of the other');
+  t.not(cross.code, 0, 'the credentials of one cluster are rejected by the other');
 });

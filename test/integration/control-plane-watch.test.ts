@@ -54,7 +54,7 @@ test('a waiting worker stores a new list of control-plane nodes, although the fi
   t.deepEqual(worker.read().controlMachines, [m2, m3]);
 });
 
-test('a worker replaces its CA certificate only with a valid one that is better', (t) => {
+test('a worker replaces its CA certificate only with a valid one, if its own is invalid or expires sooner', (t) => {
   const worker = aFolder(t);
   const lasting = (notBeforeMs: number, notAfterMs: number) =>
     makeCertificate({ commonName: 'ca', use: 'ca', notBeforeMs, notAfterMs, serial: new Uint8Array(16) })
@@ -63,6 +63,6 @@ test('a worker replaces its CA certificate only with a valid one that is better'
   worker.writeSecret('ca', lasting(6_000, 9_000));
   t.false(takes(lasting(7_000, 20_000)), 'not yet valid');
   t.true(takes(lasting(0, 9_000)));
-  t.false(takes(lasting(1_000, 9_000)), 'no better');
+  t.false(takes(lasting(1_000, 9_000)), 'expires no later');
   t.true(takes(lasting(0, 10_000)));
 });

@@ -131,7 +131,7 @@ async function survivesACrash(t: ExecutionContext, options: TroupeOptions, pods:
   const steady = await readyContainers(first.kubectl, 'app=steady');
   await first.kubectl.apply(web({ env: [{ name: 'SECOND', value: 'yes' }] }));
   const { acknowledged, fresh } = await crash(first, Math.floor(pods / 4));
-  t.true(fresh.size < pods, 'the rollout was not over');
+  t.true(fresh.size < pods, 'the rollout was still in progress');
   const second = await startTroupe(t, { ...options, data });
   await isWhole(t, second.kubectl, acknowledged);
   await second.kubectl.ok(`rollout status deploy/web --timeout=${deadline}`, patient);
@@ -192,7 +192,7 @@ on('simulated')(
 );
 
 on('docker')(
-  `kill -9 in the middle of a rollout of ${dockerPods} Docker pods: containers keep ids and start times, and in the end nothing is left`,
+  `kill -9 during a rollout of ${dockerPods} Docker pods keeps container IDs and start times, and leaks nothing`,
   async (t) => {
     t.timeout(deadlineFor(deadlineMs * 6));
     const found = await findDocker();

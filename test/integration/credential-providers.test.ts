@@ -118,7 +118,7 @@ test('errors in the configuration file are reported with their location', (t) =>
 });
 
 withDocker(
-  `a pod without secrets runs an image for which only the node's provider has the login${why ? ` (skipped: ${why})` : ''}`,
+  `a pod without imagePullSecrets pulls an image with credentials from the node's provider${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const port = await freePort();
     const program = fileURLToPath(new URL('../harness/image-registry.js', import.meta.url));

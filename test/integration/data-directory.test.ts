@@ -36,7 +36,7 @@ async function refusal(data: string, api = '127.0.0.1:0'): Promise<string> {
   return output;
 }
 
-check('what was acknowledged is there after a stop and a start, with the same certificates', async (t) => {
+check('acknowledged writes and the CA certificate survive a restart', async (t) => {
   const data = aFolder(t);
   const first = await startTroupe(t, { data });
   await first.kubectl.apply(aConfigMap('one', { a: '1' }), aDeployment('web', { replicas: 2 }));
@@ -69,7 +69,7 @@ check(
     await second.stop();
     const elsewhere = await startTroupe(t, { data });
     t.not(elsewhere.url, first.url);
-    t.is(await elsewhere.kubectl.ok('get --raw /readyz'), 'ok', 'one that leads nowhere is written anew');
+    t.is(await elsewhere.kubectl.ok('get --raw /readyz'), 'ok', 'a kubeconfig with a stale address is rewritten');
   },
 );
 
@@ -86,7 +86,7 @@ check('status --data reports only the cluster of that directory', async (t) => {
   );
 });
 
-check('a damaged data file is refused in one line that names it, and left as it is', async (t) => {
+check('a corrupt data file is reported by name in one line and left unchanged', async (t) => {
   const data = aFolder(t);
   const troupe = await startTroupe(undefined, { data });
   await troupe.kubectl.apply(aConfigMap('one'));
@@ -105,7 +105,7 @@ check('a damaged data file is refused in one line that names it, and left as it 
     const said = await refusal(data);
     t.true(said.includes(file) || said.includes(path.relative(process.cwd(), file)), `${how}: ${said}`);
     t.regex(said, /^troupe: [^\n]+\n$/, how);
-    t.deepEqual(contentOf(data), before, `${how}: the folder is as it was`);
+    t.deepEqual(contentOf(data), before, `${how}: the directory is unchanged`);
   }
   writeFileSync(file, sound);
   const mended = await startTroupe(t, { data });
@@ -196,7 +196,7 @@ check('a second start attaches to the running cluster, and its exit does not sto
   t.is(await troupe.kubectl.ok('get --raw /readyz'), 'ok');
 });
 
-check('after an upgrade, a second start says that the running process is of another version', async (t) => {
+check('after an upgrade, a second start reports that the running process has a different version', async (t) => {
   const troupe = await startTroupe(t, { data: aFolder(t) });
   const file = path.join(troupe.dataDirectory, 'run.json');
   const run = JSON.parse(readFileSync(file, 'utf8')) as object;
@@ -209,7 +209,7 @@ check('after an upgrade, a second start says that the running process is of anot
   await second.stop('SIGINT');
 });
 
-check('a directory that a frozen process still holds is refused', async (t) => {
+check('a data directory that another process has locked is rejected, even without run.json', async (t) => {
   const troupe = await startTroupe(undefined, { data: aFolder(t) });
   rmSync(path.join(troupe.dataDirectory, 'run.json'));
   t.regex(await refusal(troupe.dataDirectory), /^troupe: [^\n]*(in use|is used|holds|another process)[^\n]*\n$/);
@@ -217,7 +217,7 @@ check('a directory that a frozen process still holds is refused', async (t) => {
   await removeTroupe(troupe);
 });
 
-check('down stops a running cluster; --purge leaves nothing of it', async (t) => {
+check('down --purge stops a running cluster and deletes its data directory', async (t) => {
   const troupe = await startTroupe(undefined, { data: aFolder(t) });
   const { stderr } = await runTroupe(['down', '--purge', '--yes', '--data', troupe.dataDirectory]);
   t.regex(stderr, /Stopping Troupe \(process \d+\)/);
@@ -323,7 +323,7 @@ check(
     t.regex((await runTroupe(['down', '--purge', '--data', data])).stderr, /^No cluster found/m);
     t.is(readFileSync(path.join(own, 'pods', 'volume'), 'utf8'), 'precious');
     await runTroupe(['down', '--purge', '--yes', '--data', own]);
-    t.is(await node.ended(), 0, 'the node was stopped before its folder was deleted');
+    t.is(await node.ended(), 0, 'the node was stopped before its directory was deleted');
     t.false(existsSync(own));
   },
 );

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 
-test('Ctrl-C during an installation ends the process, and leaves no policy behind', (t) => {
+test('Ctrl-C during an installation terminates the process and removes policy-rc.d', (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-policy-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const file = path.join(folder, 'policy-rc.d');

@@ -47,13 +47,13 @@ async function duringDemo(
     await runTroupe(['down', '--purge', '--yes', '--data', data]);
     await ended;
   }
-  t.false(existsSync(data), 'down --purge deletes the data folder');
+  t.false(existsSync(data), 'down --purge deletes the data directory');
 }
 
 const whoAnswers = async (url: string): Promise<Who> =>
   (await (await fetch(new URL('/cgi-bin/who', url))).json()) as Who;
 
-test.serial('with simulated pods, the page says so and each answer comes from the next pod', async (t) => {
+test.serial('with simulated pods, the page shows a notice and requests rotate among the pods', async (t) => {
   await duringDemo(t, 'simulated', async (url) => {
     const names = new Set<string>();
     for (let i = 0; i < 6; i++) names.add((await whoAnswers(url)).pod);
@@ -82,7 +82,7 @@ test.serial('a detached demo on a running cluster serves its page until the clus
 });
 
 withDocker(
-  'with Docker, three containers answer in turn, also at their own addresses, and nothing of them is left afterwards',
+  'with Docker, three containers respond in turn, one also at its pod IP, and all are removed afterwards',
   async (t) => {
     t.timeout(deadlineFor(90_000));
     const addresses = new Map<string, string>();

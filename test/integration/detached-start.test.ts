@@ -35,7 +35,7 @@ test('a failed detached start reports the cause and exits with its code', async 
 });
 
 checkDocker(
-  `several nodes in Docker become one, and the start says so${why ? ` (skipped: ${why})` : ''}`,
+  `a start with Docker and several nodes reports that it runs only one${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const data = newDataDirectory();
     t.teardown(() => runTroupe(['down', '--purge', '--yes', '--data', data]));

@@ -58,7 +58,7 @@ async function aClient(t: ExecutionContext): Promise<{ readonly client: Client; 
   return { client, port };
 }
 
-test('another resolver understands each type of record', async (t) => {
+test('an independent resolver can read each record type', async (t) => {
   const { client } = await aClient(t);
   t.deepEqual(await client.resolve4(`web.${svc}`, { ttl: true }), [{ address: '10.96.0.20', ttl: 5 }]);
   t.deepEqual(await client.resolve6(`web.${svc}`), ['fd00::20']);
@@ -94,7 +94,7 @@ test('garbage over TCP closes that connection and affects no other client', asyn
   t.deepEqual(await client.resolve4(`old.${svc}`), ['10.96.0.30']);
 });
 
-test('a second server on the same address is refused', async (t) => {
+test('a second server on the same address fails with EADDRINUSE', async (t) => {
   const { port } = await started(t, async () => undefined);
   await t.throwsAsync(
     DnsServer.start('127.0.0.1', port, async () => undefined),
