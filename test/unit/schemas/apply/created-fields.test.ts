@@ -8,7 +8,7 @@ import { fc } from '../../../harness/fast-check.js';
 
 const pods = kindByType('pods')!;
 
-/** Few values, so that objects in a row are often alike, and often only nearly. */
+/** Few distinct values, so that consecutive objects are often equal or nearly equal. */
 const maybe = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefined });
 const text = fc.constantFrom('', 'a', 'b');
 const number = fc.constantFrom(0, 1, 2);

@@ -10,7 +10,10 @@ import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { valueSchemaOf } from '../../../../schemas/openapi/value-schema.js';
 import { root } from '../../../harness/source-rules.js';
 
-/** One write as Kubernetes' field manager (apimachinery 0.36) has answered it. Made by chance; times are left out. */
+/**
+ * A write and its result, recorded from the Kubernetes field manager (apimachinery 0.36). The writes were generated
+ * randomly; timestamps are omitted.
+ */
 interface Recorded {
   readonly schema: string;
   readonly live: KubeObject;
@@ -19,7 +22,7 @@ interface Recorded {
   readonly manager: string;
   readonly force?: boolean;
   readonly subresource?: string;
-  /** The new object of an update; what was applied. */
+  /** The new object of an update, or the applied configuration. */
   readonly given: KubeObject;
   readonly after?: string;
   readonly object?: object;

@@ -4,7 +4,9 @@ import { type AccessAnswer, type AccessQuestion, Authorizer } from '../../../../
 import { VARIABLES } from '../../../../schemas/kinds/admission/admission-variables.js';
 import { celText } from '../../../harness/cel-text.js';
 
-/** Whoever is asked allows nothing but reading to accounts, and fails for nodes. */
+/**
+ * Evaluates `text` with a fake authorizer that allows only `get` by service accounts and returns an error for nodes.
+ */
 function asked(text: string) {
   const questions: AccessQuestion[] = [];
   const ask = (question: AccessQuestion): AccessAnswer => {

@@ -1,7 +1,10 @@
 import { compileExpression } from '../../../../schemas/cel/compile-expression.js';
 import { celText } from '../../../harness/cel-text.js';
 
-/** What an expression without variables gives, as text; `error: …` for what fails, `ERROR: …` for what doesn't compile. */
+/**
+ * Evaluates an expression without variables to text. Returns `error: …` for a runtime error and `ERROR: …` for a
+ * compile error.
+ */
 export function evaluated(text: string): string {
   const compiled = compileExpression(text, new Map());
   if ('errors' in compiled) return compiled.errors;

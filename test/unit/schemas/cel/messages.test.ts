@@ -1,7 +1,7 @@
 import test from 'ava';
 import { evaluated } from './evaluate.js';
 
-/** The first line of an error, without its place in front. */
+/** The first line of an error, without the `ERROR: <input>:` prefix. */
 const complaint = (text: string) => evaluated(text).split('\n')[0]!.replace('ERROR: <input>:', '');
 
 test('an error of the definition names its place, and shows the line with a caret', (t) => {

@@ -1,6 +1,6 @@
 import type { CustomResourceDefinition, DefinitionVersion, JsonSchema } from '../../../../schemas/custom/definition.js';
 
-/** A definition of Widgets (example.com/v1), whose spec has this schema. */
+/** A CRD for Widgets (example.com/v1) with the given schema for `spec`. */
 export function aDefinition(spec: JsonSchema, version: Partial<DefinitionVersion> = {}): CustomResourceDefinition {
   return definitionOf({ type: 'object', properties: { spec } }, version);
 }

@@ -11,7 +11,7 @@ import { ajvSchemaOf, schemas, valuesFor } from './random-schemas.js';
 const SCHEMAS = 100;
 const VALUES_EACH = 200;
 
-/** Calls back with each schema and values for it. */
+/** Calls `check` with each random schema and a list of values generated for it. */
 function eachCase(check: (schema: JsonSchema, values: readonly unknown[]) => void): void {
   const property = fc.property(schemas, fc.nat(), (schema, seed) =>
     check(schema, valuesFor(schema, seed, VALUES_EACH)),
@@ -37,7 +37,10 @@ test('twenty thousand values are valid for a schema exactly where ajv finds them
   t.true(valid < SCHEMAS * VALUES_EACH - 1_000, `${valid} were valid`);
 });
 
-/** Defaults of texts and numbers, and of objects, which get those of their fields. */
+/**
+ * Adds defaults for strings, integers and objects. An object defaults to `{}`, which then gets the defaults of its
+ * fields.
+ */
 function withSomeDefaults(schema: JsonSchema): JsonSchema {
   const { type, properties, additionalProperties: additional, items } = schema;
   const value = { string: 'd', integer: 7, object: properties && {} }[type ?? ''];
@@ -66,7 +69,7 @@ test('what ajv finds valid is pruned and gets its defaults as ajv does it, and t
     const node = new SchemaNode(schema);
     for (const value of values) {
       const theirs = structuredClone(value);
-      if (hasNull(value) || !clean(theirs)) continue; // Where it is wrong ajv stops half-way; nulls it leaves.
+      if (hasNull(value) || !clean(theirs)) continue; // ajv stops partway on invalid values, and keeps nulls.
       const before = JSON.stringify(value);
       const ours = withDefaults(prune(value, node).value, node);
       compared++;

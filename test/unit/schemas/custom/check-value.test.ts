@@ -6,7 +6,7 @@ import type { FieldError } from '../../../../schemas/errors.js';
 
 const textsOf = (errors: readonly FieldError[]) => errors.map(({ field, message }) => `${field}: ${message}`);
 
-/** Of an object whose field `a` has the schema. */
+/** The schema node of an object whose field `a` has the given schema. */
 const nodeOf = (schema: JsonSchema) => new SchemaNode({ type: 'object', properties: { a: schema } });
 const textsFor = (schema: JsonSchema, a: unknown) => textsOf(validateValue({ a }, nodeOf(schema)));
 

@@ -3,7 +3,10 @@ import { Pattern, findPatternError } from '../../../../../schemas/cel/regex/patt
 import { Meter } from '../../../../../schemas/cel/values/meter.js';
 import { fc } from '../../../../harness/fast-check.js';
 
-/** Patterns in which JavaScript and RE2 agree: the first alternative and the longest or shortest repetition that leads to a match. */
+/**
+ * Patterns on which JavaScript and RE2 agree: both prefer the first alternative, and the longest or shortest repetition
+ * that produces a match.
+ */
 const safe = fc.letrec<{ whole: string; atom: string }>((tie) => ({
   atom: fc.oneof(
     { maxDepth: 2 },

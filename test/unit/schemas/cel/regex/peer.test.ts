@@ -5,7 +5,7 @@ import { picksFor } from '../../../../oracle/kubernetes/mechanism.js';
 import { somePattern, someTexts } from '../../../../oracle/kubernetes/questions/patterns.js';
 
 const CASES = 5_000;
-/** Go has known these names since 1.25. */
+/** Go supports these class names since 1.25. */
 const onlyGo = /\\p\{(ASCII|greek|Decimal-Number)\}/;
 
 function peer(pattern: string): RE2JS | undefined {
