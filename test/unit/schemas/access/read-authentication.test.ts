@@ -13,48 +13,52 @@ const read = (...jwt: readonly object[]) =>
 const one = (more: object) => ({ issuer: ISSUER, claimMappings: { username: USERNAME }, ...more });
 
 const refused: readonly (readonly [string, readonly object[], RegExp])[] = [
-  ['without a name', [one({ claimMappings: {} })], /^jwt\[0\]\.claimMappings\.username: Required value/],
+  ['without a username mapping', [one({ claimMappings: {} })], /^jwt\[0\]\.claimMappings\.username: Required value/],
   [
-    'with a claim without a prefix',
+    'with a username claim but no prefix',
     [one({ claimMappings: { username: { claim: 'sub' } } })],
     /prefix is required when claim is set/,
   ],
-  ['over http', [one({ issuer: { ...ISSUER, url: 'http://login.test' } })], /URL scheme must be https/],
-  ['with our own URL', [one({ issuer: { ...ISSUER, url: OWN } })], /must not overlap with disallowed issuers/],
-  ['there twice', [one({}), one({})], /^jwt\[1\]\.issuer\.url: Duplicate value: "https:\/\/login.test"/],
+  ['with an http URL', [one({ issuer: { ...ISSUER, url: 'http://login.test' } })], /URL scheme must be https/],
   [
-    'for two audiences',
+    'with the URL of the cluster itself',
+    [one({ issuer: { ...ISSUER, url: OWN } })],
+    /must not overlap with disallowed issuers/,
+  ],
+  ['that is listed twice', [one({}), one({})], /^jwt\[1\]\.issuer\.url: Duplicate value: "https:\/\/login.test"/],
+  [
+    'with two audiences but no MatchAny policy',
     [one({ issuer: { ...ISSUER, audiences: ['a', 'b'] } })],
     /must be MatchAny for multiple audiences/,
   ],
   [
-    'by addresses that nobody has proved',
+    'that maps an unverified email to the username',
     [one({ claimMappings: { username: { expression: 'claims.email' } } })],
     /claims\.email_verified must be used/,
   ],
   [
-    'with an expression that says neither yes nor no',
+    'with a claim validation rule that is not boolean',
     [one({ claimValidationRules: [{ expression: '1' }] })],
     /must evaluate to bool but got int/,
   ],
   [
-    'with a field that nobody knows',
+    'with an unknown field',
     [one({ claimMapping: {} })],
     /^strict decoding error: unknown field "jwt\[0\]\.claimMapping"$/,
   ],
   [
-    'with a key of Kubernetes',
+    'with an extra key reserved for Kubernetes',
     [one({ claimMappings: { username: USERNAME, extra: [{ key: 'a.k8s.io/x', valueExpression: '"a"' }] } })],
     /reserved for Kubernetes use/,
   ],
 ];
 
 for (const [what, jwt, message] of refused)
-  test(`an issuer ${what} is refused`, (t) => {
+  test(`an issuer ${what} is rejected`, (t) => {
     t.throws(() => read(...jwt), { message });
   });
 
-test('a proved address may be a name', (t) => {
+test('a verified email may be the username, and the discovery URL defaults from the issuer URL', (t) => {
   const username = { expression: 'claims.email_verified ? claims.email : ""' };
   t.is(read(one({ claimMappings: { username } })).issuers.length, 1);
   t.is(read(one({})).issuers[0]?.discoveryUrl, 'https://login.test/.well-known/openid-configuration');

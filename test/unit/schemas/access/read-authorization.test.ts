@@ -21,7 +21,7 @@ const webhook = (more: object = {}) => ({
 });
 const RBAC = { type: 'RBAC', name: 'rbac' };
 
-test('a webhook has its times and conditions', (t) => {
+test('the timeout, cache TTLs and failure policy of a webhook with match conditions are parsed', (t) => {
   const conditions = {
     matchConditionSubjectAccessReviewVersion: 'v1',
     matchConditions: [{ expression: 'request.user != "a"' }],
@@ -32,18 +32,30 @@ test('a webhook has its times and conditions', (t) => {
 });
 
 const refused: readonly (readonly [string, readonly object[], RegExp])[] = [
-  ['without anybody to ask', [], /^authorizers: Required value/],
-  ['with roles twice', [RBAC, { ...RBAC, name: 'again' }], /^authorizers\[1\]\.type: Duplicate value: "RBAC"$/],
-  ['with a name twice', [RBAC, webhook(), webhook()], /^authorizers\[2\]\.name: Duplicate value: "company"$/],
-  ['with an unknown type', [{ type: 'ABAC', name: 'a' }], /^authorizers\[0\]\.type: Unsupported value: "ABAC"/],
-  ['with a webhook that may take an hour', [webhook({ timeout: '1h' })], /must be > 0s and <= 30s/],
+  ['without authorizers', [], /^authorizers: Required value/],
   [
-    'with a webhook that says not what a failure means',
+    'with two RBAC authorizers',
+    [RBAC, { ...RBAC, name: 'again' }],
+    /^authorizers\[1\]\.type: Duplicate value: "RBAC"$/,
+  ],
+  [
+    'with a duplicate authorizer name',
+    [RBAC, webhook(), webhook()],
+    /^authorizers\[2\]\.name: Duplicate value: "company"$/,
+  ],
+  [
+    'with an unknown authorizer type',
+    [{ type: 'ABAC', name: 'a' }],
+    /^authorizers\[0\]\.type: Unsupported value: "ABAC"/,
+  ],
+  ['with a webhook timeout of one hour', [webhook({ timeout: '1h' })], /must be > 0s and <= 30s/],
+  [
+    'with a webhook that has no failurePolicy',
     [webhook({ failurePolicy: undefined })],
     /failurePolicy: Required value/,
   ],
   [
-    'with a condition on what no request has',
+    'with a match condition on an undefined field',
     [
       webhook({
         matchConditionSubjectAccessReviewVersion: 'v1',
@@ -55,6 +67,6 @@ const refused: readonly (readonly [string, readonly object[], RegExp])[] = [
 ];
 
 for (const [what, authorizers, message] of refused)
-  test(`a file ${what} is refused`, (t) => {
+  test(`a configuration ${what} is rejected`, (t) => {
     t.throws(() => read(...authorizers), { message });
   });

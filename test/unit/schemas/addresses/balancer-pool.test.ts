@@ -20,7 +20,7 @@ const poolOf = (text: string): readonly PoolSpan[] => {
   return pool;
 };
 
-test('a pool is written as ranges and prefixes, and anything else is refused in a line', (t) => {
+test('a pool accepts IPv4 ranges, CIDRs and single addresses, and rejects anything else', (t) => {
   const pool = poolOf('192.168.1.240-192.168.1.241, 192.168.2.0/31,10.0.0.7');
   const given = new Set<string>();
   for (let next = choosePoolAddress(pool, service(), given); next; next = choosePoolAddress(pool, service(), given))
@@ -30,7 +30,7 @@ test('a pool is written as ranges and prefixes, and anything else is refused in 
     t.throws(() => poolOf(wrong), { message: /^--load-balancer-pool: .* is not an IPv4 address range/ }, wrong);
 });
 
-test('a Service keeps its address, and gets the one that it asks for only where that is free', (t) => {
+test('a Service keeps its address, and gets a requested one only if it is free and in the pool', (t) => {
   const pool = poolOf('192.168.1.1-192.168.1.3');
   t.is(choosePoolAddress(pool, service({ address: '192.168.1.2' }), new Set()), '192.168.1.2');
   t.is(choosePoolAddress(pool, service({ address: '192.168.1.2' }), new Set(['192.168.1.2'])), '192.168.1.1');
@@ -39,13 +39,17 @@ test('a Service keeps its address, and gets the one that it asks for only where 
   t.is(choosePoolAddress(pool, service({ wanted: '192.168.9.1' }), new Set()), undefined);
 });
 
-test('whoever answers for an address goes on, and nobody else does before its time there is over', (t) => {
+test('a node keeps announcing an address, and another takes over only after its claim expires', (t) => {
   const nodes = (...states: readonly PoolNode['state'][]) =>
     states.map((state, i): PoolNode => ({ name: 'abc'[i]!, state }));
   const first = chooseAnnouncer(service(), nodes('ready', 'ready'), undefined);
   t.true(first === 'a' || first === 'b');
   t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'ready'), undefined), 'b');
-  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'silent'), undefined), 'a', 'it has run out there');
+  t.is(
+    chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'silent'), undefined),
+    'a',
+    'the claim has expired on the silent node',
+  );
   t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'excluded'), undefined), 'a after b');
   t.is(chooseAnnouncer(service({ announcer: 'gone' }), nodes('ready'), undefined), 'a after gone');
   t.is(chooseAnnouncer(service({ announcer: 'a after b' }), nodes('ready', 'ready'), undefined), 'a after b');

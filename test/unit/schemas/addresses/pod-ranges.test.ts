@@ -12,16 +12,16 @@ const ranges = (cidr?: string, bits?: number) => parsePodRanges(cidr, bits) as P
 const taken = (...texts: string[]) => texts.map((text) => spanOf(text)!);
 
 for (const [why, of, used, start, free] of [
-  ['the first where nothing is taken', ranges('10.0.0.0/22'), [], 0, '10.0.0.0/24'],
-  ['the next after one that is taken', ranges('10.0.0.0/22'), ['10.0.0.0/24'], 0, '10.0.1.0/24'],
-  ['beside what only touches it', ranges('10.0.0.0/22'), ['10.0.0.77/32', '10.0.1.0/25'], 0, '10.0.2.0/24'],
-  ['from the start again after the last', ranges('10.0.0.0/22'), ['10.0.3.0/24'], 3, '10.0.0.0/24'],
-  ['none where all is taken', ranges('10.0.0.0/23'), ['10.0.0.0/24', '10.0.1.0/24'], 0, undefined],
-  ['of the length that was asked for', ranges('10.0.0.0/16', 26), ['10.0.0.0/26'], 0, '10.0.0.64/26'],
-  ['none of the usual ones that a machine has as a network', ranges(), ['10.0.0.0/8'], 0, undefined],
-  ['high addresses, too', ranges('192.168.0.0/16'), ['192.168.0.0/17'], 0, '192.168.128.0/24'],
+  ['the first one if none is allocated', ranges('10.0.0.0/22'), [], 0, '10.0.0.0/24'],
+  ['the next one after an allocated range', ranges('10.0.0.0/22'), ['10.0.0.0/24'], 0, '10.0.1.0/24'],
+  ['skips partly overlapped ranges', ranges('10.0.0.0/22'), ['10.0.0.77/32', '10.0.1.0/25'], 0, '10.0.2.0/24'],
+  ['wraps around after the last one', ranges('10.0.0.0/22'), ['10.0.3.0/24'], 3, '10.0.0.0/24'],
+  ['none if all are allocated', ranges('10.0.0.0/23'), ['10.0.0.0/24', '10.0.1.0/24'], 0, undefined],
+  ['with the requested mask size', ranges('10.0.0.0/16', 26), ['10.0.0.0/26'], 0, '10.0.0.64/26'],
+  ['none if a host network covers the default ranges', ranges(), ['10.0.0.0/8'], 0, undefined],
+  ['from addresses above 2^31', ranges('192.168.0.0/16'), ['192.168.0.0/17'], 0, '192.168.128.0/24'],
 ] as const)
-  test(`a node gets a range: ${why}`, (t) => {
+  test(`pod CIDR allocation: ${why}`, (t) => {
     t.is(freeRange(of, taken(...used), start)?.text, free);
   });
 
@@ -33,12 +33,12 @@ for (const [cidr, bits, words] of [
   ['10.0.0.0/25', undefined, /--node-cidr-mask-size 24 .* between 25 and 28/],
   ['10.0.0.0/16', Number.NaN, /NaN/],
 ] as const)
-  test(`--cluster-cidr ${cidr} with nodes of /${bits} is refused in one line`, (t) => {
+  test(`--cluster-cidr ${cidr} with node mask size ${bits} is rejected with an explanation`, (t) => {
     const refusal = parsePodRanges(cidr, bits);
     t.regex(typeof refusal === 'string' ? refusal : '', words);
   });
 
-test('what an annotation says of networks is read as far as it makes sense', (t) => {
+test('invalid and IPv6 entries in the networks annotation are ignored', (t) => {
   t.deepEqual(networksIn('10.0.0.0/31,nonsense,fd00::/8'), [{ first: 167_772_160, last: 167_772_161 }]);
   t.deepEqual(networksIn(undefined), []);
 });
@@ -48,6 +48,6 @@ for (const [network, cidr, isInWay] of [
   ['10.0.0.0/8', '10.1.0.0/16', false],
   ['10.1.0.0/17', '10.1.0.0/16', true],
 ] as const)
-  test(`pods ${isInWay ? 'stay out of' : 'may be in'} ${network} where ${cidr ?? 'nothing'} was chosen`, (t) => {
+  test(`pod CIDRs ${isInWay ? 'avoid' : 'may overlap'} ${network} when --cluster-cidr is ${cidr ?? 'unset'}`, (t) => {
     t.is(mustAvoidNetwork(spanOf(network)!, ranges(cidr)), isInWay);
   });

@@ -4,7 +4,7 @@ import { apiServiceOf, freeServiceRange, parseServiceRanges } from '../../../../
 
 const FIRST = '10.96.0.0/12';
 
-test('the flag names a range of IPv4, and may add one of IPv6', (t) => {
+test('the Service CIDR flag takes an IPv4 range and an optional IPv6 range', (t) => {
   t.deepEqual(parseServiceRanges(`${FIRST}, fd00:10:96::5/112`), { range: FIRST, range6: 'fd00:10:96::/112' });
   t.deepEqual(parseServiceRanges('172.28.3.1/16'), { range: '172.28.0.0/16' });
   for (const [text, why] of [
@@ -23,7 +23,7 @@ test('the flag names a range of IPv4, and may add one of IPv6', (t) => {
   }
 });
 
-test('the usual range is chosen unless a network has one of its addresses', (t) => {
+test('the default Service CIDR is chosen unless it overlaps an existing network', (t) => {
   const freeBeside = (...networks: string[]) => freeServiceRange(networks.map((text) => parseIpRange(text)!));
   t.is(freeBeside('192.168.1.0/24', '10.95.0.0/16', '10.112.0.0/24'), FIRST);
   t.is(freeBeside('10.111.255.255/32'), '10.112.0.0/12');
@@ -31,5 +31,5 @@ test('the usual range is chosen unless a network has one of its addresses', (t) 
   t.is(freeBeside('10.0.0.0/8', '198.18.0.0/15'), undefined);
 });
 
-test('the API has the first address of the range', (t) =>
+test('the kubernetes Service gets the first address of the range', (t) =>
   t.deepEqual(apiServiceOf('172.28.0.0/16'), { host: '172.28.0.1', port: 443 }));

@@ -14,7 +14,7 @@ const messageOf = (object: object): string | undefined => {
 const spec = (given: object) => messageOf({ metadata: { name: 'web' }, spec: given });
 const CANNOT = 'failed to create typed patch object (/web; apps/v1, Kind=Deployment): ';
 
-test('what can’t be applied is refused in Kubernetes’ words', (t) => {
+test('an invalid apply configuration is rejected with the Kubernetes error message', (t) => {
   t.is(spec({ replicas: 2 }), undefined);
   t.is(spec({ foo: 1 }), `${CANNOT}.spec.foo: field not declared in schema`);
   t.is(messageOf({ apiVersion: 'v1' }), 'invalid object type: /v1, Kind=Deployment');
@@ -31,7 +31,7 @@ test('what can’t be applied is refused in Kubernetes’ words', (t) => {
   );
 });
 
-test('what one manager owns as a whole is looked into all the same', (t) => {
+test('the fields inside atomic lists and structs are checked too', (t) => {
   const template = (given: object) => spec({ template: { spec: given }, selector: { matchLabels: { app: 'web' } } });
   t.is(template({ tolerations: [{ key: 'a' }, null], nodeSelector: { any: 'text' } }), undefined);
   t.is(
@@ -41,7 +41,7 @@ test('what one manager owns as a whole is looked into all the same', (t) => {
   t.is(spec({ selector: { matchLabelz: {} } }), `${CANNOT}.spec.selector.matchLabelz: field not declared in schema`);
 });
 
-test('what lists and maps hold must be of their type, or whoever reads the type by it could read none of its objects', (t) => {
+test('list items and map values of the wrong type are rejected, as they would break typed clients', (t) => {
   const pod = {
     nodeSelector: { disk: true },
     containers: [{ name: 'a', args: ['x', 1], resources: { limits: { cpu: 1 } } }],

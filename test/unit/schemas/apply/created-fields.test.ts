@@ -46,7 +46,7 @@ const pod = fc.record({
   }),
 });
 
-test('the fields of a new object are its own, whichever objects came before it', (t) => {
+test('the managed fields of a new object do not depend on previously created objects', (t) => {
   fc.assert(
     fc.property(pod, (object) => {
       const made = object as unknown as KubeObject;

@@ -21,7 +21,7 @@ const entry = (manager: string, fields: FieldSet, more: Partial<ManagedEntry> = 
 });
 const data = (key: string) => setOfPath('f:data', `f:${key}`);
 
-test('a list is read back from its text, whatever its names look like', (t) => {
+test('managedFields round-trip through text, even with names that look like JSON', (t) => {
   const odd = data('},{"manager":"x","fieldsV1":{}');
   const entries = [
     entry('a"b', union(odd, setOfPath('f:spec', 'f:ports', 'k:{"name":",\\"subresource\\":"}'))),
@@ -37,7 +37,7 @@ test('a list is read back from its text, whatever its names look like', (t) => {
   );
 });
 
-test('elements are written in Kubernetes’ order: fields, then items by their keys, numbers as numbers', (t) => {
+test('elements are serialized in Kubernetes order: fields, then items by key, numbers numerically', (t) => {
   const ports = ['k:{"port":443}', 'k:{"port":80}', 'f:z', 'v:"b"', 'v:"a"'].map((element) => setOfPath(element));
   t.is(
     textOfSet(ports.reduce(union)),
@@ -45,13 +45,13 @@ test('elements are written in Kubernetes’ order: fields, then items by their k
   );
 });
 
-test('a field that is owned beside what is in it says so', (t) => {
+test('a field that is owned along with its children has a "." entry', (t) => {
   const text = '{"f:metadata":{"f:labels":{".":{},"f:app":{}}}}';
   t.is(textOfSet(union(setOfPath('f:metadata', 'f:labels'), setOfPath('f:metadata', 'f:labels', 'f:app'))), text);
   t.is(textOfSet(setOfText(text)), text);
 });
 
-test('what a client sends is brought into the form that we write, or not read at all', (t) => {
+test('managedFields sent by a client are normalized, or ignored if invalid', (t) => {
   const sent = (fieldsV1: unknown, more = {}) => [
     { manager: 'm', operation: 'Apply', apiVersion: 'v1', fieldsType: 'FieldsV1', fieldsV1, ...more },
   ];
@@ -66,7 +66,7 @@ test('what a client sends is brought into the form that we write, or not read at
   t.is(readClientManagedFields(sent(deep)), undefined);
 });
 
-test('of more than ten updaters the oldest become one', (t) => {
+test('beyond ten Update entries, the oldest are merged into ancient-changes', (t) => {
   let entries: readonly ManagedEntry[] = [];
   for (let i = 10; i < 23; i++) {
     const writer = { manager: `m${i}`, apiVersion: 'v1', subresource: '' };
@@ -78,7 +78,7 @@ test('of more than ten updaters the oldest become one', (t) => {
   t.is(ancient.time, '2026-01-01T00:00:13Z');
 });
 
-test('a write that changes nothing leaves the list as it is, and one that takes the last field of another ends its entry', (t) => {
+test('a no-op write leaves managedFields unchanged, and a manager that loses its last field is removed', (t) => {
   const entries = [entry('a', data('x'))];
   const writer = { manager: 'b', apiVersion: 'v1', subresource: '' };
   t.is(updateOwnership(entries, { changed: EMPTY, removed: EMPTY }, writer, 'now'), entries);
@@ -89,7 +89,7 @@ test('a write that changes nothing leaves the list as it is, and one that takes 
   );
 });
 
-test('the list of a sole owner is the one that its entry makes, whoever had the last', (t) => {
+test('serializeSingleManager matches serializeManagedFields, regardless of the previous call', (t) => {
   const fields = setOfText('{"f:data":{"f:a":{}}}');
   const owner = {
     manager: 'm',

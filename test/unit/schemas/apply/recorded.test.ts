@@ -50,7 +50,7 @@ function outcomeOf({ schema, live, managed, op, manager, force = false, subresou
   return applyObject(live, entries, { applied: given, writer, force, time: 'now', reset }, values);
 }
 
-test('updates, applies and conflicts come out as Kubernetes’ field manager has answered them', (t) => {
+test('updates, applies and conflicts match results recorded from the Kubernetes field manager', (t) => {
   t.true(recorded.length > 20);
   for (const [i, write] of recorded.entries()) {
     const { after, error } = write;

@@ -8,7 +8,7 @@ import { root } from '../../../harness/source-rules.js';
 const policy = (rules: string, more = '') =>
   parseAuditPolicy(readSettings(`apiVersion: audit.k8s.io/v1\nkind: Policy\n${more}\nrules: ${rules}`));
 
-test("a rule leaves out its own stages and the policy's, and its word on managed fields counts", (t) => {
+test('a rule adds to the omitStages of the policy and overrides its omitManagedFields', (t) => {
   const [first, second] = policy(
     '[{level: Request, omitStages: [Panic]}, {level: Metadata, omitManagedFields: false}]',
     'omitStages: [RequestReceived]\nomitManagedFields: true',
@@ -45,11 +45,11 @@ const refused: readonly (readonly [string, string])[] = [
 ];
 
 for (const [rules, message] of refused)
-  test(`refused: ${rules}`, (t) => {
+  test(`invalid rules are rejected: ${rules}`, (t) => {
     t.throws(() => policy(rules), { message });
   });
 
-test("a group with its version is refused, and so is another kind's file", (t) => {
+test('a group with a version is rejected, and so is a file that is not an audit.k8s.io/v1 Policy', (t) => {
   t.throws(() => policy('[{level: None, resources: [{group: apps/v1}]}]'), { message: /resources\[0\]\.group/ });
   t.throws(() => parseAuditPolicy({ apiVersion: 'audit.k8s.io/v1beta1', kind: 'Policy' }), {
     message: /the file must have/,
@@ -57,7 +57,7 @@ test("a group with its version is refused, and so is another kind's file", (t) =
   t.throws(() => parseAuditPolicy(null), { message: /the file must have/ });
 });
 
-test("the example's rules never log what is in secrets and tokens", (t) => {
+test('the example policy never logs the contents of Secrets and tokens', (t) => {
   const file = readFileSync(path.join(root, 'deploy', 'examples', 'audit-policy.yaml'));
   const [first] = parseAuditPolicy(readSettings(file));
   t.is(first?.level, 'Metadata');

@@ -40,7 +40,7 @@ const results: Readonly<Record<string, string>> = {
 
 for (const [text, expected] of Object.entries(results)) test(text, (t) => t.is(asked(text).result, expected));
 
-test('a check names all that the expression has narrowed it to', (t) => {
+test('an authorization check includes every attribute that the expression set', (t) => {
   const whole =
     "authorizer.group('apps').resource('deployments').subresource('scale').namespace('shop').name('web')" +
     ".fieldSelector('a=b').labelSelector('c').check('list').allowed()";
@@ -69,9 +69,9 @@ test('a check names all that the expression has narrowed it to', (t) => {
   t.like(asked("authorizer.path('/metrics').check('get').allowed()").questions[0], { path: '/metrics', resource: '' });
 });
 
-test('two checks fit into a budget of a million, three do not', (t) => {
+test('two authorization checks fit in a cost budget of one million, but three do not', (t) => {
   const check = "authorizer.path('/a').check('get').allowed()";
-  t.is(asked(check).cost, 350_003, 'a variable, a path, a check and its answer');
+  t.is(asked(check).cost, 350_003, 'the cost of a variable, path(), check() and allowed()');
   t.is(asked(`${check} || ${check}`).result, 'false');
   t.regex(asked(`${check} || ${check} || ${check}`).result, /actual cost limit exceeded/);
   t.is(asked("authorizer.group('').resource('pods').labelSelector('a=b')").cost, 1 + 1 + 1 + 10 + 1 + 100);

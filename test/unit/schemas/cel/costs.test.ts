@@ -22,7 +22,7 @@ function evaluate(text: string, self: unknown, budget: number) {
   return { costMax: expression.costMax, evaluation: expression.evaluate([adapterOf(schema)(self)], budget) };
 }
 
-test('an expression has the cost that Kubernetes gives it, estimated and real', (t) => {
+test('estimated and actual costs match those of Kubernetes', (t) => {
   const cases: Readonly<Record<string, readonly [estimated: number, real: number]>> = {
     'self.a <= self.b': [5, 5],
     "self.list.all(x, x != 'zz')": [53, 18],
@@ -38,7 +38,7 @@ test('an expression has the cost that Kubernetes gives it, estimated and real', 
   }
 });
 
-test('no expression does much more than its budget allows, whatever it was given', (t) => {
+test('expensive expressions are cancelled when they exceed the cost budget', (t) => {
   const self = { a: 7, text: 'a'.repeat(1_000_000), list: Array.from({ length: 100_000 }, (_, i) => `${i}`) };
   const doubled = (times: number) => `optional.of([1])${'.optMap(a, a + a)'.repeat(times)}.value()`;
   const greedy = [

@@ -5,7 +5,7 @@ function gives(t: ExecutionContext, cases: Readonly<Record<string, string>>): vo
   for (const [text, expected] of Object.entries(cases)) t.is(evaluated(text), expected, text);
 }
 
-test('numbers have their types, overflow is an error, and only comparisons mix types', (t) => {
+test('numbers are typed, overflow is an error, and only comparisons can mix types', (t) => {
   gives(t, {
     '7 / 2 + 7 % 2': '4',
     '-7 / 2': '-3',
@@ -26,7 +26,7 @@ test('numbers have their types, overflow is an error, and only comparisons mix t
   });
 });
 
-test('a decisive term of && and || outweighs errors beside it, on either side', (t) => {
+test('an operand that decides && or || suppresses an error on either side', (t) => {
   gives(t, {
     '1 / 0 == 1 || true': 'true',
     'true || 1 / 0 == 1': 'true',
@@ -40,7 +40,7 @@ test('a decisive term of && and || outweighs errors beside it, on either side', 
   });
 });
 
-test('macros go through lists by item and maps by key, and with two variables by both', (t) => {
+test('macros iterate over list items and map keys, or over both key and value with two variables', (t) => {
   gives(t, {
     '[1, 2, 3].map(x, x * x)': '[1, 4, 9]',
     '[1, 2, 3].map(x, x > 1, x * 10)': '[20, 30]',
@@ -57,7 +57,7 @@ test('macros go through lists by item and maps by key, and with two variables by
   });
 });
 
-test('optionals carry absence along until somebody asks', (t) => {
+test('an empty optional propagates until it is dereferenced', (t) => {
   gives(t, {
     '{"a": {"b": 1}}.?a.b': 'optional.of(1)',
     '{"a": {"b": 1}}.?c.b': 'optional.none()',
@@ -73,7 +73,7 @@ test('optionals carry absence along until somebody asks', (t) => {
   });
 });
 
-test('keys and indexes that are not there are errors with their names', (t) => {
+test('a missing key or index is an error that names it', (t) => {
   gives(t, {
     '{"a": 1}.b': 'error: no such key: b',
     '{1: "x"}[dyn(1u)]': '"x"',
@@ -84,7 +84,7 @@ test('keys and indexes that are not there are errors with their names', (t) => {
   });
 });
 
-test('types are values, and what dynamic values turn out to be decides', (t) => {
+test('types are values, and dyn values are dispatched on their runtime type', (t) => {
   gives(t, {
     'type(1) == int && type([1]) == list && type(type(1)) == type': 'true',
     'type(timestamp(0)) == google.protobuf.Timestamp': 'true',
@@ -96,7 +96,7 @@ test('types are values, and what dynamic values turn out to be decides', (t) => 
   });
 });
 
-test('times and durations are exact to the nanosecond, end with the year 9999, and know time zones', (t) => {
+test('timestamps and durations support fractions of a second, time zones and years up to 9999', (t) => {
   gives(t, {
     'timestamp("2024-02-29T23:59:59.5Z") + duration("600ms")': 'timestamp("2024-03-01T00:00:00.1Z")',
     'timestamp("9999-12-31T23:59:59Z") + duration("1s")': 'error: timestamp overflow',
@@ -111,7 +111,7 @@ test('times and durations are exact to the nanosecond, end with the year 9999, a
   });
 });
 
-test('strings are texts of code points, bytes are bytes', (t) => {
+test('strings are sequences of code points, and bytes need not be valid UTF-8', (t) => {
   gives(t, {
     '"a\\u00e9\\x41\\101\\n".size()': '5',
     'r"\\n".size()': '2',

@@ -5,7 +5,7 @@ function gives(t: ExecutionContext, cases: Readonly<Record<string, string>>): vo
   for (const [text, expected] of Object.entries(cases)) t.is(evaluated(text), expected, text);
 }
 
-test('strings: parts, joins, formats', (t) => {
+test('string functions split, replace, search, join and format', (t) => {
   gives(t, {
     '"a,b,c".split(",", 2)': '["a", "b,c"]',
     '"ab".split("")': '["a", "b"]',
@@ -23,7 +23,7 @@ test('strings: parts, joins, formats', (t) => {
   });
 });
 
-test('regular expressions find the leftmost match that Perl would prefer', (t) => {
+test('regular expressions use leftmost-first (Perl) matching', (t) => {
   gives(t, {
     '"abc 123 def 45".findAll("[0-9]+")': '["123", "45"]',
     '"abc 123 def 45".findAll("[0-9]+", 1)': '["123"]',
@@ -48,7 +48,7 @@ test('lists and sets', (t) => {
   });
 });
 
-test('quantities compare by value, and are integers only if they were written so', (t) => {
+test('quantities compare by value, and are integers only if written as integers', (t) => {
   gives(t, {
     "quantity('1Gi').compareTo(quantity('1G'))": '1',
     "quantity('0.2G') == quantity('200M')": 'true',
@@ -61,7 +61,7 @@ test('quantities compare by value, and are integers only if they were written so
   });
 });
 
-test('addresses and networks', (t) => {
+test('IP addresses and CIDRs', (t) => {
   gives(t, {
     "ip('::1').isLoopback() && ip('127.1.2.3').isLoopback()": 'true',
     "string(ip('2001:DB8:0:0:1:0:0:1'))": '"2001:db8::1:0:0:1"',

@@ -4,20 +4,20 @@ import { evaluated } from './evaluate.js';
 /** The first line of an error, without the `ERROR: <input>:` prefix. */
 const complaint = (text: string) => evaluated(text).split('\n')[0]!.replace('ERROR: <input>:', '');
 
-test('an error of the definition names its place, and shows the line with a caret', (t) => {
+test('a compile error gives its position and shows the line with a caret', (t) => {
   t.is(
     evaluated('1 == 1 &&\n  "é" == x'),
     "ERROR: <input>:2:10: undeclared reference to 'x' (in container '')\n |   \"é\" == x\n | ...．.....^",
   );
 });
 
-test('all errors of types are told, in the order of the text', (t) => {
+test('all type errors are reported in source order', (t) => {
   const [first, , , second] = evaluated('x && "a" + 1 == y').split('\n');
   t.is(first, "ERROR: <input>:1:1: undeclared reference to 'x' (in container '')");
   t.is(second, "ERROR: <input>:1:10: found no matching overload for '_+_' applied to '(string, int)'");
 });
 
-test('what is wrong is said in the words of cel-go', (t) => {
+test('compile errors match the messages of cel-go', (t) => {
   const cases: Readonly<Record<string, string>> = {
     '1 +':
       "1:4: Syntax error: mismatched input '<EOF>' expecting {'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}",
@@ -47,12 +47,12 @@ test('what is wrong is said in the words of cel-go', (t) => {
   for (const [text, expected] of Object.entries(cases)) t.is(complaint(text), expected, text);
 });
 
-test('a constant that cannot be worked out refuses the definition', (t) => {
+test('a constant that fails to evaluate is a compile error', (t) => {
   t.is(evaluated('int("x") == 1'), "type conversion error from 'string' to 'int'");
   t.is(evaluated("'a'.find('(')"), 'error parsing regexp: missing closing ): `(`');
 });
 
-test('texts of any size and depth are refused or compiled, never more than that', (t) => {
+test('huge, deeply nested or malformed expressions compile or are rejected without crashing', (t) => {
   t.regex(evaluated('('.repeat(5_000)), /expression recursion limit exceeded: 250/);
   t.regex(evaluated(`1${' + 1'.repeat(300)}`), /expression recursion limit exceeded: 250/);
   t.regex(

@@ -22,7 +22,7 @@ function eachCase(check: (schema: JsonSchema, values: readonly unknown[]) => voi
 const judge = new Ajv({ strict: false, ownProperties: true, validateSchema: false });
 const cleaner = new Ajv({ ...judge.opts, useDefaults: true, removeAdditional: true });
 
-test('twenty thousand values are valid for a schema exactly where ajv finds them valid', (t) => {
+test('validation agrees with ajv on 20,000 random values', (t) => {
   let valid = 0;
   eachCase((schema, values) => {
     const isValid = judge.compile(ajvSchemaOf(schema));
@@ -61,7 +61,7 @@ function withSomeDefaults(schema: JsonSchema): JsonSchema {
 
 const hasNull = (value: unknown): boolean => JSON.stringify(value).includes('null');
 
-test('what ajv finds valid is pruned and gets its defaults as ajv does it, and the value itself stays as it was', (t) => {
+test('valid values are pruned and defaulted as in ajv, without mutating the input', (t) => {
   let compared = 0;
   eachCase((plain, values) => {
     const schema = withSomeDefaults(plain);

@@ -12,7 +12,7 @@ const textsFor = (schema: JsonSchema, a: unknown) => textsOf(validateValue({ a }
 
 const text: JsonSchema = { type: 'string' };
 
-test('a value of another type is told with what it is', (t) => {
+test('a type error names the expected and the actual type', (t) => {
   const wrong = (schema: JsonSchema, value: unknown) => textsFor(schema, value)[0];
   t.is(wrong({ type: 'integer' }, 'x'), 'a: Invalid value: "string": a in body must be of type integer: "string"');
   t.is(wrong(text, null), 'a: Invalid value: "null": a in body must be of type string: "null"');
@@ -49,16 +49,16 @@ const limits: readonly [schema: JsonSchema, value: unknown, message: string][] =
   [{ type: 'object', minProperties: 1 }, {}, 'Invalid value: 0: a in body should have at least 1 properties'],
 ];
 
-test("each limit is told in Kubernetes' words", (t) => {
+test('each constraint violation is reported with the Kubernetes error message', (t) => {
   for (const [schema, value, message] of limits) t.deepEqual(textsFor(schema, value), [`a: ${message}`]);
 });
 
-test('characters are counted, not what they are stored as', (t) => {
+test('string length counts code points, not code units', (t) => {
   t.deepEqual(textsFor({ ...text, maxLength: 2 }, '𝒳𝒳'), []);
   t.is(textsFor({ ...text, minLength: 3 }, '𝒳𝒳').length, 1);
 });
 
-test('of several schemas of which one must match, the errors of the nearest are told', (t) => {
+test('oneOf reports the errors of the closest alternative, or that several match', (t) => {
   const schema: JsonSchema = {
     type: 'object',
     properties: { file: text, url: text },
@@ -73,11 +73,11 @@ test('of several schemas of which one must match, the errors of the nearest are 
   ]);
 });
 
-test('a pattern that takes JavaScript for ever is matched at once', (t) => {
+test('a pattern with catastrophic backtracking in JavaScript is evaluated quickly', (t) => {
   t.is(textsFor({ ...text, pattern: '^(a+)+$' }, `${'a'.repeat(5_000)}b`).length, 1);
 });
 
-test('of a hundred thousand errors a thousand are told', (t) => {
+test('at most 1,000 errors are reported', (t) => {
   const schema: JsonSchema = { type: 'array', items: { type: 'integer' } };
   t.is(
     textsFor(
@@ -92,12 +92,12 @@ const items: JsonSchema = { type: 'object', properties: { name: text, size: { ty
 const change = (schema: JsonSchema, before: unknown, after: unknown) =>
   textsOf(validateChange({ a: after }, { a: before }, nodeOf(schema)));
 
-test('what was wrong and has not changed is no error of an update', (t) => {
+test('validation ratcheting accepts an unchanged invalid value on update', (t) => {
   t.deepEqual(change(items, { name: 'x', size: 9 }, { name: 'y', size: 9 }), []);
   t.is(change(items, { name: 'x', size: 9 }, { name: 'x', size: 8 }).length, 1);
 });
 
-test('items are known by their keys, and those of other lists are all new when one is', (t) => {
+test('ratcheting correlates map list items by key, and revalidates other lists in full if they change', (t) => {
   const list: JsonSchema = { type: 'array', items };
   const keyed: JsonSchema = { ...list, 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['name'] };
   const before = [{ name: 'x', size: 9 }];
@@ -110,7 +110,7 @@ test('items are known by their keys, and those of other lists are all new when o
   t.is(change(list, before, after).length, 1);
 });
 
-test('conditions on several fields are judged anew when one of these changes', (t) => {
+test('allOf is validated again when any field of the object changes', (t) => {
   const schema: JsonSchema = { ...items, allOf: [{ properties: { size: { maximum: 3 } } }] };
   t.deepEqual(change(schema, { name: 'x', size: 4 }, { name: 'x', size: 4 }), []);
   t.is(change(schema, { name: 'x', size: 4 }, { name: 'y', size: 4 }).length, 2);

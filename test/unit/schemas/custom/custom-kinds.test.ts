@@ -8,7 +8,7 @@ import { aDefinition, aWidget, definitionOf } from './a-definition.js';
 const text: JsonSchema = { type: 'string' };
 const textsOf = (errors: readonly FieldError[]) => errors.map(({ field, message }) => `${field}: ${message}`);
 
-test('each served version is a kind of the same type, and only the stored one has no conversion', (t) => {
+test('each served version is a kind of the same type, and only the storage version has no conversion', (t) => {
   const { spec, ...definition } = aDefinition({ type: 'object' });
   const [v1] = spec.versions;
   const versions = [
@@ -31,7 +31,7 @@ test('each served version is a kind of the same type, and only the stored one ha
   t.is(kinds[1]!.schema, 'com.example.v1.Widget');
 });
 
-test('an object loses what its type does not know, gets its defaults, and is checked', (t) => {
+test('a custom resource is pruned, defaulted and validated', (t) => {
   const size: JsonSchema = { type: 'integer', default: 3, minimum: 1 };
   const [kind] = customKinds(aDefinition({ type: 'object', properties: { color: text, size }, required: ['color'] }));
   const { object, unknown } = kind!.custom!.prune(aWidget({ color: 'red', weight: 1, size: null }));
@@ -45,7 +45,7 @@ test('an object loses what its type does not know, gets its defaults, and is che
   ]);
 });
 
-test('metadata is read as that of every type, also within a resource inside the object', (t) => {
+test('metadata is pruned and validated as ObjectMeta, including in embedded resources', (t) => {
   const resource: JsonSchema = {
     type: 'object',
     'x-kubernetes-embedded-resource': true,
@@ -66,7 +66,7 @@ test('metadata is read as that of every type, also within a resource inside the 
   );
 });
 
-test('sets and maps hold nothing twice, unless they did before', (t) => {
+test('a set list rejects duplicates, unless the old object already had them', (t) => {
   const list: JsonSchema = { type: 'array', items: text, 'x-kubernetes-list-type': 'set' };
   const [kind] = customKinds(aDefinition(list));
   const twice = ['a', 'b', 'a', 'a'];
@@ -82,7 +82,7 @@ const withStatus = definitionOf(
   { subresources: { status: {} } },
 );
 
-test('with a status subresource, only that writes the status, and nothing else', (t) => {
+test('status is written only through the status subresource, which changes nothing else', (t) => {
   const [kind] = customKinds(withStatus);
   const created = aWidget({ size: 1 }, { status: { ready: 1 } });
   kind!.prepareForCreate!(created, undefined as never);
@@ -102,7 +102,7 @@ test('with a status subresource, only that writes the status, and nothing else',
   ]);
 });
 
-test('without one, a change of the status is a change of the object', (t) => {
+test('without a status subresource, a status change is kept and bumps the generation', (t) => {
   const [kind] = customKinds(definitionOf({ type: 'object', properties: { status } }));
   const next = aWidget(undefined, { status: { ready: 2 } });
   kind!.targetRules!['']!.prepare(next, aWidget(undefined, { status: { ready: 1 } }));
@@ -110,7 +110,7 @@ test('without one, a change of the status is a change of the object', (t) => {
   t.deepEqual(next['status'], { ready: 2 });
 });
 
-test("a definition's own rules judge creations and changes, once the schema has found nothing", (t) => {
+test('CEL rules run on create and update, but only if schema validation passes', (t) => {
   const spec: JsonSchema = {
     type: 'object',
     required: ['size'],
@@ -129,7 +129,7 @@ test("a definition's own rules judge creations and changes, once the schema has 
   ]);
 });
 
-test('columns, selectable fields and the scale are found by their paths', (t) => {
+test('printer columns, selectable fields and scale fields are read by JSONPath', (t) => {
   const [kind] = customKinds(
     aDefinition(
       { type: 'object', properties: { color: text } },
@@ -157,7 +157,7 @@ test('columns, selectable fields and the scale are found by their paths', (t) =>
   t.deepEqual(textsOf(kind!.validate(object)), ['.spec.size: Invalid value: -1: should be a non-negative integer']);
 });
 
-test('a finalizer without a domain is taken with a warning, when it is new', (t) => {
+test('a finalizer without a domain-qualified name is accepted, with a warning if it is new', (t) => {
   const [kind] = customKinds(withStatus);
   const object = aWidget();
   object.metadata.finalizers = ['resources-finalizer.argocd.argoproj.io', 'foregroundDeletion'];
@@ -168,7 +168,7 @@ test('a finalizer without a domain is taken with a warning, when it is new', (t)
   t.deepEqual(kind!.warningsOf!(object, object), []);
 });
 
-test('server-side apply is told who may own what', (t) => {
+test('the server-side apply schema follows the list types and embedded resources of the CRD', (t) => {
   const list: JsonSchema = {
     type: 'array',
     'x-kubernetes-list-type': 'map',
@@ -194,7 +194,7 @@ test('server-side apply is told who may own what', (t) => {
   }
 });
 
-test("fields with names of JavaScript's own are data like any other", (t) => {
+test('__proto__, constructor and toString are ordinary field names', (t) => {
   const properties = JSON.parse('{"__proto__":{"type":"string","default":"x"},"constructor":{"type":"integer"}}');
   const [kind] = customKinds(aDefinition({ type: 'object', properties }));
   const { object, unknown } = kind!.custom!.prune(aWidget(JSON.parse('{"constructor":1,"toString":2}')));
@@ -204,7 +204,7 @@ test("fields with names of JavaScript's own are data like any other", (t) => {
   t.deepEqual(kind!.validate(object), []);
 });
 
-test('numbers that a double would round are kept, and are whole numbers', (t) => {
+test('integers beyond double precision are preserved and validate as integers', (t) => {
   const [kind] = customKinds(aDefinition({ type: 'object', properties: { id: { type: 'integer', format: 'int64' } } }));
   const object = kind!.custom!.prune(aWidget({ id: new ExactNumber('9007199254740993') })).object;
   kind!.applyDefaults(object);
@@ -212,7 +212,7 @@ test('numbers that a double would round are kept, and are whole numbers', (t) =>
   t.is(JSON.stringify(object['spec']), '{"id":9007199254740993}');
 });
 
-test('an object of another kind is refused as that', (t) => {
+test('an object of another kind is rejected with only a kind error', (t) => {
   const [kind] = customKinds(aDefinition({ type: 'object', required: ['color'] }));
   const other = { ...aWidget(), kind: 'Other' };
   const wrong = ['kind: Invalid value: "Other": must be Widget'];

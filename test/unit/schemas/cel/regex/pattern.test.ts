@@ -24,7 +24,7 @@ const safe = fc.letrec<{ whole: string; atom: string }>((tie) => ({
     .map((parts) => parts.map(([atom, count]) => (/^(\^|\$|\\b)$/.test(atom) ? atom : atom + count)).join('')),
 })).whole;
 
-test('it finds what JavaScript finds, wherever both know the syntax', (t) => {
+test('patterns match as in JavaScript for the syntax that both support', (t) => {
   const texts = fc.string({ unit: fc.constantFrom('a', 'b', 'c', '1', ' '), maxLength: 12 });
   fc.assert(
     fc.property(safe, texts, (pattern, text) => {
@@ -35,7 +35,7 @@ test('it finds what JavaScript finds, wherever both know the syntax', (t) => {
   );
 });
 
-test('patterns that make others backtrack for ever take a time that grows with the text', (t) => {
+test('patterns that cause catastrophic backtracking elsewhere run in linear time', (t) => {
   const text = `${'a'.repeat(20_000)}!`;
   for (const pattern of [
     '^(a+)+$',
@@ -52,7 +52,7 @@ test('patterns that make others backtrack for ever take a time that grows with t
   }
 });
 
-test("RE2's own syntax is known", (t) => {
+test('RE2-specific syntax is supported', (t) => {
   const cases: readonly (readonly [pattern: string, good: string, bad: string])[] = [
     ['^\\pL+$', 'Aé漢', 'a1'],
     ['^\\p{Greek}$', 'λ', 'l'],
@@ -77,7 +77,7 @@ test("RE2's own syntax is known", (t) => {
   }
 });
 
-test("what RE2 refuses is refused in Go's words", (t) => {
+test('patterns that RE2 rejects fail with the Go error message', (t) => {
   const cases: Readonly<Record<string, string>> = {
     '(a': 'missing closing ): `(a`',
     'a)': 'unexpected ): `a)`',

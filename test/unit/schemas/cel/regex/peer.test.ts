@@ -16,7 +16,7 @@ function peer(pattern: string): RE2JS | undefined {
   }
 }
 
-test('a pattern is taken, and matches, where another translation of RE2 takes and matches it', (t) => {
+test('random patterns are accepted and match exactly as in RE2JS', (t) => {
   const different: string[] = [];
   for (let seed = 0; seed < CASES; seed++) {
     const pick = picksFor(seed, 'a peer');

@@ -12,7 +12,7 @@ function withRules(properties: Readonly<Record<string, JsonSchema>>, ...rules: V
 const errorsOf = (schema: JsonSchema) =>
   checkRules(schema, 'schema').map(({ field, message }) => `${field}: ${message}`);
 
-test('good rules of any place in a schema have no errors', (t) => {
+test('valid rules at any level of a schema produce no errors', (t) => {
   const items: JsonSchema = { type: 'array', maxItems: 9, items: withRules({ a: whole }, { rule: 'self.a > 0' }) };
   const spec = withRules(
     { items, least: whole },
@@ -21,7 +21,7 @@ test('good rules of any place in a schema have no errors', (t) => {
   t.deepEqual(errorsOf(withRules({ spec }, { rule: "self.metadata.name.startsWith('a')" })), []);
 });
 
-test('a rule that does not compile is shown whole, with its place and a caret', (t) => {
+test('a compile error includes the whole rule, the position and a caret', (t) => {
   t.deepEqual(errorsOf(withRules({ a: whole }, { rule: 'self.b > 1', reason: 'FieldValueInvalid' })), [
     'schema.x-kubernetes-validations[0].rule: Invalid value: ' +
       '{"Rule":"self.b \\u003e 1","Message":"","MessageExpression":"","Reason":"FieldValueInvalid","FieldPath":"","OptionalOldSelf":null}: ' +
@@ -29,7 +29,7 @@ test('a rule that does not compile is shown whole, with its place and a caret', 
   ]);
 });
 
-test('the form of rules is checked first', (t) => {
+test('the fields of a rule are validated before it is compiled', (t) => {
   const errors = errorsOf(
     withRules(
       { a: whole },
@@ -50,7 +50,7 @@ test('the form of rules is checked first', (t) => {
   ]);
 });
 
-test('rules say yes or no, and their messages are texts', (t) => {
+test('a rule must evaluate to a bool, and a messageExpression to a string', (t) => {
   const [first = '', second = ''] = errorsOf(
     withRules({ a: whole }, { rule: 'self.a' }, { rule: 'true', messageExpression: 'self.a' }),
   );
@@ -58,7 +58,7 @@ test('rules say yes or no, and their messages are texts', (t) => {
   t.regex(second, /\[1\]\.messageExpression: .*: messageExpression must evaluate to a string$/);
 });
 
-test('what a rule may cost follows from maxItems, maxLength and maxProperties, and has a limit', (t) => {
+test('the estimated cost of a rule depends on the size bounds in the schema, and is limited', (t) => {
   const all = { rule: 'self.list.all(x, self.list.all(y, x == y))' };
   const schema = (limits: JsonSchema) => withRules({ list: { type: 'array', items: text, ...limits } }, all);
   t.deepEqual(errorsOf(schema({ maxItems: 100, items: { type: 'string', maxLength: 50 } })), []);
@@ -71,7 +71,7 @@ test('what a rule may cost follows from maxItems, maxLength and maxProperties, a
   ]);
 });
 
-test('a rule of a list counts once for each item that there may be', (t) => {
+test('the cost of a rule on list items is multiplied by the maximum number of items', (t) => {
   const items = withRules({ name: { type: 'string', maxLength: 1000 } }, { rule: "self.name.contains('x')" });
   const schema = (limits: JsonSchema): JsonSchema => ({
     type: 'object',
@@ -84,7 +84,7 @@ test('a rule of a list counts once for each item that there may be', (t) => {
   );
 });
 
-test('transition rules need values that can be found again, and optionalOldSelf needs oldSelf', (t) => {
+test('transition rules require correlatable values, and optionalOldSelf requires oldSelf', (t) => {
   const items = withRules({ a: whole }, { rule: 'self.a >= oldSelf.a' });
   const list: JsonSchema = { type: 'array', maxItems: 5, items };
   t.deepEqual(errorsOf({ type: 'object', properties: { list } }), [

@@ -19,11 +19,11 @@ function errorsOf(schema: JsonSchema, value: unknown, old?: unknown): string[] {
     .errors.map(({ field, message }) => `${field}: ${message}`);
 }
 
-test('a schema without rules has nothing to run', (t) => {
+test('a schema without rules compiles to undefined', (t) => {
   t.is(compileRules({ type: 'object', properties: { a: whole } }), undefined);
 });
 
-test('a broken rule is told by its message, its messageExpression or itself, at its field, for its reason', (t) => {
+test('a failed rule reports its messageExpression, message or source, with its fieldPath and reason', (t) => {
   const schema = object({
     spec: object(
       { replicas: whole, max: whole },
@@ -49,7 +49,7 @@ test('a broken rule is told by its message, its messageExpression or itself, at 
   ]);
 });
 
-test('rules of items, of values in maps and of simple values are run for each', (t) => {
+test('rules run for each list item and each map value, including scalars', (t) => {
   const schema = object({
     list: { type: 'array', items: object({ a: whole }, { rule: 'self.a > 1' }) },
     map: { type: 'object', additionalProperties: { ...whole, 'x-kubernetes-validations': [{ rule: 'self > 1' }] } },
@@ -61,7 +61,7 @@ test('rules of items, of values in maps and of simple values are run for each', 
   ]);
 });
 
-test('a rule that fails by itself is an error with the reason', (t) => {
+test('a runtime error in a rule is reported with its cause', (t) => {
   const schema = object(
     { a: whole, b: whole, port: { 'x-kubernetes-int-or-string': true } },
     { rule: 'self.a <= self.b' },
@@ -73,7 +73,7 @@ test('a rule that fails by itself is an error with the reason', (t) => {
   ]);
 });
 
-test('transition rules run only where there was a value, and with optionalOldSelf always', (t) => {
+test('transition rules run only if there is an old value, unless optionalOldSelf is set', (t) => {
   const rule = 'self.a >= oldSelf.a';
   const schema = object({
     spec: object({ a: whole }, { rule }, { rule: 'oldSelf.hasValue() || self.a == 0', optionalOldSelf: true }),
@@ -85,7 +85,7 @@ test('transition rules run only where there was a value, and with optionalOldSel
   t.deepEqual(errorsOf(schema, { spec: { a: 3 } }, { spec: { a: 2 } }), []);
 });
 
-test('items of a map list are compared with the old ones of the same keys', (t) => {
+test('items of a map list are correlated with the old items by key', (t) => {
   const list: JsonSchema = {
     type: 'array',
     'x-kubernetes-list-type': 'map',
@@ -106,7 +106,7 @@ test('items of a map list are compared with the old ones of the same keys', (t) 
   ]);
 });
 
-test('what was as bad before only warns when something else is updated', (t) => {
+test('validation ratcheting turns the failure of an unchanged value into a warning', (t) => {
   const schema = object({ spec: object({ a: whole }, { rule: 'self.a > 5' }), note: text });
   const validate = (value: unknown, old: unknown) => compileRules(schema)!.validate(value, old);
   const unchanged = validate({ spec: { a: 1 }, note: 'x' }, { spec: { a: 1 } });
@@ -115,7 +115,7 @@ test('what was as bad before only warns when something else is updated', (t) => 
   t.deepEqual([changed.errors.length, changed.warnings.length], [1, 0]);
 });
 
-test('lists that are sets or maps are equal in any order, and join as such', (t) => {
+test('set and map lists compare regardless of order, and concatenate as a union', (t) => {
   const items = object({ k: text, a: whole });
   const schema = object(
     {
@@ -132,7 +132,7 @@ test('lists that are sets or maps are equal in any order, and join as such', (t)
   t.deepEqual(errorsOf(schema, { set: ['a', 'b'], map: [x, y] }, { map: [y, x] }), []);
 });
 
-test('names that CEL cannot write are escaped, and every resource has its name and kind', (t) => {
+test('property names are escaped for CEL, and name, kind and apiVersion are always available', (t) => {
   const schema = object(
     { 'a-b': whole, 'c.d': whole, e__f: whole, 'g/h': whole, namespace: whole },
     {
@@ -153,7 +153,7 @@ test('names that CEL cannot write are escaped, and every resource has its name a
   t.deepEqual(errorsOf(schema, value), []);
 });
 
-test('an expression that costs too much ends, and so does an object whose rules do together', (t) => {
+test('validation stops when one rule, or all rules of an object together, exceed the cost budget', (t) => {
   const list = { type: 'array', items: whole };
   const pairs = (i: number) => ({ rule: `self.list.all(x, self.list.all(y, x + y >= ${-i}))` });
   const [first = '', ...others] = errorsOf(object({ list }, pairs(0), { rule: 'false' }), {
@@ -175,7 +175,7 @@ test('an expression that costs too much ends, and so does an object whose rules 
   ]);
 });
 
-test('names of JavaScript are names like others', (t) => {
+test('constructor and __proto__ are ordinary property names', (t) => {
   const fields = JSON.parse('{"constructor": {"type": "integer"}, "__proto__": {"type": "integer"}}') as Record<
     string,
     JsonSchema
