@@ -9,7 +9,7 @@ import type { Cluster } from './cluster.js';
 import type { SimProcess } from './world/sim-process.js';
 import { responseObject } from './response-object.js';
 
-/** refused: nobody was there, so nothing happened. unknown: it may have happened. */
+/** refused: no server was running, so the request had no effect. unknown: it may have taken effect. */
 export type Answer =
   | { readonly kind: 'answered'; readonly code: number; readonly body: KubeObject }
   | { readonly kind: 'refused' }
@@ -53,7 +53,7 @@ export class ApiClient {
     return new Promise((resolve) => {
       process.life.onDeath(() => resolve({ kind: 'unknown' }));
       void process.gateway!.server.handle(requestOf(method, target, body, contentType)).then((response) => {
-        // On its way the answer may still be lost with the process.
+        // The response is still lost if the process dies while it is in transit.
         this.#life.clock.after(this.cluster.faults.latencyMs(), () =>
           resolve({ kind: 'answered', code: response.status, body: responseObject(response) }),
         );
@@ -61,7 +61,7 @@ export class ApiClient {
     });
   }
 
-  /** Ends with the process, when the server ends it, or with an error answer. */
+  /** The watch stops when the process dies, the server closes it, or the response is an error. */
   async watch(target: string, { onEvent, onEnd }: WatchHandlers): Promise<void> {
     const process = this.cluster.serving;
     await this.sleep(this.cluster.faults.latencyMs());

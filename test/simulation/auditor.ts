@@ -25,7 +25,7 @@ export class Auditor {
   readonly #ended = new Set<string>();
   readonly #born = new Map<string, string>();
   readonly #generations = new Map<string, number>();
-  /** Client's operations (`data.op`) → the revision that wrote it. */
+  /** Maps a client operation (`data.op`) to the commit that wrote it. */
   readonly #operations = new Map<string, Committed>();
 
   constructor(private readonly world: World) {
@@ -33,7 +33,7 @@ export class Auditor {
     this.#quotas = new QuotaAudit(world, (type) => this.history.current(type));
   }
 
-  /** The commit that wrote a client's operation, if one has. */
+  /** Returns the commit that wrote a client operation, if any. */
   operation(op: string): Committed | undefined {
     return this.#operations.get(op);
   }
@@ -65,7 +65,7 @@ export class Auditor {
     this.world.broken(invariant, detail);
   }
 
-  /** Deleted stays deleted; a uid is one object's for ever. */
+  /** A deleted object is never written again, and a uid is never reused. */
   #identity({ log, before, type }: Committed, object: KubeObject): void {
     const { uid } = object.metadata;
     const address = `${type}/${log.key}`;
@@ -89,7 +89,7 @@ export class Auditor {
       this.#broken('a deletion is never undone', address);
   }
 
-  /** A namespace ends when nothing is left in it, and nothing is born where there is none. */
+  /** A namespace is deleted only once it is empty, and no object is created in a namespace that does not exist. */
   #namespace({ type, log, before }: Committed): void {
     if (log.key === undefined) return;
     if (type === 'namespaces') {
@@ -130,7 +130,7 @@ export class Auditor {
     if (why) this.#broken('an address and a port are given once', `${log.key}: ${why}`);
   }
 
-  /** What is bound to a node fits what the node has. */
+  /** The pods bound to a node must fit its allocatable resources. */
   #capacity(name: string): void {
     const node = this.history.current('nodes').get(name)?.object as Node | undefined;
     const allocatable = node?.status?.allocatable;
@@ -144,7 +144,7 @@ export class Auditor {
       this.#broken('no node is over-committed', `${name}: ${JSON.stringify(used)} of ${JSON.stringify(allocatable)}`);
   }
 
-  /** What is bound to a node and hasn't finished. */
+  /** Sums the requests of the unfinished pods bound to a node. */
   use(name: string): Room {
     const used = { cpuMillis: 0, memoryBytes: 0, pods: 0 };
     for (const { node, room } of this.#bound.values()) {

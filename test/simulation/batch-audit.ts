@@ -33,12 +33,12 @@ export class BatchAudit {
     return new CronAudit((...why) => this.world.broken(...why), this.#deleted);
   }
 
-  /** A user is about to delete the object with this uid. */
+  /** Records that a user is about to delete the object with this uid. */
   deletes(uid: string): void {
     this.#deleted.add(uid);
   }
 
-  /** `object` is the last state where it `isGone`. */
+  /** If `isGone`, `object` is the last state before the deletion. */
   committed(type: string, object: KubeObject, isGone: boolean): void {
     if (!TYPES.includes(type)) return;
     const seen = { type, object, isGone, nowMs: this.world.nowMs };
@@ -57,7 +57,7 @@ export class BatchAudit {
     for (const seen of this.#seen) if (exists(seen.type, seen.object.metadata.resourceVersion)) this.#judge(seen);
   }
 
-  /** `wellSinceMs`: since when nothing goes wrong. */
+  /** `wellSinceMs` is when the last fault cleared. */
   judgeMissing(wellSinceMs: number): void {
     this.#cronJobs.judgeMissing(this.world.nowMs, wellSinceMs);
   }

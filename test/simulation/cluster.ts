@@ -13,7 +13,7 @@ import type { SeededRandom } from './world/seeded-random.js';
 import { SimBus } from './world/sim-bus.js';
 import type { World } from './world/world.js';
 
-/** Where the control plane's process is to die, and after how many chances. */
+/** The point at which the control-plane process will crash, and on which occurrence of that point. */
 interface ArmedCrash {
   readonly point: 'step' | CrashPoint;
   countdown: number;
@@ -95,7 +95,7 @@ export class Cluster {
     this.world.trace.add(`${process.life.name} serves`);
   }
 
-  /** A full disk is a reason to give up and to be started again; anything else is a bug. */
+  /** A full disk is a valid reason to exit and be restarted. Any other error is a bug. */
   #failedToStart(process: SimControlPlane, error: Error): void {
     if (this.#current !== process) return;
     if (!(error instanceof StatusError) || error.code < 500) return this.world.fail(error);
@@ -103,7 +103,7 @@ export class Cluster {
     this.#end();
   }
 
-  /** The process will die at the `countdown`-th chance of this kind. */
+  /** Makes the process crash the `countdown`-th time it reaches `point`. */
   arm(point: ArmedCrash['point'], countdown: number): void {
     this.#armed = { point, countdown };
   }
@@ -125,7 +125,7 @@ export class Cluster {
     this.#end();
   }
 
-  /** Whatever was not flushed is lost; somebody starts it again after a while. */
+  /** Kills the process, losing unflushed writes, and restarts it after a delay. */
   #end(): void {
     const process = this.#current;
     if (!process) return;
@@ -149,7 +149,7 @@ export class Cluster {
     return machine;
   }
 
-  /** The machine is gone for good; its Node object is somebody else's to delete. */
+  /** Destroys the machine permanently. Its Node object must be deleted separately. */
   loseMachine(name: string): void {
     this.machines.get(name)?.destroy();
     this.machines.delete(name);

@@ -18,7 +18,9 @@ import { withinBounds } from './scaler-judge.js';
 import { DaemonJudge, StatefulJudge } from './set-judge.js';
 import type { World } from './world/world.js';
 
-/** What has a method here is judged by it: it answers why that must not be done. */
+/**
+ * Checks the operations for which it has a method. Each method returns why the operation is not allowed, or undefined.
+ */
 export interface Judge {
   create?(draft: KubeObject): string | undefined;
   replace?(object: KubeObject): string | undefined;
@@ -27,7 +29,7 @@ export interface Judge {
 
 interface Judged {
   readonly type: string;
-  /** What it makes. */
+  /** The resource type that the controller creates. */
   readonly dependents: string;
   judge(owner: KubeObject, dependents: readonly KubeObject[], nodes: readonly Node[]): Judge;
 }
@@ -62,10 +64,10 @@ const judgedControllers: Readonly<Record<string, Judged>> = {
   },
 };
 
-/** The client that judges one look at a key. */
+/** Wraps a client so that it checks one reconcile of a key. */
 type Judging = (key: string, client: ResourceClient) => ResourceClient;
 
-/** The same controller, each of whose looks is judged. */
+/** Wraps a controller so that each reconcile is checked. */
 export function judged(controller: Controller, caches: ResourceCaches, world: World): Controller {
   const { name, component, home, concurrency } = controller;
   const kind = judgedControllers[name];
@@ -96,7 +98,7 @@ function ofOwners(kind: Judged, caches: ResourceCaches, world: World): Judging {
     const owner = caches.loaded(type)?.get(key)?.object;
     if (!owner) return client;
     const [entries, nodes] = [all(dependents), all('nodes')];
-    // Most looks write nothing, and parsing takes time.
+    // Computed lazily, because most reconciles write nothing and parsing is slow.
     const judgement = once(() => {
       const seen = entries.map(({ object }) => object).filter((object) => isOwnedBy(object, owner));
       return {

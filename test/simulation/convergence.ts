@@ -20,7 +20,7 @@ interface JudgedMachine extends JudgedServices {
   readonly handlers: ReadonlyMap<string, string>;
 }
 
-/** What is judged: one process's cluster, or one of many hosts. */
+/** The cluster to check, with a single process or several hosts. */
 export interface JudgedCluster {
   readonly serving: unknown;
   readonly machines: ReadonlyMap<string, JudgedMachine>;
@@ -41,7 +41,7 @@ interface Condition {
 export class Convergence {
   constructor(private readonly cluster: JudgedCluster) {}
 
-  /** What is not yet as it should be; empty once all is. */
+  /** Lists the differences from the desired state. Empty once the cluster has converged. */
   async problems(nowMs: number): Promise<string[]> {
     if (!this.cluster.serving) return ['nobody serves'];
     return [
@@ -103,7 +103,7 @@ export class Convergence {
     }
   }
 
-  /** Nobody has an owner that is gone. */
+  /** No object may have only deleted owners. */
   *#owners(): Iterable<string> {
     const uids = new Set<string>();
     for (const type of this.cluster.auditor.history.types)
@@ -129,7 +129,7 @@ export class Convergence {
       const active = pods.filter((pod) => !isFinishedPod(pod));
       const ready = active.filter((pod) => conditionOf(pod, 'Ready') === 'True');
       const stuck = active.filter((pod) => !pod.spec.nodeName && !this.#whoCouldTake(pod));
-      if (stuck.length > 0) continue; // There is no room for all: how far a rollout gets then is not judged here.
+      if (stuck.length > 0) continue; // Some pods fit on no node. The progress of such a rollout is not checked here.
       const {
         replicas = 0,
         updatedReplicas = 0,
@@ -176,7 +176,8 @@ export class Convergence {
       }
       if (!nodes.has(nodeName)) yield `${where} is bound to ${nodeName}, which is gone`;
       if (isFinishedPod(pod)) {
-        // An agent may refuse what was bound while it still stops another, and evict what it has no memory for; the pod's owner makes a new one.
+        // An agent may reject a pod that was bound while another was still stopping, or evict one under memory
+        // pressure. The pod's owner then replaces it.
         if (pod.spec.restartPolicy === 'Always' && !/^(OutOf|Evicted$)/.test(pod.status?.reason ?? ''))
           yield `${where} has ended (${pod.status?.phase} ${pod.status?.reason ?? ''})`;
         continue;
@@ -186,7 +187,7 @@ export class Convergence {
     }
   }
 
-  /** A node that has room for the pod and would let it in. */
+  /** Returns a node that has capacity for the pod and would admit it. */
   #whoCouldTake(pod: Pod): string | undefined {
     const need = roomOf(pod);
     const terms = pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
@@ -206,7 +207,7 @@ export class Convergence {
     return undefined;
   }
 
-  /** Every agent knows what all must know. */
+  /** Every agent must have the current RuntimeClasses. */
   *#feeds(): Iterable<string> {
     const textOf = (handlers: Iterable<readonly [string, string]>) =>
       JSON.stringify([...handlers].toSorted(([a], [b]) => (a < b ? -1 : 1)));
@@ -217,7 +218,7 @@ export class Convergence {
       if (textOf(handlers) !== classes) yield `machine ${name} knows ${textOf(handlers)} of the classes ${classes}`;
   }
 
-  /** What runs on the machines is what is bound to them. */
+  /** Each machine must run exactly the pods bound to its node. */
   async #machines(): Promise<string[]> {
     const problems: string[] = [];
     const pods = this.#all<Pod>('pods');

@@ -9,7 +9,10 @@ type Broken = (invariant: string, detail: string) => void;
 
 const SCHEDULED = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
 const MINUTE_MS = 60_000;
-/** After its time, or once everything is well again: more than a start of the process and its first back-offs take. */
+/**
+ * How late a run may be, counted from its scheduled time or from recovery. Longer than a process start plus its first
+ * backoffs.
+ */
 const LATE_MS = 20_000;
 
 interface CronRun {
@@ -21,7 +24,7 @@ interface CronRun {
 class CronBooks {
   readonly runs = new Map<string, CronRun>();
   isGone = false;
-  /** Since when nothing keeps it from running. */
+  /** When the CronJob last became free to run. */
   freeSinceMs: number;
 
   constructor(
@@ -42,16 +45,16 @@ class CronBooks {
 
 export class CronAudit {
   readonly #books = new Map<string, CronBooks>();
-  /** Nothing can be made in these. */
+  /** Terminating namespaces, in which nothing can be created. */
   readonly #goingNamespaces = new Set<string>();
 
   constructor(
     private readonly broken: Broken,
-    /** Jobs that users have deleted: until its CronJob has noted a run, nothing else tells that there was one. */
+    /** Jobs that users have deleted. Until the CronJob has recorded a run, the Job is the only evidence of that run. */
     private readonly deleted: ReadonlySet<string>,
   ) {}
 
-  /** `object` is the last state where it `isGone`. */
+  /** If `isGone`, `object` is the last state before the deletion. */
   committed(type: string, object: KubeObject, isGone: boolean, nowMs: number): void {
     if (type === 'cronjobs.batch') this.#cronJob(object as CronJob, isGone, nowMs);
     if (type === 'jobs.batch') this.#job(object as Job, isGone, nowMs);
@@ -93,7 +96,10 @@ export class CronAudit {
     }
   }
 
-  /** The newest minute must have its run; earlier ones are not made up for. `wellSinceMs`: since when nothing goes wrong. */
+  /**
+   * The latest scheduled minute must have a run; earlier missed runs are not made up. `wellSinceMs` is when the last
+   * fault cleared.
+   */
   judgeMissing(nowMs: number, wellSinceMs: number): void {
     const dueMs = Math.floor(nowMs / MINUTE_MS) * MINUTE_MS;
     for (const { cronJob, isGone, freeSinceMs, newestMs, unfinished } of this.#books.values()) {

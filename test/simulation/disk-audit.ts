@@ -7,7 +7,7 @@ import type { Pod } from '../../schemas/meta/object.js';
 import { diskBytes, GIB, type SimDisk } from './sim-disk.js';
 import type { World } from './world/world.js';
 
-/** Of all that there is: with less, pods may have to go. */
+/** The eviction threshold: pods may be evicted when less than this fraction of the disk is free. */
 const LEAST = 0.15;
 
 export class DiskAudit {
@@ -19,7 +19,7 @@ export class DiskAudit {
     private readonly onEvicted: (pod: string) => void,
   ) {}
 
-  /** The same, but what they are told is heard. */
+  /** Returns the same workers, with their `evict` calls intercepted. */
   hear(actors: Iterable<PodWorker>): readonly PodWorker[] {
     const all = [...actors];
     for (const actor of all.filter((one) => !this.#heard.has(one))) {
@@ -41,7 +41,7 @@ export class DiskAudit {
       this.world.broken('nobody is evicted for room that there is', `${name} goes, and ${available} bytes are free`);
     const { uses } = this.disk;
     const exceeds = (pod: Pod) => (uses.get(pod.metadata.uid) ?? 0) > requestOf(pod);
-    // A pod that waits for a restart has its folders still, but one without a container may also have ended.
+    // A pod that awaits a restart still has its directories, but a pod without a container may also have finished.
     const other = actors.find((one) => one.uid !== uid && this.disk.hasRunning(one.uid) && exceeds(one.pod));
     if (other && !exceeds(evicted))
       this.world.broken(
@@ -51,7 +51,7 @@ export class DiskAudit {
   }
 }
 
-/** As users of this simulation write it: whole GiB. */
+/** Parses the request as this simulation's users write it, in whole GiB. */
 function requestOf({ spec }: Pod): number {
   const asked = spec.containers.map(({ resources }) => String(resources?.requests?.['ephemeral-storage'] ?? '0'));
   return asked.reduce((sum, text) => sum + Number.parseInt(text, 10) * GIB, 0);

@@ -13,7 +13,7 @@ import { GIB, type SimDisk } from './sim-disk.js';
 import type { World } from './world/world.js';
 
 const PULL_MS_MAX = 300;
-/** Between a look at what is used and a deletion, a container may come. */
+/** A container may be created between the check for unused images and the deletion. */
 const JUST_MADE_MS = 1_000;
 
 export class DiskRuntime extends SimulatedRuntime {

@@ -28,11 +28,14 @@ export type FaultKind =
 export class Faults implements StoreFaults, BusFaults {
   readonly counts = new Map<FaultKind, number>();
   isStorm = false;
-  /** A flush has failed: as in the embedded store, none after it is answered, and the process is about to end. */
+  /**
+   * Set after a failed flush. As in the embedded store, no later flush is acknowledged and the process is about to
+   * exit.
+   */
   isDiskBroken = false;
   #fullUntilMs = 0;
   readonly #random: SeededRandom;
-  /** How rough this life is: some are all slow disks, some all lost events. */
+  /** The fault rates of this run. Some runs have mostly slow disks, others mostly lost events. */
   readonly #late: number;
   readonly #failed: number;
   readonly #full: number;
@@ -59,7 +62,7 @@ export class Faults implements StoreFaults, BusFaults {
     this.world.trace.add(`fault: ${kind} ${where}`);
   }
 
-  /** Flushes take a moment also in good weather, so that there is something to lose. */
+  /** Flushes take time even without faults, so that a crash has something to lose. */
   outcomeOf(): BatchOutcome {
     const random = this.#random;
     const quickMs = random.next() < 0.5 ? 0 : random.next() * 3;

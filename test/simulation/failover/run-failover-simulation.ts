@@ -94,7 +94,7 @@ class KeeperLifeRun {
     return [...this.#faults.values()].reduce((sum, times) => sum + times, 0);
   }
 
-  /** Mostly of the master's machine, and sometimes of a second one before the first is back. */
+  /** Injects a fault, usually on the primary's node, and sometimes on a second node before the first has recovered. */
   #accident(): void {
     const chance = this.#chance;
     const { store } = this.#voter.view ?? {};
@@ -160,7 +160,7 @@ class KeeperLifeRun {
     };
   }
 
-  /** It wakes in any order. */
+  /** Freezes Redis and the failover manager. They resume in random order. */
   #freeze(machine: SimControlPlaneNode, isWhole: boolean): () => void {
     const lives = [machine.redis?.life, machine.keeper];
     for (const life of lives) life?.freeze();
@@ -172,7 +172,7 @@ class KeeperLifeRun {
     };
   }
 
-  /** Between the vote for its addresses and their renewal. */
+  /** Freezes the node between the vote for its addresses and their renewal. */
   #freezeAtVote(machine: SimControlPlaneNode): () => void {
     let wake = () => {};
     this.#voter.onVote = (name) => {
@@ -206,7 +206,7 @@ class KeeperLifeRun {
     }
   }
 
-  /** A write is acknowledged, and all machines have the same data. */
+  /** Waits until a write is acknowledged and all nodes have the same data. */
   async #settled(): Promise<void> {
     const untilMs = this.world.elapsedMs + CALM_MAX_MS;
     for (;;) {

@@ -24,7 +24,7 @@ export class SimControlPlaneNode {
   readonly disk: Disk = { entries: [] };
   redis: SimRedis | undefined;
   keeper: SimProcess | undefined;
-  /** Its voter, too, is dead or frozen. */
+  /** Whether the node's voter is also dead or frozen. */
   isDown = false;
 
   constructor(
@@ -69,7 +69,7 @@ export class SimControlPlaneNode {
     this.keeper = undefined;
   }
 
-  /** What was asked first is done first, also if Redis wakes only later. */
+  /** Requests run in order, even if Redis is frozen and resumes later. */
   #server(life: SimProcess): StoreServer {
     const random = this.world.random(`server of ${life.name} ${this.world.steps}`);
     let lastMs = 0;

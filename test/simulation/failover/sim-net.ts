@@ -11,12 +11,12 @@ const DELAY_MAX_MS = 3;
 
 export class SimNet {
   readonly #random: SeededRandom;
-  /** Machines that are not heard, or hear nothing. */
+  /** Machines whose outgoing (`mute`) or incoming (`deaf`) traffic is dropped. */
   readonly mute = new Set<string>();
   readonly deaf = new Set<string>();
-  /** `address machine` → when the kernel takes it back. */
+  /** Maps `address machine` to the time at which the kernel removes the address. */
   readonly #endsMs = new Map<string, number>();
-  /** Machines whose kernels stand still, since when; and when they went on. */
+  /** When each machine's kernel was paused, and when it resumed. */
   readonly #pausedMs = new Map<string, number>();
   readonly #resumedMs = new Map<string, number>();
 
@@ -28,18 +28,18 @@ export class SimNet {
     return from === to || !(this.mute.has(from) || this.deaf.has(to));
   }
 
-  /** Done at the other end, if the way is open and somebody lives there; later if that one is frozen. */
+  /** Runs `fn` in the receiver if the link is up and the receiver is alive. A frozen receiver runs it on resuming. */
   send(from: string, to: string, receiver: SimProcess, fn: () => void): void {
     if (this.isLinked(from, to)) receiver.clock.after(this.#random.next() * DELAY_MAX_MS, fn);
   }
 
-  /** The kernel looks for ended ones at most once a second. */
+  /** The kernel checks for expired addresses at most once a second. */
   renew(address: string, machine: string): void {
     const lateMs = this.#random.next() * failoverTimings.kernelLateMs;
     this.#endsMs.set(`${address} ${machine}`, this.world.elapsedMs + failoverTimings.addressLeaseMs + lateMs);
   }
 
-  /** As a virtual machine: its kernel counts no time meanwhile. */
+  /** Pauses the machine like a virtual machine: its kernel clock stops too. */
   pause(machine: string): void {
     this.#pausedMs.set(machine, this.world.elapsedMs);
   }
@@ -54,7 +54,9 @@ export class SimNet {
       if (key.endsWith(` ${machine}`)) this.#endsMs.set(key, endMs + nowMs - sinceMs);
   }
 
-  /** It has just gone on, perhaps with an address that another one has by now. */
+  /**
+   * Whether the machine is paused or has just resumed, and so may hold an address that has moved to another machine.
+   */
   mayBeOfThePast(machine: string): boolean {
     const resumedMs = this.#resumedMs.get(machine) ?? Number.NEGATIVE_INFINITY;
     return this.#pausedMs.has(machine) || this.world.elapsedMs - resumedMs < ownerExpiryMs;
@@ -69,7 +71,10 @@ export class SimNet {
     return (this.#endsMs.get(`${address} ${machine}`) ?? 0) > atMs;
   }
 
-  /** Who gets what is sent there: the own machine first; else whoever answers, where two have it. */
+  /**
+   * Returns the machine that receives traffic for the address: the local one if it holds the address, otherwise any
+   * reachable holder.
+   */
   ownerSeenFrom(place: string, address: string, machines: readonly string[]): string | undefined {
     const owners = machines.filter((name) => this.has(address, name));
     if (owners.includes(place)) return place;

@@ -9,10 +9,10 @@ import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { SimNet } from './sim-net.js';
 
-/** A client's write, or a keeper's mark. */
+/** A client's write, or a failover manager's term marker. */
 export type Entry = number | TermMarker;
 
-/** What outlives the process. */
+/** The state that survives a restart. */
 export interface Disk {
   entries: readonly Entry[];
 }
@@ -20,7 +20,7 @@ export interface Disk {
 interface Copy {
   readonly stream: string;
   readonly offset: number;
-  /** All of them where `isFull`, else those after the follower's offset. */
+  /** All entries if `isFull`, otherwise those after the replica's offset. */
   readonly entries: readonly Entry[];
   readonly isFull: boolean;
 }
@@ -36,14 +36,16 @@ export class SimRedis {
   #role: 'master' | 'follower' = 'follower';
   #master: string | undefined;
   #stream: string;
-  /** The stream that this one went on from, and how far. */
+  /** The previous replication stream, and the offset at which this one branched from it. */
   #before: { readonly stream: string; readonly offset: number } | undefined;
   #offset = 0;
   #isGuarded = false;
   #isOnDisk = true;
-  /** What others copy from: with the first of them a restarted server begins it, and another stream. */
+  /**
+   * Whether there is a replication backlog. A restarted server creates one, with a new stream, for its first replica.
+   */
   #hasBacklog = false;
-  /** Grows with each change of whom it follows: what comes from earlier ones is too late. */
+  /** Incremented whenever the primary changes, so that responses from earlier primaries are ignored. */
   #era = 0;
   readonly #followers = new Map<string, { readonly offset: number; readonly atMs: number }>();
   #waiting: { readonly offset: number; readonly done: () => void }[] = [];
@@ -70,7 +72,7 @@ export class SimRedis {
     return this.#role === 'master';
   }
 
-  /** It has everything that its master has. */
+  /** Whether this replica has caught up with its primary. */
   get isCurrent(): boolean {
     const master = this.#master === undefined ? undefined : this.peer(this.#master);
     return master?.isMaster === true && master.#stream === this.#stream && master.#offset === this.#offset;
@@ -115,14 +117,14 @@ export class SimRedis {
     this.#stream = this.random.uuid();
   }
 
-  /** Whoever follows it, and waits for them, is cut off. */
+  /** Disconnects all replicas, and drops the writes that await their acknowledgement. */
   #leave(): void {
     this.#era++;
     this.#followers.clear();
     this.#waiting = [];
   }
 
-  /** `confirmed` comes when one other has it. Throws where it is refused. */
+  /** Calls `confirmed` once one replica has the entry. Throws if the write is rejected. */
   write(entry: Entry, confirmed: () => void): void {
     if (this.#role !== 'master') throw new Error(`READONLY You can't write against a read only replica`);
     if (this.#isGuarded && this.#confirming().length === 0) throw new Error('NOREPLICAS Not enough good replicas');
@@ -157,7 +159,10 @@ export class SimRedis {
     });
   }
 
-  /** Undefined where there is nothing to copy from. What is asked for from its own stream confirms all before. */
+  /**
+   * Returns undefined unless this server is a primary. A request within the current stream acknowledges all earlier
+   * entries.
+   */
   #copyFor(follower: string, stream: string, offset: number): Copy | undefined {
     if (this.#role !== 'master') return undefined;
     if (!this.#hasBacklog) {
@@ -191,7 +196,7 @@ export class SimRedis {
     this.#hasBacklog = true;
   }
 
-  /** Until its file is written anew, a crash brings back what it had before. */
+  /** Full resynchronization. Until the file is rewritten, a crash restores the previous data. */
   #takeAll(entries: readonly Entry[]): void {
     const mine = [...entries];
     this.#entries = mine;

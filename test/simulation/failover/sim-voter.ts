@@ -10,14 +10,14 @@ import type { SimNet } from './sim-net.js';
 
 const ANSWER_MAX_MS = 1_000;
 const WAY_MAX_MS = 6;
-/** How long nothing is agreed on when the one is gone that leads the vote. */
+/** The longest time without agreement after the election's leader is lost. */
 const LEADERLESS_MAX_MS = 1_500;
 
 export class SimVoter {
   #view: FleetView | undefined;
   #version = 0;
   #leaderlessUntilMs = 0;
-  /** Called when a machine's vote has succeeded, and it doesn't know yet. */
+  /** Called after a machine's vote has succeeded, before the machine gets the response. */
   onVote: ((machine: string) => void) | undefined;
 
   constructor(
@@ -55,7 +55,7 @@ export class SimVoter {
     if (view.number !== this.#view?.number) this.world.trace.add(`${machine} makes view ${JSON.stringify(view)}`);
   }
 
-  /** What is asked may be done though no answer comes. */
+  /** A request may take effect even if no response arrives. */
   #ask<T>(machine: string, life: SimProcess, act: () => T): Promise<T> {
     const { nature } = this.world;
     const chance = this.world.random(`${machine} asks ${this.world.steps}`);

@@ -9,7 +9,7 @@ import type { SimRedis } from './sim-redis.js';
 const ANSWER_MAX_MS = 600;
 const PAUSE_MAX_MS = 60;
 
-/** What all clients know, as if they told each other at once. */
+/** The acknowledged writes, known to all clients instantly. */
 export class Acknowledged {
   readonly writes: number[] = [];
   #newest = 0;
@@ -41,7 +41,7 @@ export class StoreClient {
     }
   }
 
-  /** Whether it was acknowledged. */
+  /** Returns whether the write was acknowledged. */
   async write(): Promise<boolean> {
     const number = this.acknowledged.next();
     const isDone = await this.#ask<true>((redis, answer) => redis.write(number, () => answer(true)));
@@ -52,7 +52,7 @@ export class StoreClient {
   async #read(): Promise<void> {
     const told = this.acknowledged.writes.length;
     const seen = await this.#ask<ReadonlySet<unknown>>((redis, answer) => {
-      // Writes are safe from a machine that was paused as a whole, and reads of its clients are not: README.md.
+      // Pausing a whole machine is safe for writes, but its clients may get stale reads. See README.md.
       if (redis.isMaster && !this.net.mayBeOfThePast(redis.name)) answer(new Set(redis.entries));
     });
     if (!seen) return;
@@ -61,7 +61,9 @@ export class StoreClient {
       this.world.broken('no read is older than what was acknowledged', `${this.place} does not see write ${missing}`);
   }
 
-  /** Undefined where no answer comes. One is sent from the address that was asked, which the machine must still have. */
+  /**
+   * Returns undefined on timeout. The response is sent from the requested address, so the machine must still hold it.
+   */
   #ask<T>(act: (redis: SimRedis, answer: (value: T) => void) => void): Promise<T | undefined> {
     const { net, fleet, place } = this;
     return new Promise((resolve) => {
@@ -79,7 +81,7 @@ export class StoreClient {
             });
           });
         } catch {
-          // It is refused, which is no acknowledgement.
+          // A rejected request is not acknowledged.
         }
       });
     });

@@ -12,7 +12,7 @@ import type { FullMachine } from './full-machine.js';
 import type { FullWorld } from './full-world.js';
 
 const ARMED_PHASES: readonly FullPhase[] = ['claim', 'claimed', 'sent', 'committed', 'award', 'bind', 'bound'];
-/** From an award to its commit. */
+/** The time from an award to its commit. */
 const BIND_MS = 4;
 
 interface Armed {
@@ -37,7 +37,7 @@ export class Accidents {
     this.#armed = undefined;
   }
 
-  /** One, at once or when its moment comes. */
+  /** Injects one random fault, immediately or at a chosen protocol step. */
   any(): void {
     const { cluster } = this;
     const chance = this.#chance;
@@ -57,7 +57,10 @@ export class Accidents {
     else this.#clockJump(host);
   }
 
-  /** One that waits for its moment goes on waiting, and no longer than until that comes next: rare moments would be forgotten. */
+  /**
+   * Schedules a fault for a protocol step. A pending fault is not replaced, or rare steps would never be hit; it fires
+   * at the step's next occurrence instead.
+   */
   #arm(): void {
     const chance = this.#chance;
     if (this.#armed) this.#armed.countdown = 1;

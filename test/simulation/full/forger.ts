@@ -28,7 +28,7 @@ export class Forger {
     this.#random = world.random('forger');
   }
 
-  /** One lie, with the rights of this node's agent. */
+  /** Sends one forged message with the permissions of this node's agent. */
   async lie(node: string): Promise<void> {
     const pods = [...this.audit.history.current('pods').values()].map(({ object }) => object as Pod);
     const others = pods.filter(({ spec }) => spec.nodeName !== undefined && spec.nodeName !== node);
@@ -57,7 +57,7 @@ export class Forger {
       this.world.broken('a lie changes nothing', `${node} said ${method} of ${key}, bound to ${spec.nodeName}`);
   }
 
-  /** True where it was believed. */
+  /** Returns true if the message was accepted. */
   async #ask(node: string, method: string, message: object): Promise<boolean> {
     const id = this.#random.uuid();
     const ask = { id, address: `node-link/${node}`, method, message, budgetMs: BUDGET_MS, from: 'system' as const };
@@ -66,7 +66,7 @@ export class Forger {
         | { outcomes?: readonly ReportOutcome[] }
         | undefined;
       if (method === 'report') return answer?.outcomes?.[0]?.kind === 'ok';
-      // A pod that has gone meanwhile can't be harmed.
+      // A pod that was deleted in the meantime cannot be affected.
       return method !== 'podGone';
     } catch (error) {
       if (error instanceof StatusError || error instanceof NoResponderError || error instanceof AskTimeoutError)
