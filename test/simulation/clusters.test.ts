@@ -14,7 +14,7 @@ declareSimulationTests(test, {
   timesMin: sized({ short: 1, long: clusterFaultTimesMin }),
 });
 
-test.serial('the lives in which a bug was found that no unit test repeats are well now', async (t) => {
+test.serial('seeds that found bugs without a unit regression test still pass', async (t) => {
   for (const seed of [1271, 1275, 1379, 1481]) {
     const report = await runClusterSimulation(seed);
     if (report.failure) return t.fail(failureText('clusters', report, 25));
