@@ -59,7 +59,7 @@ async function isEstablished(api: ApiStage, name = 'shops.market.example.com'): 
   return status.conditions.some((one: any) => one.type === 'Established' && one.status === 'True');
 }
 
-/** With shops that can be used. */
+/** Starts an API in which the Shop CRD is established. */
 async function started(t: Parameters<typeof ApiStage.start>[0], definition = shops()): Promise<ApiStage> {
   const api = await ApiStage.start(t, { controllers: names });
   await api.ok('POST', DEFINITIONS, definition);
@@ -375,7 +375,7 @@ test('what a definition gets later is seen in objects that were stored before: d
   );
 });
 
-/** What v1 stores has a mode, v2 a size that it can't do without. */
+/** The storage version v1 has a defaulted `mode`; v2 has a required `size`. */
 const ofTwoVersions = () => {
   const withSpec = (spec: object) => ({
     schema: { openAPIV3Schema: { type: 'object', properties: { spec: { type: 'object', ...spec } } } },

@@ -1,4 +1,7 @@
-/** Every route of the API is refused to a user without rights. test/integration/every-route.test.ts tries the same routes on real processes. */
+/**
+ * Every API route is denied to a user without permissions. test/integration/every-route.test.ts checks the same routes
+ * on real processes.
+ */
 import { PassThrough } from 'node:stream';
 import test from 'ava';
 import { RbacAuthorizer } from '../../../gateway/access/rbac/rbac-authorizer.js';

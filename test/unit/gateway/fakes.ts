@@ -1,4 +1,4 @@
-/** A gateway's core over a cache and a client in memory. */
+/** A gateway core with an in-memory cache and client. */
 import { authenticated, type User } from '../../../gateway/access/user.js';
 import type { ApiResponse, RequestHeaders, ResponseSink } from '../../../gateway/api-request.js';
 import { versionInfo } from '../../../gateway/discovery/version.js';
@@ -32,12 +32,12 @@ function entryOf(object: KubeObject, revision: number): CacheEntry {
   };
 }
 
-/** One type. Changes are told at once. */
+/** Caches one type and notifies listeners synchronously. */
 export class FakeCache implements ResourceCache {
   readonly type = 'configmaps';
   readonly storeGeneration = 0;
   revision = 1;
-  /** Revisions up to here are forgotten by the log. */
+  /** The log is compacted up to this revision. */
   forgotten = 0;
   waitsForFresh = 0;
   readonly #entries = new Map<string, CacheEntry>();
@@ -243,7 +243,7 @@ export class GatewayStage {
     return parsed(await this.request(method, target, body, headers));
   }
 
-  /** Begins a watch and lets it catch up. */
+  /** Starts a watch and lets it catch up. */
   async watch(query: string, headers: Record<string, string> = {}): Promise<FakeSink> {
     const response = await this.request('GET', `/api/v1/configmaps?watch=1&${query}`, undefined, headers);
     const sink = new FakeSink();
@@ -253,7 +253,7 @@ export class GatewayStage {
     return sink;
   }
 
-  /** Ends turns until nothing more happens. */
+  /** Runs queued callbacks until nothing more happens. */
   async settle(): Promise<void> {
     for (let i = 0; i < 20; i++) {
       for (let k = 0; k < 10; k++) await Promise.resolve();

@@ -19,7 +19,7 @@ const definition = `{"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResour
 const aTopic = (name: string, spec: string) =>
   `{"apiVersion":"kafka.example.com/v1","kind":"Topic","metadata":{"name":"${name}"},"spec":${spec}}`;
 
-/** Texts as they are sent and answered: a test's own JSON.parse would round the numbers. */
+/** Works with raw request and response text, because JSON.parse would round the numbers. */
 class Topics {
   private constructor(private readonly api: ApiStage) {}
 
@@ -45,7 +45,7 @@ class Topics {
     return Buffer.concat([answer.body].flat() as Uint8Array[]).toString();
   }
 
-  /** What is parsed from now on is the stored bytes. */
+  /** Drops the parsed object, so the next access parses the stored bytes. */
   forget(name: string): void {
     const cache = this.api.stage.controlPlane.caches.loaded('topics.kafka.example.com');
     (cache!.get(`default/${name}`) as SlabEntry).dropParsed();

@@ -1,4 +1,4 @@
-/** Requests to a control plane in memory, and the lines that they leave in an audit log. */
+/** Requests to an in-memory control plane, and the audit events that they produce. */
 import test, { type ExecutionContext } from 'ava';
 import { AuditedApi } from '../../../../gateway/audit/audited-api.js';
 import { parseAuditPolicy } from '../../../../schemas/audit/read-audit-policy.js';

@@ -1,4 +1,4 @@
-/** Writes of the cluster's own parts, and the lines that they leave in an audit log. */
+/** Writes by the cluster's own components, and the audit events that they produce. */
 import test, { type ExecutionContext } from 'ava';
 import { systemOriginator } from '../../../../server/wiring/system-originator.js';
 import { AuditedClient } from '../../../../gateway/audit/audited-client.js';

@@ -182,7 +182,7 @@ test("Kubernetes' levels share 600 seats as kube-apiserver says in its metrics",
   );
 });
 
-/** A level's flows ask by chance, one of them far more than the others. Every step is checked. */
+/** The flows of each level send random requests, one flow far more than the others. Every step is checked. */
 test('by chance: seats never exceed their limits, and nobody who could begin waits for ever', (t) => {
   for (let seed = 1; seed <= 60; seed++) {
     const random = new SeededRandom(seed);
@@ -227,7 +227,7 @@ test('by chance: seats never exceed their limits, and nobody who could begin wai
       clock.jump(pick(20));
       check();
     }
-    // Whoever still waits comes to his turn, in less time than he may wait.
+    // Every remaining request must get a seat before it times out.
     for (let left = waiting.size + underWay.size; left > 0 && waiting.size > 0; left--) {
       const [one] = underWay;
       if (!one) break;

@@ -5,7 +5,7 @@ import { identityOf } from '../../../../gateway/http/client-identity.js';
 
 const UID = '1.3.6.1.4.1.57683.2';
 
-/** Of a connection whose client has shown a certificate with this subject. */
+/** The identity of a connection whose client certificate has this subject. */
 const identity = (subject: object | undefined, authorized = true) => {
   const dates = { valid_from: 'Jan  1 00:00:00 2026 GMT', valid_to: 'Jan  1 00:00:00 2027 GMT' };
   const getPeerCertificate = () => ({ subject, fingerprint256: 'AB:CD', ...dates });

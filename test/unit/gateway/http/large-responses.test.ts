@@ -7,7 +7,7 @@ import { LargeResponses } from '../../../../gateway/http/large-responses.js';
 const MB = 1024 * 1024;
 const aResponse = (length: number): BodyResponse => ({ status: 200, headers: {}, body: Buffer.alloc(length) });
 
-/** Takes pieces only while `reads` is true. */
+/** Consumes chunks only while `reads` is true. */
 class Client extends Writable {
   taken = 0;
   constructor(private readonly reads: boolean) {
@@ -37,7 +37,7 @@ test('long answers that nobody reads are refused when there are too many, and sh
 
 test('who takes nothing is cut off, who goes on reading is not', async (t) => {
   const answers = new LargeResponses(10 * MB, 5);
-  const alive = setInterval(() => undefined, 50); // As open sockets keep a server.
+  const alive = setInterval(() => undefined, 50); // Keeps the event loop alive, like a server's sockets.
   t.teardown(() => clearInterval(alive));
   const [idle, busy] = [new Client(false), new Client(true)];
   const { body } = aResponse(MB);

@@ -7,7 +7,7 @@ import { NodeServer } from '../../../../gateway/nodes/node-server.js';
 import type { ProxyCall } from '../../../../gateway/proxy-port.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 
-/** The token `t` is that of a user who has the right to `may`, a subresource of nodes. */
+/** The token `t` belongs to a user with permission for the node subresource `may`. */
 function aServer(may: string, accessLease?: { held(): Promise<void> }) {
   const passed: string[] = [];
   const asked: AccessAttributes[] = [];
