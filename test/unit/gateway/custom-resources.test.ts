@@ -67,7 +67,7 @@ async function started(t: Parameters<typeof ApiStage.start>[0], definition = sho
   return api;
 }
 
-test('a definition is established, and its objects are created, completed, read, patched and deleted from that moment', async (t) => {
+test('once a CRD is established, its objects can be created, defaulted, read, patched and deleted', async (t) => {
   const api = await started(t);
   const { status } = await api.ok('GET', `${DEFINITIONS}/shops.market.example.com`);
   t.deepEqual(
@@ -94,7 +94,7 @@ test('a definition is established, and its objects are created, completed, read,
   t.is((await api.request('GET', `${SHOPS}/corner`)).status, 404);
 });
 
-test('what the schema refuses is refused, unknown fields are told of, and a strategic patch is of an unsupported type', async (t) => {
+test('the schema is enforced, unknown fields are reported, and strategic merge patch is unsupported', async (t) => {
   const api = await started(t);
   const invalid = await api.request('POST', SHOPS, aShop('a', { goods: 'tea' }));
   t.is(invalid.status, 422);
@@ -117,7 +117,7 @@ test('what the schema refuses is refused, unknown fields are told of, and a stra
   t.regex(unversioned.body.message, /metadata\.resourceVersion: Invalid value: 0: must be specified for an update$/);
 });
 
-test('the scale subresource reads and writes where the definition says, and a Table has its columns', async (t) => {
+test('the scale subresource uses the paths in the CRD, and a Table has its printer columns', async (t) => {
   const api = await started(t);
   await api.ok('POST', SHOPS, aShop('corner', { goods: [], tills: 2 }));
   const scale = await api.ok('GET', `${SHOPS}/corner/scale`);
@@ -135,7 +135,7 @@ test('the scale subresource reads and writes where the definition says, and a Ta
 const anOwner = ({ manager, operation, apiVersion, subresource = '', fieldsV1 }: any) =>
   [manager, operation, apiVersion, subresource, fieldsV1['f:spec']] as unknown[];
 
-test('replicas are taken over through scale, from owners in every version and wherever that keeps them', async (t) => {
+test('an apply through scale conflicts with the owners of replicas in any version, unless forced', async (t) => {
   const properties = { goods: {}, size: {}, tills: {} };
   const open = { openAPIV3Schema: { type: 'object', properties: { spec: { type: 'object', properties } } } };
   const any = { 'x-kubernetes-preserve-unknown-fields': true };
@@ -163,7 +163,7 @@ test('replicas are taken over through scale, from owners in every version and wh
   t.is(body.message, 'Apply failed with 1 conflict: conflict with "hand" using autoscaling/v1: .spec.replicas');
 });
 
-test('discovery and the OpenAPI documents tell of a type as soon as it is established, and no longer when it is gone', async (t) => {
+test('discovery and OpenAPI list a CRD as soon as it is established, and drop it when it is deleted', async (t) => {
   const api = await ApiStage.start(t, { controllers: names });
   const groups = async () => (await api.ok('GET', '/apis')).groups.map(({ name }: any) => name);
   const documents = async () => Object.keys((await api.ok('GET', '/openapi/v3')).paths);
@@ -205,7 +205,7 @@ test('discovery and the OpenAPI documents tell of a type as soon as it is establ
   t.is((await api.request('GET', SHOPS)).status, 404);
 });
 
-test('a pattern may escape what needs no escape, as Go allows', async (t) => {
+test('a pattern may contain redundant escapes, as in Go', async (t) => {
   const spec = { type: 'object', properties: { key: { type: 'string', pattern: String.raw`^[a-z\_]+\_b$` } } };
   const openAPIV3Schema = { type: 'object', properties: { spec } };
   const api = await started(t, shops([aVersion('v1', { schema: { openAPIV3Schema }, subresources: {} })]));
@@ -213,7 +213,7 @@ test('a pattern may escape what needs no escape, as Go allows', async (t) => {
   t.regex((await api.request('POST', SHOPS, aShop('bad', { key: 'a-b' }))).body.message, /should match/);
 });
 
-test('a type is established once its webhook can be known, and stays so', async (t) => {
+test('a CRD is not established with an invalid webhook CA bundle, and rejects one once established', async (t) => {
   const clientConfig = { url: 'https://127.0.0.1:1/', caBundle: 'Cg==' };
   const conversion = { strategy: 'Webhook', webhook: { clientConfig, conversionReviewVersions: ['v1'] } };
   const api = await ApiStage.start(t, { controllers: names });
@@ -237,7 +237,7 @@ test('a type is established once its webhook can be known, and stays so', async 
   );
 });
 
-test('of two definitions that want one kind the first gets it, and the second when the first is gone', async (t) => {
+test('if two CRDs claim the same kind, the second is established only after the first is deleted', async (t) => {
   const api = await started(t);
   const other = shops();
   other.metadata.name = 'stalls.market.example.com';
@@ -257,7 +257,7 @@ test('of two definitions that want one kind the first gets it, and the second wh
   t.pass();
 });
 
-test('a definition goes after its objects, lets nobody create more meanwhile, and one made anew goes on with the revisions', async (t) => {
+test('deleting a CRD removes its objects first and blocks creates, and revisions continue if recreated', async (t) => {
   const api = await started(t);
   const held = aShop('held') as any;
   held.metadata.finalizers = ['example.com/hold'];
@@ -280,7 +280,7 @@ test('a definition goes after its objects, lets nobody create more meanwhile, an
   t.not(anew.metadata.uid, metadata.uid);
 });
 
-test('a watch sees the objects of a custom type, also by its selectable fields, and ends when the definition is changed', async (t) => {
+test('a custom resource watch supports selectable fields, and closes when the CRD spec changes', async (t) => {
   const selectable = aVersion('v1', { selectableFields: [{ jsonPath: '.spec.open' }] });
   const api = await started(t, shops([selectable]));
   const all = await api.watch(`${SHOPS}?watch=1`);
@@ -306,7 +306,7 @@ test('a watch sees the objects of a custom type, also by its selectable fields, 
   );
 });
 
-test('through a version that is not stored objects are created, read, listed, patched and watched as that version has them', async (t) => {
+test('objects can be created, read, listed, patched and watched through a non-storage version', async (t) => {
   const old = aVersion('v1beta1', {
     schema: {
       openAPIV3Schema: {
@@ -352,7 +352,7 @@ test('through a version that is not stored objects are created, read, listed, pa
   t.is((await api.request('POST', OLD, aShop('other'))).status, 400);
 });
 
-test('what a definition gets later is seen in objects that were stored before: defaults, and another stored version', async (t) => {
+test('existing objects reflect later CRD changes: new defaults and a new storage version', async (t) => {
   const api = await started(t, shops([aVersion('v1')]));
   await api.ok('POST', SHOPS, aShop('old'));
   const spec = {
@@ -386,7 +386,7 @@ const ofTwoVersions = () => {
   return shops([aVersion('v1', stored), aVersion('v2', other)]);
 };
 
-test('what is written through another version is stored as the stored version has it: with its defaults, without what it doesn’t know', async (t) => {
+test('an object written through another version is defaulted and pruned by the storage version', async (t) => {
   const api = await started(t, ofTwoVersions());
   const seen = await api.watch(`${SHOPS}?watch=1`);
   await api.ok('POST', SHOPS.replace('/v1/', '/v2/'), aShop('corner', { size: 3 }, 'v2'));
@@ -395,7 +395,7 @@ test('what is written through another version is stored as the stored version ha
   t.deepEqual(seen.events[0]!.object.spec, { mode: 'safe' });
 });
 
-test('an object is created by being applied in a version that asks for more than the stored one has', async (t) => {
+test('apply creates an object through a version that requires a field the storage version lacks', async (t) => {
   const api = await started(t, ofTwoVersions());
   const path = `${SHOPS.replace('/v1/', '/v2/')}/corner?fieldManager=owner`;
   const applied = { 'content-type': 'application/apply-patch+yaml' };

@@ -9,7 +9,7 @@ import { GatewayCore } from '../../../gateway/gateway-server.js';
 import { ADMIN } from './fakes.js';
 import { aGateway, requesterOf, gatewayOptions } from './on-stage.js';
 
-test('health tells of each check, of those left out and of those that nobody knows', async (t) => {
+test('health endpoints report each check, excluded checks and unknown check names', async (t) => {
   let isAway = false;
   const bus = { name: 'bus', endpoints: ['readyz'] as const, failure: () => (isAway ? 'it is away' : undefined) };
   const results = new HealthResults(1_000);
@@ -37,7 +37,7 @@ test('health tells of each check, of those left out and of those that nobody kno
     t.true(told.includes(line), line);
 });
 
-test("a server's checks are found at the paths and under the names that they have in Kubernetes", async (t) => {
+test('health checks have the same paths and names as in Kubernetes', async (t) => {
   const { controlPlane } = await startStage();
   const core = new GatewayCore(gatewayOptions(controlPlane));
   const ask = async (target: string) => {
@@ -54,7 +54,7 @@ test("a server's checks are found at the paths and under the names that they hav
   t.deepEqual(await ask('/livez'), [200, 'ok']);
 });
 
-test('every answer about a deprecated type says so, beside its other warnings', async (t) => {
+test('every response for a deprecated type has a deprecation warning, along with other warnings', async (t) => {
   const { controlPlane } = await startStage();
   const deprecation = 'v1 ConfigMap is deprecated in v1.99+';
   const changed = kinds.map((kind) => (kind.type === 'configmaps' ? { ...kind, deprecation } : kind));
@@ -65,7 +65,7 @@ test('every answer about a deprecated type says so, beside its other warnings', 
   t.deepEqual(created.headers['warning'], [`299 - "${deprecation}"`, '299 - "unknown field \\"colour\\""']);
 });
 
-test('who verifies tokens elsewhere finds the issuer and its keys', async (t) => {
+test('OIDC discovery serves the issuer and its keys', async (t) => {
   const { controlPlane } = await startStage();
   const keys = [{ kty: 'EC', alg: 'ES256' }];
   const ask = aGateway(controlPlane, { tokens: { issuer: 'https://us', keys } as never });
@@ -77,7 +77,7 @@ test('who verifies tokens elsewhere finds the issuer and its keys', async (t) =>
   t.is((await aGateway(controlPlane)('GET', '/openid/v1/jwks')).status, 404);
 });
 
-test('the keys are published under the name that the client has used, unless that cannot be dialled', async (t) => {
+test('jwks_uri uses the host from the request, unless that host cannot be dialed', async (t) => {
   const { controlPlane } = await startStage();
   const ask = aGateway(controlPlane, { tokens: { issuer: 'https://us', keys: [] } as never });
   const keysFor = async (headers: Record<string, string>) =>
@@ -88,7 +88,7 @@ test('the keys are published under the name that the client has used, unless tha
     t.is(await keysFor({ host }), 'https://localhost:6443/openid/v1/jwks', host);
 });
 
-test('where no API is served there is a page that says so, and an unknown type of one that is has a Status', async (t) => {
+test('an unknown path returns a plain 404 page, and an unknown resource in a known group a Status', async (t) => {
   const { controlPlane } = await startStage();
   const core = new GatewayCore(gatewayOptions(controlPlane));
   for (const target of ['/apis/stable.example.com/v1/namespaces/default/crontabs', '/nothing']) {
@@ -100,7 +100,7 @@ test('where no API is served there is a page that says so, and an unknown type o
   t.deepEqual([status, body.kind, body.message], [404, 'Status', 'the server could not find the requested resource']);
 });
 
-test('who reads with curl gets discovery on several lines', async (t) => {
+test('discovery is pretty-printed for curl', async (t) => {
   const { controlPlane } = await startStage();
   const core = new GatewayCore(gatewayOptions(controlPlane));
   const linesOf = async (target: string, agent: string) => {
@@ -116,7 +116,7 @@ test('who reads with curl gets discovery on several lines', async (t) => {
   }
 });
 
-test('a Scale is shown with what is wanted and what there is', async (t) => {
+test('the Table for a Scale shows desired and available replicas', async (t) => {
   const { controlPlane } = await startStage();
   const ask = aGateway(controlPlane);
   const path = '/apis/apps/v1/namespaces/default/deployments';

@@ -55,7 +55,7 @@ function asking(server: RequestHandler, identity: ApiRequest['identity']): Route
   };
 }
 
-test('a user without rights, and nobody, get only what the default roles give to everybody', async (t) => {
+test('anonymous clients and users without roles get only what the default roles grant to everyone', async (t) => {
   const api = await startClosed(t);
   const routes = await everyRoute((path) => api.ok('GET', path));
   t.true(routes.length > 2_000);
@@ -63,7 +63,7 @@ test('a user without rights, and nobody, get only what the default roles give to
   t.deepEqual(await findWrongResponses(routes, undefined, asking(api.core.server, undefined)), []);
 });
 
-test("load balancers' probes without credentials are answered until a cluster enforces", async (t) => {
+test('anonymous load balancer probes succeed only while RBAC is not enforced', async (t) => {
   const api = await startClosed(t);
   const ask = asking(api.core.server, undefined);
   const tried = ['HEAD /readyz', 'GET /livez/ping', 'POST /readyz', 'GET /metrics'].map((title) => title.split(' '));
@@ -76,7 +76,7 @@ test("load balancers' probes without credentials are answered until a cluster en
   t.deepEqual(await statuses(), [200, 200, 401, 401]);
 });
 
-test('a route that the gateway answers without asking for rights is noticed', async (t) => {
+test('the route check detects a route that is served without authorization', async (t) => {
   const api = await startClosed(t);
   const routes = await everyRoute((path) => api.ok('GET', path));
   const closed = asking(api.core.server, jane);
@@ -88,9 +88,9 @@ test('a route that the gateway answers without asking for rights is noticed', as
   t.deepEqual(await findWrongResponses(routes, 'jane', ask), forgotten.map((path) => `GET ${path}: 200 ok`).sort());
 });
 
-test('the port of a node has nothing for a user without rights, or for nobody', async (t) => {
+test('the kubelet port serves nothing to anonymous clients or users without permissions', async (t) => {
   const { server, authenticator } = (await startClosed(t)).core;
-  const proxy = { pass: () => t.fail('passed on'), upgrade: () => t.fail('passed on') };
+  const proxy = { pass: () => t.fail('the request was proxied'), upgrade: () => t.fail('the request was proxied') };
   const node = new NodeServer('one', { ...server.deps, proxy }, authenticator);
   const below = ['exec', 'attach', 'portForward', 'containerLogs'].map((name) => `/${name}/default/web/main`);
   const paths = [...findPathLiterals('node-agent/kubelet-api', 'gateway/nodes'), ...below];

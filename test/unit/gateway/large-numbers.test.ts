@@ -52,7 +52,7 @@ class Topics {
   }
 }
 
-test('an applied number beyond 2^53 keeps its digits, whether its type is known or not, and is owned as a whole', async (t) => {
+test('an applied number above 2^53 keeps its digits, with or without a schema, and is owned atomically', async (t) => {
   const topics = await Topics.start(t);
   const spec = `{"config":{"flush.messages":${INT64_MAX}},"ids":[9007199254740993,9007199254740995],"limit":${INT64_MAX}}`;
   for (const _ of ['created', 'again']) {
@@ -64,7 +64,7 @@ test('an applied number beyond 2^53 keeps its digits, whether its type is known 
   t.regex(await topics.send('PATCH', 'b?fieldManager=me', yaml, APPLY), /"ms":9223372036854775807,"few":12\}/);
 });
 
-test('a number beyond 2^53 survives later writes of its object, which are made from the stored bytes', async (t) => {
+test('a number above 2^53 survives later writes that start from the stored bytes', async (t) => {
   const topics = await Topics.start(t);
   const spec = `{"config":{"min":-9223372036854775808,"odd":9007199254740993},"limit":${INT64_MAX}}`;
   t.true((await topics.send('POST', '', aTopic('a', spec))).includes(`"spec":${spec}`));
@@ -91,7 +91,7 @@ test('a number beyond 2^53 survives later writes of its object, which are made f
   t.true(table.includes(`"cells":["a","${INT64_MAX}"]`), table);
 });
 
-test('what is beyond int64 is no integer', async (t) => {
+test('a number outside the int64 range is not a valid integer', async (t) => {
   const topics = await Topics.start(t);
   for (const limit of ['9223372036854775808', '9223372036854776000', '-9223372036854775809'])
     t.regex(

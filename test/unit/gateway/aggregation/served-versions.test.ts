@@ -19,7 +19,7 @@ const remote = (apiVersion: string, [groupPriorityMinimum, versionPriority]: rea
 const namesOf = (...parameters: Parameters<typeof servedVersions>) =>
   servedVersions(...parameters).map((one) => `${one.group}/${one.version}${one.remote ? ' elsewhere' : ''}`);
 
-test('clients see groups by priority: what is built in, then custom types and other servers among each other', (t) => {
+test('groups are ordered by priority: built-in first, then CRDs and aggregated APIs interleaved', (t) => {
   const ours = [own('apps/v1', { stored: true }), own('c.io/v1', { stored: true, custom: {} })];
   const others = [
     remote('low.io/v1', [100, 1]),
@@ -37,7 +37,7 @@ test('clients see groups by priority: what is built in, then custom types and ot
   ]);
 });
 
-test('what this server measures may be taken over by one that answers, and what it stores may not', (t) => {
+test('an available aggregated API can replace the built-in metrics API, but not a stored API', (t) => {
   const ours = [own('apps/v1', { stored: true }), own('metrics.k8s.io/v1beta1', { stored: false })];
   const others = (isAvailable: boolean) => [
     remote('apps/v1', [100, 100], isAvailable),
@@ -47,7 +47,7 @@ test('what this server measures may be taken over by one that answers, and what 
   t.deepEqual(namesOf(ours, others(false)), ['apps/v1', 'metrics.k8s.io/v1beta1']);
 });
 
-test('a plain list of resources becomes one of aggregated discovery, also where metrics are subresources of nothing', (t) => {
+test('a legacy resource list converts to aggregated discovery, including subresources without a parent', (t) => {
   const flunders = { name: 'flunders', singularName: 'flunder', namespaced: true, kind: 'Flunder', verbs: ['get'] };
   const status = { name: 'flunders/status', namespaced: true, kind: 'Flunder', verbs: ['update'] };
   const metric = { name: 'pods/requests', namespaced: true, kind: 'MetricValueList', verbs: ['get'] };
@@ -70,7 +70,7 @@ test('a plain list of resources becomes one of aggregated discovery, also where 
   ]);
 });
 
-test('a user is told in bytes of UTF-8, and keys that no header can have are escaped', (t) => {
+test('user headers are encoded as UTF-8, and extra keys are escaped for use in header names', (t) => {
   const extra = { 'example.com/Ü%': ['a', 'b'] };
   t.deepEqual(userHeaders({ name: 'zoë', uid: '7', groups: ['x', 'y'], extra }), {
     'x-remote-user': 'zo\u00c3\u00ab',

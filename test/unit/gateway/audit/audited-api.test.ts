@@ -26,7 +26,7 @@ async function audited(t: ExecutionContext, ...rules: readonly object[]) {
 const MAPS = '/api/v1/namespaces/default/configmaps';
 const A_MAP = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: { x: 'y' } };
 
-test('a create is told when it comes and when it is answered, with what was sent and what was stored', async (t) => {
+test('a create is audited when received and when complete, with the request and response objects', async (t) => {
   const { events, ask } = await audited(t, { level: 'RequestResponse' });
   const answer = await ask('POST', MAPS, A_MAP, { 'user-agent': 'test', 'x-forwarded-for': '192.0.2.1, nonsense' });
   const [received, complete, ...more] = events;
@@ -53,7 +53,7 @@ test('a create is told when it comes and when it is answered, with what was sent
   t.is(complete.annotations['authorization.k8s.io/decision'], 'allow');
 });
 
-test('bodies and managed fields are left out as the policy says', async (t) => {
+test('bodies and managed fields are omitted according to the policy', async (t) => {
   const omitStages = ['RequestReceived'];
   const { events, ask } = await audited(
     t,
@@ -74,7 +74,7 @@ test('bodies and managed fields are left out as the policy says', async (t) => {
   t.is(listed.responseObject.items[0].metadata.managedFields, undefined);
 });
 
-test("a refused login is told without a user, and the client's own id is kept", async (t) => {
+test('failed authentication is audited without a user, and the audit ID from the client is kept', async (t) => {
   const { events, ask } = await audited(t, { level: 'Metadata' });
   const headers = { authorization: 'Bearer wrong', 'audit-id': 'mine' };
   const answer = await ask('GET', MAPS, undefined, headers);
@@ -84,7 +84,7 @@ test("a refused login is told without a user, and the client's own id is kept", 
   t.like(events[0].responseStatus, { status: 'Failure', reason: 'Unauthorized', code: 401 });
 });
 
-test('who speaks for somebody else is told with both names', async (t) => {
+test('an impersonated request is audited with both users', async (t) => {
   const { events, ask } = await audited(t, { level: 'Metadata', omitStages: ['RequestReceived'] });
   await ask('GET', `${MAPS}/none`, undefined, { 'impersonate-user': 'jane', 'impersonate-group': 'dev' });
   t.is(events[0].user.username, 'admin');
@@ -92,7 +92,7 @@ test('who speaks for somebody else is told with both names', async (t) => {
   t.like(events[0].responseStatus, { reason: 'NotFound', code: 404 });
 });
 
-test('a watch is told when it begins and when its client leaves', async (t) => {
+test('a watch is audited when it starts and when its client disconnects', async (t) => {
   const { events, ask } = await audited(t, { level: 'Request', omitStages: ['RequestReceived'] });
   const answer = await ask('GET', `${MAPS}?watch=true`);
   t.deepEqual(

@@ -33,7 +33,7 @@ async function audited(t: ExecutionContext, ...rules: readonly object[]) {
 
 const ANSWERS = { level: 'Request', omitStages: ['RequestReceived'] };
 
-test('a controller’s create is logged as a request of its account, with what plug-ins say of it', async (t) => {
+test('a create by a controller is audited under its service account, with admission annotations', async (t) => {
   const { events, client } = await audited(t, { level: 'RequestResponse' });
   const { stored } = await client.by((asks) => asks).create('configmaps', aMap('a'));
   t.like(events, [
@@ -53,13 +53,13 @@ test('a controller’s create is logged as a request of its account, with what p
   t.is(events.length, 2);
 });
 
-test('a write that admission refuses is logged with the refusal', async (t) => {
+test('a write that admission denies is audited with the denial', async (t) => {
   const { events, client } = await audited(t, ANSWERS);
   await t.throwsAsync(client.create('configmaps', aMap('bad')), { message: 'not this one' });
   t.like(events, [{ responseStatus: { code: 403, reason: 'Forbidden', message: 'not this one' } }]);
 });
 
-test('each change is logged once by its verb, and a look that changes nothing is not', async (t) => {
+test('each write is audited once with its verb, but reads and skipped updates are not', async (t) => {
   const { events, client } = await audited(t, { level: 'None', verbs: ['create'] }, ANSWERS);
   const { uid } = (await client.create('configmaps', aMap('a'))).stored.object.metadata;
   await client.update('configmaps', 'default/a', uid, () => undefined);
@@ -81,7 +81,7 @@ test('each change is logged once by its verb, and a look that changes nothing is
   t.deepEqual([events[0].requestObject.data, events[1].requestObject], [{ a: '1' }, patch]);
 });
 
-test('what users write is left to the gateway, and neither an expiry nor a hidden type is logged', async (t) => {
+test('user writes are left to the gateway to audit, and expiries and hidden types are not audited', async (t) => {
   const { events, client } = await audited(t, ANSWERS);
   await client.as({ username: 'anna', groups: [], class: 'user' }).create('configmaps', aMap('a'));
   await client.delete('configmaps', 'default/a', {}, { isExpiry: true });

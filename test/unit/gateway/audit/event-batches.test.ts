@@ -27,7 +27,7 @@ function start(limits = {}) {
 const LIST = 'audit.k8s.io/v1 EventList';
 const event = (id: string) => `{"auditID":"${id}"}`;
 
-test('events go together, when there are enough or the time has come', async (t) => {
+test('events are sent in a batch when it is full or the wait has elapsed', async (t) => {
   const { sent, write, later } = start();
   write('a', 'b');
   await later(29_000);
@@ -41,7 +41,7 @@ test('events go together, when there are enough or the time has come', async (t)
   t.deepEqual(sent[2], [LIST, event('f')]);
 });
 
-test('a server that is away for a while gets all, and what it doesn’t take is lost and counted', async (t) => {
+test('batches are retried during a webhook outage, and dropped events are counted', async (t) => {
   const { sent, losses, server, write, later } = start();
   server.isAway = true;
   write('a', 'b', 'c');
@@ -56,10 +56,10 @@ test('a server that is away for a while gets all, and what it doesn’t take is 
   write('g', 'h', 'i', 'j', 'k', 'l');
   t.deepEqual(losses, [[1, 'audit buffer queue blocked']]);
   for (const pauseMs of [10_000, 15_000, 22_500, 33_750]) await later(pauseMs);
-  t.deepEqual(losses[1], [3, 'it is away'], 'after five tries');
+  t.deepEqual(losses[1], [3, 'it is away'], 'after five attempts');
 });
 
-test('at the end all that waits is sent, and nobody waits for a server that is away', async (t) => {
+test('closing flushes pending events without waiting for an unavailable webhook', async (t) => {
   const { sent, losses, server, batches, write, later } = start();
   write('a', 'b');
   await batches.close();

@@ -58,13 +58,13 @@ for (const [rule, request, expected] of cases)
     t.is(matches(rule, request), expected);
   });
 
-test('a refused login has no user, so rules for users leave it', (t) => {
+test('an unauthenticated request does not match rules for users or groups', (t) => {
   t.false(matches({ users: ['jane'] }, asked('pods'), 'nobody'));
   t.false(matches({ userGroups: ['dev'] }, asked('pods'), 'nobody'));
   t.true(matches({}, asked('pods'), 'nobody'));
 });
 
-test('of two rules that match, the first counts', (t) => {
+test('the first matching rule applies', (t) => {
   const rules = [{ level: 'None', verbs: ['get'] }, { level: 'Metadata' }];
   const policy = parseAuditPolicy({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules });
   t.is(findAuditRule(policy, JANE, asked('pods'))?.level, 'None');

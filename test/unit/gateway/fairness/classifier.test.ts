@@ -47,7 +47,7 @@ const cases: readonly (readonly [AccessAttributes, schema: string, level: string
   [asks({ name: 'nobody', groups: [] }, 'get', 'pods', 'shop'), 'catch-all', 'catch-all'],
 ];
 
-test('requests fall under the schemas that every cluster has', (t) => {
+test('requests are classified by the default FlowSchemas', (t) => {
   const all = classifier();
   for (const round of ['first', 'again'])
     for (const [asked, schema, level] of cases) {
@@ -70,7 +70,7 @@ const own = (name: string, rule: object, level = 'system', matchingPrecedence = 
 });
 const pods = { verbs: ['get'], apiGroups: [''], resources: ['pods'] };
 
-test('a schema for one namespace is for no other, also after others were asked for', (t) => {
+test('a FlowSchema for one namespace matches no other, regardless of earlier lookups', (t) => {
   const all = classifier(own('mine', { resourceRules: [{ ...pods, namespaces: ['shop'] }] }));
   t.is(all.flowOf(asks(jane, 'get', 'pods', 'other')).schema, 'global-default');
   t.is(all.flowOf(asks(jane, 'get', 'pods', 'shop')).schema, 'mine');
@@ -82,7 +82,7 @@ test('a schema for one namespace is for no other, also after others were asked f
   ]);
 });
 
-test('of equal schemas the first by name counts, and one without a level none', (t) => {
+test('FlowSchemas of equal precedence are ordered by name, and one without a priority level is ignored', (t) => {
   const rule = { resourceRules: [{ ...pods, clusterScope: true, namespaces: ['*'] }] };
   const all = classifier(own('b', rule), own('c', rule), own('a', rule, 'no-such-level'));
   t.is(all.flowOf(asks(jane, 'get', 'pods', 'shop')).schema, 'b');

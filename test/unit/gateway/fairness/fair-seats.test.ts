@@ -41,7 +41,7 @@ function seatsOf(...levels: readonly LevelLimits[]) {
 type Step = readonly [level: string, flow: string, seats: number, answer: SeatDecision];
 const cases: readonly (readonly [title: string, levels: readonly LevelLimits[], steps: readonly Step[]])[] = [
   [
-    'as many begin as there are seats',
+    'requests run until all seats are taken',
     [aLevel('a')],
     [
       ['a', 'x', 3, 'go'],
@@ -50,7 +50,7 @@ const cases: readonly (readonly [title: string, levels: readonly LevelLimits[], 
     ],
   ],
   [
-    'a level without queues refuses',
+    'a priority level without queues rejects excess requests',
     [aLevel('a', { queuing: undefined })],
     [
       ['a', 'x', 4, 'go'],
@@ -58,7 +58,7 @@ const cases: readonly (readonly [title: string, levels: readonly LevelLimits[], 
     ],
   ],
   [
-    'a full queue refuses, and others wait on',
+    'requests wait until the queue is full, and are then rejected',
     [aLevel('a', { queuing: { queues: 1, handSize: 1, queueLengthLimit: 2 } })],
     [
       ['a', 'x', 4, 'go'],
@@ -68,7 +68,7 @@ const cases: readonly (readonly [title: string, levels: readonly LevelLimits[], 
     ],
   ],
   [
-    'nothing is borrowed of what is never lent',
+    'seats that are not lendable cannot be borrowed',
     [aLevel('a', { most: 9 }), aLevel('b')],
     [
       ['a', 'x', 4, 'go'],
@@ -76,7 +76,7 @@ const cases: readonly (readonly [title: string, levels: readonly LevelLimits[], 
     ],
   ],
   [
-    'what is lent is borrowed, and comes back only when it is free',
+    'lendable seats can be borrowed, and are returned only when released',
     [aLevel('a', { most: 9 }), aLevel('b', { least: 2 })],
     [
       ['a', 'x', 4, 'go'],
@@ -88,7 +88,7 @@ const cases: readonly (readonly [title: string, levels: readonly LevelLimits[], 
     ],
   ],
   [
-    'lists leave some seats to short requests, which pass by those that wait',
+    'wide requests leave some seats for narrow requests, which bypass them',
     [aLevel('a', { nominal: 8, least: 8, most: 8 })],
     [
       ['a', 'x', 4, 'go'],
@@ -99,7 +99,7 @@ const cases: readonly (readonly [title: string, levels: readonly LevelLimits[], 
     ],
   ],
   [
-    'nobody borrows beyond his limit',
+    'a priority level cannot exceed its borrowing limit',
     [aLevel('a', { most: 5 }), aLevel('b', { least: 0 })],
     [
       ['a', 'x', 4, 'go'],
@@ -115,7 +115,7 @@ for (const [title, levels, steps] of cases)
     for (const [level, flow, count, answer] of steps) t.is(seats.enter(new Asker(level, flow, count)), answer);
   });
 
-test('whoever has lent seats gets them back before the borrower gets more', (t) => {
+test('a lending level gets its seats back before the borrower gets more', (t) => {
   const { seats } = seatsOf(aLevel('a', { most: 9 }), aLevel('b', { least: 0 }));
   const borrowers = Array.from({ length: 8 }, () => new Asker('a', 'x'));
   for (const one of borrowers) t.is(seats.enter(one), 'go');
@@ -125,7 +125,7 @@ test('whoever has lent seats gets them back before the borrower gets more', (t) 
   t.deepEqual([more.later, owner.later], [undefined, 'go']);
 });
 
-test('who has waited for fifteen seconds is refused, and no longer counts', (t) => {
+test('a request that has waited for fifteen seconds times out and leaves the queue', (t) => {
   const { seats, clock } = seatsOf(aLevel('a'));
   const first = new Asker('a', 'x', 4);
   seats.enter(first);
@@ -142,7 +142,7 @@ test('who has waited for fifteen seconds is refused, and no longer counts', (t) 
   t.is(next.later, 'go');
 });
 
-test('by chance: however much one flow asks for, a request of another begins after a few of its own', (t) => {
+test('randomized: a flooding flow delays a request of another flow by only a few requests', (t) => {
   const queuesOfOneFlow = 6;
   for (let seed = 1; seed <= 50; seed++) {
     const random = new SeededRandom(seed);
@@ -161,11 +161,11 @@ test('by chance: however much one flow asks for, a request of another begins aft
       underWay.push(...begun);
     }
     t.is(calm.later, 'go');
-    t.true(begunBefore <= queuesOfOneFlow, `seed ${seed}: ${begunBefore} of the flood went first`);
+    t.true(begunBefore <= queuesOfOneFlow, `seed ${seed}: ${begunBefore} requests of the flooding flow ran first`);
   }
 });
 
-test("Kubernetes' levels share 600 seats as kube-apiserver says in its metrics", (t) => {
+test('the default priority levels divide 600 seats as reported by kube-apiserver metrics', (t) => {
   const levels = flowControlObjects.filter(({ kind }) => kind === 'PriorityLevelConfiguration');
   const limits = seatLimits(levels as never, 600);
   t.deepEqual(
@@ -183,7 +183,7 @@ test("Kubernetes' levels share 600 seats as kube-apiserver says in its metrics",
 });
 
 /** The flows of each level send random requests, one flow far more than the others. Every step is checked. */
-test('by chance: seats never exceed their limits, and nobody who could begin waits for ever', (t) => {
+test('randomized: seats never exceed their limits, and no runnable request waits forever', (t) => {
   for (let seed = 1; seed <= 60; seed++) {
     const random = new SeededRandom(seed);
     const pick = (below: number) => Math.floor(random.next() * below);
@@ -207,10 +207,10 @@ test('by chance: seats never exceed their limits, and nobody who could begin wai
       settle();
       const inUse = (name: string) => [...underWay].reduce((sum, one) => sum + (one.level === name ? one.seats : 0), 0);
       const used = all.map(({ name }) => inUse(name));
-      if (used.some((count, i) => count > all[i]!.most)) t.fail(`seed ${seed}: a level has more than it may`);
-      if (used.reduce((sum, count) => sum + count, 0) > total) t.fail(`seed ${seed}: more seats than there are`);
+      if (used.some((count, i) => count > all[i]!.most)) t.fail(`seed ${seed}: a level exceeds its seat limit`);
+      if (used.reduce((sum, count) => sum + count, 0) > total) t.fail(`seed ${seed}: more seats are in use than exist`);
       for (const [i, one] of [...seats.levels()].entries())
-        if (one.inUse !== used[i]) t.fail(`seed ${seed}: ${one.inUse} seats are counted of ${used[i]}`);
+        if (one.inUse !== used[i]) t.fail(`seed ${seed}: ${one.inUse} seats are counted, but ${used[i]} are in use`);
     };
     for (let step = 0; step < 400; step++) {
       if (pick(3) > 0) {
@@ -235,6 +235,6 @@ test('by chance: seats never exceed their limits, and nobody who could begin wai
       seats.release(one);
       check();
     }
-    t.is(waiting.size, 0, `seed ${seed}: ${waiting.size} wait although all others have left`);
+    t.is(waiting.size, 0, `seed ${seed}: ${waiting.size} requests still wait after all others finished`);
   }
 });

@@ -12,7 +12,7 @@ const identity = (subject: object | undefined, authorized = true) => {
   return identityOf({ authorized, getPeerCertificate } as unknown as TLSSocket, { caPem: '' });
 };
 
-test('a certificate names its user, groups and uid', (t) => {
+test('a client certificate provides the user, groups and UID', (t) => {
   t.like(identity({ CN: 'jane', O: ['dev', 'ops'], [UID]: '7' }), {
     name: 'jane',
     groups: ['dev', 'ops'],
@@ -20,8 +20,8 @@ test('a certificate names its user, groups and uid', (t) => {
     extra: { 'authentication.kubernetes.io/credential-id': ['X509SHA256=abcd'] },
   });
   t.like(identity({ CN: 'jane' }), { name: 'jane', uid: undefined });
-  t.is(identity({ CN: 'jane', [UID]: ['7', '8'] }), UNIDENTIFIED, 'nobody has two');
+  t.is(identity({ CN: 'jane', [UID]: ['7', '8'] }), UNIDENTIFIED, 'two UIDs are rejected');
   t.is(identity({ CN: 'jane', [UID]: '' }), UNIDENTIFIED);
   t.is(identity({ CN: 'jane' }, false), UNIDENTIFIED);
-  t.is(identity(undefined, false), undefined, 'none was shown');
+  t.is(identity(undefined, false), undefined, 'no certificate was presented');
 });

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { withOwnLines } from '../../../../gateway/http/header-lines.js';
 
-test('lines that impersonate stay apart, whatever is in them, and all others are as they were', (t) => {
+test('repeated impersonation headers stay separate even with commas, and other headers are unchanged', (t) => {
   const joined = { accept: 'a, b', 'impersonate-group': 'dev, ops, too' };
   const raw = ['Accept', 'a', 'Accept', 'b', 'Impersonate-Group', 'dev', 'IMPERSONATE-GROUP', 'ops, too'];
   t.deepEqual(withOwnLines(joined, raw), {

@@ -20,7 +20,7 @@ class Client extends Writable {
   }
 }
 
-test('long answers that nobody reads are refused when there are too many, and short ones never are', async (t) => {
+test('large responses get a 429 while too many bytes are unread, but small responses never do', async (t) => {
   const answers = new LargeResponses(3 * MB);
   const response = aResponse(2 * MB);
   const reader = new Client(false);
@@ -35,7 +35,7 @@ test('long answers that nobody reads are refused when there are too many, and sh
   t.is(answers.admit(response), response);
 });
 
-test('who takes nothing is cut off, who goes on reading is not', async (t) => {
+test('a client that stops reading is disconnected, but one that keeps reading is not', async (t) => {
   const answers = new LargeResponses(10 * MB, 5);
   const alive = setInterval(() => undefined, 50); // Keeps the event loop alive, like a server's sockets.
   t.teardown(() => clearInterval(alive));

@@ -13,7 +13,7 @@ const kept = (source: Readable) =>
     .map((symbol) => (source as unknown as Record<symbol, unknown>)[symbol]);
 
 for (const chunks of [[], ['one'], ['one', 'two', 'three']]) {
-  test(`a body of ${chunks.length} chunks comes whole, and its stream holds nothing of it afterwards`, async (t) => {
+  test(`a body of ${chunks.length} chunks is read in full, and the stream does not retain it`, async (t) => {
     const source = new PassThrough();
     const body = read(source);
     for (const chunk of chunks) source.write(chunk);
@@ -23,7 +23,7 @@ for (const chunks of [[], ['one'], ['one', 'two', 'three']]) {
   });
 }
 
-test('a body is refused as soon as it is too long, once', async (t) => {
+test('an oversized body is rejected exactly once', async (t) => {
   const source = new PassThrough();
   const answers: (string | undefined)[] = [];
   readBody(source, (error) => answers.push(error?.reason));
@@ -50,7 +50,7 @@ const READ = [
   '/api/v1/nodes/a?x=/proxy/',
 ];
 
-test('only what goes through a proxy is passed on unread, whatever objects are called', (t) => {
+test('only proxy subresource bodies are forwarded unread, even if objects are named "proxy"', (t) => {
   t.deepEqual(
     [...PASSED_ON, ...READ].filter((target) => isProxied({}, target)),
     PASSED_ON,

@@ -45,13 +45,13 @@ function aServer(may: string, accessLease?: { held(): Promise<void> }) {
   return { passed, asked, streams, get, open };
 }
 
-test('nobody gets in without a good token, not even for its health', async (t) => {
+test('every request needs a valid token, including health checks', async (t) => {
   const { get, passed } = aServer('metrics');
   t.deepEqual([await get('/healthz'), await get('/metrics'), await get('/metrics', 'bad')], [401, 401, 401]);
   t.deepEqual(passed, []);
 });
 
-test('each path needs the right that the kubelet asks for', async (t) => {
+test('each path requires the same permission as on the kubelet', async (t) => {
   const open = async (may: string) => {
     const { get } = aServer(may);
     const paths = ['/metrics/cadvisor', '/stats/summary', '/logs/', '/pods', '/healthz', '/containerLogs/n/p/c'];
@@ -68,17 +68,17 @@ test('each path needs the right that the kubelet asks for', async (t) => {
   t.like(asked[0], { verb: 'get', group: '', resource: 'nodes', subresource: 'metrics', name: 'n1' });
 });
 
-test('the right to one path opens no other by a detour', async (t) => {
+test('paths are normalized before authorization, so one permission does not open other paths', async (t) => {
   const { get, passed } = aServer('metrics');
   for (const detour of ['/metrics/../pods', '/metrics/%2e%2e/pods', '/metrics\\..\\pods', '/metrics/..//pods'])
     t.is(await get(detour, 't'), 403, detour);
   t.is(await get('http://elsewhere/metrics', 't'), 400);
   t.deepEqual(passed, []);
   t.is(await get('/stats/../metrics/resource?a=b', 't'), 200);
-  t.deepEqual(passed, ['/metrics/resource?a=b'], 'what was asked for is what was allowed');
+  t.deepEqual(passed, ['/metrics/resource?a=b'], 'the forwarded path is the one that was authorized');
 });
 
-test('exec and port-forward lead to the node’s own pods, with the kubelet’s names of options', async (t) => {
+test('exec and port-forward reach only pods on this node, and accept the kubelet parameter names', async (t) => {
   const { open, streams } = aServer('proxy');
   await open('/exec/n/here/main?command=ls&command=-l+x&output=1&error=1');
   await open('/exec/n/here/uid-1/main?command=id&input=1&tty=1');
