@@ -38,7 +38,7 @@ const tableOf = (rules: readonly ProxyRule[], pods = 1): RoutingTable => ({
 const configOf = (table: RoutingTable): string =>
   textsOf(compileTable(table, { addresses: ['127.0.0.1'], ownCertificate: 'OWN' })).get(CONFIG_FILE)!;
 
-/** As HAProxy says it of the line that a rule is made of. */
+/** Builds the HAProxy alert for the configuration line of a rule. */
 function alertFor(config: string, rule: string, words = 'missing closing parenthesis'): string {
   const line = config.split('\n').findIndex((text) => text.endsWith(` # ${rule}`)) + 1;
   return `[ALERT]    (7) : config : parsing [${CONFIG_FILE}:${line}] : error detected: ${words}`;

@@ -3,7 +3,7 @@ import net from 'node:net';
 import test from 'ava';
 import { acceptedBy, NewClients } from '../../../../node-agent/network/new-clients.js';
 
-/** When a pod that had so many clients before, and gets one at each of these times, may be told to stop. */
+/** Returns when a pod may be stopped, given `before` earlier connections and a new one at each of `times`. */
 function stopsAtMs(before: number, times: readonly number[]): number {
   let now = 0;
   const clients = new NewClients(() => before + times.filter((ms) => ms <= now).length, { monotonic: () => now });

@@ -8,7 +8,7 @@ function stage() {
   const clock = new ManualClock();
   const isPause = (pid: number) => pid === HERE || (pid === LATE && clock.monotonic() >= 1_000);
   const processes = new SandboxProcesses(clock, async (pid) => (isPause(pid) ? '/pause' : '/usr/sbin/runc'));
-  /** What comes of a join. */
+  /** Returns the outcome of the check that precedes joining a sandbox to the network. */
   const outcome = async (pid: number, isRunning = true) => {
     let said: string | undefined;
     void processes

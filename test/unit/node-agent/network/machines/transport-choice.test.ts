@@ -2,7 +2,10 @@ import test from 'ava';
 import type { Transport } from '../../../../../node-agent/network/machines/peer-routes.js';
 import { TransportChoice, type PeerFacts } from '../../../../../node-agent/network/machines/transport-choice.js';
 
-/** Rounds of questions; each letter is who answers: by the link, by the tunnel, by both ways, by WireGuard, or nobody. */
+/**
+ * Runs one probe round per letter. The letter names the transport that replies: l link, t tunnel, b both, w WireGuard,
+ * - none.
+ */
 const after = (rounds: string, facts: PeerFacts = { isOnLink: true }) => {
   const choice = new TransportChoice(facts);
   const heard: Record<string, readonly Transport[]> = {
@@ -86,5 +89,5 @@ test('an answer of a machine that gets none itself does not count, so that both 
   t.deepEqual(round(true), ['link', 2, false]);
   for (let i = 0; i < 2; i++) t.deepEqual(round(), ['link', 2, false]);
   t.deepEqual(round(), ['link', 2, true]);
-  t.deepEqual(round(true), ['link', 2, false]); // It gets answers again, and says so.
+  t.deepEqual(round(true), ['link', 2, false]); // This node receives replies again and reports it.
 });

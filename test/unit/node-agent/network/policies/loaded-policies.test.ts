@@ -1,11 +1,14 @@
-/** Commands of nftables, read by a table that only knows what is in it. */
+/** Applies the generated nftables commands to a model of the table's contents. */
 import test from 'ava';
 import { LoadedPolicies } from '../../../../../node-agent/network/policies/loaded-policies.js';
 import type { HeldAddress } from '../../../../../node-agent/network/policies/policy-rules.js';
 import { ANY_POLICY, memberItem, type PolicyItem, podItem } from '../../../../../networking/policies/policy-feed.js';
 import { seededPick } from '../../../../harness/any-fields.js';
 
-/** Sets, maps and chains with what is in them. Refuses what nft refuses: to add what is there, to delete or mention what isn't. */
+/**
+ * A model of nftables sets, maps and chains. Like nft, it rejects adding an existing object, and deleting or
+ * referencing a missing one.
+ */
 class Table {
   readonly things = new Map<string, Set<string>>(
     [4, 6].flatMap((digit) => ['from', 'to', 'itself'].map((name) => [`${name}${digit}`, new Set<string>()])),
@@ -48,7 +51,7 @@ class Table {
     else contents.delete(there);
   }
 
-  /** Everything that it mentions is there. */
+  /** Throws unless every set and chain that `text` references exists. */
   #known(text: string): string {
     for (const [, name = ''] of text.matchAll(/(?:@|jump )(\S+)/g)) this.#get(name);
     return text;

@@ -64,7 +64,7 @@ function startFollower({ checkpoint = 'missing', hasRules = false, isAdopting = 
   };
 }
 
-/** How far a promise has come. */
+/** Tracks the state of a promise as a string. */
 const stateOf = (promise: Promise<void>): (() => string) => {
   let state = 'waits';
   promise.then(
@@ -137,7 +137,7 @@ const withoutPolicies = { items: [], held: [held('uid-1', '10.200.0.2')] };
 const withPolicies: PolicyCheckpoint = { items: [any, [podItem('uid-1'), denied]], held: withoutPolicies.held };
 const NOT_RECEIVED = /^the pod's network policies are not enforced yet: the node has not received them/;
 
-/** What becomes of a pod whose node hears nothing from the control plane. */
+/** Starts a pod on a node that receives nothing from the control plane, and returns the outcome. */
 async function startOffline(options: FollowerOptions, uid = 'uid-1') {
   const started = startFollower(options);
   started.follower.hold('sandbox-1', ['10.200.0.7'], uid);

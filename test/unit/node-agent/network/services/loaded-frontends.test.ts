@@ -1,4 +1,7 @@
-/** The commands of each change are obeyed by a model of nftables' maps, which refuses what the kernel refuses; it must lead where the front says. */
+/**
+ * Applies the commands of each change to a model of the nftables maps, which rejects what the kernel rejects. The model
+ * must then route each frontend to its endpoints.
+ */
 import test from 'ava';
 import { LoadedFrontends } from '../../../../../node-agent/network/services/loaded-frontends.js';
 import type { Frontend } from '../../../../../networking/services/frontends.js';
@@ -9,7 +12,7 @@ class Maps {
   readonly elements = new Map<string, string>();
   readonly chains = new Set<string>();
 
-  /** How many elements were touched. */
+  /** Applies the commands and returns the number of elements changed. */
   obey(commands: readonly string[]): number {
     let count = 0;
     for (const command of commands) {
@@ -30,7 +33,7 @@ class Maps {
     return 1;
   }
 
-  /** Where clients may get from a front: its chain picks a number below that of its name. */
+  /** The endpoints that a frontend can route to. Its chain picks a slot below the count in the chain's name. */
   endsOf(key: string): string[] | string | undefined {
     const digit = key.includes(':') ? 6 : 4;
     const chain = this.elements.get(`fronts${digit} ${key}`)?.replace('goto ', '');

@@ -1,4 +1,4 @@
-/** A shell script stands for nft: it notes each start and answers questions as nft does. */
+/** A shell script replaces nft: it records each start and answers queries as nft does. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

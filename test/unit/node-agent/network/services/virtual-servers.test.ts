@@ -1,4 +1,4 @@
-/** The lines for ipvsadm are obeyed by a model of the kernel's table, which refuses what the kernel refuses. */
+/** Applies the generated ipvsadm commands to a model of the IPVS table, which rejects what the kernel rejects. */
 import test from 'ava';
 import {
   linesBetween,
@@ -58,7 +58,7 @@ const name = serverName(front([]));
 const linesFor = (wanted: Frontend, there: VirtualServer | undefined) =>
   linesBetween(serverName(wanted), there, serverAfter(wanted, there));
 
-/** End → weight. */
+/** Applies a frontend and returns the weight of each endpoint. */
 function after(kernel: Kernel, wanted: Frontend): Record<string, number> | undefined {
   const server = serverName(wanted);
   kernel.obey(linesFor(wanted, kernel.servers.get(server)));
