@@ -38,7 +38,7 @@ test('a Secret is read once, and again when it has changed or a minute has passe
   t.is(asked.length, 3);
 });
 
-test('what is known stays while the control plane is away, and goes when no Ingress names it', async (t) => {
+test('a cached Secret is kept while the control plane is down, and dropped when no longer referenced', async (t) => {
   const { secrets, there, state } = started();
   there.set('shop/own', tlsData('a.example'));
   await secrets.follow(new Set(['shop/own']), 0);
@@ -49,7 +49,7 @@ test('what is known stays while the control plane is away, and goes when no Ingr
   t.is(secrets.known.size, 0);
 });
 
-test('what is read again and is the same is no change, and many are read less often', async (t) => {
+test('an unchanged Secret is not reported as a change, and many Secrets are refreshed less often', async (t) => {
   const { secrets, there, asked } = started();
   const keys = new Set(Array.from({ length: 1_000 }, (_, i) => `shop/s${i}`));
   there.set('shop/s1', tlsData('a.example'));
@@ -62,7 +62,7 @@ test('what is read again and is the same is no change, and many are read less of
   t.true(await secrets.refresh(300_000));
 });
 
-test('what could not be read again stays due, and its changes are still heard', async (t) => {
+test('after a failed refresh a Secret stays stale, and its changes are still tracked', async (t) => {
   const { secrets, there, state } = started();
   there.set('shop/own', tlsData('a.example'));
   await secrets.follow(new Set(['shop/own']), 0);
@@ -77,7 +77,7 @@ test('what could not be read again stays due, and its changes are still heard', 
   t.true(secrets.changed('shop/own'));
 });
 
-test('a reference that is no name finds nothing, and nobody is asked for it', async (t) => {
+test('an invalid Secret reference resolves to nothing and sends no request', async (t) => {
   const { secrets, there, asked } = started();
   there.set('shop/default', tlsData('a.example'));
   await secrets.follow(new Set(['shop/default/ca', 'shop/two words', 'shop/']), 0);

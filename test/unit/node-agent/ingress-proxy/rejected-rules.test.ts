@@ -44,7 +44,7 @@ function alertFor(config: string, rule: string, words = 'missing closing parenth
   return `[ALERT]    (7) : config : parsing [${CONFIG_FILE}:${line}] : error detected: ${words}`;
 }
 
-test('all rules that one check complains of are left out at once, and only they', (t) => {
+test('exactly the rules with alerts in a configuration check are excluded, all in one pass', (t) => {
   const table = tableOf([ruleOf('good', '/a'), ruleOf('bad', '/('), ruleOf('worse', '/[')]);
   const config = configOf(table);
   const parts = new RejectedEntries();
@@ -62,7 +62,7 @@ test('all rules that one check complains of are left out at once, and only they'
   t.false(parts.record('[ALERT]    (7) : config : out of memory', left, table), 'nothing new');
 });
 
-test('a rule stays refused while pods come and go, and is tried again when it is mended or has gone', (t) => {
+test('a rejected rule stays rejected across endpoint changes, until it is changed or removed', (t) => {
   const rules = [ruleOf('bad', '/('), ruleOf('worse', '/[')];
   const table = tableOf(rules);
   const config = configOf(table);
@@ -76,7 +76,7 @@ test('a rule stays refused while pods come and go, and is tried again when it is
   t.deepEqual(parts.sources, []);
 });
 
-test('a refused certificate is left out until it has gone', (t) => {
+test('a rejected certificate is excluded until it leaves the routing table', (t) => {
   const table = tableOf([]);
   const config = configOf(table);
   const line = config.split('\n').findIndex((text) => text.includes('crt-list')) + 1;

@@ -91,7 +91,7 @@ function anAgent() {
   return { clock, get };
 }
 
-test('the summary has the kubelet’s form, and rates from the second time on', async (t) => {
+test('/stats/summary has the kubelet format, and includes CPU rates from the second request on', async (t) => {
   const { clock, get } = anAgent();
   const first = JSON.parse((await get('/stats/summary')).text);
   t.like(first.node, {
@@ -111,10 +111,14 @@ test('the summary has the kubelet’s form, and rates from the second time on', 
   t.is(second.node.cpu.usageNanoCores, 5e8);
   t.is(second.node.fs, undefined);
   await clock.advance(10);
-  t.is(JSON.parse((await get('/stats/summary')).text).node.cpu.usageNanoCores, 5e8, 'not the rate of a moment');
+  t.is(
+    JSON.parse((await get('/stats/summary')).text).node.cpu.usageNanoCores,
+    5e8,
+    'the rate is not recomputed over a very short interval',
+  );
 });
 
-test('what metrics-server reads is named and labelled as the kubelet’s', async (t) => {
+test('/metrics/resource uses the metric names and labels of the kubelet', async (t) => {
   const resource = (await anAgent().get('/metrics/resource')).text;
   t.regex(resource, /^container_cpu_usage_seconds_total\{container="main",namespace="n",pod="p"\} 0\.5 \d+$/m);
   t.regex(resource, /^container_start_time_seconds\{container="main",namespace="n",pod="p"\} 1$/m);
@@ -123,7 +127,7 @@ test('what metrics-server reads is named and labelled as the kubelet’s', async
   t.regex(resource, /^resource_scrape_error 0$/m);
 });
 
-test('the metrics of containers that dashboards and alerts ask for are there, as cAdvisor has them', async (t) => {
+test('/metrics/cadvisor has the container metrics that dashboards and alerts use', async (t) => {
   const text = (await anAgent().get('/metrics/cadvisor')).text;
   const ids = 'id="/troupe/burstable/podu/c1",image="web:1",name="c1",namespace="n",pod="p"';
   const valueOf = (name: string, extra = '') =>
@@ -157,7 +161,7 @@ test('the metrics of containers that dashboards and alerts ask for are there, as
   t.regex(text, /^machine_cpu_cores\{machine_id="m"\} 4$/m);
 });
 
-test('the machine, pods and their sandboxes have rows of their own, and memory’s victims are still counted', async (t) => {
+test('/metrics/cadvisor has series for the node, pods, sandboxes and OOM-killed containers', async (t) => {
   const text = (await anAgent().get('/metrics/cadvisor')).text;
   const root = 'container="",id="/",image="",name="",namespace="",pod=""';
   t.true(text.includes(`\ncontainer_memory_working_set_bytes{${root}} 80 `));
@@ -172,7 +176,7 @@ test('the machine, pods and their sandboxes have rows of their own, and memory�
   t.true(text.includes(`\ncontainer_oom_events_total{${victim}} 1 `));
 });
 
-test('the agent tells how full claims are, and how probes ended', async (t) => {
+test('the agent exports PVC usage and probe results', async (t) => {
   const { get } = anAgent();
   const own = (await get('/metrics')).text;
   t.regex(own, /^kubelet_running_pods 1$/m);
@@ -181,7 +185,7 @@ test('the agent tells how full claims are, and how probes ended', async (t) => {
   t.true((await get('/metrics/probes')).text.includes(`\nprober_probe_total{${labels}} 3\n`));
 });
 
-test('pods, health and logs are there, all else is not found', async (t) => {
+test('/pods, /healthz and /containerLogs are served, and unknown paths return 404', async (t) => {
   const { get } = anAgent();
   t.like(await get('/healthz'), { status: 200, text: 'ok' });
   t.like(JSON.parse((await get('/pods')).text), { kind: 'PodList', items: [{ status: { phase: 'Running' } }] });
@@ -195,7 +199,7 @@ test('pods, health and logs are there, all else is not found', async (t) => {
   t.is((await get('//nothing:x')).status, 404);
 });
 
-test('metrics are compressed for whoever takes that, as Prometheus does, and say the same', async (t) => {
+test('metrics are compressed for clients that accept gzip, with the same content', async (t) => {
   const { get } = anAgent();
   const plain = await get('/metrics/cadvisor');
   t.false(plain.isCompressed);

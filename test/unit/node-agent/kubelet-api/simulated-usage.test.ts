@@ -16,7 +16,7 @@ function aPod(clock: ManualClock, annotations: Record<string, string> = {}) {
   };
 }
 
-test('a simulated container uses a part of what it asks for, and its CPU time grows with the clock', async (t) => {
+test('a simulated container uses a fraction of its requests, and its CPU time grows with the clock', async (t) => {
   const clock = new ManualClock();
   const reader = new SimulatedUsage(clock);
   const pod = aPod(clock);
@@ -28,10 +28,10 @@ test('a simulated container uses a part of what it asks for, and its CPU time gr
   const after = (await reader.pod(pod, true)).containers[0]!;
   t.is(after.cpuSeconds.toFixed(6), (2 * before.cpuSeconds).toFixed(6));
   const { usage } = await reader.machine([pod], false);
-  t.true(usage.workingSetBytes > after.workingSetBytes, 'the machine uses more than its pods');
+  t.true(usage.workingSetBytes > after.workingSetBytes, 'the node uses more than its pods');
 });
 
-test('annotations say what is used, up to the limits; totals never fall', async (t) => {
+test('annotations set the simulated usage, capped by the limits, and CPU time never decreases', async (t) => {
   const clock = new ManualClock();
   const reader = new SimulatedUsage(clock);
   const usage = async (cpu: string, memory: string) => {

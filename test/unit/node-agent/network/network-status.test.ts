@@ -4,7 +4,7 @@ import { parseIpRange } from '../../../../schemas/go/ip-address.js';
 
 const route = (range: string, device: string) => ({ range: parseIpRange(range)!, device });
 
-test("a node tells of the ways to Services and to other machines' pods, and counts its own pods", (t) => {
+test('the network status lists routes to Services and remote pod CIDRs, and counts local pods', (t) => {
   const routes = [
     route('10.96.0.0/12', 'lo'),
     route('10.214.140.2/32', 'veth1'),

@@ -13,14 +13,14 @@ function stopsAtMs(before: number, times: readonly number[]): number {
 
 const every100Ms = (untilMs: number) => Array.from({ length: untilMs / 100 }, (_, i) => (i + 1) * 100);
 
-test('a pod waits until its clients have stopped coming, but not for ever, and not if it never had one', (t) => {
+test('a stopping pod waits up to 5 s for new connections to cease, and not at all if it never had one', (t) => {
   t.is(stopsAtMs(0, []), 0);
   t.is(stopsAtMs(7, []), 200);
   t.is(stopsAtMs(7, every100Ms(1_500)), 1_700);
   t.is(stopsAtMs(7, every100Ms(60_000)), 5_000);
 });
 
-test('the kernel counts the connections that were accepted', async (t) => {
+test('the number of accepted connections is read from the kernel', async (t) => {
   const server = net.createServer((socket) => socket.end());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const before = acceptedBy(process.pid);

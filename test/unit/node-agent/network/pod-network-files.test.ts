@@ -5,7 +5,7 @@ import type { Pod } from '../../../../schemas/meta/object.js';
 
 const aPod = (spec: object) => ({ metadata: { name: 'web', namespace: 'shop', uid: 'u' }, spec }) as unknown as Pod;
 
-test('a pod with a subdomain is known by its full name, and aliases follow', (t) => {
+test('/etc/hosts lists the FQDN of a pod with a subdomain, followed by its hostAliases', (t) => {
   const pod = aPod({ hostAliases: [{ ip: '1.2.3.4', hostnames: ['a', 'b'] }] });
   const lines = etcHosts(pod, ['10.0.0.5'], { hostname: 'web', domain: 'db.shop.svc.cluster.local' }).split('\n');
   t.is(lines[0], '# Kubernetes-managed hosts file.');

@@ -6,7 +6,7 @@ import { ipRangeText, overlaps, parseIpRange } from '../../../../schemas/go/ip-a
 
 const range = (text: string) => parseIpRange(text)!;
 
-test('a cluster chooses the same range again, and another one where a network has it', (t) => {
+test('a cluster always chooses the same pod CIDR, unless it overlaps an existing network', (t) => {
   const first = choosePodRange('a', [])!;
   t.is(ipRangeText(choosePodRange('a', [])!), ipRangeText(first));
   t.true(overlaps(first, range('10.200.0.0/13')));
@@ -14,12 +14,12 @@ test('a cluster chooses the same range again, and another one where a network ha
   t.false(overlaps(first, other));
 });
 
-test('where others have all that begins with 10 pods get addresses of another pool, and none where that is taken, too', (t) => {
+test('if 10.0.0.0/8 is in use, the pod CIDR comes from a fallback pool, and is unset if that is in use too', (t) => {
   t.true(overlaps(choosePodRange('a', [range('10.0.0.0/8')])!, range('198.19.0.0/16')));
   t.is(choosePodRange('a', [range('10.0.0.0/8'), range('198.18.0.0/15')]), undefined);
 });
 
-test('an address is given out once, and again only after all others', (t) => {
+test('a pod IP is allocated only once, and can be reused after its release', (t) => {
   const addresses = new PodAddresses(range('10.200.0.0/29'));
   const all = Array.from({ length: 5 }, () => addresses.allocate());
   t.deepEqual(all, ['10.200.0.2', '10.200.0.3', '10.200.0.4', '10.200.0.5', '10.200.0.6']);
@@ -28,7 +28,7 @@ test('an address is given out once, and again only after all others', (t) => {
   t.is(addresses.allocate(), '10.200.0.3');
 });
 
-test('an address that a pod had before is not given out, nor is the one of the machine', (t) => {
+test('reserved pod IPs and the gateway address are not allocated', (t) => {
   const addresses = new PodAddresses(range('10.200.0.0/29'));
   addresses.hold('10.200.0.2');
   t.is(addresses.allocate(), '10.200.0.3');
@@ -36,7 +36,7 @@ test('an address that a pod had before is not given out, nor is the one of the m
   t.is(addresses.indexOf('172.17.0.2'), undefined);
 });
 
-test('the networks of a machine are read as the kernel writes them, without the way to everywhere or its halves', (t) => {
+test('IPv4 routes are parsed from the kernel table, without the default route and /1 routes', (t) => {
   const table = [
     'Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT',
     'eth0\t00000000\t01004D0A\t0003\t0\t0\t0\t00000000\t0\t0\t0',
@@ -54,7 +54,7 @@ test('the networks of a machine are read as the kernel writes them, without the 
   );
 });
 
-test('so are those of IPv6', (t) => {
+test('IPv6 routes are parsed from the kernel table, without the default route', (t) => {
   const [none, rest] = ['0'.repeat(32), '00000400 00000001 00000000 00200200'];
   const table = [
     `fd010203000000000000000a0ad00200 78 ${none} 00 fd000250000000000000000000000002 ${rest}     eth0`,

@@ -23,7 +23,7 @@ function stage() {
   return { processes, outcome };
 }
 
-test('a sandbox that runs where it is not seen shows an engine elsewhere, until one is seen', async (t) => {
+test('a running sandbox with an invisible process marks the engine as remote, until one is visible', async (t) => {
   const { processes, outcome } = stage();
   t.regex(await outcome(UNSEEN), /not visible on this machine/);
   t.true(processes.areRemote);
@@ -31,13 +31,13 @@ test('a sandbox that runs where it is not seen shows an engine elsewhere, until 
   t.false(processes.areRemote);
 });
 
-test('one that has ended says nothing of the engine, also as the first', async (t) => {
+test('an exited sandbox does not mark the engine as remote, even if it is the first', async (t) => {
   const { processes, outcome } = stage();
   t.regex(await outcome(UNSEEN, false), /exited before its network was set up/);
   t.false(processes.areRemote);
 });
 
-test('a slow one is waited for, and one that is too slow fails alone once another was seen', async (t) => {
+test('a slow sandbox is awaited; once one was visible, a timeout does not mark the engine as remote', async (t) => {
   const { processes, outcome } = stage();
   t.is(await outcome(LATE), 'here');
   t.regex(await outcome(UNSEEN), /did not start within 3 s/);

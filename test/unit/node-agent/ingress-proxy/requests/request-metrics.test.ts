@@ -16,7 +16,7 @@ rules: [{ host: a.example, http: { paths: [{ path: /api, pathType: Prefix, backe
 const line = (request: string, status: number, ms: number, rule = 'shop.web.0.0') =>
   `10.0.0.1 - - [23/Dec/2026:04:38:10 +0000] "${request}" ${status} 612 "" "curl/8 a b" ${ms} ${rule} 10.1.0.1:3000 --\n`;
 
-test('a line of the access log says which rule had a request, and how long that took', (t) => {
+test('an access log line yields the rule, method, status, size and duration of a request', (t) => {
   t.deepEqual(readRequest(line('GET /api?x=#22 HTTP/1.1', 200, 12).trim()), {
     rule: 'shop.web.0.0',
     method: 'GET',
@@ -27,7 +27,7 @@ test('a line of the access log says which rule had a request, and how long that 
   t.is(readRequest(line('<BADREQ>', 400, -1).trim()), undefined);
 });
 
-test("Prometheus hears of requests by host and route, under ingress-nginx' names, and nothing of a rule that is gone", (t) => {
+test('request metrics use ingress-nginx names, are labelled by host and route, and omit removed rules', (t) => {
   const counts = new RequestCounts();
   counts.record(
     line('GET /api HTTP/1.1', 200, 12) + line('GET /api HTTP/1.1', 200, 700) + line('FOO / HTTP/1.1', 404, 0, '-'),
@@ -49,7 +49,7 @@ test("Prometheus hears of requests by host and route, under ingress-nginx' names
   t.false(text.includes('old'));
 });
 
-test('a rule that several hosts have is shown under none of them, and rules with the same labels are one series', (t) => {
+test('a rule shared by several hosts gets the host label _, and rules with equal labels share a series', (t) => {
   const path = { kind: 'prefix', value: '/api' } as const;
   const action = { kind: 'answer', status: 404, reason: 'no-route' } as const;
   const [one, two, wide] = ['one', 'two', 'wide'].map((id) => ({ id, source: 'HTTPRoute/shop/web', path, action }));
@@ -79,7 +79,7 @@ test('a rule that several hosts have is shown under none of them, and rules with
   t.is(new Set(series).size, series.length);
 });
 
-test('a pod that answers any number leaves room for the requests of others', (t) => {
+test('a backend that returns arbitrary status codes creates a bounded number of series', (t) => {
   const counts = new RequestCounts();
   for (let status = 100; status < 1_000; status++) counts.record(line('GET / HTTP/1.1', status, 1, 'strange'));
   t.true(counts.answers.size < 100);

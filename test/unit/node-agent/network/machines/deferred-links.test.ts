@@ -16,7 +16,7 @@ const linksWith = (address: string) => {
   return { links, held };
 };
 
-test('a pod waits until the machine has a range, whose links hear of pods that were there before', async (t) => {
+test('a pod waits for the pod CIDR of its node, and the addresses of existing pods stay reserved', async (t) => {
   const late = new DeferredLinks(new ManualClock(), () => t.fail());
   late.hold('old', '172.17.0.2');
   late.hold('gone', '172.17.0.3');
@@ -28,7 +28,7 @@ test('a pod waits until the machine has a range, whose links hear of pods that w
   t.deepEqual(held, ['old 172.17.0.2']);
 });
 
-test('where no range comes pods get the network of Docker, which is said once, and addresses as soon as there are some', async (t) => {
+test('without a pod CIDR, pods fall back to the Docker network with one warning until a CIDR arrives', async (t) => {
   const clock = new ManualClock();
   let said = 0;
   const late = new DeferredLinks(clock, () => void said++);

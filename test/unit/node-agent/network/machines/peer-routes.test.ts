@@ -22,7 +22,7 @@ const ways = (transport: Transport, ...setUp: readonly Transport[]) => ({
   isLost: false,
 });
 
-test('pods of a machine beside this one are reached by a plain route, and so is the end by which it is asked', (t) => {
+test('an on-link peer gets direct routes for its pod CIDR and its probe address', (t) => {
   t.deepEqual(
     [...routesTo(peer, ways('link', 'link'), own)],
     [
@@ -32,7 +32,7 @@ test('pods of a machine beside this one are reached by a plain route, and so is 
   );
 });
 
-test('through a tunnel the end of plain routes keeps its way, so that it is seen when they work', (t) => {
+test('with a tunnel, the direct route to the probe address is kept to detect when the link recovers', (t) => {
   t.deepEqual(
     [...routesTo(peer, ways('tunnel', 'link', 'tunnel'), own)],
     [
@@ -47,7 +47,7 @@ test('through a tunnel the end of plain routes keeps its way, so that it is seen
   t.is(bridge, 'fdb replace 02:54:0a:d0:02:00 dev vxlanabc dst 10.99.0.2 vni 708610');
 });
 
-test('IPv6 has ways of its own, by the same tunnel', (t) => {
+test('IPv6 has its own routes and shares the tunnel with IPv4', (t) => {
   const six = { range: parseIpRange('fd01:2:3::ad0:200/120')!, machine: '10.99.0.2', next: 'fd99::2' };
   t.deepEqual(
     [...routesTo(six, ways('link', 'link', 'tunnel'), own)],
@@ -60,12 +60,12 @@ test('IPv6 has ways of its own, by the same tunnel', (t) => {
   t.is(tunnelEntries(six, own).bridge, tunnelEntries(peer, own).bridge);
 });
 
-test('two ranges have no end, address or number of a tunnel in common', (t) => {
+test('different pod CIDRs get different probe addresses, MAC addresses and VNIs', (t) => {
   const ranges = ['10.208.2.0/26', '10.208.2.64/26', '10.208.3.0/26'].map((text) => parseIpRange(text)!);
   for (const of of [linkEnd, tunnelEnd, macOf, tunnelNumber]) t.is(new Set(ranges.map((range) => of(range))).size, 3);
 });
 
-test('what WireGuard seals takes its interface, also when it is for a machine behind another one', (t) => {
+test('WireGuard traffic uses the WireGuard interface, also for a node reached through a relay', (t) => {
   const hub = { range: parseIpRange('10.208.1.0/24')!, machine: '10.99.0.1', next: '10.99.0.1' };
   const routeOf = (...by: Parameters<typeof routesTo>) => routesTo(...by).get('10.208.2.0/24');
   t.is(routeOf(peer, ways('wireguard'), own), 'dev wg-abc proto 84 metric 7');
@@ -73,7 +73,7 @@ test('what WireGuard seals takes its interface, also when it is for a machine be
   t.is(routeOf(peer, ways('link'), own, { peer: hub, transport: 'link' }), 'via 10.99.0.1 proto 84 metric 7');
 });
 
-test('of the routes that are listed only those of this cluster are known', (t) => {
+test('only routes with the metric of this cluster are recognised', (t) => {
   const listed =
     '10.208.2.0/24 via 10.99.0.2 dev eth0 metric 7 \n10.208.2.0 dev vxlanabc scope link metric 7 \n10.9.0.0/24 dev eth0 metric 77 \n';
   t.deepEqual(destinationsIn(listed, 7), ['10.208.2.0/24', '10.208.2.0']);
@@ -88,7 +88,7 @@ test('of the routes that are listed only those of this cluster are known', (t) =
   );
 });
 
-test('a machine names its networks, the widest first, without those of single pods', (t) => {
+test('a node lists its networks, widest first, without duplicates or routes to single pods', (t) => {
   const routes = ['172.17.0.0/16 docker0', '10.208.0.5/32 veth1', '10.0.0.0/8 tun0', '10.0.0.0/8 tun1'].map((line) => {
     const [text = '', device = ''] = line.split(' ');
     return { device, range: parseIpRange(text)! };

@@ -24,19 +24,19 @@ const after = (rounds: string, facts: PeerFacts = { isOnLink: true }) => {
 };
 
 for (const [rounds, why, ...expected] of [
-  ['', 'plain routes are taken before anybody was asked', 'link', false, 0, true],
-  ['l', 'a transport that works is not asked for again soon', 'link', false, 0, false],
+  ['', 'direct routes are used before any probe', 'link', false, 0, true],
+  ['l', 'a working transport is not probed again soon', 'link', false, 0, false],
   ['l--l', 'lost packets change nothing', 'link', false, 0, false],
-  ['---', 'after three silent rounds the tunnel is tried', 'link', true, 1, true],
-  ['---t', 'which is taken where it answers', 'tunnel', true, 2, false],
-  ['---tttb', 'and left as soon as plain routes work', 'link', true, 3, false],
-  ['----------', 'a machine that is off is asked seldom', 'link', true, 1, false],
+  ['---', 'the tunnel is tried after three rounds without a reply', 'link', true, 1, true],
+  ['---t', 'the tunnel is used once it replies', 'tunnel', true, 2, false],
+  ['---tttb', 'the tunnel is left as soon as direct routes work', 'link', true, 3, false],
+  ['----------', 'a node that is down is probed rarely', 'link', true, 1, false],
 ] as const)
-  test(`beside each other: ${why}`, (t) => {
+  test(`on-link peers: ${why}`, (t) => {
     t.deepEqual(after(rounds), expected);
   });
 
-test('machines of different networks have the tunnel alone', (t) => {
+test('nodes on different networks start with the tunnel', (t) => {
   t.deepEqual(after('', { isOnLink: false }), ['tunnel', true, 0, false]);
   t.deepEqual(after('---', { isOnLink: false }), ['tunnel', true, 0, false]);
 });
@@ -53,18 +53,18 @@ const sealable = (rounds: string, left?: Transport) => {
 };
 
 for (const [rounds, why, ...expected] of [
-  ['------', 'is tried once all other ways are silent', 'link', 'link,tunnel,wireguard', false],
-  ['------w', 'is taken where it answers', 'wireguard', 'link,tunnel,wireguard', false],
-  ['------w--w', 'stays while single answers are late', 'wireguard', 'link,tunnel,wireguard', false],
-  ['------wt', 'is given up as soon as a tunnel works', 'tunnel', 'link,tunnel', false],
-  ['----------', 'may fail, too: then another machine has to help', 'link', 'link,tunnel,wireguard', true],
-  ['----------w', 'ends that as soon as it answers', 'wireguard', 'link,tunnel,wireguard', false],
+  ['------', 'is tried once no other transport replies', 'link', 'link,tunnel,wireguard', false],
+  ['------w', 'is used once it replies', 'wireguard', 'link,tunnel,wireguard', false],
+  ['------w--w', 'stays in use when a few replies are missed', 'wireguard', 'link,tunnel,wireguard', false],
+  ['------wt', 'is dropped as soon as the tunnel works', 'tunnel', 'link,tunnel', false],
+  ['----------', 'can fail too, so that the peer needs a relay', 'link', 'link,tunnel,wireguard', true],
+  ['----------w', 'replaces the relay as soon as it replies', 'wireguard', 'link,tunnel,wireguard', false],
 ] as const)
   test(`WireGuard ${why}`, (t) => {
     t.deepEqual(sealable(rounds), expected);
   });
 
-test('a new agent goes on with the transport that the last one has found', (t) => {
+test('a restarted agent keeps the transport that the previous agent chose', (t) => {
   t.deepEqual(sealable('', 'wireguard'), ['wireguard', 'link,tunnel,wireguard', false]);
   t.deepEqual(sealable('-w-', 'wireguard'), ['wireguard', 'link,tunnel,wireguard', false]);
   t.deepEqual(sealable('t', 'tunnel'), ['tunnel', 'link,tunnel', false]);
@@ -77,7 +77,7 @@ test('a new agent goes on with the transport that the last one has found', (t) =
   t.false(byHub.state.isLost);
 });
 
-test('an answer of a machine that gets none itself does not count, so that both find the same', (t) => {
+test('a reply from a peer that receives no replies does not count, so both sides pick the same transport', (t) => {
   const choice = new TransportChoice({ isOnLink: true });
   const round = (...answers: readonly boolean[]) => {
     for (const receivesNoReplies of answers) choice.recordReply('link', receivesNoReplies);

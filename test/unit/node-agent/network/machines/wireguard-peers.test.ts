@@ -10,7 +10,7 @@ const dump = [
 ].join('\n');
 const at = (machine: string, ...ranges: readonly string[]) => ({ machine, ranges });
 
-test('a machine is reached while its keys are young and something comes from there', (t) => {
+test('a peer is live while its handshake is recent and traffic keeps arriving from it', (t) => {
   const living = new LivePeers();
   t.deepEqual(living.in(`${dump}\n`, NOW_S), new Set(['A']));
   t.deepEqual(living.in(dump, NOW_S + 39), new Set(['A']));
@@ -19,12 +19,12 @@ test('a machine is reached while its keys are young and something comes from the
   t.deepEqual(living.in('private\tpublic\t6785\toff\n', NOW_S), new Set());
 });
 
-test('a new agent learns by whom each range of pods was reached', (t) => {
+test('a restarted agent recovers which WireGuard peer served each pod CIDR', (t) => {
   const leaders = { '10.208.1.0/24': 'A', 'fd01::/120': 'A', '10.208.2.0/24': 'B' };
   t.deepEqual(Object.fromEntries(leadersIn(dump)), leaders);
 });
 
-test('who came from behind a router stays where its packets come from, and others are looked for at their addresses', (t) => {
+test('a live peer behind NAT keeps its learned endpoint, and others are reset to their node address', (t) => {
   const wanted = new Map([
     ['A', at('192.168.1.5', 'fd01::/120', '10.208.1.0/24')],
     ['B', at('10.0.0.9', '10.208.2.0/24')],
@@ -33,7 +33,7 @@ test('who came from behind a router stays where its packets come from, and other
   t.deepEqual(peerChanges(dump, wanted, NOW_S), changes);
 });
 
-test('of a machine that is reached only its pods are told', (t) => {
+test('an update to a live peer sets its allowed IPs but not its endpoint', (t) => {
   const ranges = ['10.208.1.0/24', '10.208.2.0/24'];
   const changes = peerChanges(dump, new Map([['A', at('192.168.1.5', ...ranges)]]), NOW_S).join(' ');
   t.regex(changes, /peer A persistent-keepalive 25 allowed-ips 10\.208\.1\.0\/24,10\.208\.2\.0\/24$/);

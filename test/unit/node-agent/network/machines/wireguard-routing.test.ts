@@ -19,19 +19,19 @@ const known = (number: number, transport: Transport, { isLost = false, isHub = f
 const lost = known(4, 'tunnel', { isLost: true });
 const hubs = [known(3, 'link', { isHub: true }), known(2, 'wireguard', { isHub: true })];
 
-test('a machine that no way leads to is reached by the first control machine that is', (t) => {
+test('an unreachable node is relayed through the first reachable control-plane node', (t) => {
   const dead = known(1, 'tunnel', { isLost: true, isHub: true });
   const hops = hopsTo([lost, ...hubs, dead], false);
   t.deepEqual([...hops.keys()], [lost.peer, dead.peer]);
   for (const hop of hops.values()) t.deepEqual(hop, { peer: hubs[1]!.peer, transport: 'wireguard' });
 });
 
-test('nobody is reached by a machine that is none of the control plane, nor by one from another', (t) => {
+test('worker nodes do not relay, and control-plane nodes do not use a relay', (t) => {
   t.is(hopsTo([lost, known(5, 'link')], false).size, 0);
   t.is(hopsTo([lost, ...hubs], true).size, 0);
 });
 
-test('its pods are taken from that machine alone, while it is still tried itself', (t) => {
+test('the pod CIDR of a relayed node moves to the relay, while the node itself stays a WireGuard peer', (t) => {
   const all = [known(2, 'wireguard', { isHub: true }), lost, known(5, 'link')];
   t.deepEqual(
     [...wireguardPeers(all, hopsTo(all, false))],

@@ -64,7 +64,7 @@ class Table {
 
 const SETS = ['pods_a', 'pods_b', 'ends_c'];
 
-test('after any changes the table is as if all had been loaded anew', (t) => {
+test('after any sequence of incremental changes, the table equals a full reload', (t) => {
   const below = seededPick(7);
   const [table, loaded] = [new Table(), new LoadedPolicies('t')];
   const items = new Map<string, PolicyItem>([[ANY_POLICY, true]]);
@@ -106,7 +106,7 @@ test('after any changes the table is as if all had been loaded anew', (t) => {
   }
 });
 
-test('a pod that comes elsewhere is one element', (t) => {
+test('a new pod on another node adds a single set element', (t) => {
   const loaded = new LoadedPolicies('t');
   const members = Array.from(
     { length: 1_000 },

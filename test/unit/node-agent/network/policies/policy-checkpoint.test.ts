@@ -53,7 +53,7 @@ test('a checkpoint that cannot be updated is deleted', async (t) => {
   t.is(await file.load(), 'missing');
 });
 
-test("a restored peer is the same pod at its new address, never the pod that has taken a peer's address", (t) => {
+test('a restored peer follows its pod to a new IP, and never matches a pod that reuses the old IP', (t) => {
   const held = [
     { uid: 'stranger', address: '10.0.0.2' },
     { uid: 'another', address: '10.0.0.3' },

@@ -74,36 +74,36 @@ const stateOf = (promise: Promise<void>): (() => string) => {
   return () => state;
 };
 
-test('a pod begins when the rules have its policies, and not before', async (t) => {
+test('a pod starts only after the rules for its policies are loaded', async (t) => {
   const { follower, machine, snapshot, change, answer, told } = startFollower();
   snapshot(any);
   await settle();
   follower.hold('sandbox-1', ['10.200.0.2'], 'uid-1');
   const state = stateOf(follower.waitForPolicies('uid-1'));
   await settle();
-  t.is(state(), 'waits', 'nobody has said which policies it has');
+  t.is(state(), 'waits', 'the policies of the pod have not been received');
   machine.isSlow = true;
   change([podItem('uid-1'), denied]);
   await settle();
-  t.is(state(), 'waits', 'the machine has not answered');
+  t.is(state(), 'waits', 'the rules are still being loaded');
   answer();
   await settle();
   t.is(state(), 'may begin');
   t.deepEqual(told(), ['load 1 for ', 'change pod uid-1', 'change pod uid-1']);
 });
 
-test('without policies pods begin at once, and what an earlier agent has left is removed', async (t) => {
+test('without policies, pods start after the first snapshot, and leftover rules are removed', async (t) => {
   const { follower, snapshot, told } = startFollower();
   const state = stateOf(follower.waitForPolicies('uid-1'));
   await settle();
-  t.is(state(), 'waits', 'nothing has been heard yet');
+  t.is(state(), 'waits', 'no snapshot has been received yet');
   snapshot();
   await settle();
   follower.hold('sandbox-1', ['10.200.0.2'], 'uid-1');
   t.deepEqual([state(), told()], ['may begin', ['clear']]);
 });
 
-test('where the machine refuses the rules a pod does not begin, and says why', async (t) => {
+test('if the rules fail to load, the pod does not start and reports the cause', async (t) => {
   const { follower, machine, snapshot, clock } = startFollower();
   machine.isBroken = true;
   snapshot(any, [podItem('uid-1'), denied]);
@@ -118,7 +118,7 @@ test('where the machine refuses the rules a pod does not begin, and says why', a
   t.is(again(), 'may begin');
 });
 
-test('when the last policy goes while the machine is busy with the one before, nothing stays behind', async (t) => {
+test('the rules are cleared if the last policy is deleted while an update is in progress', async (t) => {
   const { machine, snapshot, change, answer, told } = startFollower();
   snapshot(any, [podItem('uid-1'), denied]);
   await settle();
@@ -176,7 +176,7 @@ test('with a damaged checkpoint running pods keep their rules, or are isolated i
   t.deepEqual(fallbacks(), [{ in: [], out: [] }]);
 });
 
-test('a control plane without a policy feed holds up no pod, unless the node has known policies', async (t) => {
+test('a control plane without a policy feed blocks no pod, unless the node had policies before', async (t) => {
   for (const [checkpoint, expected] of [
     ['missing', 'may begin'],
     [withPolicies, 'waits'],
@@ -201,7 +201,7 @@ test('rules are not replaced before the pods that already run are known', async 
   t.deepEqual([told(), saved], [['load 2 for 10.200.0.2'], [withPolicies]]);
 });
 
-test('the announcement of a first policy holds up new pods, and leaves running ones alone', async (t) => {
+test('the announcement of the first policy delays new pods and does not affect running ones', async (t) => {
   const { follower, snapshot, change, fallbacks } = startFollower();
   snapshot();
   follower.hold('sandbox-1', ['10.200.0.2'], 'uid-1');

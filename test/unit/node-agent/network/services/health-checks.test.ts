@@ -25,7 +25,7 @@ const slice = (...ends: Partial<EndpointItem>[]): EndpointSliceItem => ({
   ends: ends.map((end) => ({ addresses: ['10.1.0.1'], ready: true, node: 'a', ...end })),
 });
 
-test('a node with ready ends of its own answers 200 with their number, others answer 503', async (t) => {
+test('a node with ready local endpoints returns 200 and their count, and otherwise 503', async (t) => {
   const checks = new HealthChecks({ location: { node: 'a', addresses: ['127.0.0.1'] }, logger: silentLogger });
   t.teardown(() => checks.stop());
   checks.isHealthy = true;

@@ -60,7 +60,7 @@ const front = (number: number, ends: readonly number[], affinitySeconds?: number
   ...(affinitySeconds && { affinitySeconds }),
 });
 
-test('after any changes each front leads exactly to its ends, and so it does when all is loaded anew', (t) => {
+test('after any changes, each frontend routes exactly to its endpoints, and a full reload matches', (t) => {
   const random = new SeededRandom(7);
   const [loaded, maps] = [new LoadedFrontends('t'), new Maps()];
   const wanted = new Map<string, string[] | string>();
@@ -85,7 +85,7 @@ test('after any changes each front leads exactly to its ends, and so it does whe
   t.deepEqual(Object.fromEntries(anew.elements), Object.fromEntries(maps.elements));
 });
 
-test('an end that leaves a thousand others is a change of few elements', (t) => {
+test('removing one of 250 endpoints changes only a few map elements', (t) => {
   const [loaded, maps] = [new LoadedFrontends('t'), new Maps()];
   const many = Array.from({ length: 250 }, (_, i) => i);
   maps.obey(loaded.put(front(1, many)));
@@ -101,7 +101,7 @@ test('an end that leaves a thousand others is a change of few elements', (t) => 
   );
 });
 
-test("the number of an end that has gone is never another's, so that its clients choose anew", (t) => {
+test('the affinity mark of a removed endpoint is not reused, so its clients pick a new endpoint', (t) => {
   const [loaded, maps] = [new LoadedFrontends('t'), new Maps()];
   const known = () => [...maps.elements.keys()].filter((key) => key.startsWith('known4')).sort();
   maps.obey(loaded.put(front(1, [1, 2], 60)));

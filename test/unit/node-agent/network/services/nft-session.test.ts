@@ -26,23 +26,23 @@ function aSession(t: ExecutionContext) {
   return { session, clock, starts, home: () => readFileSync(`${program}.home`, 'utf8').trim() };
 }
 
-test("nft's history of lines neither grows without end nor lands in the user's home", async (t) => {
+test('the nft line history is bounded and is not written to the home directory', async (t) => {
   const { session, starts, home } = aSession(t);
   for (let i = 0; i < 45; i++) await session.run([`add set inet t ${'a'.repeat(100_000)}`]);
   t.deepEqual([starts(), home()], [['-i', '-i'], '/dev/null']);
 });
 
-test('nft ends after a minute without changes, and the next change begins a new one', async (t) => {
+test('nft exits after a minute without changes, and the next change starts it again', async (t) => {
   const { session, clock, starts } = aSession(t);
   await session.run(['add set inet t a { type mark; }']);
   clock.jump(40_000);
   await session.run(['add set inet t b { type mark; }']);
   clock.jump(40_000);
   await session.run([]);
-  t.deepEqual(starts(), ['-i'], 'it stays while there are changes');
+  t.deepEqual(starts(), ['-i'], 'the process keeps running while there are changes');
   clock.jump(20_000);
   await session.run([]);
-  t.deepEqual(starts(), ['-i', 'list'], 'a question needs none that stays');
+  t.deepEqual(starts(), ['-i', 'list'], 'a query does not start a long-running process');
   await session.run(['add set inet t c { type mark; }']);
   t.deepEqual(starts(), ['-i', 'list', '-i']);
 });

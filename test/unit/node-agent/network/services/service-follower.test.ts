@@ -124,7 +124,7 @@ function startFollower() {
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-test('the rules of an earlier agent stay until both feeds are there, and are then replaced at once', async (t) => {
+test('existing rules are kept until both feeds have synced, then replaced in one load', async (t) => {
   const { services, ends, fronts, told, snapshot } = startFollower();
   snapshot(services, [['shop/web', web]]);
   await settled();
@@ -134,7 +134,7 @@ test('the rules of an earlier agent stay until both feeds are there, and are the
   t.deepEqual([told(), fronts.get('10.96.0.5')], [['load'], ['10.200.0.2']]);
 });
 
-test('a slice that changes, moves to another Service or goes changes the fronts that it concerns', async (t) => {
+test('an EndpointSlice that moves to another Service or is deleted updates the affected frontends', async (t) => {
   const { services, ends, fronts, told, snapshot, change } = startFollower();
   const api = { ...web, clusterIPs: ['10.96.0.6'] };
   snapshot(services, [
@@ -150,10 +150,10 @@ test('a slice that changes, moves to another Service or goes changes the fronts 
   change(services, [], ['shop/web']);
   await settled();
   t.deepEqual(Object.fromEntries(fronts), { '10.96.0.6': [] });
-  t.deepEqual(told(), ['load', 'change 2 0', 'change 1 1'], 'what comes in one turn is one change');
+  t.deepEqual(told(), ['load', 'change 2 0', 'change 1 1'], 'updates in the same tick are batched');
 });
 
-test('where the machine refuses, all is loaded anew a while later', async (t) => {
+test('after a failed update, all rules are reloaded later', async (t) => {
   const { services, ends, fronts, clock, told, snapshot, change, breakRules } = startFollower();
   snapshot(services, [['shop/web', web]]);
   snapshot(ends, []);
@@ -168,7 +168,7 @@ test('where the machine refuses, all is loaded anew a while later', async (t) =>
   t.deepEqual([told(), fronts.get('10.96.0.5')], [['load'], ['10.200.0.2']]);
 });
 
-test('rules are looked at now and then, since others may have cleared them', async (t) => {
+test('rules are checked periodically, since another process may have flushed them', async (t) => {
   const { follower, services, ends, clock, told, snapshot } = startFollower();
   snapshot(services, []);
   snapshot(ends, []);
@@ -180,7 +180,7 @@ test('rules are looked at now and then, since others may have cleared them', asy
   t.deepEqual(told(), []);
 });
 
-test('changes that keep coming do not put off the look at the rules', async (t) => {
+test('continuous changes do not postpone the periodic rule check', async (t) => {
   const { follower, services, ends, clock, told, snapshot, change } = startFollower();
   snapshot(services, []);
   snapshot(ends, []);
@@ -192,7 +192,7 @@ test('changes that keep coming do not put off the look at the rules', async (t) 
   await follower.stop();
 });
 
-test("a Service gets a port of the machine's address only while no program listens there", async (t) => {
+test('a Service gets a port on the node IP only while no process listens on it', async (t) => {
   const { machine, services, ends, fronts, clock, snapshot } = startFollower();
   const balanced: ServiceItem = { ...web, type: 'LoadBalancer', clusterIPs: [], nodeIPs: ['192.0.2.1'] };
   machine.listening.add('80/TCP');
@@ -206,7 +206,7 @@ test("a Service gets a port of the machine's address only while no program liste
   t.deepEqual([machine.taken, fronts.get('192.0.2.1')], [[], ['10.200.0.2']]);
 });
 
-test("a pod of the machine's own network that listens at the Service's port is no stranger to it", async (t) => {
+test('a hostNetwork endpoint that listens on the Service port is not a port conflict', async (t) => {
   const { machine, services, ends, fronts, snapshot } = startFollower();
   machine.listening.add('80/TCP');
   snapshot(services, [['shop/web', { ...web, type: 'LoadBalancer', clusterIPs: [], nodeIPs: ['192.0.2.1'] }]]);
@@ -214,10 +214,10 @@ test("a pod of the machine's own network that listens at the Service's port is n
     ['shop/web-1', { ...endsOf('shop/web', '192.0.2.1'), ports: [{ name: '', protocol: 'TCP', port: 80 }] }],
   ]);
   await settled();
-  t.deepEqual([machine.taken, fronts.size], [[], 0], 'it is reached without rules');
+  t.deepEqual([machine.taken, fronts.size], [[], 0], 'the pod is reachable without rules');
 });
 
-test('who moves to another zone prefers the ends there', async (t) => {
+test('a node prefers the endpoints hinted for its zone once the zone is known', async (t) => {
   const { services, ends, zones, fronts, snapshot, change } = startFollower();
   const all = endsOf('shop/web', '10.200.0.2', '10.200.0.3');
   const hinted = all.ends.map((end, i) => ({ ...end, forZones: [`z${i}`] }));
@@ -225,13 +225,13 @@ test('who moves to another zone prefers the ends there', async (t) => {
   snapshot(ends, [['shop/s', { ...all, ends: hinted }]]);
   snapshot(zones, [['b', 'z1']]);
   await settled();
-  t.deepEqual(fronts.get('10.96.0.5'), ['10.200.0.2', '10.200.0.3'], 'nobody has said where this node is');
+  t.deepEqual(fronts.get('10.96.0.5'), ['10.200.0.2', '10.200.0.3'], 'the zone of this node is unknown');
   change(zones, [['a', 'z1']]);
   await settled();
   t.deepEqual(fronts.get('10.96.0.5'), ['10.200.0.3']);
 });
 
-test('flows to ends that have gone are looked for after each change, and after a start', async (t) => {
+test('stale conntrack entries are deleted at startup and after each change', async (t) => {
   const { services, ends, udp, snapshot, change } = startFollower();
   snapshot(services, [['shop/web', web]]);
   snapshot(ends, [['shop/s', endsOf('shop/web', '10.200.0.2')]]);
@@ -242,7 +242,7 @@ test('flows to ends that have gone are looked for after each change, and after a
   t.deepEqual(udp, ['10.96.0.5 0']);
 });
 
-test('one that begins when others have heard the feeds already knows all that is in them', async (t) => {
+test('a follower that starts after the feeds have synced loads their contents', async (t) => {
   const { follower, follow, services, ends, fronts, snapshot } = startFollower();
   snapshot(services, [['shop/web', web]]);
   snapshot(ends, [['shop/web-1', endsOf('shop/web', '10.200.0.2')]]);

@@ -66,7 +66,7 @@ function after(kernel: Kernel, wanted: Frontend): Record<string, number> | undef
   return ends && Object.fromEntries(Array.from(ends, ([end, { weight }]) => [end.split(/[.:]/)[3]!, weight]));
 }
 
-test("the kernel's own table is read", (t) => {
+test('the IPVS table of the kernel is parsed', (t) => {
   const servers = serversIn(table);
   t.deepEqual([...servers.keys()], ['-t 10.96.0.5:80', '-u 10.96.0.10:53']);
   t.is(servers.get(name)?.affinitySeconds, 10_800);
@@ -74,7 +74,7 @@ test("the kernel's own table is read", (t) => {
   t.is(servers.get('-u 10.96.0.10:53')?.endpoints.size, 0);
 });
 
-test('an end that leaves gets no new clients, and goes once its last has', (t) => {
+test('a removed endpoint gets weight 0, and is deleted once it has no connections', (t) => {
   const kernel = new Kernel();
   t.deepEqual(after(kernel, front([1, 2])), { 1: 1, 2: 1 });
   kernel.servers.get(name)!.endpoints.set('10.200.1.1:8080', { weight: 1, connections: 1 });
@@ -85,18 +85,18 @@ test('an end that leaves gets no new clients, and goes once its last has', (t) =
   t.deepEqual(after(kernel, front([1, 2, 3])), { 1: 1, 2: 1, 3: 1 });
 });
 
-test('one that comes back before it has gone gets clients again, and settings change on the way', (t) => {
+test('a draining endpoint that returns gets traffic again, and session affinity is updated in place', (t) => {
   const kernel = new Kernel();
   after(kernel, front([1]));
   t.deepEqual(after(kernel, front([])), { 1: 0 });
   t.deepEqual(after(kernel, front([1], { affinitySeconds: 60 })), { 1: 1 });
   t.is(kernel.servers.get(name)?.affinitySeconds, 60);
   after(kernel, front([]));
-  t.is(after(kernel, front([])), undefined, 'nothing is left of a front without ends');
+  t.is(after(kernel, front([])), undefined, 'a frontend without endpoints is deleted');
   t.is(after(kernel, front([])), undefined);
 });
 
-test('clients of UDP are led to another end at once', (t) => {
+test('a removed UDP endpoint is deleted immediately', (t) => {
   const kernel = new Kernel();
   after(kernel, front([1, 2], { protocol: 'UDP' }));
   t.deepEqual(after(kernel, front([2], { protocol: 'UDP' })), { 2: 1 });
