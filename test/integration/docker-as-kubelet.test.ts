@@ -1,4 +1,4 @@
-/** Decisions of the kubelet that pods feel, on a real Docker Engine. */
+/** Kubelet behaviour that pods can observe, on a real Docker Engine. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
@@ -18,14 +18,17 @@ const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, one) 
 
 const isUnified = existsSync('/sys/fs/cgroup/cgroup.controllers');
 
-/** What a file of the pod's own cgroup says; undefined before it is there. cgroup v1 has a folder for each of its controllers. */
+/**
+ * Reads a file of the pod's cgroup, or returns undefined if it does not exist yet. cgroup v1 has a directory per
+ * controller.
+ */
 function cgroupOf(uid: string, controller: string, file: string): string | undefined {
   const root = isUnified ? '/sys/fs/cgroup' : `/sys/fs/cgroup/${controller}`;
   const [path] = globSync(`${root}/**/*pod{${uid},${uid.replaceAll('-', '_')}}{,.slice}/${file}`);
   return path === undefined ? undefined : readFileSync(path, 'utf8');
 }
 
-/** Seconds that the pod's containers have had of processors, by the kernel's account. */
+/** The CPU time of the pod's containers in seconds, as accounted by the kernel. */
 const processorSecondsOf = (uid: string): number =>
   isUnified
     ? Number(/^usage_usec (\d+)/.exec(cgroupOf(uid, '', 'cpu.stat')!)![1]) / 1e6
@@ -40,7 +43,7 @@ const waitingFor = (k: KubectlSession, pod: string, reason: string) =>
 check('a pod may have an environment of more than a megabyte', async (t, { k }) => {
   const env = Array.from({ length: 12 }, (_, i) => ({ name: `BIG_${i}`, value: 'x'.repeat(100_000) }));
   const pod = aPod('big', { container: { ...sh('env | wc -c'), env }, pod: { restartPolicy: 'Never' } });
-  await k.ok('create -f -', { input: JSON.stringify(pod) }); // An apply would need an annotation as large.
+  await k.ok('create -f -', { input: JSON.stringify(pod) }); // An apply would need an equally large annotation.
   await until(
     () => k.get('pod big'),
     ({ status }) => status.phase === 'Succeeded',
@@ -127,13 +130,13 @@ check("the pod's cgroup has its requests and the combined limits of its containe
 });
 
 check('a pod that requests half a core gets its share next to a busy pod without requests', async (t, { k }) => {
-  // Both on one core, the first that this machine lets them have, however many there are.
+  // Pins every pod to the first allowed core, however many the machine has.
   const core = "$(awk '/Cpus_allowed_list/ { print int($2) }' /proc/self/status)";
   const busy = sh(`exec taskset -c ${core} sh -c 'while :; do :; done'`);
   const asking = { ...busy, resources: { requests: { cpu: '500m' } } };
-  // One in the tier of those that ask for nothing at all, one in its own.
+  // One competitor is BestEffort, the other is Burstable.
   const other = { ...busy, resources: { requests: { memory: '8Mi' } } };
-  // On a busy machine the others would hardly get to start beside the one that asks.
+  // The pod with the CPU request starts last. Otherwise it would starve the others' startup on a busy machine.
   for (const [name, container] of Object.entries({ greedy: busy, other, asks: asking })) {
     await k.apply(aPod(name, { container }));
     await k.ok(`wait --for=condition=Ready pod/${name} --timeout=60s`);
@@ -141,7 +144,7 @@ check('a pod that requests half a core gets its share next to a busy pod without
   const { items } = await k.get('pods asks greedy other');
   const used = (): number[] =>
     items.map(({ metadata }: { metadata: { uid: string } }) => processorSecondsOf(metadata.uid));
-  // Without weights each has half of the core, for ever. The kernel may hear of them during the first second.
+  // Without CPU weights the core is always shared equally. The weights may be applied only during the first second.
   let share = 0;
   for (let look = 0; look < 3 && share < 0.8; look++) {
     const before = used();

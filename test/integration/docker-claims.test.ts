@@ -1,4 +1,7 @@
-/** Volumes of claims on a real disk: they outlive pods, restarts and `down`, and go with their claim or with the cluster's state. */
+/**
+ * Volumes of PersistentVolumeClaims on a real disk. They survive pod deletion, restarts and `down`, and are deleted
+ * with their claim or with the cluster's state.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
@@ -79,7 +82,8 @@ check('a database of simulated nodes that stood in for Docker runs on the machin
   const volume = await before.kubectl.ok('get pv -o name');
   await before.stop();
   const troupe = await startTroupe(t, { data, asBefore: true });
-  await troupe.kubectl.ok('delete pod db-0 --force'); // Nobody answers for its node; otherwise that takes a minute.
+  // Its node has no agent, so a graceful deletion would take a minute.
+  await troupe.kubectl.ok('delete pod db-0 --force');
   await startsSeen(troupe.kubectl, 1);
   t.is(await troupe.kubectl.ok('get pv -o name'), volume);
   await troupe.kubectl.ok('delete sts db');

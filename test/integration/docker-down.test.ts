@@ -1,4 +1,4 @@
-/** `down` lets containers end in order, and leaves those alone that belong to another folder's cluster. */
+/** `down` terminates containers gracefully, and leaves those of another data directory's cluster running. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
@@ -9,7 +9,7 @@ import { newDataDirectory, runTroupe, startTroupe } from '../harness/troupe-proc
 const why = await findSkipReason({ runtime: 'docker' });
 const check = why ? test.skip : test.serial;
 
-/** Says in its claim when it was told to end. */
+/** Logs its preStop hook and SIGTERM to its volume. */
 const database = [
   {
     apiVersion: 'v1',

@@ -1,4 +1,4 @@
-/** Gateways on a machine that serves its network: addresses of the pool, and ports that another program has. */
+/** Gateways on a machine that serves its network: addresses from the pool, and ports that another process holds. */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import path from 'node:path';
@@ -11,7 +11,10 @@ import { freePort } from '../harness/nats-server.js';
 import { findSkipReason } from '../harness/on-cluster.js';
 import { startTroupe } from '../harness/troupe-process.js';
 
-/** That of the tests' own network (tools/test-runner/test-engine.ts), in which nobody else has the pool's addresses. */
+/**
+ * The address in the tests' own network (tools/test-runner/test-engine.ts), where nothing else uses the pool's
+ * addresses.
+ */
 const MACHINE = '192.168.77.2';
 const POOL = ['192.168.77.200', '192.168.77.201'] as const;
 
@@ -24,7 +27,7 @@ const check = why ? test.skip : test.serial;
 
 const apiVersion = 'gateway.networking.k8s.io/v1';
 
-/** With a route that redirects to its name, by which it is known without any pod. */
+/** A Gateway with a route that redirects to the Gateway's name, which identifies it without any pod. */
 const aGateway = (name: string, port: number, more: object = {}) => [
   {
     apiVersion,

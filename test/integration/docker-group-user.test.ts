@@ -1,4 +1,7 @@
-/** Troupe of a user who isn't root and may use Docker, as members of the group `docker` are: pods whose volumes take root's work on files. */
+/**
+ * Troupe run by a non-root user with access to Docker, as for members of the group `docker`. The pods' volumes need
+ * file operations that only root can perform.
+ */
 import { chownSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -20,7 +23,9 @@ const why =
   whyNotReadable();
 const check = why ? test.skip : test.serial;
 
-/** A folder of the user's, with the socket of an engine that a group may use, by default the user's. */
+/**
+ * Creates a directory owned by the user, with an engine socket that the group `gid` can access (by default the user's).
+ */
 async function aUser(t: ExecutionContext, gid = user.gid): Promise<{ data: string; socket: string; as: ProcessOwner }> {
   const home = mkdtempSync(path.join(tmpdir(), 'troupe-user-'));
   t.teardown(() => rmSync(home, { recursive: true, force: true }));

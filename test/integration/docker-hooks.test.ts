@@ -1,4 +1,7 @@
-/** Probes and hooks on a real Docker Engine, in the kubelet's order and with its judgement. */
+/**
+ * Probes and lifecycle hooks on a real Docker Engine run in the kubelet's order, and their results are interpreted as
+ * it does.
+ */
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';

@@ -1,4 +1,4 @@
-/** DOCKER_HOST with a port: the engine that it names runs the containers, and is the one where they are removed. */
+/** DOCKER_HOST with a TCP address: the containers run on that engine, and are removed from it. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,4 +1,6 @@
-/** Faults that users of ingress controllers have reported, each tried on real containers with kubectl and an HTTP client. */
+/**
+ * Bugs that users of ingress controllers have reported, each tested on real containers with kubectl and an HTTP client.
+ */
 import { connect } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';

@@ -1,4 +1,7 @@
-/** An Ingress and a Gateway on a fresh cluster lead whoever asks this machine to its pods, while these and Troupe itself come and go. */
+/**
+ * On a new cluster, an Ingress and a Gateway route requests for this machine to their pods, while the pods and Troupe
+ * itself restart.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -28,7 +31,7 @@ const service = {
   metadata: { name: 'web' },
   spec: { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 8_080 }] },
 };
-/** Nobody has defined these types in a new cluster. */
+/** These types are available in a new cluster without installing CRDs. */
 const apiVersion = 'gateway.networking.k8s.io/v1';
 const gateway = {
   apiVersion,
@@ -60,7 +63,7 @@ check(
     const flags = ['--edge-ports', `${ports.http},${ports.https}`];
     const troupe = await startTroupe(t, { runtime: 'docker', flags, as: { env } });
     const k = troupe.kubectl;
-    /** The status and the page, or why there is none. */
+    /** Returns the status and the body, or the error code. */
     const ask = (host: string, isTls = false): Promise<string> =>
       requestProxy(ports, { host, isTls }).then(
         ({ status, body }) => `${status} ${body.trim()}`,

@@ -1,4 +1,7 @@
-/** Vendors' plug-ins on a real node: a storage driver and pods with its volumes, devices and a container that has them. */
+/**
+ * Vendor plugins on a real node: a CSI driver with pods that use its volumes, and a device plugin with a container that
+ * uses its devices.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -22,7 +25,10 @@ const check = why ? test.skip : test.serial;
 const program = fileURLToPath(new URL('../harness/csi/main.js', import.meta.url));
 const KUBELET = '/var/lib/kubelet';
 
-/** The sidecar by which a vendor's driver registers: what it names makes the node ready for drivers. The driver itself runs beside it, as not every machine of tests may run privileged containers. */
+/**
+ * The registrar sidecar of a CSI driver. Its hostPath volume makes the node prepare for drivers. The driver itself runs
+ * outside the pod, because not every test machine can run privileged containers.
+ */
 const registrar = {
   apiVersion: 'v1',
   kind: 'Pod',
@@ -77,7 +83,7 @@ const reader = {
   },
 };
 
-/** What the external-provisioner and the external-attacher would write. */
+/** Creates the objects that the external-provisioner and the external-attacher would write. */
 async function playSidecars(k: KubectlSession): Promise<void> {
   const common = { accessModes: ['ReadWriteOnce'], storageClassName: '' };
   await k.apply({
@@ -144,7 +150,7 @@ check(
 
 check("a plugin's devices appear on the node, and a container gets as many as it requests", async (t) => {
   const k = (await startTroupe(t, { runtime: 'docker' })).kubectl;
-  await k.apply(registrar); // A device plug-in's pod names a folder beside it.
+  await k.apply(registrar); // A device plugin's pod mounts a sibling directory.
   await k.ok('wait --for=condition=Ready pod/registrar --timeout=60s');
   const plugin = new TestDevicePlugin(path.join(KUBELET, 'device-plugins'), 'example.com/toy', ['a', 'b'], '/dev/full');
   t.teardown(() => plugin.stop());
@@ -168,7 +174,7 @@ check("a plugin's devices appear on the node, and a container gets as many as it
   await k.ok('wait --for=jsonpath={.status.phase}=Failed pod/player --timeout=60s');
   const logs = await k.ok('logs player');
   t.regex(logs, /^(a,b|b,a)$/m);
-  t.regex(logs, /No space left on device$/m); // It is /dev/full.
+  t.regex(logs, /No space left on device$/m); // The device is /dev/full.
 });
 
 const sleeper = { image: TEST_IMAGE, command: ['sleep', '10000'] };

@@ -1,4 +1,4 @@
-/** What becomes of pods on a real Docker Engine, good ones and bad ones, as kubectl and Docker show it. */
+/** The lifecycle of healthy and failing pods on a real Docker Engine, as kubectl and Docker report it. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import Docker from 'dockerode';
@@ -21,7 +21,7 @@ const statusOf = async (k: KubectlSession, pod: string): Promise<Status> => (awa
 const firstOf = async (k: KubectlSession, pod: string): Promise<Status> =>
   (await statusOf(k, pod)).containerStatuses?.[0];
 
-/** With events that tell these: they may come after the status. */
+/** Describes the pod once the output contains all the given words. Events may arrive after the status. */
 const described = (k: KubectlSession, pod: string, ...told: readonly string[]): Promise<string> =>
   until(
     () => k.ok(`describe pod ${pod}`),
@@ -146,7 +146,7 @@ check(
   'a failing liveness probe restarts the container, a startup probe holds it back, http and tcp probes reach the pod',
   async (t, { k }) => {
     const serve = sh('mkdir /www; echo ok > /www/ok; exec httpd -f -p 8080 -h /www');
-    // Containers that ask for no CPU get little of a busy machine: not the time to answer is what is checked here.
+    // Containers without CPU requests get little time on a busy machine, and response time is not under test.
     const http = { httpGet: { path: '/ok', port: 8080 }, periodSeconds: 1, timeoutSeconds: 20 };
     const patient = { tcpSocket: { port: 8080 }, periodSeconds: 1, failureThreshold: 60 };
     const livenessProbe = {
@@ -348,7 +348,7 @@ check('init containers run in order, a sidecar starts before the main container 
       name: 'side',
       ...sh(`${log('side')}; trap "${log('side-end')}; exit 0" TERM; while :; do sleep 0.1; done`),
       restartPolicy: 'Always',
-      // What follows waits until it has started, which is before it has written.
+      // Without this probe the next container could start before the sidecar has written its line.
       startupProbe: { exec: { command: ['grep', 'side', '/log/all'] }, ...patience },
       ...mount,
     },
@@ -420,7 +420,7 @@ check('restartPolicy decides: Never ends Succeeded or Failed, OnFailure continue
 });
 
 check('a container that passes its memory limit is OOMKilled', async (t, { k }) => {
-  // It waits first: an OOM before containerd listens for it is lost.
+  // The container sleeps first, because an OOM event is lost if containerd is not yet listening for it.
   const container = { resources: { limits: { memory: '16Mi' } } };
   await k.apply(
     aPod('p', { ...sh('sleep 3; x=a; while :; do x=$x$x; done'), container, pod: { restartPolicy: 'Never' } }),
@@ -460,7 +460,7 @@ check('pods share a network, each with an address, its own /etc/hosts and host n
     aPod('client', { ...idle, pod: { hostAliases: [{ ip: '192.0.2.7', hostnames: ['alias'] }], hostname: 'renamed' } }),
   );
   const { podIP } = await statusOf(k, 'server');
-  // It runs before it listens.
+  // The container is running before its server listens.
   await until(
     () => k.run(`exec client -- wget -qO- http://${podIP}:8080/name`),
     ({ stdout }) => stdout === 'server\n',
@@ -551,7 +551,7 @@ check('a debug container sees the processes of its target container', async (t, 
     () => k.run('logs p -c eye').then(({ stdout }) => stdout),
     (text) => text.includes('PID'),
   );
-  t.regex(seen, /^ +1 .* sh -c trap/m); // Alone it would be the first itself.
+  t.regex(seen, /^ +1 .* sh -c trap/m); // In a PID namespace of its own, the debug container would be PID 1.
 });
 
 check('a pod runs as its runtime class says, or not at all', async (t, { k, namespace }) => {
