@@ -57,7 +57,7 @@ check('a memory limit that Docker does not support is rejected with the fix', as
   t.regex(state.waiting.message, /below Docker's minimum of 6Mi: increase resources\.limits\.memory$/);
 });
 
-check('a pod on the machine’s network knows the machine’s names and its own aliases', async (t, { k }) => {
+check("a hostNetwork pod gets the host's /etc/hosts plus its hostAliases", async (t, { k }) => {
   const hostAliases = [{ ip: '192.0.2.7', hostnames: ['db.internal'] }];
   const pod = { restartPolicy: 'Never', hostNetwork: true, hostAliases };
   await k.apply(aPod('names', { container: sh('cat /etc/hosts'), pod }));
@@ -70,19 +70,16 @@ check('a pod on the machine’s network knows the machine’s names and its own 
   t.regex(said, /\n192\.0\.2\.7\tdb\.internal\n$/);
 });
 
-check(
-  'a path in a volume whose variable is empty is refused, and so the whole volume isn’t mounted',
-  async (t, { k }) => {
-    const container = {
-      ...idle,
-      env: [{ name: 'TENANT', value: '' }],
-      volumeMounts: [{ name: 'shared', mountPath: '/data', subPathExpr: '$(TENANT)' }],
-    };
-    await k.apply(aPod('tenant', { container, pod: { volumes: [{ name: 'shared', emptyDir: {} }] } }));
-    const { state } = await waitingFor(k, 'tenant', 'CreateContainerConfigError');
-    t.is(state.waiting.message, 'missing value for TENANT');
-  },
-);
+check('a subPathExpr with an empty variable is an error, and does not mount the whole volume', async (t, { k }) => {
+  const container = {
+    ...idle,
+    env: [{ name: 'TENANT', value: '' }],
+    volumeMounts: [{ name: 'shared', mountPath: '/data', subPathExpr: '$(TENANT)' }],
+  };
+  await k.apply(aPod('tenant', { container, pod: { volumes: [{ name: 'shared', emptyDir: {} }] } }));
+  const { state } = await waitingFor(k, 'tenant', 'CreateContainerConfigError');
+  t.is(state.waiting.message, 'missing value for TENANT');
+});
 
 check('a missing liveness command does not kill the container, and is reported', async (t, { k }) => {
   const livenessProbe = {
@@ -152,7 +149,7 @@ check('a pod that requests half a core gets its share next to a busy pod without
     const [asks, ...others] = await until(since, (all) => sumOf(all) > 1, 120_000);
     share = asks! / (asks! + sumOf(others));
   }
-  t.true(share > 0.8, `it had ${share} of what they all had`);
+  t.true(share > 0.8, `its share of the CPU time was ${share}`);
 });
 
 check('a container that fails its liveness probe is unready before its grace period ends', async (t, { k }) => {
@@ -172,7 +169,7 @@ check('a container that fails its liveness probe is unready before its grace per
   t.truthy(unready.state.running);
 });
 
-check('a volume that no container mounts keeps no pod waiting', async (t, { k }) => {
+check('a missing volume that no container mounts does not block the pod', async (t, { k }) => {
   await k.apply(aPod('free', { container: idle, pod: { volumes: [{ name: 'v', configMap: { name: 'missing' } }] } }));
   t.regex(await k.ok('wait --for=condition=Ready pod/free --timeout=60s'), /condition met/);
 });

@@ -73,23 +73,26 @@ check("a retained volume outlives its claim, and remains until the cluster's sta
   t.false(existsSync(log));
 });
 
-check('a database of simulated nodes that stood in for Docker runs on the machine once Docker is there', async (t) => {
-  const data = newDataDirectory();
-  const env = { DOCKER_HOST: `unix://${data}/none.sock` };
-  const before = await startTroupe(undefined, { data, asBefore: true, as: { env } });
-  await before.kubectl.apply(database);
-  await before.kubectl.ok('rollout status sts/db --timeout=60s');
-  const volume = await before.kubectl.ok('get pv -o name');
-  await before.stop();
-  const troupe = await startTroupe(t, { data, asBefore: true });
-  // Its node has no agent, so a graceful deletion would take a minute.
-  await troupe.kubectl.ok('delete pod db-0 --force');
-  await startsSeen(troupe.kubectl, 1);
-  t.is(await troupe.kubectl.ok('get pv -o name'), volume);
-  await troupe.kubectl.ok('delete sts db');
-  await troupe.kubectl.ok('delete pvc data-db-0 --timeout=30s');
-  await until(
-    async () => foldersOf(troupe),
-    (left) => left.length === 0,
-  );
-});
+check(
+  'a StatefulSet created on fallback simulated nodes runs with the same volume once Docker is available',
+  async (t) => {
+    const data = newDataDirectory();
+    const env = { DOCKER_HOST: `unix://${data}/none.sock` };
+    const before = await startTroupe(undefined, { data, asBefore: true, as: { env } });
+    await before.kubectl.apply(database);
+    await before.kubectl.ok('rollout status sts/db --timeout=60s');
+    const volume = await before.kubectl.ok('get pv -o name');
+    await before.stop();
+    const troupe = await startTroupe(t, { data, asBefore: true });
+    // Its node has no agent, so a graceful deletion would take a minute.
+    await troupe.kubectl.ok('delete pod db-0 --force');
+    await startsSeen(troupe.kubectl, 1);
+    t.is(await troupe.kubectl.ok('get pv -o name'), volume);
+    await troupe.kubectl.ok('delete sts db');
+    await troupe.kubectl.ok('delete pvc data-db-0 --timeout=30s');
+    await until(
+      async () => foldersOf(troupe),
+      (left) => left.length === 0,
+    );
+  },
+);

@@ -41,7 +41,7 @@ const database = [
 ];
 
 check(
-  `on down, a database gets its hook and SIGTERM to close its files, and a copy of the directory does not affect it${why ? ` (skipped: ${why})` : ''}`,
+  `down runs the preStop hook and sends SIGTERM, but not from a copy of the data directory${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const troupe = await startTroupe(t, { runtime: 'docker' });
     const k = troupe.kubectl;

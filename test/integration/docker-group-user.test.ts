@@ -112,29 +112,26 @@ check(
     await k.apply({ ...makesFiles }, remembers);
     await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
     await runTroupe(['down', '--purge', '--yes', '--data', data], as);
-    t.deepEqual(readdirSync(data), ['kubectl-cache'], "that is the test's own");
+    t.deepEqual(readdirSync(data), ['kubectl-cache'], 'only the cache that the test created remains');
   },
 );
 
-check(
-  'a port of a pod that only the pod itself reaches is forwarded, and probes that take too long are killed',
-  async (t) => {
-    const { data, as } = await aUser(t);
-    const troupe = await startTroupe(t, { data, runtime: 'docker', as });
-    const k = troupe.kubectl;
-    const slow = { exec: { command: ['sleep', '777'] }, timeoutSeconds: 1, periodSeconds: 1, failureThreshold: 1_000 };
-    const serves = sh('mkdir /www; echo inside > /www/word; httpd -p 127.0.0.1:8080 -h /www');
-    await k.apply(aPod('alone', { ...serves, container: { livenessProbe: slow } }));
-    await k.ok('wait --for=condition=Ready pod/alone --timeout=60s');
-    const forward = k.start('port-forward pod/alone :8080');
-    const [, port] = await forward.prints(/Forwarding from 127\.0\.0\.1:(\d+) -> 8080/);
-    t.is(await (await fetch(`http://127.0.0.1:${port}/word`)).text(), 'inside\n');
-    await forward.stop();
-    await pause(4_000);
-    const slowOnes = await k.ok(['exec', 'alone', '--', 'sh', '-c', "ps | grep -c '[s]leep 777'; true"]);
-    t.true(Number(slowOnes) <= 2, `${slowOnes} probes run yet`);
-  },
-);
+check("port-forward reaches a pod's loopback port, and probes that time out are killed", async (t) => {
+  const { data, as } = await aUser(t);
+  const troupe = await startTroupe(t, { data, runtime: 'docker', as });
+  const k = troupe.kubectl;
+  const slow = { exec: { command: ['sleep', '777'] }, timeoutSeconds: 1, periodSeconds: 1, failureThreshold: 1_000 };
+  const serves = sh('mkdir /www; echo inside > /www/word; httpd -p 127.0.0.1:8080 -h /www');
+  await k.apply(aPod('alone', { ...serves, container: { livenessProbe: slow } }));
+  await k.ok('wait --for=condition=Ready pod/alone --timeout=60s');
+  const forward = k.start('port-forward pod/alone :8080');
+  const [, port] = await forward.prints(/Forwarding from 127\.0\.0\.1:(\d+) -> 8080/);
+  t.is(await (await fetch(`http://127.0.0.1:${port}/word`)).text(), 'inside\n');
+  await forward.stop();
+  await pause(4_000);
+  const slowOnes = await k.ok(['exec', 'alone', '--', 'sh', '-c', "ps | grep -c '[s]leep 777'; true"]);
+  t.true(Number(slowOnes) <= 2, `${slowOnes} probes are still running`);
+});
 
 check('an engine that the user may not access is still detected, and the start reports it', async (t) => {
   const { data, as, socket } = await aUser(t, 0);

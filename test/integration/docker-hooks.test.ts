@@ -33,7 +33,7 @@ check('probe commands expand the variables of the spec, and $$ becomes $', async
   t.regex(await k.ok('wait --for=condition=Ready pod --all --timeout=60s'), /escaped[^]*variable/);
 });
 
-check('a container starts when the postStart hook of the one before has ended', async (t, { k }) => {
+check('a container starts only after the postStart hook of the previous one has completed', async (t, { k }) => {
   const volumeMounts = [{ name: 'o', mountPath: '/o' }];
   const postStart = { exec: { command: ['sh', '-c', 'sleep 2; touch /o/proxy-is-ready'] } };
   const containers = [
@@ -69,7 +69,7 @@ check('an HTTP hook succeeds regardless of the response', async (t, { k }) => {
   t.is(await k.ok('get pod warm -o jsonpath={.status.containerStatuses[*].restartCount}'), '0 0');
 });
 
-check('a pod that is deleted is unready as soon as its probe says so', async (t, { k }) => {
+check('a terminating pod becomes unready as soon as its readiness probe fails', async (t, { k }) => {
   const script = "touch /tmp/ready; trap 'rm /tmp/ready' TERM; until test -e /tmp/drained; do sleep 0.2; done";
   const container = { ...sh(script), readinessProbe: hasFile('/tmp/ready') };
   await k.apply(aPod('draining', { container, pod: { terminationGracePeriodSeconds: 120 } }));

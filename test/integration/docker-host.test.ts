@@ -35,6 +35,6 @@ check(
     const { port } = other.address() as AddressInfo;
     await runTroupe(['down', '--data', troupe.dataDirectory], { env: { DOCKER_HOST: `tcp://127.0.0.1:${port}` } });
     t.deepEqual(await left(), []);
-    t.deepEqual(asked, [], 'what this shell calls Docker has nothing of the cluster');
+    t.deepEqual(asked, [], "down sends no request to the current shell's DOCKER_HOST");
   },
 );

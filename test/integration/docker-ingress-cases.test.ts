@@ -245,7 +245,7 @@ check('each backend of an HTTPRoute has its own rewrite', async (t) => {
   t.regex(body, /^GET \/(blue|green)\/a%2Fb .*^host: \1\.test$/ims);
 });
 
-check('an extension filter that cannot be applied closes its path in every spelling', async (t) => {
+check('an unsupported extension filter blocks its path, however the path is spelled', async (t) => {
   t.deepEqual(
     await Promise.all(['/admin', '/%61dmin', '/ADMIN'].map((url) => statusOf('slow.test', url))),
     [500, 500, 400],
@@ -274,7 +274,7 @@ check("a default backend receives no request for another namespace's host", asyn
   t.notRegex(body, /session=example/);
 });
 
-check('an allow list and a password hold for encoded spellings of a path', async (t) => {
+check('an allow list and basic auth also apply to percent-encoded forms of a path', async (t) => {
   t.is((await ask('allow.test')).body, 'public\n');
   const authorization = `Basic ${Buffer.from('ann:secret').toString('base64')}`;
   t.is((await ask('login.test', '/%61dmin/page', { headers: { authorization } })).body, 'private\n');
@@ -284,7 +284,7 @@ check('an allow list and a password hold for encoded spellings of a path', async
   }
 });
 
-check('large headers and a query with raw UTF-8 pass', async (t) => {
+check('large headers and a query with raw UTF-8 are accepted', async (t) => {
   const long = '0'.repeat(7_000);
   const headers = { cookie: `s=${long}`, authorization: `Bearer ${long}`, 'x-id-token': long };
   t.is(await statusOf('headers.test', '/', { headers }), 200);
@@ -292,14 +292,17 @@ check('large headers and a query with raw UTF-8 pass', async (t) => {
   t.is(await rawStatusOf('headers.test', '/?q=café'), 200);
 });
 
-check('a client above the rate limit is still served at the limit, and limit-rpm holds beside limit-rps', async (t) => {
-  const burst = async (host: string) =>
-    [...new Set(await Promise.all(Array.from({ length: 12 }, () => statusOf(host))))].toSorted((a, b) => a - b);
-  t.deepEqual(await burst('minute.test'), [200, 503]);
-  t.deepEqual(await burst('second.test'), [200, 503]);
-  // This polls about ten times a second, so it would never succeed if refused requests counted.
-  t.is(await waitFor(200, 'second.test'), 200);
-});
+check(
+  'a client above the rate limit is still served at the limit, and limit-rpm applies alongside limit-rps',
+  async (t) => {
+    const burst = async (host: string) =>
+      [...new Set(await Promise.all(Array.from({ length: 12 }, () => statusOf(host))))].toSorted((a, b) => a - b);
+    t.deepEqual(await burst('minute.test'), [200, 503]);
+    t.deepEqual(await burst('second.test'), [200, 503]);
+    // This polls about ten times a second, so it would never succeed if refused requests counted.
+    t.is(await waitFor(200, 'second.test'), 200);
+  },
+);
 
 check(
   "a host's certificate applies to all its Ingresses, and to every host of the Ingress that it covers",
@@ -310,11 +313,11 @@ check(
   },
 );
 
-check('an annotation that switches a check off leaves the site open', async (t) => {
+check('an annotation that disables a check does not block the site', async (t) => {
   t.deepEqual([await statusOf('waf.test'), await statusOf('verify.test')], [200, 200]);
 });
 
-check('a Traefik middleware closes the site, and the warning says so', async (t) => {
+check('an Ingress with a Traefik middleware returns 503, and applying it prints a warning', async (t) => {
   t.like(await ask('traefik.test'), { status: 503, headers: { 'x-troupe-edge': 'closed' } });
   t.regex(warnings, /router\.middlewares.*all paths of this Ingress return 503/);
 });

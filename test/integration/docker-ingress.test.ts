@@ -71,7 +71,7 @@ check(
       );
 
     await k.apply(web, service);
-    t.is(await ask('web.example'), 'ECONNREFUSED', 'nothing is open without an Ingress');
+    t.is(await ask('web.example'), 'ECONNREFUSED', 'no port is open without an Ingress');
     await k.ok('create ingress web --rule=web.example/*=web:80');
     await until(
       () => ask('web.example'),
@@ -83,7 +83,11 @@ check(
       () => k.run(`exec deployment/web -- wget -qO- http://web.localhost:${ports.http}`),
       ({ code }) => code === 0,
     );
-    t.regex(page.stdout, /^web-/, 'a pod finds the host by name, though the edge listens at 127.0.0.1 for others');
+    t.regex(
+      page.stdout,
+      /^web-/,
+      'a pod reaches the host by name, although the ingress proxy listens on 127.0.0.1 for other clients',
+    );
 
     const { chain, key } = certificateFor('tls.example');
     const [certificateFile, keyFile] = ['tls.crt', 'tls.key'].map((name) => path.join(folder, name));
@@ -135,7 +139,7 @@ check(
     t.regex(metrics, new RegExp(`^nginx_ingress_controller_requests\\{${labels}\\} [1-9]`, 'm'));
 
     await troupe.stop();
-    t.regex(await ask('web.example'), /^200 /, 'pods run on, and so does their edge');
+    t.regex(await ask('web.example'), /^200 /, 'the pods and their ingress proxy keep running');
     await runTroupe(['down', '--data', troupe.dataDirectory]);
     t.is(await ask('web.example'), 'ECONNREFUSED');
   },

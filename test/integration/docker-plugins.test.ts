@@ -107,7 +107,7 @@ async function playSidecars(k: KubectlSession): Promise<void> {
 }
 
 check(
-  `a vendor's driver serves pods, over restarts of itself and of Troupe, and leaves nothing${why ? ` (skipped: ${why})` : ''}`,
+  `CSI volumes survive restarts of the driver and of Troupe, and are cleaned up${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const troupe = await startTroupe(t, { runtime: 'docker' });
     const k = troupe.kubectl;

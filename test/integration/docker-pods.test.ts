@@ -33,27 +33,24 @@ async function running(k: KubectlSession, ...objects: object[]): Promise<void> {
   await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
 }
 
-check(
-  'docker kill of a container: it is restarted, counted, and its last state says how it ended',
-  async (t, { k }) => {
-    await running(k, aPod('p', idle));
-    const before = await firstOf(k, 'p');
-    const id = before.containerID.replace('docker://', '');
-    t.is((await docker.getContainer(id).inspect()).State.Running, true);
-    await docker.getContainer(id).kill();
-    const after = await until(
-      () => firstOf(k, 'p'),
-      (status) => status.restartCount === 1 && status.state.running,
-    );
-    t.not(after.containerID, before.containerID);
-    const { terminated } = after.lastState;
-    t.deepEqual([terminated.exitCode, terminated.reason, terminated.containerID], [137, 'Error', before.containerID]);
-    t.regex(terminated.startedAt, /^\d{4}-.*Z$/);
-    t.true(terminated.finishedAt >= terminated.startedAt);
-    t.true(after.ready);
-    t.regex(await k.ok('get pod p'), /p +1\/1 +Running +1 \(\d+s ago\)/);
-  },
-);
+check('after docker kill a container is restarted, and restartCount and lastState record it', async (t, { k }) => {
+  await running(k, aPod('p', idle));
+  const before = await firstOf(k, 'p');
+  const id = before.containerID.replace('docker://', '');
+  t.is((await docker.getContainer(id).inspect()).State.Running, true);
+  await docker.getContainer(id).kill();
+  const after = await until(
+    () => firstOf(k, 'p'),
+    (status) => status.restartCount === 1 && status.state.running,
+  );
+  t.not(after.containerID, before.containerID);
+  const { terminated } = after.lastState;
+  t.deepEqual([terminated.exitCode, terminated.reason, terminated.containerID], [137, 'Error', before.containerID]);
+  t.regex(terminated.startedAt, /^\d{4}-.*Z$/);
+  t.true(terminated.finishedAt >= terminated.startedAt);
+  t.true(after.ready);
+  t.regex(await k.ok('get pod p'), /p +1\/1 +Running +1 \(\d+s ago\)/);
+});
 
 check('a crash loop backs off: Error, restarts, CrashLoopBackOff with the time to the next start', async (t, { k }) => {
   await k.apply(aPod('p', sh('echo bye; exit 3')));
@@ -106,44 +103,47 @@ check('imagePullPolicy Never and a missing image: ErrImageNeverPull', async (t, 
   t.is(status.state.waiting.message, 'Container image "troupe/never:0" is not present with pull policy of Never');
 });
 
-check('failing readiness stops a rollout, the old pods keep serving, and describe says why', async (t, { k }) => {
-  const exec = { command: ['cat', '/tmp/ready'] };
-  const readinessProbe = { exec, periodSeconds: 1, timeoutSeconds: 20, failureThreshold: 1 };
-  const deployment = (script: string, progressDeadlineSeconds: number) =>
-    aDeployment('web', {
-      replicas: 2,
-      ...sh(script),
-      container: { readinessProbe },
-      spec: { progressDeadlineSeconds },
-    });
-  await k.apply(deployment('touch /tmp/ready; exec sleep 100', 60));
-  await k.ok('rollout status deploy/web --timeout=60s');
-  await k.apply(deployment('exec sleep 100', 10));
-  t.is(
-    await k.fails('rollout status deploy/web --timeout=60s'),
-    'error: deployment "web" exceeded its progress deadline\n',
-  );
-  const { status } = await k.get('deploy web');
-  t.deepEqual([status.availableReplicas, status.updatedReplicas, status.replicas], [2, 1, 3]);
-  t.regex(await k.ok('describe deploy web'), /Progressing +False +ProgressDeadlineExceeded/);
-  const pods = (await k.get('pods')).items;
-  const bad = pods.find((pod: { status: Status }) => !pod.status.containerStatuses[0].ready);
-  t.regex(
-    await described(k, bad.metadata.name, 'Unhealthy'),
-    /Warning +Unhealthy +.*Readiness probe failed: cat: can't open '\/tmp\/ready': No such file or directory/,
-  );
-  t.regex(await k.ok(`get pod ${bad.metadata.name}`), /0\/1 +Running +0/);
-  const condition = bad.status.conditions.find(({ type }: { type: string }) => type === 'Ready');
-  t.deepEqual(
-    [condition.status, condition.reason, condition.message],
-    ['False', 'ContainersNotReady', 'containers with unready status: [main]'],
-  );
-  await k.ok('rollout undo deploy/web');
-  await k.ok('rollout status deploy/web --timeout=60s');
-});
+check(
+  'a failing readiness probe stalls a rollout, old pods stay available, and describe shows the cause',
+  async (t, { k }) => {
+    const exec = { command: ['cat', '/tmp/ready'] };
+    const readinessProbe = { exec, periodSeconds: 1, timeoutSeconds: 20, failureThreshold: 1 };
+    const deployment = (script: string, progressDeadlineSeconds: number) =>
+      aDeployment('web', {
+        replicas: 2,
+        ...sh(script),
+        container: { readinessProbe },
+        spec: { progressDeadlineSeconds },
+      });
+    await k.apply(deployment('touch /tmp/ready; exec sleep 100', 60));
+    await k.ok('rollout status deploy/web --timeout=60s');
+    await k.apply(deployment('exec sleep 100', 10));
+    t.is(
+      await k.fails('rollout status deploy/web --timeout=60s'),
+      'error: deployment "web" exceeded its progress deadline\n',
+    );
+    const { status } = await k.get('deploy web');
+    t.deepEqual([status.availableReplicas, status.updatedReplicas, status.replicas], [2, 1, 3]);
+    t.regex(await k.ok('describe deploy web'), /Progressing +False +ProgressDeadlineExceeded/);
+    const pods = (await k.get('pods')).items;
+    const bad = pods.find((pod: { status: Status }) => !pod.status.containerStatuses[0].ready);
+    t.regex(
+      await described(k, bad.metadata.name, 'Unhealthy'),
+      /Warning +Unhealthy +.*Readiness probe failed: cat: can't open '\/tmp\/ready': No such file or directory/,
+    );
+    t.regex(await k.ok(`get pod ${bad.metadata.name}`), /0\/1 +Running +0/);
+    const condition = bad.status.conditions.find(({ type }: { type: string }) => type === 'Ready');
+    t.deepEqual(
+      [condition.status, condition.reason, condition.message],
+      ['False', 'ContainersNotReady', 'containers with unready status: [main]'],
+    );
+    await k.ok('rollout undo deploy/web');
+    await k.ok('rollout status deploy/web --timeout=60s');
+  },
+);
 
 check(
-  'a failing liveness probe restarts the container, a startup probe holds it back, http and tcp probes reach the pod',
+  'a failing liveness probe restarts a container, a startup probe delays it, and HTTP and TCP probes work',
   async (t, { k }) => {
     const serve = sh('mkdir /www; echo ok > /www/ok; exec httpd -f -p 8080 -h /www');
     // Containers without CPU requests get little time on a busy machine, and response time is not under test.
@@ -175,7 +175,7 @@ check(
   },
 );
 
-check('env: plain, expanded, from config maps and secrets, and of the pod itself', async (t, { k, namespace }) => {
+check('env supports literals, expansion, ConfigMaps, Secrets and the downward API', async (t, { k, namespace }) => {
   const env = [
     { name: 'A', value: 'one' },
     { name: 'B', value: '$(A)-two $$(A)' },
@@ -266,7 +266,7 @@ check('a higher memory limit is applied to the running container, and one below 
   t.like(await firstOf(k, 'p'), { restartCount: 0, resources: { limits: { memory: '96Mi' } } });
 });
 
-check('a container waits for a config map that is missing, says so, and starts when it comes', async (t, { k }) => {
+check('a container reports a missing ConfigMap, and starts once it is created', async (t, { k }) => {
   await k.apply(aPod('p', { ...idle, container: { envFrom: [{ configMapRef: { name: 'late' } }] } }));
   const status = await until(
     () => firstOf(k, 'p'),
@@ -279,7 +279,7 @@ check('a container waits for a config map that is missing, says so, and starts w
 });
 
 check(
-  'volumes: config maps and secrets as files that follow changes, emptyDir shared and in memory, hostPath, projected, subPath, read-only',
+  'ConfigMap, Secret, emptyDir, hostPath and projected volumes work, with updates, subPath and read-only mounts',
   async (t, { k, troupe }) => {
     const host = path.join(troupe.dataDirectory, 'host');
     mkdirSync(host);
@@ -396,7 +396,7 @@ check(
   },
 );
 
-check('restartPolicy decides: Never ends Succeeded or Failed, OnFailure continues until it works', async (t, { k }) => {
+check('restartPolicy Never results in Succeeded or Failed, and OnFailure retries until success', async (t, { k }) => {
   const scratch = { volumes: [{ name: 'v', emptyDir: {} }] };
   const mount = { volumeMounts: [{ name: 'v', mountPath: '/v' }] };
   await k.apply(
@@ -419,7 +419,7 @@ check('restartPolicy decides: Never ends Succeeded or Failed, OnFailure continue
   t.regex(await k.ok('get pods'), /bad +0\/1 +Error +0 .*\ngood +0\/1 +Completed +0 .*\nretry +0\/1 +Completed +1 /);
 });
 
-check('a container that passes its memory limit is OOMKilled', async (t, { k }) => {
+check('a container that exceeds its memory limit is OOMKilled', async (t, { k }) => {
   // The container sleeps first, because an OOM event is lost if containerd is not yet listening for it.
   const container = { resources: { limits: { memory: '16Mi' } } };
   await k.apply(
@@ -430,7 +430,7 @@ check('a container that passes its memory limit is OOMKilled', async (t, { k }) 
   t.deepEqual([terminated.exitCode, terminated.reason], [137, 'OOMKilled']);
 });
 
-check('a hostPort is reached on the machine, and a second pod that wants it waits', async (t, { k }) => {
+check('a hostPort is reachable on the host, and a second pod with the same port stays Pending', async (t, { k }) => {
   const port = 20_000 + (process.pid % 10_000);
   const serve = sh('mkdir /www; hostname > /www/name; exec httpd -f -p 8080 -h /www');
   const container = { ports: [{ containerPort: 8080, hostPort: port }] };
@@ -491,7 +491,7 @@ check('deletion sends TERM, waits the grace period, kills, and shows Terminating
 });
 
 check(
-  'securityContext: user, group, read-only root, dropped privileges, and runAsNonRoot refuses root',
+  'securityContext sets user, group, read-only root and no_new_privs, and runAsNonRoot rejects root',
   async (t, { k }) => {
     const securityContext = {
       runAsUser: 1234,
@@ -554,35 +554,38 @@ check('a debug container sees the processes of its target container', async (t, 
   t.regex(seen, /^ +1 .* sh -c trap/m); // In a PID namespace of its own, the debug container would be PID 1.
 });
 
-check('a pod runs as its runtime class says, or not at all', async (t, { k, namespace }) => {
-  const runtimeClass = (name: string, handler: string) => ({
-    apiVersion: 'node.k8s.io/v1',
-    kind: 'RuntimeClass',
-    metadata: { name },
-    handler,
-  });
-  const [known, unknown] = [`known-${namespace}`, `unknown-${namespace}`];
-  try {
-    const chosen = aPod('chosen', { ...idle, pod: { runtimeClassName: known } });
-    const early = await k.fails('create -f -', { input: JSON.stringify(chosen) });
-    t.true(early.includes(`pods "chosen" is forbidden: pod rejected: RuntimeClass "${known}" not found`), early);
-    await k.apply(runtimeClass(known, 'runc'), runtimeClass(unknown, 'sandboxed'));
-    await k.apply(chosen, aPod('never', { ...idle, pod: { runtimeClassName: unknown } }));
-    await k.ok('wait pod chosen --for=condition=Ready --timeout=60s');
-    const id = (await firstOf(k, 'chosen')).containerID.replace('docker://', '');
-    t.is((await docker.getContainer(id).inspect()).HostConfig.Runtime, 'runc');
-    await k.apply(aPod('mapped', { ...idle, pod: { hostUsers: false } }));
-    await described(k, 'mapped', 'runtime does not support user namespaces');
-    const text = await described(k, 'never', 'FailedCreatePodSandBox');
-    t.regex(text, /Failed to create pod sandbox: no runtime for "sandboxed" is configured/);
-    t.regex(await k.ok('get pod never'), /never +0\/1 +ContainerCreating /);
-  } finally {
-    await k.ok(`delete runtimeclass ${known} ${unknown} --ignore-not-found`);
-  }
-});
+check(
+  'a pod runs with the handler of its RuntimeClass, and does not start if that is unavailable',
+  async (t, { k, namespace }) => {
+    const runtimeClass = (name: string, handler: string) => ({
+      apiVersion: 'node.k8s.io/v1',
+      kind: 'RuntimeClass',
+      metadata: { name },
+      handler,
+    });
+    const [known, unknown] = [`known-${namespace}`, `unknown-${namespace}`];
+    try {
+      const chosen = aPod('chosen', { ...idle, pod: { runtimeClassName: known } });
+      const early = await k.fails('create -f -', { input: JSON.stringify(chosen) });
+      t.true(early.includes(`pods "chosen" is forbidden: pod rejected: RuntimeClass "${known}" not found`), early);
+      await k.apply(runtimeClass(known, 'runc'), runtimeClass(unknown, 'sandboxed'));
+      await k.apply(chosen, aPod('never', { ...idle, pod: { runtimeClassName: unknown } }));
+      await k.ok('wait pod chosen --for=condition=Ready --timeout=60s');
+      const id = (await firstOf(k, 'chosen')).containerID.replace('docker://', '');
+      t.is((await docker.getContainer(id).inspect()).HostConfig.Runtime, 'runc');
+      await k.apply(aPod('mapped', { ...idle, pod: { hostUsers: false } }));
+      await described(k, 'mapped', 'runtime does not support user namespaces');
+      const text = await described(k, 'never', 'FailedCreatePodSandBox');
+      t.regex(text, /Failed to create pod sandbox: no runtime for "sandboxed" is configured/);
+      t.regex(await k.ok('get pod never'), /never +0\/1 +ContainerCreating /);
+    } finally {
+      await k.ok(`delete runtimeclass ${known} ${unknown} --ignore-not-found`);
+    }
+  },
+);
 
 check(
-  'what a pod writes into its claim is there for the next pod, and the claim was bound where the first one ran',
+  "a claim is bound for its first pod, and the next pod sees the first one's data",
   async (t, { k, namespace, troupe }) => {
     const name = `disk-${namespace}`;
     const folder = path.join(troupe.dataDirectory, name);
