@@ -5,7 +5,7 @@ import { Stage } from '../fakes.js';
 
 const TYPE = 'clusterroles.rbac.authorization.k8s.io';
 
-/** `pods,secrets`: a rule for each. */
+/** Returns one rule for each resource in a list such as `pods,secrets`. */
 const rulesFor = (names: string) =>
   names.split(',').map((name) => ({ apiGroups: [''], resources: [name], verbs: ['get'] }));
 
@@ -77,7 +77,7 @@ for (const moment of ['before the controller writes', 'while its write is on the
     const client = controlPlane.clientFor('test');
     const { stored } = await client.create(TYPE, aRole('sum', '', {}, of('part')));
     const [stage, controller] = [new Stage(), new AggregationController()];
-    // The controller's view never learns of the deletion.
+    // The controller's cache never sees the deletion.
     stage.store.put(TYPE, aRole('part', 'pods', { part: 'true' }));
     stage.store.put(TYPE, stored.object);
     await stage.start(controller);

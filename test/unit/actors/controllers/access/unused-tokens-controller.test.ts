@@ -10,12 +10,12 @@ interface Given {
   readonly trackedSince?: string;
   readonly createdOn?: string;
   readonly labels?: Readonly<Record<string, string>>;
-  /** Names of Secrets that the account has. */
+  /** Names of the Secrets that the ServiceAccount references. */
   readonly secrets?: readonly string[];
   readonly pod?: object;
 }
 
-/** On 2026-06-01. */
+/** Runs the controller with the clock at 2026-06-01. */
 async function after(given: Given): Promise<{ stage: Stage; secret: any }> {
   const { trackedSince = '2025-05-30', createdOn = '2024-01-01', labels = {}, secrets = ['old'], pod } = given;
   const stage = new Stage();

@@ -21,7 +21,7 @@ const aSlice = (endpoints: object[], name = 'https') => ({
 const ports = [{ name: 'https', port: 443 }];
 const ready = { addresses: ['10.0.0.1'], conditions: { ready: true } };
 
-/** A controller whose API's server answers with these status codes, one after the other. */
+/** Starts a controller whose aggregated API server responds with these status codes, in order. */
 async function begun(answers: (number | Error)[] = []) {
   const stage = new Stage();
   const ask = async () => {

@@ -1,10 +1,10 @@
-/** Pods as autoscalers see them, and what they use. */
+/** Fixtures for autoscaler tests: pods and their resource usage. */
 import type { MeteredPod } from '../../../../../actors/controllers/autoscaling/metered-pod.js';
 import type { PodUsage } from '../../../../../schemas/messages/node-usage.js';
 
 export const NOW_MS = 10_000_000;
 
-/** Has run for an hour, is ready, and requests a whole core and 100 MiB. */
+/** Returns a pod that has run for an hour, is ready, and requests one core and 100 MiB. */
 export function aPod(name: string, more: Partial<MeteredPod> = {}): MeteredPod {
   return {
     key: `default/${name}`,

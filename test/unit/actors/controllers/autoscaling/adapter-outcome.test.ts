@@ -7,7 +7,7 @@ import { aPod, NOW_MS } from './a-pod.js';
 interface Case {
   readonly is: string;
   readonly metric: IMetricSpec;
-  /** Whole numbers, by pod where the metric is of pods. */
+  /** Metric values in whole units. A Pods metric has one value per pod. */
   readonly told: readonly (number | undefined)[];
   readonly pods?: readonly Partial<MeteredPod>[];
   readonly replicas?: number;

@@ -21,10 +21,10 @@ interface Case {
   readonly is: string;
   readonly current: number;
   readonly outcomes: readonly MetricOutcome[];
-  /** Seconds since the size was first seen; longer than any window where absent. */
+  /** Seconds since the replica count was first observed. The default exceeds every stabilization window. */
   readonly knownSeconds?: number;
   readonly gives: readonly [replicas: number, why: string];
-  /** The reasons of its conditions. */
+  /** The expected condition reasons. */
   readonly says: readonly string[];
   readonly warns?: readonly string[];
   readonly isFailed?: true;

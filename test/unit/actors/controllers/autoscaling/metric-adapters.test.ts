@@ -9,7 +9,7 @@ const target = { type: 'Value', value: '1' };
 const metric = { name: 'a|b', selector: { matchLabels: { x: 'y' } } };
 const asking = { namespace: 'shop', podSelector: 'app=web' };
 
-/** Adapters of these versions, which answer with `body` and note what they were asked. */
+/** Creates adapters for these API versions, which respond with `body` and record the requested paths. */
 function adaptersOf(versions: Readonly<Record<string, boolean>>, body: object = {}, status = 200) {
   const asked: string[] = [];
   const of = (apiVersion: string) =>

@@ -14,7 +14,7 @@ interface Setting {
   readonly status?: object;
 }
 
-/** A Deployment `web` whose pods request a core each and use `usage.milli` of it. */
+/** A Deployment `web` whose pods each request one core and use `usage.milli` millicores. */
 class Scaled {
   readonly stage = new Stage();
   readonly usage = { milli: 500 };
@@ -25,7 +25,7 @@ class Scaled {
     return new PodAutoscaler(new KindCatalog(kinds), { of: async () => this.#ofNode() }, adapters);
   }
 
-  /** Another process goes on. */
+  /** Simulates a takeover by another process. */
   async replaceController(): Promise<void> {
     this.controller = this.#newController();
     await this.stage.start(this.controller);

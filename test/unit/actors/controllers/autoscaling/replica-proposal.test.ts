@@ -6,12 +6,12 @@ import { aPod, aUsage, NOW_MS } from './a-pod.js';
 
 interface Case {
   readonly is: string;
-  /** Thousandths of a core of each pod; undefined for one that nobody measured. */
+  /** CPU usage of each pod in millicores, or undefined for a pod without metrics. */
   readonly cpu: readonly (number | undefined)[];
   readonly pods?: readonly Partial<MeteredPod>[];
   readonly replicas?: number;
   readonly metric?: Partial<ResourceMetric>;
-  /** The proposal, or why there is none. */
+  /** The proposed replica count, or the expected error. */
   readonly gives: number | RegExp;
 }
 

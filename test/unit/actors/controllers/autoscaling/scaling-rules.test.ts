@@ -13,9 +13,9 @@ interface Case {
   readonly current: number;
   readonly proposed: number;
   readonly behavior?: object;
-  /** Seconds ago, and what was proposed then. */
+  /** Earlier proposals, as [seconds ago, replicas]. */
   readonly before?: readonly [number, number][];
-  /** Seconds ago, and by how much the size grew then; undefined for a change of a former process. */
+  /** Earlier rescales, as [seconds ago, replicas added]. The amount is undefined if a previous process rescaled. */
   readonly changes?: readonly [number, number | undefined][];
   readonly gives: readonly [replicas: number, able: string, limit: string];
 }

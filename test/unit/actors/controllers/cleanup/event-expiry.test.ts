@@ -26,7 +26,7 @@ test('an Event of our own shards goes an hour after it was told last, and those 
   const expiry = new EventExpiry(client, clock, () => events.list().filter(({ name }) => name !== 'foreign'));
   expiry.start();
   const left = async () => {
-    for (let i = 0; i < 20; i++) await settle(); // Commits take turns of the event loop.
+    for (let i = 0; i < 20; i++) await settle(); // Commits need several event loop iterations.
     return events.list('default').map(({ name }) => name);
   };
   await clock.advance(9 * MINUTE_MS);

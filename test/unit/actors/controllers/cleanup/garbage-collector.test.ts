@@ -107,7 +107,7 @@ test('a circle of owners does not hold itself', async (t) => {
   stage.store.put('configmaps', aConfigMap('b', [owner('a', 'uid-a', blocking)]));
   const deletion = { finalizers: ['foregroundDeletion'], deletionTimestamp: '2026-01-01T00:00:00Z' };
   stage.store.put('configmaps', aConfigMap('a', [owner('b', 'uid-b', blocking)], deletion));
-  // The fake keeps no grace: what a foreground delete marks is marked here.
+  // The fake client has no graceful deletion, so set the fields that a foreground deletion would set.
   const remove = stage.client.delete.bind(stage.client);
   stage.client.delete = async (type, key, message: any) => {
     const object = stage.store.of(type).get(key)!;
