@@ -37,7 +37,7 @@ async function start() {
   return { stage, run };
 }
 
-test('a role has the rules of those that its selectors name, in order and once', async (t) => {
+test('an aggregated ClusterRole gets the rules of the selected roles, in order and without duplicates', async (t) => {
   const { run } = await start();
   const rules = await run(
     aRole('all', 'old', { x: 'true' }, of('y', 'x')),
@@ -49,7 +49,7 @@ test('a role has the rules of those that its selectors name, in order and once',
   t.is(rules('all'), 'events,secrets,pods,nodes');
 });
 
-test('roles that aggregate are aggregated in their turn, and a change reaches them all', async (t) => {
+test('aggregation is transitive, and a change propagates to every aggregated ClusterRole', async (t) => {
   const { run } = await start();
   const rules = await run(
     aRole('admin', '', {}, of('to-admin')),
@@ -63,7 +63,7 @@ test('roles that aggregate are aggregated in their turn, and a change reaches th
   t.is(rules('admin'), '');
 });
 
-test('a change that concerns no other role wakes nobody', async (t) => {
+test('a change to a ClusterRole that no selector matches triggers no reconcile', async (t) => {
   const { stage, run } = await start();
   await run(aRole('all', '', {}, of('x')), aRole('a', 'pods', { x: 'true' }));
   const runs = stage.outcomes.length;
@@ -72,7 +72,7 @@ test('a change that concerns no other role wakes nobody', async (t) => {
 });
 
 for (const moment of ['before the controller writes', 'while its write is on the way'])
-  test(`a role that is deleted ${moment} is not created again`, async (t) => {
+  test(`a ClusterRole that is deleted ${moment} is not recreated`, async (t) => {
     const { controlPlane } = await startStage();
     const client = controlPlane.clientFor('test');
     const { stored } = await client.create(TYPE, aRole('sum', '', {}, of('part')));

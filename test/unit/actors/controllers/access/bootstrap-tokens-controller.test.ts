@@ -27,13 +27,13 @@ async function start() {
   return { stage, signed };
 }
 
-test('a signature is what kubeadm expects', (t) => {
+test('the detached JWS signature matches what kubeadm expects', (t) => {
   const content = 'Hello from the other side. I must have called a thousand times.';
   const signature = 'eyJhbGciOiJIUzI1NiIsImtpZCI6Impvc2h1YSJ9..VShe2taLd-YTrmWuRkcL_8QTNDHYxQIEBsAYYiIj1_8';
   t.is(detachedSignature(content, { id: 'joshua', secret: 'my voice is my passcode' }), signature);
 });
 
-test('cluster-info is signed with each token that may, again after a change, and not with those that are gone', async (t) => {
+test('cluster-info is signed with each signing token, re-signed on change, and loses stale signatures', async (t) => {
   const { stage, signed } = await start();
   t.deepEqual(await signed(), { kubeconfig: 'one', mine: 'x' });
   stage.store.put('secrets', aToken('aaaaaa'));
@@ -48,7 +48,7 @@ test('cluster-info is signed with each token that may, again after a change, and
   t.deepEqual(await signed(), { kubeconfig: 'two' });
 });
 
-test('a token is deleted when it ends, and its signature goes with it', async (t) => {
+test('an expired bootstrap token is deleted together with its signature', async (t) => {
   const { stage, signed } = await start();
   const expiration = new Date(stage.clock.now() + 1000).toISOString();
   stage.store.put('secrets', aToken('aaaaaa', { expiration }));

@@ -60,7 +60,7 @@ async function start(mayBeKubelet: CertificateAuthority['mayBeKubelet'] = async 
 const certificateIn = ({ status }: any) =>
   new X509Certificate(Buffer.from(Buffer.from(status.certificate, 'base64').toString()));
 
-test('an approved request is signed by the CA, with its name, groups and key, for one purpose', async (t) => {
+test('an approved CSR is signed by the CA, with its subject and only the requested key usage', async (t) => {
   const { ca, put } = await start();
   const certificate = certificateIn(await put({ groups: ['dev', 'ops'], curve: 'P-256' }, 'Approved'));
   t.true(certificate.checkIssued(new X509Certificate(ca.certificatePem)));
@@ -70,13 +70,13 @@ test('an approved request is signed by the CA, with its name, groups and key, fo
   t.false(certificate.ca);
 });
 
-test('of two names only the one that is checked gets into the certificate', async (t) => {
+test('if a CSR has two common names, the certificate gets only the one that was authorized', async (t) => {
   const { put } = await start(async ({ name }, right) => name === 'system:node:n1' && right === 'selfnodeclient');
   const asked = { ...aNodeRequest, alias: 'system:node:other', username: 'system:node:n1' };
   t.is(certificateIn(await put(asked)).subject, 'O=system:nodes\nCN=system:node:n1');
 });
 
-test('nothing is signed that is pending, denied, failed, or asks another signer', async (t) => {
+test('a CSR that is pending, denied, failed or for another signer is not signed', async (t) => {
   const { put } = await start();
   t.is((await put({})).status.certificate, undefined);
   t.is((await put({}, 'Denied')).status.certificate, undefined);
@@ -91,7 +91,7 @@ for (const [seconds, lifeMs] of [
   [60, 10 * MINUTE_MS],
   [2_000 * 86_400, 365 * DAY_MS - 5 * MINUTE_MS],
 ] as const) {
-  test(`who asks for ${seconds} seconds gets ${lifeMs / MINUTE_MS} minutes, and five before now`, async (t) => {
+  test(`expirationSeconds ${seconds} gives a certificate for ${lifeMs / MINUTE_MS} minutes, backdated by five`, async (t) => {
     const { stage, put } = await start();
     const certificate = certificateIn(await put({ expirationSeconds: seconds! }, 'Approved'));
     t.is(Date.parse(certificate.validFrom), stage.clock.now() - 5 * MINUTE_MS);
@@ -99,7 +99,7 @@ for (const [seconds, lifeMs] of [
   });
 }
 
-test('no certificate outlasts the CA', async (t) => {
+test('a certificate expires no later than the CA', async (t) => {
   const { stage, ca, put } = await start();
   await stage.clock.advance(390 * DAY_MS);
   t.is(certificateIn(await put({}, 'Approved')).validTo, new X509Certificate(ca.certificatePem).validTo);
@@ -112,26 +112,34 @@ for (const [title, asked, message] of [
     { groups: ['system:masters'] },
     `use of ${CLIENT} signer with system:masters group is not allowed`,
   ],
-  ['servers among clients', { usages: ['server auth'] }, 'invalid usage for client certificate: server auth'],
-  ['no client', { usages: ['digital signature'] }, 'missing required usage for client certificate: client auth'],
-  ['a kubelet of no group', { ...aNodeRequest, groups: [] }, 'subject organization is not system:nodes'],
   [
-    'a kubelet of more groups',
+    'a client with the server auth usage',
+    { usages: ['server auth'] },
+    'invalid usage for client certificate: server auth',
+  ],
+  [
+    'a client without the client auth usage',
+    { usages: ['digital signature'] },
+    'missing required usage for client certificate: client auth',
+  ],
+  ['a kubelet without a group', { ...aNodeRequest, groups: [] }, 'subject organization is not system:nodes'],
+  [
+    'a kubelet with an extra group',
     { ...aNodeRequest, groups: ['system:nodes', 'x'] },
     'subject organization is not system:nodes',
   ],
   [
-    'a kubelet by another name',
+    'a kubelet without the system:node: prefix',
     { ...aNodeRequest, user: 'n1' },
     'subject common name does not begin with system:node:',
   ],
   ['a kubelet with a DNS name', { ...aNodeRequest, names: [[2, 'n1']] }, 'DNS subjectAltNames are not allowed'],
   [
-    'a kubelet that serves',
+    'a kubelet client with the server auth usage',
     { ...aNodeRequest, usages: ['digital signature', 'server auth'] },
     'usages did not match [client auth digital signature key encipherment]',
   ],
-  ['a server without a name', aServingRequest, 'DNS or IP subjectAltName is required'],
+  ['a server without a subjectAltName', aServingRequest, 'DNS or IP subjectAltName is required'],
   [
     'a server with a URI',
     {
@@ -144,7 +152,7 @@ for (const [title, asked, message] of [
     'URI subjectAltNames are not allowed',
   ],
 ] as [string, Asked, string][]) {
-  test(`an approved request for ${title} fails`, async (t) => {
+  test(`an approved CSR for ${title} fails`, async (t) => {
     const { put } = await start();
     const { status } = await put(asked, 'Approved');
     t.is(status.certificate, undefined);
@@ -152,7 +160,7 @@ for (const [title, asked, message] of [
   });
 }
 
-test('a serving certificate has the names that were asked for', async (t) => {
+test('a serving certificate has the requested subjectAltNames', async (t) => {
   const { put } = await start();
   const names = [
     [2, 'n1.example'],
@@ -163,7 +171,7 @@ test('a serving certificate has the names that were asked for', async (t) => {
   t.deepEqual(certificate.keyUsage, ['1.3.6.1.5.5.7.3.1']);
 });
 
-test('a kubelet is approved if it has the right, for its own name or for any; nobody else is', async (t) => {
+test('only kubelet client CSRs are auto-approved, given the nodeclient or selfnodeclient permission', async (t) => {
   const asked: string[] = [];
   const rights = new Set<string>();
   const { put, after } = await start(async ({ name }, right) => {
@@ -188,9 +196,9 @@ for (const [title, types, asked, cacheTtlMs] of [
   ['denied', ['Denied'], {}, HOUR_MS],
   ['issued', ['Approved'], {}, HOUR_MS],
   ['issued for ten minutes', ['Approved'], { expirationSeconds: 600 }, 10 * MINUTE_MS],
-  ['approved and left by its signer', ['Approved'], { signerName: 'example.com/mine' }, DAY_MS],
+  ['approved but never signed', ['Approved'], { signerName: 'example.com/mine' }, DAY_MS],
 ] as [string, string[], Asked, number][]) {
-  test(`a request that is ${title} is deleted after ${cacheTtlMs / MINUTE_MS} minutes`, async (t) => {
+  test(`a CSR that is ${title} is deleted after ${cacheTtlMs / MINUTE_MS} minutes`, async (t) => {
     const { put, after } = await start();
     await put(asked, ...types);
     t.truthy(await after(cacheTtlMs - 1000));

@@ -41,7 +41,7 @@ async function start() {
   return { stage, asked, run };
 }
 
-test('a Secret for an account is filled once, and its certificate is kept right', async (t) => {
+test('a service account token Secret gets its token once, and its ca.crt is kept up to date', async (t) => {
   const { stage, asked, run } = await start();
   stage.store.put('serviceaccounts', anAccount());
   stage.store.put('secrets', aSecret({ data: { mine: base64('x') } }));
@@ -56,9 +56,9 @@ test('a Secret for an account is filled once, and its certificate is kept right'
 });
 
 for (const [title, annotations, remove] of [
-  ['whose account is deleted', {}, true],
-  ['of an account that was never there', {}, false],
-  ['of a former account of that name', { 'kubernetes.io/service-account.uid': 'uid-old' }, false],
+  ['whose ServiceAccount is deleted', {}, true],
+  ['whose ServiceAccount never existed', {}, false],
+  ['of an earlier ServiceAccount with the same name', { 'kubernetes.io/service-account.uid': 'uid-old' }, false],
 ] as const) {
   test(`a Secret ${title} is deleted`, async (t) => {
     const { stage, run } = await start();
@@ -72,7 +72,7 @@ for (const [title, annotations, remove] of [
   });
 }
 
-test('other Secrets are left alone', async (t) => {
+test('Secrets of other types are ignored', async (t) => {
   const { stage, run } = await start();
   stage.store.put('secrets', aSecret({ type: 'Opaque' }));
   t.is((await run()).data, undefined);

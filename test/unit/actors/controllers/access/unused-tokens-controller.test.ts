@@ -39,28 +39,28 @@ const mounted = { volumes: [{ name: 'token', secret: { secretName: 'old' } }] };
 const pulled = { imagePullSecrets: [{ name: 'old' }] };
 
 const table: readonly [string, Given, 'stays' | 'is made invalid' | 'goes'][] = [
-  ['that nobody has used', {}, 'is made invalid'],
+  ['that was never used', {}, 'is made invalid'],
   ['that was used more than a year ago', { labels: { [LAST_USED]: '2025-05-31' } }, 'is made invalid'],
   ['that was used within a year', { labels: { [LAST_USED]: '2025-06-01' } }, 'stays'],
-  ['whose last use can’t be read', { labels: { [LAST_USED]: 'today' } }, 'stays'],
+  ['with an unparsable last-used label', { labels: { [LAST_USED]: 'today' } }, 'stays'],
   ['that is younger than a year', { createdOn: '2025-06-01' }, 'stays'],
-  ['of which uses are noted for less than a year', { trackedSince: '2025-06-01' }, 'stays'],
-  ['that somebody made by hand', { secrets: [] }, 'stays'],
+  ['whose use has been tracked for less than a year', { trackedSince: '2025-06-01' }, 'stays'],
+  ['that was created manually', { secrets: [] }, 'stays'],
   ['that a pod mounts', { pod: mounted }, 'stays'],
-  ['that a pod names elsewhere', { pod: pulled }, 'stays'],
+  ['that a pod references as an image pull secret', { pod: pulled }, 'stays'],
   ['that has been invalid for less than a year', { labels: { [INVALID_SINCE]: '2025-06-01' } }, 'stays'],
   ['that has been invalid for a year', { labels: { [INVALID_SINCE]: '2025-05-31' } }, 'goes'],
 ];
 
 for (const [title, given, expected] of table)
-  test(`a token ${title} ${expected}`, async (t) => {
+  test(`a legacy token ${title} ${expected}`, async (t) => {
     const { secret } = await after(given);
     const since = expected === 'is made invalid' ? '2026-06-01' : given.labels?.[INVALID_SINCE];
     if (expected === 'goes') t.is(secret, undefined);
     else t.is(secret.metadata.labels[INVALID_SINCE], since);
   });
 
-test('with the first token it is noted since when uses are, and without one nothing is', async (t) => {
+test('the tracking ConfigMap is created with the first legacy token, and not before', async (t) => {
   const { stage } = await after({ trackedSince: '' });
   t.deepEqual(stage.get('configmaps', 'kube-system', TRACKING).data, { since: '2026-06-01' });
   t.is(stage.outcomes.length, 1);

@@ -14,7 +14,7 @@ const aPolicy = (expression: string) => ({
   },
 });
 
-test('a policy is told as looked through in each of its generations', async (t) => {
+test('status.observedGeneration follows each generation of a policy', async (t) => {
   const api = await ApiStage.start(t, { controllers: ['validatingadmissionpolicy-status-controller'] });
   await api.ok('POST', POLICIES, aPolicy('true'));
   const status = async () => (await api.ok('GET', `${POLICIES}/p`)).status;
@@ -25,7 +25,7 @@ test('a policy is told as looked through in each of its generations', async (t) 
   await api.until(async () => (await status()).observedGeneration === 2);
 });
 
-test('a policy is told where its expressions don’t fit the types that its rules name', async (t) => {
+test('the status of a policy lists type-checking warnings for the kinds that its rules match', async (t) => {
   const api = await ApiStage.start(t, { controllers: ['validatingadmissionpolicy-status-controller'] });
   const { spec, ...policy } = aPolicy("object.spec.containers.all(c, c.image == 1) && object.metadata.name != ''");
   const variables = [{ name: 'grace', expression: 'object.spec.terminationGracePeriodSeconds' }];

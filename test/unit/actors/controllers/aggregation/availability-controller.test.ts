@@ -40,7 +40,7 @@ async function begun(answers: (number | Error)[] = []) {
   return { stage, look };
 }
 
-test('an API is available once its Service has an endpoint whose server answers, and each step that is missing is said', async (t) => {
+test('an APIService is available once an endpoint responds, and reports each missing prerequisite', async (t) => {
   const { stage, look } = await begun();
   stage.store.put(SERVICES, anApiService());
   t.deepEqual(await look(), ['False', 'ServiceNotFound', 'service/s in "n" is not present']);
@@ -58,7 +58,7 @@ test('an API is available once its Service has an endpoint whose server answers,
   t.deepEqual(stage.outcomes.at(-1), { kind: 'again', afterMs: 30_000 });
 });
 
-test('a server that fails again and again makes its API unavailable, one that fails once does not', async (t) => {
+test('repeated discovery failures make an APIService unavailable, a single failure does not', async (t) => {
   const { stage, look } = await begun([new Error('dial tcp'), 200, 503, 503, 503]);
   stage.store.put('services', { ...aService({ type: 'ExternalName', externalName: 'example.com' }) });
   stage.store.put(SERVICES, anApiService());
@@ -69,7 +69,7 @@ test('a server that fails again and again makes its API unavailable, one that fa
   t.deepEqual(await look(), ['False', 'FailedDiscoveryCheck', why]);
 });
 
-test('conditions of others stay, and one that came back to this server is local', async (t) => {
+test('an APIService without a Service becomes Local and keeps its other conditions', async (t) => {
   const { stage, look } = await begun();
   const status = {
     conditions: [

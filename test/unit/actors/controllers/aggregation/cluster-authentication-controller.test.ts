@@ -3,7 +3,7 @@ import { ClusterAuthenticationController } from '../../../../../actors/controlle
 import { frontProxy } from '../../../../harness/remote-servers.js';
 import { Stage } from '../fakes.js';
 
-test('other API servers are told of an authority that signs for front proxies alone, also where an earlier version named the cluster’s', async (t) => {
+test('extension-apiserver-authentication publishes the front proxy CA, replacing a stored cluster CA', async (t) => {
   const stage = new Stage();
   const name = 'extension-apiserver-authentication';
   const place = { name, namespace: 'kube-system' };

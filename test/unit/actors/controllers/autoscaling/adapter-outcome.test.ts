@@ -28,34 +28,50 @@ const external = (target: object): IMetricSpec => {
 };
 
 const cases: readonly Case[] = [
-  { is: 'pods with twice the amount', metric: ofPods('10'), told: [20, 20], gives: 4 },
-  { is: 'pods with a tenth more', metric: ofPods('10'), told: [11, 11], gives: 2 },
-  { is: 'growing, a pod without the metric has none', metric: ofPods('10'), told: [20, 20, undefined], gives: 4 },
-  { is: 'shrinking, a pod without the metric has the target', metric: ofPods('10'), told: [1, 1, undefined], gives: 2 },
+  { is: 'pods at twice the target', metric: ofPods('10'), told: [20, 20], gives: 4 },
+  { is: 'pods 10% above the target', metric: ofPods('10'), told: [11, 11], gives: 2 },
   {
-    is: 'pods that are not ready count as they are',
+    is: 'on scale-up, a pod without the metric counts as 0',
+    metric: ofPods('10'),
+    told: [20, 20, undefined],
+    gives: 4,
+  },
+  {
+    is: 'on scale-down, a pod without the metric counts as at the target',
+    metric: ofPods('10'),
+    told: [1, 1, undefined],
+    gives: 2,
+  },
+  {
+    is: 'unready pods count with their reported values',
     metric: ofPods('10'),
     told: [20, 20],
     pods: [{}, { startedMs: NOW_MS - 5_000, ready: { isTrue: false, sinceMs: NOW_MS } }],
     gives: 4,
   },
   {
-    is: 'growing, a pod that is pending has none',
+    is: 'on scale-up, a pending pod counts as 0',
     metric: ofPods('10'),
     told: [30, undefined],
     pods: [{}, { phase: 'Pending' }],
     gives: 3,
   },
   {
-    is: 'an object at three times its value',
+    is: 'an Object metric at three times the target',
     metric: requireForObject({ value: '100' }),
     told: [300],
     replicas: 2,
     gives: 6,
   },
-  { is: 'an object near its value', metric: requireForObject({ value: '100' }), told: [95], replicas: 2, gives: 2 },
   {
-    is: 'only pods that are ready are multiplied',
+    is: 'an Object metric within the tolerance',
+    metric: requireForObject({ value: '100' }),
+    told: [95],
+    replicas: 2,
+    gives: 2,
+  },
+  {
+    is: 'the ratio is multiplied by ready pods only',
     metric: requireForObject({ value: '100' }),
     told: [300],
     replicas: 2,
@@ -63,17 +79,28 @@ const cases: readonly Case[] = [
     gives: 3,
   },
   {
-    is: 'the additional pods of a rollout make nothing grow',
+    is: 'surge pods of a rollout do not inflate the result',
     metric: external({ value: '100' }),
     told: [200],
     replicas: 2,
     pods: [{}, {}, {}],
     gives: 4,
   },
-  { is: 'an object whose value is shared', metric: requireForObject({ averageValue: '100' }), told: [450], gives: 5 },
-  { is: 'a queue of several parts', metric: external({ averageValue: '10' }), told: [20, 25], replicas: 1, gives: 5 },
   {
-    is: 'a share that is nearly right leaves as many as there are',
+    is: 'an Object metric with an averageValue target',
+    metric: requireForObject({ averageValue: '100' }),
+    told: [450],
+    gives: 5,
+  },
+  {
+    is: 'the values of an External metric are summed',
+    metric: external({ averageValue: '10' }),
+    told: [20, 25],
+    replicas: 1,
+    gives: 5,
+  },
+  {
+    is: 'an average within the tolerance keeps the observed replica count',
     metric: external({ averageValue: '10' }),
     told: [42],
     replicas: 7,
@@ -81,7 +108,7 @@ const cases: readonly Case[] = [
     gives: 4,
   },
   { is: 'an empty queue', metric: external({ averageValue: '10' }), told: [0], replicas: 2, gives: 0 },
-  { is: 'only pods without the metric', metric: ofPods('10'), told: [undefined], gives: /pods might be unready/ },
+  { is: 'no pod has the metric', metric: ofPods('10'), told: [undefined], gives: /pods might be unready/ },
 ];
 
 const measuredOf = (pods: readonly MeteredPod[], replicas: number, present: number) => {
@@ -90,7 +117,7 @@ const measuredOf = (pods: readonly MeteredPod[], replicas: number, present: numb
 };
 
 for (const { is, metric, told, replicas = told.length, present = replicas, pods, gives } of cases) {
-  test(`replicas by an adapter: ${is}`, (t) => {
+  test(`replicas from adapter metrics: ${is}`, (t) => {
     const all = Array.from({ length: pods?.length ?? replicas }, (_, i) => aPod(`pod-${i}`, pods?.[i]));
     const values = told.flatMap((value, i) => (value === undefined ? [] : [{ name: `pod-${i}`, milli: value * 1000 }]));
     const outcome = adapterOutcome(metric, measuredOf(all, replicas, present), values);
@@ -99,7 +126,7 @@ for (const { is, metric, told, replicas = told.length, present = replicas, pods,
   });
 }
 
-test('a metric is named, shown and missed in Kubernetes’ words', (t) => {
+test('metric names, statuses and errors match those of Kubernetes', (t) => {
   const measured = measuredOf([aPod('a')], 1, 1);
   const outcomeOf = (metric: IMetricSpec, told: AdapterResponse) => adapterOutcome(metric, measured, told);
   const told = [{ name: 'a', milli: 2_500 }];

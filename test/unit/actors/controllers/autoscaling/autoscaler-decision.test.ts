@@ -38,50 +38,56 @@ const BELOW = 'All metrics below target';
 
 const cases: readonly Case[] = [
   {
-    is: 'a target above its most is cut back, whatever the metrics say',
+    is: 'a target above maxReplicas is scaled down to it, regardless of metrics',
     current: 12,
     outcomes: [asks('cpu', 20)],
     gives: [10, 'Current number of replicas above Spec.MaxReplicas'],
     says: [],
   },
   {
-    is: 'a target below its least is filled up, also without metrics',
+    is: 'a target below minReplicas is scaled up to it, even without metrics',
     current: 1,
     outcomes: [broken],
     gives: [2, 'Current number of replicas below Spec.MinReplicas'],
     says: [],
   },
   {
-    is: 'a target that somebody has scaled to zero stays so',
+    is: 'a target that was scaled to zero stays at zero',
     current: 0,
     outcomes: [asks('cpu', 5)],
     gives: [0, ''],
     says: ['ScalingDisabled'],
   },
-  { is: 'a size that fits stays', current: 4, outcomes: [asks('cpu', 4)], gives: [4, ''], says: FREE },
   {
-    is: 'the metric that asks for most decides',
+    is: 'a target at the desired replica count is not scaled',
+    current: 4,
+    outcomes: [asks('cpu', 4)],
+    gives: [4, ''],
+    says: FREE,
+  },
+  {
+    is: 'the metric that proposes the most replicas wins',
     current: 4,
     outcomes: [asks('cpu', 3), asks('memory', 7), asks('requests', 5)],
     gives: [7, 'memory above target'],
     says: FREE,
   },
   {
-    is: 'the first of two metrics that ask for the same is named',
+    is: 'if two metrics propose the same count, the reason names the first',
     current: 4,
     outcomes: [asks('cpu', 6), asks('memory', 6)],
     gives: [6, 'cpu above target'],
     says: FREE,
   },
   {
-    is: 'a target shrinks only as far as all metrics allow',
+    is: 'a target scales down only as far as all metrics allow',
     current: 8,
     outcomes: [asks('cpu', 3), asks('memory', 5)],
     gives: [5, BELOW],
     says: FREE,
   },
   {
-    is: 'a target does not shrink right after it was first seen',
+    is: 'a target does not scale down right after it is first observed',
     current: 8,
     outcomes: [asks('cpu', 3)],
     knownSeconds: 60,
@@ -89,28 +95,28 @@ const cases: readonly Case[] = [
     says: ['ScaleDownStabilized', 'ValidMetricFound', 'DesiredWithinRange'],
   },
   {
-    is: 'growth ends at the most',
+    is: 'scale-up stops at maxReplicas',
     current: 8,
     outcomes: [asks('cpu', 14)],
     gives: [10, 'cpu above target'],
     says: ['ReadyForNewScale', 'ValidMetricFound', 'TooManyReplicas'],
   },
   {
-    is: 'a target at its most says that it is limited, and stays',
+    is: 'a target at maxReplicas stays there and reports TooManyReplicas',
     current: 10,
     outcomes: [asks('cpu', 14)],
     gives: [10, ''],
     says: ['ReadyForNewScale', 'ValidMetricFound', 'TooManyReplicas'],
   },
   {
-    is: 'shrinking ends at the least',
+    is: 'scale-down stops at minReplicas',
     current: 4,
     outcomes: [asks('cpu', 0)],
     gives: [2, BELOW],
     says: ['ReadyForNewScale', 'ValidMetricFound', 'TooFewReplicas'],
   },
   {
-    is: 'a metric that fails does not hold up growth',
+    is: 'a failed metric does not block scale-up',
     current: 4,
     outcomes: [broken, asks('cpu', 6)],
     gives: [6, 'cpu above target'],
@@ -118,7 +124,7 @@ const cases: readonly Case[] = [
     warns: ['FailedGetExternalMetric'],
   },
   {
-    is: 'a metric that fails holds up shrinking',
+    is: 'a failed metric blocks scale-down',
     current: 4,
     outcomes: [broken, asks('cpu', 3)],
     gives: [4, ''],
@@ -127,7 +133,7 @@ const cases: readonly Case[] = [
     isFailed: true,
   },
   {
-    is: 'nothing changes where all metrics fail',
+    is: 'a target is not scaled if all metrics fail',
     current: 4,
     outcomes: [broken, broken],
     gives: [4, ''],
@@ -155,41 +161,36 @@ for (const { is, current, outcomes, knownSeconds, gives, says, warns = [], isFai
   });
 }
 
-test('each metric keeps its place in the status, also one that failed', (t) => {
+test('each metric keeps its index in the status, even if it failed', (t) => {
   t.deepEqual(decided(4, [broken, asks('cpu', 6)]).metrics, [{ type: '' }, { type: 'cpu' }]);
 });
 
-test('what was proposed is remembered, and not what the limits made of it', (t) => {
+test('the history records the proposal before limits are applied', (t) => {
   t.deepEqual(proposedWithin(decided(8, [asks('cpu', 14)]).memory!, 1, NOW_MS), [14]);
   t.is(decided(4, [broken]).memory, undefined);
 });
 
-test('the tolerance is a tenth in each direction that has none of its own', (t) => {
+test('the tolerance defaults to 10% in each direction', (t) => {
   t.deepEqual(toleranceOf(spec), { up: 0.1, down: 0.1 });
   t.deepEqual(toleranceOf({ ...spec, behavior: { scaleUp: { tolerance: '50m' } } }), { up: 0.05, down: 0.1 });
 });
 
 const growth = decided(4, [asks('cpu', 6)]);
 const ends: readonly (readonly [is: string, decision: Decision, says: string[], warns: string[]])[] = [
-  ['a target that is missing', withoutTarget(3, 'not found'), ['FailedGetScale'], ['FailedGetScale']],
+  ['a missing target', withoutTarget(3, 'not found'), ['FailedGetScale'], ['FailedGetScale']],
   [
-    'pods that two autoscalers share',
+    'a selector that overlaps with another autoscaler',
     withUnchangedScale(decideWithoutPods(3, 'AmbiguousSelector', 'two')),
     ['SucceededGetScale', 'AmbiguousSelector'],
     ['AmbiguousSelector', 'FailedComputeMetricsReplicas'],
   ],
-  ['a size that stays', withUnchangedScale(decided(4, [asks('cpu', 4)])), FREE, []],
-  ['a new size that was written', withSuccessfulRescale(growth), ['SucceededRescale', ...FREE.slice(1)], []],
-  [
-    'a new size that was refused',
-    withFailedRescale(growth, 'no'),
-    ['FailedUpdateScale', ...FREE.slice(1)],
-    ['FailedRescale'],
-  ],
+  ['an unchanged replica count', withUnchangedScale(decided(4, [asks('cpu', 4)])), FREE, []],
+  ['a successful rescale', withSuccessfulRescale(growth), ['SucceededRescale', ...FREE.slice(1)], []],
+  ['a rejected rescale', withFailedRescale(growth, 'no'), ['FailedUpdateScale', ...FREE.slice(1)], ['FailedRescale']],
 ];
 
 for (const [is, decision, says, warns] of ends) {
-  test(`${is} is told as ${says[0]}`, (t) => {
+  test(`${is} is reported as ${says[0]}`, (t) => {
     t.deepEqual(reasonsOf(decision), says);
     t.deepEqual(warningsOf(decision), warns);
   });

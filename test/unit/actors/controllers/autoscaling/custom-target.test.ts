@@ -5,7 +5,7 @@ const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const SHOPS = '/apis/example.com/v1/namespaces/default/shops';
 const AUTOSCALERS = '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers';
 
-test('a custom kind is scaled where its own definition has its size', async (t) => {
+test('a custom resource is scaled through the specReplicasPath of its CRD', async (t) => {
   const api = await ApiStage.start(t, {
     controllers: ['customresourcedefinition-names-controller', 'horizontal-pod-autoscaler'],
   });

@@ -22,7 +22,7 @@ function adaptersOf(versions: Readonly<Record<string, boolean>>, body: object = 
   return { asked, told: (spec: object) => adapters.query(spec as IMetricSpec, asking) };
 }
 
-test('each kind of metric is asked for where Kubernetes asks for it', async (t) => {
+test('each metric type is requested from the same path as in Kubernetes', async (t) => {
   const both = { 'custom.metrics.k8s.io/v1beta1': true, 'custom.metrics.k8s.io/v1beta2': true };
   const { asked, told } = adaptersOf({ ...both, 'external.metrics.k8s.io/v1beta1': true });
   const ingress = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', name: 'main' };
@@ -39,14 +39,14 @@ test('each kind of metric is asked for where Kubernetes asks for it', async (t) 
   ]);
 });
 
-test('an adapter of the older version is asked in its own, and its amounts are read', async (t) => {
+test('an adapter that serves only v1beta1 is queried in v1beta1, and its quantities are parsed', async (t) => {
   const items = [{ describedObject: { name: 'web-0' }, metricName: 'a|b', value: '1500m' }];
   const { asked, told } = adaptersOf({ 'custom.metrics.k8s.io/v1beta1': true }, { items });
   t.deepEqual(await told({ pods: { metric, target } }), [{ name: 'web-0', milli: 1_500 }]);
   t.regex(asked[0]!, /^\/apis\/custom\.metrics\.k8s\.io\/v1beta1\//);
 });
 
-test('why there is no metric is said: no adapter, one that is away, one that refuses, one that has none', async (t) => {
+test('the error names the cause: a missing or unavailable adapter, or an error or unusable response', async (t) => {
   const spec = { external: { metric, target } };
   const version = 'external.metrics.k8s.io/v1beta1';
   const failed = 'unable to fetch metrics from external metrics API:';

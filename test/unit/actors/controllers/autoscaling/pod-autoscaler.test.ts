@@ -96,7 +96,7 @@ const begun = async (name = 'web', setting: Setting = {}): Promise<Scaled> => {
   return scaled;
 };
 
-test('a target grows at once, shrinks after five minutes, and the status says how it stands', async (t) => {
+test('a target scales up at once and down after five minutes, and the status reflects each step', async (t) => {
   const scaled = await begun();
   await scaled.look('web');
   t.like(scaled.statusOf(), {
@@ -127,7 +127,7 @@ test('a target grows at once, shrinks after five minutes, and the status says ho
   t.is(scaled.replicas, 1);
 });
 
-test('a size out of bounds is mended without a look at metrics, and a size of 0 is left alone', async (t) => {
+test('a replica count out of bounds is corrected regardless of metrics, except for 0', async (t) => {
   for (const [replicas, spec, becomes] of [
     [5, { maxReplicas: 3 }, 3],
     [1, { minReplicas: 2 }, 2],
@@ -139,7 +139,7 @@ test('a size out of bounds is mended without a look at metrics, and a size of 0 
   }
 });
 
-test('two autoscalers on the same pods both stop, until one is gone', async (t) => {
+test('two autoscalers that select the same pods both stop until one is deleted', async (t) => {
   const scaled = await begun();
   scaled.usage.milli = 1_000;
   await scaled.look('web');
@@ -154,7 +154,7 @@ test('two autoscalers on the same pods both stop, until one is gone', async (t) 
   t.is(scaled.replicas, 4);
 });
 
-test('a target whose pods cannot be found is told of in the words of Kubernetes', async (t) => {
+test('an empty or invalid target selector is reported with the messages of Kubernetes', async (t) => {
   const deploymentWith = async (selector: object) => {
     const scaled = await begun();
     const web = scaled.stage.get('deployments.apps', 'n', 'web');
@@ -172,7 +172,7 @@ test('a target whose pods cannot be found is told of in the words of Kubernetes'
   t.regex(event!, /^InvalidSelector: couldn't convert selector into a corresponding internal selector object: /);
 });
 
-test('where some metrics fail a target may grow and not shrink', async (t) => {
+test('if some metrics fail, a target can scale up but not down', async (t) => {
   const metrics = [
     { type: 'External', external: { metric: { name: 'queue' }, target: { value: '1' } } },
     { type: 'Resource', resource: { name: 'cpu', target: { averageUtilization: 50 } } },
@@ -192,7 +192,7 @@ test('where some metrics fail a target may grow and not shrink', async (t) => {
   t.is(scaled.replicas, 4);
 });
 
-test('a target that refuses is told of, and one that has just changed is looked at again', async (t) => {
+test('a conflict on rescale is retried without an event, and other errors report FailedRescale', async (t) => {
   const scaled = await begun('web', { spec: { maxReplicas: 1 } });
   const about = { group: 'apps', resource: 'deployments', name: 'web' };
   const errors = [new ConflictError(about), new InternalError('no room')];
@@ -207,7 +207,7 @@ test('a target that refuses is told of, and one that has just changed is looked 
   t.is(scaled.statusOf().conditions[0], 'AbleToScale FailedUpdateScale');
 });
 
-test('one that is killed after it has resized a target leaves nothing to do to the next', async (t) => {
+test('after a crash between rescale and status update, the next controller does not scale again', async (t) => {
   const scaled = await begun();
   scaled.usage.milli = 1_000;
   scaled.stage.client.refuse = (call) => {
@@ -221,7 +221,7 @@ test('one that is killed after it has resized a target leaves nothing to do to t
   t.deepEqual([scaled.replicas, scaled.statusOf().desiredReplicas], [4, 4]);
 });
 
-test('a fault is told once in five minutes', async (t) => {
+test('a repeated error emits one event per five minutes', async (t) => {
   const scaled = await begun('web', {
     spec: { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'none' } },
   });
@@ -232,7 +232,7 @@ test('a fault is told once in five minutes', async (t) => {
   t.deepEqual(scaled.stage.messages, Array(2).fill('FailedGetScale: deployments.apps "none" not found'));
 });
 
-test('autoscalers that an earlier version only stored begin one after the other, and the log says so', async (t) => {
+test('autoscalers that were stored but never reconciled start one at a time, and are logged', async (t) => {
   const scaled = new Scaled();
   for (let i = 0; i < 3; i++) scaled.add(`web-${i}`);
   scaled.add('known', { status: { conditions: [{ type: 'AbleToScale', status: 'True' }] } });
@@ -243,7 +243,7 @@ test('autoscalers that an earlier version only stored begin one after the other,
   t.deepEqual([...scaled.stage.queue].sort(), ['n/known', 'n/web-0']);
 });
 
-test('usage that hardly changes is written once a minute, and any other change at once', async (t) => {
+test('small changes in usage are written once a minute, and other changes at once', async (t) => {
   const scaled = await begun();
   const written = async (milli: number, seconds: number) => {
     const { length } = scaled.stage.client.calls;
@@ -264,7 +264,7 @@ test('usage that hardly changes is written once a minute, and any other change a
   );
 });
 
-test('a clock that is set back keeps no target from shrinking', async (t) => {
+test('setting the clock back does not prevent scale-down', async (t) => {
   const scaled = await begun();
   const { clock } = scaled.stage;
   const now = clock.now.bind(clock);

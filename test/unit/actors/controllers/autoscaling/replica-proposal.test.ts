@@ -20,18 +20,18 @@ const sidecar = { name: 'side', requests: {} };
 const main = { name: 'main', requests: { cpu: '1' } };
 
 const cases: readonly Case[] = [
-  { is: 'twice the usage wants twice the pods', cpu: [1000, 1000], gives: 4 },
-  { is: 'half the usage wants half the pods', cpu: [250, 250, 250, 250], gives: 2 },
-  { is: 'a part of a pod is a whole one', cpu: [600, 600, 600], gives: 4 },
-  { is: 'a tenth more changes nothing', cpu: [550, 550], gives: 2 },
-  { is: 'a tenth less changes nothing', cpu: [450, 450], gives: 2 },
-  { is: 'shrinking, a pod without metrics uses all that it requests', cpu: [100, 100, undefined], gives: 3 },
-  { is: 'growing, a pod without metrics uses nothing', cpu: [1000, 1000, undefined], gives: 4 },
-  { is: 'what is unknown never turns the direction round', cpu: [600, undefined], gives: 2 },
-  { is: 'growing, a pod that starts uses nothing', cpu: [1500, 900], pods: [{}, young], gives: 3 },
-  { is: 'shrinking, a pod that starts does not count', cpu: [250, 900], pods: [{}, young], gives: 1 },
+  { is: 'twice the target usage doubles the pods', cpu: [1000, 1000], gives: 4 },
+  { is: 'half the target usage halves the pods', cpu: [250, 250, 250, 250], gives: 2 },
+  { is: 'a fractional count is rounded up', cpu: [600, 600, 600], gives: 4 },
+  { is: '10% above the target is within the tolerance', cpu: [550, 550], gives: 2 },
+  { is: '10% below the target is within the tolerance', cpu: [450, 450], gives: 2 },
+  { is: 'on scale-down, a pod without metrics counts as using its full request', cpu: [100, 100, undefined], gives: 3 },
+  { is: 'on scale-up, a pod without metrics counts as idle', cpu: [1000, 1000, undefined], gives: 4 },
+  { is: 'missing metrics never reverse the scaling direction', cpu: [600, undefined], gives: 2 },
+  { is: 'on scale-up, a starting pod counts as idle', cpu: [1500, 900], pods: [{}, young], gives: 3 },
+  { is: 'on scale-down, a starting pod is ignored', cpu: [250, 900], pods: [{}, young], gives: 1 },
   {
-    is: 'a pod whose sample began before it was ready is starting',
+    is: 'a pod whose sample began before it was ready counts as starting',
     cpu: [1000, 2000],
     pods: [{}, { startedMs: NOW_MS - 60_000, ready: { isTrue: true, sinceMs: NOW_MS - 10_000 } }],
     gives: 2,
@@ -43,41 +43,41 @@ const cases: readonly Case[] = [
     gives: 4,
   },
   {
-    is: 'pods that end or have failed do not count',
+    is: 'terminating and failed pods are ignored',
     cpu: [1000, 10, 10],
     pods: [{}, { isTerminating: true }, { phase: 'Failed' }],
     replicas: 1,
     gives: 2,
   },
-  { is: 'the additional pods of a rollout make nothing grow', cpu: [700, 700, 700], replicas: 2, gives: 3 },
+  { is: 'surge pods of a rollout do not inflate the result', cpu: [700, 700, 700], replicas: 2, gives: 3 },
   {
-    is: 'an amount for each pod',
+    is: 'an averageValue target',
     cpu: [300, 500],
     metric: { utilizationPercent: undefined, averageValue: '200m' },
     gives: 4,
   },
   {
-    is: 'with an amount, a pod without metrics uses the amount',
+    is: 'with averageValue, a pod without metrics counts as at the target',
     cpu: [100, 100, undefined],
     metric: { utilizationPercent: undefined, averageValue: '200m' },
     gives: 2,
   },
   {
-    is: 'memory counts also where a pod is unready',
+    is: 'memory usage counts even if a pod is unready',
     cpu: [0, 0],
     pods: [young, young],
     metric: { resource: 'memory', utilizationPercent: 25 },
     gives: 4,
   },
   {
-    is: 'one container alone',
+    is: 'a ContainerResource metric covers only its container',
     cpu: [1000],
     pods: [{ containers: [main, sidecar] }],
     metric: { container: 'main' },
     gives: 2,
   },
   {
-    is: 'requests of the whole pod come first',
+    is: 'pod-level requests take precedence',
     cpu: [1000],
     pods: [{ containers: [main, sidecar], podRequests: { cpu: 4000 } }],
     gives: 1,
@@ -89,7 +89,7 @@ const cases: readonly Case[] = [
     gives: /^missing request for cpu in container side of Pod pod-0$/,
   },
   { is: 'no such container', cpu: [1000], metric: { container: 'none' }, gives: /did not receive metrics/ },
-  { is: 'only pods that start', cpu: [1000], pods: [young], gives: /pods might be unready/ },
+  { is: 'all pods are starting', cpu: [1000], pods: [young], gives: /pods might be unready/ },
   { is: 'no metrics at all', cpu: [undefined], gives: /no metrics returned from resource metrics API/ },
 ];
 
@@ -106,7 +106,7 @@ for (const { is, cpu, pods = [], replicas = cpu.length, metric = {}, gives } of 
   });
 }
 
-test('a resource that the pod as a whole does not name is what its containers request', (t) => {
+test('a resource without a pod-level request uses the sum of the container requests', (t) => {
   const requests = { cpu: '250m', memory: '1Mi' };
   const containers = ['a', 'b'].map((name) => ({ name, resources: { requests } }));
   const pod = {
@@ -118,7 +118,7 @@ test('a resource that the pod as a whole does not name is what its containers re
   t.deepEqual(podRequests, { cpu: 500, memory: 5 * 1024 ** 2 });
 });
 
-test('the metric as it is, in the units in which people write it', (t) => {
+test('the current metric value is reported in conventional units', (t) => {
   const pods = [aPod('a'), aPod('b')];
   const usages = new Map([aUsage('a', 300), aUsage('b', 500)].map((usage) => [usage.uid, usage]));
   const measured = { pods, usages, replicas: 2, tolerance: { up: 0.1, down: 0.1 }, nowMs: NOW_MS };

@@ -24,13 +24,13 @@ const pods = (value: number, periodSeconds = 60) => ({ type: 'Pods', value, peri
 const percent = (value: number, periodSeconds = 60) => ({ type: 'Percent', value, periodSeconds });
 
 const cases: readonly Case[] = [
-  { is: 'grows at once', current: 4, proposed: 7, gives: [7, 'ReadyForNewScale', 'DesiredWithinRange'] },
+  { is: 'scales up at once', current: 4, proposed: 7, gives: [7, 'ReadyForNewScale', 'DesiredWithinRange'] },
   { is: 'at most doubles', current: 4, proposed: 15, gives: [8, 'ReadyForNewScale', 'ScaleUpLimit'] },
-  { is: 'one pod may become four', current: 1, proposed: 9, gives: [4, 'ReadyForNewScale', 'ScaleUpLimit'] },
-  { is: 'stays below its most', current: 12, proposed: 25, gives: [20, 'ReadyForNewScale', 'TooManyReplicas'] },
-  { is: 'stays above its least', current: 4, proposed: 1, gives: [2, 'ReadyForNewScale', 'TooFewReplicas'] },
+  { is: 'can scale from one pod to four', current: 1, proposed: 9, gives: [4, 'ReadyForNewScale', 'ScaleUpLimit'] },
+  { is: 'does not exceed maxReplicas', current: 12, proposed: 25, gives: [20, 'ReadyForNewScale', 'TooManyReplicas'] },
+  { is: 'does not fall below minReplicas', current: 4, proposed: 1, gives: [2, 'ReadyForNewScale', 'TooFewReplicas'] },
   {
-    is: 'shrinks to the highest of five minutes',
+    is: 'scales down to the highest proposal of the last five minutes',
     current: 9,
     proposed: 3,
     before: [
@@ -41,21 +41,21 @@ const cases: readonly Case[] = [
     gives: [6, 'ScaleDownStabilized', 'DesiredWithinRange'],
   },
   {
-    is: 'grows by the widest policy',
+    is: 'scales up by the most permissive policy by default',
     current: 10,
     proposed: 20,
     behavior: { scaleUp: { policies: [pods(2), percent(50)] } },
     gives: [15, 'ReadyForNewScale', 'ScaleUpLimit'],
   },
   {
-    is: 'grows by the narrowest policy',
+    is: 'scales up by the strictest policy with selectPolicy Min',
     current: 10,
     proposed: 20,
     behavior: { scaleUp: { selectPolicy: 'Min', policies: [pods(2), percent(50)] } },
     gives: [12, 'ReadyForNewScale', 'ScaleUpLimit'],
   },
   {
-    is: 'growth within the period counts',
+    is: 'counts scale-ups within the policy period against the limit',
     current: 10,
     proposed: 20,
     behavior: { scaleUp: { policies: [pods(4)] } },
@@ -66,7 +66,7 @@ const cases: readonly Case[] = [
     gives: [11, 'ReadyForNewScale', 'ScaleUpLimit'],
   },
   {
-    is: 'what shrank within the period may grow back',
+    is: 'can regain the replicas removed within the policy period',
     current: 10,
     proposed: 20,
     behavior: { scaleUp: { policies: [pods(4)] } },
@@ -74,7 +74,7 @@ const cases: readonly Case[] = [
     gives: [17, 'ReadyForNewScale', 'ScaleUpLimit'],
   },
   {
-    is: 'a change of a former process uses up its period',
+    is: 'waits out the policy period after a rescale by a previous process',
     current: 10,
     proposed: 20,
     behavior: { scaleUp: { policies: [pods(4)] } },
@@ -82,21 +82,21 @@ const cases: readonly Case[] = [
     gives: [10, 'ReadyForNewScale', 'ScaleUpLimit'],
   },
   {
-    is: 'shrinks by no more than a policy says',
+    is: 'scales down by no more than the policy allows',
     current: 10,
     proposed: 3,
     behavior: { scaleDown: { policies: [percent(10)] } },
     gives: [9, 'ReadyForNewScale', 'ScaleDownLimit'],
   },
   {
-    is: 'never shrinks where that is disabled',
+    is: 'never scales down with selectPolicy Disabled',
     current: 10,
     proposed: 3,
     behavior: { scaleDown: { selectPolicy: 'Disabled' } },
     gives: [10, 'ReadyForNewScale', 'ScaleDownLimit'],
   },
   {
-    is: 'waits before it grows',
+    is: 'respects the scale-up stabilization window',
     current: 4,
     proposed: 8,
     behavior: { scaleUp: { stabilizationWindowSeconds: 60 } },
@@ -107,7 +107,7 @@ const cases: readonly Case[] = [
     gives: [5, 'ScaleUpStabilized', 'DesiredWithinRange'],
   },
   {
-    is: 'shrinks at once where it need not wait',
+    is: 'scales down at once with a stabilization window of 0',
     current: 8,
     proposed: 4,
     behavior: { scaleDown: { stabilizationWindowSeconds: 0 } },
@@ -137,7 +137,7 @@ for (const { is, current, proposed, behavior, before = [], changes = [], gives }
   });
 }
 
-test('after a restart the size that is found counts as proposed, so that nothing shrinks for five minutes', (t) => {
+test('after a restart, the current replica count blocks scale-down for five minutes', (t) => {
   const memory = initialHistory(9, undefined, NOW_MS);
   const sizes = { current: 9, proposed: 3, min: 1, max: 20 };
   t.is(applyScalingRules(undefined, sizes, memory, NOW_MS + 299_000).replicas, 9);

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { alignToSecond } from '../../../../../actors/controllers/autoscaling/sync-schedule.js';
 
-test('looks that end within the same second come again together, and keep their interval from then on', (t) => {
+test('syncs that finish within the same second are rescheduled together and keep their interval', (t) => {
   const next = (nowMs: number) => nowMs + alignToSecond(15_000, nowMs);
   t.deepEqual([6_600, 7_000, 7_499].map(next), [22_000, 22_000, 22_000]);
   t.is(next(22_040), 37_000);

@@ -6,7 +6,7 @@ import { startStage } from '../../../../harness/stage.js';
 
 const MINUTE_MS = 60_000;
 
-test('an Event of our own shards goes an hour after it was told last, and those of other hosts stay', async (t) => {
+test('an Event expires an hour after it last occurred, and Events in shards of other hosts are kept', async (t) => {
   const { clock, controlPlane } = await startStage();
   const client = controlPlane.clientFor('test');
   const events = await controlPlane.caches.of('events');
@@ -36,7 +36,7 @@ test('an Event of our own shards goes an hour after it was told last, and those 
   expiry.stop();
 });
 
-test('a process that owns everything forgets Events by itself', async (t) => {
+test('a process that owns all shards expires Events automatically', async (t) => {
   const { clock, controlPlane } = await startStage();
   await controlPlane.run([], []);
   const involvedObject = { kind: 'Pod', namespace: 'default', name: 'web' };

@@ -25,7 +25,7 @@ const aConfigMap = (name: string, ownerReferences: any[] = [], metadata = {}) =>
 });
 const names = (stage: Stage) => stage.list('configmaps').map(({ metadata }) => metadata.name);
 
-test('what has lost its only owner goes, and what it owned; what has another stays and forgets the lost one', async (t) => {
+test('deletion cascades to dependents, and one with another owner only loses the owner reference', async (t) => {
   const { stage, run } = await start();
   stage.store.put('configmaps', aConfigMap('a'));
   stage.store.put('configmaps', aConfigMap('z'));
@@ -40,7 +40,7 @@ test('what has lost its only owner goes, and what it owned; what has another sta
   t.deepEqual(stage.get('configmaps', 'default', 'd').metadata.ownerReferences, [owner('z')]);
 });
 
-test('an owner of the same name with another uid is no owner', async (t) => {
+test('an object with the same name but another UID does not count as the owner', async (t) => {
   const { stage, run } = await start();
   stage.store.put('configmaps', aConfigMap('a'));
   stage.store.put('configmaps', aConfigMap('b', [owner('a', 'an-older-uid')]));
@@ -48,7 +48,7 @@ test('an owner of the same name with another uid is no owner', async (t) => {
   t.deepEqual(names(stage), ['a']);
 });
 
-test('an owner that the view lacks but the store has is there', async (t) => {
+test('a dependent is kept if its owner is in the store but not yet in the cache', async (t) => {
   const { stage, run } = await start();
   const read = stage.client.read.bind(stage.client);
   stage.client.read = async (type, key) =>
@@ -58,14 +58,14 @@ test('an owner that the view lacks but the store has is there', async (t) => {
   t.deepEqual(names(stage), ['b']);
 });
 
-test('an owner of a kind that nobody serves is left alone', async (t) => {
+test('a dependent is kept if the kind of its owner is not served', async (t) => {
   const { stage, run } = await start();
   stage.store.put('configmaps', aConfigMap('b', [{ apiVersion: 'x.io/v1', kind: 'Foo', name: 'f', uid: 'u' }]));
   await run();
   t.deepEqual(names(stage), ['b']);
 });
 
-test('what is in no namespace is left alone where its owner would be in one', async (t) => {
+test('a cluster-scoped object with a namespaced owner is not collected', async (t) => {
   const { stage, run } = await start();
   stage.store.put('configmaps', aConfigMap('a'));
   const metadata = { name: 'team', ownerReferences: [owner('a')] };
@@ -76,7 +76,7 @@ test('what is in no namespace is left alone where its owner would be in one', as
   t.is(stage.list('namespaces').length, 1);
 });
 
-test('deleted in the foreground, an owner goes after those that block it', async (t) => {
+test('foreground deletion removes the owner after its blocking dependents', async (t) => {
   const { stage, run } = await start();
   const order: string[] = [];
   stage.store.listen('configmaps', (key, _, after) => {
@@ -89,7 +89,7 @@ test('deleted in the foreground, an owner goes after those that block it', async
   t.deepEqual(order, ['default/b', 'default/a']);
 });
 
-test('orphaned dependents stay and forget their owner', async (t) => {
+test('orphaned dependents are kept and lose their owner reference', async (t) => {
   const { stage, run } = await start();
   stage.store.put('configmaps', aConfigMap('b', [owner('a')]));
   stage.store.put(
@@ -101,7 +101,7 @@ test('orphaned dependents stay and forget their owner', async (t) => {
   t.deepEqual(stage.get('configmaps', 'default', 'b').metadata.ownerReferences, []);
 });
 
-test('a circle of owners does not hold itself', async (t) => {
+test('an ownership cycle does not block foreground deletion', async (t) => {
   const { stage, run } = await start();
   const blocking = { blockOwnerDeletion: true };
   stage.store.put('configmaps', aConfigMap('b', [owner('a', 'uid-a', blocking)]));

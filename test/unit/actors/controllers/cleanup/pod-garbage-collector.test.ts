@@ -28,7 +28,7 @@ async function collectorOn(stage: Stage, finishedMax?: number) {
   return collector;
 }
 
-test('pods of a node that is gone fail and go, after its absence was asked for', async (t) => {
+test('pods of a deleted node are marked Failed and deleted once the node is confirmed missing', async (t) => {
   const stage = new Stage();
   stage.store.put('pods', aPod('lost'));
   const collector = await collectorOn(stage);
@@ -47,7 +47,7 @@ test('pods of a node that is gone fail and go, after its absence was asked for',
   });
 });
 
-test('a pod that was deleted before it had a node fails at once, so that a Job can count it', async (t) => {
+test('a terminating unscheduled pod is marked Failed at once, so that a Job can count it', async (t) => {
   const stage = new Stage();
   stage.store.put('pods', aPod('free', { node: '', ...ending }));
   const collector = await collectorOn(stage);
@@ -55,10 +55,10 @@ test('a pod that was deleted before it had a node fails at once, so that a Job c
   stage.store.put('pods', aPod('counted', { node: '', finalizers: [FINALIZER], ...ending }));
   await stage.run(collector);
   t.like(stage.list('pods'), [{ status: { phase: 'Failed' } }]);
-  t.is(stage.queue.size, 0, 'it is left to who holds it');
+  t.is(stage.queue.size, 0, 'the pod is left to the owner of the finalizer');
 });
 
-test('pods that end on a node out of service go at once, others stay, and so they do on a node that is ready', async (t) => {
+test('only terminating pods on a not-ready, out-of-service node are force-deleted', async (t) => {
   const stage = new Stage();
   stage.store.put('nodes', aNode('n1', 'Unknown', 'example.test/other'));
   stage.store.put('nodes', aNode('n2', 'True'));
@@ -76,7 +76,7 @@ test('pods that end on a node out of service go at once, others stay, and so the
   t.deepEqual(names(stage), ['n2-ends', 'n2-runs']);
 });
 
-test('of too many finished pods the evicted ones go first, then the oldest', async (t) => {
+test('above the limit of terminated pods, evicted pods are deleted first, then the oldest', async (t) => {
   const stage = new Stage();
   stage.store.put('nodes', aNode('n1', 'True'));
   const finished = (name: string, hour: number, reason?: string) =>

@@ -6,7 +6,7 @@ import { Stage } from '../fakes.js';
 const DEFINITIONS = 'customresourcedefinitions.apiextensions.k8s.io';
 const TYPE = 'widgets.example.com';
 
-test('a type whose object keeps its finalizer has its door shut once, and is looked at less and less often', async (t) => {
+test('a deleted CRD blocks creates once, and is rechecked with backoff while a finalizer holds an object', async (t) => {
   const stage = new Stage();
   const closed: string[] = [];
   const controller = new CustomCleanupController({
