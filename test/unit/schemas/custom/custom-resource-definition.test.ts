@@ -8,7 +8,7 @@ type Spec = CustomResourceDefinition['spec'];
 const text: JsonSchema = { type: 'string' };
 const field = (a: JsonSchema): JsonSchema => ({ type: 'object', properties: { a } });
 
-/** As it is after its creation. */
+/** A CRD after create preparation and defaulting. */
 function created(schema: JsonSchema, change: (definition: any) => void = () => {}): CustomResourceDefinition {
   const definition = structuredClone(definitionOf(schema));
   change(definition);

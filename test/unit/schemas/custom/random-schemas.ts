@@ -1,4 +1,4 @@
-/** Structural schemas and values for them, as far as JSON Schema (ajv) means the same by them. */
+/** Random structural schemas and values, limited to the features that mean the same in JSON Schema (ajv). */
 import type { JsonSchema } from '../../../../schemas/custom/definition.js';
 import { fc } from '../../../harness/fast-check.js';
 
@@ -9,7 +9,7 @@ const names = ['a', 'b', 'c', 'toString'];
 const small = fc.integer({ min: 0, max: 3 });
 const optional = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined, freq: 2 });
 
-/** Without the fields that are undefined. */
+/** Removes undefined fields. */
 const dense = <T extends object>(value: T): T =>
   Object.fromEntries(Object.entries(value).filter(([, field]) => field !== undefined)) as T;
 
@@ -51,7 +51,7 @@ const single = fc.oneof(
   fc.constant({ 'x-kubernetes-int-or-string': true }),
 );
 
-/** A condition on an object's fields, as anyOf and the like may have it. */
+/** A constraint on an object's fields, for use in anyOf, oneOf, allOf and not. */
 const condition = fc.oneof(
   fc.subarray(names, { minLength: 1, maxLength: 2 }).map((required) => ({ required })),
   small.map((minProperties) => ({ minProperties })),
@@ -94,7 +94,10 @@ export const schemas: fc.Arbitrary<JsonSchema> = anySchema;
 
 const others: readonly unknown[] = [null, 'x', 1, 2.5, true, [], {}, { a: 1 }, ['a']];
 
-/** Most are as the schema wants them. Repeatable from the seed, and cheaper than fast-check's own by far. */
+/**
+ * Generates values, most of which conform to the schema. Reproducible from the seed, and much cheaper than fast-check's
+ * generators.
+ */
 export function valuesFor(schema: JsonSchema, seed: number, count: number): unknown[] {
   let state = seed;
   const below = (end: number): number => {
@@ -120,7 +123,9 @@ export function valuesFor(schema: JsonSchema, seed: number, count: number): unkn
   return Array.from({ length: count }, () => valueFor(schema));
 }
 
-/** `closes`: whether unknown fields are wrong, so that ajv removes them where it is told to. */
+/**
+ * Converts a schema for ajv. With `closes`, unknown fields are invalid, so that ajv's `removeAdditional` prunes them.
+ */
 export function ajvSchemaOf(schema: JsonSchema, closes = false): object {
   const { exclusiveMinimum, exclusiveMaximum, minimum, maximum, properties, items, ...rest } = schema;
   const isOpen = schema['x-kubernetes-preserve-unknown-fields'] === true;

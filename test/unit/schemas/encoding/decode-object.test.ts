@@ -199,7 +199,8 @@ test('a body is decoded in one hasty walk to what the careful way makes of it, w
   const careful = 'unknown field "careful"';
   fc.assert(
     fc.property(podTexts('"last":1'), (text) => {
-      const slow = text.replace(/"last":1}$/, '"careful":1e400}'); // A number that may have lost digits is looked at again.
+      // A number that may have lost precision forces the slow path.
+      const slow = text.replace(/"last":1}$/, '"careful":1e400}');
       const [hasty, other] = [told(text, 'Warn'), told(slow, 'Warn')];
       if ('error' in hasty) return t.is(other.error, hasty.error);
       const warnings = hasty.warnings.map((warning) => (warning === 'unknown field "last"' ? careful : warning));

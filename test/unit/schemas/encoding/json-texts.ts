@@ -1,7 +1,7 @@
-/** JSON texts as no encoder writes them, but as clients may send them: a pod in which some places were changed. */
+/** Generates JSON that no encoder would write but that clients may send: a pod with random modifications. */
 import { fc } from '../../../harness/fast-check.js';
 
-/** An object's pairs may have equal keys; a text stands for itself. */
+/** An object may have duplicate keys. A string is literal JSON text. */
 type Node = { pairs: [key: string, value: Node][] } | { items: Node[] } | string;
 
 const strings = [
@@ -73,7 +73,7 @@ const pod = {
 };
 
 interface Change {
-  /** Which node of the tree, modulo how many there are. */
+  /** Index of the tree node to change, modulo the number of nodes. */
   at: number;
   how: 'replace' | 'add' | 'repeat';
   key: string;
@@ -87,7 +87,7 @@ const changes = fc.record<Change>({
   value: nodes,
 });
 
-/** `last` is the last pair of the pod. */
+/** Generates modified pods as JSON text. `last` is appended as the last key-value pair. */
 export const podTexts = (last: string): fc.Arbitrary<string> =>
   fc
     .tuple(fc.array(changes, { maxLength: 3 }), fc.constantFrom('', ' ', '\n\t'))
@@ -116,7 +116,7 @@ function changed(root: Node, made: readonly Change[]): Node {
   return root;
 }
 
-/** All but the texts, the root first. */
+/** All object and array nodes, starting with the root. */
 function innerNodes(node: Node): Exclude<Node, string>[] {
   if (typeof node === 'string') return [];
   const inner = 'items' in node ? node.items : node.pairs.map(([, value]) => value);

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { formatRuleOf, isKnownFormat } from '../../../../schemas/formats/formats.js';
 
-/** What each format takes, and what it doesn't. */
+/** Valid and invalid examples of each format. */
 const formats: Readonly<Record<string, readonly [good: readonly string[], bad: readonly string[]]>> = {
   'date-time': [
     ['2024-02-29T23:59:59Z', '2024-01-01t00:00:00.123+02:00'],

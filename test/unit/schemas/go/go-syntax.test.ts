@@ -1,4 +1,4 @@
-/** Where the parsers of schemas/go are used. test/oracle compares the parsers themselves with Go's. */
+/** Tests the callers of the parsers in schemas/go. test/oracle compares the parsers themselves with Go's. */
 import test from 'ava';
 import { patchedObject } from '../../../../actors/resources/update.js';
 import { parseRequestUrl } from '../../../../runtime/services/request-url.js';
@@ -22,7 +22,7 @@ const context = { nowMs: 0, uuid: () => 'u' };
 
 const kindOf = (type: string) => kindByType(type)!;
 
-/** As a version without the rule would have stored it. */
+/** The object as stored by a version that lacked the validation rule. */
 function stored(type: string, fields: object): KubeObject {
   const { group, version, kind, namespaced } = kindOf(type);
   const metadata = { name: 'a', uid: 'u', resourceVersion: '1', creationTimestamp: '2020-01-01T00:00:00Z' };
@@ -49,7 +49,7 @@ function patched(type: string, previous: KubeObject, patch: object): KubeObject 
   return patchedObject(message, previous, '', definition, about, context).object;
 }
 
-/** Values that released versions accepted and Kubernetes refuses. */
+/** Values that released versions accepted but Kubernetes rejects. */
 const tightened: readonly (readonly [type: string, fields: object, error: RegExp])[] = [
   ['cronjobs.batch', cronJob({ timeZone: 'europe/berlin' }), /unknown time zone europe\/berlin/],
   ['cronjobs.batch', cronJob({ timeZone: 'PST' }), /unknown time zone PST/],

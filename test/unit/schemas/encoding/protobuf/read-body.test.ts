@@ -17,7 +17,7 @@ const decoded = (bytes: Uint8Array, schema: string) => {
   return decodeObject(bytes, formatOf('application/vnd.kubernetes.protobuf', type)!, type, 'Strict').object;
 };
 const sent = (name: keyof typeof kubectlBodies, schema: string) => decoded(hex(kubectlBodies[name]), schema);
-/** As JSON: what is stored and answered. */
+/** Round-trips through JSON, the form in which objects are stored and returned. */
 const plain = (value: unknown) => JSON.parse(JSON.stringify(value)) as unknown;
 
 test('a Deployment of kubectl create is the object that its JSON would have been, without zero values that Kubernetes omits', (t) => {
@@ -106,7 +106,8 @@ test('DeleteOptions may come in the version of any group', (t) => {
 });
 
 test('fields of messages that JSON does not name belong to the object around them', (t) => {
-  const configMap = [...bytes(1, bytes(1, 'settings')), ...int(4, 0)]; // LocalObjectReference inside; optional: false.
+  // An inline LocalObjectReference, and optional: false.
+  const configMap = [...bytes(1, bytes(1, 'settings')), ...int(4, 0)];
   const volume = [...bytes(1, 'v'), ...bytes(2, bytes(19, configMap))];
   const probe = [...bytes(1, bytes(2, [...bytes(1, '/'), ...bytes(2, [...int(1, 0), ...int(2, 80)])])), ...int(2, 5)];
   const container = [...bytes(1, 'c'), ...bytes(10, probe)];

@@ -3,7 +3,7 @@ import { parseYaml } from '../../../../../schemas/encoding/yaml/parse-yaml.js';
 
 const read = (text: string): string => JSON.stringify(parseYaml(Buffer.from(text)).value);
 
-/** What `kubectl create --dry-run=client -o json` shows of each spelling in an annotation's place. */
+/** What `kubectl create --dry-run=client -o json` prints for each spelling when it is used as an annotation value. */
 const spellings: readonly (readonly [text: string, json: string])[] = [
   ['2026-03-04', '"2026-03-04"'],
   ['2026-03-04T22:30:00Z', '"2026-03-04T22:30:00Z"'],
