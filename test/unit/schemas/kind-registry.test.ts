@@ -43,7 +43,7 @@ test('every kind has as many cells as columns, also for an object without a stat
   }
 });
 
-test('the objects of the first start pass the validation of their kinds', (t) => {
+test('the bootstrap objects pass validation', (t) => {
   const facts = { caCertificatePem: 'PEM', apiHost: '127.0.0.1', apiPort: 6443, serviceAddress: '10.96.0.1' };
   const perNamespace = [defaultServiceAccount('default'), rootCaConfigMap('default', 'PEM')];
   for (const object of [...bootstrapObjects(facts), ...dnsServiceObjects(facts.serviceAddress), ...perNamespace]) {
@@ -55,7 +55,7 @@ test('the objects of the first start pass the validation of their kinds', (t) =>
   }
 });
 
-test('a namespace begins Active, with its finalizer and its label, and shared labels stay as they are', (t) => {
+test('a new namespace is Active and gets its finalizer and name label, without mutating shared labels', (t) => {
   const labels = Object.freeze({ team: 'a' });
   const object = {
     apiVersion: 'v1',
@@ -77,7 +77,7 @@ test('a namespace is Terminating only while it is being deleted', (t) => {
   ]);
 });
 
-test('priority classes of the system are the two known ones, and values are for life', (t) => {
+test('the system- prefix and high values are reserved, and a PriorityClass value is immutable', (t) => {
   const of = (name: string, value: number) =>
     texts(priorityClass.validate({ metadata: { name }, value, preemptionPolicy: 'Never' }));
   t.deepEqual(of('system-node-critical', 2_000_001_000), []);
@@ -91,7 +91,7 @@ test('priority classes of the system are the two known ones, and values are for 
   t.is(first, 'value: Forbidden: may not be changed in an update.');
 });
 
-test('an event belongs into the namespace of its object', (t) => {
+test('an event must be in the namespace of its involved object', (t) => {
   const metadata = { name: 'web.1', namespace: 'prod' };
   t.deepEqual(event.validate({ metadata, involvedObject: { namespace: 'prod' } }), []);
   t.deepEqual(texts(event.validate({ metadata, involvedObject: { namespace: 'other' } })), [
@@ -126,7 +126,7 @@ test('events are shown with the age of their last occurrence and their source', 
   t.is(event.selectableFields['involvedObject.name']?.(object), 'web');
 });
 
-test('a lease lasts for more than nothing', (t) => {
+test('a Lease needs a positive duration and a non-negative transition count', (t) => {
   const metadata = { name: 'l', namespace: 'kube-node-lease' };
   t.deepEqual(texts(lease.validate({ metadata, spec: { leaseDurationSeconds: 0, leaseTransitions: -1 } })), [
     'spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0',

@@ -23,7 +23,7 @@ const problems = (schema: JsonSchema, change?: (definition: any) => void) => tex
 
 const AT = 'spec.validation.openAPIV3Schema';
 
-test('names that are missing follow from the kind, and the version that is stored is remembered', (t) => {
+test('missing names default from the kind, and the storage version is added to storedVersions', (t) => {
   const definition = created(field(text), ({ spec }) => {
     spec.names = { plural: 'widgets', kind: 'Widget' };
   });
@@ -79,11 +79,11 @@ const badSchemas: readonly [JsonSchema, ...string[]][] = [
   ],
 ];
 
-test("a schema that is not structural, or has bad defaults, lists or rules, is refused in Kubernetes' words", (t) => {
+test('a non-structural schema, or invalid defaults, lists or rules, get the Kubernetes errors', (t) => {
   for (const [schema, ...texts] of badSchemas) t.deepEqual(problems(schema), texts);
 });
 
-test('a schema nested beyond reason is refused, and not followed to its end', (t) => {
+test('a schema nested more than 300 levels deep is rejected', (t) => {
   let schema = text;
   for (let depth = 0; depth < 400; depth++) schema = field(schema);
   t.deepEqual(problems(schema), [`${AT}: Invalid value: "": must not have more than 300 levels`]);
@@ -133,7 +133,7 @@ test('names, versions, subresources, columns and conversion are checked', (t) =>
     );
 });
 
-test("types in Kubernetes' own groups need its approval", (t) => {
+test('a CRD in a k8s.io group requires the api-approved annotation', (t) => {
   const inGroup = (annotations: object) =>
     problems(field(text), (definition) => {
       definition.spec.group = 'x.k8s.io';
@@ -144,7 +144,7 @@ test("types in Kubernetes' own groups need its approval", (t) => {
   t.deepEqual(inGroup({ 'api-approved.kubernetes.io': 'unapproved, an experiment' }), []);
 });
 
-test('an update may not move stored objects, and remembers each version that was ever stored', (t) => {
+test('an update cannot change the scope, and adds a new storage version to storedVersions', (t) => {
   const previous = created(field(text));
   const established = { ...previous.status, conditions: [{ type: 'Established', status: 'True' }] };
   const update = customResourceDefinition.targetRules!['']!;
@@ -163,7 +163,7 @@ test('an update may not move stored objects, and remembers each version that was
   );
 });
 
-test('a format that nobody checks is warned of once', (t) => {
+test('an unrecognized format causes a warning only when it is new', (t) => {
   const definition = created(field({ ...text, format: 'colour' }));
   t.deepEqual(customResourceDefinition.warningsOf!(definition), ['unrecognized format "colour"']);
   t.deepEqual(customResourceDefinition.warningsOf!(definition, definition), []);

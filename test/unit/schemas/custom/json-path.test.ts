@@ -14,7 +14,7 @@ const data = {
 
 const found = (path: string) => valuesAt(data, parseJsonPath(path)!);
 
-test('a path finds fields, items, and items by what is in them', (t) => {
+test('a path selects fields, list items and items that match a filter', (t) => {
   t.deepEqual(found('.list[1].name'), ['b']);
   t.deepEqual(found('.metadata.annotations.a\\.b/c'), ['dotted']);
   t.deepEqual(found('.list[?(@.name=="b")].size'), [2]);
@@ -27,7 +27,7 @@ test('a path finds fields, items, and items by what is in them', (t) => {
   t.deepEqual(found('..name'), ['a', 'b']);
 });
 
-test('what is not there is no error, but an index beyond the end is, and so is comparing what can not be compared', (t) => {
+test('a missing field is not an error, but an index out of range or a mismatched comparison is', (t) => {
   t.deepEqual(found('.missing.name'), []);
   t.deepEqual(found('.empty[0]'), []);
   t.deepEqual(found('.constructor'), []);
@@ -35,11 +35,11 @@ test('what is not there is no error, but an index beyond the end is, and so is c
   t.is(found('.list[?(@.size=="1")]'), undefined);
 });
 
-test('a path that Kubernetes can not read is none', (t) => {
+test('a path that Kubernetes cannot parse is rejected', (t) => {
   for (const path of ['.a[', '.a[b]', '.a[?(@.b', '....', '#']) t.is(parseJsonPath(path), undefined, path);
 });
 
-test('a search through too much ends without an answer', (t) => {
+test('a recursive search that visits too many values is aborted', (t) => {
   const wide = { a: Array.from({ length: 10_000 }, (_, at) => ({ b: [at] })) };
   t.is(valuesAt(wide, parseJsonPath('..b')!), undefined);
 });

@@ -30,7 +30,7 @@ const refusal = (run: () => unknown) => {
 
 const head = '"apiVersion":"apps/v1","kind":"Deployment"';
 
-test('Strict refuses unknown and duplicate fields in one message, as Kubernetes words it', (t) => {
+test('Strict rejects unknown and duplicate fields in one error, with the Kubernetes message', (t) => {
   const body = `{${head},"spec":{"foo":{"a":1,"a":2},"replicas":1,"replicas":2}}`;
   t.is(
     refusal(() => decode(body, deployment)),
@@ -38,7 +38,7 @@ test('Strict refuses unknown and duplicate fields in one message, as Kubernetes 
   );
 });
 
-test('Warn tells the same as warnings, Ignore tells nothing, and both keep the last of two values', (t) => {
+test('Warn reports field problems as warnings, Ignore does not, and both keep the last duplicate', (t) => {
   const body = `{${head},"spec":{"foo":1,"replicas":1,"replicas":2}}`;
   const warned = decode(body, deployment, 'Warn');
   t.deepEqual(warned.warnings, ['unknown field "spec.foo"', 'duplicate field "spec.replicas"']);
@@ -46,14 +46,14 @@ test('Warn tells the same as warnings, Ignore tells nothing, and both keep the l
   t.deepEqual(decode(body, deployment, 'Ignore'), { object: warned.object, warnings: [] });
 });
 
-test('a wrong type is refused whatever the mode', (t) => {
+test('a field of the wrong type is rejected even with Ignore', (t) => {
   t.is(
     refusal(() => decode(`{${head},"spec":{"replicas":"3"}}`, deployment, 'Ignore')),
     'Deployment in version "v1" cannot be handled as a Deployment: json: cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32',
   );
 });
 
-test('malformed JSON is answered with the scanner’s words and the beginning of the body', (t) => {
+test('malformed JSON is rejected with the Go scanner error and the start of the body', (t) => {
   const prefix =
     "the object provided is unrecognized (must be of type ConfigMap): couldn't get version/kind; json parse error:";
   t.is(
@@ -82,7 +82,7 @@ test('malformed JSON is answered with the scanner’s words and the beginning of
   );
 });
 
-test('apiVersion and kind are filled in where missing and refused where different', (t) => {
+test('apiVersion and kind are defaulted if missing and rejected if they do not match', (t) => {
   t.deepEqual(decode('{"metadata":{"name":"a"}}').object, {
     kind: 'ConfigMap',
     apiVersion: 'v1',
@@ -111,7 +111,7 @@ test('an integer that a double would round keeps its digits', (t) => {
   );
 });
 
-test('an integer that a double would round is no object, wherever one belongs', (t) => {
+test('an integer beyond double precision is rejected where an object is expected', (t) => {
   const long = '12345678901234567890';
   t.regex(
     refusal(() => decode(`{${head},"spec":${long}}`, deployment, 'Warn')),
@@ -127,7 +127,7 @@ test('an integer that a double would round is no object, wherever one belongs', 
   );
 });
 
-test('YAML bodies have YAML 1.1 scalars, but times of day and dates stay text', (t) => {
+test('YAML bodies use YAML 1.1 scalars, but times of day and dates stay strings', (t) => {
   const yaml = decodeAs('application/yaml');
   t.deepEqual(yaml('data: {a: "y", b: 22:22, c: 2024-01-01}\nimmutable: y\n').object, {
     kind: 'ConfigMap',
@@ -149,7 +149,7 @@ test('YAML bodies have YAML 1.1 scalars, but times of day and dates stay text', 
   );
 });
 
-test('the slow parser reads every JSON text as JSON.parse does', (t) => {
+test('the slow parser agrees with JSON.parse on valid JSON', (t) => {
   fc.assert(
     fc.property(fc.jsonValue(), fc.constantFrom(undefined, 2), (value, indent) => {
       const text = JSON.stringify(value, undefined, indent);
@@ -161,7 +161,7 @@ test('the slow parser reads every JSON text as JSON.parse does', (t) => {
   t.pass();
 });
 
-test('a text that JSON.parse refuses is refused by the slow parser too', (t) => {
+test('the slow parser rejects exactly the inputs that JSON.parse rejects', (t) => {
   fc.assert(
     fc.property(
       fc.jsonValue(),
@@ -185,7 +185,7 @@ test('a text that JSON.parse refuses is refused by the slow parser too', (t) => 
   t.pass();
 });
 
-test('a body is decoded in one hasty walk to what the careful way makes of it, whatever is wrong with it', (t) => {
+test('the single-pass decoder gives the same objects, warnings and errors as the slow path', (t) => {
   const pod = 'io.k8s.api.core.v1.Pod';
   const told = (text: string, mode: FieldValidation) => {
     try {
@@ -216,7 +216,7 @@ test('a body is decoded in one hasty walk to what the careful way makes of it, w
   t.pass();
 });
 
-test('values of any type may be a thousand deep, and no deeper than what follows can walk', (t) => {
+test('free-form values may be nested at most 1,000 levels deep', (t) => {
   const revision = (depth: number) =>
     `{"apiVersion":"apps/v1","kind":"ControllerRevision","data":${'{"a":'.repeat(depth)}1${'}'.repeat(depth)}}`;
   const schema = 'io.k8s.api.apps.v1.ControllerRevision';

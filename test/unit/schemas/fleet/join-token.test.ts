@@ -16,7 +16,7 @@ const token: JoinToken = {
   places: ['10.0.0.1:16443', '[fd00::1]:16443'],
 };
 
-test('a token says all that it was made of, in one word', (t) => {
+test('a join token round-trips through a single word', (t) => {
   const text = encodeJoinToken(token);
   t.regex(text, /^troupe1\.[\w-]{1,160}$/);
   t.deepEqual(parseJoinToken(text), token);
@@ -27,7 +27,7 @@ test('a token says all that it was made of, in one word', (t) => {
   }
 });
 
-test('what was not copied whole, or is something else, is no token', (t) => {
+test('a truncated, corrupted or foreign token is rejected', (t) => {
   const text = encodeJoinToken(token);
   const none = (word: string, why: RegExp) =>
     t.throws(() => parseJoinToken(word), { instanceOf: JoinTokenError, message: why });

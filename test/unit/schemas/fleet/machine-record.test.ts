@@ -4,7 +4,7 @@ import { isMachineRecord, type MachineRecord } from '../../../../schemas/fleet/m
 const bus = `U${'A'.repeat(55)}`;
 const record: MachineRecord = { name: 'm4', since: '2026-12-23T00:00:00.000Z', keys: { agent: { bus } } };
 
-test('nothing that a machine sends can become more than a name or a key in the servers’ files', (t) => {
+test('a machine record with malformed fields, which could inject server configuration, is rejected', (t) => {
   t.true(isMachineRecord(record));
   t.true(isMachineRecord({ ...record, address: 'fd00::1', keys: { host: { bus, store: 'ab'.repeat(32) } } }));
   const wrong: readonly object[] = [

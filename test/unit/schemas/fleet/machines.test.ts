@@ -19,11 +19,11 @@ const fleet: Fleet = {
   ports: { redis: 1, nats: 2, natsRoutes: 3, api: 4, join: 5, keeper: 6 },
 };
 
-test('what was written is read', (t) => {
+test('a fleet file round-trips through JSON', (t) => {
   t.deepEqual(parseFleetFile(JSON.stringify(fleet)), fleet);
 });
 
-test('a file that a process could misread is refused in one line', (t) => {
+test('an invalid, incomplete or newer fleet file is rejected with an explanation', (t) => {
   const refused = (text: string, why: RegExp) =>
     t.throws(() => parseFleetFile(text), { instanceOf: FleetFileError, message: why });
   refused('{', /invalid JSON/);
@@ -33,12 +33,12 @@ test('a file that a process could misread is refused in one line', (t) => {
   refused(JSON.stringify({ ...fleet, cluster: '' }), /missing/);
 });
 
-test('a machine that is no control machine runs pods alone', (t) => {
+test('localControlPlaneNode is undefined on a worker node', (t) => {
   t.is(localControlPlaneNode(fleet)?.address, '10.0.0.1');
   t.is(localControlPlaneNode({ ...fleet, machine: 'm4' }), undefined);
 });
 
-test('each secret has a file of its own beside the one that anybody may read', (t) => {
+test('each secret has its own file under /etc/troupe, separate from the world-readable fleet file', (t) => {
   const files = Object.values(fleetSecretFiles).map((name) => path.resolve(path.dirname(FLEET_FILE), name));
   t.is(new Set([FLEET_FILE, ...files]).size, files.length + 1);
   for (const file of files) t.true(file.startsWith('/etc/troupe/'));

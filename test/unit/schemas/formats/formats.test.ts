@@ -55,21 +55,21 @@ const formats: Readonly<Record<string, readonly [good: readonly string[], bad: r
   'k8s-long-name': [['a-b.c'], ['a..b']],
 };
 
-test('texts have their formats where Kubernetes finds that they do', (t) => {
+test('string formats accept and reject the same values as in Kubernetes', (t) => {
   for (const [name, [good, bad]] of Object.entries(formats)) {
     const isUpToDate = formatRuleOf(name)!;
     t.deepEqual([good.filter((text) => !isUpToDate(text)), bad.filter(isUpToDate)], [[], []], name);
   }
 });
 
-test('a format means something only for its type', (t) => {
+test('a format is recognized only for its own type', (t) => {
   t.true(isKnownFormat('integer', 'int32'));
   t.false(isKnownFormat('string', 'int32'));
   t.false(isKnownFormat('object', 'date'));
   t.is(formatRuleOf('constructor'), undefined);
 });
 
-test('no text keeps a format busy', (t) => {
+test('format checks stay fast on long pathological strings', (t) => {
   const texts = ['1', 'a', ' ', 'a.', '-', '"', '1 '].map((part) => part.repeat(200_000));
   const start = process.cpuUsage().user;
   for (const name of Object.keys(formats)) for (const text of texts) formatRuleOf(name)!(text);

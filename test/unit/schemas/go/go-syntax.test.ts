@@ -64,7 +64,7 @@ const tightened: readonly (readonly [type: string, fields: object, error: RegExp
   ['ingresses.networking.k8s.io', { spec: { rules: [{ host: '010.0.0.1' }] } }, /not an IP address/],
 ];
 
-test('a value that Go refuses is refused in a new object, and a stored object that has it can be updated', (t) => {
+test('a value that Go rejects is invalid on create, but a stored object that has it can be updated', (t) => {
   for (const [type, fields, error] of tightened) {
     t.regex(errorsOf(type, fields), error);
     const labels = { a: 'b' };
@@ -72,7 +72,7 @@ test('a value that Go refuses is refused in a new object, and a stored object th
   }
 });
 
-test('an update cannot introduce such a value, or replace one by another', (t) => {
+test('an update cannot introduce a value that Go rejects, or replace one with another', (t) => {
   for (const timeZone of ['Europe/Berlin', 'europe/berlin']) {
     const previous = stored('cronjobs.batch', cronJob({ timeZone }));
     t.throws(() => patched('cronjobs.batch', previous, { spec: { timeZone: 'europe/paris' } }), {
@@ -90,11 +90,11 @@ test('a value that Go accepts and JavaScript does not is valid', (t) => {
   t.is(scalarChecks.microTime('2024-01-01T1:02:03,000004Z', ''), '2024-01-01T01:02:03.000004Z');
 });
 
-test('a time that its offset moves out of the years 0 to 9999 is refused', (t) => {
+test('a time whose offset moves it outside the years 0 to 9999 is rejected', (t) => {
   t.throws(() => scalarChecks.time('9999-12-31T23:00:00-02:00', ''), { message: /year out of range/ });
 });
 
-test('every zone of Node is a valid time zone, and a stored CronJob keeps the zone that it was created with', (t) => {
+test('every Node.js time zone is valid, and zones accepted by earlier versions stay usable', (t) => {
   t.deepEqual(
     Intl.supportedValuesOf('timeZone').filter((name) => !timeZoneNames().has(name)),
     [],
@@ -106,7 +106,7 @@ test('every zone of Node is a valid time zone, and a stored CronJob keeps the zo
   for (const name of ['+01:00', 'Local', 'Mars/Olympus', '']) t.truthy(findStoredTimeZoneError(name));
 });
 
-test('CEL reads URLs, numbers, times and zones as Go does', (t) => {
+test('CEL parses URLs, numbers, times and time zones as Go does', (t) => {
   const noon = "timestamp('2024-01-01T12:00:00Z')";
   for (const source of [
     "url('https://%c3%a9.example/a b').getHost() == 'é.example'",
@@ -124,7 +124,7 @@ test('CEL reads URLs, numbers, times and zones as Go does', (t) => {
   }
 });
 
-test('a request goes to the host and path that Go reads in its URL', (t) => {
+test('a request URL resolves to the same host and path as in Go', (t) => {
   t.like(parseRequestUrl('https://0x7f.1:8443/a\\b?x=é'), {
     hostname: '0x7f.1',
     host: '0x7f.1:8443',
@@ -137,7 +137,11 @@ test('a request goes to the host and path that Go reads in its URL', (t) => {
     target: '/',
   });
   t.like(parseRequestUrl('http://bücher.example:'), { hostname: 'xn--bcher-kva.example', port: 80 });
-  t.like(parseRequestUrl('https://example.com\\path\n'), { host: 'example.com', target: '/path' }, 'stored earlier');
+  t.like(
+    parseRequestUrl('https://example.com\\path\n'),
+    { host: 'example.com', target: '/path' },
+    'a URL stored by an earlier version',
+  );
   t.throws(() => parseRequestUrl('https:example.com'), { message: /no Host/ });
 });
 

@@ -5,7 +5,7 @@ import { fc } from '../../../harness/fast-check.js';
 
 const expected = (text: string) => text.replaceAll(/\\[^]?/g, '').split('"').length - 1;
 
-test('quotes are counted, but not those after an odd number of backslashes, wherever blocks begin', (t) => {
+test('unescaped quotes are counted, regardless of block boundaries', (t) => {
   const texts = fc.string({ unit: fc.constantFrom('"', '\\', 'a', 'é'), maxLength: 100 });
   fc.assert(
     fc.property(texts, (text) => t.is(countQuotes(Buffer.from(text)), expected(text))),
@@ -13,7 +13,7 @@ test('quotes are counted, but not those after an odd number of backslashes, wher
   );
 });
 
-test('a body of any size is counted, and what an earlier one left behind is not', (t) => {
+test('a body of any size is counted, without leftovers from the previous body', (t) => {
   const large = Buffer.alloc(api.requestBytesMax, '"');
   t.is(countQuotes(large), large.length);
   t.is(countQuotes(Buffer.from('')), 0);

@@ -20,7 +20,7 @@ const sent = (name: keyof typeof kubectlBodies, schema: string) => decoded(hex(k
 /** Round-trips through JSON, the form in which objects are stored and returned. */
 const plain = (value: unknown) => JSON.parse(JSON.stringify(value)) as unknown;
 
-test('a Deployment of kubectl create is the object that its JSON would have been, without zero values that Kubernetes omits', (t) => {
+test('a Deployment from kubectl create decodes like its JSON, without omitempty zero values', (t) => {
   t.deepEqual(sent('deployment', 'io.k8s.api.apps.v1.Deployment'), {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
@@ -45,13 +45,13 @@ test('bytes are base64, and zero values that Kubernetes does not omit stay', (t)
   t.is(sent('priorityClass', 'io.k8s.api.scheduling.v1.PriorityClass').value, 0);
 });
 
-test('an IntOrString is a number or a string as its type says', (t) => {
+test('an IntOrString decodes to a number or a string according to its type field', (t) => {
   const port = { port: 80, protocol: 'TCP' };
   t.deepEqual(sent('service', `${core}.Service`).spec.ports, [{ ...port, name: '80-8080', targetPort: 8080 }]);
   t.deepEqual(sent('serviceToName', `${core}.Service`).spec.ports, [{ ...port, name: '80-http', targetPort: 'http' }]);
 });
 
-test('kinds that are never stored are read too', (t) => {
+test('kinds that are never stored are decoded too', (t) => {
   const token = sent('tokenRequest', 'io.k8s.api.authentication.v1.TokenRequest');
   t.is(token.spec.expirationSeconds, 1200);
   const review = sent('accessReview', 'io.k8s.api.authorization.v1.SelfSubjectAccessReview');
@@ -59,7 +59,7 @@ test('kinds that are never stored are read too', (t) => {
   t.deepEqual(sent('namespace', `${core}.Namespace`).spec, {});
 });
 
-test('a definition’s schemas are read with what may stand in their place', (t) => {
+test('the schema-or-array and schema-or-bool unions in a CRD are decoded', (t) => {
   const type = (name: string) => bytes(5, name);
   const properties = [
     ...entry(29, 'list', [...type('array'), ...bytes(24, bytes(1, type('string')))]),
@@ -79,7 +79,7 @@ test('a definition’s schemas are read with what may stand in their place', (t)
   });
 });
 
-test('schemas within schemas have an end', (t) => {
+test('the nesting depth of CRD schemas is limited', (t) => {
   let schema: number[] = [];
   for (let i = 0; i < 1100; i++) schema = bytes(28, schema);
   const inner = bytes(2, bytes(7, bytes(4, bytes(1, schema))));
@@ -88,7 +88,7 @@ test('schemas within schemas have an end', (t) => {
   t.throws(() => decoded(whole, definition), { instanceOf: BadRequestError, message: /exceeded max depth/ });
 });
 
-test('DeleteOptions may come in the version of any group', (t) => {
+test('DeleteOptions are accepted with the apiVersion of any group', (t) => {
   const options = body('apps/v1', 'DeleteOptions', [
     ...int(1, 0),
     ...bytes(2, bytes(1, 'u')),
@@ -105,7 +105,7 @@ test('DeleteOptions may come in the version of any group', (t) => {
   });
 });
 
-test('fields of messages that JSON does not name belong to the object around them', (t) => {
+test('the fields of inline messages are flattened into the parent object', (t) => {
   // An inline LocalObjectReference, and optional: false.
   const configMap = [...bytes(1, bytes(1, 'settings')), ...int(4, 0)];
   const volume = [...bytes(1, 'v'), ...bytes(2, bytes(19, configMap))];
@@ -118,7 +118,7 @@ test('fields of messages that JSON does not name belong to the object around the
   ]);
 });
 
-test('quantities become canonical, and one without a text is zero', (t) => {
+test('quantities are canonicalized, and an empty one is zero', (t) => {
   const limits = [
     ...entry(1, 'cpu', bytes(1, '0.5')),
     ...entry(1, 'memory', bytes(1, '1024Mi')),
@@ -129,7 +129,7 @@ test('quantities become canonical, and one without a text is zero', (t) => {
   t.deepEqual(spec.containers[0].resources, { limits: { cpu: '500m', memory: '1Gi', pods: '0' } });
 });
 
-test('times lose their fraction, micro times keep six digits of it, and an empty message is no time', (t) => {
+test('Time drops fractional seconds, MicroTime keeps six digits, and an empty time is omitted', (t) => {
   const lease = 'io.k8s.api.coordination.v1.Lease';
   const at = [...int(1, 1_700_000_000), ...int(2, 1_234_999)];
   const metadata = [...bytes(1, 'l'), ...bytes(8, [])];
@@ -143,13 +143,13 @@ test('times lose their fraction, micro times keep six digits of it, and an empty
   t.is(dated.metadata.creationTimestamp, '2023-11-14T22:13:20Z');
 });
 
-test('the fields of managedFields are the JSON that they hold', (t) => {
+test('fieldsV1 in managedFields is decoded as embedded JSON', (t) => {
   const managed = bytes(17, [...bytes(1, 'me'), ...bytes(7, bytes(1, '{"f:data":{}}'))]);
   const { metadata } = decoded(body('v1', 'ConfigMap', bytes(1, managed)), `${core}.ConfigMap`);
   t.deepEqual(metadata.managedFields, [{ manager: 'me', fieldsV1: { 'f:data': {} } }]);
 });
 
-test('numbers keep their sign and their digits, and may come packed', (t) => {
+test('integers keep their sign and precision, and may be packed', (t) => {
   const pod = (raw: number[]) => decoded(body('v1', 'Pod', bytes(2, raw)), `${core}.Pod`).spec;
   t.is(pod(int(25, -7)).priority, -7);
   t.is(JSON.stringify(pod(int(5, 2n ** 63n - 1n)).activeDeadlineSeconds), '9223372036854775807');
@@ -158,7 +158,7 @@ test('numbers keep their sign and their digits, and may come packed', (t) => {
   t.deepEqual(pod(packed).securityContext, { runAsUser: 7, supplementalGroups: [1, 300, 5] });
 });
 
-test('a message that comes twice is merged, as protobuf has it, and fields of later versions are passed over', (t) => {
+test('a repeated message field is merged, and unknown fields are skipped', (t) => {
   const group = [...varint((4000 << 3) | 3), ...int(1, 5), ...varint((4000 << 3) | 4)];
   const later = [
     ...int(2000, 9),
@@ -182,13 +182,13 @@ test('a message that comes twice is merged, as protobuf has it, and fields of la
   t.deepEqual(decoded(body('v1', 'ConfigMap', raw), `${core}.ConfigMap`).metadata, { name: 'a', namespace: 'ns' });
 });
 
-test('a key named __proto__ is a key like others, and gives nothing to other objects', (t) => {
+test('a __proto__ map key is an ordinary key and does not change the prototype', (t) => {
   const { data } = decoded(body('v1', 'ConfigMap', entry(2, '__proto__', 'x')), `${core}.ConfigMap`);
   t.deepEqual(Object.entries(data as object), [['__proto__', 'x']]);
   t.is(Object.getPrototypeOf(data), Object.prototype);
 });
 
-test('extra of a user is lists by key', (t) => {
+test('the extra field of a user decodes to a map of lists', (t) => {
   const schema = 'io.k8s.api.authentication.v1.SelfSubjectReview';
   const user = [
     ...bytes(1, 'jane'),
@@ -199,7 +199,7 @@ test('extra of a user is lists by key', (t) => {
   t.deepEqual(plain(review.status.userInfo), { username: 'jane', extra: { scopes: ['a', 'b'], none: [] } });
 });
 
-test('type information may be missing, and must not be that of another kind', (t) => {
+test('apiVersion and kind may be missing, but must not name another kind', (t) => {
   const schema = `${core}.ConfigMap`;
   t.deepEqual(decoded(body('', '', []), schema), { kind: 'ConfigMap', apiVersion: 'v1' });
   const other = (apiVersion: string, kind: string) =>
@@ -215,44 +215,44 @@ test('type information may be missing, and must not be that of another kind', (t
 });
 
 for (const [what, bytesSent, message] of [
-  ['no bytes', [], 'the object provided is unrecognized (must be of type ConfigMap): empty data (<empty>)'],
+  ['an empty body', [], 'the object provided is unrecognized (must be of type ConfigMap): empty data (<empty>)'],
   [
     'JSON',
     [...Buffer.from('{}')],
     'the object provided is unrecognized (must be of type ConfigMap): provided data does not appear to be a protobuf message, expected prefix [107 56 115 0] ({})',
   ],
   [
-    'only the beginning',
+    'the magic prefix alone',
     [107, 56, 115, 0],
     'the object provided is unrecognized (must be of type ConfigMap): empty body (6b387300)',
   ],
   [
-    'an envelope that breaks off',
+    'a truncated envelope',
     [107, 56, 115, 0, 10, 3],
     'the object provided is unrecognized (must be of type ConfigMap): unexpected EOF (6b3873000a03)',
   ],
   [
-    'a field that breaks off',
+    'a truncated field',
     [...body('v1', 'ConfigMap', [10, 9])],
     'ConfigMap in version "v1" cannot be handled as a ConfigMap: unexpected EOF',
   ],
   [
-    'a number where a message belongs',
+    'a varint in place of a message',
     [...body('v1', 'ConfigMap', int(1, 1))],
     'ConfigMap in version "v1" cannot be handled as a ConfigMap: proto: wrong wireType = 0 for field Metadata',
   ],
   [
-    'a field without a number',
+    'field number 0',
     [...body('v1', 'ConfigMap', [0, 0])],
     'ConfigMap in version "v1" cannot be handled as a ConfigMap: proto: ConfigMap: illegal tag 0 (wire type 0)',
   ],
   [
-    'a group that ends before it began',
+    'an end-group tag without a start',
     [...body('v1', 'ConfigMap', [12])],
     'ConfigMap in version "v1" cannot be handled as a ConfigMap: proto: ConfigMap: wiretype end group for non-group',
   ],
   [
-    'a varint without end',
+    'an unterminated varint',
     [
       ...body(
         'v1',
@@ -263,17 +263,17 @@ for (const [what, bytesSent, message] of [
     'ConfigMap in version "v1" cannot be handled as a ConfigMap: proto: integer overflow',
   ],
   [
-    'a length below zero',
+    'a negative length',
     [...body('v1', 'ConfigMap', [10, ...varint(-1)])],
     'ConfigMap in version "v1" cannot be handled as a ConfigMap: proto: negative length found during unmarshaling',
   ],
   [
-    'a time that RFC 3339 has no words for',
+    'a time outside the RFC 3339 range',
     [...body('v1', 'ConfigMap', bytes(1, bytes(8, int(1, 2n ** 60n))))],
     'ConfigMap in version "v1" cannot be handled as a ConfigMap: Time.MarshalJSON: year outside of range [0,9999]',
   ],
 ] as const) {
-  test(`${what} is a bad request in Kubernetes' words`, (t) => {
+  test(`${what} is a BadRequest with the Kubernetes error message`, (t) => {
     const error = t.throws(() => decoded(Uint8Array.from(bytesSent), `${core}.ConfigMap`), {
       instanceOf: BadRequestError,
     });
@@ -281,7 +281,7 @@ for (const [what, bytesSent, message] of [
   });
 }
 
-test('whatever bytes a body is damaged by, it is read or refused as a bad request', (t) => {
+test('a randomly corrupted body is either decoded or rejected as a BadRequest', (t) => {
   const whole = hex(kubectlBodies.deployment);
   const places = fc.nat(whole.length - 1);
   const damages = fc.array(fc.tuple(places, fc.nat(255)), { minLength: 1, maxLength: 4 });
@@ -300,7 +300,7 @@ test('whatever bytes a body is damaged by, it is read or refused as a bad reques
   t.pass();
 });
 
-test('every kind that clients write, and all types inside of it, can be read, which custom types cannot', (t) => {
+test('every creatable kind and its nested types have a protobuf message, but custom types do not', (t) => {
   const seen = new Set<string>();
   const visit = (schema: string) => {
     if (seen.has(schema)) return;

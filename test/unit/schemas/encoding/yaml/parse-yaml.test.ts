@@ -31,34 +31,34 @@ const spellings: readonly (readonly [text: string, json: string])[] = [
 ];
 
 for (const [text, json] of spellings)
-  test(`an unquoted value is what kubectl reads: ${text || '(nothing)'}`, (t) => {
+  test(`a scalar is parsed as kubectl parses it: ${text || '(empty)'}`, (t) => {
     t.is(read(`a: ${text}\n`), `{"a":${json}}`);
   });
 
-test('not a number has no place in JSON', (t) => {
+test('NaN is rejected because JSON cannot represent it', (t) => {
   t.throws(() => read('a: 1\nb: .nan\n'), { message: 'yaml: line 2: .nan cannot be represented in JSON' });
 });
 
-test('brackets and quotes may go on in lines that are indented less', (t) => {
+test('flow collections and quoted strings may continue on less indented lines', (t) => {
   t.is(read('a: {\n"b": 1,\n}\nc: "d\ne"\n'), '{"a":{"b":1},"c":"d e"}');
 });
 
-test('a list may begin in the column of its key', (t) => {
+test('a list may start in the same column as its key', (t) => {
   t.is(read('a:\n- b: 1\n  c: 2\n- d\ne: 3\n'), '{"a":[{"b":1,"c":2},"d"],"e":3}');
 });
 
-test('texts over several lines keep or fold their line ends', (t) => {
+test('block scalars keep or fold their line breaks', (t) => {
   t.is(read('a: |\n  x\n    y\n\n  z\n'), '{"a":"x\\n  y\\n\\nz\\n"}');
   t.is(read('a: >-\n  x\n  y\n\n  z\n'), '{"a":"x y\\nz"}');
   t.is(read('a: |+\n  x\n\nb: 1\n'), '{"a":"x\\n\\n","b":1}');
 });
 
-test('aliases repeat a value, and merges give way to what is written', (t) => {
+test('aliases repeat a value, and explicit keys override merged ones', (t) => {
   const text = 'base: &base {x: 1, z: 2}\nlist: [*base]\nmore:\n  <<: *base\n  z: 3\n';
   t.is(read(text), '{"base":{"x":1,"z":2},"list":[{"x":1,"z":2}],"more":{"x":1,"z":3}}');
 });
 
-test('many aliases are fine, and a value that explodes is not', (t) => {
+test('many aliases are accepted, but exponential or recursive aliasing is rejected', (t) => {
   const many = `a: &a {x: 1}\nb:\n${'- *a\n'.repeat(5_000)}`;
   t.is((parseYaml(Buffer.from(many)).value as { b: unknown[] }).b.length, 5_000);
   const lines = Array.from({ length: 9 }, (_, i) => `a${i + 1}: &a${i + 1} [${`*a${i}, `.repeat(9)}]`);
@@ -66,7 +66,7 @@ test('many aliases are fine, and a value that explodes is not', (t) => {
   t.throws(() => read('a: &a\n  b: *a\n'), { message: "yaml: line 2: anchor 'a' value contains itself" });
 });
 
-test('the last of two equal keys holds, and both are named with the line', (t) => {
+test('the last of two duplicate keys wins, and the duplicate is reported with its line', (t) => {
   t.deepEqual(parseYaml(Buffer.from('a: 1\nb: 2\na: 3\n')), {
     value: { a: 3, b: 2 },
     duplicates: ['line 3: key "a" already set in map'],
@@ -93,11 +93,11 @@ const refusals: readonly (readonly [text: string, message: string])[] = [
 ];
 
 for (const [text, message] of refusals)
-  test(`a text is refused with its line: ${JSON.stringify(text)}`, (t) => {
+  test(`invalid YAML is rejected with its line number: ${JSON.stringify(text)}`, (t) => {
     t.throws(() => read(text), { message });
   });
 
-test('no depth and no length ends the process', (t) => {
+test('very deep or very long input does not crash the parser', (t) => {
   t.throws(() => read('['.repeat(100_000)), { message: /exceeded max depth/ });
   t.throws(() => read('- '.repeat(100_000)), { message: /exceeded max depth/ });
   t.throws(() => read(`${'\n'.repeat(3_000_000)}a: b: c\n`), { message: /^yaml: line 3000001: mapping values/ });

@@ -5,11 +5,11 @@ import { readSettings } from '../../../../../schemas/encoding/yaml/read-settings
 const values = (text: string | Uint8Array): unknown[] =>
   readDocuments(typeof text === 'string' ? Buffer.from(text) : text).map(({ value }) => value);
 
-test('documents are separated by lines, and empty ones are left out', (t) => {
+test('documents are split at --- lines, and empty ones are skipped', (t) => {
   t.deepEqual(values('---\na: 1\n--- # next\n# nothing\n---\n\n---\nb: 2'), [{ a: 1 }, { b: 2 }]);
 });
 
-test('JSON values may follow each other, in lines or not, and YAML may follow JSON', (t) => {
+test('JSON values may be concatenated with or without newlines, and YAML may follow JSON', (t) => {
   t.deepEqual(values('{"a":1}\n{"a":2}{"a":3}\n'), [{ a: 1 }, { a: 2 }, { a: 3 }]);
   t.deepEqual(values('{"a":1}\n---\nb: yes\n'), [{ a: 1 }, { b: true }]);
   t.deepEqual(values('{a: 1,}\n'), [{ a: 1 }]);
@@ -20,29 +20,29 @@ test('a byte-order mark may begin any document', (t) => {
   t.deepEqual(values('a: 1\n\ufeff---\nb: 2\n'), [{ a: 1 }, { b: 2 }]);
 });
 
-test('documents whose lines end with a carriage return are all read', (t) => {
+test('documents with CR line endings are all read', (t) => {
   t.deepEqual(values('a: |\r  x\r  y\r---\rb: 2\r'), [{ a: 'x\ny\n' }, { b: 2 }]);
 });
 
-test('errors name the line of the file', (t) => {
+test('errors give the line number within the whole file', (t) => {
   t.throws(() => values('a: 1\n---\nb: 2\nc\n'), { message: "yaml: line 4: could not find expected ':'" });
   t.throws(() => values('a: 1\n--- b\n'), { message: 'yaml: line 2: invalid document separator: --- b' });
   t.throws(() => values('{"a":1}\n{"a":2}\n{"a":\n'), { message: 'yaml: line 3: unexpected end of JSON input' });
 });
 
-test('a text in an old code page is refused, not guessed', (t) => {
+test('input that is not valid UTF-8 is rejected', (t) => {
   t.throws(() => values(Buffer.from('a: 1\nb: caf\u00e9\n', 'latin1')), {
     message: 'yaml: line 2: invalid UTF-8 bytes: save the file as UTF-8',
   });
 });
 
-test('settings are one document with each field once', (t) => {
+test('a settings file must be a single document without duplicate keys', (t) => {
   t.is(readSettings('# nothing\n'), null);
   t.throws(() => readSettings('a: 1\n---\nb: 2\n'), { message: 'yaml: the file has more than one document' });
   t.throws(() => readSettings('a: 1\na: 2\n'), { message: 'yaml: line 2: key "a" already set in map' });
 });
 
-test('settings that are texts stay as they are written', (t) => {
+test('settings declared as strings keep their original spelling', (t) => {
   t.deepEqual(readSettings('labels: {version: 1.10, on: yes, none: ~}\ncount: 010\n', ['labels']), {
     labels: { version: '1.10', on: 'yes', none: null },
     count: 8,

@@ -8,7 +8,7 @@ import { textsOf } from '../texts-of.js';
 
 const resourceAttributes = { verb: 'get', resource: 'pods' };
 
-test('a review is about a resource or a path, and about somebody', (t) => {
+test('a review needs either resource or non-resource attributes, and a user or group', (t) => {
   t.deepEqual(textsOf(selfSubjectAccessReview.validate({ spec: { resourceAttributes } })), []);
   const both = { resourceAttributes, nonResourceAttributes: { path: '/' } };
   t.deepEqual(textsOf(subjectAccessReview.validate({ metadata: { name: 'x' }, spec: both })), [
@@ -19,7 +19,7 @@ test('a review is about a resource or a path, and about somebody', (t) => {
   t.is(textsOf(selfSubjectAccessReview.validate({})).length, 1);
 });
 
-test('a local review stays in its namespace', (t) => {
+test('a LocalSubjectAccessReview is limited to its own namespace', (t) => {
   const spec = { user: 'anna', resourceAttributes: { ...resourceAttributes, namespace: 'other' } };
   t.deepEqual(textsOf(localSubjectAccessReview.validate({ metadata: { namespace: 'default' }, spec })), [
     'spec.resourceAttributes.namespace: Invalid value: "other": must match metadata.namespace',

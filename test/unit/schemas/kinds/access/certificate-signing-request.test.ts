@@ -11,7 +11,7 @@ const aRequest = (spec: object = {}, status: object = {}) =>
   ({ metadata, spec: { request, signerName, usages: ['client auth'], ...spec }, status }) as any;
 const texts = (spec: object) => textsOf(kind.validate(aRequest(spec)));
 
-test('a request must be signed with the key that it asks to be certified', (t) => {
+test('a CSR must be valid PEM, signed with the key that it contains', (t) => {
   t.deepEqual(texts({}), []);
   t.deepEqual(texts({ request: aCertificateRequest('anna', { curve: 'P-256' }) }), []);
   const forged = aCertificateRequest('anna', { isForged: true });
@@ -25,7 +25,7 @@ test('a request must be signed with the key that it asks to be certified', (t) =
   t.regex(texts({ request: Buffer.from(broken).toString('base64') })[0]!, /^spec.request: Invalid value/);
 });
 
-test('usages, signer and duration are checked in Kubernetes’ words', (t) => {
+test('usages, signerName and expirationSeconds are validated with the Kubernetes messages', (t) => {
   t.deepEqual(texts({ usages: [], signerName: 'kubernetes.io/legacy-unknown', expirationSeconds: 60 }), [
     'spec.usages: Required value',
     'spec.signerName: Invalid value: "kubernetes.io/legacy-unknown": the legacy signerName is not allowed via this API version',
@@ -53,7 +53,7 @@ function approve(previous: any, conditions: object[]) {
   return { next, errors: textsOf(rules.validate(next, previous)) };
 }
 
-test('an approval changes conditions only, and says when', (t) => {
+test('an approval changes only the conditions, and sets their timestamps', (t) => {
   const previous = aRequest();
   const { next, errors } = approve(previous, [approved]);
   t.deepEqual(errors, []);
@@ -62,7 +62,7 @@ test('an approval changes conditions only, and says when', (t) => {
   t.deepEqual(next.status, { conditions: [{ ...approved, lastUpdateTime: now, lastTransitionTime: now }] });
 });
 
-test('what was decided stays, and nothing is both approved and denied', (t) => {
+test('an Approved condition cannot be removed or combined with Denied', (t) => {
   const previous = approve(aRequest(), [approved]).next;
   t.deepEqual(approve(previous, []).errors, [
     'status.conditions: Forbidden: updates may not remove a condition of type "Approved"',
@@ -73,7 +73,7 @@ test('what was decided stays, and nothing is both approved and denied', (t) => {
   ]);
 });
 
-test('the signer sets the certificate, once, and decides nothing', (t) => {
+test('a status update cannot approve a CSR, set an invalid certificate or change an existing one', (t) => {
   const previous = aRequest();
   const next = { ...previous, status: { certificate: 'eA==', conditions: [approved] } };
   kind.prepareForStatusUpdate?.(next, previous, context);
@@ -87,7 +87,7 @@ test('the signer sets the certificate, once, and decides nothing', (t) => {
   ]);
 });
 
-test('its columns tell what became of it', (t) => {
+test('the table columns show the condition of a CSR', (t) => {
   const status = { conditions: [approved], certificate: 'x' };
   t.deepEqual(kind.cells(aRequest({ username: 'admin', expirationSeconds: 3600 }, status), context.nowMs), [
     'anna',

@@ -10,7 +10,7 @@ const roles = defaultRoles();
 const find = (kind: string, name: string): any =>
   roles.find((object) => object.kind === kind && object.metadata.name === name);
 
-test('every default role and binding is good, and named once', (t) => {
+test('every default role and binding is valid and has a unique name', (t) => {
   const apis = localApiServices(groupVersions());
   for (const object of [...roles, ...apis]) {
     const draft = structuredClone(object) as any;
@@ -23,7 +23,7 @@ test('every default role and binding is good, and named once', (t) => {
   t.is(roles.length, 145);
 });
 
-test('rules are read with their groups, names and paths', (t) => {
+test('default rules are parsed with their API groups, resource names and URLs', (t) => {
   t.deepEqual(find('ClusterRole', 'cluster-admin').rules, [
     { verbs: ['*'], apiGroups: ['*'], resources: ['*'] },
     { verbs: ['*'], nonResourceURLs: ['*'] },
@@ -34,7 +34,7 @@ test('rules are read with their groups, names and paths', (t) => {
   t.is(metadata.annotations['rbac.authorization.kubernetes.io/autoupdate'], 'true');
 });
 
-test('admin may do what edit may, and edit what view may', (t) => {
+test('admin includes the rules of edit, and edit includes those of view', (t) => {
   const [view, edit, admin] = ['view', 'edit', 'admin'].map((name) => find('ClusterRole', name));
   const texts = (role: any) => role.rules.map((rule: object) => JSON.stringify(rule));
   t.true(texts(view).length > 5);
@@ -46,7 +46,7 @@ test('admin may do what edit may, and edit what view may', (t) => {
   ]);
 });
 
-test('whoever may view may see what pods and nodes use, by a role that add-ons do not have to take over', (t) => {
+test('view, edit and admin can read metrics, and the role name that add-ons install stays free', (t) => {
   const read = { verbs: ['get', 'list', 'watch'], apiGroups: ['metrics.k8s.io'], resources: ['nodes', 'pods'] };
   for (const name of ['view', 'edit', 'admin'])
     t.true(
@@ -56,7 +56,7 @@ test('whoever may view may see what pods and nodes use, by a role that add-ons d
   t.is(find('ClusterRole', 'system:aggregated-metrics-reader'), undefined);
 });
 
-test('controllers are bound to the service accounts of their names', (t) => {
+test('controller roles are bound to the service account of the same name', (t) => {
   const { roleRef, subjects } = find('ClusterRoleBinding', 'system:controller:job-controller');
   t.is(roleRef.name, 'system:controller:job-controller');
   t.deepEqual(subjects, [{ kind: 'ServiceAccount', name: 'job-controller', namespace: 'kube-system' }]);

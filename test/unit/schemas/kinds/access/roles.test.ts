@@ -7,7 +7,7 @@ const metadata = { name: 'system:reader', creationTimestamp: '2026-01-01T00:00:0
 const inNamespace = { ...metadata, namespace: 'default' };
 const rule = { verbs: ['get'], apiGroups: [''], resources: ['pods'] };
 
-test('a rule is about resources or about URLs, and URLs are for the whole cluster', (t) => {
+test('a rule covers either resources or non-resource URLs, and only a ClusterRole may have URLs', (t) => {
   const of = (some: object) => textsOf(clusterRole.validate({ metadata, rules: [some] }));
   t.deepEqual(of(rule), []);
   t.deepEqual(of({ verbs: ['get'], nonResourceURLs: ['/healthz'] }), []);
@@ -24,7 +24,7 @@ test('a rule is about resources or about URLs, and URLs are for the whole cluste
   ]);
 });
 
-test('names of roles may have colons but no slashes, and aggregation needs selectors', (t) => {
+test('role names may contain colons but not slashes, and an aggregationRule needs selectors', (t) => {
   t.deepEqual(textsOf(clusterRole.validate({ metadata: { ...metadata, name: 'a/b%' }, aggregationRule: {} })), [
     `metadata.name: Invalid value: "a/b%": may not contain '/'`,
     `metadata.name: Invalid value: "a/b%": may not contain '%'`,
@@ -40,7 +40,7 @@ const aBinding = (roleRef: object, subjects: object[] = []) => {
   return binding;
 };
 
-test('a binding gets the group of RBAC for its role, its users and its groups', (t) => {
+test('apiGroup defaults to the RBAC group for the roleRef and users, but not for service accounts', (t) => {
   const binding = aBinding({ kind: 'Role', name: 'r' }, [
     { kind: 'User', name: 'u' },
     { kind: 'ServiceAccount', name: 's', namespace: 'default' },
@@ -53,7 +53,7 @@ test('a binding gets the group of RBAC for its role, its users and its groups', 
   );
 });
 
-test('a binding names a role and subjects of known kinds', (t) => {
+test('the roleRef and subjects of a binding need a name and a supported kind', (t) => {
   const wrong = aBinding({ kind: 'Deployment' }, [
     { kind: 'Robot' },
     { kind: 'ServiceAccount', name: 'S', apiGroup: 'x' },
@@ -73,7 +73,7 @@ test('a binding names a role and subjects of known kinds', (t) => {
   ]);
 });
 
-test('a binding keeps its role, and shows it with its subjects', (t) => {
+test('roleRef is immutable, and the table columns show the role and subjects', (t) => {
   const before = aBinding({ kind: 'Role', name: 'r' }, [
     { kind: 'User', name: 'u' },
     { kind: 'User', name: 'v' },
