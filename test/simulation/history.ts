@@ -10,7 +10,7 @@ export class Committed {
     readonly type: string,
     readonly log: LogEntry,
     readonly atMs: number,
-    /** The key's commit before this one, unless that was its end. */
+    /** The key's previous commit, unless that was a deletion. */
     readonly before: Committed | undefined,
   ) {}
 
@@ -22,7 +22,7 @@ export class Committed {
     return encodeResourceVersion(this.log);
   }
 
-  /** With its resourceVersion, as clients see it; for a delete the last state. Undefined for markers. */
+  /** The object with its resourceVersion, as clients see it; for a deletion, its last state. Undefined for markers. */
   get object(): KubeObject | undefined {
     if (!this.log.bytes) return undefined;
     this.#object ??= this.#parsed(Buffer.from(this.log.bytes).toString());
@@ -45,7 +45,7 @@ export class History {
   readonly #types = new Map<string, TypeHistory>();
   #count = 0;
 
-  /** Revisions made, of all types. */
+  /** The number of commits across all types. */
   get count(): number {
     return this.#count;
   }
@@ -74,7 +74,7 @@ export class History {
     return this.#types.get(type)?.commits ?? [];
   }
 
-  /** What exists. */
+  /** Returns the existing objects of a type. */
   current(type: string): ReadonlyMap<string, Committed> {
     return this.#of(type).current;
   }
@@ -83,7 +83,7 @@ export class History {
     return this.#types.keys();
   }
 
-  /** What existed at a revision. */
+  /** Returns the objects that existed at a revision. */
   stateAt(type: string, revision: number): Map<string, Committed> {
     const state = new Map<string, Committed>();
     for (const committed of this.commits(type)) {

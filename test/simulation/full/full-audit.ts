@@ -14,17 +14,17 @@ import { FullHistory, Stored } from './full-history.js';
 
 const UNREACHABLE = 'node.kubernetes.io/unreachable';
 
-/** What a pod's bind was, when the store lost it. */
+/** A pod binding that the store lost: its node, and the time of the loss. */
 export interface LostBind {
   readonly node: string;
   readonly atMs: number;
 }
 
-/** What the audit asks of the rest of the world. */
+/** What the audit needs from the rest of the simulation. */
 export interface Witness {
-  /** Since when the node's agent could be reached, without a break; undefined: it can't be. */
+  /** Since when the node's agent has been continuously reachable, or undefined if it is unreachable. */
   reachableSinceMs(node: string): number | undefined;
-  /** A pod has been bound. */
+  /** Called when a pod is bound. */
   bound(uid: string, key: string, node: string): void;
 }
 
@@ -33,7 +33,7 @@ interface BoundPod {
   readonly room: Room;
 }
 
-/** A node that answers for longer than this is not taken for lost: the messages of its silence are over. */
+/** A node that has been reachable for this long must not be tainted: no message about its outage is still in flight. */
 const REACHABLE_MS = 9_000;
 
 export class FullAudit extends HostAudit {
@@ -42,14 +42,14 @@ export class FullAudit extends HostAudit {
   readonly places: PodIdentityAudit;
   readonly #quotas: QuotaAudit;
   readonly counts = new Map<string, number>();
-  /** Binds that a lost tail took away, by uid. */
+  /** Bindings that the store lost with its latest writes, by pod uid. */
   readonly lostBinds = new Map<string, LostBind>();
   readonly rooms = new Map<string, Room>();
   witness: Witness | undefined;
   lostAtMs = Number.NEGATIVE_INFINITY;
   readonly #bound = new Map<string, BoundPod>();
   readonly #nodeOfUid = new Map<string, string>();
-  /** Uid → when it was bound, or ended: from then on nobody needs to hold room for it. */
+  /** Maps a pod's uid to when it was bound or deleted. From then on, it needs no reservation. */
   readonly #fateMs = new Map<string, number>();
   readonly #keyOfUid = new Map<string, string>();
 
@@ -91,7 +91,7 @@ export class FullAudit extends HostAudit {
     for (const [uid, node] of before) if (this.#nodeOfUid.get(uid) !== node) this.lostBinds.set(uid, { node, atMs });
   }
 
-  /** Its machine may run it until it has heard of the loss. */
+  /** Records a pod that the store lost. Its node may run it until the agent learns of the loss. */
   #forget(uid: string, atMs: number): void {
     this.#fateMs.set(uid, atMs);
     this.places.force(uid);
@@ -101,7 +101,7 @@ export class FullAudit extends HostAudit {
     this.counts.set(what, (this.counts.get(what) ?? 0) + 1);
   }
 
-  /** The pod as it is stored now. */
+  /** Returns the pod as currently stored. */
   pod(uid: string): Pod | undefined {
     const pod = this.history.current('pods').get(this.#keyOfUid.get(uid) ?? '')?.object as Pod | undefined;
     return pod?.metadata.uid === uid ? pod : undefined;
@@ -111,7 +111,7 @@ export class FullAudit extends HostAudit {
     return this.#fateMs.get(uid);
   }
 
-  /** What is bound to a node and hasn't finished. */
+  /** Sums the requests of the unfinished pods bound to a node. */
   use(name: string): Room {
     const used = { cpuMillis: 0, memoryBytes: 0, pods: 0 };
     for (const { node, room } of this.#bound.values()) {
@@ -161,7 +161,7 @@ export class FullAudit extends HostAudit {
     this.witness?.bound(uid, `${namespace}/${name}`, node);
   }
 
-  /** What is bound to a node fits what the node has. */
+  /** The pods bound to a node must fit its allocatable resources. */
   #capacity(name: string): void {
     const node = this.history.current('nodes').get(name)?.object as Node | undefined;
     const allocatable = node?.status?.allocatable;
@@ -178,7 +178,7 @@ export class FullAudit extends HostAudit {
       );
   }
 
-  /** Only who can't be reached is taken for lost. */
+  /** Only an unreachable node may get the unreachable taint. */
   #node({ object, log }: Stored, before: Stored | undefined): void {
     if (log.kind !== 'put' || !isTainted(object) || isTainted(before?.object)) return;
     this.count('taint');

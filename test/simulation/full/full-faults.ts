@@ -27,7 +27,7 @@ export type FullFault =
   | 'message late'
   | 'message twice';
 
-/** Where in the protocol a host is when a fault strikes it. */
+/** The protocol step that a host is in when a fault hits it. */
 export type FullPhase = 'idle' | 'claim' | 'claimed' | 'sent' | 'committed' | 'award' | 'bind' | 'bound';
 
 const LATE_MS = 3_000;
@@ -35,19 +35,19 @@ const LATE_MS = 3_000;
 const isHost = (name: string): boolean => name.startsWith('host-');
 
 export class FullFaults extends HostFaults implements LinkFaults {
-  /** Nobody reaches anybody, and everybody knows it. */
+  /** The bus is down, and all processes know that they are disconnected. */
   isBusAway = false;
-  /** For a while nothing goes wrong but what the story does. */
+  /** Suspends random faults, so that only the scenario's own faults occur. */
   isQuiet = false;
-  /** Nothing has gone wrong since a little before the store last lost something, but that. */
+  /** Whether the store's latest data loss has been the only fault since shortly before that loss. */
   isCleanLoss = false;
   readonly #dice: SeededRandom;
   readonly #lost: number;
   readonly #late: number;
   readonly #twice: number;
-  /** Process → until when it reaches nobody over the bus, without knowing it. */
+  /** Maps a process to the time until which it is cut off from the bus without noticing. */
   readonly #offBusUntilMs = new Map<string, number>();
-  /** Process → how late its messages arrive, and until when. */
+  /** Maps a process to the delay of its messages and the time until which it applies. */
   readonly #slow = new Map<string, { readonly byMs: number; readonly untilMs: number }>();
   #newsLostUntilMs = 0;
   #deceived = { host: '', untilMs: 0, podsLateMs: 0 };
@@ -74,12 +74,12 @@ export class FullFaults extends HostFaults implements LinkFaults {
     this.#slow.set(name, { byMs, untilMs: this.inWorld.elapsedMs + forMs });
   }
 
-  /** What a host publishes reaches no other host, as when the server drops it for slow consumers. Asks still arrive. */
+  /** Drops messages published between hosts, as the server does for slow consumers. Asks still arrive. */
   loseNews(forMs: number): void {
     this.#newsLostUntilMs = this.inWorld.elapsedMs + forMs;
   }
 
-  /** The host's renewals are lost, and changes of pods reach it late. */
+  /** Drops the host's lease renewals and delays the pod changes that it receives. */
   deceive(host: string, forMs: number, podsLateMs: number): void {
     this.#deceived = { host, untilMs: this.inWorld.elapsedMs + forMs, podsLateMs };
   }
@@ -92,7 +92,7 @@ export class FullFaults extends HostFaults implements LinkFaults {
     return this.isBusAway || (this.#offBusUntilMs.get(name) ?? 0) > this.inWorld.elapsedMs;
   }
 
-  /** All is well again, but for what is on its way. */
+  /** Clears all faults. Messages already in flight are not affected. */
   end(): void {
     this.isStorm = false;
     this.isQuiet = false;

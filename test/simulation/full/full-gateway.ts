@@ -36,7 +36,7 @@ export class FullGateway {
     private readonly server: StoreServer,
   ) {}
 
-  /** It has what it needs to answer. */
+  /** Whether the gateway can serve requests. */
   get isReady(): boolean {
     return (this.#life?.isAlive ?? false) && this.#core !== undefined;
   }

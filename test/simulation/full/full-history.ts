@@ -15,7 +15,7 @@ export class Stored {
     return encodeResourceVersion(this.log);
   }
 
-  /** With its resourceVersion; of a deletion the last state. Undefined for markers. */
+  /** The object with its resourceVersion; for a deletion, its last state. Undefined for markers. */
   get object(): KubeObject | undefined {
     if (!this.log.bytes) return undefined;
     this.#object ??= this.#parsed(JSON.parse(Buffer.from(this.log.bytes).toString()) as KubeObject);
@@ -35,12 +35,12 @@ export class FullHistory {
     return this.#types.keys();
   }
 
-  /** What exists. */
+  /** Returns the existing objects of a type. */
   current(type: string): ReadonlyMap<string, Stored> {
     return this.#of(type);
   }
 
-  /** Answers what was there before it. */
+  /** Returns the key's previous state. */
   append(type: string, stored: Stored): Stored | undefined {
     const current = this.#of(type);
     const { key } = stored.log;
@@ -49,7 +49,7 @@ export class FullHistory {
     return before;
   }
 
-  /** What exists is what these commits made, by type. */
+  /** Rebuilds the current state from these commits, given by type. */
   restore(logs: ReadonlyMap<string, readonly LogEntry[]>, atMs: number): void {
     for (const [type, current] of this.#types) {
       current.clear();

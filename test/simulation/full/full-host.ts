@@ -79,7 +79,7 @@ export class FullHost {
   }
 }
 
-/** Each look of a workload's controller is judged by what this host could see. */
+/** Checks each reconcile of a workload controller against this host's caches. */
 function judgeControllers(container: DependencyContainer, world: World): void {
   const [runners, caches] = [container.resolve(ControllerRunners), container.resolve(TypeCaches)];
   const create = runners.create.bind(runners);
@@ -87,7 +87,7 @@ function judgeControllers(container: DependencyContainer, world: World): void {
   container.registerInstance(ControllerRunners, runners);
 }
 
-/** For a while; repeatable. */
+/** Freezes a process for `forMs`. Does nothing if it is already frozen. */
 export function freezeProcess(life: SimProcess | undefined, forMs: number): void {
   if (!life || life.isFrozen) return;
   const { world } = life;

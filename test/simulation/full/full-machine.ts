@@ -10,11 +10,11 @@ import type { World } from '../world/world.js';
 import type { FullAudit } from './full-audit.js';
 import type { FullFaults } from './full-faults.js';
 
-/** After a loss, what agents were told of it may still be obeyed. */
+/** How long after a data loss agents may still act on the lost writes. */
 const AFTER_LOSS_MS = 30_000;
 
 export class FullMachine extends SimMachine {
-  /** Running containers → their pods' uids. */
+  /** Maps each running container to its pod's uid. */
   readonly #running = new Map<string, string>();
   #heardSinceMs: number | undefined;
 
@@ -51,7 +51,7 @@ export class FullMachine extends SimMachine {
     return life !== undefined && !life.isFrozen && !this.faults.isOffBus(this.agentName);
   }
 
-  /** Called often: since when it can be reached without a break. */
+  /** Called periodically to track since when the agent has been continuously reachable. */
   look(): void {
     if (!this.isReachable) this.#heardSinceMs = undefined;
     else this.#heardSinceMs ??= this.inWorld.elapsedMs;
@@ -76,7 +76,7 @@ export class FullMachine extends SimMachine {
       this.inWorld.broken('an agent runs what fits', `${this.name}: ${used} m of ${machineCpuMillis} m`);
   }
 
-  /** A bind that the store has lost, while the agent of the machine that had it could not tell: nobody could know. */
+  /** A duplicate pod is excused if the store lost its binding while the original node's agent could not report it. */
   #isExcused(uid: string, other: FullMachine): boolean {
     const lost = this.audit.lostBinds.get(uid);
     if (lost?.node !== other.name) return false;
@@ -84,7 +84,7 @@ export class FullMachine extends SimMachine {
     return !this.faults.isCleanLoss || sinceMs === undefined || sinceMs > lost.atMs;
   }
 
-  /** An agent stops only what is no longer wanted. */
+  /** Checks that the agent stops only pods that are no longer desired. */
   #judgeStops(): void {
     const { runtime } = this;
     const stopContainer = runtime.stopContainer.bind(runtime);

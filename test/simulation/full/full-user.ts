@@ -64,7 +64,7 @@ export class FullUser {
   async run(isOn: () => boolean): Promise<void> {
     while (isOn()) {
       await sleep(this.#life.clock, this.#random.next() * this.#random.pick([200, 1_500, 5_000]));
-      // Jobs count three times: what goes wrong with their pods' ends needs a change of hosts at just that moment.
+      // Jobs have triple weight: bugs in counting their finished pods need a host change at just the right moment.
       const users = [this.#sets, this.#scalers, this.#jobs, this.#jobs, this.#jobs, this.quotas];
       const actions = [...this.#actions, ...users.flatMap((user) => user.actions)];
       const total = actions.reduce((sum, [weight]) => sum + weight, 0);
@@ -173,7 +173,7 @@ export class FullUser {
     await this.#write('nodes', 'PATCH', `/api/v1/nodes/${node}`, { spec: { unschedulable } }, MERGE_PATCH);
   }
 
-  /** What every agent must know. */
+  /** Changes a RuntimeClass, which every agent must receive. */
   async #changeRuntimeClass(): Promise<void> {
     const name = this.#random.pick(['fast', 'safe']);
     const path = '/apis/node.k8s.io/v1/runtimeclasses';
@@ -183,7 +183,7 @@ export class FullUser {
     await this.#write('runtimeclasses.node.k8s.io', 'POST', path, body);
   }
 
-  /** As another scheduler does: an award to the node that it chose. */
+  /** Binds a pod as a third-party scheduler would, which results in an award to the chosen node. */
   async #bindByHand(): Promise<void> {
     const pods = [...this.audit.history.current('pods').values()].filter(
       ({ object }) => !(object as Pod).spec.nodeName,
@@ -195,7 +195,7 @@ export class FullUser {
     await this.request('POST', `${PODS}/${name}/binding`, body);
   }
 
-  /** Small pods at once; answers their names as soon as the first is acknowledged. */
+  /** Creates small pods concurrently, and returns their names as soon as the first is acknowledged. */
   async burst(count: number): Promise<string[]> {
     const names = Array.from({ length: count }, () => `burst-${++this.#serial}`);
     const resources = { requests: { cpu: '20m', memory: '16Mi' } };
@@ -210,13 +210,13 @@ export class FullUser {
     for (const name of pods) await this.request('DELETE', `${PODS}/${name}`);
   }
 
-  /** Something goes that others may wait for. */
+  /** Scales a Deployment to zero, which frees capacity that pending pods may be waiting for. */
   async makeRoom(): Promise<void> {
     const deployments = [...this.audit.history.current('deployments.apps').values()];
     if (deployments.length > 0) await this.scale(this.#random.pick(deployments).object!.metadata.name, 0);
   }
 
-  /** Nodes as they should be; true once they are. */
+  /** Repairs workloads and uncordons nodes. Returns true once nothing is left to repair. */
   async repair(): Promise<boolean> {
     const areMended = (await this.#sets.mend()) && (await this.#jobs.mend());
     const cordoned = [...this.audit.history.current('nodes').values()].filter(

@@ -20,7 +20,7 @@ import { FullHost } from './full-host.js';
 import { FullMachine } from './full-machine.js';
 import { type Noticed, reservationsOf } from './reservations.js';
 
-/** More than the answer to a bind takes, in calm weather. */
+/** Longer than the response to a bind takes without faults. */
 const RESERVED_MS = 1_000;
 const LOOK_MS = 250;
 
@@ -72,7 +72,7 @@ export class FullWorld {
     this.#look();
   }
 
-  /** What the judge of convergence looks at. */
+  /** The view of the cluster that the convergence check uses. */
   get judged() {
     const { audit, machines } = this;
     return { serving: this.gateways.every(({ isReady }) => isReady) || undefined, machines, auditor: audit };
@@ -90,7 +90,7 @@ export class FullWorld {
     });
   }
 
-  /** Shards that are not served by the host that ranks first for them. */
+  /** Lists the shards that are not served by their preferred host. */
   async misplaced(): Promise<string[]> {
     const { running } = [...this.hosts.values()][0]!;
     const controllers = running?.controllers.types ?? [controllerType('none')];
@@ -109,7 +109,7 @@ export class FullWorld {
     return problems;
   }
 
-  /** In calm weather: room that is held for a pod of which everybody knows what became of it. */
+  /** Lists reservations still held for pods whose outcome is known. Valid only while there are no faults. */
   leaked(): string[] {
     const leaks: string[] = [];
     for (const host of this.hosts.values()) {

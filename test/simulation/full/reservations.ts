@@ -16,7 +16,10 @@ export interface Reservation {
 
 const held = new WeakMap<Ledger, Map<string, Reservation>>();
 const ledgersOf = new WeakMap<Clock, Map<BidderActor, Ledger>>();
-/** award: a bidder is awarded something, before it reserves. hold: nothing is awarded while agents tell what they run. */
+/**
+ * award: a bidder receives an award, before it reserves. hold: awards are suspended while agents report their running
+ * pods.
+ */
 export type Noticed = 'award' | 'hold';
 
 const listeners = new WeakMap<Clock, (what: Noticed) => void>();
@@ -49,7 +52,7 @@ RecoveryHold.prototype.run = async function (this: RecoveryHold, nodes, stopped)
   const held = run.call(this, nodes, stopped);
   const { clock } = (this as unknown as { self: Pick<ActorContext, 'clock'> }).self;
   await held;
-  if (await this.allowsTakeBack(0)) listeners.get(clock)?.('hold'); // It has waited for agents, however shortly.
+  if (await this.allowsTakeBack(0)) listeners.get(clock)?.('hold'); // The hold waited for agents, however briefly.
 };
 
 const { reserve, observe, release } = Ledger.prototype;
@@ -71,12 +74,12 @@ Ledger.prototype.release = function (this: Ledger, uid) {
   held.get(this)?.delete(uid);
 };
 
-/** Reservations of the bidders that live in a process, which no view shows bound. */
+/** Returns the reservations of a process's bidders for pods that no view shows as bound. */
 export function reservationsOf(clock: Clock): Reservation[] {
   return [...(ledgersOf.get(clock)?.values() ?? [])].flatMap((ledger) => [...(held.get(ledger)?.values() ?? [])]);
 }
 
-/** Told of what the scheduler's actors of the process do. */
+/** Registers a listener for the awards and holds of a process's scheduler actors. */
 export function notice(clock: Clock, listener: (what: Noticed) => void): void {
   listeners.set(clock, listener);
 }

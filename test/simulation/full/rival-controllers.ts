@@ -14,7 +14,10 @@ const JOBS = '/apis/batch/v1/namespaces/default/jobs';
 const NAME = 'sum-of-rivals';
 const PODS = 8;
 const APART_MS = 300;
-/** The first pod ends after the last one has begun: a Job without completions gets no more pods from then on, from either controller. */
+/**
+ * The first pod exits after the last one has started. From then on, neither controller creates pods for a Job without
+ * completions.
+ */
 const LASTS_MS = (PODS + 1) * APART_MS;
 
 export async function rivalControllers(cluster: FullWorld, user: FullUser, chance: SeededRandom): Promise<void> {

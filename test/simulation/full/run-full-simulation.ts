@@ -14,7 +14,7 @@ import { rivalControllers } from './rival-controllers.js';
 export interface FullSimulationReport {
   readonly seed: number;
   readonly commits: number;
-  /** Also what the life has met: binds, re-binds, taints, lies … */
+  /** Also counts the events of the run, such as binds, re-binds, taints and forged messages. */
   readonly faults: ReadonlyMap<string, number>;
   readonly steps: number;
   readonly virtualMs: number;
@@ -40,9 +40,9 @@ const UP_MAX_MS = 60_000;
 const CALM_MAX_MS = 200_000;
 const HOLDS_MS = 8_000;
 const LOOK_MS = 2_000;
-/** A bind that nobody answered is asked again after 5 s at most, and each try may last 10 s. */
+/** An unanswered bind is retried within 5 s, and each attempt may take 10 s. */
 const RESERVED_CALM_MS = 30_000;
-/** From a pod's creation to its container, and less than the time between two backups. */
+/** Enough for a new pod's container to start, and less than the interval between backups. */
 const RUNNING_MS = 200;
 const CLOCK_LOOK_MS = 60_000;
 const COMMITS_MIN = 200;
@@ -66,7 +66,7 @@ class FullLifeRun {
   readonly #users: readonly FullUser[];
   readonly #forger: Forger;
   #isOver = false;
-  /** When the storm was over, and whoever looks at a clock now and then has seen that it is right again. */
+  /** When the faults had stopped and every periodic clock check had seen the corrected time. */
   #wellSinceMs = 0;
 
   constructor(private readonly world: World) {
@@ -176,7 +176,7 @@ class FullLifeRun {
     }
   }
 
-  /** The store loses its tail while all is well but for that: nothing may then run twice. */
+  /** The store loses its latest writes while no other fault is active, so no pod may run twice. */
   async #loss(): Promise<void> {
     const { faults } = this.#cluster;
     faults.isQuiet = true;
@@ -184,7 +184,7 @@ class FullLifeRun {
     await this.#cluster.sleep(12_000);
     faults.isCleanLoss = true;
     const pods = await this.#bindsAroundBackups();
-    // Agents on slow lines report what they run only after the auctioneer could have given it to others.
+    // Agents on slow links report their pods only after the auctioneer could have awarded them to other nodes.
     for (const machine of this.#cluster.machines.values())
       if (this.#chance.chance(0.8)) this.#accidents.agentSlow(machine, 300 + this.#chance.next() * 600, 12_000);
     this.#accidents.storeRestart(this.#chance.next() * this.#chance.pick([100, 1_500]), true);
@@ -194,7 +194,7 @@ class FullLifeRun {
     faults.isQuiet = false;
   }
 
-  /** Pods that are there, and not bound yet, when what may be left of the store is kept: those are the binds that a loss takes from under running pods. */
+  /** Takes backups while new pods exist but are not yet bound. Restoring one loses the bindings of running pods. */
   async #bindsAroundBackups(): Promise<string[]> {
     const pods: string[] = [];
     for (let i = 0; i < 3; i++) {
@@ -213,7 +213,7 @@ class FullLifeRun {
     }
   }
 
-  /** No more faults: within its time the cluster must be what was asked, and stay so. */
+  /** The recovery phase: without faults, the cluster must reach the desired state in time and stay in it. */
   async #calm(): Promise<void> {
     const cluster = this.#cluster;
     this.world.trace.add('calm');

@@ -14,7 +14,7 @@ const USERS = 3;
 export interface ToySimulationReport {
   readonly failure: Error | undefined;
   readonly lastLines: readonly string[];
-  /** Toys that were acknowledged. */
+  /** The number of acknowledged Toy creations. */
   readonly made: number;
 }
 

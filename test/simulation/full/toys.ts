@@ -27,7 +27,7 @@ const aToy = (name: string) => ({ apiVersion: 'example.com/v1', kind: 'Toy', met
 export class ToyUser {
   readonly #random: SeededRandom;
   readonly #life: SimProcess;
-  /** Toys that were acknowledged to this user. */
+  /** The number of Toy creations acknowledged to this user. */
   made = 0;
 
   constructor(
@@ -73,7 +73,7 @@ export class ToyUser {
   }
 }
 
-/** In calm weather: what shouldn't be. */
+/** Lists the differences from the expected state. Valid only while there are no faults. */
 export function toyProblems({ history }: FullAudit): string[] {
   const current = history.current(DEFINITIONS).get(TOYS)?.object;
   const left = history.current(TOYS).size;

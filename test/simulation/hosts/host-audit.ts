@@ -7,13 +7,13 @@ import { decodeResourceVersion, encodeResourceVersion } from '../../../schemas/m
 import type { World } from '../world/world.js';
 
 export interface KeyState {
-  /** From when on the object was this; undefined: absent. */
+  /** When this state began. An undefined `resourceVersion` means that the object is absent. */
   readonly fromMs: number;
   readonly resourceVersion: string | undefined;
   readonly op: string | undefined;
 }
 
-/** A commit as the audit keeps it. */
+/** A commit as recorded by the audit. */
 export interface AuditedEntry {
   readonly entry: LogEntry;
   readonly resourceVersion: string;
@@ -21,36 +21,36 @@ export interface AuditedEntry {
 }
 
 interface TypeAudit {
-  /** What the store has now, without a hole: every state of the type can be told from it. */
+  /** The store's current log, without gaps, so every state of the type can be derived from it. */
   log: AuditedEntry[];
-  /** The same, by resourceVersion. */
+  /** The entries of `log`, by resourceVersion. */
   present: Map<string, AuditedEntry>;
-  /** Every commit that was ever durable, also those that a lost tail took away, by resourceVersion. */
+  /** Every commit that was ever durable, including lost ones, by resourceVersion. */
   readonly ever: Map<string, AuditedEntry>;
   readonly keys: Map<string, KeyState[]>;
   generation: number;
-  /** Generation → the resourceVersion of the commit after which it began. */
+  /** Maps a generation to the resourceVersion of the last commit before it. */
   readonly begins: Map<number, string | undefined>;
 }
 
-/** What a backup holds, to be told when it is restored. */
+/** The content of a backup, to be passed to `restored`. */
 export type AuditMark = ReadonlyMap<string, readonly AuditedEntry[]>;
 
 const ABSENT: KeyState = { fromMs: 0, resourceVersion: undefined, op: undefined };
 
 export class HostAudit {
   commits = 0;
-  /** How often a tail was lost. */
+  /** How many times the store lost its latest writes. */
   losses = 0;
   readonly #types = new Map<string, TypeAudit>();
-  /** Ask id, or the operation that a written object names, → the resourceVersion of its commit. */
+  /** Maps an ask id, or the operation named in a written object, to the resourceVersion of its commit. */
   readonly #asks = new Map<string, string>();
-  /** Shard → the newest token that was granted. */
+  /** The newest token granted for each shard. */
   readonly #granted = new Map<string, OwnerToken>();
   readonly #grantedMs = new Map<string, number>();
-  /** Everything that a lost tail has taken away, also what a restored backup has brought back since. */
+  /** Every commit that was ever lost, even if a restored backup has since brought it back. */
   readonly #lost = new Set<string>();
-  /** Shard → the token that is recorded now: neither given back nor void. */
+  /** The currently recorded token of each shard: neither released nor invalidated. */
   readonly #held = new Map<string, OwnerToken>();
 
   constructor(private readonly world: World) {}
@@ -91,19 +91,22 @@ export class HostAudit {
     return { fromMs, resourceVersion: audited.resourceVersion, op: audited.op };
   }
 
-  /** What is durable now, for a backup that is made in this moment. */
+  /** Captures the durable state, for a backup taken now. */
   mark(): AuditMark {
     return new Map([...this.#types].map(([type, { log }]) => [type, log.slice()]));
   }
 
-  /** The store has lost everything after these revisions (0 for types that are not named). */
+  /** Records that the store lost everything after these revisions (0 for unlisted types). */
   tailLost(survived: ReadonlyMap<string, number>): void {
     const upTo = (type: string, log: readonly AuditedEntry[]) =>
       log.filter(({ entry }) => entry.revision <= (survived.get(type) ?? 0));
     this.restored(new Map([...this.#types].map(([type, { log }]) => [type, upTo(type, log)])));
   }
 
-  /** The store has what this backup holds, and nothing else: what came after it is lost, and what an earlier loss took may be there again. */
+  /**
+   * Records that the store was restored to exactly this backup. Later commits are lost, and previously lost ones may
+   * reappear.
+   */
   restored(mark: AuditMark): void {
     this.losses++;
     for (const [type, audit] of this.#types) {
@@ -121,7 +124,7 @@ export class HostAudit {
     this.voided();
   }
 
-  /** The server has granted a claim. `isLiving`: does the lease of this incarnation live? */
+  /** Records that the server granted a claim. `isLiving` returns whether an incarnation's lease is still valid. */
   granted(type: string, slot: number, token: OwnerToken, isLiving: (incarnation: string) => boolean): void {
     const before = this.#granted.get(`${type}#${slot}`);
     const held = this.#held.get(`${type}#${slot}`);
@@ -134,23 +137,23 @@ export class HostAudit {
     this.#grantedMs.set(`${type}#${slot}`, this.world.elapsedMs);
   }
 
-  /** When the shard was claimed last. */
+  /** When the shard was last claimed. */
   grantedMs(type: string, slot: number): number {
     return this.#grantedMs.get(`${type}#${slot}`) ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** The server has taken a shard back from this life. */
+  /** Records that the server released these shards from an incarnation. */
   released(type: string, slots: readonly number[], incarnation: string): void {
     for (const slot of slots)
       if (this.#held.get(`${type}#${slot}`)?.incarnation === incarnation) this.#held.delete(`${type}#${slot}`);
   }
 
-  /** A raise, or another server: nobody owns anything. */
+  /** Invalidates all claims, after a generation bump or a change of server. */
   voided(): void {
     this.#held.clear();
   }
 
-  /** The server has accepted an entry that carried this token. */
+  /** Records that the server accepted an entry with this token. */
   accepted(
     type: string,
     { slot, token, askId, write }: CommitEntry,
@@ -174,7 +177,7 @@ export class HostAudit {
     this.#asks.set(id, where);
   }
 
-  /** What an ask has committed and is not lost again. */
+  /** Returns the commit of an ask, unless it was lost. */
   committedBy(askId: string): string | undefined {
     return this.#asks.get(askId);
   }
@@ -183,31 +186,31 @@ export class HostAudit {
     return this.#lost.has(`${type} ${resourceVersion}`);
   }
 
-  /** Everything that was true of the object between then and now. */
+  /** Returns every state that the object has had since `sinceMs`. */
   statesSince(type: string, key: string, sinceMs: number): KeyState[] {
     const states = this.#of(type).keys.get(key) ?? [ABSENT];
     const first = states.findLastIndex(({ fromMs }) => fromMs <= sinceMs);
     return states.slice(Math.max(0, first));
   }
 
-  /** The commit with this resourceVersion, as long as it is in the log. */
+  /** Returns the commit with this resourceVersion, if it is still in the log. */
   at(type: string, resourceVersion: string): LogEntry | undefined {
     return this.#of(type).present.get(resourceVersion)?.entry;
   }
 
-  /** The commit with this resourceVersion, also if it is lost by now. */
+  /** Returns the commit with this resourceVersion, even if it was lost. */
   everAt(type: string, resourceVersion: string): LogEntry | undefined {
     return this.#of(type).ever.get(resourceVersion)?.entry;
   }
 
-  /** Everything that the store has of the type, in order: `log(type)[i]` is of revision `i + 1`. */
+  /** Returns the store's log of the type: `log(type)[i]` has revision `i + 1`. */
   log(type: string): readonly AuditedEntry[] {
     return this.#of(type).log;
   }
 
   /**
-   * The commit that a resourceVersion stands on: its own, or the one after which its generation began. `start`: before any. Undefined: nobody knows, since
-   * nothing was committed in its generation.
+   * Returns the commit that a resourceVersion is based on: its own, or the last one before its generation. Returns
+   * `start` if it precedes all commits, and undefined if its generation has no commits, so that the base is unknown.
    */
   standsOn(type: string, resourceVersion: string): string | undefined {
     const { ever, begins } = this.#of(type);
@@ -218,18 +221,21 @@ export class HostAudit {
     return begin !== undefined && ever.get(begin)!.entry.revision === revision ? begin : undefined;
   }
 
-  /** Is what a resourceVersion stands on not in the store now? */
+  /** Whether the commit that a resourceVersion is based on is missing from the store. */
   isLost(type: string, resourceVersion: string): boolean {
     const standsOn = this.standsOn(type, resourceVersion);
     return standsOn !== undefined && standsOn !== 'start' && !this.#of(type).present.has(standsOn);
   }
 
-  /** May who has seen this resourceVersion be told that it is gone? Only if it, or the generation that it names, was lost at some time. */
+  /**
+   * Whether a client that saw this resourceVersion may get 410 Gone: only if that version or its generation was ever
+   * lost.
+   */
   mayBeGone(type: string, resourceVersion: string): boolean {
     const standsOn = this.standsOn(type, resourceVersion);
     if (standsOn === undefined) return this.losses > 0;
     if (standsOn === 'start') return false;
-    // Its generation itself may be lost, with the restart that began it.
+    // The generation itself may have been lost, along with the restart that began it.
     const isGenerationLost = standsOn !== resourceVersion && this.losses > 1;
     return this.wasLost(type, standsOn) || isGenerationLost;
   }
@@ -238,7 +244,7 @@ export class HostAudit {
     return this.#of(type).log.at(-1)?.entry.revision ?? 0;
   }
 
-  /** What exists, as `key resourceVersion`, sorted by key. */
+  /** Lists the existing objects as `key resourceVersion`, sorted by key. */
   present(type: string): string[] {
     return [...this.#of(type).keys]
       .map(([key, states]) => [key, states.at(-1)?.resourceVersion] as const)

@@ -5,10 +5,10 @@ import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import type { LinkFaults } from '../world/faulty-bus.js';
 
-/** The server between all of them: who is cut off from it hears nobody and is heard by nobody. */
+/** The bus server. A process that is cut off from it can neither send nor receive. */
 export const BUS = 'bus';
 
-/** Where in the protocol a host is when a fault strikes. */
+/** The protocol step that a host is in when a fault hits it. */
 export type Phase =
   | 'renew'
   | 'look'
@@ -44,11 +44,11 @@ export type HostFault =
   | 'leave';
 
 export class HostFaults implements StoreFaults, LinkFaults {
-  /** `fault × phase` → times. */
+  /** Counts by `fault × phase`. */
   readonly counts = new Map<string, number>();
   isStorm = false;
   readonly #random: SeededRandom;
-  /** `from>to` pairs that don't hear each other, until when. */
+  /** Maps each cut link (`from>to`) to the time at which it is restored. */
   readonly #cutUntilMs = new Map<string, number>();
   readonly #lost: number;
   readonly #late: number;
@@ -82,7 +82,7 @@ export class HostFaults implements StoreFaults, LinkFaults {
     this.world.trace.add(`fault: ${name} ${where}`);
   }
 
-  /** Whom `life` reaches is another question than who reaches it. */
+  /** Cuts a link in one direction only. */
   cut(from: string, to: string, forMs: number): void {
     this.#cutUntilMs.set(`${from}>${to}`, this.world.elapsedMs + forMs);
   }
@@ -115,7 +115,7 @@ export class HostFaults implements StoreFaults, LinkFaults {
     return [quickMs];
   }
 
-  /** What the host sends to renew its lease doesn't arrive, while all else does. */
+  /** Whether the host's lease renewals are dropped while its other traffic arrives. */
   losesRenewals(_host: string): boolean {
     return false;
   }
@@ -131,12 +131,12 @@ export class HostFaults implements StoreFaults, LinkFaults {
     return this.#random.next() * 300;
   }
 
-  /** How long a call to the store is on its way, each way. */
+  /** The one-way latency of a call to the store. */
   storeLatencyMs(): number {
     return 0.05 + this.#random.next() * (this.isStorm ? 2 : 0.5);
   }
 
-  /** What becomes of one call to the store. */
+  /** Chooses the outcome of one call to the store. */
   storeCallFate(): 'well' | 'answer lost' | 'late' {
     if (!this.isStorm) return 'well';
     const dice = this.#random.next();
@@ -164,5 +164,5 @@ export class HostFaults implements StoreFaults, LinkFaults {
   }
 }
 
-/** `host-1#3` is the third life of `host-1`. */
+/** `host-1#3` is the third incarnation of `host-1`. */
 export const hostNameOf = (life: SimProcess): string => life.name.split('#')[0]!;

@@ -17,7 +17,7 @@ import type { StoreServer } from './store-server.js';
 
 const ADMIN = { name: 'kubernetes-admin', groups: ['system:masters', 'system:authenticated'] };
 
-/** Half of the gateways remember so few changes that their watches resume from the store's log. */
+/** Half of the gateways cache so few changes that their watches resume from the store's log. */
 const [SMALL_WINDOW, WINDOW] = [2, 10_000];
 
 export interface GatewayAnswer {
@@ -54,12 +54,12 @@ export class HostGateway {
     });
   }
 
-  /** How often it was answered by a store that has lost its place to another, which may show less than there is. */
+  /** How many responses came from a replaced store server, whose data may be stale. */
   get answersFromPast(): number {
     return this.server.answersFromPast(this.life);
   }
 
-  /** Could it know that its store has lost its place? */
+  /** Whether the gateway's cache of the type is on the current store generation. */
   knowsTheNewest(type: string): boolean {
     return this.server.isCurrent(this.caches.loaded(type)?.storeGeneration);
   }
@@ -71,7 +71,7 @@ export class HostGateway {
     return answer;
   }
 
-  /** Resolves with the answer instead where there is no stream. */
+  /** Resolves with the response if the request did not open a stream. */
   async watch(target: string, sink: ResponseSink): Promise<GatewayAnswer | undefined> {
     const response = await this.#core.server.handle(requestOf(target));
     if (!response.run) return { code: response.status, body: parsed((response as Response).body) };
@@ -85,7 +85,7 @@ interface Response {
   readonly body?: Uint8Array | readonly Uint8Array[];
 }
 
-/** Users write to the resource actors themselves: what gateways add to that is no part of these lives. */
+/** Users write directly to the resource actors. This simulation does not cover the gateway's write path. */
 const noWrites = {
   as: () => noWrites,
 } as unknown as ResourceClient;
