@@ -1,4 +1,4 @@
-/** A gateway's core before a whole control plane in memory: for tests of what clients see of stored objects. */
+/** A gateway core in front of a complete in-memory control plane, for testing how clients see stored objects. */
 import { ResourceActor } from '../../../actors/resources/resource-actor.js';
 import { versionInfo } from '../../../gateway/discovery/version.js';
 import { GatewayCore, type GatewayOptions } from '../../../gateway/gateway-server.js';
@@ -42,7 +42,7 @@ export function aGateway(controlPlane: ControlPlane, options: Partial<GatewayOpt
   return requesterOf(new GatewayCore({ ...gatewayOptions(controlPlane), ...options }));
 }
 
-/** As the administrator. */
+/** Sends requests as the administrator. */
 export function requesterOf(core: GatewayCore): SendRequest {
   return async (method, target, body, headers = {}) => {
     const bytes = body === undefined ? undefined : Buffer.from(typeof body === 'string' ? body : JSON.stringify(body));

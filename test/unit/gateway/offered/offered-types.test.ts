@@ -12,7 +12,7 @@ const started = (t: ExecutionContext) =>
 const definitionsIn = async (api: ApiStage): Promise<string[]> =>
   (await api.ok('GET', DEFINITIONS)).items.map(({ metadata }: { metadata: { name: string } }) => metadata.name);
 
-/** The answer to a request that waits for something. */
+/** Drives the control plane until a pending request completes, and returns its result. */
 async function late<T>(api: ApiStage, asked: Promise<T>): Promise<T> {
   let isOver = false;
   void asked.finally(() => (isOver = true)).catch(() => undefined);

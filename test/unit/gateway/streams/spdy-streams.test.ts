@@ -13,7 +13,7 @@ import {
 } from '../../../../gateway/streams/spdy/frames.js';
 import { Stage } from './stage.js';
 
-/** A client that opens streams as kubectl does, and notes all that it gets. */
+/** A client that opens streams like kubectl and records every frame that it receives. */
 class SpdyClient {
   readonly seen: string[] = [];
   readonly #deflate = createDeflate({ dictionary: spdyDictionary, flush: constants.Z_SYNC_FLUSH });

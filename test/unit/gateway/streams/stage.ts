@@ -1,4 +1,4 @@
-/** A stream gateway behind node's own HTTP parser, without sockets, and a node whose pod does as the test says. */
+/** A stream gateway behind the Node.js HTTP parser, without sockets, and a node whose pod is scripted by the test. */
 import { createServer } from 'node:http';
 import { type Duplex, duplexPair } from 'node:stream';
 import { WebSocket } from 'ws';
@@ -14,7 +14,7 @@ import type { CacheEntry } from '../../../../runtime/views/resource-cache.js';
 import type { Clock } from '../../../../runtime/process/clock.js';
 import type { StreamOpen } from '../../../../schemas/messages/node-link.js';
 
-/** Time stands still: nothing here may need it. */
+/** A frozen clock: nothing here may depend on time. */
 const stillClock: Clock = { now: () => 0, monotonic: () => 0, after: () => ({ cancel: () => undefined }) };
 
 export const aPod = (spec: object = { nodeName: 'n1', containers: [{ name: 'a' }] }): CacheEntry =>
@@ -59,10 +59,10 @@ export class Stage {
     };
   }
 
-  /** The client's end of a new connection. */
+  /** Opens a connection and returns its client side. */
   connect(): Duplex {
     const [near, far] = duplexPair();
-    near.once('close', () => far.destroy()); // A pair alone tells its other end nothing.
+    near.once('close', () => far.destroy()); // A duplex pair does not propagate close by itself.
     this.#server.emit('connection', far);
     return near;
   }
@@ -72,7 +72,7 @@ export class Stage {
   }
 }
 
-/** All messages until the server closes. */
+/** Collects all messages until the server closes the connection. */
 export async function conversation(socket: WebSocket, onOpen: () => void = () => undefined): Promise<Buffer[]> {
   const messages: Buffer[] = [];
   socket.on('message', (message: Buffer) => messages.push(message));

@@ -11,7 +11,7 @@ const failed = {
   reason: 'NonZeroExitCode',
 };
 
-/** Answers input with itself until its end, then with a status. */
+/** Echoes input until EOF, then sends a status. */
 async function echo(stream: BusStream, status: object = success): Promise<void> {
   for await (const { channel, data } of stream.frames) {
     if (channel === 0 && data.length === 0) break;

@@ -1,4 +1,4 @@
-/** What admission plug-ins see of proxies and streams, and when. */
+/** What admission plugins see of proxy and stream requests, and when. */
 import { PassThrough } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';

@@ -1,4 +1,7 @@
-/** Kubernetes looks for the object before admission looks for its namespace, so only a write that may create the object is told of the namespace. */
+/**
+ * Kubernetes looks up the object before admission checks its namespace, so only a write that may create the object
+ * reports the missing namespace.
+ */
 import test from 'ava';
 import { ApiStage } from '../../../harness/api-stage.js';
 

@@ -13,7 +13,7 @@ const aPod = (name: string, podIP: string) => ({
   status: { podIP, podIPs: [{ ip: podIP }], phase: 'Running', conditions: ready },
 });
 
-/** Two pods, a service before them, and a node; what the gateway would pass on. */
+/** Sets up two pods, a Service that selects them and a node, and records the calls that the gateway proxies. */
 async function aStage() {
   const { controlPlane } = await startStage();
   const client = controlPlane.clientFor('test');

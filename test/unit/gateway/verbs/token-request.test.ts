@@ -12,7 +12,7 @@ import { requesterOf, gatewayOptions } from '../on-stage.js';
 
 const CORE = '/api/v1/namespaces/default';
 
-/** With the accounts `default` and `ci`, and pods `x` of `default` and `mine` of `ci`. */
+/** Sets up the service accounts `default` and `ci`, with the pods `x` (using `default`) and `mine` (using `ci`). */
 async function started(rules?: TokenRules) {
   const { container, controlPlane, store } = await startStage();
   const tokens = await openServiceAccountTokens(
@@ -23,7 +23,7 @@ async function started(rules?: TokenRules) {
   );
   const core = new GatewayCore({ ...gatewayOptions(controlPlane), tokens, tokenVerifier: tokens });
   const ask = requesterOf(core);
-  /** Answers its uid. */
+  /** Creates an object and returns its UID. */
   const make = async (path: string, kind: string, name: string, more: object = {}): Promise<string> => {
     const { body } = await ask('POST', path, { apiVersion: 'v1', kind, ...more, metadata: { name } });
     return body.metadata.uid;
@@ -38,7 +38,7 @@ async function started(rules?: TokenRules) {
       kind: 'TokenRequest',
       spec: { boundObjectRef: { apiVersion: 'v1', ...boundObjectRef } },
     });
-  /** How the API knows whoever sends this token. */
+  /** Returns the user that this token authenticates as. */
   const selfOf = async (token: string) => {
     const headers = { 'content-type': 'application/json', authorization: `Bearer ${token}` };
     const target = '/apis/authentication.k8s.io/v1/selfsubjectreviews';

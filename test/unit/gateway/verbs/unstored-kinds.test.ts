@@ -18,7 +18,7 @@ test('the components of a control plane that answers are healthy, and the kind i
   t.is((await api.request('GET', '/api/v1/componentstatuses?fieldSelector=metadata.name=etcd-0')).body.items.length, 1);
 });
 
-/** With a pod that can be bound, and what has been. */
+/** Sets up a pod that can be bound, and records the bindings. */
 async function withPod(t: Parameters<typeof ApiStage.start>[0]) {
   const bound: string[] = [];
   const podBinder: PodBinder = {

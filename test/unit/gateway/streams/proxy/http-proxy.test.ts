@@ -15,7 +15,7 @@ const prefix = '/api/v1/namespaces/n/pods/p:8080/proxy';
 const open = { kind: 'portForward', namespace: 'n', pod: 'p', uid: 'u', port: 8080 } as const;
 const target = { node: 'n1', open, isTls: false, host: '10.1.2.3:8080' };
 
-/** A proxy before a pod that serves so. */
+/** A proxy to a pod that serves requests with `answer`. */
 function proxyTo(answer: (request: IncomingMessage, response: ServerResponse) => void): HttpProxy {
   const bus = new MemoryBus();
   const server = createServer(answer);
@@ -138,7 +138,7 @@ test('a pod that does not answer is a service that is unavailable, in Kubernetes
   t.is(refused?.message, 'error trying to reach service: connection refused');
 });
 
-/** A proxy before a pod that sends these bytes, whatever it is asked. */
+/** A proxy to a pod that responds to every request with these raw bytes. */
 const proxyToRaw = (bytes: string): HttpProxy => proxyTo(({ socket }) => socket.end(bytes, 'latin1'));
 
 test('header lines may end in a bare LF, as in the responses of shell scripts', async (t) => {

@@ -36,7 +36,7 @@ test('the dictionary is the one whose checksum clients name', (t) => {
 
 test('a block that lies about its lengths, or is no zlib, ends the session', async (t) => {
   const lying = new HeaderBlockWriter().write(new Map());
-  lying[lying.length - 6] = 9; // Nine pairs, and none there.
+  lying[lying.length - 6] = 9; // Declares nine pairs, but contains none.
   await t.throwsAsync(new HeaderBlockReader().read(lying), { instanceOf: SpdyProtocolError, message: /is truncated/ });
   await t.throwsAsync(new HeaderBlockReader().read(Buffer.from('nonsense')), { instanceOf: SpdyProtocolError });
 });
