@@ -6,7 +6,7 @@ const short = (path: string) => {
   return parsed && [parsed.group, parsed.resource, parsed.namespace, parsed.name, parsed.subresource, parsed.watch];
 };
 
-test('a path names group, resource, namespace, name and subresource', (t) => {
+test('a path is parsed into group, resource, namespace, name and subresource', (t) => {
   t.deepEqual(short('/api/v1/pods'), ['', 'pods', undefined, undefined, undefined, false]);
   t.deepEqual(short('/apis/apps/v1/namespaces/n/deployments/d/scale'), [
     'apps',
@@ -19,18 +19,18 @@ test('a path names group, resource, namespace, name and subresource', (t) => {
   t.deepEqual(short('/api/v1/watch/namespaces/n/pods/p'), ['', 'pods', 'n', 'p', undefined, true]);
 });
 
-test('a namespace is a resource itself, with status and finalize of its own', (t) => {
+test('a namespace is itself a resource, with its own subresources', (t) => {
   t.deepEqual(short('/api/v1/namespaces/n'), ['', 'namespaces', undefined, 'n', undefined, false]);
   t.deepEqual(short('/api/v1/namespaces/n/finalize'), ['', 'namespaces', undefined, 'n', 'finalize', false]);
   t.deepEqual(short('/api/v1/namespaces/n/pods'), ['', 'pods', 'n', undefined, undefined, false]);
 });
 
-test('discovery paths and broken escapes name no resource', (t) => {
+test('discovery paths and malformed escapes are not resource paths', (t) => {
   for (const path of ['/api', '/api/v1', '/apis/apps/v1', '/apis/apps', '/version', '/api/v1/pods/%zz'])
     t.is(short(path), undefined, path);
 });
 
-test('what is below a collection means the same before and after the collection was seen', (t) => {
+test('paths below a collection parse the same before and after the collection path is cached', (t) => {
   for (const collection of ['/api/v1/namespaces', '/api/v1/namespaces/seen/pods', '/apis/apps/v1/deployments']) {
     const paths = ['/x', '/x/', '/', '//x', '/x/status', '/a%3Ab', '/%zz'].map((rest) => collection + rest);
     const before = paths.map(parseResourcePath);

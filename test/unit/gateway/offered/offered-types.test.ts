@@ -20,7 +20,7 @@ async function late<T>(api: ApiStage, asked: Promise<T>): Promise<T> {
   return asked;
 }
 
-test('discovery shows the Gateway API as its definitions say it', (t) => {
+test('the Gateway API names in discovery match the bundled CRDs', (t) => {
   const shown = gatewayApiDefinitions().map(({ metadata: { name }, spec: { group, names, scope, versions } }) => {
     const served = versions.filter((one) => one.served);
     const short = served.map((one) => [one.name, [one.storage, one.subresources?.status !== undefined]]);
@@ -33,13 +33,13 @@ test('discovery shows the Gateway API as its definitions say it', (t) => {
   t.deepEqual(named, shown);
 });
 
-test('a route can be created in a new cluster, whose Gateway API is defined at that moment', async (t) => {
+test('creating a route in a new cluster installs the Gateway API CRDs on demand', async (t) => {
   const api = await started(t);
   const { resources } = await api.ok('GET', GROUP);
   t.true(resources.some(({ name }: { name: string }) => name === 'httproutes/status'));
   const { paths } = await api.ok('GET', '/openapi/v3');
   t.truthy(paths['apis/gateway.networking.k8s.io/v1']);
-  t.deepEqual(await definitionsIn(api), [], 'looking around defines nothing');
+  t.deepEqual(await definitionsIn(api), [], 'discovery installs no CRDs');
   const route = {
     apiVersion: 'gateway.networking.k8s.io/v1',
     kind: 'HTTPRoute',
@@ -57,7 +57,7 @@ test('a route can be created in a new cluster, whose Gateway API is defined at t
   t.is((await api.request('GET', `${GROUP}/namespaces/default/nothing`)).status, 404);
 });
 
-test('who has defined other versions of the types keeps them, and gets none beside', async (t) => {
+test('bundled Gateway API CRDs are not installed if the user has installed their own', async (t) => {
   const api = await started(t);
   const gateways = gatewayApiDefinitions().find(({ spec }) => spec.names.kind === 'Gateway')!;
   const annotations = { ...gateways.metadata.annotations, 'gateway.networking.k8s.io/channel': 'experimental' };

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { BoundedQueue } from '../../../../gateway/streams/bounded-queue.js';
 
-test('who adds beyond the limit waits until the reader has caught up', async (t) => {
+test('a push beyond the limit waits until the reader catches up', async (t) => {
   const queue = new BoundedQueue<number>(1, () => 1);
   const reader = queue[Symbol.asyncIterator]();
   await queue.push(1);

@@ -9,7 +9,7 @@ function start() {
   return { clock, keepAlive, isGone: () => isGone };
 }
 
-test('who answers no ping has vanished', async (t) => {
+test('a peer that answers no pings times out', async (t) => {
   const { clock, isGone } = start();
   await clock.advance(60_000);
   t.false(isGone());
@@ -17,7 +17,7 @@ test('who answers no ping has vanished', async (t) => {
   t.true(isGone());
 });
 
-test('who has something to read may take its time, since pings wait behind that', async (t) => {
+test('a peer with unread data does not time out, since pings are queued behind the data', async (t) => {
   const { clock, keepAlive, isGone } = start();
   keepAlive.markSent();
   await clock.advance(3_600_000);

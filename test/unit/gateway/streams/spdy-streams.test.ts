@@ -93,7 +93,7 @@ async function echo(stream: BusStream): Promise<void> {
   stream.close();
 }
 
-test('a command begins when its streams are there, and ends each of them before it says good-bye', async (t) => {
+test('a command starts once its streams are open, and closes each of them before GOAWAY', async (t) => {
   const stage = new Stage((_open, stream) => void echo(stream));
   const client = spdy(stage, '/exec?command=cat&stdin=true&stdout=true', 'v4.channel.k8s.io');
   await client.open(1, { streamtype: 'error' });
@@ -119,7 +119,7 @@ test('a command begins when its streams are there, and ends each of them before 
   ]);
 });
 
-test('a stream that nobody asked for is refused', async (t) => {
+test('an unexpected stream is reset', async (t) => {
   const stage = new Stage((_open, stream) => void echo(stream));
   const client = spdy(stage, '/exec?command=cat&stdout=true', 'v4.channel.k8s.io');
   await client.open(1, { streamtype: 'stdin' });
@@ -129,7 +129,7 @@ test('a stream that nobody asked for is refused', async (t) => {
   t.deepEqual(client.seen.slice(1), ['rstStream 1', 'rstStream 3', 'goAway 3']);
 });
 
-test('a client that grants gets no more than it grants', async (t) => {
+test('a client that uses flow control receives no more than its window', async (t) => {
   const stage = new Stage(
     (_open, stream) =>
       void stream

@@ -27,7 +27,7 @@ const say = (text: string, status: object) => async (_open: unknown, stream: Bus
   stream.close();
 };
 
-test('v5 takes input, sizes and the end of input, and gives output and a Status', async (t) => {
+test('v5 accepts stdin, resizes and EOF, and returns output and a Status', async (t) => {
   const stage = new Stage((_open, stream) => void echo(stream));
   const socket = stage.webSocket('/exec?command=cat&stdin=true', ['v5.channel.k8s.io']);
   const messages = await conversation(socket, () => {
@@ -53,7 +53,7 @@ test('v5 takes input, sizes and the end of input, and gives output and a Status'
   ]);
 });
 
-test('before v4 a failure is told as bare text, and success by silence', async (t) => {
+test('before v4, a failure is reported as plain text and success is not reported', async (t) => {
   const run = (protocols: string[], status: object) =>
     conversation(new Stage(say('out', status)).webSocket('/exec?command=x', protocols));
   t.deepEqual((await run(['channel.k8s.io'], failed)).map(String), ['\x01', '\x01out', `\x03${failed.message}`]);
@@ -65,7 +65,7 @@ test('before v4 a failure is told as bare text, and success by silence', async (
   ]);
 });
 
-test("an error of the node's ends the command as its Status", async (t) => {
+test('an error from the node is returned as the Status of the command', async (t) => {
   const stage = new Stage((_open, stream) =>
     stream.close(new BadRequestError('container a is not created or running')),
   );
@@ -76,7 +76,7 @@ test("an error of the node's ends the command as its Status", async (t) => {
   );
 });
 
-test('a client that vanishes ends the stream to the node', async (t) => {
+test('a client disconnect closes the stream to the node', async (t) => {
   const closed = new Promise((resolve) => {
     const stage = new Stage((_open, stream) => void stream.closed.then(() => resolve('closed')));
     const socket = stage.webSocket('/exec?command=x&stdin=true', ['v5.channel.k8s.io']);
@@ -85,7 +85,7 @@ test('a client that vanishes ends the stream to the node', async (t) => {
   t.is(await closed, 'closed');
 });
 
-test('what is wrong before the handshake is an HTTP status', async (t) => {
+test('an error before the handshake is returned as an HTTP status', async (t) => {
   const refused = async (target: string, protocols: string[], spec?: object) =>
     (await t.throwsAsync(conversation(new Stage(() => undefined, aPod(spec)).webSocket(target, protocols))))?.message;
   const two = { nodeName: 'n1', containers: [{ name: 'a' }, { name: 'b' }], initContainers: [{ name: 'i' }] };
@@ -106,7 +106,7 @@ test('what is wrong before the handshake is an HTTP status', async (t) => {
   t.is(await refused('/portforward', ['v4.channel.k8s.io']), '400 query parameter "ports" is required');
 });
 
-test('forwarded ports have two channels each, which begin with the port, and tell errors on the second', async (t) => {
+test('each forwarded port has a data channel and an error channel, both starting with the port', async (t) => {
   const stage = new Stage((open, stream) => {
     if (open.kind === 'portForward' && open.port === 81) return stream.close(new Error('connection refused'));
     return void (async () => {

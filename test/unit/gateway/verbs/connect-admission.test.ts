@@ -30,7 +30,7 @@ async function refusing(t: ExecutionContext) {
   return { seen, core: new GatewayCore({ ...gatewayOptions(controlPlane), proxy, podStreams }) };
 }
 
-test('a proxy is refused before its target is looked for, and plug-ins see the path without its query', async (t) => {
+test('a proxy request is denied before its target is resolved, and plugins see no query in the path', async (t) => {
   const { seen, core } = await refusing(t);
   for (const target of [`${HOME}/pods/a/proxy/%61dmin?x=1`, `${HOME}/services/a/proxy/`, '/api/v1/nodes/a/proxy'])
     t.like(await requesterOf(core)('GET', target), { status: 403, body: { message: 'not here' } }, target);
@@ -41,7 +41,7 @@ test('a proxy is refused before its target is looked for, and plug-ins see the p
   ]);
 });
 
-test('a stream is refused before its pod is looked for', async (t) => {
+test('a stream is denied before its pod is looked up', async (t) => {
   const { core } = await refusing(t);
   for (const subresource of ['exec', 'attach', 'portforward', 'proxy/']) {
     const target = `${HOME}/pods/a/${subresource}`;

@@ -66,7 +66,7 @@ test('a HorizontalPodAutoscaler is one object in both of its versions', async (t
   t.deepEqual(table.rows[0].cells.slice(0, 6), ['x', 'Deployment/x', 'cpu: <unknown>/50%', '1', 3, 0]);
 });
 
-test('what is created by being applied has all that its version knows', async (t) => {
+test('an object created by apply keeps the fields specific to its version', async (t) => {
   const api = await ApiStage.start(t);
   const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'x' };
   const spec = { scaleTargetRef, maxReplicas: 3, targetCPUUtilizationPercentage: 70 };
@@ -78,7 +78,7 @@ test('what is created by being applied has all that its version knows', async (t
   t.deepEqual(Object.keys(owned).sort(), ['f:maxReplicas', 'f:scaleTargetRef', 'f:targetCPUUtilizationPercentage']);
 });
 
-test('who deletes a pod or a service gets the object, and others a Status', async (t) => {
+test('deleting a Service or ServiceAccount returns the object, and deleting a ConfigMap a Status', async (t) => {
   const api = await ApiStage.start(t);
   for (const [plural, kind, answer] of [
     ['services', 'Service', 'Service'],
@@ -95,7 +95,7 @@ test('who deletes a pod or a service gets the object, and others a Status', asyn
   }
 });
 
-test('an event says that it has no time of its own', async (t) => {
+test('an Event without eventTime returns it as null', async (t) => {
   const api = await ApiStage.start(t);
   const involvedObject = { kind: 'Pod', namespace: 'default', name: 'web' };
   const event = { apiVersion: 'v1', kind: 'Event', metadata: { name: 'x' }, involvedObject, reason: 'Any', count: 1 };

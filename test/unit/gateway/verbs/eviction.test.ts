@@ -8,7 +8,7 @@ import { body, bytes } from '../../schemas/encoding/protobuf/encode.js';
 
 const CORE = '/api/v1/namespaces/default';
 
-test('an Eviction evicts in each version that clients know, and in no other', async (t) => {
+test('an Eviction is accepted in policy/v1 and policy/v1beta1, and rejected in other versions', async (t) => {
   const api = await ApiStage.start(t);
   await api.ok('POST', `${CORE}/serviceaccounts`, { metadata: { name: 'default' } });
   const evict = async (apiVersion: string | undefined) => {
@@ -24,7 +24,7 @@ test('an Eviction evicts in each version that clients know, and in no other', as
   t.deepEqual(await evict('policy/v2'), [400, true, why]);
 });
 
-test('a body in a former version is read as one in the present version, in protobuf too', (t) => {
+test('a protobuf body in an older API version is decoded as the current version', (t) => {
   const type = { ...builtInType('io.k8s.api.policy.v1.Eviction'), formerVersions: ['policy/v1beta1'] };
   const sent = body('policy/v1beta1', 'Eviction', bytes(1, bytes(1, 'p')));
   const format = formatOf('application/vnd.kubernetes.protobuf', type)!;

@@ -23,7 +23,7 @@ test('a plain list waits for the newest revision, one at resourceVersion 0 does 
   t.is(stage.cache.waitsForFresh, 1);
 });
 
-test('pages continue after the last object, and only the last has no token and no remainder', async (t) => {
+test('pages continue after the last object, and only the last page has no token or remaining count', async (t) => {
   const stage = stageWith('a', 'b', 'c');
   const first = (await stage.json('GET', `${PATH}?limit=2`)).body;
   t.deepEqual(namesOf(first), ['a', 'b']);
@@ -33,7 +33,7 @@ test('pages continue after the last object, and only the last has no token and n
   t.deepEqual(second.metadata, { resourceVersion: first.metadata.resourceVersion });
 });
 
-test('a page of a selected list does not say how many remain', async (t) => {
+test('a page of a list with a selector has no remainingItemCount', async (t) => {
   const stage = stageWith('a', 'b', 'c');
   const { body } = await stage.json('GET', `${PATH}?limit=1&labelSelector=letter`);
   t.truthy(body.metadata.continue);
@@ -46,7 +46,7 @@ test('limit is ignored at resourceVersion 0', async (t) => {
   t.deepEqual(namesOf(body), ['a', 'b']);
 });
 
-test('an expired token is answered 410 with one that goes on from the same object', async (t) => {
+test('an expired continue token gets a 410 with a new token that resumes at the same object', async (t) => {
   const stage = stageWith('a', 'b', 'c');
   const first = (await stage.json('GET', `${PATH}?limit=1`)).body;
   stage.cache.forgotten = 100;
@@ -57,7 +57,7 @@ test('an expired token is answered 410 with one that goes on from the same objec
   t.deepEqual(namesOf(next.body), ['b', 'c']);
 });
 
-test('a resourceVersion with a continue token is refused', async (t) => {
+test('a resourceVersion with a continue token is rejected', async (t) => {
   const stage = stageWith('a', 'b');
   const token = (await stage.json('GET', `${PATH}?limit=1`)).body.metadata.continue;
   const { status, body } = await stage.json('GET', `${PATH}?continue=${token}&resourceVersion=5`);
@@ -65,7 +65,7 @@ test('a resourceVersion with a continue token is refused', async (t) => {
   t.is(body.message, 'specifying resource version is not allowed when using continue');
 });
 
-test('a version that has not come after the wait is 504 with the cause on which clients list anew', async (t) => {
+test('a resourceVersion that is not reached in time gets a 504 with the cause that makes clients relist', async (t) => {
   const { status, body } = await stageWith('a').json('GET', `${PATH}?resourceVersion=99`);
   t.is(status, 504);
   t.is(body.reason, 'Timeout');
@@ -73,7 +73,7 @@ test('a version that has not come after the wait is 504 with the cause on which 
   t.is(body.details.retryAfterSeconds, 1);
 });
 
-test('resourceVersionMatch without a version and unknown field labels are refused in Kubernetes’ words', async (t) => {
+test('resourceVersionMatch without a version and unknown field labels get the Kubernetes errors', async (t) => {
   const stage = stageWith('a');
   const match = await stage.json('GET', `${PATH}?resourceVersionMatch=Exact`);
   t.is(match.status, 422);
@@ -83,7 +83,7 @@ test('resourceVersionMatch without a version and unknown field labels are refuse
   t.is(field.body.message, '"spec.x" is not a known field selector: only "metadata.name", "metadata.namespace"');
 });
 
-test('every way to ask for versions is answered as in Kubernetes’ table', async (t) => {
+test('each combination of resourceVersion and resourceVersionMatch behaves as in Kubernetes', async (t) => {
   const stage = stageWith('a', 'b', 'c');
   const asked = async (query: string) => {
     const { status, body } = await stage.json('GET', `${PATH}?${query}`);
@@ -118,7 +118,7 @@ test('every way to ask for versions is answered as in Kubernetes’ table', asyn
     t.deepEqual(await asked(query), [...answer], query);
 });
 
-test('errors are told in the encoding that was asked for', async (t) => {
+test('errors use the requested encoding', async (t) => {
   const stage = stageWith();
   const yaml = await stage.request('GET', `${PATH}/none`, undefined, { accept: 'application/yaml' });
   t.is(yaml.headers['content-type'], 'application/yaml');
@@ -127,7 +127,7 @@ test('errors are told in the encoding that was asked for', async (t) => {
   t.regex(bytesOf(pretty).toString(), /^ {2}"code": 404$/m);
 });
 
-test('a Table has the kind’s columns and metadata of each row; protobuf asked for first is passed over', async (t) => {
+test('a Table has the columns of the kind and metadata per row, and a protobuf preference is skipped', async (t) => {
   const stage = stageWith('a');
   const accept =
     'application/vnd.kubernetes.protobuf;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1;g=meta.k8s.io';
@@ -138,7 +138,7 @@ test('a Table has the kind’s columns and metadata of each row; protobuf asked 
   t.is(body.rows[0].object.kind, 'PartialObjectMetadata');
 });
 
-test('what can only be read as protobuf is 406', async (t) => {
+test('a request that accepts only protobuf gets a 406', async (t) => {
   const { status } = await stageWith().json('GET', PATH, undefined, { accept: 'application/vnd.kubernetes.protobuf' });
   t.is(status, 406);
 });

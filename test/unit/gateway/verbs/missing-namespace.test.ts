@@ -9,7 +9,7 @@ const MAP = '/api/v1/namespaces/nowhere/configmaps/a';
 const ROLE = '/apis/rbac.authorization.k8s.io/v1/namespaces/nowhere/roles/a';
 const aMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
 
-test('in a namespace that does not exist an update misses its object, and one that would create it the namespace', async (t) => {
+test('in a missing namespace, an update reports the object as not found, and an upsert the namespace', async (t) => {
   const api = await ApiStage.start(t);
   const told = async (method: string, target: string, body: object, type = 'json') => {
     const answer = await api.request(method, target, body, { 'content-type': `application/${type}` });

@@ -20,7 +20,7 @@ async function restarted(after: Stage): Promise<SendRequest> {
   return aGateway(controlPlane, { clock });
 }
 
-test('pages stay at one revision while objects are made, changed and deleted', async (t) => {
+test('pages stay at one revision while objects are created, updated and deleted', async (t) => {
   const { ask } = await aStage('a', 'c', 'e', 'g');
   const first = (await ask('GET', `${PATH}?limit=2`)).body;
   await ask('POST', PATH, { metadata: { name: 'd' } });
@@ -39,7 +39,7 @@ test('pages stay at one revision while objects are made, changed and deleted', a
   t.deepEqual(namesOf((await ask('GET', PATH)).body), ['a', 'c', 'd', 'g']);
 });
 
-test('pages go on at their revision after a restart, whatever was written before and after it', async (t) => {
+test('pages continue at their revision after a restart, despite writes before and after it', async (t) => {
   const { stage, ask } = await aStage('a', 'c', 'e', 'g', 'i');
   const first = (await ask('GET', `${PATH}?limit=2`)).body;
   const merge = { 'content-type': 'application/merge-patch+json' };
@@ -65,7 +65,7 @@ test('pages go on at their revision after a restart, whatever was written before
   t.deepEqual(namesOf((await next('GET', exact)).body), ['a', 'c', 'e', 'g', 'i']);
 });
 
-test('a token expires by age, on a type that nobody writes to, and lists are at another revision by then', async (t) => {
+test('a continue token expires by age even without writes, and the list resumes at a newer revision', async (t) => {
   const { clock, ask } = await aStage('a', 'b', 'c');
   const first = (await ask('GET', `${PATH}?limit=1`)).body;
   await clock.advance(299_000);
@@ -79,14 +79,14 @@ test('a token expires by age, on a type that nobody writes to, and lists are at 
   t.is(
     (await ask('GET', `${PATH}?continue=${second.body.metadata.continue}`)).status,
     410,
-    'no page prolongs its list',
+    'fetching a page does not extend the expiry',
   );
   const rest = (await ask('GET', `${PATH}?continue=${expired.body.metadata.continue}`)).body;
   t.deepEqual(namesOf(rest), ['b', 'c']);
   t.not(rest.metadata.resourceVersion, first.metadata.resourceVersion);
 });
 
-test('deletecollection deletes what its selectors and limit choose, nothing when dry, and answers with the list', async (t) => {
+test('deletecollection honors selectors, limit and dry run, and returns the list', async (t) => {
   const { ask } = await aStage('a', 'b', 'c', 'd');
   const dry = await ask('DELETE', `${PATH}?dryRun=All`);
   t.deepEqual([dry.status, dry.body.kind, namesOf(dry.body).length], [200, 'ConfigMapList', 4]);
@@ -99,7 +99,7 @@ test('deletecollection deletes what its selectors and limit choose, nothing when
   t.deepEqual((await ask('GET', PATH)).body.items, []);
 });
 
-test('metadata alone comes as a list for lists and as an object for objects, and not the other way round', async (t) => {
+test('PartialObjectMetadataList is served only for lists, and PartialObjectMetadata only for objects', async (t) => {
   const { ask } = await aStage('a');
   const as = (kind: string) => ({
     accept: `application/vnd.kubernetes.protobuf;as=${kind};g=meta.k8s.io;v=v1,application/json;as=${kind};g=meta.k8s.io;v=v1`,

@@ -15,7 +15,7 @@ async function withWeb(t: Parameters<typeof ApiStage.start>[0]): Promise<ApiStag
   return api;
 }
 
-test('what is applied to an object that is there may leave out its name', async (t) => {
+test('an apply to an existing object may omit its name', async (t) => {
   const api = await withWeb(t);
   const status = { apiVersion: 'apps/v1', kind: 'Deployment', status: { replicas: 2 } };
   t.is((await api.ok('PATCH', `${WEB}/status?fieldManager=a&force=true`, status, APPLY)).status.replicas, 2);
@@ -25,7 +25,7 @@ test('what is applied to an object that is there may leave out its name', async 
   t.is(other.body.message, 'the name of the object (x) does not match the name on the URL (web)');
 });
 
-test('a scale is patched with numbers only, at the version and with the name that it has', async (t) => {
+test('a scale patch requires valid replicas, and a matching resourceVersion and name', async (t) => {
   const api = await withWeb(t);
   const scaled = (replicas: unknown, metadata = {}) =>
     api.request('PATCH', `${WEB}/scale`, { metadata, spec: { replicas } }, MERGE);
@@ -43,7 +43,7 @@ test('a scale is patched with numbers only, at the version and with the name tha
   t.is((await api.request('PATCH', `${WEB}/scale`, byTest, JSON_PATCH)).status, 422);
 });
 
-test('an object without finalizers has none to a JSON patch either, whatever was changed before', async (t) => {
+test('a JSON patch sees absent finalizers as null, even after an earlier update', async (t) => {
   const api = await withWeb(t);
   await api.ok('PATCH', `${WEB}/status`, { status: { replicas: 1 } }, MERGE);
   const finalizers = ['example.com/f'];
@@ -55,7 +55,7 @@ test('an object without finalizers has none to a JSON patch either, whatever was
   t.is((await api.request('PATCH', WEB, first, JSON_PATCH)).status, 422);
 });
 
-test('what is applied as a new object is of its type, or nobody could read its type any more', async (t) => {
+test('an apply that creates an object rejects mistyped values, which would make the type unreadable', async (t) => {
   const api = await ApiStage.start(t);
   const core = (kind: string, more: object) => ['/api/v1', 'v1', kind, more] as const;
   const wrong = [

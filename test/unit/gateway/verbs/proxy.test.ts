@@ -50,7 +50,7 @@ async function aStage() {
 
 const base = '/api/v1/namespaces/default';
 
-test('pods are reached at the port that was named, or their first', async (t) => {
+test('a pod is proxied at the given port, or its first port by default', async (t) => {
   const { passed, gateway } = await aStage();
   for (const [name, port, isTls] of [
     ['a', 8080, false],
@@ -67,7 +67,7 @@ test('pods are reached at the port that was named, or their first', async (t) =>
   t.is((await gateway('DELETE', `${base}/pods/none/proxy/`)).body.message, 'pods "none" not found');
 });
 
-test('a service is reached by the name or number of its port, at any of its ready pods', async (t) => {
+test('a Service is proxied by port name or number, to any of its ready pods', async (t) => {
   const { passed, gateway } = await aStage();
   for (const name of ['s:web', 's:80', 'http:s:web'])
     t.is((await gateway('PATCH', `${base}/services/${name}/proxy/`)).status, 200, name);
@@ -84,7 +84,7 @@ test('a service is reached by the name or number of its port, at any of its read
   t.deepEqual(await refused('t'), [404, 'endpoints "t" not found']);
 });
 
-test('a node is its agent, or another port of the machine', async (t) => {
+test('a node proxy targets the node agent by default, or another port on the host', async (t) => {
   const { passed, gateway } = await aStage();
   await gateway('GET', '/api/v1/nodes/n1/proxy/metrics');
   await gateway('GET', '/api/v1/nodes/n1:10250/proxy/metrics');
@@ -95,7 +95,7 @@ test('a node is its agent, or another port of the machine', async (t) => {
   );
 });
 
-test('who asks for the proxy itself is sent to its root', async (t) => {
+test('a GET of the proxy path without a trailing slash is redirected', async (t) => {
   const { passed, gateway } = await aStage();
   const { status, headers } = await gateway('GET', `${base}/pods/a/proxy?x=1`);
   t.deepEqual([status, headers['location']], [301, `${base}/pods/a/proxy/?x=1`]);

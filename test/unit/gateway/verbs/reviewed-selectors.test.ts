@@ -1,7 +1,7 @@
 import test from 'ava';
 import { reviewedSelectors } from '../../../../gateway/verbs/reviewed-selectors.js';
 
-test('a review restricts itself as a request does, by texts or by requirements', (t) => {
+test('an access review accepts field and label selectors as raw text or as requirements', (t) => {
   const requirement = (key: string, operator: string, ...values: string[]) => ({ key, operator, values });
   const both = {
     fieldSelector: { requirements: [requirement('spec.nodeName', 'In', 'a'), requirement('x', 'NotIn', 'a,b')] },

@@ -5,7 +5,7 @@ const ACCESS = '/apis/authorization.k8s.io/v1';
 const resourceAttributes = { verb: 'delete', resource: 'pods', namespace: 'default' };
 const ask = (path: string, review: object) => new GatewayStage().json('POST', path, JSON.stringify(review));
 
-test('it is told who may do what', async (t) => {
+test('access reviews report whether a user may perform an action', async (t) => {
   const anna = await ask(`${ACCESS}/subjectaccessreviews`, { spec: { user: 'anna', resourceAttributes } });
   t.is(anna.status, 201);
   t.true(anna.body.status.allowed);
@@ -17,7 +17,7 @@ test('it is told who may do what', async (t) => {
   t.true(self.body.status.allowed);
 });
 
-test('a local review is asked in its namespace', async (t) => {
+test('a LocalSubjectAccessReview must match its namespace', async (t) => {
   const path = `${ACCESS}/namespaces/default/localsubjectaccessreviews`;
   t.true((await ask(path, { spec: { user: 'anna', resourceAttributes } })).body.status.allowed);
   t.is((await ask(`${ACCESS}/localsubjectaccessreviews`, {})).status, 404);
@@ -27,7 +27,7 @@ test('a local review is asked in its namespace', async (t) => {
   t.regex(refused.body.message, /spec.resourceAttributes.namespace: Invalid value: "other": must match/);
 });
 
-test('all that one may do is listed for a namespace', async (t) => {
+test('a SelfSubjectRulesReview lists the permissions in a namespace', async (t) => {
   const path = `${ACCESS}/selfsubjectrulesreviews`;
   const { status } = (await ask(path, { spec: { namespace: 'default' } })).body;
   t.deepEqual(status.resourceRules, [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'] }]);
@@ -35,7 +35,7 @@ test('all that one may do is listed for a namespace', async (t) => {
   t.is((await ask(path, {})).body.message, 'no namespace on request');
 });
 
-test('a token that nobody can check is nobody’s', async (t) => {
+test('a TokenReview does not authenticate a token that cannot be verified', async (t) => {
   const path = '/apis/authentication.k8s.io/v1/tokenreviews';
   t.deepEqual((await ask(path, { spec: { token: 'x' } })).body.status, { user: {}, error: 'invalid bearer token' });
   t.is((await ask(path, {})).status, 400);

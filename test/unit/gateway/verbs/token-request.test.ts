@@ -55,7 +55,7 @@ async function started(rules?: TokenRules) {
   return { ask, make, request, selfOf, tokens };
 }
 
-test('a token is good while the Secret, Pod or Node is there that it is bound to, and not for one that follows', async (t) => {
+test('a bound token is valid only while its Secret, Pod or Node exists, and not if that is recreated', async (t) => {
   const { ask, make, request, tokens } = await started();
   await make(`${CORE}/secrets`, 'Secret', 'gate');
   await make('/api/v1/nodes', 'Node', 'far');
@@ -72,7 +72,7 @@ test('a token is good while the Secret, Pod or Node is there that it is bound to
   }
 });
 
-test('a token is bound to nothing that is missing, another now, of another account, or of a kind that has no tokens', async (t) => {
+test('a token cannot be bound to a missing, replaced or unsupported object, or a pod of another account', async (t) => {
   const { request } = await started();
   const refusals: readonly [object, number, string][] = [
     [{ kind: 'Secret', name: 'none' }, 404, 'secrets "none" not found'],
@@ -95,7 +95,7 @@ test('a token is bound to nothing that is missing, another now, of another accou
   }
 });
 
-test('a token of a pod names the node that the pod runs on, and outlives that node', async (t) => {
+test('a pod-bound token names the node of the pod, and stays valid when that node is deleted', async (t) => {
   const { ask, make, selfOf, tokens } = await started();
   const uid = await make('/api/v1/nodes', 'Node', 'far');
   const pod = minimalObjects['pods'] as { spec: object };
@@ -126,7 +126,7 @@ test('a token of a pod names the node that the pod runs on, and outlives that no
   t.is((await bound('x')).claims['kubernetes.io'].node, undefined);
 });
 
-test('a token is shortened to what the administrator wants, and whoever asked is told', async (t) => {
+test('a requested lifetime is shortened to the configured maximum, with a warning', async (t) => {
   const { ask } = await started({ issuers: [], secondsMax: 7200 });
   const { headers, body } = await ask('POST', `${CORE}/serviceaccounts/ci/token`, {
     spec: { expirationSeconds: 9000 },
@@ -135,7 +135,7 @@ test('a token is shortened to what the administrator wants, and whoever asked is
   t.is(body.spec.expirationSeconds, 7200);
 });
 
-test('a TokenRequest that names an account names that of the URL', async (t) => {
+test('the name and UID in a TokenRequest must match the service account in the URL', async (t) => {
   const { ask, tokens } = await started();
   const request = async (metadata: object) => {
     const { status, body } = await ask('POST', `${CORE}/serviceaccounts/ci/token`, { metadata, spec: {} });

@@ -3,7 +3,7 @@ import type { PodBinder } from '../../../../gateway/pod-ports.js';
 import { ApiStage, AS_TABLE } from '../../../harness/api-stage.js';
 import { minimalObjects } from '../../../harness/minimal-objects.js';
 
-test('the components of a control plane that answers are healthy, and the kind is deprecated', async (t) => {
+test('ComponentStatuses report healthy components, with a deprecation warning', async (t) => {
   const api = await ApiStage.start(t);
   const { body, headers } = await api.request('GET', '/api/v1/componentstatuses', undefined, AS_TABLE);
   t.deepEqual(
@@ -44,7 +44,7 @@ const aBinding = (metadata: object = {}) => ({
   target: { kind: 'Node', name: 'n' },
 });
 
-test('a Binding names its pod, also where the path does not', async (t) => {
+test('a Binding identifies its pod by name, even if the path does not', async (t) => {
   const { api, bound } = await withPod(t);
   t.is((await api.request('POST', '/api/v1/namespaces/default/bindings', aBinding())).status, 201);
   t.is((await api.request('POST', `${PODS}/x/binding`, aBinding())).status, 201);
@@ -53,7 +53,7 @@ test('a Binding names its pod, also where the path does not', async (t) => {
   t.is((await api.request('POST', '/api/v1/namespaces/default/bindings', unknown)).status, 404);
 });
 
-test('a Binding of a former pod of that name, or of an older state, binds nothing', async (t) => {
+test('a Binding with a stale UID or resourceVersion is rejected', async (t) => {
   const { api, bound, metadata } = await withPod(t);
   const { uid, resourceVersion } = metadata;
   const refused = await api.request('POST', `${PODS}/x/binding`, aBinding({ uid: 'former' }));
@@ -66,7 +66,7 @@ test('a Binding of a former pod of that name, or of an older state, binds nothin
   t.deepEqual(bound, ['default/x → n']);
 });
 
-test('a Binding’s annotations become the pod’s, unless it is a trial', async (t) => {
+test('the annotations of a Binding are copied to the pod, except in a dry run', async (t) => {
   const { api } = await withPod(t);
   const annotations = { 'example.com/device': '3' };
   await api.ok('POST', `${PODS}/x/binding?dryRun=All`, aBinding({ annotations }));

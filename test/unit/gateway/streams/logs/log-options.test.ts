@@ -11,7 +11,7 @@ const refusal = (query: string) => {
   }
 };
 
-test('what is not asked for is left out', (t) => {
+test('unspecified numeric options are omitted', (t) => {
   t.deepEqual(logOptionsOf(new Query('follow=true&tailLines=0'), 'web'), {
     follow: true,
     previous: false,
@@ -20,7 +20,7 @@ test('what is not asked for is left out', (t) => {
   });
 });
 
-test("impossible options are refused in Kubernetes' words", (t) => {
+test('invalid options are rejected with the Kubernetes error messages', (t) => {
   t.is(
     refusal('tailLines=-1'),
     'PodLogOptions "web" is invalid: tailLines: Invalid value: -1: must be greater than or equal to 0',

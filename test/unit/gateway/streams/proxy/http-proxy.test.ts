@@ -47,18 +47,18 @@ const echo = proxyTo((request, response) => {
   });
 });
 
-test('a status code that HTTP does not have is an error', async (t) => {
+test('an invalid HTTP status code is an error', async (t) => {
   const odd = proxyTo((_request, response) => response.writeHead(999).end());
   await t.throwsAsync(odd.pass(aCall('/')), { instanceOf: StatusError, message: /responded with status code 999/ });
 });
 
-test('a page of tags that never end is looked through once', async (t) => {
+test('a page with many unclosed tags is rewritten in a single pass', async (t) => {
   const pages = `<a onclick="if(i<3)go()" href="/x">${'<a '.repeat(300_000)}`;
   const odd = proxyTo((_request, response) => response.writeHead(200, { 'content-type': 'text/html' }).end(pages));
   t.is((await said(odd, aCall('/'))).text, pages.replace('"/x"', `"${prefix}/x"`));
 });
 
-test('method, path, query, body and headers arrive as they were sent, but for what is between client and gateway', async (t) => {
+test('method, path, query, body and headers are forwarded, except credentials and hop-by-hop headers', async (t) => {
   const headers = {
     authorization: 'Bearer secret',
     'impersonate-user': 'bob',
@@ -85,7 +85,7 @@ test('method, path, query, body and headers arrive as they were sent, but for wh
   }
 });
 
-test('another server hears from us alone who asks, and gets a body whose length nobody has said', async (t) => {
+test('an aggregated server gets only the identity headers of the gateway, and bodies of unknown length', async (t) => {
   const headers = { 'x-remote-user': 'root', 'x-remote-group': 'system:masters', 'x-remote-extra-a': 'b' };
   const live = { body: Readable.from([Buffer.from('hello')]), onDisconnect: () => {} };
   const request = { method: 'DELETE', headers, live };
@@ -103,7 +103,7 @@ test('another server hears from us alone who asks, and gets a body whose length 
   );
 });
 
-test('redirects and links of pages lead through the proxy, those to other hosts do not', async (t) => {
+test('redirects and links are rewritten to the proxy path, except those to other hosts', async (t) => {
   const links =
     '<a class="x" href="/x">x</a> <img src=\'http://10.1.2.3:8080/i.png\'> <a href="http://other/y">é</a> <a href="rel">';
   const proxy = proxyTo(({ url }, response) => {
@@ -119,7 +119,7 @@ test('redirects and links of pages lead through the proxy, those to other hosts 
   );
 });
 
-test('a long answer comes whole, and one that breaks off does not look whole', async (t) => {
+test('a large response arrives in full, and a truncated one is aborted', async (t) => {
   const proxy = proxyTo(({ url }, response) => {
     response.write('x'.repeat(1_000_000), () => (url === '/whole' ? response.end() : response.destroy()));
   });
@@ -128,7 +128,7 @@ test('a long answer comes whole, and one that breaks off does not look whole', a
   t.is((await said(proxy, aCall('/broken'))).ending, 'abort');
 });
 
-test('a pod that does not answer is a service that is unavailable, in Kubernetes’ words', async (t) => {
+test('an unreachable pod results in ServiceUnavailable with the Kubernetes message', async (t) => {
   const bus = new MemoryBus();
   const away = await t.throwsAsync<StatusError>(new HttpProxy(bus).pass(aCall('/')), { instanceOf: StatusError });
   t.is(away?.code, 503);

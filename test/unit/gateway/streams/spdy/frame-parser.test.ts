@@ -25,7 +25,7 @@ function cut(bytes: Buffer, lengths: readonly number[]): Buffer[] {
   return [...chunks, bytes.subarray(at)];
 }
 
-test('frames are the same wherever the connection cuts them', (t) => {
+test('frames parse the same however the bytes are chunked', (t) => {
   const bytes = Buffer.concat([
     controlFrame(1, frameFlag.fin, Buffer.from('0123456789abc')),
     dataFrame(5, Buffer.from('payload'), true),
@@ -65,7 +65,7 @@ test('frames are laid out as in the specification', (t) => {
   t.is(dataFrame(1, Buffer.from('A'), true).toString('hex'), '00000001' + '01000001' + '41');
 });
 
-test('another version, and a control frame without bounds, end the session', (t) => {
+test('an unsupported version and an oversized control frame are protocol errors', (t) => {
   t.throws(() => parseAll([Buffer.from('8002000100000000', 'hex')]), {
     instanceOf: SpdyProtocolError,
     message: /version 2/,

@@ -4,7 +4,7 @@ import { spdyDictionary } from '../../../../../gateway/streams/spdy/dictionary.j
 import { HeaderBlockReader, HeaderBlockWriter } from '../../../../../gateway/streams/spdy/header-block.js';
 import { SpdyProtocolError } from '../../../../../gateway/streams/spdy/frames.js';
 
-test("the blocks of kubectl's first two streams are read, the second with the first as its dictionary", async (t) => {
+test('the header blocks of the first two kubectl streams are decoded with shared zlib state', async (t) => {
   const recorded = '78f9e3c6a7c26260606004a7b392a2d4c45c6851c29a0a0a6800000000ffff';
   const reader = new HeaderBlockReader();
   t.deepEqual([...(await reader.read(Buffer.from(recorded, 'hex')))], [['streamtype', 'error']]);
@@ -14,7 +14,7 @@ test("the blocks of kubectl's first two streams are read, the second with the fi
   );
 });
 
-test('what is written is read by any inflate, block after block', async (t) => {
+test('consecutive written header blocks can be inflated', async (t) => {
   const writer = new HeaderBlockWriter();
   const reader = new HeaderBlockReader();
   for (const value of ['one', 'two', '']) {
@@ -22,7 +22,7 @@ test('what is written is read by any inflate, block after block', async (t) => {
   }
 });
 
-test('the dictionary is the one whose checksum clients name', (t) => {
+test('the dictionary has the checksum that clients send', (t) => {
   t.is(spdyDictionary.length, 1423);
   const deflate = createDeflate({ dictionary: spdyDictionary, finishFlush: constants.Z_SYNC_FLUSH });
   deflate.end('x');
@@ -34,7 +34,7 @@ test('the dictionary is the one whose checksum clients name', (t) => {
   });
 });
 
-test('a block that lies about its lengths, or is no zlib, ends the session', async (t) => {
+test('a block with wrong lengths or invalid zlib data is a protocol error', async (t) => {
   const lying = new HeaderBlockWriter().write(new Map());
   lying[lying.length - 6] = 9; // Declares nine pairs, but contains none.
   await t.throwsAsync(new HeaderBlockReader().read(lying), { instanceOf: SpdyProtocolError, message: /is truncated/ });
