@@ -1,4 +1,4 @@
-/** logs, exec, attach, cp and port-forward of the real kubectl into real containers. */
+/** logs, exec, attach, cp and port-forward with the real kubectl and real containers. */
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { get as httpGet } from 'node:http';
@@ -20,7 +20,7 @@ async function running(k: KubectlSession, ...pods: object[]): Promise<void> {
   await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
 }
 
-/** kubectl on a terminal of its own, as script(1) makes one. */
+/** Runs kubectl on a pseudo-terminal that script(1) creates. */
 function onTerminal(k: KubectlSession, line: string, size = { rows: 24, columns: 80 }): RunningCommand {
   const command = `stty rows ${size.rows} cols ${size.columns}; kubectl -n ${k.namespace} ${line}`;
   return new RunningCommand(
@@ -85,7 +85,7 @@ check(
           containers: [
             {
               name: 'main',
-              // The second life stays, so that it is the one of now while its logs are read.
+              // The second instance keeps running, so that it is still the current one while its logs are read.
               ...sh(
                 'echo life of $(cat /proc/sys/kernel/random/uuid); test -e /kept/x && exec sleep 100; touch /kept/x; exit 3',
               ),
@@ -103,7 +103,7 @@ check(
     const previous = await k.ok('logs again -p');
     t.regex(previous, /^life of [0-9a-f-]{36}\n$/);
     t.not(await k.ok('logs again'), previous);
-    // kubectl reads the containers side by side: in whatever order.
+    // kubectl reads the containers concurrently, so the order varies.
     const lines = (await k.ok('logs -l app=two --all-containers --prefix')).trimEnd().split('\n');
     t.deepEqual(lines.sort(), ['[pod/two/a] from a', '[pod/two/b] from b']);
     t.is(await k.ok('logs two -c b'), 'from b\n');

@@ -1,4 +1,4 @@
-/** `troupe doctor` beside real clusters: an open one, and the same after everything was mended that it names. */
+/** `troupe doctor` against real clusters: an insecure one, and the same one after the reported problems are fixed. */
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

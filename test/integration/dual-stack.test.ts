@@ -1,4 +1,4 @@
-/** A cluster whose Services have addresses of both families, on a real Docker Engine and a real kernel. */
+/** A dual-stack cluster, on a real Docker Engine and a real kernel. */
 import { isIPv6 } from 'node:net';
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';

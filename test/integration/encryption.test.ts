@@ -1,4 +1,7 @@
-/** `--encryption-config` on a real store: what is in its files, how a key is changed, and what a start without the key says. */
+/**
+ * `--encryption-config` on a real store: the content of its files, key rotation, and the error for a start without the
+ * key.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -18,7 +21,7 @@ class Place {
     t.teardown(() => rmSync(this.#folder, { recursive: true, force: true }));
   }
 
-  /** JSON is YAML. */
+  /** Writes the configuration as JSON, which is valid YAML. */
   start(...keys: string[]): Promise<TroupeProcess> {
     const resources = [{ resources: ['secrets'], providers: [...keys.map(provider), { identity: {} }] }];
     const document = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources };

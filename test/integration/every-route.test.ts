@@ -1,4 +1,7 @@
-/** Every route of a running Troupe is refused to a user without rights. cluster-every-route.test.ts runs it in the cluster setting. */
+/**
+ * Every route of a running Troupe is denied to a user without permissions. cluster-every-route.test.ts runs the same
+ * test on a multi-process cluster.
+ */
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { request } from 'node:https';
@@ -38,7 +41,7 @@ const gadgets = {
   resources: ['gadgets', 'gadgets/status'].map((name) => ({ name, kind: 'Gadget', namespaced: true, verbs: ['get'] })),
 };
 
-/** Over one connection of HTTP/2. Each upgrade needs one of its own. */
+/** Sends requests over one HTTP/2 connection. Each upgrade needs a connection of its own. */
 function asking(t: ExecutionContext, { url, kubeconfig }: RunningTroupe, identity: SecureContextOptions): RouteProbe {
   const [{ cluster }] = parse(readFileSync(kubeconfig, 'utf8')).clusters;
   const ca = Buffer.from(cluster['certificate-authority-data'], 'base64');

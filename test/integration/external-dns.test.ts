@@ -1,4 +1,4 @@
-/** `--dns external` on a real Docker Engine: the address of kube-dns is the pods' who serve it, and nobody else's. */
+/** `--dns external` on a real Docker Engine: only the pods behind kube-dns serve its address. */
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
@@ -6,7 +6,7 @@ import { onIsolatedMachine } from '../harness/isolated-machine.js';
 
 const image = TEST_IMAGE;
 const idle = { image, command: ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'] };
-/** It is no DNS, but says who was reached at its port. */
+/** Not a DNS server: it responds on the DNS port with its host name. */
 const server = { image, command: ['sh', '-c', 'exec nc -ll -p 53 -e hostname'] };
 
 onIsolatedMachine(

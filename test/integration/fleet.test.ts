@@ -1,4 +1,4 @@
-/** A cluster from nothing, by the line that `troupe init` prints. */
+/** Creates a cluster from scratch, with the join command that `troupe init` prints. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -15,7 +15,7 @@ import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js
 const why = process.getuid?.() === 0 ? (whyNoCluster() ?? whyNotReadable()) : 'needs root';
 const inLab = why ? test.skip : test.serial;
 const skipped = why ? ` (skipped: ${why})` : '';
-/** Of servers that `npm test` has fetched, where none are installed. */
+/** The directories of the servers that `npm test` downloads if they are not installed. */
 const executableDirectories = (['nats-server', 'redis-server'] as const)
   .map((name) => path.dirname(findServer(name).binary ?? ''))
   .filter((folder) => path.isAbsolute(folder));
@@ -81,7 +81,10 @@ inLab(`init and the line that it prints make a cluster, and reset leaves nothing
   t.is(usersOf(m1), users);
 });
 
-/** The machine has an engine and a Redis from elsewhere. Its apt-get only says what it is asked, and somebody types Ctrl-C meanwhile. */
+/**
+ * The machine already has a Docker Engine and a Redis from another source. Its apt-get only prints its arguments and
+ * then simulates Ctrl-C.
+ */
 const interruptedInstaller = String.raw`
 mount -t tmpfs tmpfs /usr/sbin
 mount -t tmpfs tmpfs /var/tmp

@@ -1,4 +1,6 @@
-/** A data folder on a disk that somebody else fills: a small one in memory, which the test mounts and removes. */
+/**
+ * A data directory on a disk that another process fills. The disk is a small tmpfs that the test mounts and removes.
+ */
 import { execFileSync } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -40,7 +42,7 @@ function fill(file: string): void {
 const aConfigMap = (name: string, bytes: number): string =>
   JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { x: 'x'.repeat(bytes) } });
 
-/** Until an answer has this status, as the disk is looked at once a second. */
+/** Retries until the response has this status, because free space is checked only once a second. */
 async function untilStatus(status: number, ask: () => ReturnType<RawApi>) {
   for (const end = Date.now() + deadlineFor(); ; await pause(200)) {
     const answer = await ask();
@@ -49,7 +51,7 @@ async function untilStatus(status: number, ask: () => ReturnType<RawApi>) {
   }
 }
 
-/** Until the store has reserved room behind the end of its file, which it does in the seconds after a start. */
+/** Waits until the store has preallocated space beyond the end of its file, which happens within seconds of a start. */
 async function untilReserved(api: RawApi, file: string): Promise<void> {
   for (let i = 0, end = Date.now() + deadlineFor(); ; i++) {
     const { blocks, size } = statSync(file);

@@ -1,4 +1,7 @@
-/** The agent's care for its machine, on a Docker Engine whose small disk is filled: first by images, then by a pod. Time is moved on, since nothing young is deleted. */
+/**
+ * Node housekeeping on a Docker Engine whose small disk is filled, first by images and then by a pod. The clock is
+ * advanced, because nothing is deleted below a minimum age.
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -44,7 +47,7 @@ const asRoot = whyNot ? test.skip : test;
 const MB = 1024 ** 2;
 const DISK_MB = 400;
 
-/** Runs on as the machine's does, from later on. */
+/** The system clock with an adjustable offset. */
 class LaterClock extends SystemClock {
   laterMs = 0;
 
@@ -125,7 +128,7 @@ asRoot(
         const logs = { roots: [logDirectory, logDirectory], print: () => {} } as const;
         const upkeep = new NodeHousekeeping({ dataDirectory, thresholds, images, logs }, cared);
         care.resolve(upkeep);
-        // The test says when it looks.
+        // The test triggers each housekeeping run itself.
         return {
           stop: () => {},
           runOnce: async () => 3_600_000,
@@ -188,7 +191,8 @@ asRoot(
     const full = await freeMB();
     for (const i of [0, 1]) await controlPlane.clientFor('test').delete('pods', `default/p${i}`);
     await until('two are gone', () => !pod('p0') && !pod('p1'));
-    await docker.getImage(`127.0.0.1:5000/${large[0]}`).tag({ repo: 'mine', tag: '1' }); // Its user has a use for it.
+    // The tag shows that the machine's user wants to keep the image.
+    await docker.getImage(`127.0.0.1:5000/${large[0]}`).tag({ repo: 'mine', tag: '1' });
     clock.laterMs += 600_000;
     await (await care.promise).runOnce();
     const names = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);

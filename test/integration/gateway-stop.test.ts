@@ -1,4 +1,4 @@
-/** A gateway that is told to stop, with requests under way: whoever had asked is answered. */
+/** A gateway that stops with requests in flight still responds to them. */
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { Agent, get } from 'node:https';
@@ -16,7 +16,7 @@ const promptMs = 15_000;
 let slowRequests = 0;
 const plain = (text: string): ApiResponse => ({ status: 200, headers: {}, body: Buffer.from(text) });
 
-/** `/slow` takes longer than the grace of answers without an end; `/endless` is one. */
+/** `/slow` takes longer than the grace period for streaming responses. `/endless` is such a response. */
 const core = {
   handle: async ({ target }: { target: string }): Promise<ApiResponse> => {
     if (target === '/endless')

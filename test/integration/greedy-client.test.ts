@@ -1,4 +1,7 @@
-/** One client asks for many long lists at once. Another one's request passes them by, since it waits in a queue of its own. */
+/**
+ * One client requests many long lists at once. Another client's request overtakes them, because it waits in its own
+ * queue.
+ */
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { text } from 'node:stream/consumers';
@@ -15,7 +18,10 @@ const PATH = '/api/v1/namespaces/default/configmaps';
 const flood = 300;
 const objects = 1_000;
 
-/** How many lists of a mad client the server makes before it answers a calm one that has asked for a single object. */
+/**
+ * Counts the lists that the server serves to a flooding client before it responds to another client's request for a
+ * single object.
+ */
 async function listsBefore(t: ExecutionContext, isFair: boolean): Promise<number> {
   const { controlPlane } = await startStage();
   await controlPlane.ensure(flowControlObjects);

@@ -1,4 +1,7 @@
-/** People who claim to be somebody, or give themselves more than they have, and policies that cost too much, on a running cluster. Webhooks that misbehave are tried in admission-webhooks.test.ts. */
+/**
+ * Forged identities, privilege escalation and overly expensive policies, on a running cluster. Misbehaving webhooks are
+ * tested in admission-webhooks.test.ts.
+ */
 import { createHmac, generateKeyPairSync, sign } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +11,10 @@ import { until } from '../harness/kubectl-session.js';
 import { onCluster, type ClusterTestContext } from '../harness/on-cluster.js';
 import { rawApi } from '../harness/raw-api.js';
 
-/** No token can be asked for that ends within ten minutes, so a second cluster takes those of a key that the test has. */
+/**
+ * A requested token is valid for at least ten minutes, so a second cluster accepts tokens that the test signs with its
+ * own key.
+ */
 const ownKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
 const folder = mkdtempSync(join(tmpdir(), 'troupe-guards-'));
 const keyFile = join(folder, 'tokens.key');
@@ -22,7 +28,10 @@ const WHO = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
 const encoded = (value: unknown) => Buffer.from(JSON.stringify(value)).toString('base64url');
 const decoded = (part: string) => JSON.parse(Buffer.from(part, 'base64url').toString());
 
-/** `ci` is a service account. Answers what a bearer of its token, or of another one, is told: a code and a text. */
+/**
+ * Creates the service account `ci`. Returns its token, and a function that sends a request with that or another token
+ * and returns the status and message.
+ */
 async function asBearer({ k, troupe }: ClusterTestContext) {
   await k.ok('create serviceaccount ci');
   const own = (await k.ok('create token ci')).trim();
@@ -149,7 +158,7 @@ check('a policy that exceeds its cost limit denies its write, and does not delay
     });
     return [...suffixes.map(binding), { apiVersion, kind: 'ValidatingAdmissionPolicy', metadata: { name }, spec }];
   };
-  // Each binding has a budget of its own, so the server takes many more turns for the write than others need.
+  // Each binding has its own cost budget, so this write takes many more event loop turns than the others.
   await k.apply(...policy('endless', [endless]), ...policy('long', Array(40).fill(long), ['', '-2', '-3', '-4']));
 
   const api = rawApi(troupe.kubeconfig);

@@ -1,4 +1,4 @@
-/** Clients that are slow, silent, greedy or gone: the others don't notice, and nothing is kept for them. */
+/** Slow, silent, greedy and disconnected clients must not affect other clients or leak resources. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readlinkSync } from 'node:fs';
@@ -21,9 +21,9 @@ const PATH = '/api/v1/namespaces/default/configmaps';
 const watchers = 500;
 const lists = 20;
 const silentClients = 10_000;
-/** Handshakes are most of the work: `npm run check:connections` lets all of them speak TLS. */
+/** TLS handshakes are most of the work. With `npm run check:connections`, all clients perform one. */
 const greetingClients = Number(process.env['TROUPE_IDLE_CONNECTIONS'] ?? 100);
-/** Of each; `npm run check:connections` has 10 MB. */
+/** The size of each list. `npm run check:connections` uses 10 MB. */
 const listBytes = Number(process.env['TROUPE_LIST_BYTES'] ?? 2_000_000);
 const bytesPerConnectionMax = 100_000;
 const silentProgram = fileURLToPath(new URL('../harness/silent-clients.js', import.meta.url));
@@ -67,7 +67,7 @@ test('long lists and many watches share one session with a watcher that does not
   const objects = listBytes / 400_000;
   for (let i = 0; i < objects; i++) await write(`old-${i}`, 400_000);
   const session = open();
-  const idle = get(session, `${PATH}?watch=1`); // Its window fills with what exists, and nobody takes it.
+  const idle = get(session, `${PATH}?watch=1`); // Never read, so the existing objects fill its flow control window.
   const seen = Array.from({ length: watchers - 1 }, async () => {
     const watch = get(session, `${PATH}?watch=1&fieldSelector=metadata.name%3Dnew`);
     await once(watch, 'response');
@@ -106,7 +106,8 @@ test('a client that only cancels streams loses its session, and other clients ke
   t.is(await text(get(other, '/livez')), 'ok');
   for (let round = 0; !restless.closed && !restless.destroyed && round < 100; round++) {
     const watches = Array.from({ length: 50 }, () => get(restless, `${PATH}?watch=1`));
-    await Promise.race([once(restless, 'close'), once(watches.at(-1)!, 'response')]).catch(() => {}); // It is over.
+    // The server may have closed the session.
+    await Promise.race([once(restless, 'close'), once(watches.at(-1)!, 'response')]).catch(() => {});
     for (const watch of watches) watch.close(constants.NGHTTP2_CANCEL);
   }
   t.true(restless.closed || restless.destroyed);
@@ -132,7 +133,7 @@ test('long headers and URLs are accepted, and oversized ones get an error', asyn
   t.regex(await said(await socket(), 'hello\r\n\r\n'), /^HTTP\/1\.1 400 /);
 });
 
-/** Of this process, which is client and server. */
+/** Counts the sockets of this process, which is both client and server. */
 const openSockets = (): number =>
   readdirSync('/proc/self/fd').filter((fd) => {
     try {

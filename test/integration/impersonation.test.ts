@@ -1,4 +1,4 @@
-/** One user acts as another, for just what he may do as that one. */
+/** Constrained impersonation: a user can impersonate another only for the permitted actions. */
 import { onCluster } from '../harness/on-cluster.js';
 
 const check = await onCluster();

@@ -1,4 +1,4 @@
-/** Who the client is: proxies in front, client certificates, and TLS for each host. */
+/** Client identity: trusted proxies, client certificates, and per-host TLS. */
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
