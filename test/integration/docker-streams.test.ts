@@ -29,7 +29,7 @@ function onTerminal(k: KubectlSession, line: string, size = { rows: 24, columns:
 }
 
 check(
-  'logs print what a container wrote, cut by --tail and --limit-bytes, stamped by --timestamps',
+  "logs prints a container's output, and honours --tail, --limit-bytes, --timestamps and --since",
   async (t, { k }) => {
     await running(k, aPod('p', sh('for i in 1 2 3 4 5; do echo line $i; done; echo problem >&2; exec sleep 100')));
     await until(
@@ -52,7 +52,7 @@ check(
   },
 );
 
-check('logs -f follows until the container ends, and ends then', async (t, { k }) => {
+check('logs -f follows the output and exits when the container does', async (t, { k }) => {
   const script =
     'echo tick 0; until test -e /tmp/go; do sleep 0.1; done; for i in 1 2 3; do echo tick $i; sleep 0.2; done';
   await running(k, aPod('p', { ...sh(script), pod: { restartPolicy: 'Never' } }));
@@ -68,52 +68,49 @@ check('logs -f follows until the container ends, and ends then', async (t, { k }
   t.regex(await k.ok('logs p'), /tick 3\n$/);
 });
 
-check(
-  'logs -p shows the container before, -l all of a label, --all-containers --prefix each one by name',
-  async (t, { k }) => {
-    const two = {
-      containers: [
-        { name: 'a', ...sh('echo from a; exec sleep 100') },
-        { name: 'b', ...sh('echo from b; exec sleep 100') },
-      ],
-    };
-    await k.apply(
-      aPod('two', { pod: two }),
-      aPod('again', {
-        pod: {
-          volumes: [{ name: 'kept', emptyDir: {} }],
-          containers: [
-            {
-              name: 'main',
-              // The second instance keeps running, so that it is still the current one while its logs are read.
-              ...sh(
-                'echo life of $(cat /proc/sys/kernel/random/uuid); test -e /kept/x && exec sleep 100; touch /kept/x; exit 3',
-              ),
-              volumeMounts: [{ name: 'kept', mountPath: '/kept' }],
-            },
-          ],
-        },
-      }),
-    );
-    await k.ok('wait --for=condition=Ready pod/two --timeout=60s');
-    await until(
-      () => k.get('pod again'),
-      ({ status }) => status.containerStatuses[0].restartCount === 1 && status.containerStatuses[0].state.running,
-    );
-    const previous = await k.ok('logs again -p');
-    t.regex(previous, /^life of [0-9a-f-]{36}\n$/);
-    t.not(await k.ok('logs again'), previous);
-    // kubectl reads the containers concurrently, so the order varies.
-    const lines = (await k.ok('logs -l app=two --all-containers --prefix')).trimEnd().split('\n');
-    t.deepEqual(lines.sort(), ['[pod/two/a] from a', '[pod/two/b] from b']);
-    t.is(await k.ok('logs two -c b'), 'from b\n');
-    t.is((await k.run('logs two')).stderr, 'Defaulted container "a" out of: a, b\n');
-    t.regex(await k.fails('logs two -c a -p'), /previous terminated container "a" in pod "two" not found/);
-    t.regex(await k.fails('logs two -c c'), /container c is not valid for pod two/);
-  },
-);
+check('logs supports -p, -c, and -l with --all-containers and --prefix', async (t, { k }) => {
+  const two = {
+    containers: [
+      { name: 'a', ...sh('echo from a; exec sleep 100') },
+      { name: 'b', ...sh('echo from b; exec sleep 100') },
+    ],
+  };
+  await k.apply(
+    aPod('two', { pod: two }),
+    aPod('again', {
+      pod: {
+        volumes: [{ name: 'kept', emptyDir: {} }],
+        containers: [
+          {
+            name: 'main',
+            // The second instance keeps running, so that it is still the current one while its logs are read.
+            ...sh(
+              'echo life of $(cat /proc/sys/kernel/random/uuid); test -e /kept/x && exec sleep 100; touch /kept/x; exit 3',
+            ),
+            volumeMounts: [{ name: 'kept', mountPath: '/kept' }],
+          },
+        ],
+      },
+    }),
+  );
+  await k.ok('wait --for=condition=Ready pod/two --timeout=60s');
+  await until(
+    () => k.get('pod again'),
+    ({ status }) => status.containerStatuses[0].restartCount === 1 && status.containerStatuses[0].state.running,
+  );
+  const previous = await k.ok('logs again -p');
+  t.regex(previous, /^life of [0-9a-f-]{36}\n$/);
+  t.not(await k.ok('logs again'), previous);
+  // kubectl reads the containers concurrently, so the order varies.
+  const lines = (await k.ok('logs -l app=two --all-containers --prefix')).trimEnd().split('\n');
+  t.deepEqual(lines.sort(), ['[pod/two/a] from a', '[pod/two/b] from b']);
+  t.is(await k.ok('logs two -c b'), 'from b\n');
+  t.is((await k.run('logs two')).stderr, 'Defaulted container "a" out of: a, b\n');
+  t.regex(await k.fails('logs two -c a -p'), /previous terminated container "a" in pod "two" not found/);
+  t.regex(await k.fails('logs two -c c'), /container c is not valid for pod two/);
+});
 
-check('exec gives output, input, exit code, and the container that was asked for', async (t, { k }) => {
+check('exec passes stdin, stdout, stderr and the exit code, in the requested container', async (t, { k }) => {
   await running(
     k,
     aPod('p', {
@@ -139,22 +136,19 @@ check('exec gives output, input, exit code, and the container that was asked for
   t.is(await k.ok('exec deploy/none -- true').catch((error: Error) => /NotFound/.test(error.message)), true);
 });
 
-check(
-  'exec into a container that waits to be started again says that it is the container that is missing',
-  async (t, { k }) => {
-    await k.apply(aPod('p', sh('exit 1')));
-    await until(
-      () => k.ok('get pod p'),
-      (said) => said.includes('CrashLoopBackOff'),
-    );
-    const { stderr, code } = await k.run('exec p -- true');
-    t.regex(stderr, /container not found \("main"\)/);
-    t.notRegex(stderr, /completed pod/);
-    t.not(code, 0);
-  },
-);
+check('exec into a container in CrashLoopBackOff fails with "container not found"', async (t, { k }) => {
+  await k.apply(aPod('p', sh('exit 1')));
+  await until(
+    () => k.ok('get pod p'),
+    (said) => said.includes('CrashLoopBackOff'),
+  );
+  const { stderr, code } = await k.run('exec p -- true');
+  t.regex(stderr, /container not found \("main"\)/);
+  t.notRegex(stderr, /completed pod/);
+  t.not(code, 0);
+});
 
-check('exec -it is a terminal: it has a size, follows its changes, and ^C interrupts', async (t, { k }) => {
+check('exec -it allocates a terminal of the right size, in which Ctrl-C interrupts', async (t, { k }) => {
   await running(k, aPod('p', idle));
   const shell = onTerminal(k, 'exec -it p -- sh', { rows: 33, columns: 101 });
   await shell.prints(/[#$] /);
@@ -184,7 +178,7 @@ check("Ctrl-P reaches the process in a terminal immediately, although it is Dock
   t.pass();
 });
 
-check('attach joins what runs: it sees new output and types into stdin', async (t, { k }) => {
+check('attach shows only new output, and forwards stdin', async (t, { k }) => {
   await running(
     k,
     aPod('p', {
@@ -206,7 +200,7 @@ check('attach joins what runs: it sees new output and types into stdin', async (
   t.notRegex(attached.stdout, /early/);
 });
 
-check('run --rm -i starts a pod, talks to it, and removes it', async (t, { k }) => {
+check('run --rm -i starts a pod, attaches to it, and deletes it', async (t, { k }) => {
   const said = await k.run(
     ['run', 'once', '--rm', '-i', '--restart=Never', `--image=${TEST_IMAGE}`, '--', 'sh', '-c', 'read x; echo "$x $x"'],
     { input: 'ho\n' },
@@ -237,35 +231,32 @@ check('cp copies files and directories in and out, byte for byte', async (t, { k
   t.true(readFileSync(path.join(folder, 'out', 'bytes')).equals(bytes));
 });
 
-check(
-  'port-forward carries requests to a pod, to a deployment and to a service, several at a time',
-  async (t, { k }) => {
-    const serve = sh(
-      'mkdir /www; head -c 300000 /dev/zero | tr "\\0" x > /www/big; hostname > /www/name; exec httpd -f -p 8080 -h /www',
+check('port-forward carries concurrent requests to a pod, a Deployment and a Service', async (t, { k }) => {
+  const serve = sh(
+    'mkdir /www; head -c 300000 /dev/zero | tr "\\0" x > /www/big; hostname > /www/name; exec httpd -f -p 8080 -h /www',
+  );
+  const container = {
+    ports: [{ name: 'http', containerPort: 8080 }],
+    readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1, timeoutSeconds: 20 },
+  };
+  await k.apply(aDeployment('web', { replicas: 1, ...serve, container }));
+  await k.ok('rollout status deploy/web --timeout=60s');
+  await k.ok('expose deploy web --port=80 --target-port=http');
+  const [pod] = (await k.get('pods -l app=web')).items;
+  for (const target of [`pod/${pod.metadata.name} :8080`, 'deploy/web :http', 'svc/web :80']) {
+    const forward = k.start(`port-forward ${target}`);
+    const [, port] = await forward.prints(/Forwarding from 127\.0\.0\.1:(\d+) -> 8080/);
+    t.is(await fetched(port!, '/name'), `${pod.metadata.name}\n`, target);
+    const all = await Promise.all(Array.from({ length: 5 }, () => fetched(port!, '/big')));
+    t.deepEqual(
+      all.map((body) => body.length),
+      Array(5).fill(300_000),
     );
-    const container = {
-      ports: [{ name: 'http', containerPort: 8080 }],
-      readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1, timeoutSeconds: 20 },
-    };
-    await k.apply(aDeployment('web', { replicas: 1, ...serve, container }));
-    await k.ok('rollout status deploy/web --timeout=60s');
-    await k.ok('expose deploy web --port=80 --target-port=http');
-    const [pod] = (await k.get('pods -l app=web')).items;
-    for (const target of [`pod/${pod.metadata.name} :8080`, 'deploy/web :http', 'svc/web :80']) {
-      const forward = k.start(`port-forward ${target}`);
-      const [, port] = await forward.prints(/Forwarding from 127\.0\.0\.1:(\d+) -> 8080/);
-      t.is(await fetched(port!, '/name'), `${pod.metadata.name}\n`, target);
-      const all = await Promise.all(Array.from({ length: 5 }, () => fetched(port!, '/big')));
-      t.deepEqual(
-        all.map((body) => body.length),
-        Array(5).fill(300_000),
-      );
-      await forward.stop();
-    }
-  },
-);
+    await forward.stop();
+  }
+});
 
-check('port-forward to a port where nobody listens says so and keeps forwarding', async (t, { k }) => {
+check('port-forward to a closed port reports an error', async (t, { k }) => {
   await running(k, aPod('p', idle));
   const forward = k.start('port-forward pod/p :9999');
   const [, port] = await forward.prints(/Forwarding from 127\.0\.0\.1:(\d+)/);

@@ -18,7 +18,7 @@ const aService = (name: string, spec: object): object => ({
   spec: { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 8_080 }], ...spec },
 });
 
-check('pods and Services are reached by either family, and policies hold for both', async (t, { k }) => {
+check('pods and Services are reachable over IPv4 and IPv6, and NetworkPolicies apply to both', async (t, { k }) => {
   await k.apply(
     aPod('web', serve),
     aPod('client', idle),

@@ -40,7 +40,7 @@ const check = kubectl.binary === undefined ? test.skip : test;
 const why = kubectl.binary === undefined ? ` (skipped: ${kubectl.why})` : '';
 
 check(
-  `Secrets and private keys are nowhere in the store's files, and a key is changed by a replace of all${why}`,
+  `the store's files hold no plaintext Secret or private key, and replacing all Secrets rotates the key${why}`,
   async (t) => {
     const place = new Place(t);
     const first = await place.start('key1');

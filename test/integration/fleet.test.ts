@@ -29,7 +29,7 @@ interface Row {
 
 const usersOf = (machine: LabMachine): string => readFileSync(machine.fileIn('etc/passwd'), 'utf8');
 
-inLab(`init and the line that it prints make a cluster, and reset leaves nothing${skipped}`, async (t) => {
+inLab(`init and the printed join command create a cluster, and reset removes it completely${skipped}`, async (t) => {
   const lab = await BareLab.start({ machines: 2, hasEngine: false, executableDirectories, onPowerChange: () => {} });
   t.teardown(() => lab.stop());
   await lab.ready();
@@ -99,27 +99,24 @@ PATH=/run/programs /bin/sh /run/installer || echo interrupted
 echo left: $(find /usr/sbin /var/tmp -mindepth 1)
 `;
 
-inLab(
-  `the installer for machines without a network installs only what is missing, and leaves nothing at Ctrl-C${skipped}`,
-  async (t) => {
-    const lab = await BareLab.start({ machines: 1, hasEngine: false, onPowerChange: () => {} });
-    t.teardown(() => lab.stop());
-    await lab.ready();
-    const machine = lab.machines[0]!;
-    const shell = [
-      'unshare',
-      '--mount',
-      'sh',
-      '-euc',
-      interruptedInstaller,
-      'sh',
-      path.join(root, 'deploy', 'offline.sh'),
-    ];
-    const { stdout, stderr } = spawnSync('nsenter', ['-a', '-t', machine.pid!, ...shell], { encoding: 'utf8' });
-    t.is(
-      stdout.replace(/^.* --no-remove /, ''),
-      'troupe busybox-static nftables ipvsadm nats-server etcd-server haproxy\npolicy-rc.d\ninterrupted\nleft:\n',
-      stderr,
-    );
-  },
-);
+inLab(`the air-gapped installer installs only missing packages, and cleans up after Ctrl-C${skipped}`, async (t) => {
+  const lab = await BareLab.start({ machines: 1, hasEngine: false, onPowerChange: () => {} });
+  t.teardown(() => lab.stop());
+  await lab.ready();
+  const machine = lab.machines[0]!;
+  const shell = [
+    'unshare',
+    '--mount',
+    'sh',
+    '-euc',
+    interruptedInstaller,
+    'sh',
+    path.join(root, 'deploy', 'offline.sh'),
+  ];
+  const { stdout, stderr } = spawnSync('nsenter', ['-a', '-t', machine.pid!, ...shell], { encoding: 'utf8' });
+  t.is(
+    stdout.replace(/^.* --no-remove /, ''),
+    'troupe busybox-static nftables ipvsadm nats-server etcd-server haproxy\npolicy-rc.d\ninterrupted\nleft:\n',
+    stderr,
+  );
+});

@@ -61,7 +61,7 @@ class LaterClock extends SystemClock {
 }
 
 asRoot(
-  `a disk full of pulled images is cleaned up; if a pod fills it, only that pod is evicted${whyNot}`,
+  `image garbage collection frees a full disk, and only the pod that fills it again is evicted${whyNot}`,
   async (t) => {
     const disk = mkdtempSync('/var/tmp/full-');
     const image = `${disk}.img`;
@@ -199,7 +199,7 @@ asRoot(
     t.deepEqual(
       names.filter((name) => name !== 'troupe/pause:1').sort(),
       ['127.0.0.1:5000/one-40:latest', '127.0.0.1:5000/three-40:latest', 'mine:1'],
-      'the image that nobody uses has gone, not the one with a name of its own',
+      'the unused image is deleted, and the one that the user tagged is kept',
     );
     t.true((await freeMB()) > full + 35);
 

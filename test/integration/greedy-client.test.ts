@@ -54,13 +54,13 @@ async function listsBefore(t: ExecutionContext, isFair: boolean): Promise<number
   while (lists() === 0) await new Promise(setImmediate);
   t.is(await calm(`${PATH}/c-1`), 200);
   const count = lists();
-  for (const status of await Promise.all(answers)) t.is(status, 200, 'it gets its lists, too');
+  for (const status of await Promise.all(answers)) t.is(status, 200, 'the flooding client also gets its lists');
   return count;
 }
 
-test('a client that floods the API with lists holds up another far less than without priority and fairness', async (t) => {
+test('with API Priority and Fairness, a flood of lists delays another client far less', async (t) => {
   const fair = await listsBefore(t, true);
   const unfair = await listsBefore(t, false);
   t.log({ fair, unfair });
-  t.true(fair * 3 < unfair, `${fair} lists went first, and ${unfair} without`);
+  t.true(fair * 3 < unfair, `${fair} lists were served first with fairness, and ${unfair} without`);
 });

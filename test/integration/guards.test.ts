@@ -69,7 +69,7 @@ check('a token that is altered, foreign or for another audience does not authent
     t.deepEqual(await ask('POST', WHO, {}, token), { status: 401, said: 'Unauthorized' }, what);
   t.deepEqual(await ask('POST', WHO, {}), { status: 201, said: `system:serviceaccount:${place.namespace}:ci` });
   await place.k.ok('delete serviceaccount ci');
-  t.deepEqual(await ask('POST', WHO, {}), { status: 401, said: 'Unauthorized' }, 'of an account that is gone');
+  t.deepEqual(await ask('POST', WHO, {}), { status: 401, said: 'Unauthorized' }, 'the service account was deleted');
 });
 
 withOwnKey('a token that has expired or is not yet valid does not authenticate', async (t, place) => {
@@ -83,7 +83,11 @@ withOwnKey('a token that has expired or is not yet valid does not authenticate',
   };
   const lifeSeconds = claims.exp - claims.iat;
   const known = { status: 201, said: `system:serviceaccount:${place.namespace}:ci` };
-  t.deepEqual(await ask('POST', WHO, {}, movedBy(-lifeSeconds / 2)), known, 'only its times matter');
+  t.deepEqual(
+    await ask('POST', WHO, {}, movedBy(-lifeSeconds / 2)),
+    known,
+    'a re-signed token is accepted while it is valid',
+  );
   const options = { anonymous: true, headers: { authorization: `Bearer ${movedBy(-lifeSeconds - 61)}` } };
   const ended = await rawApi(place.troupe.kubeconfig)('POST', WHO, '{}', options);
   const refusal = { status: 'Failure', message: 'Unauthorized', reason: 'Unauthorized', code: 401 };
@@ -99,7 +103,7 @@ check('front proxy headers are ignored without its certificate', async (t, { tro
   const { status, body } = await api('GET', secrets, undefined, { anonymous: true, headers });
   t.deepEqual([status, body.message], [401, 'Unauthorized']);
   const known = await api('POST', WHO, '{}', { headers: { 'x-remote-user': 'jane' } });
-  t.is(known.body.status.userInfo.username, 'kubernetes-admin', 'whoever has a certificate stays who he is');
+  t.is(known.body.status.userInfo.username, 'kubernetes-admin', 'a client with a certificate keeps its own identity');
 });
 
 check('an account that may write roles and bindings cannot escalate its permissions', async (t, place) => {
@@ -133,10 +137,10 @@ check('an account that may write roles and bindings cannot escalate its permissi
     t.true(said.includes(why), said);
   }
   const token = await ask('POST', `/api/v1/namespaces/${namespace}/serviceaccounts/default/token`, { spec: {} });
-  t.is(token.status, 403, 'nor may it be another account');
+  t.is(token.status, 403, 'it cannot get a token for another account');
   t.is((await ask('GET', `/api/v1/namespaces/${namespace}/secrets`)).status, 403);
   const held = binding('same', { kind: 'Role', name: 'keeper' });
-  t.is((await ask('POST', `${where}/rolebindings`, held)).status, 201, 'what it has it may give');
+  t.is((await ask('POST', `${where}/rolebindings`, held)).status, 201, 'it can grant permissions that it holds');
 });
 
 check('a policy that exceeds its cost limit denies its write, and does not delay other writes', async (t, place) => {
@@ -191,5 +195,5 @@ check('a policy that exceeds its cost limit denies its write, and does not delay
     message: `${denied('long')}validation failed due to running out of cost budget, no further validation rules will be run`,
   });
   t.deepEqual([...new Set(others)], [201]);
-  t.true(others.length > 2, `${others.length} others were answered meanwhile`);
+  t.true(others.length > 2, `${others.length} other writes completed meanwhile`);
 });

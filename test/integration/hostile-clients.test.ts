@@ -149,7 +149,7 @@ async function said(socket: TLSSocket, request: string): Promise<string> {
 }
 
 test.serial(
-  'ten thousand connections that stay silent, send half a request or close early leave room for others',
+  'ten thousand connections that stay silent, send half a request or close early do not block others',
   async (t) => {
     const { port, session } = await aServer(t);
     const before = process.memoryUsage().rss;
@@ -218,7 +218,7 @@ test('a tunnel request without a path is rejected like any other request', async
   t.is(await text(get(session(), '/livez')), 'ok');
 });
 
-test.serial('a refused upgrade leaves no connection open, whatever is sent behind it', async (t) => {
+test.serial('a rejected upgrade leaks no connection, even if more data follows it', async (t) => {
   const { socket } = await aServer(t);
   const before = openSockets();
   for (let i = 0; i < 20; i++) {
@@ -229,5 +229,5 @@ test.serial('a refused upgrade leaves no connection open, whatever is sent behin
     await once(opened, 'close');
   }
   for (const end = Date.now() + deadlineFor(5_000); openSockets() > before && Date.now() < end; ) await pause(50);
-  t.true(openSockets() <= before, `${openSockets()} are open, and were ${before}`);
+  t.true(openSockets() <= before, `${openSockets()} sockets are open, up from ${before}`);
 });

@@ -16,7 +16,7 @@ function tlsSecret(name: string) {
 
 const withTls = (...hosts: string[]) => ({ tls: [{ hosts, secretName: 'tls' }] });
 
-proxyTest('only a trusted proxy can name the client and the scheme', async (t) => {
+proxyTest('only a trusted proxy can set the client address and the scheme', async (t) => {
   const { ask, status } = await serveSite(t, {
     ingresses: [
       {},
@@ -57,15 +57,18 @@ proxyTest('only a trusted proxy can name the client and the scheme', async (t) =
   });
 });
 
-proxyTest('the PROXY protocol is required of the listed load balancers and refused of others', async (t) => {
-  const proxied = 'PROXY TCP4 192.0.2.7 192.0.2.1 5000 80\r\nGET / HTTP/1.0\r\nHost: a.example\r\n\r\n';
-  const listed = await serveSite(t, { ingresses: [{}], place: { settings: { proxyProtocol: ['127.0.0.1/32'] } } });
-  t.regex(await listed.raw(proxied), /"x-real-ip":"192\.0\.2\.7"/);
-  await t.throwsAsync(listed.ask());
-  t.is(await listed.status('/', { isTls: true, connection: { localAddress: '127.0.0.2' } }), 200);
-  const other = await serveSite(t, { ingresses: [{}], place: { settings: { proxyProtocol: ['127.0.0.2/32'] } } });
-  t.regex(await other.raw(proxied), /^HTTP\/1\.1 400/);
-});
+proxyTest(
+  'the PROXY protocol is required from the listed load balancers and rejected from other clients',
+  async (t) => {
+    const proxied = 'PROXY TCP4 192.0.2.7 192.0.2.1 5000 80\r\nGET / HTTP/1.0\r\nHost: a.example\r\n\r\n';
+    const listed = await serveSite(t, { ingresses: [{}], place: { settings: { proxyProtocol: ['127.0.0.1/32'] } } });
+    t.regex(await listed.raw(proxied), /"x-real-ip":"192\.0\.2\.7"/);
+    await t.throwsAsync(listed.ask());
+    t.is(await listed.status('/', { isTls: true, connection: { localAddress: '127.0.0.2' } }), 200);
+    const other = await serveSite(t, { ingresses: [{}], place: { settings: { proxyProtocol: ['127.0.0.2/32'] } } });
+    t.regex(await other.raw(proxied), /^HTTP\/1\.1 400/);
+  },
+);
 
 proxyTest('each request has an id, and a client may choose it', async (t) => {
   const { ask } = await serveSite(t, { ingresses: [{}] });
@@ -121,7 +124,7 @@ function makeClients(t: ExecutionContext) {
   return { secret: { 'ca.crt': ca.cert, 'ca.crl': crl }, ann: ann!, bob: bob!, eve: eve!, stranger: make('stranger') };
 }
 
-proxyTest('client certificates guard every path of their host', async (t) => {
+proxyTest('client certificate authentication applies to every path of its host', async (t) => {
   const { secret, ann, bob, eve, stranger } = makeClients(t);
   const mutual = (host: string, more = {}) => ({ host, annotations: { 'auth-tls-secret': 'shop/ca', ...more } });
   const { ask, status, refused } = await serveSite(t, {

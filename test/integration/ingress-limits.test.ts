@@ -15,7 +15,7 @@ async function listen(t: ExecutionContext, listener: http.RequestListener): Prom
 
 const from = (localAddress: string) => ({ connection: { localAddress } });
 
-proxyTest('both rate limits hold, for each client, and exempt clients have none', async (t) => {
+proxyTest('limit-rps and limit-rpm both apply per client, except to allowlisted clients', async (t) => {
   const annotations = {
     'limit-rps': '1000',
     'limit-rpm': '1',
@@ -40,7 +40,7 @@ proxyTest('both rate limits hold, for each client, and exempt clients have none'
   t.deepEqual(await series('127.0.0.3'), [200, 200, 200, 200, 200]);
 });
 
-proxyTest('refused requests do not count, so a client that keeps asking is served again', async (t) => {
+proxyTest('rejected requests do not count, so a client that keeps retrying is served again', async (t) => {
   const { status } = await serveSite(t, {
     ingresses: [{ annotations: { 'limit-rps': '2', 'limit-burst-multiplier': '0' } }],
   });
@@ -51,7 +51,7 @@ proxyTest('refused requests do not count, so a client that keeps asking is serve
   t.pass();
 });
 
-proxyTest('a body that is too large never arrives whole, whether it announces its length or not', async (t) => {
+proxyTest('an oversized body never reaches the backend in full, with or without Content-Length', async (t) => {
   const complete: number[] = [];
   const port = await listen(t, (request, response) => {
     let bytes = 0;
@@ -85,7 +85,7 @@ proxyTest('a body that is too large never arrives whole, whether it announces it
   t.deepEqual(complete, [limit, limit, limit]);
 });
 
-proxyTest('large headers, many headers and UTF-8 in the query pass, within adjustable limits', async (t) => {
+proxyTest('large headers, many headers and UTF-8 in the query are accepted, within configurable limits', async (t) => {
   const port = await listen(t, (request, response) =>
     response.setHeader('set-cookie', 'x'.repeat(Number(request.url!.slice(1)))).end(),
   );
