@@ -22,7 +22,10 @@ import { GrpcServer } from '../../../runtime/grpc/grpc-server.js';
 export const DRIVER = 'folders.example.com';
 
 export interface DriverHooks {
-  /** Called with `stage before`, `stage after` and so on. What never resolves is a driver, or an agent, that has died there. */
+  /**
+   * Called with `stage before`, `stage after` and so on. A promise that never resolves simulates a crash of the driver
+   * or the agent at that point.
+   */
   at?: (point: string) => Promise<void> | void;
 }
 
@@ -43,12 +46,12 @@ function unbind(path: string): void {
 export class DirectoryDriver {
   readonly hooks: DriverHooks = {};
   readonly calls: string[] = [];
-  /** What it was last told, by the method. */
+  /** The last request of each method. */
   readonly told: Record<string, any> = {};
   registered: { isRegistered?: boolean | undefined; error?: string | undefined } | undefined;
   readonly #servers = [new GrpcServer(), new GrpcServer()] as const;
 
-  /** `root`: the kubelet's folder. `data`: has the volumes. */
+  /** `root` is the kubelet's directory. `data` holds the volumes. */
   constructor(
     private readonly root: string,
     private readonly data: string,

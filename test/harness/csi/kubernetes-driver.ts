@@ -10,7 +10,7 @@ import type { DriverHooks } from './directory-driver.js';
 
 export const KUBERNETES_DRIVER = 'mock.example.com';
 
-/** The folder of what was built; undefined where nothing was. */
+/** The directory of the built binaries, or undefined if they were not built. */
 export const csiBinariesDirectory = process.env['TROUPE_CSI_PROGRAMS'];
 
 export class KubernetesDriver {
@@ -18,7 +18,7 @@ export class KubernetesDriver {
   readonly calls: string[] = [];
   readonly #programs: ChildProcess[] = [];
 
-  /** `root`: the kubelet's folder. `data`: has the volumes, by their PersistentVolumes' names. */
+  /** `root` is the kubelet's directory. `data` holds the volumes, named after their PersistentVolumes. */
   constructor(
     private readonly root: string,
     private readonly data: string,
@@ -28,7 +28,7 @@ export class KubernetesDriver {
     return join(this.root, 'plugins', KUBERNETES_DRIVER, 'csi.sock');
   }
 
-  /** `unattached`: its volumes are mounted without having been attached to a node. */
+  /** With `unattached`, the driver mounts volumes that were not attached to a node. */
   serve(...flags: 'unattached'[]): void {
     mkdirSync(join(this.root, 'plugins', KUBERNETES_DRIVER), { recursive: true });
     const driver = this.#run('driver', [this.socket, this.data, KUBERNETES_DRIVER, ...flags]);
