@@ -18,7 +18,7 @@ export function anotherVersion(its: Release = release): string {
   const bundle = path.join(folder, 'build', 'bundle');
   const files = readdirSync(bundle).map((name) => path.join(bundle, name));
   const saying = files.filter((file) => readFileSync(file, 'utf8').includes(inBundle(release)));
-  assert.notEqual(saying.length, 0, 'no file of the bundle says the release');
+  assert.notEqual(saying.length, 0, 'no file of the bundle contains the release');
   for (const file of saying) writeFileSync(file, readFileSync(file, 'utf8').replace(inBundle(release), inBundle(its)));
   appendFileSync(path.join(bundle, 'main.js'), `\n// The next version: ${inBundle(its)}\n`);
   return folder;
