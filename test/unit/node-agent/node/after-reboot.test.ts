@@ -1,4 +1,4 @@
-/** What pods do when their sandboxes are gone: the machine was started anew, or Docker was. */
+/** Tests how pods recover when their sandboxes are gone after a node reboot or a Docker restart. */
 import test from 'ava';
 import type { SimulatedRuntime } from '../../../../node-agent/containers/simulated-runtime.js';
 import type { Logger } from '../../../../runtime/process/logger.js';
@@ -7,7 +7,10 @@ import { startLinkStage } from '../../actors/node-links/link-stage.js';
 
 const container = (name: string, more: object = {}) => ({ name, image: 'app:1', ...more });
 
-/** One node with a runtime that can be rebooted, and what the control plane refused of its reports. */
+/**
+ * Starts one node with a runtime that can be rebooted. `refused` collects the status reports that the control plane
+ * rejected.
+ */
 async function startStage() {
   const refused: string[] = [];
   const ignore = () => {};

@@ -65,7 +65,7 @@ test('a pod that runs on keeps its start, its times and what its probes had foun
   t.deepEqual(known(), before);
 });
 
-/** The agent is told of a later generation, though the store here has none. */
+/** Makes the agent see a store generation bump that the store in this test has not had. */
 function tellRaise({ bus }: LinkStage): void {
   const ask = bus.ask.bind(bus);
   bus.ask = async (subject, message) => {

@@ -23,7 +23,7 @@ test('a save that fails is told, and the next one is tried again', async (t) => 
   t.teardown(() => rm(folder, { recursive: true }));
   const path = join(folder, 'agent.json');
   const state = new FileAgentState(path);
-  await mkdir(path); // A file can't be renamed onto a folder.
+  await mkdir(path); // A file cannot be renamed onto a directory.
   await t.throwsAsync(state.save(desired(1)), { code: 'EISDIR' });
   await rmdir(path);
   await state.save(desired(2));

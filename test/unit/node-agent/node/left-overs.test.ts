@@ -1,4 +1,4 @@
-/** Containers that nobody wants and that take their time to end: who has to wait for them. */
+/** Tests which new pods must wait for orphaned containers that are slow to exit. */
 import test from 'ava';
 import { sandboxSpec } from '../../../../node-agent/pod/container-spec.js';
 import {

@@ -10,13 +10,13 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 interface Wanted {
   readonly name: string;
   readonly spec?: object;
-  /** Container → seconds that it takes to end. */
+  /** Seconds that each container takes to exit, by container name. */
   readonly containers: Readonly<Record<string, number>>;
 }
 
 const preStop = { lifecycle: { preStop: { exec: { command: ['save'] } } } };
 
-/** What was done when, as `3 s: TERM web/main`. */
+/** Runs a node shutdown and returns its actions in the form `3 s: TERM web/main`. */
 async function endedBy(wanted: readonly Wanted[], known = wanted) {
   const clock = new ManualClock();
   const runtime = new SimulatedRuntime({ clock, random: new SystemRandom() });

@@ -14,7 +14,7 @@ const aPod = (name: string): PodWorker =>
     markReported: () => undefined,
   }) as unknown as PodWorker;
 
-/** Batches as they were sent; each waits for its answer. */
+/** Creates a reporter and records the batches it sends. Each stays pending until the test answers it. */
 function reporterOf() {
   const batches: { readonly names: readonly string[]; answer(): Promise<void> }[] = [];
   const reporter = new StatusReporter({

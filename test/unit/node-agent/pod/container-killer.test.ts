@@ -5,7 +5,7 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 
 const deleted = { metadata: { name: 'web', deletionTimestamp: '2026-01-01T00:00:30Z' }, spec: { containers: [] } };
 
-/** When TERM is sent, and with how many seconds of grace. */
+/** Returns the time at which SIGTERM is sent and the grace period in seconds. */
 async function stopOf(pod: object, graceMs: number, edgeHearsMs: number): Promise<number[]> {
   const clock = new ManualClock();
   const stops: number[] = [];

@@ -36,7 +36,7 @@ test('where a pull fails although the image is on the machine, the message says 
 const config = (registry: string, user: string) =>
   JSON.stringify({ auths: { [registry]: { auth: Buffer.from(`${user}:x`).toString('base64') } } });
 
-/** By whom a pull is tried that nobody may make. */
+/** Returns the users whose credentials are tried for a pull that the registry always denies. */
 async function triedBy(secrets: Readonly<Record<string, string>>, logins: readonly string[]) {
   const users: (string | undefined)[] = [];
   const events: string[] = [];

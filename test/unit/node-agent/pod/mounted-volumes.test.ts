@@ -5,7 +5,7 @@ import { PodRecord } from '../../../../node-agent/pod/pod-record.js';
 import type { PodServices } from '../../../../node-agent/pod/pod-services.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
-/** Volumes whose next writing ends when the test says so. */
+/** Creates volumes whose writes stay pending until the test completes them. */
 function start() {
   const clock = new ManualClock();
   const writings: { end(nextMs?: number): void; fail(): void }[] = [];
