@@ -64,7 +64,7 @@ async function startStage() {
 const states = (statuses: readonly ContainerStatus[] = []) =>
   statuses.map(({ name, state, restartCount }) => `${name} ${Object.keys(state ?? {})[0]} ${restartCount}`);
 
-test('a debugger that has ended does not begin anew where its container was removed, and the pod’s status goes on', async (t) => {
+test('an exited ephemeral container is not restarted after its removal, and pod status updates continue', async (t) => {
   const stage = await startStage();
   const { runtime } = stage;
   await stage.createPod('web', 'node-a');
@@ -87,7 +87,7 @@ test('a debugger that has ended does not begin anew where its container was remo
   t.deepEqual(stage.refused, []);
 });
 
-test('a pod whose debugger has ended is ready again after a reboot', async (t) => {
+test('a pod with an exited ephemeral container is ready again after a reboot', async (t) => {
   const stage = await startStage();
   await stage.createPod('web', 'node-a');
   await stage.runs('web');
@@ -105,7 +105,7 @@ test('a pod whose debugger has ended is ready again after a reboot', async (t) =
   t.deepEqual(stage.refused, []);
 });
 
-test('what has done its work is not done again after a reboot, but by init containers, whose end stays told', async (t) => {
+test('after a reboot, init containers run again but completed app containers do not', async (t) => {
   const stage = await startStage();
   const slow = { 'simulated.troupe.dev/start-delay': '5s' };
   await stage.createPod(
@@ -130,7 +130,7 @@ test('what has done its work is not done again after a reboot, but by init conta
   t.deepEqual(stage.refused, []);
 });
 
-test('an init container that fails when it runs once more is told as that, and no report is refused', async (t) => {
+test('an init container that fails on its rerun after a reboot is retried, and no status is rejected', async (t) => {
   const stage = await startStage();
   const spec = { restartPolicy: 'OnFailure', initContainers: [container('prepare')] };
   await stage.createPod('job', 'node-a', spec, { 'simulated.troupe.dev/start-delay': '2s' });
@@ -147,7 +147,7 @@ test('an init container that fails when it runs once more is told as that, and n
   t.deepEqual(stage.refused, []);
 });
 
-test('a container that its probe gave up, and that ended well, is told as one that starts again', async (t) => {
+test('a container killed by its liveness probe that exits with 0 restarts, and no status is rejected', async (t) => {
   const stage = await startStage();
   const livenessProbe = { tcpSocket: { port: 81 }, periodSeconds: 1, failureThreshold: 1, initialDelaySeconds: 3 };
   const spec = { restartPolicy: 'OnFailure', containers: [container('c', { livenessProbe })] };
@@ -157,7 +157,7 @@ test('a container that its probe gave up, and that ended well, is told as one th
   t.deepEqual(stage.refused, []);
 });
 
-test('a container that may not start again stays at its end beside one that does', async (t) => {
+test('after a reboot, a container with restartPolicy Never stays terminated while the other restarts', async (t) => {
   const stage = await startStage();
   const containers = [container('once', { restartPolicy: 'Never' }), container('on')];
   await stage.createPod('mixed', 'node-a', { containers });
@@ -168,7 +168,7 @@ test('a container that may not start again stays at its end beside one that does
   t.deepEqual(states(stage.pod('mixed')!.status!.containerStatuses), ['on running 1', 'once terminated 0']);
 });
 
-test('a pod of a runtime class begins again where nobody can be asked what the class means', async (t) => {
+test('a pod restarts with its runtime handler even if the RuntimeClass no longer exists', async (t) => {
   const stage = await startStage();
   const safe = { apiVersion: 'node.k8s.io/v1', kind: 'RuntimeClass', metadata: { name: 'safe' }, handler: 'runsc' };
   await stage.client.create('runtimeclasses.node.k8s.io', safe);
@@ -186,7 +186,7 @@ test('a pod of a runtime class begins again where nobody can be asked what the c
   );
 });
 
-test('a debugger waits until the container runs that it is to look into', async (t) => {
+test('an ephemeral container waits until its target container is running', async (t) => {
   const stage = await startStage();
   await stage.createPod('web', 'node-a');
   await stage.runs('web');
@@ -203,7 +203,7 @@ test('a debugger waits until the container runs that it is to look into', async 
   t.is((await stage.newest('web', 'c'))!.state, 'running');
 });
 
-test('last words stay when the agent begins anew', async (t) => {
+test('the termination message survives an agent restart', async (t) => {
   const stage = await startStage();
   await stage.createPod('web', 'node-a');
   await stage.runs('web');

@@ -19,7 +19,7 @@ async function restart(stage: LinkStage): Promise<void> {
   await restarted;
 }
 
-test('a pod that was refused is not begun by the next agent, though there is room by then, and keeps the reason', async (t) => {
+test('a rejected pod stays Failed with its reason after an agent restart, even if it would fit now', async (t) => {
   const stage = await startLinkStage();
   const big = { containers: [{ name: 'c', image: 'app:1', resources: { requests: { cpu: '20' } } }] };
   await stage.createPod('first', 'node-a', big);
@@ -39,7 +39,7 @@ test('a pod that was refused is not begun by the next agent, though there is roo
   );
 });
 
-test("a pod's end is saved before anybody hears of it, so that no later agent begins it beside its successor", async (t) => {
+test('a terminal pod phase is persisted before it is reported, so a later agent cannot start the pod', async (t) => {
   const stage = await startLinkStage();
   const big = { containers: [{ name: 'c', image: 'app:1', resources: { requests: { cpu: '2000' } } }] };
   await stage.createPod('big', 'node-a', big);
@@ -48,7 +48,7 @@ test("a pod's end is saved before anybody hears of it, so that no later agent be
   t.is(saved?.pods[0]?.status?.phase, 'Failed');
 });
 
-test('a pod that runs on keeps its start, its times and what its probes had found', async (t) => {
+test('a running pod keeps its start time, conditions and probe results across an agent restart', async (t) => {
   const stage = await startLinkStage();
   const readinessProbe = { tcpSocket: { port: 80 }, periodSeconds: 5, successThreshold: 3 };
   await stage.createPod('web', 'node-a', { containers: [{ name: 'c', image: 'app:1', readinessProbe }] });
@@ -77,7 +77,7 @@ function tellRaise({ bus }: LinkStage): void {
 }
 
 for (const isRaised of [false, true])
-  test(`a pod stays ready though its agent was killed before it had saved that${isRaised ? ', and the store may have lost its tail' : ''}`, async (t) => {
+  test(`a pod stays ready if its agent was killed before persisting readiness${isRaised ? ', and the store may have lost its tail' : ''}`, async (t) => {
     const stage = await startLinkStage();
     const readinessProbe = { tcpSocket: { port: 80 }, periodSeconds: 5, successThreshold: 3 };
     await stage.createPod('web', 'node-a', { containers: [{ name: 'c', image: 'app:1', readinessProbe }] });
@@ -96,7 +96,7 @@ for (const isRaised of [false, true])
     t.deepEqual(readiness(), before);
   });
 
-test('what others say of a pod, and its end, stay when the agent has told its status', (t) => {
+test('recording a pod status keeps conditions set by others and never leaves a terminal phase', (t) => {
   const desired = new DesiredState();
   const gate = { type: 'example.com/gate', status: 'True' };
   const stored = {
@@ -118,7 +118,7 @@ test('what others say of a pod, and its end, stay when the agent has told its st
   t.false(desired.recordStatus('other', { phase: 'Running' } as PodStatus));
 });
 
-test('a new pod begins when what no pod wants any more has left the machine, not beside it', async (t) => {
+test('a new pod starts only after orphaned containers have been removed', async (t) => {
   const stage = await startLinkStage();
   const { runtime } = stage.fleet.machines.get('node-a')!;
   const ghost = { uid: 'ghost', namespace: 'default', name: 'ghost' };
@@ -139,7 +139,7 @@ test('a new pod begins when what no pod wants any more has left the machine, not
   t.deepEqual([...together].filter(Boolean), ['ghost', 'next']);
 });
 
-test('what happened to a pod between the listing and its beginning is not believed from the listing', async (t) => {
+test('the startup listing is marked stale for a pod that changed before its adoption', async (t) => {
   const clock = new ManualClock();
   const runtime = new SimulatedRuntime({ clock, random: new SystemRandom() });
   const adoption = new Adoption(runtime, new SimulatedVolumes(), silentLogger);
@@ -152,7 +152,7 @@ test('what happened to a pod between the listing and its beginning is not believ
   t.is(adoption.take('u1'), undefined);
 });
 
-test('two agents that ask for the same sandbox at once get the same one', async (t) => {
+test('concurrent requests for the same sandbox create only one', async (t) => {
   const clock = new ManualClock();
   const runtime = new SimulatedRuntime({ clock, random: new SystemRandom(), sandboxDelayMs: 20 });
   const [first, second] = [runtime.createSandbox(sandbox as never), runtime.createSandbox(sandbox as never)];

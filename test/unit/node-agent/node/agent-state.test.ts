@@ -7,7 +7,7 @@ import type { DesiredPods } from '../../../../schemas/messages/node-link.js';
 
 const desired = (version: number) => ({ version }) as unknown as DesiredPods;
 
-test('saves that overlap all succeed, and the newest is what is loaded', async (t) => {
+test('overlapping saves all succeed, and the last one is loaded', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'troupe-state-'));
   t.teardown(() => rm(folder, { recursive: true }));
   const state = new FileAgentState(join(folder, 'agent.json'));
@@ -18,7 +18,7 @@ test('saves that overlap all succeed, and the newest is what is loaded', async (
   t.deepEqual(await readdir(folder), ['agent.json']);
 });
 
-test('a save that fails is told, and the next one is tried again', async (t) => {
+test('a failed save throws, and a later save succeeds', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'troupe-state-'));
   t.teardown(() => rm(folder, { recursive: true }));
   const path = join(folder, 'agent.json');

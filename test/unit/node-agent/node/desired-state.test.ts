@@ -5,7 +5,7 @@ import type { Pod } from '../../../../schemas/meta/object.js';
 const pod = (uid: string, resourceVersion = '1') => ({ metadata: { uid, name: uid, resourceVersion } }) as Pod;
 const removed = (uid: string) => ({ namespace: 'default', name: uid, uid });
 
-test('what is older than the newest message is ignored, by generation and then by revision', (t) => {
+test('a stale message is ignored, comparing store generation first and then revision', (t) => {
   const state = new DesiredState();
   state.replace({ storeGeneration: 1, revision: 10, pods: [pod('a')] });
   t.is(state.replace({ storeGeneration: 1, revision: 9, pods: [] }).kind, 'ignored');
@@ -38,14 +38,14 @@ test('a pod bound after the message was made is not stopped by it', (t) => {
   t.true(state.has('new'));
 });
 
-test('an owner of the node-link that has been replaced is not obeyed', (t) => {
+test('messages from a superseded owner of the node link are ignored', (t) => {
   const state = new DesiredState();
   state.replace({ storeGeneration: 0, revision: 10, pods: [pod('a')], token: '0.5.x' });
   t.is(state.replace({ storeGeneration: 0, revision: 20, pods: [], token: '0.4.y' }).kind, 'ignored');
   t.is(state.replace({ storeGeneration: 0, revision: 20, pods: [], token: '0.6.z' }).kind, 'obey');
 });
 
-test('a pod that was ending before a restart has only the rest of its grace after it', (t) => {
+test('a terminating pod keeps only the rest of its grace period after a restart', (t) => {
   const askedMs = Date.parse('2026-12-22T10:00:00Z');
   const deletionTimestamp = '2026-12-22T10:01:00Z';
   const ending = { ...pod('a').metadata, deletionTimestamp, deletionGracePeriodSeconds: 60 };

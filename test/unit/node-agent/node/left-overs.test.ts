@@ -35,18 +35,18 @@ const port = (hostPort: number) => ({ containers: [{ name: 'c', image, ports: [{
 const cpu = (amount: string) => ({ containers: [{ name: 'c', image, resources: { requests: { cpu: amount } } }] });
 
 const cases: readonly [what: string, waits: boolean, name: string, spec: object][] = [
-  ['needs nothing of them', false, 'next', {}],
-  ['has the name of one', true, 'ghost', {}],
-  ['needs a host port of theirs', true, 'next', port(8080)],
+  ['has no conflict', false, 'next', {}],
+  ['has the same name', true, 'ghost', {}],
+  ['needs the same host port', true, 'next', port(8080)],
   ['needs another host port', false, 'next', port(8081)],
-  ['writes into a folder of theirs', true, 'next', mounting({ hostPath: { path: '/srv/db/wal' } })],
-  ['only reads that folder', false, 'next', mounting({ hostPath: { path: '/srv/db' } }, true)],
-  ['needs the room that they have', true, 'next', cpu('20')],
-  ['fits beside them', false, 'next', cpu('1')],
+  ['writes to an overlapping hostPath', true, 'next', mounting({ hostPath: { path: '/srv/db/wal' } })],
+  ['mounts the same hostPath read-only', false, 'next', mounting({ hostPath: { path: '/srv/db' } }, true)],
+  ['needs more CPU than is left', true, 'next', cpu('20')],
+  ['fits in the remaining CPU', false, 'next', cpu('1')],
 ];
 
 for (const [what, waits, name, spec] of cases) {
-  test(`a new pod that ${what} ${waits ? 'waits until left-over containers have ended' : 'starts beside left-over containers'}`, async (t) => {
+  test(`a new pod that ${what} ${waits ? 'waits for orphaned containers to exit' : 'starts alongside orphaned containers'}`, async (t) => {
     const stage = await startLinkStage();
     const { runtime } = stage.fleet.machines.get('node-a')!;
     const ghost = {
@@ -66,7 +66,7 @@ for (const [what, waits, name, spec] of cases) {
   });
 }
 
-test('what a pod has of its machine is read from its sandbox as it was written, and what is no such text says nothing', (t) => {
+test('a pod footprint survives serialization, and invalid text parses to undefined', (t) => {
   const claim = { persistentVolumeClaim: { claimName: 'data' } };
   const pod = { metadata: { namespace: 'shop', name: 'db', uid: 'u' }, spec: mounting(claim) } as unknown as Pod;
   t.deepEqual(parseFootprint(serializeFootprint(pod)), { amounts: {}, ports: [], folders: ['shop/data'] });
@@ -74,7 +74,7 @@ test('what a pod has of its machine is read from its sandbox as it was written, 
     t.is(parseFootprint(text), undefined, text);
 });
 
-test('folders are shared where one is the other or lies in it, and sockets are none', (t) => {
+test('directories overlap if one equals or contains the other, and sockets do not count', (t) => {
   const folders = (hostPath: object) =>
     writableStorageOf({ metadata: {}, spec: mounting({ hostPath }) } as unknown as Pod);
   t.deepEqual(folders({ path: '/run/docker.sock', type: 'Socket' }), []);

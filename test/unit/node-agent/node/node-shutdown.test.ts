@@ -61,7 +61,7 @@ async function endedBy(wanted: readonly Wanted[], known = wanted) {
 
 const critical = { priority: 2_000_000_000, terminationGracePeriodSeconds: 30 };
 
-test('hooks come before TERM, sidecars after the others, and critical pods after all that', async (t) => {
+test('preStop hooks run before SIGTERM, sidecars stop after app containers, and critical pods stop last', async (t) => {
   const spec = {
     containers: [{ name: 'main', ...preStop }],
     initContainers: [{ name: 'proxy', restartPolicy: 'Always' }],
@@ -75,7 +75,7 @@ test('hooks come before TERM, sidecars after the others, and critical pods after
   t.true(isInTime);
 });
 
-test('it takes no longer than it says, whatever grace pods ask for and however long they take', async (t) => {
+test('shutdown stays within its announced duration, regardless of grace periods and slow containers', async (t) => {
   const slow = { terminationGracePeriodSeconds: 3_600 };
   const long = await endedBy([
     { name: 'slow', spec: slow, containers: { main: 10_000 } },
@@ -91,7 +91,7 @@ test('it takes no longer than it says, whatever grace pods ask for and however l
   t.true(short.isInTime);
 });
 
-test('containers whose pod nobody knows are asked to end, too', async (t) => {
+test('containers of unknown pods are stopped too', async (t) => {
   const { done, secondsMax } = await endedBy([{ name: 'lost', containers: { main: 1 } }], []);
   t.deepEqual(done, ['0 s: TERM lost/main']);
   t.is(secondsMax, 12);

@@ -10,24 +10,24 @@ const at = (ms: number, changes: { down?: string; podsMax?: number; images?: typ
   nodeStatus(info, { podsMax: changes.podsMax ?? 110 }, { down: undefined, images, ...changes }, before, ms);
 const first = at(0);
 
-test('a later heartbeat of an unchanged node has nothing to tell', (t) => {
+test('a later heartbeat of an unchanged node is not a status change', (t) => {
   const later = at(5_000, {}, first);
   t.notDeepEqual(later, first);
   t.true(sameStatus(first, later));
 });
 
-test('a condition, a size or an image that changed is told', (t) => {
+test('a changed condition, capacity or image list is a status change', (t) => {
   t.false(sameStatus(first, at(5_000, { down: 'container runtime is down' }, first)));
   t.false(sameStatus(first, at(5_000, { podsMax: 111 }, first)));
   t.false(sameStatus(first, at(5_000, { images: [{ names: ['web:2'], sizeBytes: 10 }] }, first)));
 });
 
-test('a node that was down in between is told, though it is as before', (t) => {
+test('a node that was down in between has a changed status, even though it has recovered', (t) => {
   const down = at(5_000, { down: 'container runtime is down' }, first);
   t.false(sameStatus(first, at(10_000, {}, down)));
 });
 
-test('a node of real containers says which of their features it has', (t) => {
+test('a node with a real container runtime reports the features of that runtime', (t) => {
   const docker = { ...info, hasRecursiveReadOnly: true };
   const told = { down: undefined, images };
   t.like(nodeStatus(docker, {}, told, undefined, 0), {
@@ -37,6 +37,6 @@ test('a node of real containers says which of their features it has', (t) => {
   t.false('features' in first);
 });
 
-test('the first status is told', (t) => {
+test('the first status is always a change', (t) => {
   t.false(sameStatus(undefined, first));
 });

@@ -13,7 +13,7 @@ const why = (spec: object, hasAppArmor = true, labels = {}) =>
 const sysctl = (name: string, more: object = {}) =>
   why({ securityContext: { sysctls: [{ name, value: '1' }] }, ...more });
 
-test('a pod that the machine may not run is refused in the words of the kubelet', (t) => {
+test('a pod with the wrong OS or a forbidden sysctl is rejected with the kubelet message', (t) => {
   t.is(why({ os: { name: 'linux' } }), undefined);
   t.like(why({ os: { name: 'windows' } }), {
     reason: 'PodOSNotSupported',
@@ -34,7 +34,7 @@ test('a pod that the machine may not run is refused in the words of the kubelet'
   );
 });
 
-test('a pod that asks for AppArmor does not run where nothing would keep it to that', (t) => {
+test('a pod that requires AppArmor is rejected on a node without it', (t) => {
   const profile = (type: string) => ({ securityContext: { appArmorProfile: { type } } });
   t.is(why(profile('Localhost')), undefined);
   t.is(why(profile('Unconfined'), false), undefined);

@@ -27,7 +27,7 @@ function openShares() {
   return { stage, run };
 }
 
-test('the runtime hears of a pod when it comes, is resized and goes, and not of the others then', async (t) => {
+test('a pod cgroup is applied only when that pod is added, resized or removed', async (t) => {
   const { stage, run } = openShares();
   await run(running('a'));
   await run(running('a'), running('b'));
@@ -36,7 +36,7 @@ test('the runtime hears of a pod when it comes, is resized and goes, and not of 
   t.deepEqual(stage.told, ['a', 'b', 'a', 'a']);
 });
 
-test('all pods are told again in each minute, also after a change that concerned none of them', async (t) => {
+test('all pod cgroups are reapplied every minute, also after a change that affected none', async (t) => {
   const { stage, run } = openShares();
   await run(running('a'), running('b'));
   await run(running('a'), running('b'));
@@ -45,7 +45,7 @@ test('all pods are told again in each minute, also after a change that concerned
   t.deepEqual(stage.told, ['ab', 'ab', 'ab']);
 });
 
-test('after a refusal the next change tells all pods', async (t) => {
+test('after a failure, the next change applies all pod cgroups', async (t) => {
   const { stage, run } = openShares();
   stage.isRefused = true;
   await run(running('a'));

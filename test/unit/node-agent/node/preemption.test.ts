@@ -1,7 +1,7 @@
 import test from 'ava';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';
 
-test('a machine ends as few pods as it can for a critical one, and refuses one for which that would not do', async (t) => {
+test('a node preempts as little as possible for a critical pod, and rejects one that can never fit', async (t) => {
   const stage = await startLinkStage();
   const priorityClass = { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', value: 2_000_000_000 };
   await stage.controlPlane.ensure([{ ...priorityClass, metadata: { name: 'system-cluster-critical' } }]);

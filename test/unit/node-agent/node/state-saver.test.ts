@@ -4,7 +4,7 @@ import { StateSaver } from '../../../../node-agent/node/state-saver.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('who waits for the saved state waits for its write, which begins at once; a failure holds nobody up', async (t) => {
+test('flush starts the pending write immediately, waits for it and resolves even if it fails', async (t) => {
   const writes: PromiseWithResolvers<void>[] = [];
   const dataStore = {
     load: async () => undefined,

@@ -35,7 +35,7 @@ function reporterOf() {
   return { reporter, batches };
 }
 
-test('what has not changed is not told twice', async (t) => {
+test('an unchanged status is not reported twice', async (t) => {
   const { reporter, batches } = reporterOf();
   const pod = aPod('web');
   reporter.changed(pod);
@@ -49,7 +49,7 @@ test('what has not changed is not told twice', async (t) => {
   );
 });
 
-test('when all is to be told again, a report that was under way does not count: the store may have lost it', async (t) => {
+test('reportAll resends a report that was in flight, since the store may have lost it', async (t) => {
   const { reporter, batches } = reporterOf();
   const pod = aPod('web');
   reporter.changed(pod);

@@ -20,17 +20,17 @@ async function stopOf(pod: object, graceMs: number, edgeHearsMs: number): Promis
   return stops;
 }
 
-test("a deleted pod is told to stop once its node's edge knows that it leaves", async (t) => {
+test('a deleted pod gets SIGTERM once the local ingress proxy has stopped routing to it', async (t) => {
   t.deepEqual(await stopOf(deleted, 30_000, 0), [0, 30]);
   t.deepEqual(await stopOf(deleted, 30_000, 3_000), [3_000, 27]);
 });
 
-test('an edge that never hears of it takes ten seconds of the grace period, and half of it at most', async (t) => {
+test('the wait for the ingress proxy is capped at 10 s and at half of the grace period', async (t) => {
   t.deepEqual(await stopOf(deleted, 30_000, Number.POSITIVE_INFINITY), [10_000, 20]);
   t.deepEqual(await stopOf(deleted, 6_000, Number.POSITIVE_INFINITY), [3_000, 3]);
 });
 
-test("containers of pods that stay, or share the machine's address, wait for no edge", async (t) => {
+test('hostNetwork pods and pods that are not being deleted do not wait for the ingress proxy', async (t) => {
   const onMachine = { ...deleted, spec: { ...deleted.spec, hostNetwork: true } };
   for (const pod of [{ ...deleted, metadata: { name: 'web' } }, onMachine])
     t.deepEqual(await stopOf(pod, 30_000, Number.POSITIVE_INFINITY), [0, 30]);

@@ -21,7 +21,7 @@ const sources = (more: Partial<EnvironmentSources> = {}): EnvironmentSources => 
 const environment = async (container: Partial<Container>, more?: Partial<EnvironmentSources>) =>
   Object.fromEntries(await environmentOf(pod, { name: 'c', ...container } as Container, sources(more)));
 
-test('references are replaced where the name is known, and double dollars are one', (t) => {
+test('known $(VAR) references are expanded, and $$ is an escaped dollar sign', (t) => {
   const values: Record<string, string> = { A: '1', B: '' };
   const cases = ['$(A)-$(B)-$(C)', '$$(A)', '$(A', 'a$b', '$', '$$$(A)'];
   t.deepEqual(
@@ -30,7 +30,7 @@ test('references are replaced where the name is known, and double dollars are on
   );
 });
 
-test('variables refer to earlier ones, to bulk sources and to the API service', async (t) => {
+test('variables can refer to earlier variables, envFrom sources and the API service', async (t) => {
   const env = [
     { name: 'ONE', value: 'x$(P_a)' },
     { name: 'TWO', value: '$(ONE)$(THREE)$(KUBERNETES_SERVICE_HOST)' },
@@ -43,7 +43,7 @@ test('variables refer to earlier ones, to bulk sources and to the API service', 
   t.like(found, { P_a: '1', P_b: '2', ONE: 'x1', TWO: 'x1$(THREE)10.0.0.1', KUBERNETES_SERVICE_PORT: '443' });
 });
 
-test('a missing object or key is told in the words of the kubelet, unless it is optional', async (t) => {
+test('a missing object or key fails with the kubelet message, unless it is optional', async (t) => {
   const from = (valueFrom: object) => environment({ env: [{ name: 'X', valueFrom }] });
   await t.throwsAsync(from({ secretKeyRef: { name: 'no', key: 'key' } }), { message: 'secret "no" not found' });
   await t.throwsAsync(from({ secretKeyRef: { name: 'secret', key: 'no' } }), {
@@ -56,7 +56,7 @@ test('a missing object or key is told in the words of the kubelet, unless it is 
   t.deepEqual(await from({ secretKeyRef: { name: 'secret', key: 'key' } }), { X: 'hush' });
 });
 
-test('a variable comes from a file that an earlier container has written', async (t) => {
+test('fileKeyRef reads a variable from a file in a volume', async (t) => {
   const from = (key: string, more: object = {}) => {
     const fileKeyRef = { volumeName: 'left', path: 'env', key, ...more };
     return environment({ env: [{ name: 'X', valueFrom: { fileKeyRef } }] });
@@ -69,6 +69,6 @@ test('a variable comes from a file that an earlier container has written', async
   });
 });
 
-test('the API service is told as Docker links were', (t) => {
+test('the API service is exposed through Docker link variables', (t) => {
   t.is(apiVariables({ host: '10.0.0.1', port: 443 }).get('KUBERNETES_PORT_443_TCP'), 'tcp://10.0.0.1:443');
 });

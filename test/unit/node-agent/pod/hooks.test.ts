@@ -11,12 +11,12 @@ for (const [handler, expected] of [
   [{ httpGet: { path: '/up', port: 80 } }, 'HTTP lifecycle hook (/up)'],
   [{ sleep: { seconds: 5 } }, 'Sleep lifecycle hook (5)'],
 ] as const)
-  test(`a failed hook is told as ${expected}`, (t) => {
+  test(`a failed hook is reported as ${expected}`, (t) => {
     const told = hookFailure(pod, container, handler as never, new Error('why'));
     t.is(told, `${expected} for Container "c" in Pod "web_shop(u)" failed - error: why`);
   });
 
-test('a hook that is to speak TLS and doesn’t is asked once more without, and not for its password', async (t) => {
+test('an HTTPS hook that gets an HTTP response is retried over HTTP without the Authorization header', async (t) => {
   const asked: HttpProbeRequest[] = [];
   const http = async (request: HttpProbeRequest) => {
     asked.push(request);

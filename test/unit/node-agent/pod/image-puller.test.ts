@@ -4,7 +4,7 @@ import { RestartBackOff } from '../../../../node-agent/pod/restart-back-off.js';
 import { RuntimeError } from '../../../../node-agent/containers/container-runtime.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('where a pull fails although the image is on the machine, the message says how to use that one', async (t) => {
+test('if a pull fails but the image is on the node, the error explains how to use the local image', async (t) => {
   const events: string[] = [];
   const messageFor = async (isPresent: boolean) => {
     const services = {
@@ -65,20 +65,20 @@ async function triedBy(secrets: Readonly<Record<string, string>>, logins: readon
   return { users, message, events };
 }
 
-test('a pull is tried by the pod’s secrets, then by who has logged in on the machine', async (t) => {
+test('a pull tries the imagePullSecrets of the pod first, then the registry logins of the node', async (t) => {
   const own = [config('other.example', 'nobody'), '', 'no JSON', config('shop.example', 'machine')];
   const { users, message } = await triedBy({ mine: config('shop.example', 'pod') }, own);
   t.deepEqual(users, ['pod', 'machine']);
   t.is(message, 'no right for pod');
 });
 
-test('an old login on the machine keeps no public image away, and a missing secret is told', async (t) => {
+test('a stale node login falls back to an anonymous pull, and a missing pull secret emits an event', async (t) => {
   const { users, events } = await triedBy({}, [config('shop.example', 'machine')]);
   t.deepEqual(users, ['machine', undefined]);
   t.true(events.includes('FailedToRetrieveImagePullSecret'));
 });
 
-test('an image that the registry gave for one pod’s credentials is pulled anew for a pod that has others', async (t) => {
+test('an image pulled with credentials is pulled again for a pod with different credentials', async (t) => {
   const owners = new Map<string, string[]>();
   const pulls: (string | undefined)[] = [];
   const services = (user: string) => ({

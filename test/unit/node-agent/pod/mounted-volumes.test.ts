@@ -26,7 +26,7 @@ function start() {
   return { clock, writings, volumes };
 }
 
-test('a change that comes while the volumes are written has them written once more', async (t) => {
+test('changes during a volume write cause exactly one more write', async (t) => {
   const { writings, volumes } = start();
   await volumes.prepare();
   volumes.refresh();
@@ -41,7 +41,7 @@ test('a change that comes while the volumes are written has them written once mo
   t.is(writings.length, 2);
 });
 
-test('volumes are written again when a token needs it, and a minute after a failure', async (t) => {
+test('volumes are rewritten when a token is due for renewal, and a minute after a failure', async (t) => {
   const { clock, writings, volumes } = start();
   await volumes.prepare();
   volumes.refresh();

@@ -6,16 +6,20 @@ const aPod = (spec: object, name = 'web-0') => ({ metadata: { name, namespace: '
 const long = 'a'.repeat(62);
 
 for (const [what, spec, expected] of [
-  ['its own name', {}, 'web-0'],
-  ['the name that it asks for', { hostname: 'db', subdomain: 'sql' }, 'db'],
-  ['its name in full, where it wants that', { subdomain: 'sql', setHostnameAsFQDN: true }, 'web-0.sql.shop.svc.c.l'],
-  ['its own name where it is in no domain', { setHostnameAsFQDN: true }, 'web-0'],
-  ['a name that overrides all', { hostnameOverride: 'a.b', subdomain: 'sql', setHostnameAsFQDN: true }, 'a.b'],
-  ['no more of a name than Linux takes', { hostnameOverride: `${long}-b` }, long],
+  ['the pod name by default', {}, 'web-0'],
+  ['spec.hostname if that is set', { hostname: 'db', subdomain: 'sql' }, 'db'],
+  ['the FQDN with setHostnameAsFQDN', { subdomain: 'sql', setHostnameAsFQDN: true }, 'web-0.sql.shop.svc.c.l'],
+  ['the pod name with setHostnameAsFQDN but no subdomain', { setHostnameAsFQDN: true }, 'web-0'],
+  [
+    'hostnameOverride, which takes precedence',
+    { hostnameOverride: 'a.b', subdomain: 'sql', setHostnameAsFQDN: true },
+    'a.b',
+  ],
+  ['truncated to the Linux limit', { hostnameOverride: `${long}-b` }, long],
 ] as const)
-  test(`a pod's machine is called by ${what}`, (t) => t.is(kernelNameOf(aPod(spec), 'c.l'), expected));
+  test(`the hostname of a pod is ${what}`, (t) => t.is(kernelNameOf(aPod(spec), 'c.l'), expected));
 
-test('a name in full that the kernel has no room for is refused, not cut', (t) => {
+test('an FQDN that is too long for the kernel is rejected, not truncated', (t) => {
   const pod = aPod({ subdomain: 'sql', setHostnameAsFQDN: true }, long);
   t.is(nameAndDomainOf(pod, 'c.l').hostname, long);
   t.throws(() => kernelNameOf(pod, 'c.l'), {

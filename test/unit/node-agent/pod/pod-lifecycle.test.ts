@@ -12,7 +12,7 @@ async function running(stage: LinkStage, name: string): Promise<Pod> {
   return stage.pod(name)!;
 }
 
-test('a container that ends is restarted at once, then with back-off, and its last state is told', async (t) => {
+test('an exited container is restarted immediately, then with backoff, and reports its last state', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod(
     'web',
@@ -33,7 +33,7 @@ test('a container that ends is restarted at once, then with back-off, and its la
   t.true(stage.eventsOf('web').includes(`BackOff: Back-off restarting failed container c in pod web_default(${uid})`));
 });
 
-test('a pod that claims devices is told that it runs without them', async (t) => {
+test('a pod with resourceClaims runs without the devices and gets an event', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('ai', 'node-a', { resourceClaims: [{ name: 'gpu', resourceClaimName: 'gpu' }] });
   await running(stage, 'ai');
@@ -54,7 +54,7 @@ test('a pod gets an event for each setting that is ignored', async (t) => {
   ]);
 });
 
-test('a pod that may not restart ends as its containers did, and keeps its address', async (t) => {
+test('a pod with restartPolicy Never succeeds or fails with its containers, and keeps its IP', async (t) => {
   const stage = await startLinkStage();
   const annotations = { 'simulated.troupe.dev/exit-after': '1s' };
   await stage.createPod('good', 'node-a', { restartPolicy: 'Never' }, annotations);
@@ -75,7 +75,7 @@ test('a pod that may not restart ends as its containers did, and keeps its addre
   t.like(condition('bad', 'Ready'), { status: 'False', reason: 'PodFailed' });
 });
 
-test('init containers run one after the other before the others, and sidecars stay', async (t) => {
+test('init containers complete before app containers run, and sidecars keep running', async (t) => {
   const stage = await startLinkStage();
   const initContainers = [container('one'), container('side', { restartPolicy: 'Always' }), container('two')];
   await stage.createPod('web', 'node-a', { initContainers });
@@ -126,7 +126,7 @@ test('with pull policy Never an absent image is ErrImageNeverPull', async (t) =>
   );
 });
 
-test('a pod that is not ready says which container and why', async (t) => {
+test('an unready pod reports the unready container and the probe failure', async (t) => {
   const stage = await startLinkStage();
   const readinessProbe = { httpGet: { port: 80, path: '/ready' }, periodSeconds: 1, failureThreshold: 1 };
   await stage.createPod(
@@ -157,7 +157,7 @@ test('a container that fails its liveness probe is killed and restarted', async 
   t.true(stage.eventsOf('web').includes('Killing: Container c failed liveness probe, will be restarted'));
 });
 
-test('probes begin when the postStart hook has returned, since none could be obeyed before', async (t) => {
+test('probes start only after the postStart hook has returned', async (t) => {
   const stage = await startLinkStage();
   const livenessProbe = { exec: { command: ['false'] }, periodSeconds: 1, failureThreshold: 2 };
   const lifecycle = { postStart: { sleep: { seconds: 60 } } };
@@ -170,7 +170,7 @@ test('probes begin when the postStart hook has returned, since none could be obe
   t.pass();
 });
 
-test('a container that its probe gave up is killed until it is dead, and restarts though it ends well', async (t) => {
+test('a kill after a liveness failure is retried, and the container restarts even with exit code 0', async (t) => {
   const stage = await startLinkStage();
   const { runtime } = machine(stage);
   const stop = runtime.stopContainer.bind(runtime);
@@ -189,7 +189,7 @@ test('a container that its probe gave up is killed until it is dead, and restart
   t.is(stage.pod('web')!.status!.phase, 'Running');
 });
 
-test('a container whose postStart hook failed is killed until it is dead, and is not ready meanwhile', async (t) => {
+test('a kill after a failed postStart hook is retried, and the container restarts', async (t) => {
   const stage = await startLinkStage();
   const { runtime } = machine(stage);
   const stop = runtime.stopContainer.bind(runtime);
@@ -204,7 +204,7 @@ test('a container whose postStart hook failed is killed until it is dead, and is
   t.true(stage.eventsOf('web').some((event) => event.startsWith('FailedPostStartHook')));
 });
 
-test('a pod that may not restart ends with the container that its probe gave up', async (t) => {
+test('a pod with restartPolicy Never completes when its container is killed by the liveness probe', async (t) => {
   const stage = await startLinkStage();
   const livenessProbe = { exec: { command: ['false'] }, periodSeconds: 1, failureThreshold: 2 };
   await stage.createPod('web', 'node-a', { restartPolicy: 'Never', containers: [container('c', { livenessProbe })] });
@@ -213,7 +213,7 @@ test('a pod that may not restart ends with the container that its probe gave up'
   t.true(stage.eventsOf('web').includes('Killing: Container c failed liveness probe'));
 });
 
-test('a list of the runtime that was made before a pod costs it nothing', async (t) => {
+test('a resync with a runtime listing older than the pod does not restart the pod', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a');
   const { uid } = (await running(stage, 'web')).metadata;
@@ -258,7 +258,7 @@ test('a deadline that is set or shortened while a pod runs counts from when the 
   for (const name of ['open', 'long']) t.is(stage.pod(name)!.status!.reason, 'DeadlineExceeded');
 });
 
-test('the machine counts no resource that only the Node’s status knows', async (t) => {
+test('admission ignores extended resources that exist only in the Node status, but checks huge pages', async (t) => {
   const stage = await startLinkStage();
   const client = stage.controlPlane.clientFor('test');
   const patch = { status: { capacity: { 'example.com/dongle': '1' } } };
@@ -274,7 +274,7 @@ test('the machine counts no resource that only the Node’s status knows', async
   t.is(stage.pod('huge')!.status!.reason, 'OutOfhugepages-2Mi');
 });
 
-test('a pod that does not fit is refused by the node in the words of the kubelet', async (t) => {
+test('a pod that does not fit is rejected by the node with the kubelet message', async (t) => {
   const stage = await startLinkStage();
   const resources = { requests: { cpu: '40' } };
   await stage.createPod('big', 'node-a', { containers: [container('c', { resources })] });
@@ -285,7 +285,7 @@ test('a pod that does not fit is refused by the node in the words of the kubelet
   });
 });
 
-test('two pods that want one port of the machine: the second is refused', async (t) => {
+test('a second pod with the same host port is rejected', async (t) => {
   const stage = await startLinkStage();
   const ports = [{ containerPort: 80, hostPort: 8080 }];
   await stage.createPod('one', 'node-a', { containers: [container('c', { ports })] });
@@ -295,7 +295,7 @@ test('two pods that want one port of the machine: the second is refused', async 
   t.is(stage.pod('two')!.status!.reason, 'NodePorts');
 });
 
-test('a deletion waits for slow containers up to its grace, and a shorter second one hurries it', async (t) => {
+test('deletion waits for slow containers, and a second deletion can shorten the grace period', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a', {}, { 'simulated.troupe.dev/stop-delay': '1h' });
   await running(stage, 'web');
@@ -308,7 +308,7 @@ test('a deletion waits for slow containers up to its grace, and a shorter second
   t.is((await machine(stage).runtime.list()).containers.length, 0);
 });
 
-test('the others end before the sidecars', async (t) => {
+test('app containers stop first, then sidecars in reverse order', async (t) => {
   const stage = await startLinkStage();
   const initContainers = [
     container('side-1', { restartPolicy: 'Always' }),
@@ -328,7 +328,7 @@ test('the others end before the sidecars', async (t) => {
   t.deepEqual(ended, ['c', 'side-2', 'side-1']);
 });
 
-test('a sidecar is asked to end before it is killed, also when the others have used up the grace', async (t) => {
+test('a sidecar gets a short grace period even if the app containers used up the whole one', async (t) => {
   const stage = await startLinkStage();
   const initContainers = [container('side', { restartPolicy: 'Always' })];
   const delayed = { 'simulated.troupe.dev/stop-delay': '1h' };
@@ -356,7 +356,7 @@ test('a pod whose sandbox dies gets a new one, and its init containers run again
   t.is(stage.pod('web')!.status!.initContainerStatuses![0]!.restartCount, 1);
 });
 
-test('a pod that is deleted while its sandbox waits for the engine ends without one, and nothing has failed', async (t) => {
+test('a pod deleted while its sandbox creation is queued gets no sandbox and no failure event', async (t) => {
   const stage = await startLinkStage();
   const { runtime } = machine(stage);
   const turn = Promise.withResolvers<void>();
@@ -383,7 +383,7 @@ test('a pod that is deleted while its sandbox waits for the engine ends without 
   t.false(stage.eventsOf('web').some((event) => event.startsWith('FailedCreatePodSandBox')));
 });
 
-test('while the container runtime is away pods keep their status and the node says so', async (t) => {
+test('while the container runtime is down, pods keep their status and the node is NotReady', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a');
   const before = (await running(stage, 'web')).status;
@@ -397,7 +397,7 @@ test('while the container runtime is away pods keep their status and the node sa
   t.is(ready()!.status, 'True');
 });
 
-test('after a reboot of the machine all pods run again', async (t) => {
+test('pods run again after a node reboot', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a');
   await running(stage, 'web');
@@ -410,7 +410,7 @@ test('after a reboot of the machine all pods run again', async (t) => {
   t.is(stage.pod('web')!.status!.phase, 'Running');
 });
 
-test('whoever is bound where a pod was deleted by force waits until that has ended', async (t) => {
+test('a new pod waits for a force-deleted pod to exit and release its resources', async (t) => {
   const stage = await startLinkStage();
   const big = { containers: [container('c', { resources: { requests: { cpu: '20' } } })] };
   await stage.createPod('old', 'node-a', big, { 'simulated.troupe.dev/stop-delay': '20s' });
@@ -423,7 +423,7 @@ test('whoever is bound where a pod was deleted by force waits until that has end
   t.is(stage.pod('new')!.status!.phase, 'Running');
 });
 
-test('an image name that is none is told as that', async (t) => {
+test('an invalid image name is reported as InvalidImageName', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a', { containers: [{ name: 'c', image: 'Bad' }] });
   await stage.until(() => first(stage.pod('web'))?.state?.waiting?.reason === 'InvalidImageName');
@@ -434,7 +434,7 @@ test('an image name that is none is told as that', async (t) => {
   t.true(stage.eventsOf('web').includes('Failed: Error: InvalidImageName'));
 });
 
-test('a pod begins when an earlier one of its name has ended here, also after a deletion by force', async (t) => {
+test('a pod starts only after a force-deleted pod with the same name has exited', async (t) => {
   const stage = await startLinkStage();
   const running = async () => {
     const { containers } = await stage.fleet.machines.get('node-a')!.runtime.list();
@@ -454,7 +454,7 @@ test('a pod begins when an earlier one of its name has ended here, also after a 
   t.deepEqual([...seen].filter(Boolean), [first, second]);
 });
 
-test('a pod that would look up names in the cluster is told that nobody answers there, and one that uses the machine has nothing to hear', async (t) => {
+test('without cluster DNS, a ClusterFirst pod gets a MissingClusterDNS event and a Default pod does not', async (t) => {
   const stage = await startLinkStage();
   const dnsConfig = { nameservers: ['192.0.2.53'] };
   await stage.createPod('web', 'node-a', { dnsConfig });
@@ -465,7 +465,7 @@ test('a pod that would look up names in the cluster is told that nobody answers 
   t.deepEqual([told('web'), told('tool')], [true, false]);
 });
 
-test('readiness is asked until a container has ended, whether its pod is deleted or its liveness probe gave it up', async (t) => {
+test('readiness probes continue while a container terminates after a deletion or a liveness failure', async (t) => {
   const stage = await startLinkStage();
   const { runtime } = machine(stage);
   let isHealthy = true;
@@ -491,7 +491,7 @@ test('readiness is asked until a container has ended, whether its pod is deleted
   for (const name of ['hung', 'draining']) t.truthy(first(stage.pod(name))!.state!.running, name);
 });
 
-test('a variable of a path within a volume must have a value, or the whole volume would be mounted', async (t) => {
+test('subPathExpr rejects empty or unset variables, which would mount the whole volume', async (t) => {
   const stage = await startLinkStage();
   const volumeMounts = [{ name: 'v', mountPath: '/data', subPathExpr: '$(TENANT)/$(NOBODY)' }];
   const env = [{ name: 'TENANT', value: '' }];
@@ -503,7 +503,7 @@ test('a variable of a path within a volume must have a value, or the whole volum
   t.is(first(stage.pod('web'))!.state!.waiting!.message, 'missing value for NOBODY, TENANT');
 });
 
-test('an HTTP hook has succeeded when any answer came', async (t) => {
+test('an HTTP hook succeeds on any response status', async (t) => {
   const stage = await startLinkStage();
   const lifecycle = { postStart: { httpGet: { path: '/warm-up', port: 80 } } };
   const unready = { 'simulated.troupe.dev/never-ready': 'true' };
@@ -513,7 +513,7 @@ test('an HTTP hook has succeeded when any answer came', async (t) => {
   t.false(stage.eventsOf('web').some((event) => event.startsWith('FailedPostStartHook')));
 });
 
-test('a container whose image is corrected starts at once, however long the one before had to wait', async (t) => {
+test('a container whose image is changed restarts immediately, regardless of its backoff', async (t) => {
   const stage = await startLinkStage();
   const annotations = { 'simulated.troupe.dev/exit-after': '1s', 'simulated.troupe.dev/exit-code': '3' };
   await stage.createPod('web', 'node-a', {}, annotations);
@@ -527,7 +527,7 @@ test('a container whose image is corrected starts at once, however long the one 
   t.is(first(stage.pod('web'))!.image, 'app:2');
 });
 
-test('preStop hooks of a pod begin together, and a sidecar is told to end only after the others', async (t) => {
+test('the preStop hooks of a pod start together, and a sidecar is stopped after the app containers', async (t) => {
   const stage = await startLinkStage();
   const { runtime } = machine(stage);
   const seen: string[] = [];
