@@ -1,4 +1,7 @@
-/** The limit of storing: durable LMDB commits of bodies of this size, as many at once as requests are in flight, batched by lmdb-js. */
+/**
+ * Baseline for storage: durable LMDB commits of bodies of the given size, batched by lmdb-js, with the same concurrency
+ * as the requests.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -1,4 +1,6 @@
-/** The answering side in the benchmark of the bus: a bare subscription that sends back what it gets, and a bus beside it. */
+/**
+ * The responder in the bus benchmark: a plain NATS subscription that echoes each message, and a bus that does the same.
+ */
 import { connect } from '@nats-io/transport-node';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';

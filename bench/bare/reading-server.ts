@@ -1,4 +1,4 @@
-/** The limit of creating over HTTP: the same kind of server reads each body whole and answers as many bytes, and does nothing else. */
+/** Baseline for creates over HTTP: the same kind of server, which only reads each request body and sends it back. */
 import { createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { makeCertificates } from '../harness/certificate.js';

@@ -1,4 +1,7 @@
-/** The limit of storing in Redis: bodies written as often as a commit writes them (snapshot and log), as many at once as requests are in flight, batched by pipeline, all flushed. */
+/**
+ * Baseline for storage in Redis: writes each body twice, as a commit does (snapshot and log), with the same concurrency
+ * as the requests. Writes are pipelined and all flushed.
+ */
 import { Redis } from 'ioredis';
 import { answerParent } from '../harness/subprocess.js';
 

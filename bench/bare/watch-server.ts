@@ -1,4 +1,7 @@
-/** The limit of fan-out: the same sockets, on which one shared buffer of 16 events is written again and again as fast as each takes it. */
+/**
+ * Baseline for watch fan-out: repeatedly writes one shared buffer of 16 events to the same kind of sockets, as fast as
+ * each accepts it.
+ */
 import type { ServerResponse } from 'node:http';
 import { createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';

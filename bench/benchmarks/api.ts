@@ -14,7 +14,7 @@ import type { CreateResult, CreateRun } from '../load/create-load.js';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const inFlight = 64;
-/** A server's code is as fast as it gets after some thousand requests; users' servers live longer than that. */
+/** The server's code is fully optimized after a few thousand requests, and real servers run longer than that. */
 const warmUpCounts = [10_000, 1_000];
 const measuredMs = 4_000;
 

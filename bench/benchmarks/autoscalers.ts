@@ -10,9 +10,9 @@ import { deployment, deployments } from './rollout.js';
 
 const count = 1_000;
 const nodes = 100;
-/** Four looks of each. */
+/** Covers four syncs of each autoscaler. */
 const measuredMs = 60_000;
-/** New ones are looked at more often, and the events of a thousand pods have to be written. */
+/** New autoscalers sync more often, and the events of 1,000 pods must be written first. */
 const settleMs = 75_000;
 const aimPercent = 3;
 const autoscalers = '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers';
@@ -54,7 +54,10 @@ async function sharePercent({ pid }: TroupeServer): Promise<number> {
   return ((cpuMs(pid) - before) / measuredMs) * 100;
 }
 
-/** Its pod uses half of what it requests. Usage is rounded up to whole thousandths of a core, and with a request of a few that alone would exceed the tolerance. */
+/**
+ * A Deployment whose pod uses half of its CPU request. Usage is rounded up to whole millicores, so with a request of a
+ * few millicores the rounding alone would exceed the tolerance.
+ */
 function steady(name: string) {
   const made = deployment(name, 1);
   const { template } = made.spec;

@@ -67,7 +67,7 @@ export async function cluster(say: (text: string) => void): Promise<readonly Fig
   }
 }
 
-/** As many hosts, and time for the shards to move. */
+/** Scales the cluster to `hosts` hosts and waits for the shards to rebalance. */
 async function joined(processes: ClusterProcesses, hosts: number): Promise<void> {
   while (processes.hosts.length < hosts)
     processes.hosts.push(processes.role('host', `host-${processes.hosts.length + 1}`));
@@ -108,7 +108,10 @@ function figuresOf(hosts: number, ours: number[], own: number[], limits: number[
   ];
 }
 
-/** The longest that any of 16 creates in flight waited, per kill. The bare limit is the lease: nobody may claim a shard before it has ended. */
+/**
+ * For each kill, measures the longest wait of 16 concurrent creates. The baseline is the lease duration: a shard cannot
+ * be claimed until its lease expires.
+ */
 async function failOver(
   processes: ClusterProcesses,
   load: Subprocess,

@@ -40,7 +40,7 @@ interface Side {
   readonly rates: Rates;
 }
 
-/** Two servers, which take turns. */
+/** Alternates between two servers: one with the CRDs and one without. */
 export async function manyDefinitions(say: (text: string) => void): Promise<readonly Figure[]> {
   const none: Side = { troupe: await TroupeServer.start(), rates: noRates() };
   const all: Side = { troupe: await TroupeServer.start(), rates: noRates() };
@@ -58,7 +58,7 @@ export async function manyDefinitions(say: (text: string) => void): Promise<read
     );
     for (const { troupe } of [none, all]) await filled(troupe);
     for (let round = -1; round < rounds; round++) {
-      // The first warms up.
+      // The first round is a warm-up.
       for (const side of round % 2 === 0 ? [none, all] : [all, none]) await measure(side, programs, round < 0);
       if (round >= 0)
         say(
@@ -132,10 +132,10 @@ async function measure(
     'create',
     programs.create.ask<CreateResult>(create).then(({ perSecond: rate }) => rate),
   );
-  // Apply creates what the others read and update.
+  // Apply runs first because it creates the objects that the other verbs read and update.
   for (const verb of ['apply', 'update', 'get', 'list'] as const) await took(verb, rateOf(programs.verb, target, verb));
   const tell = (message: WatchMessage) => programs.watch.ask<WatchResult>(message);
-  // From now on: else each watcher is told first what exists.
+  // Watch from the current resourceVersion. Otherwise each watcher first receives all existing objects.
   const path = `${pathOf.configmap}?watch=1&resourceVersion=${await newest(target)}`;
   await tell({ do: 'open', target, protocol: 'h2', watchers, path });
   const writing = programs.create.ask({ ...create, inFlight: 16 });

@@ -15,7 +15,7 @@ import { post, remove } from '../load/request.js';
 const image = 'troupe-bench/sleep:1';
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 5);
 const burst = 20;
-/** How many containers the bare side starts at once: Docker gets no faster beyond. */
+/** How many containers the baseline starts concurrently. Docker gets no faster with more. */
 const bareInFlight = 8;
 const pods = '/api/v1/namespaces/default/pods';
 
@@ -52,7 +52,7 @@ export async function docker(say: (text: string) => void): Promise<readonly Figu
   ];
 }
 
-/** Milliseconds until all run; removes them again. */
+/** Returns the milliseconds until all pods are running, then deletes them. */
 async function ours(connection: H2Connection, counter: PodCounter, prefix: string, count: number): Promise<number> {
   const names = Array.from({ length: count }, (_, i) => `${prefix}-${i}`);
   const startedAt = performance.now();
@@ -74,7 +74,7 @@ function pod(name: string) {
   };
 }
 
-/** A sandbox that holds the network and a container that joins it, as often as asked. */
+/** Starts `count` pairs of a sandbox, which owns the network namespace, and a container that joins it. */
 async function bare(engine: Docker, count: number): Promise<number> {
   const made: Docker.Container[] = [];
   let next = 0;

@@ -18,7 +18,7 @@ const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const nodes = Number(process.env['BENCH_NODES'] ?? 5_000);
 const pods = Number(process.env['BENCH_PODS']?.split(',').at(-1) ?? 10_000);
 
-/** A start goes on after its ready line: controllers look at all nodes, and each node gets a range for its pods. */
+/** Startup work continues after the ready line: controllers sync all nodes, and each node is assigned a pod CIDR. */
 const moments = { 'right after startup': 0, '10 s after startup': 10_000 };
 
 export async function firstApply(say: (text: string) => void): Promise<readonly Figure[]> {

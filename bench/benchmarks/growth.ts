@@ -15,11 +15,11 @@ const first = sizes[0]!;
 
 interface Grown {
   readonly pods: number;
-  /** From the request until the last has its node. */
+  /** Time from the request until the last pod is bound. */
   readonly boundMs: number;
-  /** Until the Deployment says that all are ready. */
+  /** Time until the Deployment's status reports all pods ready. */
   readonly readyMs: number;
-  /** The CPU time that the control plane took until then. */
+  /** CPU time that the control plane used until then. */
   readonly cpuMs: number;
 }
 
@@ -28,7 +28,7 @@ export async function growth(say: (text: string) => void): Promise<readonly Figu
   for (let round = 1; round <= rounds; round++) {
     const troupe = await SimulatedCluster.start(nodes);
     try {
-      await grow(troupe, first); // Until then most of its code isn't optimized.
+      await grow(troupe, first); // Warm-up: until then, most of the code is not optimized.
       for (const pods of sizes) {
         const grown = await grow(troupe, pods);
         all.push(grown);
@@ -59,7 +59,7 @@ async function grow(troupe: SimulatedCluster, pods: number): Promise<Grown> {
   return { pods, boundMs, readyMs, cpuMs: spentMs };
 }
 
-/** The ratio is that of the CPU of a pod to what it costs in the smallest Deployment. */
+/** The ratio compares the CPU time per pod with that of the smallest Deployment. */
 function figureOf(pods: number, all: readonly Grown[]): Figure {
   const own = all.filter((grown) => grown.pods === pods);
   const costs = (count: number) => all.filter((grown) => grown.pods === count).map((grown) => grown.cpuMs / count);

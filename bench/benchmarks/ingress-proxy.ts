@@ -21,7 +21,7 @@ import { inTurns } from '../harness/turns.js';
 
 const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? 5);
 const CLIENTS = 50;
-/** The two take turns so quickly that whatever else the machine does hits both. */
+/** The two proxies alternate in short bursts, so that other load on the machine affects both equally. */
 const BURSTS = 10;
 const BURST_MS = 400;
 const WARM_MS = 500;
@@ -55,7 +55,7 @@ rules: [{ host: ${HOST}, http: { paths: [{ path: /cart, pathType: Prefix, backen
 export async function ingressProxy(say: (text: string) => void): Promise<readonly Figure[]> {
   const { binary: program } = findServer('haproxy');
   if (program === undefined) return [{ name: 'Ingress proxy', value: 'skipped', note: 'haproxy is not installed' }];
-  // A terminal's signals reach no HAProxy; these are ended at the exit.
+  // Signals from the terminal do not reach the HAProxy processes, which are stopped when this process exits.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-bench-edge-'));
   const [page, bare] = [await freePort(), await freePort()];
@@ -65,7 +65,7 @@ export async function ingressProxy(say: (text: string) => void): Promise<readonl
     startBare(program, path.join(folder, 'proxy.cfg'), proxyAt(bare, HOST, page), log),
     readerOf(folder),
   ];
-  const awake = setInterval(() => {}, WARM_MS); // The timers of the driver's clock keep no process.
+  const awake = setInterval(() => {}, WARM_MS); // The driver's timers do not keep the process alive.
   const stand = await IngressProxyFixture.open(program);
   try {
     await stand.serve(table(page));
@@ -99,7 +99,7 @@ export async function ingressProxy(say: (text: string) => void): Promise<readonl
   }
 }
 
-/** Somebody reads the log, as the agent does. */
+/** Drains the log pipe, as the agent does. */
 const readerOf = (folder: string): ChildProcess =>
   spawn('cat', [path.join(folder, PIPE_FILE)], { stdio: ['ignore', 'ignore', 'inherit'] });
 
@@ -107,7 +107,7 @@ async function workerOf(folder: string): Promise<number> {
   const sockets = new ProxySockets(folder);
   try {
     for (;;) {
-      // A master that begins anew is deaf for a moment.
+      // The HAProxy master does not respond for a moment while it reloads.
       const processes = await sockets.request('master.sock', 'show proc').catch(() => '');
       const worker = /^(\d+)\s+worker/m.exec(processes)?.[1];
       if (worker) return Number(worker);

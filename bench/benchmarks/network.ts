@@ -45,7 +45,7 @@ export async function network(say: (text: string) => void): Promise<readonly Fig
   ];
 }
 
-/** In a network of its own, which ends with it. */
+/** Runs a script in its own network namespace, which is removed when the script exits. */
 async function alone<T>(program: string, ...more: readonly (string | undefined)[]): Promise<T> {
   const file = fileURLToPath(new URL(`../network/${program}`, import.meta.url));
   const flags = [...process.execArgv, '--expose-gc'];

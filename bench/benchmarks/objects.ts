@@ -16,7 +16,7 @@ import { answerOf } from '../load/request.js';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const objects = Number(process.env['BENCH_OBJECTS'] ?? 100_000);
-/** How long nothing else ran during a garbage collection of the whole heap. */
+/** Matches the pause time of a major garbage collection. */
 const majorPause = /Mark-Compact[^\n]*? MB, (?:pooled: [^\n]*? MB, )?([\d.]+) \//g;
 const selector = '?labelSelector=tier%3Dconfig&limit=500';
 const mb = (value: number) => `${Math.round(value)} MB`;
@@ -66,7 +66,7 @@ interface Restarts {
   readonly memoryMb: readonly number[];
 }
 
-/** From the start of the process to an answered list. */
+/** Measures the time from process start to the first list response. */
 async function restarts(data: string, name: string, say: (text: string) => void): Promise<Restarts> {
   const [servedMs, memoryMb]: [number[], number[]] = [[], []];
   for (let round = 1; round <= rounds; round++) {

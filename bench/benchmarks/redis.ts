@@ -70,7 +70,7 @@ async function compare(server: RedisServer, durability: Durability, say: (text: 
   };
 }
 
-/** Objects a second. */
+/** Returns objects written per second. */
 async function measured(write: (number: number) => Promise<unknown>): Promise<number> {
   const startedAt = performance.now();
   let batches = 0;
@@ -81,7 +81,9 @@ async function measured(write: (number: number) => Promise<unknown>): Promise<nu
   return (batches * batch) / ((performance.now() - startedAt) / 1_000);
 }
 
-/** Each body once, in hashes as the store has them; no fence, no log, no record of asks. */
+/**
+ * Writes each body once, to hashes like those of the store, without fencing, a log or request deduplication records.
+ */
 async function bareBatch(redis: Redis, number: number): Promise<void> {
   const pipeline = redis.pipeline();
   for (let i = 0; i < batch; i++) pipeline.hset(`bare:${i}`, `object-${number % 1_000}`, body);

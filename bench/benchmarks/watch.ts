@@ -29,7 +29,7 @@ interface Programs {
 export async function watch(say: (text: string) => void): Promise<readonly Figure[]> {
   const figures: Figure[] = [];
   for (const protocol of ['h2', 'h1'] as const) {
-    // A server of its own for each: what one has stored is the other's list.
+    // Each protocol gets a new server. Otherwise the second run would list the objects that the first created.
     const programs: Programs = {
       troupe: await TroupeServer.start(),
       bare: Subprocess.start('bare/watch-server'),

@@ -30,14 +30,14 @@ interface Cluster {
 interface Spent {
   readonly tookMs: number;
   readonly cpuMs: number;
-  /** It means something only of Troupe. */
+  /** Meaningful only for Troupe. */
   readonly commits: number;
 }
 
 interface Life {
-  /** As the workloads follow one another. */
+  /** One entry per workload, in order. */
   readonly spent: readonly Spent[];
-  /** At the end. */
+  /** Memory after the last workload. */
   readonly memoryMb: number;
 }
 
@@ -67,7 +67,10 @@ export async function workloads(say: (text: string) => void): Promise<readonly F
   ];
 }
 
-/** Its control plane alone, as that of Kubernetes is measured: with the same stand-ins for kubelets, of which no heartbeats are expected. */
+/**
+ * Starts only Troupe's control plane, to match how Kubernetes is measured: with the same stand-in kubelets, which need
+ * not send heartbeats.
+ */
 async function startWithStandIns(): Promise<Cluster> {
   const troupe = await TroupeServer.start({ upFlags: ['--node-monitor-grace-period', '600m'] });
   const kubelets = Subprocess.start('kubernetes/stand-in-kubelets');
@@ -101,7 +104,7 @@ async function measure(cluster: Cluster, workload: Workload): Promise<Spent> {
   return { tookMs, cpuMs: spentMs, commits: (await commitsIn(cluster)) - committed };
 }
 
-/** By a new connection each time, since kube-apiserver closes one that was idle for 90 seconds. */
+/** Opens a new connection each time, because kube-apiserver closes connections that are idle for 90 seconds. */
 async function commitsIn({ target }: Cluster): Promise<number> {
   const connection = await H2Connection.open(target);
   return commitsOf(connection).finally(() => connection.close());
@@ -118,7 +121,7 @@ function besideCommits(name: string, { tookMs, cpuMs: spentMs, commits }: Spent,
   return { name, value: ms(tookMs), limit: `${ms(bareMs)} (Redis commits alone)`, ratio: bareMs / tookMs, note };
 }
 
-/** The ratio says how many times as fast Troupe is. */
+/** The ratio is Troupe's speedup over Kubernetes. */
 function besideKubernetes(name: string, ours: Spent, theirs: Spent | undefined): Figure {
   if (!theirs) return { name, value: ms(ours.tookMs), note: `${ms(ours.cpuMs)} of CPU` };
   return {

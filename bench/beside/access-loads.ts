@@ -1,4 +1,7 @@
-/** What access control costs those whom it doesn't stop: a user among 10,000 bindings, and writes that no webhook looks at. */
+/**
+ * Measures the overhead of access control on allowed requests: a user among 10,000 RBAC bindings, and writes that match
+ * no webhook.
+ */
 import { H2Connection } from '../load/h2-connection.js';
 import { post } from '../load/request.js';
 import { ownRoot } from '../../test/harness/checkout.js';
@@ -11,7 +14,7 @@ const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 const WEBHOOKS = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
 const JANE = 'jane';
 const bindingsCount = 10_000;
-/** A tenth counts everywhere, the others in the namespace that is written to. */
+/** One in ten is a ClusterRoleBinding. The rest are RoleBindings in the namespace that is written to. */
 const everywhere = 10;
 const atOnce = 64;
 
@@ -44,12 +47,15 @@ async function bindAll(connection: H2Connection): Promise<void> {
 
 interface Founded {
   readonly folder: string;
-  /** Jane's. */
+  /** Jane's client certificate. */
   readonly cert: string;
   readonly key: string;
 }
 
-/** By build. Making the bindings takes longer than measuring, so all lives of a build begin with a copy of them. */
+/**
+ * Prepared data directories, by build. Creating the bindings takes longer than the measurement, so every server of a
+ * build starts from a copy.
+ */
 const founded = new Map<string, Promise<Founded>>();
 
 async function found(root: string): Promise<Founded> {
@@ -68,7 +74,10 @@ async function amongBindings(root: string): Promise<Opened> {
   return { server, target: { ...server.target, cert, key } };
 }
 
-/** Nobody answers there, and nobody is to ask. Only today's build has the webhook, so beside its own commit it shows what that alone costs. */
+/**
+ * Registers a webhook that nothing serves and that must never be called. Only the current build gets it, so a
+ * comparison with the same commit shows the cost of the webhook alone.
+ */
 async function besideWebhook(root: string): Promise<Opened> {
   const server = await ReleasedServer.start(root);
   const opened = { server, target: server.target };
@@ -103,7 +112,7 @@ async function warmCreates(root: string, name: string, open: (root: string) => P
 }
 
 export async function asUser(root: string): Promise<Session> {
-  // Most of a round is warming up, so the two servers of a build do that at the same time.
+  // Warm-up takes most of a round, so both servers of a build warm up concurrently.
   const [creates, gets] = await Promise.all([
     warmCreates(root, 'create by a user', amongBindings),
     getting(root, { name: 'get by a user', open: amongBindings }),

@@ -1,4 +1,7 @@
-/** A user's certificate for a server of any build. Older ones sign no CertificateSigningRequest, so it is signed here, with the key that the server keeps. */
+/**
+ * Issues a user certificate for a server of any build. Older builds do not sign CertificateSigningRequests, so it is
+ * signed here with the server's stored CA key.
+ */
 import { cpSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import type { CertificateAndKey } from '../../gateway/access/certificate.js';
@@ -9,7 +12,10 @@ import { SystemTurn } from '../../runtime/process/turn.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import { newDataDirectory } from '../harness/troupe-server.js';
 
-/** No server may run in `dataDirectory`. A copy of its store is opened, since today's code must not write into another build's data. */
+/**
+ * No server may be running in `dataDirectory`. Opens a copy of its store, because the current code must not write to
+ * another build's data.
+ */
 export async function certificateOf(user: string, dataDirectory: string): Promise<CertificateAndKey> {
   const directory = newDataDirectory();
   cpSync(path.join(dataDirectory, 'store'), directory, { recursive: true });

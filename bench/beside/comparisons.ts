@@ -8,28 +8,28 @@ import { ReleasedServer } from './released-server.js';
 import { schedulingCost } from './scheduling-cost.js';
 import { startCost } from './start-cost.js';
 
-/** Figures by name; less is better. */
+/** Results by name. Lower is better. */
 export type Measured = Readonly<Record<string, number>>;
 
-/** One build in one round. Each round has a new server, since two lives of the same build differ as well. */
+/** One build in one round. Each round starts a new server, because two runs of the same build also differ. */
 export interface Session {
   measure(): Promise<Measured>;
   end(): Promise<void>;
 }
 
 export interface Comparison {
-  /** How often the builds take turns in a round: what disturbs the machine shall hit both. */
+  /** How many times the builds alternate in a round, so that noise on the machine affects both. */
   readonly turns: number;
-  /** Where rounds are long. */
+  /** Caps the number of rounds of a slow comparison. */
   readonly roundsMax?: number;
   open(root: string): Promise<Session>;
-  /** Removes what its rounds have shared, after all parts. Repeatable. */
+  /** Removes what the rounds shared, after all comparisons have run. Idempotent. */
   close?(): Promise<void>;
 }
 
 const settleMs = Number(process.env['BENCH_SETTLE_MS'] ?? 15_000);
 
-/** A part that has a server of its own for each turn. */
+/** A comparison that starts a new server for each turn. */
 const each = (measure: (root: string) => Promise<Measured>) => async (root: string) => ({
   measure: () => measure(root),
   end: async () => {},
@@ -48,7 +48,10 @@ export const comparisons: Readonly<Record<string, Comparison>> = {
   'pods-idle': idlingPods,
 };
 
-/** Node's own pages count whole: a build that runs on the same file as this benchmark would seem smaller otherwise. */
+/**
+ * Counts the pages of the Node.js executable in full. Otherwise a build that shares the executable with this benchmark
+ * would appear smaller.
+ */
 async function idleMemory(root: string): Promise<Measured> {
   const server = await ReleasedServer.start(root);
   await pause(settleMs);

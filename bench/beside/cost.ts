@@ -1,4 +1,7 @@
-/** What work costs a process and all that it has started: instructions where the machine counts them, else time on a processor, which other load disturbs more. */
+/**
+ * Measures the cost of work in a process and its descendants: instructions if the machine can count them, otherwise CPU
+ * time, which is more sensitive to other load.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -9,17 +12,17 @@ import { threadTimesOf, treeOf } from './process-tree.js';
 
 const counting = ['stat', '-x,', '-e', 'instructions:u'];
 
-/** Stands before a command whose instructions are to be counted until it ends. */
+/** Command prefix that counts the command's instructions until it exits. */
 export const countingLine = (file: string): readonly string[] => ['perf', ...counting, '-o', file];
 
-/** From perf's start until it counts. */
+/** Time that perf needs to start counting. */
 const attachMs = 300;
 
 export const countsInstructions = /^\d+,/m.test(spawnSync('perf', [...counting, 'true'], { encoding: 'utf8' }).stderr);
 
 export const costUnit = countsInstructions ? 'instructions' : 'ms of CPU';
 
-/** `pid` and its threads live before and after. */
+/** `pid` and its threads must exist both before and after the work. */
 export async function costOf(pid: number, work: () => Promise<unknown>): Promise<number> {
   if (!countsInstructions) {
     const before = threadTimesOf(pid);
@@ -52,7 +55,7 @@ async function startCounting(of: readonly string[]): Promise<Count> {
   };
 }
 
-/** Throws where nothing was counted. */
+/** Throws if perf counted nothing. */
 export function countIn(text: string): number {
   const found = /^(\d+),[^,]*,instructions:u/m.exec(text)?.[1];
   if (found === undefined) throw new Error(`perf counted no instructions: ${text.trim()}`);

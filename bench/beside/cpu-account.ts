@@ -1,4 +1,7 @@
-/** A cgroup that only counts: it has the time of programs that ran for a millisecond, which /proc rounds to ticks. Needs root. */
+/**
+ * A cgroup used only for CPU accounting. It captures processes that run for a millisecond, which /proc rounds to ticks.
+ * Requires root.
+ */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
@@ -13,7 +16,7 @@ export class CpuAccount {
     mkdirSync(this.#folder);
   }
 
-  /** What they start from now on is counted, too. */
+  /** Their future child processes are counted too. */
   add(pids: readonly number[]): void {
     for (const pid of pids) writeFileSync(path.join(this.#folder, 'cgroup.procs'), String(pid));
   }
@@ -23,13 +26,13 @@ export class CpuAccount {
     return Number(/^usage_usec (\d+)/m.exec(this.#read('cpu.stat'))?.[1]) / 1e3;
   }
 
-  /** Its processes run on outside of it. */
+  /** Removes the cgroup. Its processes keep running. */
   remove(): void {
     for (const pid of this.#read('cgroup.procs').split('\n').filter(Boolean)) {
       try {
         writeFileSync(path.join(top, 'cgroup.procs'), pid);
       } catch {
-        // It has ended meanwhile.
+        // The process has already exited.
       }
     }
     rmdirSync(this.#folder);

@@ -1,4 +1,7 @@
-/** A build's Docker Engine in a network of its own, with a data folder and pods that outlive its servers. Needs root. */
+/**
+ * A Docker Engine for one build, in its own network namespace, with a data directory and pods that survive server
+ * restarts. Requires root.
+ */
 import { spawnSync } from 'node:child_process';
 import { rmSync, statSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
@@ -14,15 +17,15 @@ import { treeOf } from './process-tree.js';
 import { ReleasedServer } from './released-server.js';
 
 const image = 'troupe-bench/sleep:1';
-/** The first process of a container hears only signals for which it has asked. */
+/** PID 1 of a container receives only the signals that it has a handler for. */
 const command = 'CMD ["/bin/sh","-c","trap exit TERM; sleep 86400 & wait"]';
 
-/** One life of a build's server. */
+/** One run of a build's server. */
 export interface DockerServer {
   readonly pid: number;
-  /** Answers the ms until so many pods run. */
+  /** Returns the milliseconds until `count` pods are running. */
   runPods(count: number): Promise<number>;
-  /** At once; its containers run on. */
+  /** Stops the server immediately. Its containers keep running. */
   end(): Promise<void>;
 }
 
@@ -38,7 +41,8 @@ export class DockerMachine {
     private readonly under: readonly string[],
   ) {
     this.engineCpu.add(treeOf(own.pid));
-    process.prependOnceListener('exit', this.#purge); // The other build's folder goes at the exit, too.
+    // Runs first: the other build's directory is also removed on exit.
+    process.prependOnceListener('exit', this.#purge);
   }
 
   static async start(root: string): Promise<DockerMachine> {
@@ -73,7 +77,7 @@ export class DockerMachine {
     await this.own.stop();
   }
 
-  /** Pods have mounts and cgroups, which the end of their engine would leave. */
+  /** Removes the pods' mounts and cgroups, which stopping the engine would leave behind. */
   readonly #purge = (): void => {
     const down = [path.join(this.root, 'cli', 'bootstrap.cjs'), 'down', '--purge', '--yes', '--data', this.#folder];
     const [program, ...line] = [...this.under, process.execPath, ...down];
@@ -84,7 +88,10 @@ export class DockerMachine {
   };
 }
 
-/** The pages of Node's file count in a PSS by how many processes have it: a copy of its own would cost the other build 30 MB more. */
+/**
+ * Makes the other build use this Node.js executable. PSS divides file pages among the processes that map them, so a
+ * separate copy would add 30 MB to that build.
+ */
 function shareNode(root: string): void {
   const node = path.join(root, 'node_modules', 'troupe', 'bin', 'node');
   if (statSync(node, { throwIfNoEntry: false })?.size !== statSync(process.execPath).size) return;

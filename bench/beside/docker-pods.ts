@@ -1,4 +1,4 @@
-/** What pods of real containers cost: their start, and a hundred of them while nothing happens. */
+/** Measures the cost of pods with real containers: starting them, and keeping 100 of them idle. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { memoryOf } from '../harness/process-facts.js';
 import { DockerMachine, type DockerServer } from './docker-machine.js';
@@ -6,15 +6,15 @@ import type { Comparison, Measured } from './comparisons.js';
 import { treeOf } from './process-tree.js';
 
 const podsMax = 100;
-/** A new server loads and compiles what starts pods, and has others to take over. */
+/** A new server must load and compile the code that starts pods, and adopt the existing pods. */
 const warmUpPods = 3;
 const startTurns = 4;
 const podsOfTurn = 4;
-/** Events, cgroups' weights and links to logs follow a start, and belong to its cost. */
+/** Events, cgroup weights and log symlinks are written after a pod starts, and count toward its cost. */
 const afterStartMs = 600;
-/** After a minute of rest a server collects its garbage, once. */
+/** The server runs one garbage collection after a minute of idleness. */
 const settleMs = 70_000;
-/** What an agent does by the clock, it does once in this time at least. */
+/** Every periodic task of the agent runs at least once in this interval. */
 const idleMs = 60_000;
 
 interface Idler {
@@ -42,7 +42,7 @@ async function close(): Promise<void> {
   machines.clear();
 }
 
-/** Pods are only removed when the machine is full: each removal takes as long as a start, and measures nothing. */
+/** Pods are deleted only when the node is full: a deletion takes as long as a start and is not measured. */
 export const startingPods: Comparison = {
   turns: startTurns,
   roundsMax: 10,
@@ -73,7 +73,10 @@ export const startingPods: Comparison = {
   },
 };
 
-/** Servers stay from round to round, since each needs a minute until it rests. A round's minute begins at once, not in its turn: so both builds have the same. */
+/**
+ * Servers are reused across rounds, because each needs a minute to become idle. The measurement starts when the round
+ * opens, not on the build's turn, so that both builds are measured over the same minute.
+ */
 export const idlingPods: Comparison = {
   turns: 1,
   roundsMax: 5,
@@ -86,7 +89,7 @@ export const idlingPods: Comparison = {
     return {
       async measure() {
         const cost = await measured;
-        await idler.server.runPods(podsMax); // They must be there still.
+        await idler.server.runPods(podsMax); // Checks that the pods still exist.
         return cost;
       },
       end: async () => {},
@@ -102,7 +105,7 @@ async function startIdler(machine: DockerMachine): Promise<Idler> {
 
 async function idleCost({ serverCpu }: DockerMachine, pid: number): Promise<Measured> {
   const restMs = () => Math.max(0, ...[...idlers.values()].map(({ restsAtMs }) => restsAtMs - performance.now()));
-  // The other build's pods may start meanwhile.
+  // The other build's pods may still be starting.
   while (restMs() > 0 || idlers.size < machines.size) await pause(restMs() || 1_000);
   const beforeMs = serverCpu.usedMs;
   await pause(idleMs);
