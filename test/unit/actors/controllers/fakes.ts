@@ -1,4 +1,7 @@
-/** Fakes of the runtime's ports for the controllers' tests: views over maps, a client that writes into them and records what it was asked. */
+/**
+ * Fakes of the runtime interfaces for controller tests: views backed by maps, and a client that writes to those maps
+ * and records its calls.
+ */
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { AlreadyExistsError, ConflictError, NotFoundError } from '../../../../schemas/errors.js';
 import {
@@ -166,7 +169,7 @@ function merged(object: any, patch: any): any {
   return result;
 }
 
-/** `refuse` may throw for a call. Deleted pods that are bound stay as terminating. */
+/** Set `refuse` to make a call throw. A deleted pod that is bound to a node stays terminating. */
 export class FakeClient {
   readonly calls: string[] = [];
   refuse: (call: string, type: string, key: ObjectKey) => void = () => {};
@@ -315,11 +318,11 @@ export class Stage {
   readonly events: Recorded[] = [];
   readonly views = new FakeViews(this.store);
   readonly queue = new Set<ObjectKey>();
-  /** Queued for later: add them to the queue when their time has come. */
+  /** Keys enqueued with a delay. The test moves them to `queue` when they are due. */
   readonly later = new Set<ObjectKey>();
   readonly outcomes: Outcome[] = [];
   readonly errors: unknown[] = [];
-  /** What was logged for information. */
+  /** The fields of info-level log entries. */
   readonly logged: Record<string, unknown>[] = [];
 
   async start(controller: Controller): Promise<this> {
@@ -379,6 +382,6 @@ export class Stage {
   }
 }
 
-/** Each field by its path, as if all were selectable. */
+/** Exposes every field by its path, as if field selectors supported all of them. */
 const fieldsOf = (object: KubeObject): Readonly<Record<string, string>> =>
   new Proxy({}, { get: (_, path: string) => path.split('.').reduce((value: any, name) => value?.[name], object) });

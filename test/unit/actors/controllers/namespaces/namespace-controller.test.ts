@@ -40,7 +40,7 @@ test('a namespace that goes shuts a door before it looks behind it: pods first, 
     Object.fromEntries(
       stage.get('namespaces', undefined, 'team').status.conditions.map(({ type, message }: any) => [type, message]),
     );
-  // The pod is bound: it takes its time, and nothing else has been touched.
+  // The pod is bound, so it terminates gracefully. No other resource has been touched yet.
   t.deepEqual(closed, ['pods']);
   t.is(conditions().NamespaceContentRemaining, 'Some resources are remaining: pods. has 1 resource instances');
   t.true(stage.client.calls.includes('delete pods team/p'));

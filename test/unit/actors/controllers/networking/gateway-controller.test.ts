@@ -10,7 +10,7 @@ const GROUP = 'gateway.networking.k8s.io';
 const typeOf = (plural: string) => `${plural}.${GROUP}`;
 const metadata = (name: string) => ({ name, namespace: 'shop', generation: 3 });
 
-/** `serves`: absent while its agent has said nothing of its edge. */
+/** `serves` is undefined until the node agent has reported the status of its ingress proxy. */
 const aNode = (name: string, addresses: readonly string[], serves?: readonly string[]) => ({
   metadata: { name },
   status: {
@@ -157,7 +157,7 @@ test('routes of a type that is defined while the others are being opened hear of
   });
   const viewOf = stage.views.of.bind(stage.views);
   stage.views.of = async (spec) => {
-    // The last that is opened.
+    // The nodes view is opened last.
     if (spec.type === 'nodes' && defined.without) {
       delete defined.without;
       defined.tell(typeOf('tcproutes'));
@@ -172,7 +172,7 @@ test('routes of a type that is defined while the others are being opened hear of
 
 const POOL = parseBalancerPool('192.0.2.200-192.0.2.201') as readonly PoolSpan[];
 
-/** Two Gateways that want the same clients, on a node that serves at this address. */
+/** Creates two Gateways with conflicting listeners, and a node that serves at this address. */
 async function rivalsAt(address: string, pool: readonly PoolSpan[]) {
   const started = await start(pool);
   const { stage, run, defined } = started;

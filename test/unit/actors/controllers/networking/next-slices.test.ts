@@ -5,7 +5,7 @@ const MAX = 5;
 const endpoint = (address: string, ready = true): any => ({ addresses: [address], conditions: { ready } });
 const http = [{ name: 'http', protocol: 'TCP', port: 80 }] as const;
 
-/** `ab!c`: endpoints a, b, which isn't ready, and c. */
+/** Parses a list such as `ab!c`: endpoints a, b (not ready) and c. */
 const endpoints = (text: string) => [...text.matchAll(/(\w)(!?)/g)].map(([, name, not]) => endpoint(name!, !not));
 const textOf = (list: readonly any[]) =>
   list.map(({ addresses: [name], conditions }) => `${name}${conditions.ready ? '' : '!'}`).join('');

@@ -1,11 +1,11 @@
-/** Pods, nodes and Services as they are stored, for the tests of endpoints. */
+/** Fixtures for endpoint tests: pods, nodes and Services in their stored form. */
 const sinceStart = (seconds: number) =>
   new Date(Date.UTC(2026, 0, 1) + seconds * 1000).toISOString().replace('.000', '');
 
 export interface Reachable {
   readonly labels?: Record<string, string>;
   readonly ready?: boolean;
-  /** When that changed, in seconds. */
+  /** When readiness last changed, in seconds since the pod was created. */
   readonly since?: number;
   readonly node?: string;
   readonly ips?: readonly string[];

@@ -6,7 +6,7 @@ import {
   truncateSubsets,
 } from '../../../../../actors/controllers/networking/endpoints/subsets.js';
 
-/** `a,b!:1,2`: addresses a and b, which isn't ready, at the ports 1 and 2. */
+/** Parses a subset such as `a,b!:1,2`: addresses a and b (not ready), on ports 1 and 2. */
 function subset(text: string): Subset {
   const [ips = '', ports = ''] = text.split(':');
   const all = ips.split(',').filter(Boolean);
