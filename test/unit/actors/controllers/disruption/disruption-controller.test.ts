@@ -62,7 +62,7 @@ const condition = (status: 'True' | 'False') => ({
   lastTransitionTime: '2026-06-01T00:00:00Z',
 });
 
-test('minAvailable as a number allows what is healthy above it', async (t) => {
+test('an integer minAvailable allows as many disruptions as there are healthy pods above it', async (t) => {
   const { stage, run, status } = await start();
   stage.store.put(BUDGETS, aBudget({ minAvailable: 2 }));
   stage.store.put('pods', aPod('a'));
@@ -82,10 +82,10 @@ test('minAvailable as a number allows what is healthy above it', async (t) => {
   const writes = stage.client.calls.length;
   stage.store.put('pods', aPod('d', { unready: true, metadata: { annotations: { a: 'b' } } }));
   await run();
-  t.is(stage.client.calls.length, writes, 'what changes nothing is not written');
+  t.is(stage.client.calls.length, writes, 'an unchanged status is not written');
 });
 
-test('maxUnavailable and percentages are shares of what the Deployment wants, rounded up', async (t) => {
+test('maxUnavailable and percentages are based on the replicas of the Deployment, rounded up', async (t) => {
   const { stage, run, status } = await start();
   for (const name of ['a', 'b', 'c']) stage.store.put('pods', aPod(name));
   stage.store.put(BUDGETS, aBudget({ maxUnavailable: '30%' }));
@@ -102,7 +102,7 @@ test('maxUnavailable and percentages are shares of what the Deployment wants, ro
   t.like(status(), { desiredHealthy: 2, disruptionsAllowed: 1, expectedPods: 2 });
 });
 
-test('a pod whose eviction was allowed counts as gone for two minutes, then as healthy again, and an event says so', async (t) => {
+test('a pod in disruptedPods counts as unhealthy for two minutes, then a NotDeleted event is emitted', async (t) => {
   const { stage, run, status } = await start();
   stage.store.put('pods', aPod('a'));
   stage.store.put('pods', aPod('b'));
@@ -149,11 +149,11 @@ const ofWidget = test.macro(async (t, learned: 'before' | 'after' | 'late') => {
   t.like(status(), { expectedPods: 3, desiredHealthy: 2, disruptionsAllowed: 1 });
 });
 
-test('the scale of a custom resource is where its type says', ofWidget, 'before');
-test('a custom type may come after the controller has begun', ofWidget, 'after');
-test('a custom type may come after the pods of its objects', ofWidget, 'late');
+test('the scale of a custom resource is read from the specReplicasPath of its CRD', ofWidget, 'before');
+test('a CRD can be registered after the controller has started', ofWidget, 'after');
+test('a CRD can be registered after the pods that its objects own', ofWidget, 'late');
 
-test('a custom resource without replicas stops all evictions', async (t) => {
+test('a custom resource without a replica count blocks all evictions', async (t) => {
   const catalog = new KindCatalog(kinds);
   catalog.setCustomType(WIDGETS, widgets);
   const { stage, run, status } = await start(catalog);
@@ -165,7 +165,7 @@ test('a custom resource without replicas stops all evictions', async (t) => {
   t.is(status().conditions[0].reason, 'SyncFailed');
 });
 
-test('pods of a controller that nobody knows stop all evictions', async (t) => {
+test('a pod whose controller is not found blocks all evictions', async (t) => {
   const { stage, run, status } = await start();
   stage.store.put('pods', aPod('a', { metadata: { ownerReferences: [{ ...set, uid: 'uid-of-another' }] } }));
   stage.store.put(BUDGETS, aBudget({ maxUnavailable: 1 }));

@@ -25,7 +25,7 @@ const inTeam = (kind: string, name: string, more: any = {}) => ({
   spec: {},
 });
 
-test('a namespace that goes shuts a door before it looks behind it: pods first, and the finalizer last', async (t) => {
+test('namespace deletion blocks creates before listing, deletes pods first and removes the finalizer last', async (t) => {
   const stage = new Stage();
   const closed: string[] = [];
   const guards = { close: async (type: string) => void closed.push(type), open: async () => {} };
@@ -66,7 +66,7 @@ test('a namespace that goes shuts a door before it looks behind it: pods first, 
   t.is(stage.list('secrets').length, 1);
 });
 
-test('a pod that has ended and that only its Job holds keeps nothing else in a namespace that goes, as the Job may hold it to the end', async (t) => {
+test('a finished pod with only the Job tracking finalizer does not block deleting other namespace content', async (t) => {
   const stage = new Stage();
   const guards = { close: async () => {}, open: async () => {} };
   const controller = new NamespaceController(guards, new KindCatalog(kinds), new RemoteContent(noApis, noServers));
@@ -81,13 +81,13 @@ test('a pod that has ended and that only its Job holds keeps nothing else in a n
   const finalizers = ['batch.kubernetes.io/job-tracking', 'example.com/mine'];
   stage.store.put('pods', { ...ended, metadata: { ...held.metadata, finalizers } });
   await stage.run(controller);
-  t.false(stage.client.calls.includes('delete jobs.batch team/j'), 'somebody else holds it, too');
+  t.false(stage.client.calls.includes('delete jobs.batch team/j'), 'the pod has another finalizer too');
   stage.store.put('pods', ended);
   await stage.run(controller);
   t.true(stage.client.calls.includes('delete jobs.batch team/j'));
 });
 
-test('what another server keeps in a namespace goes with it, and one that is away is waited for, unless it only measures', async (t) => {
+test('namespace deletion covers aggregated APIs and waits for unavailable ones, except metrics APIs', async (t) => {
   const stage = new Stage();
   const left = ['a', 'b'];
   const asked: string[] = [];
@@ -134,7 +134,7 @@ test('what another server keeps in a namespace goes with it, and one that is awa
   t.false(asked.some((one) => one.includes('metrics') || one.endsWith('/samples')));
 });
 
-test('the doors of a namespace that has long been gone are not kept', async (t) => {
+test('the guards that block creates are removed long after their namespace was deleted', async (t) => {
   const stage = new Stage();
   const shut = new Set<string>();
   const guards = {
@@ -157,7 +157,7 @@ test('the doors of a namespace that has long been gone are not kept', async (t) 
   t.false([...shut].some((door) => door.endsWith(' uid-a')));
 });
 
-test('each namespace gets its ServiceAccount and its CA, again when they are deleted or changed', async (t) => {
+test('each namespace gets a default ServiceAccount and kube-root-ca.crt, which is restored if changed', async (t) => {
   const stage = new Stage();
   const controllers = [
     new NamespaceDefaultsController(defaultServiceAccounts),

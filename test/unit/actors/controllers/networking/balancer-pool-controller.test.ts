@@ -19,7 +19,7 @@ const aNode = (name: string, ready = 'True') => ({
   },
 });
 
-test('each load balancer has an address of its own, for which one node answers at a time', async (t) => {
+test('each LoadBalancer Service gets its own address, which one node announces at a time', async (t) => {
   const pool = parseBalancerPool('192.0.2.200-192.0.2.201');
   if (typeof pool === 'string') return t.fail(pool);
   const [stage, controller] = [new Stage(), new BalancerPoolController(pool)];
@@ -49,7 +49,7 @@ test('each load balancer has an address of its own, for which one node answers a
   t.deepEqual(seen('three'), ['192.0.2.201', 'b']);
 });
 
-test('for the address of a Gateway answers an edge node, and one that serves where there is a choice', async (t) => {
+test('a Gateway address is announced by an ingress proxy node, preferably a healthy one', async (t) => {
   const pool = parseBalancerPool('192.0.2.200');
   if (typeof pool === 'string') return t.fail(pool);
   const [stage, controller] = [new Stage(), new BalancerPoolController(pool)];
@@ -71,7 +71,7 @@ test('for the address of a Gateway answers an edge node, and one that serves whe
   t.is(await announcerWith(anEdge('c')), 'c after b');
 });
 
-test('it stops assigning and announcing when another controller has replaced its address twice', async (t) => {
+test('the controller stops assigning and announcing after another one replaces its address twice', async (t) => {
   const pool = parseBalancerPool('192.0.2.200');
   if (typeof pool === 'string') return t.fail(pool);
   const [stage, controller] = [new Stage(), new BalancerPoolController(pool)];

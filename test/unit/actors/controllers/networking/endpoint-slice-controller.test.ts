@@ -23,7 +23,7 @@ async function start() {
 const shown = (slice: any) =>
   slice.endpoints.map(({ addresses, conditions }: any) => `${addresses[0]}${conditions.ready ? '' : ' not ready'}`);
 
-test('a Service has a slice from the start, with its labels and those by which clients find it', async (t) => {
+test('a new Service gets an empty EndpointSlice with its own labels and the well-known ones', async (t) => {
   const { stage, run, slices } = await start();
   const labels = { team: 'shop', 'service.kubernetes.io/headless': 'no' };
   stage.store.put('services', aService('web', {}, { labels }));
@@ -52,7 +52,7 @@ test('a Service has a slice from the start, with its labels and those by which c
   t.is(slices()[0].metadata.labels.team, undefined);
 });
 
-test('pods come, get ready, and go; a slice says when its news had happened', async (t) => {
+test('an EndpointSlice follows the lifecycle of its pods and records the last change trigger time', async (t) => {
   const { stage, run, slices } = await start();
   stage.store.put('services', aService());
   stage.store.put('pods', aPod('p1', ''));
@@ -74,7 +74,7 @@ test('pods come, get ready, and go; a slice says when its news had happened', as
   t.deepEqual(slices().map(shown), [['10.0.0.2']]);
 });
 
-test('a change of a pod that no endpoint shows wakes nobody, nor does a pod that no Service selects', async (t) => {
+test('changes that affect no endpoint trigger no reconcile', async (t) => {
   const { stage, run } = await start();
   stage.store.put('services', aService());
   stage.store.put('pods', aPod('p1', '10.0.0.1'));
@@ -89,7 +89,7 @@ test('a change of a pod that no endpoint shows wakes nobody, nor does a pod that
   t.is(stage.outcomes.length, runs);
 });
 
-test('a pod that is relabelled leaves one Service for another', async (t) => {
+test('a relabelled pod moves from one Service to another', async (t) => {
   const { stage, run, slices } = await start();
   stage.store.put('services', aService('web'));
   stage.store.put('services', aService('db', { selector: { app: 'db' } }));
@@ -103,7 +103,7 @@ test('a pod that is relabelled leaves one Service for another', async (t) => {
   );
 });
 
-test('slices that are deleted or changed by hand are made right; foreign ones of the Service are left alone', async (t) => {
+test('deleted or edited EndpointSlices are restored, and those of other managers are left alone', async (t) => {
   const { stage, run, slices } = await start();
   stage.store.put('services', aService());
   stage.store.put('pods', aPod('p1', '10.0.0.1'));
@@ -123,7 +123,7 @@ test('slices that are deleted or changed by hand are made right; foreign ones of
   t.is(slices().length, 2);
 });
 
-test('slices of an older Service of the same name are removed, not taken over', async (t) => {
+test('EndpointSlices of an earlier Service with the same name are deleted, not adopted', async (t) => {
   const { stage, run, slices } = await start();
   stage.store.put('services', aService());
   await run();
@@ -136,7 +136,7 @@ test('slices of an older Service of the same name are removed, not taken over', 
   );
 });
 
-test('where a node is, and whether it is there at all, shows in the endpoints of its pods', async (t) => {
+test('endpoints follow the existence and the zone of their node', async (t) => {
   const { stage, run, slices } = await start();
   stage.store.put('services', aService());
   stage.store.put('pods', aPod('p1', '10.0.0.1', { node: 'n3' }));
@@ -150,7 +150,7 @@ test('where a node is, and whether it is there at all, shows in the endpoints of
   t.is(slices()[0].endpoints[0].zone, 'b');
 });
 
-test('Services without a selector, of names elsewhere, and those that are being deleted get no slices', async (t) => {
+test('selectorless, ExternalName and terminating Services get no EndpointSlices', async (t) => {
   const { stage, run, slices } = await start();
   stage.store.put('services', aService('bare', { selector: undefined }));
   stage.store.put('services', aService('far', { type: 'ExternalName' }));
@@ -159,7 +159,7 @@ test('Services without a selector, of names elsewhere, and those that are being 
   t.deepEqual(slices(), []);
 });
 
-test('a refusal is told of at the Service and tried again', async (t) => {
+test('a rejected write emits an event on the Service and is retried', async (t) => {
   const { stage, run } = await start();
   stage.client.refuse = () => {
     throw new ForbiddenError({ group: 'discovery.k8s.io', resource: 'endpointslices', name: 'web-x' }, 'no');

@@ -24,7 +24,7 @@ const byHand = (name: string, annotations = {}) => ({
   subsets: [{ addresses: [{ ip: '10.9.9.9' }] }],
 });
 
-test('a Service has Endpoints of its name from the start, and they go with it', async (t) => {
+test('a new Service gets Endpoints of the same name, which are deleted with it', async (t) => {
   const { stage, run, of } = await start();
   stage.store.put('services', aService('web', {}, { labels: { team: 'shop' } }));
   await run();
@@ -38,7 +38,7 @@ test('a Service has Endpoints of its name from the start, and they go with it', 
   t.is(of(), undefined);
 });
 
-test('pods that are ready are apart from those that are not, and those that end are out', async (t) => {
+test('Endpoints list ready and unready pods separately and omit terminating pods', async (t) => {
   const { stage, run, of } = await start();
   stage.store.put('services', aService());
   stage.store.put('pods', aPod('p1', '10.0.0.1', { spec: { hostname: 'one', subdomain: 'web' } }));
@@ -63,7 +63,7 @@ test('pods that are ready are apart from those that are not, and those that end 
   t.is(of().subsets[0].addresses.length, 3);
 });
 
-test('a headless Service without ports has addresses all the same, another one has none', async (t) => {
+test('a Service without ports gets addresses only if it is headless', async (t) => {
   const { stage, run, of } = await start();
   stage.store.put('services', aService('web', { clusterIP: 'None', ports: undefined }));
   stage.store.put('pods', aPod('p1', '10.0.0.1'));
@@ -75,7 +75,7 @@ test('a headless Service without ports has addresses all the same, another one h
   t.is(of().subsets, undefined);
 });
 
-test('beyond a thousand addresses Endpoints say that they are cut, and settle', async (t) => {
+test('Endpoints over 1000 addresses are truncated, annotated and not rewritten', async (t) => {
   const { stage, run, of } = await start((before) => {
     before.store.put('services', aService());
     for (let i = 0; i < 1001; i++) before.store.put('pods', aPod(`p${i}`, `10.0.${i >> 8}.${i & 255}`));
@@ -88,7 +88,7 @@ test('beyond a thousand addresses Endpoints say that they are cut, and settle', 
   t.is(stage.client.calls.length, written);
 });
 
-test('a start removes Endpoints whose Service is gone; later ones, elections and those of the API stay', async (t) => {
+test('startup deletes orphaned Endpoints, except for leader election and the kubernetes Service', async (t) => {
   const { stage, run } = await start(({ store }) => {
     store.put('endpoints', byHand('left'));
     store.put('endpoints', byHand('election', { 'control-plane.alpha.kubernetes.io/leader': '{}' }));
@@ -104,7 +104,7 @@ test('a start removes Endpoints whose Service is gone; later ones, elections and
   );
 });
 
-test('Endpoints that are deleted or changed by hand are made right', async (t) => {
+test('deleted or edited Endpoints are restored', async (t) => {
   const { stage, run, of } = await start(({ store }) => void store.put('services', aService()));
   stage.store.remove('endpoints', 'default/web');
   await run();
@@ -114,7 +114,7 @@ test('Endpoints that are deleted or changed by hand are made right', async (t) =
   t.is(of().subsets, undefined);
 });
 
-test('a refusal is told of at the Endpoints', async (t) => {
+test('a rejected create emits a FailedToCreateEndpoint event', async (t) => {
   const { stage, run } = await start();
   stage.client.refuse = () => {
     throw new ForbiddenError({ group: '', resource: 'endpoints', name: 'web' }, 'no');

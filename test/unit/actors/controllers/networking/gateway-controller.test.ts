@@ -65,7 +65,7 @@ async function start(pool: readonly PoolSpan[] = []) {
   return { stage, run, defined, saidOf };
 }
 
-test('once the types are defined there is a class, and Gateways and routes hear what the edge makes of them', async (t) => {
+test('once the CRDs exist, the GatewayClass is created, and Gateways and routes get their status', async (t) => {
   const { stage, run, defined, saidOf } = await start();
   await run();
   t.deepEqual(stage.client.calls, []);
@@ -99,10 +99,10 @@ test('once the types are defined there is a class, and Gateways and routes hear 
   t.is(status.listeners[0].attachedRoutes, 1);
   const { length } = stage.client.calls;
   await run();
-  t.is(stage.client.calls.length, length, 'nothing is said twice');
+  t.is(stage.client.calls.length, length, 'an unchanged status is not written again');
 });
 
-test('a Gateway names as many nodes as its type takes, and one whose status is refused keeps nobody else from theirs', async (t) => {
+test('a Gateway lists at most 16 addresses, and a rejected status does not block other Gateways', async (t) => {
   const { stage, run, defined } = await start();
   defined.exists = true;
   for (let i = 1; i <= 20; i++) stage.store.put('nodes', aNode(`node-${i}`, [], [`192.0.2.${i}`]));
@@ -117,14 +117,14 @@ test('a Gateway names as many nodes as its type takes, and one whose status is r
   t.deepEqual(
     stage.errors.map((error) => error instanceof InvalidError),
     [true],
-    'it is tried again',
+    'the rejected write is retried',
   );
   stage.store.remove(typeOf('gateways'), 'shop/bad');
   await run();
   t.is(stage.get(typeOf('gateways'), 'shop', 'gw').status.addresses.length, 16);
 });
 
-test('Gateways keep their addresses while an agent that has begun anew says nothing of its edge', async (t) => {
+test('Gateways keep their addresses while a restarted node agent has not reported its ingress proxy', async (t) => {
   const { stage, run, defined } = await start();
   defined.exists = true;
   stage.store.put('nodes', aNode('a', ['192.0.2.1'], ['127.0.0.1']));
@@ -141,10 +141,14 @@ test('Gateways keep their addresses while an agent that has begun anew says noth
   t.deepEqual(addresses(), [['127.0.0.2'], ['127.0.0.3']]);
   stage.store.put(typeOf('gateways'), aGateway('new', { creationTimestamp: '2026-01-09T00:00:00Z' }));
   await run();
-  t.deepEqual(addresses(), [['127.0.0.2'], ['127.0.0.3'], []], 'nobody has said that a new one is served');
+  t.deepEqual(
+    addresses(),
+    [['127.0.0.2'], ['127.0.0.3'], []],
+    'a new Gateway gets no address until a node reports one',
+  );
 });
 
-test('routes of a type that is defined while the others are being opened hear of their Gateways, too', async (t) => {
+test('routes get their status even if their CRD is added while the other caches are starting', async (t) => {
   const { stage, run, defined, saidOf } = await start();
   Object.assign(defined, { exists: true, without: typeOf('tcproutes') });
   stage.store.put(typeOf('gateways'), {
@@ -184,7 +188,7 @@ async function rivalsAt(address: string, pool: readonly PoolSpan[]) {
   return started;
 }
 
-test('a Gateway without room at the nodes gets a load balancer, and keeps its address when room is made', async (t) => {
+test('a Gateway that conflicts on the nodes gets a load balancer, and keeps it after the conflict ends', async (t) => {
   const { stage, run, saidOf } = await rivalsAt('192.0.2.1', POOL);
   const [service, ...others] = stage.list('services');
   t.like(service, { metadata: { name: 'b-troupe' }, spec: { loadBalancerClass: 'troupe.dev/edge' } });
@@ -192,7 +196,7 @@ test('a Gateway without room at the nodes gets a load balancer, and keeps its ad
   const loadBalancer = { ingress: [{ ip: '192.0.2.200', ipMode: 'VIP' }] };
   stage.store.put('services', { ...service, status: { loadBalancer } });
   await run();
-  t.is(saidOf('gateways', 'b')[1], 'Programmed=False AddressNotAssigned 3', 'no node answers there yet');
+  t.is(saidOf('gateways', 'b')[1], 'Programmed=False AddressNotAssigned 3', 'no node announces the address yet');
   const conditions = [{ type: 'troupe.dev/Announced', message: 'a' }];
   stage.store.put('services', { ...service, status: { loadBalancer, conditions } });
   stage.store.remove(typeOf('gateways'), 'shop/a');
@@ -202,15 +206,15 @@ test('a Gateway without room at the nodes gets a load balancer, and keeps its ad
   t.is(stage.list('services').length, 1);
   stage.store.put(typeOf('gateways'), { ...gateway, spec: { ...gateway.spec, gatewayClassName: 'other' } });
   await run();
-  t.deepEqual(stage.list('services'), [], 'one of another class gives it back');
+  t.deepEqual(stage.list('services'), [], 'a Gateway that changes to another class releases its load balancer');
 });
 
-test('no Gateway gets a load balancer where there is no pool, or where the machine serves itself alone', async (t) => {
+test('no Gateway gets a load balancer without an address pool, or if the node serves only on loopback', async (t) => {
   t.deepEqual((await rivalsAt('192.0.2.1', [])).stage.list('services'), []);
   t.deepEqual((await rivalsAt('127.0.0.1', POOL)).stage.list('services'), []);
 });
 
-test("a Gateway's Service bears what its infrastructure says, and that of somebody else stays as it is", async (t) => {
+test('the Service of a Gateway follows spec.infrastructure, and an unowned Service is not overwritten', async (t) => {
   const { stage, run, defined } = await start();
   defined.exists = true;
   defined.tell(typeOf('gateways'));
@@ -241,7 +245,7 @@ test("a Gateway's Service bears what its infrastructure says, and that of somebo
   );
 });
 
-test('a Gateway hears once which program has its port, and other Gateways hear nothing of it', async (t) => {
+test('a port that another process holds emits one PortUnavailable event, on the affected Gateway only', async (t) => {
   const { stage, run, defined } = await start();
   defined.exists = true;
   const taken = [{ listener: 'tcp-22', place: '192.0.2.1:22', why: 'sshd (process 7) listens there, and keeps it' }];

@@ -52,7 +52,7 @@ async function start(edge = 'on') {
 
 const serving = (address: string): NodeIngressProxy => ({ addresses: [address] });
 
-test('an Ingress of our class has the addresses of the nodes that serve, as they come and go', async (t) => {
+test('the status of an Ingress of the troupe class follows the addresses of the serving nodes', async (t) => {
   const { put, addresses } = await start();
   await put(INGRESSES, anIngress('troupe'));
   t.deepEqual(addresses(), []);
@@ -60,14 +60,14 @@ test('an Ingress of our class has the addresses of the nodes that serve, as they
   await put('nodes', aNode('1', serving('192.0.2.1')));
   t.deepEqual(addresses(), ['192.0.2.1', '192.0.2.2']);
   await put('nodes', aNode('1', undefined));
-  t.deepEqual(addresses(), ['192.0.2.1', '192.0.2.2'], 'an agent that has just started has said nothing yet');
+  t.deepEqual(addresses(), ['192.0.2.1', '192.0.2.2'], 'a restarted node agent has not reported yet');
   await put('nodes', aNode('1', { problem: 'port 80 is taken' }));
   t.deepEqual(addresses(), ['192.0.2.2']);
   await put('nodes', aNode('2', serving('192.0.2.2'), false));
   t.deepEqual(addresses(), []);
 });
 
-test('the status is taken back when the class is another, but not what another controller says', async (t) => {
+test('the status is cleared when the class changes, unless another controller wrote it', async (t) => {
   const { stage, put, addresses, statusOf } = await start();
   await put('nodes', aNode('1', serving('192.0.2.1')));
   await put(INGRESSES, anIngress('troupe'));
@@ -78,7 +78,7 @@ test('the status is taken back when the class is another, but not what another c
   t.deepEqual(statusOf(), [{ ip: '192.0.2.1' }]);
 });
 
-test('the class is made once, as the default where there is none, and only where the edge is on', async (t) => {
+test('the IngressClass is created once, as the default, and only if the ingress proxy is enabled', async (t) => {
   const { stage, run } = await start();
   const { metadata, spec } = stage.store.of(CLASSES).get('troupe')!;
   t.is(metadata.annotations?.['ingressclass.kubernetes.io/is-default-class'], 'true');
@@ -89,7 +89,7 @@ test('the class is made once, as the default where there is none, and only where
   t.false((await start('off')).stage.store.of(CLASSES).has('troupe'));
 });
 
-test('an Ingress from before the class is served if the class is the default', async (t) => {
+test('an Ingress without a class is served while the troupe class is the default', async (t) => {
   const { put, addresses } = await start();
   await put('nodes', aNode('1', serving('192.0.2.1')));
   await put(INGRESSES, anIngress(undefined));
@@ -105,7 +105,7 @@ test('an Ingress from before the class is served if the class is the default', a
   t.deepEqual(addresses(), []);
 });
 
-test('what is not served is said once, and no more than a moment later', async (t) => {
+test('each problem with an Ingress emits one event, after a short delay', async (t) => {
   const { stage, run, put } = await start();
   await put('nodes', aNode('1', { problem: 'port 80 is taken by nginx' }));
   await put(INGRESSES, anIngress('troupe'));

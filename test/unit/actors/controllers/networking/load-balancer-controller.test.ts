@@ -34,7 +34,7 @@ async function start() {
 
 const balanced = (name: string, spec: object = {}) => aService(name, { type: 'LoadBalancer', ...spec });
 
-test('a load balancer has the addresses of the nodes, as they come and go', async (t) => {
+test('the status of a LoadBalancer Service follows the addresses of the nodes', async (t) => {
   const { stage, run, put, addressesOf } = await start();
   await put('services', balanced('web'));
   t.deepEqual(addressesOf('web'), []);
@@ -47,7 +47,7 @@ test('a load balancer has the addresses of the nodes, as they come and go', asyn
   t.deepEqual(stage.messages, ['EnsuredLoadBalancer: Ensured load balancer']);
 });
 
-test('a second Service at the same port waits, is told why, and gets the address when it is free', async (t) => {
+test('a second Service on the same port stays pending with an event until the port is free', async (t) => {
   const { stage, run, put, addressesOf } = await start();
   await put('nodes', aNode('a', '192.0.2.1'));
   await put('services', balanced('one'));
@@ -62,7 +62,7 @@ test('a second Service at the same port waits, is told why, and gets the address
   t.deepEqual(addressesOf('two'), ['192.0.2.1']);
 });
 
-test('a node whose program has the port is left out', async (t) => {
+test('a node is excluded if one of its processes listens on the port', async (t) => {
   const { stage, put, addressesOf } = await start();
   await put('nodes', aNode('a', '192.0.2.1'));
   await put('services', balanced('web'));
@@ -74,7 +74,7 @@ test('a node whose program has the port is left out', async (t) => {
   );
 });
 
-test('with externalTrafficPolicy Local it has the addresses of nodes with ready pods', async (t) => {
+test('with externalTrafficPolicy Local, only nodes with ready pods are listed', async (t) => {
   const { put, addressesOf } = await start();
   const slice = (nodeName: string) => ({
     apiVersion: 'discovery.k8s.io/v1',
@@ -120,7 +120,7 @@ for (const [what, loadBalancer, theirs] of [
   ['clears', {}, []],
   ['replaces', { ingress: [{ ip: '198.51.100.9', ipMode: 'Proxy' }] }, ['198.51.100.9']],
 ] as const)
-  test(`it yields for an hour to a controller that ${what} its address twice`, async (t) => {
+  test(`the controller yields for an hour to another one that ${what} its address twice`, async (t) => {
     const { stage, run, put, addressesOf } = await start();
     const overwrite = () => put('services', { ...stage.get('services', 'default', 'web'), status: { loadBalancer } });
     await put('nodes', aNode('a', '192.0.2.1'));

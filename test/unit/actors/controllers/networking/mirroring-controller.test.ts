@@ -28,7 +28,7 @@ async function start() {
   return { stage, run };
 }
 
-test('Endpoints of a Service without a selector are copied into slices, and these go with them', async (t) => {
+test('Endpoints of a selectorless Service are mirrored to EndpointSlices, which are deleted with them', async (t) => {
   const { stage, run } = await start();
   const annotations = {
     note: 'x',
@@ -62,7 +62,7 @@ test('Endpoints of a Service without a selector are copied into slices, and thes
   t.deepEqual(await run(), []);
 });
 
-test('each family and each set of ports has a slice of its own', async (t) => {
+test('each IP family and each set of ports gets its own EndpointSlice', async (t) => {
   const { run } = await start();
   const slices = await run(
     endpoints([
@@ -77,15 +77,18 @@ test('each family and each set of ports has a slice of its own', async (t) => {
 });
 
 for (const [title, change] of [
-  ['they say so', (stage: Stage) => stage.store.put('endpoints', endpoints(some, { labels: skip }))],
   [
-    'a leader is elected in them',
+    'they have the skip-mirror label',
+    (stage: Stage) => stage.store.put('endpoints', endpoints(some, { labels: skip })),
+  ],
+  [
+    'they are used for leader election',
     (stage: Stage) => stage.store.put('endpoints', endpoints(some, { annotations: election })),
   ],
   ['the Service has a selector', (stage: Stage) => stage.store.put('services', aService('db'))],
   ['there is no Service', (stage: Stage) => stage.store.remove('services', 'default/db')],
 ] as const) {
-  test(`Endpoints are not copied, nor is an earlier copy kept, where ${title}`, async (t) => {
+  test(`Endpoints are not mirrored, and an existing mirror is deleted, if ${title}`, async (t) => {
     const { stage, run } = await start();
     t.is((await run(endpoints(some))).length, 1);
     change(stage);
@@ -96,7 +99,7 @@ const some = [{ addresses: addresses('10.0.0.1') }];
 const skip = { 'endpointslice.kubernetes.io/skip-mirror': 'true' };
 const election = { 'control-plane.alpha.kubernetes.io/leader': '{}' };
 
-test('a subset is copied up to a thousand addresses, and what is left out is told', async (t) => {
+test('at most 1000 addresses of a subset are mirrored, and events report the skipped ones', async (t) => {
   const { stage, run } = await start();
   const many = Array.from({ length: 1002 }, (_, i) => `10.0.${i >> 8}.${i & 255}`);
   const [slice] = await run(endpoints([{ addresses: addresses('nowhere', ...many) }]));

@@ -29,33 +29,43 @@ const slices = (...texts: string[]) => texts.map((text, i) => aSlice(`s${i + 1}`
 
 for (const [title, before, wanted, changes] of [
   ['a Service without endpoints has one empty slice', [], '', 'new='],
-  ['which stays', [''], '', ''],
-  ['and is the only one', ['', ''], '', '-s2'],
-  ['the last endpoint leaves its slice empty', ['a'], '', 's1='],
-  ['the first endpoint enters the empty slice', [''], 'a', 's1=a'],
+  ['the empty slice is kept', [''], '', ''],
+  ['only one empty slice is kept', ['', ''], '', '-s2'],
+  ['removing the last endpoint leaves an empty slice', ['a'], '', 's1='],
+  ['the first endpoint goes into the empty slice', [''], 'a', 's1=a'],
   ['nothing changes', ['abc'], 'cba', ''],
-  ['endpoints keep their place', ['abcd'], 'dba', 's1=abd'],
-  ['what is known of an endpoint changes', ['abc'], 'ab!c', 's1=ab!c'],
-  ['slices are full before there is another one', [], 'abcdefg', 'new=abcde new=fg'],
-  ['slices that are written anyway are filled first', ['ab', 'cde'], 'bcdef', 's1=bf'],
-  ['of those the fullest', ['abx', 'cdey'], 'abcdefg', 's1=ab s2=cdefg'],
-  ['else the fullest that has room for all', ['a', 'bcd', 'efghi'], 'abcdefghijk', 's2=bcdjk'],
-  ['a new slice where none has room for all', ['abcd', 'efgh'], 'abcdefghij', 'new=ij'],
-  ['a full new one first, then the rest where there is room', ['abc'], 'abcdefghij', 's1=abcij new=defgh'],
-  ['a slice without endpoints goes', ['ab', 'cd'], 'ab', '-s2'],
-  ['few writes matter more than even slices', ['a', 'b', 'c'], 'abc', ''],
+  ['endpoints keep their order', ['abcd'], 'dba', 's1=abd'],
+  ['a changed endpoint is updated', ['abc'], 'ab!c', 's1=ab!c'],
+  ['a slice is filled before another is created', [], 'abcdefg', 'new=abcde new=fg'],
+  ['slices that need an update anyway are filled first', ['ab', 'cde'], 'bcdef', 's1=bf'],
+  ['the fullest of the slices that need an update is filled first', ['abx', 'cdey'], 'abcdefg', 's1=ab s2=cdefg'],
+  [
+    'otherwise the fullest slice with room for all new endpoints is used',
+    ['a', 'bcd', 'efghi'],
+    'abcdefghijk',
+    's2=bcdjk',
+  ],
+  ['a slice is created if none has room for all new endpoints', ['abcd', 'efgh'], 'abcdefghij', 'new=ij'],
+  [
+    'a full slice is created first, and the rest goes into an existing one',
+    ['abc'],
+    'abcdefghij',
+    's1=abcij new=defgh',
+  ],
+  ['a slice that becomes empty is deleted', ['ab', 'cd'], 'ab', '-s2'],
+  ['slices are not rebalanced, to minimize writes', ['a', 'b', 'c'], 'abc', ''],
 ] as const) {
   test(`${title}: ${before.join(',')} → ${wanted}`, (t) => {
     t.is(next(slices(...before), wanted), changes);
   });
 }
 
-test('a slice of other ports becomes one of the new ports', (t) => {
+test('a slice with outdated ports is reused for the new ports', (t) => {
   t.is(next(slices('ab'), 'ab', { ports: [{ ...http[0], port: 81 }] }), 's1=ab');
   t.is(next(slices('ab', 'c'), 'ab', { ports: [{ ...http[0], port: 81 }] }), 's1=ab -s2');
 });
 
-test('a slice of another family is removed, because its kind of address is for life', (t) => {
+test('a slice of another IP family is deleted, because addressType is immutable', (t) => {
   t.is(next([aSlice('old', 'ab', { addressType: 'IPv6' })], 'ab'), 'new=ab -old');
 });
 
@@ -64,6 +74,6 @@ test('the order of ports makes no difference', (t) => {
   t.is(next([aSlice('s1', 'ab', { ports: ports.toReversed() })], 'ab', { ports }), '');
 });
 
-test('a slice whose metadata are not as they should be is written anew', (t) => {
+test('a slice with outdated metadata is rewritten', (t) => {
   t.is(next(slices('ab', 'cd'), 'abcd', { isUpToDate: () => false }), 's1=ab s2=cd');
 });

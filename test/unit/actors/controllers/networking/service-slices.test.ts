@@ -17,7 +17,7 @@ const first = (spec: object, pod: Reachable) => groups(spec, pod)[0].endpoints[0
 const named = (name: string, containerPort: number, protocol?: string) => ({ name, containerPort, protocol });
 const withPorts = (...ports: object[]) => ({ containers: [{ name: 'c', ports }] });
 
-test('an endpoint says where its pod is, and whether it takes requests', (t) => {
+test('an endpoint has the address, node, zone and conditions of its pod', (t) => {
   t.deepEqual(groups({}, {}), [
     {
       addressType: 'IPv4',
@@ -39,10 +39,10 @@ const everything = { publishNotReadyAddresses: true };
 for (const [title, spec, pod, ready, serving, terminating] of [
   ['is ready', {}, {}, true, true, false],
   ['is not ready', {}, { ready: false }, false, false, false],
-  ['still serves while it ends', {}, { terminating: true }, false, true, true],
+  ['is terminating but still serving', {}, { terminating: true }, false, true, true],
   ['ends', {}, { terminating: true, ready: false }, false, false, true],
-  ['is not ready but published all the same', everything, { ready: false }, true, false, false],
-  ['ends but is published all the same', everything, { terminating: true }, true, true, true],
+  ['is not ready, with publishNotReadyAddresses', everything, { ready: false }, true, false, false],
+  ['is terminating, with publishNotReadyAddresses', everything, { terminating: true }, true, true, true],
 ] as const) {
   test(`conditions of a pod that ${title}`, (t) => {
     t.deepEqual(first(spec, pod).conditions, { ready, serving, terminating });
@@ -53,11 +53,11 @@ for (const [title, spec, pod, count] of [
   ['without an address', {}, { ip: '' }, 0],
   ['that has succeeded', {}, { phase: 'Succeeded' }, 0],
   ['that has failed', {}, { phase: 'Failed' }, 0],
-  ['on a node that is gone', {}, { node: 'lost' }, 0],
-  ['on a node that is gone, but published all the same', everything, { node: 'lost' }, 1],
-  ['with an address of another family', {}, { ip: 'fd00::1' }, 0],
+  ['on a deleted node', {}, { node: 'lost' }, 0],
+  ['on a deleted node, with publishNotReadyAddresses,', everything, { node: 'lost' }, 1],
+  ['with an address of another IP family', {}, { ip: 'fd00::1' }, 0],
 ] as const) {
-  test(`a pod ${title} makes ${count} endpoints`, (t) => {
+  test(`a pod ${title} yields ${count} endpoints`, (t) => {
     const [group, ...others] = groups(spec, pod);
     t.is(group.endpoints.length, count);
     if (count === 0) t.deepEqual(group, { addressType: 'IPv4', ports: [], endpoints: [] });
@@ -65,7 +65,7 @@ for (const [title, spec, pod, count] of [
   });
 }
 
-test('both families of a Service have groups of their own, with one text for each address', (t) => {
+test('each IP family of a Service gets its own group, with addresses in canonical form', (t) => {
   const both = { ipFamilies: ['IPv6', 'IPv4'] };
   const found = groups(both, { ips: ['10.0.0.1', 'FD00:0::0001'] });
   t.deepEqual(
@@ -86,7 +86,7 @@ test('both families of a Service have groups of their own, with one text for eac
   );
 });
 
-test('pods whose named port has another number are in another group, and a port that no container has is left out', (t) => {
+test('pods are grouped by the number of their named port, and an unresolved port is omitted', (t) => {
   const ports = [
     { name: 'a', port: 80, targetPort: 'http', protocol: 'TCP', appProtocol: 'h2c' },
     { name: 'b', port: 81, targetPort: 'http', protocol: 'UDP' },
@@ -113,7 +113,7 @@ test('pods whose named port has another number are in another group, and a port 
   t.is(found[0].ports[0].appProtocol, 'h2c');
 });
 
-test('a pod has its hostname only in the Service that its subdomain names', (t) => {
+test('an endpoint has a hostname only if the subdomain of its pod matches the Service', (t) => {
   t.is(first({}, { spec: { hostname: 'db-0', subdomain: 'web' } }).hostname, 'db-0');
   t.is(first({}, { spec: { hostname: 'db-0', subdomain: 'other' } }).hostname, undefined);
   t.is(first({}, { spec: { subdomain: 'web' } }).hostname, undefined);

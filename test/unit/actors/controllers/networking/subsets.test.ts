@@ -23,11 +23,11 @@ function textOf({ addresses = [], notReadyAddresses = [], ports = [] }: Subset):
 
 for (const [title, before, after] of [
   ['nothing', '', ''],
-  ['addresses of one port are together, sorted', 'b:1 a:1 c!:1', 'a,b,c!:1'],
-  ['ports of the same addresses, too', 'a,b:2 b,a:1', 'a,b:1,2'],
-  ['other ports are apart', 'a:2 b:1 a:1', 'a,b:1 a:2'],
-  ['what is ready at one port only', 'a:1 a!:2', 'a:1 a!:2'],
-  ['who is said to be both isn’t ready', 'a:1 a!:1', 'a!:1'],
+  ['addresses with the same port are merged and sorted', 'b:1 a:1 c!:1', 'a,b,c!:1'],
+  ['ports with the same addresses are merged', 'a,b:2 b,a:1', 'a,b:1,2'],
+  ['ports with different addresses stay separate', 'a:2 b:1 a:1', 'a,b:1 a:2'],
+  ['an address that is ready on one port only', 'a:1 a!:2', 'a:1 a!:2'],
+  ['an address listed as both ready and not ready is not ready', 'a:1 a!:1', 'a!:1'],
   ['without ports', 'b a', 'a,b'],
 ] as const) {
   test(`packed: ${title}`, (t) => {
@@ -36,17 +36,17 @@ for (const [title, before, after] of [
   });
 }
 
-test('pods that share the address of their node stay two', (t) => {
+test('two pods with the same IP address keep separate entries', (t) => {
   const reached = ['x', 'y'].map((uid) => ({ address: { ip: '10.0.0.1', targetRef: { uid } }, ready: true }));
   t.is(packSubsets([...reached, ...reached])[0]!.addresses!.length, 2);
 });
 
 for (const [title, before, max, after] of [
-  ['there is room', 'a,b,c!', 3, 'a,b,c!'],
-  ['those that are not ready go first', 'a,b,c!,d!', 3, 'a,b,c!'],
-  ['then there are ready ones only', 'a,b,c,d!', 2, 'a,b'],
-  ['each subset keeps its part', 'a,b,c,d:1 e,f:2', 3, 'a,b:1 e:2'],
-  ['a subset without an address is none', 'a,b:1 c!:2', 2, 'a,b:1'],
+  ['subsets within the limit are unchanged', 'a,b,c!', 3, 'a,b,c!'],
+  ['unready addresses are dropped first', 'a,b,c!,d!', 3, 'a,b,c!'],
+  ['ready addresses are dropped last', 'a,b,c,d!', 2, 'a,b'],
+  ['each subset keeps a proportional share', 'a,b,c,d:1 e,f:2', 3, 'a,b:1 e:2'],
+  ['a subset that becomes empty is dropped', 'a,b:1 c!:2', 2, 'a,b:1'],
 ] as const) {
   test(`truncated: ${title}`, (t) => {
     const subsets = packSubsets(unpackSubsets(before.split(' ').map(subset)));
