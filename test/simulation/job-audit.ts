@@ -7,7 +7,7 @@ type Broken = (invariant: string, detail: string) => void;
 
 const OUTCOMES: readonly Outcome[] = ['succeeded', 'failed'];
 const COUNTED_ONCE = 'an end of a pod is counted exactly once';
-/** More than it takes from there to the deletion, where nothing dies in between. */
+/** Longer than the time from removing a pod's finalizer to deleting the pod, if no process crashes in between. */
 const TOLD_MS = 3_000;
 
 export const isOver = ({ status }: Job): boolean => hasSaid(status, 'Complete') || hasSaid(status, 'Failed');
@@ -15,13 +15,13 @@ export const isOver = ({ status }: Job): boolean => hasSaid(status, 'Complete') 
 const hasSaid = (status: Job['status'], type: string): boolean =>
   status?.conditions?.some((condition) => condition.type === type && condition.status === 'True') ?? false;
 
-/** One Job: its last state, and what its status has said of its pods so far. */
+/** Tracks one Job: its last state, and what its status has reported about its pods. */
 class JobBooks {
   readonly runs = new Map<string, JobRun>();
   readonly parallelism: Parallelism;
-  /** Pods that the status has listed, and as what. */
+  /** Pods that the status has listed as uncounted, with their outcomes. */
   readonly #listed = new Map<string, Outcome>();
-  /** Those of them that it lists no more: they are in its counters. */
+  /** Pods that are no longer listed, and so must be in the status counters. */
   readonly #counted = new Set<string>();
   #completed: ReadonlySet<number> = new Set();
   isGone = false;
@@ -37,7 +37,7 @@ class JobBooks {
     return this.job.spec.completionMode === 'Indexed';
   }
 
-  /** Nobody has asked for its end. */
+  /** Whether the Job exists and is not being deleted. */
   get isWanted(): boolean {
     return !this.isGone && this.job.metadata.deletionTimestamp === undefined;
   }
@@ -89,7 +89,7 @@ class JobBooks {
       this.broken(COUNTED_ONCE, `${metadata.name} says ${said.join(', ')} for ${truth.join(', ')}`);
   }
 
-  /** What was stored of the pods must come to the same sums. Those that were told to end may be in either. */
+  /** The final counts must match the pods' stored history. Deleted pods may count as succeeded or failed. */
   #judgeEnd(): void {
     const { status = {}, metadata } = this.job;
     const runs = [...this.runs.values()].filter(({ uid }) => this.#listed.get(uid) !== 'failed');
@@ -104,22 +104,25 @@ class JobBooks {
     if (held) this.broken(COUNTED_ONCE, `${metadata.name} has ended, and ${held.name} is still held`);
   }
 
-  /** Whoever lets a pod go must have noted its end, or nobody will ever count it. */
+  /** A pod's outcome must be recorded before its finalizer is removed, or it will never be counted. */
   letGo({ uid, name, index, end, isDeleted }: JobRun): void {
     if (!this.isWanted || isOver(this.job) || end === undefined || this.#listed.has(uid)) return;
-    // Somebody told it to end, and it did so while a Job was closed that has all it needs.
+    // The pod was deleted, and terminated while a Job that had met its success criteria was being completed.
     if (isDeleted && hasSaid(this.job.status, 'SuccessCriteriaMet')) return;
     if (end === 'Succeeded' && this.#completed.has(index)) return;
     this.broken(COUNTED_ONCE, `${name} is let go as ${end} before it is noted`);
   }
 
-  /** What is let go before its end is told to end at once: its result would be lost, and its work done again. */
+  /**
+   * A pod whose finalizer is removed before it terminates must be deleted at once. Otherwise its result is lost and its
+   * work is repeated.
+   */
   ended({ name, phase, isDeleted, freeSinceMs = Number.POSITIVE_INFINITY }: JobRun, atMs: number): void {
     if (this.isWanted && !isOver(this.job) && !isDeleted && atMs - freeSinceMs > TOLD_MS)
       this.broken(COUNTED_ONCE, `${name} has ${phase}, and nobody held it`);
   }
 
-  /** A new pod is about to run. */
+  /** Checks a new pod before it runs. */
   judgeNew(run: JobRun, atMs: number): void {
     const where = `${this.job.metadata.name} gets ${run.name}`;
     if (isOver(this.job)) return this.broken('a Job that has ended runs no more', where);
@@ -142,7 +145,7 @@ export class JobAudit {
 
   constructor(private readonly broken: Broken) {}
 
-  /** `object` is the last state where it `isGone`. */
+  /** If `isGone`, `object` is the last state before the deletion. */
   committed(type: string, object: KubeObject, isGone: boolean, atMs: number): void {
     if (type === 'jobs.batch') this.#job(object as Job, isGone, atMs);
     if (type === 'pods') this.#pod(object as Pod, isGone, atMs);

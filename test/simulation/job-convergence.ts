@@ -10,7 +10,10 @@ const ownedBy = (all: All, type: string, { metadata }: KubeObject) =>
 
 const nameOf = ({ kind, metadata }: KubeObject) => `${kind} ${metadata.namespace}/${metadata.name}`;
 
-/** When it should go, by its own word. Where a host's clock was ahead that may be long from now, as in Kubernetes. */
+/**
+ * When the Job's TTL expires, according to its own status. If a host's clock was ahead, that may be far in the future,
+ * as in Kubernetes.
+ */
 function expiryMs({ spec, status }: Job): number {
   const end = status?.conditions?.find(
     ({ type, status: is }) => is === 'True' && ['Complete', 'Failed'].includes(type),
@@ -37,6 +40,6 @@ export function* jobProblems(all: All, nowMs: number): Iterable<string> {
   }
 }
 
-/** It finds no room, or was made to run for long. */
+/** Whether the pod is unscheduled or was configured to run for a long time. */
 const mayLast = ({ metadata, spec }: Pod): boolean =>
   !spec.nodeName || metadata.annotations?.['simulated.troupe.dev/exit-after'] === '70s';

@@ -10,16 +10,16 @@ const VIEW_LAG_MS = 10_000;
 export interface JobRun {
   readonly uid: string;
   readonly name: string;
-  /** -1 where the Job has no indexes. */
+  /** -1 if the Job is not indexed. */
   readonly index: number;
   readonly phase: string | undefined;
   readonly isTracked: boolean;
-  /** Somebody wanted it to end, so it may count as failed whatever its containers say. */
+  /** Whether the pod was deleted, so that it may count as failed regardless of its containers' results. */
   readonly isDeleted: boolean;
-  /** Its phase when it was let go, or the last one while it is tracked. */
+  /** The terminal phase when the finalizer was removed, or the latest one while the pod is tracked. */
   readonly end: string | undefined;
   readonly isGone: boolean;
-  /** When its finalizer went. */
+  /** When the finalizer was removed. */
   readonly freeSinceMs: number | undefined;
 }
 
@@ -48,7 +48,7 @@ export function runOf(pod: Pod, isGone: boolean, before: JobRun | undefined, atM
   };
 }
 
-/** How many pods the Job may have had at once, a while ago or now. */
+/** Tracks the highest parallelism that the Job has now or had recently. */
 export class Parallelism {
   #seen: { readonly untilMs: number; readonly count: number }[] = [];
 
@@ -66,7 +66,7 @@ export class Parallelism {
   }
 }
 
-/** `0-2,4` as a status lists it. */
+/** Parses indexes in the format of a Job's status, such as `0-2,4`. */
 export function indexesIn(text: string | undefined): readonly number[] {
   return (text ?? '').split(',').flatMap((part) => {
     if (part === '') return [];

@@ -12,7 +12,7 @@ const POLICIES = ['Allow', 'Forbid', 'Replace'] as const;
 
 type Kind = 'jobs' | 'cronjobs';
 
-/** By the name of a pod: is it one of these users' Jobs? */
+/** Whether a pod belongs to one of these users' Jobs, judging by its name. */
 export const isOfJob = (pod: string): boolean => /^(sum|load|tick|tock|nightly)-/.test(pod);
 
 export class JobUser {
@@ -63,7 +63,7 @@ export class JobUser {
     await this.createCronJob(random.pick(CRON_JOBS), random.pick(POLICIES), random.chance(0.3));
   }
 
-  /** Each minute. `isLong`: a run lasts until the next is due. */
+  /** Creates a CronJob that runs every minute. If `isLong`, a run lasts until the next is due. */
   async createCronJob(name: string, concurrencyPolicy: (typeof POLICIES)[number], isLong: boolean): Promise<void> {
     const { random } = this;
     const spec = {
@@ -82,7 +82,7 @@ export class JobUser {
     this.world.wrote(`${kind}.batch`, await this.world.request('POST', path, body));
   }
 
-  /** Any that there is, also those that CronJobs have made. */
+  /** Picks any existing object of the kind, including Jobs created by CronJobs. */
   #one(kind: Kind): KubeObject['metadata'] | undefined {
     const there = [...this.world.current(`${kind}.batch`).values()];
     return there.length > 0 ? this.random.pick(there).object!.metadata : undefined;
@@ -106,7 +106,7 @@ export class JobUser {
     await this.world.request('DELETE', pathOf(kind, metadata), body);
   }
 
-  /** After the storm all of them may go on. True once all do. */
+  /** Resumes all Jobs and CronJobs after the fault phase. Returns true once none is paused. */
   async mend(): Promise<boolean> {
     let isDone = true;
     for (const kind of ['jobs', 'cronjobs'] as const) {

@@ -19,7 +19,7 @@ import { TYPES } from './sim-host.js';
 
 export const KEYS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'];
 const BUDGET_MS = 20_000;
-/** Between a user's operations. */
+/** The longest pause between a user's operations. */
 const THINK_MS = 30;
 
 interface Operation {
@@ -34,7 +34,7 @@ export class HostUser {
   readonly #life: SimProcess;
   readonly #directory: BusDirectory;
   readonly #random: SeededRandom;
-  /** Asks that were refused: they must never have happened. */
+  /** The ids of rejected asks, which must never take effect. */
   readonly refused: string[] = [];
   slowestMs = 0;
   answered = 0;
@@ -83,7 +83,7 @@ export class HostUser {
     return this.#directory.ask({ type, name: key, method, message, from: 'user', budgetMs: BUDGET_MS, id });
   }
 
-  /** Creates the object, or deletes it where it exists. */
+  /** Creates the object, or deletes it if it exists. */
   async turn(type: string, key: string, exists: boolean): Promise<void> {
     if (exists) await this.#delete(type, key);
     else await this.#create(type, key);
@@ -121,7 +121,7 @@ export class HostUser {
     return found;
   }
 
-  /** As a client reads: what the gateway has, once that is as new as the request. */
+  /** Reads as a client does: from the gateway's cache, once that is at least as new as the request. */
   async look(type: string, key: string): Promise<KubeObject | undefined> {
     const operation = this.#begin(type, key, 'look');
     const { code, object, states } = await this.lists.read(this.gateway, type, key);

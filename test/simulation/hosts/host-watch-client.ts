@@ -24,7 +24,7 @@ export class HostWatchClient {
   expired = 0;
   readonly #random: SeededRandom;
   readonly #life: SimProcess;
-  /** Everything up to here was seen; empty: it lists next. */
+  /** The last resourceVersion seen. If empty, the client lists next. */
   #seen = '';
 
   constructor(
@@ -34,7 +34,7 @@ export class HostWatchClient {
     private readonly audit: HostAudit,
     private readonly gateways: readonly HostGateway[],
     private readonly lists: ListCheck,
-    /** Is this the generation of the store's server that answers now? */
+    /** Whether a generation is that of the store's current server. */
     private readonly isCurrent: (storeGeneration: number) => boolean,
   ) {
     this.#life = world.life(name);
@@ -56,7 +56,7 @@ export class HostWatchClient {
     return this.lists.inPages(this.type, gateway, () => this.#sleep(this.#random.next() * 300));
   }
 
-  /** What it has not been told yet of a store in which nothing happens any more. */
+  /** Lists what the client has not yet received. Valid only while the store is idle. */
   missing(): string[] {
     const { type, audit } = this;
     const where = `${this.#life.name}: ${type} at ${this.#seen || 'nothing'}`;
@@ -79,7 +79,7 @@ export class HostWatchClient {
     });
   }
 
-  /** Takes what it is given at once, or has it wait for a while. */
+  /** Creates a sink that accepts data immediately, or sometimes applies backpressure. */
   #sink(onEnd: () => void): ResponseSink {
     const closers: (() => void)[] = [];
     let isOver = false;
@@ -125,7 +125,7 @@ export class HostWatchClient {
     if (now.storeGeneration < before.storeGeneration || now.revision < before.revision || isDouble)
       return this.world.broken('a watch never steps back', where);
     const log = this.audit.log(this.type);
-    // What is lost by now was whole when it was sent: only what the store still has can be judged.
+    // Only events that the store still has can be checked: a lost one was consistent when it was sent.
     const standsOn = this.audit.standsOn(this.type, resourceVersion);
     if (standsOn === undefined || this.audit.isLost(this.type, resourceVersion)) return;
     const last = isBookmark ? now.revision : now.revision - 1;
@@ -138,7 +138,7 @@ export class HostWatchClient {
 
   #mustContinue(resourceVersion: string, where: string): void {
     const { type, audit } = this;
-    // Nobody knows what that stands on where nothing was committed in its generation, which may be over.
+    // The base of a resourceVersion is unknown if its generation has no commits, and that generation may be over.
     const { storeGeneration } = decodeResourceVersion(resourceVersion)!;
     if (audit.standsOn(type, resourceVersion) === undefined && !this.isCurrent(storeGeneration)) return;
     if (!audit.isLost(type, resourceVersion) && audit.isLost(type, this.#seen))
@@ -155,7 +155,7 @@ export class HostWatchClient {
     if (code < 500) this.#expire(body);
   }
 
-  /** 410 is right only for who has seen what was lost at some time, or a generation that was. 503 and 504 are tried again. */
+  /** 410 is correct only for a client that saw a write or generation that was ever lost. 503 and 504 are retried. */
   #expire(status: KubeObject): void {
     const { code, message } = status as unknown as { code: number; message: string };
     if (code === 503 || code === 504) return;

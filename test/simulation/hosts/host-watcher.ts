@@ -41,7 +41,7 @@ export class HostWatcher {
         cache.subscribe((changes, isReload) => this.#take(type, changes, isReload));
         return;
       } catch {
-        await sleep(this.life.clock, 200); // The store is not there yet.
+        await sleep(this.life.clock, 200); // The store is not available yet.
       }
     }
   }
@@ -84,7 +84,7 @@ export class HostWatcher {
     if (!isSame) this.world.broken('a watch shows what was committed', `${where} ${change.kind} ${change.key}`);
   }
 
-  /** What it has not seen yet of a store in which nothing happens any more. */
+  /** Lists what the caches have not yet received. Valid only while the store is idle. */
   missing(): string[] {
     return TYPES.flatMap((type) => {
       const cache = this.#caches.loaded(type);

@@ -15,13 +15,13 @@ const PAGE_TRIES_MAX = 12;
 
 type List = KubeObject & { readonly metadata: { readonly continue?: string }; readonly items: KubeObject[] };
 
-/** How things were when a read began. */
+/** The state at the start of a read. */
 interface Floor {
   readonly losses: number;
   readonly beganMs: number;
   readonly newest: number;
   readonly answersFromPast: number;
-  /** Whether the gateway had heard of the newest generation. */
+  /** Whether the gateway knew the newest generation. */
   readonly knows: boolean;
 }
 
@@ -33,7 +33,10 @@ export class ListCheck {
     private readonly audit: HostAudit,
   ) {}
 
-  /** The list's resourceVersion, of the newest or (`isAny`) of what the gateway just has; undefined where it has none to give now. */
+  /**
+   * Lists consistently, or from the gateway's cache if `isAny`. Returns the list's resourceVersion, or undefined if
+   * none is available.
+   */
   async list(gateway: HostGateway, type: string, isAny: boolean): Promise<string | undefined> {
     const floor = this.#floor(gateway, type);
     const { code, body } = await gateway.get(pathOf(type) + (isAny ? '?resourceVersion=0' : ''));
@@ -43,11 +46,11 @@ export class ListCheck {
     const where = `${gateway.life.name}: ${type} at ${resourceVersion}`;
     this.mustBeState(type, resourceVersion, entriesOf((body as unknown as { items: KubeObject[] }).items), where);
     if (!isAny && !this.#isFromPast(gateway, floor)) this.#mustBeNewest(type, resourceVersion, floor, where);
-    // Nothing was ever written: a watch from there is given what exists.
+    // Version 0 means that nothing was ever written. A watch from 0 would start with the existing objects.
     return resourceVersion === '0' ? undefined : resourceVersion;
   }
 
-  /** A list in pages, each of any gateway, which must together be one state. */
+  /** Lists in pages, each from any gateway. Together the pages must form a single state. */
   async inPages(type: string, gateway: () => HostGateway, pause: () => Promise<void>): Promise<void> {
     const items: KubeObject[] = [];
     let [token, version] = ['', ''];
@@ -72,7 +75,10 @@ export class ListCheck {
     if (!this.audit.mayBeGone(type, version)) this.world.broken('a list is continued', `${where}: 410`);
   }
 
-  /** The object as the gateway has it. `states`: what it was while this was asked for; undefined where that can't be told. */
+  /**
+   * Gets the object from the gateway. `states` holds its states during the request, or is undefined if the read cannot
+   * be checked.
+   */
   async read(
     gateway: HostGateway,
     type: string,
@@ -91,7 +97,7 @@ export class ListCheck {
     return { losses, beganMs: this.world.elapsedMs, newest: this.audit.newest(type), answersFromPast, knows };
   }
 
-  /** Who asks a server that has lost its place, and has not heard of the new one, can't know better. */
+  /** A gateway that queries a replaced server before it learns of the new one cannot detect stale data. */
   #isFromPast(gateway: HostGateway, floor: Floor): boolean {
     return !floor.knows && floor.answersFromPast !== gateway.answersFromPast;
   }
@@ -103,7 +109,7 @@ export class ListCheck {
       this.world.broken('a list is at least as new as its request', `${where}, asked for at ${newest}`);
   }
 
-  /** `found`: `key resourceVersion` of each object. What stands on a lost commit can't be judged. */
+  /** `found` holds `key resourceVersion` for each object. A version based on a lost commit cannot be checked. */
   mustBeState(type: string, resourceVersion: string, found: readonly string[], where: string): void {
     if (this.audit.standsOn(type, resourceVersion) === undefined || this.audit.isLost(type, resourceVersion)) return;
     const { revision } = decodeResourceVersion(resourceVersion)!;
@@ -119,7 +125,7 @@ export class ListCheck {
   }
 }
 
-/** What existed at a revision, as `key resourceVersion`, sorted. */
+/** Lists the objects that existed at a revision, as sorted `key resourceVersion` strings. */
 export function stateAt(audit: HostAudit, type: string, revision: number): string[] {
   const state = new Map<string, string>();
   for (const { entry, resourceVersion } of audit.log(type).slice(0, revision)) {

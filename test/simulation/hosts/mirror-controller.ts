@@ -34,10 +34,10 @@ const accounts: ViewSpec<string> = {
 export class MirrorController implements Controller {
   readonly name = 'mirror';
   readonly concurrency = 2;
-  /** What was newest when the shard had been claimed. */
+  /** The newest revision of each type when the shard was claimed. */
   readonly #claimedAt: ReadonlyMap<string, number>;
   readonly #losses: number;
-  /** Key → the newest account that a run of it made or deleted. */
+  /** Maps a key to the resourceVersion of the last ServiceAccount that its reconcile created or deleted. */
   readonly #own = new Map<string, string>();
   #configMaps!: View<string>;
   #accounts!: View<string>;
@@ -86,7 +86,7 @@ export class MirrorController implements Controller {
     this.#own.set(key, stored.resourceVersion);
   }
 
-  /** What a lost tail took is not to be seen any more. */
+  /** Checks that the caches have all commits from before the claim, unless the store has since lost writes. */
   #mustSeeTheClaim(): void {
     if (this.#losses !== this.audit.losses) return;
     for (const [type, newest] of this.#claimedAt) {

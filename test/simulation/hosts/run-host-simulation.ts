@@ -42,7 +42,10 @@ const STORM_MAX_MS = 240_000;
 const COMMITS_MIN = 200;
 const FAULTS_MIN = 5;
 const CALM_MAX_MS = 20_000;
-/** From a claim until every gateway has heard of what is newest: less than the second after which it is told anyway. */
+/**
+ * The time allowed from a claim until every gateway has the newest revision. Less than the one-second interval at which
+ * that revision is published anyway.
+ */
 const TOLD_WITHIN_MS = 300;
 const ARMED_PHASES: readonly Phase[] = [
   'renew',
@@ -52,7 +55,7 @@ const ARMED_PHASES: readonly Phase[] = [
   'sent',
   'committed',
   'catch-up',
-  // Twice what hosts seldom come to.
+  // Listed twice because hosts rarely reach these phases.
   'release',
   'release',
   'raise',
@@ -74,7 +77,7 @@ interface Armed {
   readonly fault: 'crash' | 'freeze';
   readonly phase: Phase;
   countdown: number;
-  /** Only this one. */
+  /** Restricts the fault to this host. */
   readonly host?: SimHost;
 }
 
@@ -154,7 +157,7 @@ class HostLifeRun {
     await this.#settled();
     await this.#storm();
     await this.#settled();
-    await this.#sleep(feed.retryMaxMs); // A reader whose store was away may look again only then.
+    await this.#sleep(feed.retryMaxMs); // After a store outage, a reader may wait this long to retry.
     await this.#lastWord();
     for (const type of TYPES) for (const key of this.#audit.keys(type)) await this.#users[0]!.read(type, key);
     this.#judge();
@@ -241,7 +244,7 @@ class HostLifeRun {
     if (chance.chance(0.5)) this.#faults.cut(to, from, forMs);
   }
 
-  /** From the bus alone, which is long enough for the others to take its shards, or not. */
+  /** Cuts a host off from the bus only, sometimes for long enough that other hosts take over its shards. */
   #cutOff(name: string): void {
     const forMs = this.#chance.next() * this.#chance.pick([2_000, 10_000]);
     this.#faults.count('bus cut', 'idle', `${name} for ${Math.round(forMs)} ms`);
@@ -274,7 +277,7 @@ class HostLifeRun {
       .then(() => host.start());
   }
 
-  /** No more faults: every shard is served by the host that ranks first for it, and stays there. */
+  /** Waits, without faults, until every shard is served by the host that ranks first for it. */
   async #settled(): Promise<void> {
     const untilMs = this.world.elapsedMs + CALM_MAX_MS;
     for (;;) {
@@ -308,8 +311,9 @@ class HostLifeRun {
   }
 
   /**
-   * The owner of a type's slot 0 commits and is gone before it has told anybody, and nothing else happens. Whoever claims the shard tells at once what is newest: every
-   * gateway sees it without being asked for anything.
+   * The owner of a type's slot 0 commits and crashes before publishing the change, and nothing else happens. The host
+   * that claims the shard must publish the newest revision immediately, so that every gateway sees it without a client
+   * request.
    */
   async #lastWord(): Promise<void> {
     const type = this.#chance.pick(TYPES);

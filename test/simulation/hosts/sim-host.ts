@@ -79,7 +79,7 @@ export class SimHost {
       });
   }
 
-  /** These lives have two kinds: none of those that plug-ins look at, and no namespaces. */
+  /** This simulation has only two kinds: no namespaces, and none that admission plugins read. */
   #replaceParts(container: DependencyContainer): void {
     container.registerInstance(KindCatalog, new KindCatalog(TYPES.map((type) => kindByType(type)!)));
     container.registerInstance(Admission, new Admission([]));
@@ -89,7 +89,7 @@ export class SimHost {
       container
         .resolve(TypeCaches)
         .of(type)
-        .catch(() => {}); // Else with the first look.
+        .catch(() => {}); // On failure, the cache is loaded on first use.
   }
 
   /** One actor and one controller. */
@@ -120,7 +120,7 @@ export class SimHost {
     });
   }
 
-  /** Graceful; the process ends when it has given everything back. */
+  /** Shuts down gracefully: the process exits once it has released all its shards. */
   async leave(): Promise<void> {
     const life = this.life;
     if (!life || !this.running) return;
@@ -134,7 +134,7 @@ export class SimHost {
 const unguarded = { namespaceUid: async () => undefined, definitionUid: () => undefined } as unknown as CreationGuards;
 const noEvents = { by: () => ({ record() {} }) } as unknown as BatchingEventRecorder;
 
-/** Says who it is. */
+/** An actor that responds with its token. */
 class Echo implements Actor {
   constructor(private readonly context: ActorContext) {}
 

@@ -41,13 +41,13 @@ const phases: Readonly<Record<string, readonly [before: Phase, after: Phase]>> =
 };
 
 const idle: readonly [Phase, Phase] = ['idle', 'idle'];
-/** Without an answer it is not known whether they took effect. */
+/** Calls whose outcome is unknown if no response arrives. */
 const writes = new Set(['commitAll', 'claim', 'release', 'raise', 'begin', 'setGuards', 'swapGuards']);
 
-/** How long a client waits for a server that says nothing. */
+/** How long a client waits for a server that does not respond. */
 const giveUpMs = 600;
 const backupEveryMs = 250;
-/** How long a server that lost its place to another may go on answering whoever is still connected to it. */
+/** How long a replaced server may continue to answer its connected clients. */
 const pastMaxMs = 2_500;
 
 interface Backup {
@@ -56,7 +56,7 @@ interface Backup {
   readonly mark: AuditMark;
 }
 
-/** A server that another has taken over from, as some readers still see it. */
+/** A replaced server that some readers are still connected to. */
 interface PastServer {
   readonly store: SnapshotStore;
   readonly readers: ReadonlySet<SimProcess>;
@@ -66,34 +66,37 @@ interface PastServer {
 
 export class StoreServer {
   readonly leases: MemoryHostLeases;
-  /** The highest generation that any life of the server has begun. */
+  /** The highest generation that any incarnation of the server has started. */
   generation = 0;
   readonly #store: MemoryStore;
   readonly #random: SeededRandom;
   readonly #life: SimProcess;
   #isAway = false;
-  /** Answers of an earlier server life never come. */
+  /** The server's incarnation number. Responses from earlier incarnations never arrive. */
   #servers = 1;
-  /** Which life of the server has been raised. */
+  /** The server incarnation that last had a generation bump. */
   #raised = 1;
   #backups: readonly Backup[] = [];
-  /** Nobody has raised it since it went forth to a newer backup. */
+  /** Whether a newer backup was restored and the generation has not been bumped since. */
   #wentForth = false;
-  /** Newer than the one that was restored last: somebody may still find out that it was the wrong one. */
+  /** Backups newer than the one last restored. An operator may still switch to one of them. */
   #newerBackups: readonly Backup[] = [];
   #past: PastServer | undefined;
   readonly #readers: SimProcess[] = [];
   readonly #pastAnswers = new Map<SimProcess, number>();
-  /** The lease that each process has asked for last. */
+  /** The lease that each process requested last. */
   readonly #newestLeases = new Map<SimProcess, string>();
 
   constructor(
     private readonly world: World,
     private readonly faults: HostFaults,
     private readonly audit: HostAudit,
-    /** Asked at each step of a call; may kill or freeze the host that makes it. */
+    /** Called at each step of a call. It may kill or freeze the calling host. */
     private readonly onPhase: (life: SimProcess, phase: Phase) => void,
-    /** Does whoever may raise know of every generation? Else one could come twice, which the protocol does not promise to prevent. */
+    /**
+     * Whether every host that may bump the generation knows all generations. Otherwise one could repeat, which the
+     * protocol does not promise to prevent.
+     */
     private readonly mayGoForth: () => boolean = () => false,
   ) {
     this.#life = world.life('store');
@@ -116,12 +119,15 @@ export class StoreServer {
     return this.#isAway;
   }
 
-  /** What the last loss took is back, and with it a generation that only living hosts know of: until one of them has raised, no host may begin. */
+  /**
+   * Whether lost writes were restored, so that only running hosts know the latest generation. No host may start until
+   * one of them has bumped it.
+   */
   get needsWhoKnows(): boolean {
     return this.#wentForth;
   }
 
-  /** The server stops, and comes back after a while: as another process, perhaps without what it did last. */
+  /** Stops the server and restarts it as a new process after `awayMs`, without its latest writes if `loseTail`. */
   restart(awayMs: number, loseTail: boolean): void {
     if (this.#isAway) return;
     const losesTail = loseTail && this.#backups.length > 0;
@@ -141,7 +147,10 @@ export class StoreServer {
     });
   }
 
-  /** Sometimes newer than what was left the last time: then all that was done since then is lost, and some of what was lost is back. */
+  /**
+   * Chooses the backup to restore. Sometimes it is newer than the last one restored: then all writes since that restore
+   * are lost, and some previously lost writes reappear.
+   */
   #whatIsLeft(): Backup {
     const newer = this.#newerBackups;
     if (newer.length > 0 && this.mayGoForth() && this.#random.chance(0.9)) {
@@ -150,7 +159,7 @@ export class StoreServer {
       this.#wentForth = true;
       return this.#random.pick(newer);
     }
-    // Seldom the last one: something newer is to be found later.
+    // Avoids the latest backup if possible, so that a newer one can be restored later.
     const at = this.#random.between(0, Math.max(0, this.#backups.length - 2));
     this.#newerBackups = this.#backups.slice(at + 1);
     return this.#backups[at]!;
@@ -163,7 +172,7 @@ export class StoreServer {
     this.world.trace.add(`${name} begins with what was there ${Math.round(this.world.elapsedMs - atMs)} ms ago`);
   }
 
-  /** Some readers don't hear that their server has been replaced: for a while it answers them, and takes no writes. */
+  /** Some readers do not notice that their server was replaced. It answers them for a while, and accepts no writes. */
   #leavePast(): void {
     if (this.#raised !== this.#servers || this.#readers.length === 0 || !this.#random.chance(0.3)) return;
     const { clock, turn } = this.#life;
@@ -175,7 +184,9 @@ export class StoreServer {
     for (const { name } of readers) this.faults.count('store past', 'idle', name);
   }
 
-  /** Some readers stay with it for a while, some are led back to it when they have seen its successor already. */
+  /**
+   * Some readers stay on the old server for a while. Others are routed back to it after they have seen its successor.
+   */
   #limitPast(): void {
     const past = this.#past;
     if (past?.untilMs !== Number.POSITIVE_INFINITY) return;
@@ -184,12 +195,12 @@ export class StoreServer {
     past.untilMs = Math.max(nowMs, past.fromMs) + this.#random.next() * pastMaxMs;
   }
 
-  /** How often this reader was answered by a server that has lost its place. */
+  /** How many responses this reader got from a replaced server. */
   answersFromPast(life: SimProcess): number {
     return this.#pastAnswers.get(life) ?? 0;
   }
 
-  /** Is this the generation of the server that answers now? */
+  /** Whether this is the generation of the current server. */
   isCurrent(storeGeneration: number | undefined): boolean {
     return storeGeneration === this.generation && this.#raised === this.#servers;
   }
@@ -200,7 +211,7 @@ export class StoreServer {
     return past?.readers.has(life) && past.fromMs <= nowMs && nowMs < past.untilMs ? past : undefined;
   }
 
-  /** What a fail-over may go back to: at most a second old, and never from before the last one. */
+  /** Takes the backups that a failover may restore: at most a second old, and never from before the last failover. */
   #keepBackups(): void {
     this.#life.clock.after(backupEveryMs, () => {
       this.#keepBackups();
@@ -209,18 +220,19 @@ export class StoreServer {
   }
 
   backUp(): void {
-    // A loss that takes a raise with it, told to nobody who lives, may repeat its generation within a minute: more than the protocol promises to survive.
+    // If a generation bump is lost and no running process knows of it, the generation may repeat within a minute. The
+    // protocol does not promise to survive that.
     if (this.#isAway || !this.faults.isStorm || this.#raised !== this.#servers) return;
     const kept = { atMs: this.world.elapsedMs, backup: this.#store.backup(), mark: this.audit.mark() };
     this.#backups = [...this.#backups.slice(-3), kept];
   }
 
-  /** The truth, with no faults on the way. */
+  /** Direct access to the store, without faults. */
   get truth(): MemoryStore {
     return this.#store;
   }
 
-  /** Which life of the server this process is connected to; 0: none. */
+  /** The server incarnation that this process is connected to, or 0 if none. */
   #serverOf(life: SimProcess): number {
     return this.#pastOf(life) ? -this.#servers : this.#isAway ? 0 : this.#servers;
   }
@@ -229,13 +241,13 @@ export class StoreServer {
     return new Connection(life, this.faults, () => this.#serverOf(life), this.onPhase);
   }
 
-  /** The store as a process that only reads is connected to it: for a while perhaps to a server that has lost its place. */
+  /** Connects a read-only process to the store. It may reach a replaced server for a while. */
   readerOf(life: SimProcess): SnapshotStore {
     this.#readers.push(life);
     return this.storeOf(life);
   }
 
-  /** The store as one host is connected to it. */
+  /** Connects a host to the store. */
   storeOf(life: SimProcess): SnapshotStore {
     const connection = this.#connection(life);
     const current = () => {
@@ -313,7 +325,7 @@ export class StoreServer {
     });
   }
 
-  /** A host that asks for a new lease knows that its last one has ended, and that others may have its shards. */
+  /** A host that requests a new lease knows that its previous one has expired, and that others may own its shards. */
   #judgeLeases(life: SimProcess, batches: ReadonlyMap<string, readonly CommitEntry[]>): void {
     const newest = this.#newestLeases.get(life);
     for (const [type, entries] of batches)
@@ -337,7 +349,7 @@ export class StoreServer {
   }
 }
 
-/** A server that doesn't know that it has been replaced: it asks nobody to raise anything. */
+/** A server that does not know that it was replaced, so it never reports that a generation bump is due. */
 function asItWas(store: MemoryStore): SnapshotStore {
   const newest: SnapshotStore['newest'] = async (types) => {
     const found = await store.newest(types);
@@ -354,7 +366,7 @@ function asItWas(store: MemoryStore): SnapshotStore {
   });
 }
 
-/** Calls that are made in one step go out together, as a client's pipeline does. */
+/** Calls made in one step are sent together, as in a client's pipeline. */
 interface Packet {
   readonly step: number;
   readonly calls: (() => void)[];
@@ -369,7 +381,7 @@ class Connection {
   constructor(
     private readonly life: SimProcess,
     private readonly faults: HostFaults,
-    /** Which life of the server answers now; 0: none. */
+    /** The server incarnation that currently responds, or 0 if none. */
     private readonly server: () => number,
     private readonly onPhase: (life: SimProcess, phase: Phase) => void,
   ) {}
@@ -394,7 +406,7 @@ class Connection {
     return new Promise<T>((resolve, reject) => {
       const giveUp = life.clock.after(giveUpMs, () => reject(noAnswer()));
       this.#send(fate === 'late', () => {
-        if (this.server() !== server) return; // It went away on the way: the caller hears nothing.
+        if (this.server() !== server) return; // The server stopped in the meantime, so the caller gets no response.
         make().then(
           (value) => {
             this.onPhase(life, after);
@@ -416,13 +428,13 @@ class Connection {
   #send(isExceeded: boolean, arrive: () => void): void {
     const { faults } = this;
     const { world } = this.life;
-    // What is late is left in an old connection: the calls after it take another one.
+    // A late call is stuck in an old connection. Later calls use a new one.
     if (isExceeded) return void world.schedule(world.nature, faults.lateMs(), arrive);
     if (this.#calls?.step === world.steps) return void this.#calls.calls.push(arrive);
     const packet = { step: world.steps, calls: [arrive] };
     this.#calls = packet;
     this.#lastArrivalMs = Math.max(world.elapsedMs + faults.storeLatencyMs(), this.#lastArrivalMs);
-    // What is on the wire arrives, whatever becomes of its sender.
+    // A call in flight arrives even if its sender dies.
     world.schedule(world.nature, this.#lastArrivalMs - world.elapsedMs, () => each(packet));
   }
 
@@ -439,7 +451,7 @@ class Connection {
     await this.call('load', async () => undefined);
     for await (const page of load()) {
       if (this.server() !== server) throw new StoreUnavailableError('load: the store went away');
-      // What a page says may be old by the time it is here.
+      // A page may be stale by the time it arrives.
       await this.#on(this.faults.storeCallFate() === 'late' ? this.faults.lateMs() : this.faults.storeLatencyMs());
       this.onPhase(this.life, 'claimed');
       yield page;
