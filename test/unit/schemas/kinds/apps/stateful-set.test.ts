@@ -89,7 +89,7 @@ test('a DaemonSet counts the changes of its template, and only those', (t) => {
   const stored = created(daemonSet, { spec: { selector, template } });
   t.is(stored.metadata.annotations[key], '1');
   const same = changed(daemonSet, stored, (next) => {
-    next.spec.template = structuredClone(template); // Without its defaults, as a client sends it again.
+    next.spec.template = structuredClone(template); // Without defaults, as a client would resend it.
     next.spec.minReadySeconds = 5;
   });
   t.is(same.next.metadata.annotations[key], '1');

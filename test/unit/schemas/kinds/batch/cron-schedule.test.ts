@@ -33,7 +33,7 @@ test('a time that a change of the clocks leaves out is skipped, one that it repe
   ]);
 });
 
-/** Kubernetes loses the first three of these runs, and has a second one on the wrong day in the fourth. */
+/** Kubernetes misses the first three of these runs. In the fourth case it adds a second run on the wrong day. */
 const lostElsewhere: readonly [string, string, string, string, string][] = [
   ['clocks go forward at midnight', '0 9 * * fri', 'Africa/Cairo', '2026-04-18T00:00:00Z', '2026-04-24T06:00:00Z'],
   ['the same on a day of the month', '0 9 29 * *', 'Asia/Beirut', '2026-03-13T00:00:00Z', '2026-03-29T06:00:00Z'],

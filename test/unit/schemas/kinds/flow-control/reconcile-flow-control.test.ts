@@ -5,7 +5,7 @@ import { reconcileFlowControlObject } from '../../../../../schemas/kinds/flow-co
 const named = (name: string, kind = 'FlowSchema'): any =>
   flowControlObjects.find((object) => object.metadata.name === name && object.kind === kind);
 
-/** One of them as it may be stored, with another spec. */
+/** A stored copy of a built-in object with a modified spec. */
 function changed(expected: any, autoUpdate: string | undefined, generation = 2): any {
   const metadata = { ...expected.metadata, generation, annotations: autoUpdate ? { [AUTO_UPDATE]: autoUpdate } : {} };
   return { ...expected, metadata, spec: { ...expected.spec, matchingPrecedence: 7 } };
