@@ -53,7 +53,7 @@ test('a webhook gets Kubernetes’ defaults', (t) => {
   t.deepEqual(mutatingWebhookConfiguration.cells(object, nowMs), ['x', 1, '5m']);
 });
 
-test('a webhook names itself in full, its side effects, its versions, and where it is', (t) => {
+test('a webhook needs a unique qualified name, sideEffects, review versions and a clientConfig', (t) => {
   t.deepEqual(webhooks({ clientConfig: {} }), [
     'webhooks[0].name: Required value',
     'webhooks[0].sideEffects: Required value: must specify one of None, NoneOnDryRun',
@@ -72,7 +72,7 @@ test('a webhook names itself in full, its side effects, its versions, and where 
   ]);
 });
 
-test('a webhook’s URL is https, with a host and nothing that doesn’t belong there', (t) => {
+test('a webhook URL must be plain https with a host, and a service needs a valid port and path', (t) => {
   const of = (url: string) => webhooks(aWebhook({ clientConfig: { url } })).map((text) => text.slice(29));
   t.deepEqual(of('https://hook.example.com:8443/path'), []);
   t.deepEqual(
@@ -94,7 +94,7 @@ test('a webhook’s URL is https, with a host and nothing that doesn’t belong 
   ]);
 });
 
-test('rules don’t repeat what a star has said', (t) => {
+test('a rule cannot list values that its wildcard already covers', (t) => {
   const of = (some: object) => webhooks(aWebhook({ rules: [aRule(some)] })).map((text) => text.slice(21));
   t.deepEqual(of({ operations: ['*', 'LOOK'], apiGroups: [], apiVersions: ['*', 'v1'], scope: 'All' }), [
     `operations: Invalid value: ["*","LOOK"]: if '*' is present, must not specify other operations`,
@@ -109,7 +109,7 @@ test('rules don’t repeat what a star has said', (t) => {
   ]);
 });
 
-test('match conditions have names and expressions of their own', (t) => {
+test('match conditions need a unique name and an expression', (t) => {
   const matchConditions = [{ name: 'a', expression: ' ' }, { name: 'a', expression: 'true' }, { expression: 'true' }];
   t.deepEqual(webhooks(aWebhook({ matchConditions })), [
     'webhooks[0].matchConditions[0].expression: Required value',
@@ -118,7 +118,7 @@ test('match conditions have names and expressions of their own', (t) => {
   ]);
 });
 
-test('match conditions compile against the request, and say yes or no', (t) => {
+test('match conditions must compile against the request variables and evaluate to a bool', (t) => {
   const of = (expression: string) =>
     webhooks(aWebhook({ matchConditions: [{ name: 'a', expression }] })).map((text) =>
       text.replace('webhooks[0].matchConditions[0].expression: Invalid value: ', ''),
@@ -148,7 +148,7 @@ test('match conditions compile against the request, and say yes or no', (t) => {
 
 const matchConstraints = { resourceRules: [aRule()] };
 
-test('match conditions of a policy may mention its parameters, if it has any', (t) => {
+test('match conditions of a policy may use params only if it has a paramKind', (t) => {
   const matchConditions = [{ name: 'a', expression: 'params.on == true' }];
   const spec = { matchConstraints, matchConditions, validations: [{ expression: 'true' }] };
   const paramKind = { apiVersion: 'v1', kind: 'ConfigMap' };
@@ -156,7 +156,7 @@ test('match conditions of a policy may mention its parameters, if it has any', (
   t.regex(judged(validatingAdmissionPolicy, { spec }).join(), /undeclared reference to 'params'/);
 });
 
-test('a validating policy needs rules to match and something to say', (t) => {
+test('a validating policy needs matchConstraints, and valid validations or auditAnnotations', (t) => {
   const of = (spec: object) => judged(validatingAdmissionPolicy, { spec });
   t.deepEqual(of({ matchConstraints, validations: [{ expression: 'true' }] }), []);
   t.deepEqual(of({ matchConstraints, validations: [{ expression: 'object.' }] }), [
@@ -182,7 +182,7 @@ test('a validating policy needs rules to match and something to say', (t) => {
   ]);
 });
 
-test('a mutating policy says how it changes what is created or updated', (t) => {
+test('a mutating policy needs a mutation that matches its patchType, and cannot match DELETE', (t) => {
   const of = (spec: object) => judged(mutatingAdmissionPolicy, { spec });
   const mutations = [{ patchType: 'JSONPatch', applyConfiguration: { expression: 'Object{}' } }];
   const constraints = { resourceRules: [aRule({ operations: ['DELETE'] })] };
@@ -196,7 +196,7 @@ test('a mutating policy says how it changes what is created or updated', (t) => 
   t.deepEqual(of({ matchConstraints, mutations: [good], reinvocationPolicy: 'Never' }), []);
 });
 
-test('a binding names its policy, one kind of parameter, and what to do', (t) => {
+test('a binding needs a policyName, an unambiguous paramRef and compatible validationActions', (t) => {
   const of = (spec: object) => judged(validatingAdmissionPolicyBinding, { spec });
   t.deepEqual(of({ policyName: 'p', validationActions: ['Deny'] }), []);
   const paramRef = { name: 'n', selector: {} };
@@ -212,7 +212,7 @@ test('a binding names its policy, one kind of parameter, and what to do', (t) =>
   t.deepEqual(validatingAdmissionPolicyBinding.cells(binding, nowMs), ['x', 'p', '*/n', '5m']);
 });
 
-test('only what is told through the status of a policy changes it', (t) => {
+test('a status update of a policy keeps its spec and metadata, and validates the conditions', (t) => {
   const previous: any = { metadata, spec: { matchConstraints }, status: {} };
   const next: any = {
     metadata: { ...metadata, labels: { a: 'b' } },

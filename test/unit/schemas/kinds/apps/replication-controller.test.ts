@@ -7,7 +7,7 @@ import { created, NOW, problemsOf, reported } from '../problems.js';
 
 const template = { metadata: { labels: { app: 'x' } }, spec: { containers: [aContainer()] } };
 
-test('a ReplicationController selects by the labels of its template unless it says otherwise', (t) => {
+test('the selector of a ReplicationController defaults to the labels of its template', (t) => {
   const stored = created(replicationController, { spec: { template } });
   t.like(stored.spec, { replicas: 1, selector: { app: 'x' } });
   t.deepEqual(stored.metadata.labels, { app: 'x' });
@@ -16,7 +16,7 @@ test('a ReplicationController selects by the labels of its template unless it sa
   t.deepEqual(scaleOf(next)['status'], { replicas: 1, selector: 'app=x' });
 });
 
-test('a ReplicationController is refused in the words of Kubernetes', (t) => {
+test('an invalid ReplicationController is rejected with the Kubernetes errors', (t) => {
   t.deepEqual(problemsOf(replicationController, {}), [
     'spec.selector: Required value',
     'spec.template: Required value',
@@ -26,7 +26,7 @@ test('a ReplicationController is refused in the words of Kubernetes', (t) => {
   ]);
 });
 
-test('a PodTemplate is checked like those of workloads', (t) => {
+test('a PodTemplate is defaulted and validated like the template of a workload', (t) => {
   const stored = created(podTemplate, { template });
   t.is(stored.template.spec.restartPolicy, 'Always');
   t.deepEqual(podTemplate.cells(stored, NOW), ['x', 'c', 'busybox:1.36', 'app=x']);

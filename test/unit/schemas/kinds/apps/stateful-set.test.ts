@@ -14,7 +14,7 @@ const aClaim = (spec: object = {}) => ({
 });
 const aSet = (spec: object = {}) => ({ spec: { selector, template, serviceName: 'x', ...spec } });
 
-test('a StatefulSet gets the defaults of Kubernetes, also in its claims', (t) => {
+test('a StatefulSet and its volumeClaimTemplates get the Kubernetes defaults', (t) => {
   const { spec, status } = created(statefulSet, aSet({ volumeClaimTemplates: [aClaim()] }));
   t.like(spec, {
     replicas: 1,
@@ -35,7 +35,7 @@ test('a StatefulSet gets the defaults of Kubernetes, also in its claims', (t) =>
   t.deepEqual(status, { replicas: 0, availableReplicas: 0 });
 });
 
-test('the claims of a StatefulSet are volumes that its containers may mount', (t) => {
+test('the containers of a StatefulSet may mount its volumeClaimTemplates', (t) => {
   const mounting = { containers: [aContainer({ volumeMounts: [{ name: 'data', mountPath: '/data' }] })] };
   const spec = { template: { ...template, spec: mounting } };
   t.deepEqual(problemsOf(statefulSet, aSet({ ...spec, volumeClaimTemplates: [aClaim()] })), []);
@@ -44,7 +44,7 @@ test('the claims of a StatefulSet are volumes that its containers may mount', (t
   ]);
 });
 
-test('a StatefulSet is refused in the words of Kubernetes', (t) => {
+test('an invalid StatefulSet is rejected with the Kubernetes errors', (t) => {
   const spec = {
     podManagementPolicy: 'Odd',
     updateStrategy: { type: 'OnDelete', rollingUpdate: { partition: 1 } },
@@ -63,7 +63,7 @@ test('a StatefulSet is refused in the words of Kubernetes', (t) => {
   ]);
 });
 
-test('a StatefulSet may be scaled and rolled, and nothing else of it changes', (t) => {
+test('the replicas and template of a StatefulSet may be updated, but its serviceName may not', (t) => {
   const stored = created(statefulSet, aSet());
   const rolled = changed(statefulSet, stored, ({ spec }) => {
     spec.replicas = 3;
@@ -75,7 +75,7 @@ test('a StatefulSet may be scaled and rolled, and nothing else of it changes', (
   ]);
 });
 
-test('a StatefulSet is shown with its ready pods, and scaled by its selector', (t) => {
+test('the columns of a StatefulSet show its ready pods, and its Scale has its selector', (t) => {
   const { next } = reported(statefulSet, created(statefulSet, aSet({ replicas: 3 })), {
     replicas: 3,
     readyReplicas: 2,
@@ -84,7 +84,7 @@ test('a StatefulSet is shown with its ready pods, and scaled by its selector', (
   t.deepEqual(scaleOf(next)['status'], { replicas: 3, selector: 'app=x' });
 });
 
-test('a DaemonSet counts the changes of its template, and only those', (t) => {
+test('the template generation of a DaemonSet increases only when its template changes', (t) => {
   const key = 'deprecated.daemonset.template.generation';
   const stored = created(daemonSet, { spec: { selector, template } });
   t.is(stored.metadata.annotations[key], '1');
@@ -100,7 +100,7 @@ test('a DaemonSet counts the changes of its template, and only those', (t) => {
   t.deepEqual([rolled.next.metadata.annotations[key], rolled.problems], ['2', []]);
 });
 
-test('a DaemonSet rolls by taking pods away or by adding some, not both', (t) => {
+test('a DaemonSet rolling update needs exactly one of maxUnavailable and maxSurge to be non-zero', (t) => {
   const rolling = (rollingUpdate: object) =>
     problemsOf(daemonSet, { spec: { selector, template, updateStrategy: { rollingUpdate } } });
   t.deepEqual(rolling({}), []);
@@ -122,7 +122,7 @@ test('a DaemonSet is shown as kubectl get ds -o wide shows it', (t) => {
   t.deepEqual(daemonSet.cells(next, NOW), ['x', 3, 2, 1, 0, 0, 'disk=ssd', '5m', 'c', 'busybox:1.36', 'app=x']);
 });
 
-test('a ControllerRevision has data for life, and names its owner', (t) => {
+test('a ControllerRevision requires immutable data, and its columns show its controller', (t) => {
   t.deepEqual(problemsOf(controllerRevision, { revision: -1 }), [
     'revision: Invalid value: -1: must be greater than or equal to 0',
     'data: Required value: data is mandatory',

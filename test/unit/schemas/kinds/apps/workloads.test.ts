@@ -26,12 +26,12 @@ function problemsOf(spec: object, kind = deployment): string[] {
   return kind.validate(object).map(({ field, message }) => `${field}: ${message}`);
 }
 
-test('a Deployment and a ReplicaSet with a matching selector are good', (t) => {
+test('a Deployment and a ReplicaSet with a matching selector are valid', (t) => {
   t.deepEqual(problemsOf({}), []);
   t.deepEqual(problemsOf({}, replicaSet), []);
 });
 
-test('a selector is needed, not empty, and matches the template', (t) => {
+test('a selector is required, must not be empty, and must match the template labels', (t) => {
   t.deepEqual(problemsOf({ selector: undefined }), [
     'spec.selector: Required value',
     'spec.template.metadata.labels: Invalid value: {"app":"web"}: `selector` does not match template `labels`',
@@ -44,7 +44,7 @@ test('a selector is needed, not empty, and matches the template', (t) => {
   ]);
 });
 
-test('the template of a workload is checked like a pod and must run for ever', (t) => {
+test('the template of a workload is validated like a pod and needs restartPolicy Always', (t) => {
   const template = {
     metadata: { labels: { app: 'web' } },
     spec: { containers: [{ name: 'c' }], restartPolicy: 'Never' },
@@ -55,7 +55,7 @@ test('the template of a workload is checked like a pod and must run for ever', (
   ]);
 });
 
-test('a strategy can not stand still or remove more than there is', (t) => {
+test('a Deployment strategy must allow progress, with maxUnavailable at most 100%', (t) => {
   const rolling = (rollingUpdate: object) => problemsOf({ strategy: { type: 'RollingUpdate', rollingUpdate } });
   t.deepEqual(rolling({ maxSurge: 0, maxUnavailable: '0%' }), [
     'spec.strategy.rollingUpdate.maxUnavailable: Invalid value: "0%": may not be 0 when `maxSurge` is 0',
@@ -72,7 +72,7 @@ test('a strategy can not stand still or remove more than there is', (t) => {
   ]);
 });
 
-test('a selector never changes', (t) => {
+test('the selector is immutable', (t) => {
   const previous = aWorkload();
   const next = aWorkload({ selector: { matchLabels: { app: 'db' } } });
   t.is(
@@ -82,7 +82,7 @@ test('a selector never changes', (t) => {
   t.deepEqual(replicaSet.validateUpdate?.(copyOf(previous), previous), []);
 });
 
-test('counts of a status fit each other', (t) => {
+test('the counts in a Deployment status must be consistent', (t) => {
   const previous = { ...aWorkload(), status: { collisionCount: 2 } };
   const status = { replicas: 1, readyReplicas: 2, availableReplicas: -1, collisionCount: 1 };
   t.deepEqual(
@@ -97,7 +97,7 @@ test('counts of a status fit each other', (t) => {
   );
 });
 
-test('kubectl get shows a Deployment and a ReplicaSet as always', (t) => {
+test('the table columns of a Deployment and a ReplicaSet match Kubernetes', (t) => {
   const status = { replicas: 3, readyReplicas: 2, updatedReplicas: 3, availableReplicas: 1 };
   const object = { ...aWorkload({ replicas: 3 }), status };
   object.metadata = { ...object.metadata, creationTimestamp: '2026-01-01T00:00:00Z' };
@@ -127,7 +127,7 @@ test('a Scale shows replicas and the selector, and writes only replicas', (t) =>
   });
 });
 
-test('the template hash is what it was in the first version, and does not see the order of keys', (t) => {
+test('the pod template hash is stable across versions and independent of key order', (t) => {
   const template = { metadata: { labels: { a: '1', b: '2' } }, spec: { containers: [{ name: 'c' }] } };
   const reordered = { spec: { containers: [{ name: 'c' }] }, metadata: { labels: { b: '2', a: '1' } } };
   const hash = podTemplateHash(template);

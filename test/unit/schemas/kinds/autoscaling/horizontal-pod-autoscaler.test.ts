@@ -19,7 +19,7 @@ const queue = {
 };
 const anAutoscaler = (spec: object = {}) => ({ spec: { scaleTargetRef, maxReplicas: 5, ...spec } });
 
-test('an autoscaler follows the CPU, and whoever speaks of one direction gets the other spelled out', (t) => {
+test('an HPA defaults to a CPU target, and a partial behavior gets defaults for both directions', (t) => {
   const { spec } = created(kind, anAutoscaler({ behavior: { scaleDown: { stabilizationWindowSeconds: 60 } } }));
   t.like(spec, { minReplicas: 1, metrics: [cpu(80)] });
   const twice = { type: 'Percent', value: 100, periodSeconds: 15 };
@@ -33,7 +33,7 @@ test('an autoscaler follows the CPU, and whoever speaks of one direction gets th
   });
 });
 
-test('an autoscaler is refused in the words of Kubernetes', (t) => {
+test('an invalid HPA is rejected with the Kubernetes errors', (t) => {
   t.deepEqual(problemsOf(kind, anAutoscaler()), []);
   t.deepEqual(problemsOf(kind, { spec: { scaleTargetRef: { kind: 'Deployment', name: 'a/b' }, minReplicas: 0 } }), [
     'spec.minReplicas: Invalid value: 0: must be greater than or equal to 1',
@@ -50,7 +50,7 @@ test('an autoscaler is refused in the words of Kubernetes', (t) => {
   ]);
 });
 
-test('targets are shown beside what is current, two of them', (t) => {
+test('the Targets column shows current and target values of the first two metrics', (t) => {
   const stored = created(kind, anAutoscaler({ metrics: [cpu(50), memory, queue] }));
   const currentMetrics = [{ type: 'Resource', resource: { name: 'cpu', current: { averageUtilization: 20 } } }];
   const { next } = reported(kind, stored, { currentReplicas: 2, desiredReplicas: 2, currentMetrics });
@@ -65,7 +65,7 @@ test('targets are shown beside what is current, two of them', (t) => {
   ]);
 });
 
-test('autoscaling/v1 shows the share of CPU, and carries all else in annotations there and back', (t) => {
+test('autoscaling/v1 shows CPU utilization and round-trips all other fields through annotations', (t) => {
   const behavior = { scaleUp: { selectPolicy: 'Disabled' } };
   const stored = created(kind, anAutoscaler({ metrics: [queue, memory, cpu(50)], behavior }));
   const currentMetrics = [{ type: 'Resource', resource: { name: 'cpu', current: { averageUtilization: 20 } } }];
@@ -84,7 +84,7 @@ test('autoscaling/v1 shows the share of CPU, and carries all else in annotations
   t.deepEqual(JSON.parse(JSON.stringify(v1.conversion!.toStored(shown))), JSON.parse(JSON.stringify(next)));
 });
 
-test('what kubectl autoscale sends as autoscaling/v1 is stored as v2, and broken annotations are dropped', (t) => {
+test('an autoscaling/v1 HPA is stored as v2, and malformed conversion annotations are dropped', (t) => {
   const annotations = { 'autoscaling.alpha.kubernetes.io/metrics': '[{"type":5}]', mine: 'kept' };
   const sent = {
     kind: 'HorizontalPodAutoscaler',

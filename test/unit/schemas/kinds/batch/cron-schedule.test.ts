@@ -14,7 +14,7 @@ function runsAfter(text: string, after: string, zone?: string, count = 3): strin
   return times;
 }
 
-test('a time that a change of the clocks leaves out is skipped, one that it repeats comes twice', (t) => {
+test('a time skipped by a DST change does not run, and a repeated time runs twice', (t) => {
   t.deepEqual(runsAfter('30 2 * * *', '2026-03-28T00:00:00Z', 'Europe/Berlin'), [
     '2026-03-28T01:30:00Z',
     '2026-03-30T00:30:00Z',
@@ -36,23 +36,41 @@ test('a time that a change of the clocks leaves out is skipped, one that it repe
 /** Kubernetes misses the first three of these runs. In the fourth case it adds a second run on the wrong day. */
 const lostElsewhere: readonly [string, string, string, string, string][] = [
   ['clocks go forward at midnight', '0 9 * * fri', 'Africa/Cairo', '2026-04-18T00:00:00Z', '2026-04-24T06:00:00Z'],
-  ['the same on a day of the month', '0 9 29 * *', 'Asia/Beirut', '2026-03-13T00:00:00Z', '2026-03-29T06:00:00Z'],
-  ['by half an hour', '0 23 * 10 0', 'Australia/Lord_Howe', '2027-02-18T00:00:00Z', '2027-10-03T12:00:00Z'],
-  ['not on the day after', '0 9 5 * *', 'America/Santiago', '2026-09-05T14:00:00Z', '2026-10-05T12:00:00Z'],
+  [
+    'clocks go forward at midnight, with a day-of-month schedule',
+    '0 9 29 * *',
+    'Asia/Beirut',
+    '2026-03-13T00:00:00Z',
+    '2026-03-29T06:00:00Z',
+  ],
+  [
+    'clocks change by half an hour',
+    '0 23 * 10 0',
+    'Australia/Lord_Howe',
+    '2027-02-18T00:00:00Z',
+    '2027-10-03T12:00:00Z',
+  ],
+  [
+    'no extra run on the following day',
+    '0 9 5 * *',
+    'America/Santiago',
+    '2026-09-05T14:00:00Z',
+    '2026-10-05T12:00:00Z',
+  ],
 ];
 
 for (const [title, text, zone, after, next] of lostElsewhere) {
-  test(`a run is on its day, whenever the clocks change: ${title}`, (t) => {
+  test(`a run stays on its scheduled day across a DST change: ${title}`, (t) => {
     t.deepEqual(runsAfter(text, after, zone, 1), [next]);
   });
 }
 
-test('a schedule that is never due is given up after five years', (t) => {
+test('the search for the next run gives up after five years', (t) => {
   t.deepEqual(runsAfter('0 0 30 2 *', '2026-01-01T00:00:00Z', 'Europe/Berlin'), []);
   t.deepEqual(runsAfter('0 0 29 2 *', '2026-01-01T00:00:00Z', 'UTC', 1), ['2028-02-29T00:00:00Z']);
 });
 
-test('the newest of a year of missed times is found without counting them', (t) => {
+test('the latest missed run within a year is found without enumerating all runs', (t) => {
   const latest = (text: string, after: string, until: string, zone?: string) => {
     const dueMs = schedule(text).latest(ms(after), ms(until), zone);
     return dueMs === undefined ? undefined : formatTime(dueMs);

@@ -13,7 +13,7 @@ const OWN_LABELS = {
   'batch.kubernetes.io/job-name': 'x',
 };
 
-test('a Job finds its pods by labels that are made for it', (t) => {
+test('a Job gets a generated selector, matching labels and defaults', (t) => {
   const { spec, metadata, status } = created(job, aJob());
   t.deepEqual(spec.selector, { matchLabels: { 'batch.kubernetes.io/controller-uid': 'u' } });
   t.deepEqual(spec.template.metadata.labels, OWN_LABELS);
@@ -29,7 +29,7 @@ test('a Job finds its pods by labels that are made for it', (t) => {
   t.deepEqual([status, problemsOf(job, aJob())], [{}, []]);
 });
 
-test('a Job whose pods begin again and again is refused, and so are labels of others', (t) => {
+test('a Job with restartPolicy Always or the job-name label of another Job is rejected', (t) => {
   const endless = { ...template.spec, restartPolicy: 'Always' };
   t.deepEqual(problemsOf(job, aJob({ template: { spec: endless } })), [
     'spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"',
@@ -41,7 +41,7 @@ test('a Job whose pods begin again and again is refused, and so are labels of ot
   );
 });
 
-test('indexes, policies and limits of a Job fit each other', (t) => {
+test('the index limits, podFailurePolicy and successPolicy of a Job are validated', (t) => {
   t.deepEqual(problemsOf(job, aJob({ maxFailedIndexes: 1, managedBy: 'me' })), [
     'spec.backoffLimitPerIndex: Required value: when maxFailedIndexes is specified',
     'spec.managedBy: Invalid value: "me": must be a domain-prefixed path (such as "acme.io/foo")',
@@ -70,7 +70,7 @@ test('indexes, policies and limits of a Job fit each other', (t) => {
   t.deepEqual(indexed('0-5'), [`${at}: "0-5": error parsing succeededIndexes: too large index: "5"`]);
 });
 
-test('a Job that runs keeps its template; a suspended one may still be sent elsewhere', (t) => {
+test('the template of a Job is immutable, except for scheduling fields while it is suspended', (t) => {
   const stored = created(job, aJob());
   const move = ({ spec }: any) => (spec.template.spec.nodeSelector = { disk: 'ssd' });
   t.regex(changed(job, stored, move).problems.join(), /^spec\.template: Invalid value: .*: field is immutable$/);
@@ -85,7 +85,7 @@ test('a Job that runs keeps its template; a suspended one may still be sent else
   t.regex(changed(job, waiting, reimage).problems.join(), /^spec\.template\.spec: .*: field is immutable$/);
 });
 
-test('what the status of a Job says fits together, and its end is not taken back', (t) => {
+test('a Job status must be consistent, and a terminal condition cannot be removed', (t) => {
   const stored = created(job, aJob());
   const complete = [
     { type: 'SuccessCriteriaMet', status: 'True' },
@@ -113,7 +113,7 @@ const aCronJob = (spec: object) => ({
   spec: { schedule: '*/5 * * * *', jobTemplate: { spec: { template } }, ...spec },
 });
 
-test('a CronJob gets its defaults, and its Jobs get theirs when they are made', (t) => {
+test('a CronJob gets its defaults, but its jobTemplate does not get Job defaults', (t) => {
   const { spec } = created(cronJob, aCronJob({}));
   t.like(spec, {
     concurrencyPolicy: 'Allow',
@@ -125,7 +125,7 @@ test('a CronJob gets its defaults, and its Jobs get theirs when they are made', 
   t.deepEqual(problemsOf(cronJob, aCronJob({ timeZone: 'Europe/Berlin' })), []);
 });
 
-test('schedules are read as cron reads them, and refused in its words', (t) => {
+test('schedules use cron syntax, and invalid ones are rejected with the Kubernetes errors', (t) => {
   const problem = (schedule: string) => problemsOf(cronJob, aCronJob({ schedule }));
   for (const good of ['0 0 1 jan,JUL mon-fri', '0-30/10 */2 ? * 0', '5/15 * * * *', '@daily', '@every 1h30m']) {
     t.deepEqual(problem(good), [], good);
@@ -142,7 +142,7 @@ test('schedules are read as cron reads them, and refused in its words', (t) => {
   t.is(said('TZ=UTC * * * * *'), 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead');
 });
 
-test('a CronJob is named so that its Jobs can be, in a zone that there is', (t) => {
+test('a CronJob needs a known time zone and a name of at most 52 characters', (t) => {
   t.deepEqual(problemsOf(cronJob, aCronJob({ timeZone: 'Mars/Base' })), [
     'spec.timeZone: Invalid value: "Mars/Base": unknown time zone Mars/Base',
   ]);
@@ -166,7 +166,7 @@ test('a CronJob is named so that its Jobs can be, in a zone that there is', (t) 
   ]);
 });
 
-test('names that are no labels are warned of once, at the creation', (t) => {
+test('a Job name that is not a DNS label causes a warning on create only', (t) => {
   const stored = created(job, aJob(), { name: 'a.b' });
   t.regex(job.warningsOf!(stored).join(), /^metadata\.name: this is used in Pod names and hostnames/);
   t.deepEqual(job.warningsOf!(stored, stored), []);

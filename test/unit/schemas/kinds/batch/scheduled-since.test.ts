@@ -7,7 +7,7 @@ const SINCE = 'batch.troupe.dev/scheduled-since';
 const template = { spec: { containers: [aContainer()], restartPolicy: 'Never' } };
 const spec = { schedule: '0 3 * * *', jobTemplate: { spec: { template } } };
 
-test('a CronJob remembers when its schedule was changed, whatever clients say', (t) => {
+test('a CronJob records when its schedule changed, and clients cannot set or remove the annotation', (t) => {
   const stored = created(cronJob, { spec }, { annotations: { [SINCE]: '2020-01-01T00:00:00Z' } });
   t.is(stored.metadata.annotations, undefined);
   const suspended = changed(cronJob, stored, (next) => (next.spec.suspend = true)).next;

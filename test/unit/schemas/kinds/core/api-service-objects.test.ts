@@ -5,7 +5,7 @@ import { bootstrapObjects } from '../../../../../schemas/kinds/core/bootstrap-ob
 
 const facts = { caCertificatePem: 'PEM', apiPort: 6443, machineAddress: '192.0.2.7', serviceAddress: '10.96.0.1' };
 
-test('the Service of the API leads to where it listens, and says where pods canâ€™t reach it', (t) => {
+test('the kubernetes Service points to the listen address, and is not ready if that is loopback', (t) => {
   const placeOf = (apiHost: string, machineAddress: string | undefined = facts.machineAddress) => {
     const [, slice, { subsets }]: any[] = apiServiceObjects({ ...facts, apiHost, machineAddress }) as any[];
     return { endpoints: slice.endpoints, subsets };
@@ -25,7 +25,7 @@ test('the Service of the API leads to where it listens, and says where pods canâ
   t.deepEqual(placeOf('127.0.0.1', '127.0.0.1'), { endpoints: [], subsets: [] });
 });
 
-test('a start at another address or port says so in the Service, its EndpointSlice and its Endpoints', async (t) => {
+test('a restart on another address or port updates the Service, its EndpointSlice and its Endpoints', async (t) => {
   const { controlPlane } = await startStage();
   const start = (place: object) => controlPlane.ensure(bootstrapObjects({ ...facts, apiHost: '0.0.0.0', ...place }));
   const entry = (type: string) => controlPlane.caches.loaded(type)!.get('default/kubernetes')!;
@@ -43,7 +43,7 @@ test('a start at another address or port says so in the Service, its EndpointSli
   const revisions = () => types.map((type) => entry(type).resourceVersion);
   const before = revisions();
   await start({});
-  t.deepEqual(revisions(), before, 'what is right is not written again');
+  t.deepEqual(revisions(), before, 'up-to-date objects are not written again');
   await start({ apiPort: 7443, machineAddress: '192.0.2.8' });
   t.deepEqual(said(), [7443, ['192.0.2.8', 7443], ['192.0.2.8', 7443]]);
   await start({ apiHost: '2001:db8::1' });
@@ -62,7 +62,7 @@ test('an API on the loopback address publishes its listener for pods as the read
   t.deepEqual(apiServiceObjects({ ...open, podListener }), apiServiceObjects(open));
 });
 
-test('cluster-info names no wildcard address, also where an earlier version wrote one, and keeps any other', async (t) => {
+test('a wildcard address in cluster-info is replaced on startup, and any other address is kept', async (t) => {
   const { controlPlane } = await startStage();
   const start = () => controlPlane.ensure(bootstrapObjects({ ...facts, apiHost: '0.0.0.0' }));
   const info = () => controlPlane.caches.loaded('configmaps')!.get('kube-public/cluster-info')!.object;

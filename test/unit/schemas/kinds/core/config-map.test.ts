@@ -17,7 +17,7 @@ test('keys and sizes of a ConfigMap are checked', (t) => {
   t.deepEqual(configMap.validate({ metadata, data: { a: 'x'.repeat(1_048_576) } }), []);
 });
 
-test('an immutable ConfigMap stays as it is, and immutable', (t) => {
+test('neither the data nor the immutable flag of an immutable ConfigMap can change', (t) => {
   const previous = { metadata, immutable: true, data: { a: '1' } };
   t.deepEqual(texts(configMap.validateUpdate?.({ metadata, data: { a: '2' } }, previous)), [
     'immutable: Forbidden: field is immutable when `immutable` is set',
@@ -26,14 +26,14 @@ test('an immutable ConfigMap stays as it is, and immutable', (t) => {
   t.deepEqual(configMap.validateUpdate?.({ ...previous, data: { a: '1' } }, previous), []);
 });
 
-test('stringData becomes data without touching the data that others hold', (t) => {
+test('stringData is merged into data without mutating the shared data object', (t) => {
   const data = Object.freeze({ a: base64('old'), b: base64('kept') });
   const object = { metadata, data, stringData: { a: 'new ☃' } };
   secret.applyDefaults(object);
   t.deepEqual(object as unknown, { metadata, type: 'Opaque', data: { a: base64('new ☃'), b: base64('kept') } });
 });
 
-test('each type of Secret demands its keys, and a type is for life', (t) => {
+test('each Secret type requires its keys, and the type is immutable', (t) => {
   const of = (type: string, data: object = {}) => texts(secret.validate({ metadata, type, data }));
   t.deepEqual(of('kubernetes.io/tls'), ['data[tls.crt]: Required value', 'data[tls.key]: Required value']);
   t.deepEqual(of('kubernetes.io/dockerconfigjson'), ['data[.dockerconfigjson]: Required value']);

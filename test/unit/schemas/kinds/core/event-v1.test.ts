@@ -16,7 +16,7 @@ const newer = {
   reportingInstance: 'node-a',
 } as any;
 
-test('an Event is the same object in both versions, and comes back as it was sent', (t) => {
+test('an Event round-trips between events.k8s.io/v1 and core v1', (t) => {
   const stored = eventV1.conversion!.toStored(newer);
   t.like(stored, { apiVersion: 'v1', message: 'done', involvedObject: newer.regarding, reportingComponent: 'kubelet' });
   t.deepEqual(event.validate(stored), []);
@@ -26,7 +26,7 @@ test('an Event is the same object in both versions, and comes back as it was sen
   t.deepEqual(eventV1.cells(newer, 0), event.cells(stored, 0));
 });
 
-test('the newer version wants Events whole, and lets only their series go on', (t) => {
+test('events.k8s.io/v1 validates strictly on create, and lets an update change only the series', (t) => {
   t.deepEqual(eventV1.validateCreate?.(newer), []);
   const older = { ...newer, eventTime: undefined, deprecatedCount: 2, series: { count: 1 } };
   t.deepEqual(

@@ -24,7 +24,7 @@ const aPod = (containers: object[], more: object = {}): any => ({
   spec: { containers, ...more },
 });
 
-test('containers get what they don’t say, and the pod tells which that was', (t) => {
+test('containers get default requests and limits, which an annotation on the pod lists', (t) => {
   const range = aRange('Container', {
     default: { cpu: '2', memory: '1Gi' },
     defaultRequest: { memory: '1Mi', cpu: '1' },
@@ -54,7 +54,7 @@ test('containers get what they don’t say, and the pod tells which that was', (
     'kubernetes.io/limit-ranger':
       'LimitRanger plugin set: cpu, memory request for container a; cpu, memory limit for container a; memory request for container b; memory limit for container b; cpu, memory request for init container i; memory limit for init container i',
   });
-  t.false(applyDefaultLimits(pod, range), 'a second time there is nothing to give');
+  t.false(applyDefaultLimits(pod, range), 'a second pass has no defaults left to apply');
   const other = aPod([container('a')]);
   t.false(applyDefaultLimits(other, aRange('Pod', { max: { cpu: '1' } })));
   t.deepEqual(other, aPod([container('a')]));
@@ -65,13 +65,13 @@ const manyMi = { memory: '200Mi' };
 
 for (const [title, type, limit, pod, why] of [
   [
-    'what is in between may be',
+    'a request and limit within range are allowed',
     'Container',
     { min: { cpu: '100m' }, max: { cpu: '1' } },
     aPod([container('a', { cpu: '0.1' }, { cpu: '1' })]),
   ],
   [
-    'too little',
+    'a request below the minimum',
     'Container',
     { min: { cpu: '100m' } },
     aPod([container('a', { cpu: '50m' })]),
@@ -85,7 +85,7 @@ for (const [title, type, limit, pod, why] of [
     'minimum cpu usage per Container is 100m.  No request is specified',
   ],
   [
-    'a limit below the least',
+    'a limit below the minimum',
     'Container',
     { min: { cpu: '1' } },
     aPod([container('a', { cpu: '1' }, { cpu: '500m' })]),
@@ -99,14 +99,14 @@ for (const [title, type, limit, pod, why] of [
     'maximum cpu usage per Container is 1.  No limit is specified',
   ],
   [
-    'too high a limit',
+    'a limit above the maximum',
     'Container',
     { max: { cpu: '1' } },
     aPod([container('a', { cpu: '1' }, { cpu: '2' })]),
     'maximum cpu usage per Container is 1, but limit is 2',
   ],
   [
-    'a request above the most',
+    'a request above the maximum',
     'Container',
     { max: { cpu: '1' } },
     aPod([container('a', { cpu: '3' }, { cpu: '1' })]),
@@ -120,41 +120,41 @@ for (const [title, type, limit, pod, why] of [
     'cpu max limit to request ratio per Container is 1500m, but provided ratio is 2.000000',
   ],
   [
-    'a ratio that is just right',
+    'a limit-to-request ratio equal to the maximum is allowed',
     'Container',
     { maxLimitRequestRatio: { cpu: '2' } },
     aPod([container('a', { cpu: '1' }, { cpu: '2' })]),
   ],
   [
-    'a ratio to nothing',
+    'a ratio with a zero request',
     'Container',
     { maxLimitRequestRatio: { cpu: '2' } },
     aPod([container('a', { cpu: '0' }, { cpu: '2' })]),
     'cpu max limit to request ratio per Container is 2, but no request is specified or request is 0',
   ],
   [
-    'a ratio of nothing',
+    'a ratio without a limit',
     'Container',
     { maxLimitRequestRatio: { cpu: '2' } },
     aPod([container('a', { cpu: '1' })]),
     'cpu max limit to request ratio per Container is 2, but no limit is specified or limit is 0',
   ],
   [
-    'several things, each told once',
+    'each distinct violation is reported once',
     'Container',
     { min: { cpu: '1', memory: '1' } },
     aPod([container('a'), container('b')], { initContainers: [container('i', { cpu: '1' })] }),
     '[minimum cpu usage per Container is 1.  No request is specified, minimum memory usage per Container is 1.  No request is specified]',
   ],
   [
-    'all containers together',
+    'a Pod limit applies to the sum of the containers',
     'Pod',
     { max: { memory: '300Mi' } },
     aPod([container('a', manyMi, manyMi), container('b', manyMi, manyMi)]),
     'maximum memory usage per Pod is 300Mi, but limit is 400Mi',
   ],
   [
-    'sidecars and the largest init container',
+    'a Pod limit counts sidecars plus the largest init container',
     'Pod',
     { max: { memory: '300Mi' } },
     aPod([container('a')], {
@@ -163,21 +163,26 @@ for (const [title, type, limit, pod, why] of [
     'maximum memory usage per Pod is 300Mi, but limit is 400Mi',
   ],
   [
-    'what the pod says as a whole wins',
+    'pod-level resources override the sum of the containers',
     'Pod',
     { max: { memory: '300Mi' } },
     aPod([container('a', manyMi, manyMi), container('b', manyMi, manyMi)], {
       resources: { requests: manyMi, limits: manyMi },
     }),
   ],
-  ['a rule for claims is none for pods', 'PersistentVolumeClaim', { max: { storage: '1' } }, aPod([container('a')])],
+  [
+    'a PersistentVolumeClaim limit does not apply to pods',
+    'PersistentVolumeClaim',
+    { max: { storage: '1' } },
+    aPod([container('a')]),
+  ],
 ] as const) {
-  test(`a LimitRange and a pod: ${title}`, (t) => {
+  test(`LimitRange check of a pod: ${title}`, (t) => {
     t.is(findLimitRangeViolation('pods', pod, aRange(type, limit)), why);
   });
 }
 
-test('a claim of storage may ask for what is in between', (t) => {
+test('a PersistentVolumeClaim must request storage between the minimum and the maximum', (t) => {
   const range = aRange('PersistentVolumeClaim', { min: { storage: '1Gi' }, max: { storage: '4Gi' } });
   const claim = (storage?: string) => ({
     apiVersion: 'v1',

@@ -5,7 +5,7 @@ const metadata = { name: 'node-a', creationTimestamp: '2026-01-01T00:00:00Z' };
 const problems = (spec: object) =>
   node.validate({ metadata, spec }).map(({ field, message }) => `${field}: ${message}`);
 
-test('taints and pod ranges are checked', (t) => {
+test('taints and podCIDRs are validated', (t) => {
   const taint = { key: 'a', effect: 'NoSchedule' };
   t.deepEqual(
     problems({ taints: [taint, { ...taint, effect: 'NoExecute' }], podCIDRs: ['10.0.0.0/24', 'fd00::/64'] }),
@@ -19,7 +19,7 @@ test('taints and pod ranges are checked', (t) => {
   t.is(problems({ podCIDRs: ['10.0.0.0/33'] })[0]?.startsWith('spec.podCIDRs[0]: Invalid value'), true);
 });
 
-test('a pod range and a provider, once set, stay', (t) => {
+test('podCIDRs and providerID are immutable once set', (t) => {
   const previous = { metadata, spec: { podCIDRs: ['10.0.0.0/24'], providerID: 'a' } };
   const errors = node.validateUpdate?.({ metadata, spec: { podCIDRs: ['10.0.1.0/24'], providerID: 'b' } }, previous);
   t.deepEqual(
@@ -28,7 +28,7 @@ test('a pod range and a provider, once set, stay', (t) => {
   );
 });
 
-test('the columns read as those of kubectl get nodes -o wide', (t) => {
+test('the table columns match kubectl get nodes -o wide', (t) => {
   const nowMs = Date.parse('2026-01-01T00:05:00Z');
   const object = {
     metadata: {

@@ -5,7 +5,7 @@ import { changed, created, NOW, problemsOf, reported } from '../problems.js';
 
 const aRange = (item: object) => ({ spec: { limits: [{ type: 'Container', ...item }] } });
 
-test('containers that say nothing get the most as their limit and the least as their request', (t) => {
+test('default falls back to max, and defaultRequest to default or else min', (t) => {
   const { limits } = created(limitRange, aRange({ max: { cpu: '2000m' }, min: { cpu: '0.1', memory: '1Mi' } })).spec;
   t.deepEqual(limits, [
     {
@@ -20,7 +20,7 @@ test('containers that say nothing get the most as their limit and the least as t
   t.deepEqual(created(limitRange, plain).spec, plain.spec);
 });
 
-test('the amounts of a LimitRange fit each other', (t) => {
+test('the values and types in a LimitRange must be consistent', (t) => {
   const item = { min: { cpu: '2' }, max: { cpu: '1' }, default: { cpu: '1' }, defaultRequest: { cpu: '1' } };
   const at = 'spec.limits[0]';
   t.deepEqual(problemsOf(limitRange, aRange(item)), [
@@ -45,7 +45,7 @@ test('the amounts of a LimitRange fit each other', (t) => {
   ]);
 });
 
-test('a ResourceQuota counts whole things that there are', (t) => {
+test('a ResourceQuota requires known resource names and integer object counts', (t) => {
   const hard = { pods: '1500m', odd: '1', 'requests.cpu': '2', 'count/deployments.apps': '3' };
   t.deepEqual(problemsOf(resourceQuota, { spec: { hard } }), [
     'spec.hard[pods]: Invalid value: "1500m": must be an integer',
@@ -54,7 +54,7 @@ test('a ResourceQuota counts whole things that there are', (t) => {
   ]);
 });
 
-test('scopes of a ResourceQuota don’t exclude each other, fit what is counted, and stay', (t) => {
+test('ResourceQuota scopes must not conflict, must apply to the resources, and are immutable', (t) => {
   const scoped = (scopes: string[], hard: object = { pods: '1' }) =>
     problemsOf(resourceQuota, { spec: { hard, scopes } });
   const both = ['BestEffort', 'NotBestEffort'];
@@ -79,7 +79,7 @@ test('scopes of a ResourceQuota don’t exclude each other, fit what is counted,
   ]);
 });
 
-test('a ResourceQuota is shown with what is used, requests and limits apart', (t) => {
+test('the columns of a ResourceQuota show usage, with requests and limits separated', (t) => {
   const hard = { 'requests.cpu': '2', pods: '5', 'limits.cpu': '4' };
   const stored = created(resourceQuota, { spec: { hard } });
   const { next, problems } = reported(resourceQuota, stored, { hard, used: { pods: '2' } });

@@ -21,14 +21,14 @@ const aClaim = (devices: object) => made(resourceClaim, { metadata, spec: { devi
 const claims = (devices: object) => textsOf(resourceClaim.validate(aClaim(devices)));
 const exactly = { deviceClassName: 'gpu.example.com' };
 
-test('a claim asks for one device of a class unless it says otherwise', (t) => {
+test('a ResourceClaim request defaults to exactly one device', (t) => {
   const claim = aClaim({ requests: [{ name: 'one', exactly }] });
   t.deepEqual(claim.spec.devices.requests[0].exactly, { ...exactly, allocationMode: 'ExactCount', count: 1 });
   t.deepEqual(textsOf(resourceClaim.validate(claim)), []);
   t.deepEqual(resourceClaim.cells(claim, nowMs), ['gpu', 'pending', '5m']);
 });
 
-test('requests are refused in Kubernetes’ words', (t) => {
+test('invalid device requests are rejected with the Kubernetes errors', (t) => {
   t.deepEqual(claims({ requests: [{ name: 'a' }, { name: 'a', exactly: { allocationMode: 'All', count: 2 } }] }), [
     'spec.devices.requests[0]: Required value: exactly one of `exactly` or `firstAvailable` is required',
     'spec.devices.requests[1].exactly.deviceClassName: Required value',
@@ -47,7 +47,7 @@ test('requests are refused in Kubernetes’ words', (t) => {
   t.deepEqual(claims({ requests: many }), ['spec.devices.requests: Too many: 33: must have at most 32 items']);
 });
 
-test('constraints and configurations refer to requests that there are', (t) => {
+test('constraints and config must refer to existing requests', (t) => {
   const firstAvailable = [{ name: 'big', ...exactly }];
   const constraints = [
     { requests: ['a/big', 'a/small'], matchAttribute: 'gpu.example.com/numa' },
@@ -75,7 +75,7 @@ function withStatus(previous: any, status: object): { next: any; errors: string[
   return { next, errors: textsOf(resourceClaim.validateStatusUpdate?.(next, previous)) };
 }
 
-test('a claim is allocated once, then reserved, and what drivers report goes when the device does', (t) => {
+test('an allocation is immutable and required for reservations, and deallocation clears device status', (t) => {
   const claim = aClaim({ requests: [{ name: 'one', exactly }] });
   t.deepEqual(withStatus(claim, { reservedFor: [consumer] }).errors, [
     'status.reservedFor: Forbidden: may not be specified when `allocated` is not set',
@@ -95,7 +95,7 @@ test('a claim is allocated once, then reserved, and what drivers report goes whe
   ]);
 });
 
-test('what a claim or its template asks for is for life', (t) => {
+test('the spec of a ResourceClaim is immutable, and a template cannot set the claim name', (t) => {
   const claim = aClaim({ requests: [{ name: 'one', exactly }] });
   t.regex(
     textsOf(resourceClaim.validateUpdate?.(aClaim({}), claim))[0]!,
@@ -106,7 +106,7 @@ test('what a claim or its template asks for is for life', (t) => {
   t.deepEqual(textsOf(resourceClaimTemplate.validate(template)), ['spec.metadata.name: Forbidden: cannot be set']);
 });
 
-test('a class selects and configures', (t) => {
+test('the config and extendedResourceName of a DeviceClass are validated', (t) => {
   const config = [{ opaque: { driver: 'Gpu.example.com', parameters: [] } }];
   const spec = { config, extendedResourceName: 'cpu' };
   t.deepEqual(textsOf(deviceClass.validate({ metadata: { name: 'gpu', ...times }, spec })), [
@@ -123,7 +123,7 @@ const aSlice = (spec: object) =>
   });
 const slices = (spec: object) => textsOf(resourceSlice.validate(aSlice(spec)));
 
-test('a slice tells where its devices are, and dates their taints', (t) => {
+test('a ResourceSlice needs a pool and exactly one node selection, and its taints get timeAdded', (t) => {
   const taints = [{ key: 'broken', effect: 'NoSchedule' }];
   const attributes = { model: { string: 'x' }, sizes: { ints: [1] } };
   const slice = aSlice({ devices: [{ name: 'gpu-0', taints, attributes }] });
@@ -140,7 +140,7 @@ test('a slice tells where its devices are, and dates their taints', (t) => {
   t.is(slices({ nodeName: undefined, perDeviceNodeSelection: true, devices: [{ name: 'a' }] }).length, 1);
 });
 
-test('a shared capacity says how much may be asked for', (t) => {
+test('the requestPolicy of a shared capacity is validated', (t) => {
   const of = (requestPolicy: object, allowMultipleAllocations = true) =>
     slices({
       devices: [{ name: 'a', allowMultipleAllocations, capacity: { memory: { value: '8Gi', requestPolicy } } }],
@@ -157,7 +157,7 @@ test('a shared capacity says how much may be asked for', (t) => {
   ]);
 });
 
-test('a slice stays with its driver, its pool and its node', (t) => {
+test('the driver of a ResourceSlice is immutable, and an uppercase name causes a warning', (t) => {
   const errors = textsOf(resourceSlice.validateUpdate?.(aSlice({ driver: 'other.example.com' }), aSlice({})));
   t.deepEqual(errors, ['spec.driver: Invalid value: "other.example.com": field is immutable']);
   t.deepEqual(resourceSlice.warningsOf?.(aSlice({ driver: 'GPU.example.com' })), [

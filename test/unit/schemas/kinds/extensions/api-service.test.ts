@@ -14,7 +14,7 @@ const anApi = (name: string, spec: object) => {
   return object;
 };
 
-test('what this server answers itself is available from the start', (t) => {
+test('a local APIService is Available on creation, and a remote one is Unknown', (t) => {
   const local = anApi('v1.apps', { group: 'apps', version: 'v1' });
   t.deepEqual(textsOf(kind.validate(local)), []);
   t.deepEqual(kind.cells(local, context.nowMs), ['v1.apps', 'Local', 'True', '0s']);
@@ -24,7 +24,7 @@ test('what this server answers itself is available from the start', (t) => {
   t.deepEqual(kind.cells(remote, context.nowMs).slice(1, 3), ['kube-system/metrics-server', 'Unknown']);
 });
 
-test('its name is its version and group, and it is one or the other', (t) => {
+test('an APIService is named version.group, and its TLS fields must suit a local or remote service', (t) => {
   const wrong = anApi('apps', { group: 'apps', version: 'v1', versionPriority: 0, caBundle: 'eA==' });
   t.deepEqual(textsOf(kind.validate(wrong)), [
     'metadata.name: Invalid value: "apps": must be `spec.version+"."+spec.group`: "v1.apps"',

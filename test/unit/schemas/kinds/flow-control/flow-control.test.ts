@@ -7,7 +7,7 @@ import type { FieldError } from '../../../../../schemas/errors.js';
 const texts = (errors: readonly FieldError[] = []) => errors.map(({ field, message }) => `${field}: ${message}`);
 const named = (name: string): any => structuredClone(flowControlObjects.find(({ metadata }) => metadata.name === name));
 
-test('what requests are sorted by exists from the start: eight levels and eleven schemas, which defaults do not change', (t) => {
+test('there are 8 built-in priority levels and 11 FlowSchemas, and defaulting does not change them', (t) => {
   const kinds = Map.groupBy(flowControlObjects, ({ kind }) => kind);
   t.deepEqual(
     [...kinds].map(([kind, { length }]) => [kind, length]),
@@ -23,7 +23,7 @@ test('what requests are sorted by exists from the start: eight levels and eleven
   }
 });
 
-test('the mandatory ones are as they are, but for what the exempt level lends', (t) => {
+test('mandatory priority levels have a fixed spec, except for lendablePercent of the exempt level', (t) => {
   const schemaObject = named('exempt');
   t.is(schemaObject.kind, 'PriorityLevelConfiguration');
   schemaObject.spec.exempt.lendablePercent = 50;
@@ -36,7 +36,7 @@ test('the mandatory ones are as they are, but for what the exempt level lends', 
   );
 });
 
-test('a level queues within what a hash can deal', (t) => {
+test('queues and handSize must fit in the 60 bits available for shuffle sharding', (t) => {
   const queuing = { queues: 128, handSize: 9 };
   const object: any = {
     metadata: { name: 'x' },
@@ -49,7 +49,7 @@ test('a level queues within what a hash can deal', (t) => {
   t.deepEqual(level.cells(object, 0).slice(1, 6), ['Limited', 30, 128, 9, 50]);
 });
 
-test('a schema says who and what, in the words of Kubernetes where it does not', (t) => {
+test('a FlowSchema with invalid subjects or rules is rejected with the Kubernetes errors', (t) => {
   const rules = [
     {
       subjects: [{ kind: 'User', group: { name: 'g' } }],

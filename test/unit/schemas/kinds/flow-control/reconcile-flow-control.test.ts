@@ -13,22 +13,33 @@ function changed(expected: any, autoUpdate: string | undefined, generation = 2):
 
 const cases = [
   { title: 'follows', autoUpdate: 'true', precedence: 9900, says: 'true' },
-  { title: 'is its owner’s own', autoUpdate: 'false', precedence: 7, says: 'false' },
-  { title: 'never said, and never changed', autoUpdate: undefined, generation: 1, precedence: 9900, says: 'true' },
-  { title: 'never said, and changed', autoUpdate: undefined, precedence: 7, says: 'false' },
-  { title: 'says what is no boolean', autoUpdate: 'yes', precedence: 7, says: 'false' },
+  { title: 'has auto-update off is left unchanged', autoUpdate: 'false', precedence: 7, says: 'false' },
+  {
+    title: 'has no annotation and was never modified is reset',
+    autoUpdate: undefined,
+    generation: 1,
+    precedence: 9900,
+    says: 'true',
+  },
+  {
+    title: 'has no annotation and was modified is left unchanged',
+    autoUpdate: undefined,
+    precedence: 7,
+    says: 'false',
+  },
+  { title: 'has a non-boolean annotation keeps its modified spec', autoUpdate: 'yes', precedence: 7, says: 'false' },
 ];
 
 for (const { title, autoUpdate, generation, precedence, says } of cases)
-  test(`a suggested schema that ${title}`, (t) => {
+  test(`a suggested FlowSchema that ${title}`, (t) => {
     const expected = named('global-default');
     const next = reconcileFlowControlObject(changed(expected, autoUpdate, generation), expected);
     t.is(next['spec'].matchingPrecedence, precedence);
     t.is(next.metadata.annotations?.[AUTO_UPDATE], says);
-    t.is(reconcileFlowControlObject(next, expected), next, 'nothing is left to do');
+    t.is(reconcileFlowControlObject(next, expected), next, 'a second reconciliation changes nothing');
   });
 
-test('mandatory ones are always mended, but for what the exempt level lends', (t) => {
+test('mandatory objects are always reset, except for the shares and lending of the exempt level', (t) => {
   const catchAll = named('catch-all');
   t.is(reconcileFlowControlObject(changed(catchAll, 'false'), catchAll)['spec'].matchingPrecedence, 10_000);
   const exempt = named('exempt', 'PriorityLevelConfiguration');
