@@ -1,4 +1,4 @@
-/** Passwords and external authentication. */
+/** Basic authentication and external authentication. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import http from 'node:http';

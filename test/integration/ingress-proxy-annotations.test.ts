@@ -1,4 +1,4 @@
-/** Annotations of ingress-nginx, as requests through a real HAProxy meet them. */
+/** The effect of ingress-nginx annotations on requests through a real HAProxy. */
 import test from 'ava';
 import type { EndpointSliceItem } from '../../schemas/messages/service-feeds.js';
 import { findServer } from '../harness/debian-binary.js';
@@ -21,7 +21,7 @@ interface Case {
   readonly annotations: Readonly<Record<string, string>>;
   readonly path?: string;
   readonly to?: string;
-  /** An Ingress of the same host, without annotations unless they are said. */
+  /** Another Ingress for the same host. It has only the annotations that its own case specifies. */
   readonly beside?: Case;
 }
 

@@ -1,4 +1,7 @@
-/** Requests that a proxy and a pod could read differently, sent as bytes: no pod may see what is for another one. */
+/**
+ * Request smuggling: raw requests that a proxy and a pod could parse differently. No pod may receive a request that is
+ * meant for another.
+ */
 import { once } from 'node:events';
 import http from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
@@ -11,7 +14,7 @@ const found = findServer('haproxy');
 if (found.binary === undefined) test.skip(`requests can't be smuggled: ${found.why}`, () => {});
 else run(found.binary);
 
-/** `/own` is another tenant's, and so is b.example. */
+/** `/own` and b.example belong to another tenant. */
 const OWN = 'GET /own HTTP/1.1\r\nHost: a.example\r\n\r\n';
 const post = (...headers: string[]) => ['POST / HTTP/1.1', 'Host: a.example', ...headers, '', ''].join('\r\n');
 const get = (...lines: string[]) => [...lines, '', ''].join('\r\n');
@@ -42,7 +45,7 @@ function run(program: string): void {
     const stand = await IngressProxyFixture.open(program);
     t.teardown(() => stand.close());
     const seen: string[] = [];
-    // It believes what few servers still do.
+    // A backend with a lenient parser, which accepts what few servers still do.
     const lenient = http.createServer({ insecureHTTPParser: true }, (request, response) => {
       seen.push(`${request.headers.host} ${request.url}`);
       request.resume().on('end', () => response.end());
@@ -84,7 +87,7 @@ function run(program: string): void {
   });
 }
 
-/** All that comes back until the connection is closed, or nothing more comes. */
+/** Returns everything received until the connection closes or goes idle. */
 function answerTo(port: number, text: string): Promise<string> {
   return new Promise((resolve) => {
     let answer = '';

@@ -43,7 +43,7 @@ const host = (name: string, ...rules: ProxyRule[]): VirtualHost => ({
   ...(name.startsWith('*') && { labels: 'one' }),
 });
 
-/** Of `secret`, as crypt(3) writes it. */
+/** The crypt(3) hash of `secret`. */
 const ANNS_HASH = '$6$abcdefgh$ltjgWl6579NluT/Vi1nwEvcil.G5Nbc4NiXZaNGStk8PSwGfQv72N2CKPPrVACtLtip/cZ/1GM/O6IND4WQhG.';
 
 interface Parts {
@@ -161,7 +161,7 @@ function run(program: string): void {
       [{ host: 'a.example' }, 'a'],
       [{ host: 'a.example', path: '/x' }, 'a'],
     ]);
-    // The same again by way of the runtime commands.
+    // The same again, applied through HAProxy's runtime API.
     const more = [...hosts, host('c.example', rule('r9', '/;x', 'b'))];
     t.is((await stand.serve(tableOf({ hosts: more, ends: { a: [a!], b: [b!] } }))).applied, 'told');
     await answers(t, [
@@ -276,7 +276,7 @@ function run(program: string): void {
     for (let round = 0; round < 12; round++) {
       const ends = { a: [[a!], [a!, b!], [b!]][round % 3]! };
       const hosts = [host('a.example', rule('r1', '/', 'a')), host(`h${round}.example`, rule('r2', '/', 'a'))];
-      // An answer of the edge's own takes a new backend, and so a reload.
+      // A fixed response from the ingress proxy needs a new backend, and therefore a reload.
       const more =
         round % 4 === 3
           ? [{ ...host('new.example'), otherwise: { kind: 'answer', status: 500, reason: `r${round}` } as const }]
@@ -465,7 +465,7 @@ function run(program: string): void {
         t.deepEqual([passed.headers['x-end'], passed.certificate], ['secured', '*.localhost']);
         t.deepEqual([own.headers['x-end'], own.certificate], ['a', 'a.example']);
         t.is(JSON.parse(own.body).headers['x-forwarded-for'], '127.0.0.1');
-        // Back to one without, and there again.
+        // Switch to a table without passthrough. The next round switches back.
         await stand.serve(
           tableOf({
             hosts: table.listeners.flatMap(({ serves }) => ('hosts' in serves ? serves.hosts : [])).slice(0, 1),
@@ -566,14 +566,14 @@ function run(program: string): void {
         const hosts = names.map(({ name }) => ({ ...host(name, rule(name, '/', 'a')), scope: name }));
         t.deepEqual((await stand.serve(tableOf({ hosts, ends: { a: [a!] }, names, certificates }))).refused, []);
       };
-      /** The status, and whether the client was asked for its certificate. */
+      /** Returns the status, and whether the server requested a client certificate. */
       const ask = async (name: string, own?: ProxyCertificate) => {
         const agent = new https.Agent({ servername: name, ...(own && { cert: own.chain, key: own.key }) });
         let needsProbing = false;
         const create = agent.createConnection.bind(agent);
         agent.createConnection = (...args) =>
           create(...args)!.on('secureConnect', function (this: TLSSocket) {
-            // A client hears which signatures a server takes only in the request for its certificate.
+            // A client learns the server's signature algorithms only from a certificate request.
             needsProbing = this.getSharedSigalgs().length > 0;
           });
         const { status } = await stand.ask({ host: name, isTls: true, agent });
@@ -688,7 +688,7 @@ function run(program: string): void {
   });
 }
 
-/** Bytes that go through an upgraded connection, and come back. */
+/** Opens an upgraded connection that echoes what is sent through it. */
 async function openWebSocket(stand: IngressProxyFixture, end: EchoEndpoint) {
   await stand.serve(tableOf({ hosts: [host('a.example', rule('r1', '/', 'a'))], ends: { a: [end] } }));
   const headers = {

@@ -1,4 +1,4 @@
-/** What npm has installed from the package does the main job in an empty folder. */
+/** The package, as installed by npm, runs a cluster in an empty directory. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
@@ -13,7 +13,7 @@ const { TROUPE_TEST_INSTALLED: installed = '', TROUPE_TEST_INSTALL_ERROR: failur
 const exists = Boolean(installed || failure) && findKubectl().binary !== undefined;
 const check: typeof test.serial = exists ? test.serial : (test.skip as never);
 
-/** Debian's `nobody`, who may write nowhere but in their own folder. */
+/** Debian's `nobody`, who can write only to the directory created for them. */
 const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
 interface Said {
@@ -21,7 +21,7 @@ interface Said {
   readonly output: string;
 }
 
-/** A user in an empty folder, with one installation. */
+/** A user in an empty directory, with one installation. */
 class User {
   readonly folder = mkdtempSync(path.join(tmpdir(), 'troupe-user-'));
   readonly #options;
@@ -49,7 +49,7 @@ class User {
     });
   }
 
-  /** Resolves with what it printed until it was ready. */
+  /** Resolves once the cluster is ready, with the output so far. */
   async up(): Promise<{ child: ChildProcess; output: string }> {
     const line = ['up', '--runtime', 'simulated', '--api', '127.0.0.1:0'];
     const child = spawn(this.program, line, { ...this.#options, stdio: ['ignore', 'ignore', 'pipe'] });
@@ -65,7 +65,7 @@ class User {
   }
 }
 
-/** Without what npm put inside, and what Troupe keeps there once it has run. */
+/** Excludes the files that npm adds, and those that Troupe caches there when it runs. */
 const filesIn = (folder: string): string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => !/^(node_modules|build\/\.)/.test(name))

@@ -1,4 +1,4 @@
-/** Whom `troupe join` believes, among servers that tell the same. */
+/** Which server `troupe join` trusts when several return the same data. */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:https';

@@ -1,4 +1,4 @@
-/** Roles, bindings, certificates and reviews, as the real kubectl makes and shows them. */
+/** Roles, bindings, certificates and reviews, created and displayed with the real kubectl. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { aCertificateRequest } from '../harness/certificate-request.js';

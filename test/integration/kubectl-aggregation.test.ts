@@ -1,4 +1,4 @@
-/** APIs of other servers, as a user of kubectl sees them. */
+/** Aggregated APIs, as a kubectl user sees them. */
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
 import { type RequestHandler, OtherApiServer } from '../harness/other-api-server.js';
@@ -8,7 +8,7 @@ const check = await onCluster({ nodes: 1 });
 const VERSION = 'wardle.example.com/v1alpha1';
 const NAME = 'v1alpha1.wardle.example.com';
 
-/** Keeps flunders, as the sample API server does. */
+/** Stores flunders, like the sample API server. */
 function flunders(): RequestHandler {
   const kept = new Map<string, any>();
   const watchers = new Set<(event: object) => void>();
@@ -69,7 +69,7 @@ check('another server’s objects are created, listed, watched and deleted like 
   t.like(headers, { 'x-remote-user': 'kubernetes-admin', authorization: undefined });
   t.regex(String(headers['x-remote-group']), /system:masters/);
 
-  // What is in a namespace that goes, goes there, too.
+  // Deleting a namespace also deletes its objects in the aggregated server.
   await k.ok('create namespace short-lived');
   await create(k.in('short-lived'), 'third');
   await k.ok('delete namespace short-lived --timeout=30s');
