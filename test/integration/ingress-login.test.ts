@@ -25,7 +25,7 @@ const LONG = {
   hash: '$apr1$I5AS5yhY$9F9zOwEuuHMpyCvfk9NMr0',
 };
 
-proxyTest('every format of htpasswd admits its password and no other', async (t) => {
+proxyTest('every htpasswd hash format accepts only the correct password', async (t) => {
   const lines = Object.entries({ ...HASHES, long: LONG.hash }).map(([name, hash]) => `${name}:${hash}:a comment`);
   const auth = `\uFEFF${lines.join('\r\n')}\r\n#off:{PLAIN}secret\r\n`;
   const { status, ask } = await serveSite(t, {
@@ -91,7 +91,7 @@ for (const url of [
   'https://a.example/oauth2/auth',
   'http://proxy.auth.svc.cluster.local:8080/oauth2/auth',
 ])
-  proxyTest(`a login through ${url} works, and the site is closed while the server is down`, async (t) => {
+  proxyTest(`a login through ${url} works, and the site fails closed while the auth server is down`, async (t) => {
     const auth = await startAuthServer(t);
     const annotations = {
       'auth-url': url,
@@ -144,7 +144,7 @@ for (const url of [
     t.deepEqual([closed.status, closed.headers['x-troupe-edge']], [500, 'auth-failed']);
   });
 
-proxyTest('an authentication URL that cannot work never opens the site', async (t) => {
+proxyTest('an unusable auth-url fails closed', async (t) => {
   const auth = await startAuthServer(t);
   // Every name resolves to the node's loopback address, where the server would admit the client.
   const dns = createSocket('udp4').on('message', (query, { port, address }) => {

@@ -8,7 +8,7 @@ const request = (target: string, ...headers: string[]) =>
   [`GET ${target} HTTP/1.1`, ...headers, 'Connection: close', '', ''].join('\r\n');
 const statusOf = (response: string) => Number(response.slice(9, 12));
 
-proxyTest('no spelling of a guarded path is served by the open rule', async (t) => {
+proxyTest('no spelling of a protected path is served by the unprotected rule', async (t) => {
   const { raw } = await serveSite(t, {
     ingresses: [
       {},
@@ -35,7 +35,7 @@ proxyTest('no spelling of a guarded path is served by the open rule', async (t) 
     t.is(await status(path), 200, path);
 });
 
-proxyTest('an open path below a guarded root gives no access to the guarded paths', async (t) => {
+proxyTest('a public path under a protected root gives no access to the protected paths', async (t) => {
   const { status, ask } = await serveSite(t, {
     ingresses: [{ annotations: guard }, { path: '/Public' }, { path: '/health', pathType: 'Exact' }],
   });
@@ -49,7 +49,7 @@ proxyTest('an open path below a guarded root gives no access to the guarded path
   t.deepEqual([headers['x-original-url'], headers['x-rewrite-url']], [undefined, undefined]);
 });
 
-proxyTest('no spelling of a guarded host reaches the rules for any host', async (t) => {
+proxyTest('no spelling of a protected host reaches the catch-all rules', async (t) => {
   const { raw } = await serveSite(t, { ingresses: [{ host: '' }, { annotations: guard }] });
   const status = async (...headers: string[]) => statusOf(await raw(request('/', ...headers)));
   for (const host of ['A.Example', 'a.example.', 'a.example.:80']) t.is(await status(`Host: ${host}`), 403, host);
@@ -72,7 +72,7 @@ proxyTest('no spelling of a guarded host reaches the rules for any host', async 
   t.is(statusOf(await raw('GET / HTTP/1.0\r\n\r\n')), 200);
 });
 
-proxyTest('a guarded rule that cannot be served closes its paths', async (t) => {
+proxyTest('a protected rule that cannot be served returns 503 for its paths', async (t) => {
   const { status, refused } = await serveSite(t, {
     ingresses: [
       {},

@@ -11,7 +11,7 @@ import { anIngress, aService, routingTableOf } from '../harness/ingress-fixtures
 import { IngressProxyFixture } from '../harness/ingress-proxy-fixture.js';
 
 const found = findServer('haproxy');
-if (found.binary === undefined) test.skip(`requests can't be smuggled: ${found.why}`, () => {});
+if (found.binary === undefined) test.skip(`requests cannot be smuggled: ${found.why}`, () => {});
 else run(found.binary);
 
 /** `/own` and b.example belong to another tenant. */
@@ -20,20 +20,20 @@ const post = (...headers: string[]) => ['POST / HTTP/1.1', 'Host: a.example', ..
 const get = (...lines: string[]) => [...lines, '', ''].join('\r\n');
 
 const cases: Readonly<Record<string, string>> = {
-  'a length beside chunks': `${post('Content-Length: 6', 'Transfer-Encoding: chunked')}0\r\n\r\n${OWN}`,
-  'chunks beside a length': `${post('Transfer-Encoding: chunked', `Content-Length: ${OWN.length}`)}${OWN}`,
+  'Content-Length before Transfer-Encoding': `${post('Content-Length: 6', 'Transfer-Encoding: chunked')}0\r\n\r\n${OWN}`,
+  'Transfer-Encoding before Content-Length': `${post('Transfer-Encoding: chunked', `Content-Length: ${OWN.length}`)}${OWN}`,
   'two lengths': `${post('Content-Length: 0', `Content-Length: ${OWN.length}`)}${OWN}`,
   'a list of lengths': `${post(`Content-Length: 0, ${OWN.length}`)}${OWN}`,
   'a length with a sign': `${post(`Content-Length: +${OWN.length}`)}${OWN}`,
-  'a blank before the colon': `${post('Transfer-Encoding : chunked', `Content-Length: ${OWN.length}`)}${OWN}`,
+  'a space before the colon': `${post('Transfer-Encoding : chunked', `Content-Length: ${OWN.length}`)}${OWN}`,
   'an unknown encoding': `${post('Transfer-Encoding: xchunked', 'Content-Length: 5')}0\r\n\r\n${OWN}`,
-  'chunks twice': `${post('Transfer-Encoding: chunked', 'Transfer-Encoding: identity')}0\r\n\r\n${OWN}`,
+  'two Transfer-Encoding headers': `${post('Transfer-Encoding: chunked', 'Transfer-Encoding: identity')}0\r\n\r\n${OWN}`,
   'a folded header': `${post('X-Fold: a', ' Transfer-Encoding: chunked', 'Content-Length: 5')}0\r\n\r\n${OWN}`,
-  'a chunk with a strange size': `${post('Transfer-Encoding: chunked')}0x0\r\n\r\n${OWN}`,
-  'line feeds alone': 'GET / HTTP/1.1\nHost: a.example\nContent-Length: 0\n\nGET /own HTTP/1.1\nHost: a.example\n\n',
+  'a malformed chunk size': `${post('Transfer-Encoding: chunked')}0x0\r\n\r\n${OWN}`,
+  'bare line feeds': 'GET / HTTP/1.1\nHost: a.example\nContent-Length: 0\n\nGET /own HTTP/1.1\nHost: a.example\n\n',
   'two hosts': get('GET / HTTP/1.1', 'Host: a.example', 'Host: b.example'),
   'another host in the URL': get('GET http://b.example/own HTTP/1.1', 'Host: a.example'),
-  'a path that goes up': get('GET /x/../own HTTP/1.1', 'Host: a.example'),
+  'a path with a dot-dot segment': get('GET /x/../own HTTP/1.1', 'Host: a.example'),
   'a name with an underscore': `${post('Transfer_Encoding: chunked', 'Content-Length: 5')}0\r\n\r\n${OWN}`,
 };
 

@@ -26,7 +26,7 @@ import {
 } from '../harness/ingress-proxy-fixture.js';
 
 const found = findServer('haproxy');
-if (found.binary === undefined) test.skip(`HAProxy serves an edge table: ${found.why}`, () => {});
+if (found.binary === undefined) test.skip(`HAProxy serves a routing table: ${found.why}`, () => {});
 else run(found.binary);
 
 const rule = (id: string, path: string, pool: string, more: Partial<ProxyRule> = {}): ProxyRule => ({
@@ -254,12 +254,12 @@ function run(program: string): void {
       const certificates = { weak: weakCertificate, [name]: certificateFor(name) };
       const { refused, applied } = await stand.serve(tableOf({ hosts, ends: { a: [a!] }, names, certificates }));
       t.deepEqual(refused, ['certificate of weak.example']);
-      if (name === 'two.example') t.is(applied, 'told', 'it is not tried again with every change');
+      if (name === 'two.example') t.is(applied, 'told', 'the rejected certificate is not retried on every change');
       t.deepEqual([await seen('b.example'), await seen('weak.example')], [name, '*.localhost']);
     }
   });
 
-  test.serial('no request fails and no WebSocket ends while pods, rules and the configuration change', async (t) => {
+  test.serial('no request fails and no WebSocket closes while pods, rules and the configuration change', async (t) => {
     const agent = new http.Agent({ keepAlive: true, maxSockets: 4 });
     const upgraded = await openWebSocket(stand, a!);
     let isOver = false;
@@ -537,24 +537,21 @@ function run(program: string): void {
     },
   );
 
-  test.serial(
-    'a name far below a wildcard, for which HAProxy asks for no certificate, opens none of its hosts',
-    async (t) => {
-      const [known, scope] = [certificateFor('known'), '*.closed.example'];
-      const name = 'shop.closed.example';
-      const table = tableOf({
-        hosts: [{ ...host(name, rule(name, '/', 'a')), scope }],
-        ends: { a: [a!] },
-        names: [{ name: scope, labels: 'any', mode: 'http', certificates: ['c1'], scope, clients: known.chain }],
-        certificates: { c1: certificateFor(scope) },
-      });
-      t.deepEqual((await stand.serve(table)).refused, []);
-      const ask = (agent: https.AgentOptions) => stand.ask({ host: name, isTls: true, agent: new https.Agent(agent) });
-      t.is((await ask({ servername: name, cert: known.chain, key: known.key })).status, 200);
-      await t.throwsAsync(ask({ servername: name }));
-      t.is((await ask({ servername: `far.${name}` })).status, 421);
-    },
-  );
+  test.serial('an SNI name several labels below a wildcard cannot bypass its client certificate check', async (t) => {
+    const [known, scope] = [certificateFor('known'), '*.closed.example'];
+    const name = 'shop.closed.example';
+    const table = tableOf({
+      hosts: [{ ...host(name, rule(name, '/', 'a')), scope }],
+      ends: { a: [a!] },
+      names: [{ name: scope, labels: 'any', mode: 'http', certificates: ['c1'], scope, clients: known.chain }],
+      certificates: { c1: certificateFor(scope) },
+    });
+    t.deepEqual((await stand.serve(table)).refused, []);
+    const ask = (agent: https.AgentOptions) => stand.ask({ host: name, isTls: true, agent: new https.Agent(agent) });
+    t.is((await ask({ servername: name, cert: known.chain, key: known.key })).status, 200);
+    await t.throwsAsync(ask({ servername: name }));
+    t.is((await ask({ servername: `far.${name}` })).status, 421);
+  });
 
   test.serial(
     'where a client certificate is optional any is admitted, but not to a host that requires one',
@@ -623,7 +620,7 @@ function run(program: string): void {
     t.deepEqual(await Promise.all(ids.map(answersOf)), ['edge', 'undefined', 502, 503, 503]);
   });
 
-  test.serial("HAProxy answers the scenarios of Kubernetes' ingress-controller-conformance", async (t) => {
+  test.serial("HAProxy passes the scenarios of Kubernetes' ingress-controller-conformance", async (t) => {
     const pods = await Promise.all(Array.from({ length: PODS }, (_, i) => stand.end(`pod ${i}`)));
     const closeType = new Map<string, EchoEndpoint>();
     for (const [table, cases] of Map.groupBy(scenarios, (one) => one.table)) {
@@ -679,7 +676,7 @@ function run(program: string): void {
     );
     t.deepEqual(refused, ['Ingress/default/r4', 'Ingress/default/r5']);
     const table = tableOf({ hosts: [host('a.example', ...rules)], ends: { a: [a!, b!], b: [b!] } });
-    t.is((await stand.serve(table)).applied, 'told', 'pods come and go without a reload');
+    t.is((await stand.serve(table)).applied, 'told', 'endpoints change without a reload');
     await stand.serve(tableOf({ hosts: [host('a.example', ...rules)], ends: { a: [a!], b: [b!] } }));
     await answers(t, [
       [{ host: 'a.example' }, 'a'],

@@ -39,7 +39,7 @@ const cases: readonly Case[] = [
   ['/', { 'app-root': '/#/login' }, '/', '302 http://HOST/#/login'],
 ];
 
-proxyTest('rewrites and redirects mean what they do in nginx', async (t) => {
+proxyTest('rewrites and redirects behave as in nginx', async (t) => {
   const { ask, warnings, refused } = await serveSite(t, {
     ingresses: cases.map(([path, annotations], index) => ({ host: `h${index}.example`, path, annotations })),
   });
@@ -53,7 +53,7 @@ proxyTest('rewrites and redirects mean what they do in nginx', async (t) => {
   }
 });
 
-proxyTest('upstream-vhost takes variables, and timeouts of 0 and of years are served', async (t) => {
+proxyTest('upstream-vhost expands variables, and timeouts of 0 and of many years are accepted', async (t) => {
   const timeouts = { 'proxy-read-timeout': '0', 'proxy-send-timeout': '99999999999', 'proxy-connect-timeout': '0' };
   const { ask, refused } = await serveSite(t, {
     ingresses: [

@@ -90,12 +90,12 @@ async function runsACluster(t: ExecutionContext, user: User): Promise<void> {
   t.deepEqual(await ended, [0, null]);
 }
 
-check('an ordinary user runs a cluster from an installation that they may not write', async (t) => {
+check('an unprivileged user runs a cluster from a read-only installation', async (t) => {
   const user = new User(t, path.join(installed, 'global', 'bin', 'troupe'), nobody);
   await runsACluster(t, user);
 });
 
-check('a project that installs Troupe runs it, and keeps the Node of its own scripts', async (t) => {
+check('a project can run Troupe as a dependency without changing the Node.js of its own scripts', async (t) => {
   const bin = path.join(installed, 'project', 'node_modules', '.bin');
   await runsACluster(t, new User(t, path.join(bin, 'troupe')));
   t.false(existsSync(path.join(bin, 'node')));

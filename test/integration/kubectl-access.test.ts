@@ -8,7 +8,7 @@ import { rawApi } from '../harness/raw-api.js';
 
 const check = await onCluster({ nodes: 1 });
 
-check('roles and bindings are made, shown and described', async (t, { k, namespace }) => {
+check('roles and bindings can be created, listed and described', async (t, { k, namespace }) => {
   await k.ok('create role reader --verb=get,list --resource=pods,deployments.apps');
   const { rules } = await k.get('role reader');
   t.deepEqual(rules, [
@@ -64,7 +64,7 @@ check('auth can-i --list lists all permissions', async (t, { k }) => {
   t.regex(await k.ok('auth can-i --list'), /^\*\.\* +\[\] +\[\] +\[\*\]$/m);
 });
 
-check('a certificate request is approved or denied once', async (t, { k, namespace }) => {
+check('a CertificateSigningRequest can be approved or denied, but not both', async (t, { k, namespace }) => {
   const aRequest = (name: string) => ({
     apiVersion: 'certificates.k8s.io/v1',
     kind: 'CertificateSigningRequest',

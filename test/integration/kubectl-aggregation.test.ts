@@ -51,7 +51,7 @@ const aFlunder = (name: string) => ({
 
 const create = (k: KubectlSession, name: string) => k.ok('create --validate=false -f -', aFlunder(name));
 
-check('another server’s objects are created, listed, watched and deleted like our own', async (t, { k }) => {
+check('objects of an aggregated API can be created, listed, watched and deleted', async (t, { k }) => {
   const server = await OtherApiServer.start(k, 'wardle', [VERSION], flunders());
   t.teardown(() => server.stop());
   t.regex(await k.ok('api-resources'), /flunders +wardle\.example\.com\/v1alpha1 +true +Flunder/);
