@@ -3,11 +3,11 @@
  * them.
  */
 
-/** Of one write: `[revision, kind, key, digest of the bytes]`. */
+/** One write: `[revision, kind, key, digest of the bytes]`. */
 export type AcknowledgedEntry = readonly [number, 'put' | 'delete' | 'marker', string, string];
 
 export type Acknowledgement =
-  /** After an open: what is there. `history` holds snapshots as puts, and the log. */
+  /** The store's content after it is opened. `history` holds the snapshots as puts, and the log. */
   | { readonly t: 'opened'; readonly nowMs: number; readonly types: Readonly<Record<string, OpenedType>> }
   | {
       readonly t: 'committed';
@@ -25,7 +25,7 @@ export type Acknowledgement =
       readonly storeGeneration: number;
       readonly epoch: number;
     }
-  /** A guard or a record: from `sent` on it may be there, from `done` on it must. */
+  /** A write of a guard or a record. It may be on disk after `sent`, and must be after `done`. */
   | {
       readonly t: 'sent' | 'done';
       readonly what: 'guard' | 'record';
@@ -41,7 +41,7 @@ export interface OpenedType {
   readonly history: readonly AcknowledgedEntry[];
 }
 
-/** A told line with its place in the recording. */
+/** An acknowledgement with its position in the recording. */
 export interface RecordedAcknowledgement {
   readonly at: number;
   readonly life: number;

@@ -5,17 +5,17 @@ const DIGEST_CHARS = 12;
 
 const digest = (bytes: Uint8Array): string => createHash('sha1').update(bytes).digest('base64').slice(0, DIGEST_CHARS);
 
-/** The one that a body says of itself. */
+/** Returns the digest that the body carries. */
 export const digestOf = (body: Uint8Array): string => Buffer.from(body.subarray(0, DIGEST_CHARS)).toString('latin1');
 
-/** `<digest of the rest>|<key>|<filler that differs everywhere>`; at least as long as asked. */
+/** Returns `<digest of the rest>|<key>|<non-repeating filler>`, at least `bytes` long. */
 export function bodyFor(key: string, serial: number, bytes: number): Buffer {
   let rest = `|${key}|${serial}|`;
   for (let i = 0; rest.length < bytes; i++) rest += `${serial}.${i} `;
   return Buffer.from(digest(Buffer.from(rest)) + rest);
 }
 
-/** Whether these are the bytes of some write of that key, whole. */
+/** Whether the bytes are the intact body of some write to that key. */
 export function isBodyOf(key: string, bytes: Uint8Array): boolean {
   const rest = Buffer.from(bytes).subarray(DIGEST_CHARS);
   return rest.subarray(0, key.length + 2).toString() === `|${key}|` && digestOf(bytes) === digest(rest);

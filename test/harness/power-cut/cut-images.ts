@@ -6,9 +6,9 @@ import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import { type Moment, type RecordedDisk, type RecordedFile, SECTOR } from './recorded-disk.js';
 
 export interface Image {
-  /** For the report. */
+  /** A description for the report. */
   readonly how: string;
-  /** By name in the data folder. */
+  /** Contents by path, relative to the data directory. */
   readonly files: ReadonlyMap<string, Buffer>;
 }
 
@@ -33,7 +33,7 @@ export function* imagesAt(disk: RecordedDisk, directory: string, random: SeededR
   if (disk.mayBeNameless(path)) yield { how: 'nameless', files: new Map() };
 }
 
-/** LMDB's lock file, which nobody syncs: it may be anything. */
+/** LMDB's lock file is never synced, so it may have any content. */
 function lockFile(random: SeededRandom): [string, Buffer][] {
   const kind = Math.floor(random.next() * 4);
   if (kind === 0) return [];
@@ -53,7 +53,7 @@ function* contents(file: RecordedFile, random: SeededRandom): Iterable<[string, 
   yield ['everything', file.image(() => last, last)];
   const until = pick(moments);
   yield [`everything until ${until}`, file.image(() => until, until)];
-  // The pages with the roots are where it matters most.
+  // Pages 0 and 1 hold the roots, so they matter most.
   for (const page of new Set([0, 1, pick(pages)].filter((page) => pages.includes(page)))) {
     yield [`only page ${page}`, file.image((sector) => (pageOf(sector) === page ? last : NEVER), moment())];
     yield [`all but page ${page}`, file.image((sector) => (pageOf(sector) === page ? NEVER : last), moment())];
@@ -63,7 +63,7 @@ function* contents(file: RecordedFile, random: SeededRandom): Iterable<[string, 
   for (const bias of [0.3, 0.7]) yield [`sectors, ${bias}`, file.image(byUnit(1, bias, moments, random), moment())];
 }
 
-/** Each unit has come as far as chance has it: not at all, to the end, or to some state between. */
+/** Picks a random state for each unit: unwritten, fully written, or in between. */
 function byUnit(sectorsPerUnit: number, bias: number, moments: readonly number[], random: SeededRandom): Moment {
   const chosen = new Map<number, number>();
   const last = moments.at(-1) as number;

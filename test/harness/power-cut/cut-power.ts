@@ -10,32 +10,32 @@ import type { Recording } from './recording.js';
 
 export interface CutOptions {
   readonly seed: number;
-  /** About how many images to open. */
+  /** The approximate number of images to open. */
   readonly imagesMax: number;
-  /** For images, one at a time; made and removed. */
+  /** A temporary directory that holds one image at a time. It is created and removed. */
   readonly folder: string;
-  /** The share of cuts at the begins of lives; half by default. */
+  /** The fraction of cuts that come soon after a process starts. Defaults to half. */
   readonly atBegins?: number;
 }
 
 export interface CutReport {
   readonly cuts: number;
   readonly images: number;
-  /** Those with a part of what was not yet durable. */
+  /** The number of images that contain only some of the unsynced writes. */
   readonly partial: number;
   readonly problems: readonly string[];
-  /** A sound image of about the middle, to go on from. */
+  /** A valid image from about the middle of the recording, to continue from. */
   readonly sample: Image | undefined;
 }
 
-/** The share of images with a part of what was not yet durable; about as many have nothing or everything of it. */
+/** The fraction of images that contain only some of the unsynced writes. About as many contain none or all of them. */
 const PARTIAL_SHARE = 0.6;
-/** The share of images made where all was durable: whether it is all that it has to be. */
+/** The fraction of images taken when all writes were durable. They check that nothing acknowledged is missing. */
 const DURABLE_SHARE = 0.15;
-/** How many different partial images a cut gives: at most about this many, and fewer where little was on its way. */
+/** The approximate maximum of distinct partial images per cut. There are fewer if few writes were in flight. */
 const PARTIAL_PER_CUT = 7;
 const SECTORS_PER_PARTIAL = 4;
-/** The begin of a life is where its predecessor's last state is still needed. */
+/** Right after a process starts, the last state of the previous process is still needed. */
 const CHANGES_AT_BEGIN = 30;
 
 export async function cutPower(recording: Recording, options: CutOptions): Promise<CutReport> {
@@ -87,7 +87,7 @@ function chooseCuts(
 ): Set<number> {
   const { begins, others, durable } = momentsOf(recording);
   const cuts = new Set<number>();
-  /** Returns how many images it is short of, where there are not enough moments. */
+  /** Returns the number of images still missing if there are too few moments. */
   const take = (from: WeighedMoment[], images: number): number => {
     let wanted = images;
     while (wanted > 0 && from.length > 0) {
@@ -105,12 +105,15 @@ function chooseCuts(
 
 interface WeighedMoment {
   readonly at: number;
-  /** About how many a cut gives: partial ones, or the one where all is durable. */
+  /** The approximate number of images from a cut here: the partial ones, or a single one if all writes are durable. */
   readonly images: number;
 }
 
 interface Moments {
-  /** Where something is not yet durable, and the disk has just changed, or more was told: soon after a life's begin, and later. */
+  /**
+   * Moments with unsynced writes, right after a disk change or an acknowledgement. `begins` are soon after a process
+   * starts, and `others` are later.
+   */
   readonly begins: WeighedMoment[];
   readonly others: WeighedMoment[];
   readonly durable: WeighedMoment[];

@@ -3,9 +3,12 @@
  * position in the recording.
  */
 
-/** A write or sync has begun at its event; `end` says when it was over, since another thread's may lie between. */
+/**
+ * The event of a write or sync marks its start. `end` marks its completion, because other threads' events may come in
+ * between.
+ */
 export type DiskEvent =
-  /** `synced`: by a descriptor of O_DSYNC, so the range is on the disk when it is over. */
+  /** `synced`: the descriptor has O_DSYNC, so the range is durable when the write completes. */
   | {
       readonly kind: 'write';
       readonly path: string;
@@ -13,13 +16,13 @@ export type DiskEvent =
       readonly bytes: Buffer;
       readonly synced: boolean;
     }
-  /** fsync and fdatasync of a file, or of a folder: then the names in it are on the disk. */
+  /** fsync or fdatasync of a file or a directory. For a directory, it makes the entries durable. */
   | { readonly kind: 'sync'; readonly path: string }
   | { readonly kind: 'truncate'; readonly path: string; readonly size: number }
   | { readonly kind: 'rename'; readonly path: string; readonly to: string }
   | { readonly kind: 'mkdir'; readonly path: string }
-  /** The write, sync or rename that began at the event `of` is over. */
+  /** The write, sync or rename that started at event `of` has completed. */
   | { readonly kind: 'end'; readonly of: number }
   | { readonly kind: 'told'; readonly line: string }
-  /** A process began: the former's threads are gone, the machine's memory is not. */
+  /** A new process started. The previous one's threads are gone, but the page cache remains. */
   | { readonly kind: 'life' };

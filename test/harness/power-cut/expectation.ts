@@ -8,19 +8,19 @@ const ASKS_AGE_MS = 60_000;
 type Kept = Extract<Acknowledgement, { t: 'sent' | 'done' }>;
 
 export interface ExpectedType {
-  /** The newest revision that somebody knew of. */
+  /** The newest acknowledged revision. */
   readonly known: number;
-  /** The largest generation that somebody knew of. */
+  /** The highest acknowledged store generation. */
   readonly storeGeneration: number;
-  /** Whatever any told line says about a revision, also after the cut. */
+  /** The acknowledged entries by revision, including those acknowledged after the cut. */
   readonly entries: ReadonlyMap<number, AcknowledgedEntry>;
-  /** That a repeat may still come for. */
+  /** The asks that may still be retried. */
   readonly asks: readonly AskRecord[];
-  /** Of each slot. */
+  /** By slot. */
   readonly epochs: ReadonlyMap<number, number>;
 }
 
-/** Of one guard or record: the values that it may have. */
+/** The values that one guard or record may have. */
 export interface ExpectedValue {
   readonly what: 'guard' | 'record';
   readonly type: string;
@@ -31,7 +31,7 @@ export interface ExpectedValue {
 export class Expectation {
   readonly #before: readonly RecordedAcknowledgement[];
 
-  /** `life` is the one in which the cut comes. */
+  /** `life` is the index of the process that is running at the cut. */
   constructor(
     private readonly told: readonly RecordedAcknowledgement[],
     cut: number,
@@ -74,7 +74,7 @@ export class Expectation {
     return { known, storeGeneration, entries: this.#entries(name), asks: fresh, epochs };
   }
 
-  /** A life's writes that nobody was told of are told by the next life's opening, if they survived its end. */
+  /** If a process's unacknowledged writes survive its exit, the next process reports them when it opens the store. */
   #entries(name: string): Map<number, AcknowledgedEntry> {
     const entries = new Map<number, AcknowledgedEntry>();
     for (const { told, life } of this.told) {
@@ -96,7 +96,9 @@ export class Expectation {
   }
 }
 
-/** Before the first answer it may still be absent, or what an earlier recording left: then anything goes. */
+/**
+ * Before the first acknowledgement the value may be absent or left from an earlier recording, so any value is accepted.
+ */
 function valuesAfter(values: readonly (string | null)[] | undefined, told: Kept): readonly (string | null)[] {
   return told.t === 'done'
     ? [told.value]
@@ -107,7 +109,10 @@ function valuesAfter(values: readonly (string | null)[] | undefined, told: Kept)
         : [...values, told.value];
 }
 
-/** Why the content is not what it must be; undefined if it is. Lost is what was acknowledged and is not there. */
+/**
+ * Describes how the content differs from what is expected, or returns undefined. `lost:` means that an acknowledged
+ * write is missing.
+ */
 export function findMismatch(type: string, content: TypeContent, expected: ExpectedType): string | undefined {
   const { newest, log, storeGeneration, garbled } = content;
   if (newest < expected.known)

@@ -15,7 +15,7 @@ import type { RecordedAcknowledgement } from './acknowledgements.js';
 
 export interface ImageToCheck {
   readonly directory: string;
-  /** The place in the recording at which the power went, and the life that was on then. */
+  /** The position of the power cut in the recording, and the index of the process that was running then. */
   readonly cut: number;
   readonly life: number;
 }
@@ -36,7 +36,7 @@ async function problemOf(
     incarnation: INCARNATION,
     clock: new ManualClock(),
     turn: new SystemTurn(),
-    // The images may be on a small disk in memory.
+    // The images may be on a small RAM disk.
     limits: { ...LIMITS, freeDiskForCreatesMin: 0, freeDiskForUpdatesMin: 0, freeDiskForStartMin: 0 },
   });
   try {
@@ -65,7 +65,7 @@ async function whyOtherAsks(store: LmdbStore, type: string, { asks }: ExpectedTy
   return missing && `lost: the record of ask ${missing.askId} of ${type}`;
 }
 
-/** It goes on from there: claims with new epochs, and the next revision. */
+/** The store must remain usable: claims get new epochs, and a commit gets the next revision. */
 async function whyNoCommit(
   store: LmdbStore,
   type: string,
@@ -80,7 +80,7 @@ async function whyNoCommit(
   const [outcome] = await store.commit(type, [
     { slot: 0, token, key: 'after', expected: 0, write: { kind: 'put', bytes: bodyFor('after', 1, 9_000) } },
   ]);
-  const next = Math.max(newest, 1) + 1; // A type without its marker gets that first.
+  const next = Math.max(newest, 1) + 1; // A type that has no marker gets one first.
   if (outcome?.kind === 'committed' && outcome.revision === next) return undefined;
   return `wrong: the next commit of ${type} was answered ${JSON.stringify(outcome)}, and ${next} would be next`;
 }

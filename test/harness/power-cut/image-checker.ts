@@ -14,7 +14,7 @@ export class ImageChecker {
   #child: ChildProcess | undefined;
   readonly #toldPath: string;
 
-  /** `folder` is the checker's own, and is emptied by `end`. */
+  /** `folder` must not be shared, because `end` deletes it. */
   constructor(
     private readonly folder: string,
     told: readonly RecordedAcknowledgement[],
@@ -24,7 +24,7 @@ export class ImageChecker {
     writeFileSync(this.#toldPath, JSON.stringify(told));
   }
 
-  /** Why it is not what the cut may leave; undefined if it is. */
+  /** Returns why the image is not a valid result of the cut, or undefined if it is valid. */
   async problem(image: Image, cut: number, life: number): Promise<string | undefined> {
     const directory = join(this.folder, 'image');
     rmSync(directory, { recursive: true, force: true });
@@ -50,7 +50,7 @@ export class ImageChecker {
       child.once('exit', (code, signal) =>
         gone(() => ({ problem: `failed: the process that opened it ended with ${signal ?? code}` })),
       );
-      // One that ended after its last answer, of what it had still mapped, never got this image.
+      // A child that crashed after its last response, on a file that it still had mapped, never received this image.
       child.send(image, (error) => error && gone(() => this.#ask(image)));
     });
   }

@@ -14,10 +14,10 @@ interface Version {
   readonly bytes: Buffer;
 }
 
-/** Chooses how far a sector had come when the power went: the newest state that is not after the returned event. */
+/** Chooses a sector's state at the power cut: the newest one that is not later than the returned event. */
 export type Moment = (sector: number) => number;
 
-/** Whether what began at that event was over when the sync began. */
+/** Whether the operation that started at that event had completed when the sync started. */
 type Covers = (at: number) => boolean;
 
 export class RecordedFile {
@@ -79,7 +79,7 @@ export class RecordedFile {
     this.#durable = grown;
   }
 
-  /** All that is covered has reached the disk, and the size with it. */
+  /** Makes the covered writes and size changes durable. */
   sync(covers: Covers): void {
     for (const sector of this.#later.keys()) this.#syncSector(sector, covers);
     const size = this.#laterSizes.findLast(({ at }) => covers(at));
@@ -88,7 +88,7 @@ export class RecordedFile {
     this.#laterSizes = this.#laterSizes.filter(({ at }) => at > size.at);
   }
 
-  /** As far as a written-through write guarantees: its own range. */
+  /** Makes only this range durable, which is all that an O_DSYNC write guarantees. */
   syncRange(covers: Covers, offset: number, length: number): void {
     for (let sector = Math.floor(offset / SECTOR); sector * SECTOR < offset + length; sector++)
       this.#syncSector(sector, covers);
@@ -113,7 +113,7 @@ export class RecordedFile {
     return this.#later.size;
   }
 
-  /** The sectors that may be in several states, and the events that made those. */
+  /** Returns the sectors that may be in several states, and the events that produced those states. */
   undecided(): { readonly sectors: readonly number[]; readonly moments: readonly number[] } {
     const moments = new Set<number>();
     for (const versions of this.#later.values()) for (const { at } of versions) moments.add(at);
@@ -133,7 +133,7 @@ export class RecordedFile {
   }
 }
 
-/** A name that came to be, by mkdir or rename. It is certain once the folder that it is in was synced. */
+/** A directory entry created by mkdir or rename. It is durable once its parent directory is synced. */
 interface NewName {
   readonly path: string;
   readonly at: number;
@@ -145,7 +145,7 @@ export class RecordedDisk {
   #unended = new Set<number>();
   readonly #syncs = new Map<number, Covers>();
 
-  /** Was there before the recording, durably. */
+  /** Adds a file that was durable before the recording. */
   addFile(path: string, content: Buffer): void {
     this.files.set(path, new RecordedFile(content));
   }
@@ -197,7 +197,7 @@ export class RecordedDisk {
       this.files.get(event.path)?.sync(covers);
       this.#newNames = this.#newNames.filter(({ path, at }) => dirname(path) !== event.path || !covers(at));
     } else if (event.kind === 'write' && event.synced) {
-      // It had later writes in its range too if they were made before it was over; they are not promised.
+      // Later writes to the range may also have reached the disk before this one completed, but that is not guaranteed.
       this.files.get(event.path)?.syncRange((at) => at <= of, event.offset, event.bytes.length);
     }
   }
@@ -208,19 +208,19 @@ export class RecordedDisk {
     return file;
   }
 
-  /** Whether nothing is left that may or may not have arrived. */
+  /** Whether all writes and directory entries are durable. */
   isDurable(): boolean {
     return this.#newNames.length === 0 && [...this.files.values()].every((file) => file.isDurable());
   }
 
-  /** Sectors that may be in several states. */
+  /** Counts the sectors that may be in several states. */
   undecidedSectors(): number {
     let sectors = 0;
     for (const file of this.files.values()) sectors += file.undecidedSectors;
     return sectors;
   }
 
-  /** Whether the path may be gone, or a folder above it, although the file's content is there. */
+  /** Whether the file's directory entry, or that of a parent, may be lost even though its content is durable. */
   mayBeNameless(path: string): boolean {
     return this.#newNames.some((name) => path === name.path || path.startsWith(`${name.path}/`));
   }

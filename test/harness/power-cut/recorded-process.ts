@@ -19,23 +19,23 @@ export interface ProcessPlan {
   readonly toldPath: string;
   readonly incarnation: string;
   readonly seed: number;
-  /** Answers to wait for before the end; 0 ends right after the first. */
+  /** The number of acknowledged commits to wait for before exiting. With 0, it exits right after the first. */
   readonly commits: number;
-  /** `close` is a stop, `kill` an end with commits in flight. */
+  /** `close` stops gracefully. `kill` exits with commits in flight. */
   readonly end: 'close' | 'kill';
   readonly nowMs: number;
-  /** The promise broken on purpose: see LmdbStoreOptions. */
+  /** Breaks the durability guarantee on purpose. See LmdbStoreOptions. */
   readonly noFlushWait: boolean;
 }
 
-/** What tests of both programs agree on. */
+/** Settings shared by the recorded process and the image check. */
 const STORE_TYPES: readonly StoreType[] = ['pods', 'configmaps', 'leases.coordination.k8s.io'];
 export const SLOTS = [0, 1];
 export const LIMITS = { logEntriesMax: 120 };
 
 const WRITERS = 10;
 const KEYS_PER_WRITER = 6;
-/** Between an answer and the next write, so that writes come while others are being flushed. */
+/** The delay between a response and the next write, so that writes arrive while others are being flushed. */
 const THINK_MS_MAX = 4;
 const KILLED_WITHIN_MS = 12;
 const GUARD = 'closed/some-namespace';
@@ -45,7 +45,7 @@ class RecordedLife {
   readonly #clock: ManualClock;
   readonly #told: number;
   readonly #tokens = new Map<string, OwnerToken>();
-  /** Of each key that exists. */
+  /** The revision of each existing key. */
   readonly #revisions = new Map<string, number>();
   #serial = 0;
   #answers = 0;
@@ -67,7 +67,7 @@ class RecordedLife {
       noFlushWait,
     });
     await this.#tellOpened(store);
-    // As a start does: a claim per type, the next while the former is being flushed.
+    // As at startup: one claim per type, each sent while the previous one is being flushed.
     await Promise.all(STORE_TYPES.map((type, i) => after(i).then(() => this.#claim(store, type))));
     await Promise.all([...Array.from({ length: WRITERS }, (_, i) => this.#writer(store, i)), this.#others(store)]);
     await store.close();
@@ -95,7 +95,7 @@ class RecordedLife {
     }
   }
 
-  /** Commits one batch after the other for keys of its own, until enough were answered. */
+  /** Commits batches for its own keys, one at a time, until enough commits are acknowledged. */
   async #writer(store: LmdbStore, writer: number): Promise<void> {
     while (!this.#isOver()) {
       const batches = new Map<StoreType, CommitEntry[]>();
@@ -111,7 +111,8 @@ class RecordedLife {
   #isOver(): boolean {
     const over = this.#answers >= this.plan.commits;
     if (over && this.plan.end === 'kill') {
-      blockFor(this.#below(KILLED_WITHIN_MS)); // The threads that write go on, so that it comes at any moment of theirs.
+      // The writing threads keep running, so the kill hits them at a random point.
+      blockFor(this.#below(KILLED_WITHIN_MS));
       process.kill(process.pid, 'SIGKILL');
     }
     return over;
@@ -165,7 +166,7 @@ class RecordedLife {
     });
   }
 
-  /** What is no commit: guards, records, time that passes. */
+  /** Everything other than commits: writes guards and records, and advances the clock. */
   async #others(store: LmdbStore): Promise<void> {
     for (let i = 0; !this.#isOver(); i++) {
       const type = STORE_TYPES[this.#below(STORE_TYPES.length)] as StoreType;
@@ -174,7 +175,7 @@ class RecordedLife {
       await this.#keep('guard', type, GUARD, guard, () => store.setGuards(type, new Map([[GUARD, guard]])));
       await this.#keep('record', '', 'ca', value, () => store.putRecord('ca', Buffer.from(value)));
       if (this.#chance(0.1)) {
-        this.#clock.jump(35_000); // Asks and rows grow old, and the sweep comes by.
+        this.#clock.jump(35_000); // Ages asks and rows, and triggers the sweep.
         this.#tell({ t: 'time', nowMs: this.#clock.now() });
       }
     }
