@@ -5,7 +5,7 @@ import { ApiStage } from '../../harness/api-stage.js';
 
 const PATH = '/api/v1/namespaces/default/configmaps';
 
-/** Warns of each value in a ConfigMap's data, and refuses it if it has a value `refused`. */
+/** Adds a warning for each value in a ConfigMap's data, and denies the write if a value is `refused`. */
 const warning: AdmissionPlugin = {
   name: 'Warning',
   handles: ({ definition, operation }) => definition.type === 'configmaps' && operation !== 'DELETE',

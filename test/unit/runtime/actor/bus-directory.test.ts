@@ -14,7 +14,7 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 
 type Try = (ask: Ask, clock: ManualClock) => unknown;
 
-/** Each try does the next thing; the last one is repeated. */
+/** Each attempt runs the next entry of `tries`; the last entry repeats. */
 function aDirectory(tries: readonly Try[], options: ConstructorParameters<typeof BusDirectory>[2] = {}) {
   const clock = new ManualClock();
   const sent: { ask: Ask; waitMs: number | undefined; atMs: number }[] = [];

@@ -9,7 +9,7 @@ import { OwnedShards } from '../../../../runtime/shards/owned-shards.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
-/** As the machine's: a timer may run a part of a millisecond before its time. */
+/** Like the system clock, fires timers a fraction of a millisecond early. */
 class EarlyClock extends ManualClock {
   override after(ms: number, fn: () => void) {
     return super.after(ms - 0.4, fn);

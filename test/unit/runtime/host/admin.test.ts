@@ -15,7 +15,7 @@ import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import type { HostReport, OwnedActorReport } from '../../../../schemas/messages/admin.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
-/** A host with an auctioneer and one controller, and resources of one type that nobody has written. */
+/** A host with an auctioneer, one controller and one resource type that has no objects. */
 async function aHost() {
   const clock = new ManualClock();
   const bus = new MemoryBus(clock);

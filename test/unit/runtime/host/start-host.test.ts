@@ -92,7 +92,7 @@ function aCluster() {
   return { clock, store, begin };
 }
 
-/** A fraction of a lease, in which many messages come and go. */
+/** Advances by a fraction of a lease, in small steps so that many messages are exchanged. */
 async function soon(clock: ManualClock): Promise<void> {
   for (let i = 0; i < 60; i++) await clock.advance(10);
 }

@@ -24,7 +24,7 @@ const anAsk = (id = 'a'): Ask => ({
   from: 'user',
 });
 
-/** What became of it so far. */
+/** Tracks the outcome of a promise. */
 function followed(promise: Promise<unknown>): { outcome: unknown } {
   const seen: { outcome: unknown } = { outcome: 'waits' };
   promise.then(
@@ -48,7 +48,7 @@ test('an ask that is lost is never answered, and its caller waits no longer than
 });
 
 test('an answer may be lost as well: then the ask was done', async (t) => {
-  const draws = [0.9, 0]; // There, and back.
+  const draws = [0.9, 0]; // One draw for the request, one for the reply.
   const { clock, bus, fault } = aStage(() => draws.shift() ?? 0.9);
   let heard = 0;
   bus.serve('ask.pods.1', async () => ++heard);
