@@ -22,20 +22,20 @@ const write = async (t: { teardown(end: () => void): void }, data: object, more:
   return { status, warnings: headers['warning'] as string[] | undefined };
 };
 
-test('a client hears once what a plug-in warns of, after what is wrong with the request', async (t) => {
+test('admission warnings are deduplicated and follow the field validation warnings', async (t) => {
   const { status, warnings } = await write(t, { a: 'say "no"', b: 'other', c: 'other' }, { colour: 'red' });
   t.is(status, 201);
   t.deepEqual(warnings, ['299 - "unknown field \\"colour\\""', '299 - "say \\"no\\""', '299 - "other"']);
 });
 
-test('a client also hears warnings about what is refused', async (t) => {
+test('warnings are also returned when a request is denied', async (t) => {
   t.deepEqual(await write(t, { a: 'beware', b: 'refused' }), {
     status: 403,
     warnings: ['299 - "beware"', '299 - "refused"'],
   });
 });
 
-test('texts of more than 4,096 characters are cut to 256 each, and as many are told as then fit', async (t) => {
+test('warnings over 4,096 characters in total are truncated to 256 each, and the excess is dropped', async (t) => {
   const fitting = { a: 'a'.repeat(4000), b: 'b'.repeat(96) };
   t.deepEqual((await write(t, fitting)).warnings, [`299 - "${fitting.a}"`, `299 - "${fitting.b}"`]);
   const long = Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`k${i}`, `${i + 10}`.repeat(200)]));

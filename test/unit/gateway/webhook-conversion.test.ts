@@ -79,7 +79,7 @@ async function started(t: Parameters<typeof ApiStage.start>[0]) {
   return { api, webhook };
 }
 
-test('a webhook converts what is written and read through the other version, each state once, and lists together', async (t) => {
+test('a webhook converts reads and writes through the other version, once per object revision', async (t) => {
   const { api, webhook } = await started(t);
   for (const name of ['a', 'b', 'c']) await api.ok('POST', path('v1'), aLamp(name, 'v1', { lumens: 800 }));
   t.deepEqual(
@@ -98,7 +98,7 @@ test('a webhook converts what is written and read through the other version, eac
   t.deepEqual([status.spec, status.metadata.generation], [{ light: 60 }, 2]);
 });
 
-test('the rules are those of the version that is written, and a dry run writes nothing', async (t) => {
+test('a write is validated against the version of the request, and a dry run stores nothing', async (t) => {
   const { api } = await started(t);
   const refused = await api.request('POST', path('v2'), aLamp('dark', 'v2', { light: -1 }));
   t.is(refused.status, 422);
@@ -108,7 +108,7 @@ test('the rules are those of the version that is written, and a dry run writes n
   t.is((await api.request('GET', path('v1', 'dry'))).status, 404);
 });
 
-test('a webhook that fails is told of in its own words, and the stored version does without it', async (t) => {
+test('a webhook failure is reported with its message, and the storage version works without it', async (t) => {
   const { api, webhook } = await started(t);
   await api.ok('POST', path('v1'), aLamp('a', 'v1', { lumens: 800 }));
   webhook.failure = 'the bulb is broken';

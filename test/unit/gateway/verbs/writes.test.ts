@@ -7,7 +7,7 @@ const configMaps = { group: '', resource: 'configmaps' };
 const gone = (name: string) => new NotFoundError({ ...configMaps, name });
 const body = (object: object) => JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', ...object });
 
-test('a create is answered with the stored bytes themselves', async (t) => {
+test('a create responds with the stored bytes, without copying them', async (t) => {
   const stage = new GatewayStage();
   const response = await stage.request(
     'POST',
@@ -20,7 +20,7 @@ test('a create is answered with the stored bytes themselves', async (t) => {
   t.is(stage.created[0].draft.metadata.namespace, 'default');
 });
 
-test('an unknown field is refused when strict, warned of by default', async (t) => {
+test('an unknown field is rejected in strict mode and causes a warning by default', async (t) => {
   const stage = new GatewayStage();
   const odd = body({ metadata: { name: 'a' }, foo: 1 });
   const strict = await stage.json('POST', `${PATH}?fieldValidation=Strict`, odd);
@@ -30,7 +30,7 @@ test('an unknown field is refused when strict, warned of by default', async (t) 
   t.deepEqual(warned.headers['warning'], ['299 - "unknown field \\"foo\\""']);
 });
 
-test('names and namespaces that differ from the URL are refused in Kubernetes’ words', async (t) => {
+test('a name or namespace that differs from the URL is rejected with the Kubernetes message', async (t) => {
   const stage = new GatewayStage();
   const posted = await stage.json('POST', PATH, body({ metadata: { name: 'a', namespace: 'other' } }));
   t.is(posted.body.message, 'the namespace of the provided object does not match the namespace sent on the request');
@@ -39,7 +39,7 @@ test('names and namespaces that differ from the URL are refused in Kubernetes’
   t.deepEqual(stage.created, []);
 });
 
-test('options that Kubernetes would refuse are 422', async (t) => {
+test('invalid CreateOptions get a 422', async (t) => {
   const stage = new GatewayStage();
   for (const query of ['dryRun=Some', 'fieldValidation=Sometimes', `fieldManager=${'x'.repeat(129)}`]) {
     const { status, body: answer } = await stage.json('POST', `${PATH}?${query}`, body({ metadata: { name: 'a' } }));
@@ -48,7 +48,7 @@ test('options that Kubernetes would refuse are 422', async (t) => {
   }
 });
 
-test('what is not served, not allowed, or of another media type says so', async (t) => {
+test('an unknown resource, a disallowed method and an unsupported media type each get their error', async (t) => {
   const stage = new GatewayStage();
   t.is((await stage.json('GET', '/api/v1/nothings')).body.message, 'the server could not find the requested resource');
   t.is((await stage.json('POST', '/api/v1/configmaps', body({}))).status, 405);
@@ -59,7 +59,7 @@ test('what is not served, not allowed, or of another media type says so', async 
   );
 });
 
-test('a delete answers the object while it terminates, and a Status with its uid once it is gone', async (t) => {
+test('a delete returns the object while it is terminating, and a Status with its UID once it is gone', async (t) => {
   let result: 'terminating' | 'deleted' = 'terminating';
   const stage = new GatewayStage({
     delete: async () => ({ result, stored: stage.cache.get('default/a') as any, warnings: [] }),
@@ -72,7 +72,7 @@ test('a delete answers the object while it terminates, and a Status with its uid
   t.deepEqual(status.details, { name: 'a', kind: 'configmaps', uid: 'uid-a' });
 });
 
-test('delete options come from the body, and contradictions in them are refused', async (t) => {
+test('delete options are read from the body or query, and conflicting options are rejected', async (t) => {
   const seen: unknown[] = [];
   const stage = new GatewayStage({
     delete: async (_type, _key, message) => {
@@ -90,12 +90,16 @@ test('delete options come from the body, and contradictions in them are refused'
     { dryRun: false, preconditions: { uid: 'u' }, gracePeriodSeconds: 0, propagationPolicy: 'Orphan' },
   ]);
   await stage.json('DELETE', `${PATH}/a?uid=u&resourceVersion=7&dryRun=&dryRun=All`);
-  t.deepEqual(seen[1], { dryRun: true, preconditions: { uid: 'u', resourceVersion: '7' } }, 'or from the query');
+  t.deepEqual(
+    seen[1],
+    { dryRun: true, preconditions: { uid: 'u', resourceVersion: '7' } },
+    'options are also read from the query',
+  );
   const both = await stage.json('DELETE', `${PATH}/a?orphanDependents=true&propagationPolicy=Background`);
   t.is(both.status, 422);
 });
 
-test('an error of the client’s write is the answer, with its retry time as a header', async (t) => {
+test('a write error is returned to the client, with a Retry-After header', async (t) => {
   const stage = new GatewayStage({ create: () => Promise.reject(new TooManyRequestsError('too busy', 3)) });
   const response = await stage.request('POST', PATH, body({ metadata: { name: 'a' } }));
   t.is(response.status, 429);
@@ -103,7 +107,7 @@ test('an error of the client’s write is the answer, with its retry time as a h
   t.is(parsed(response).body.reason, 'TooManyRequests');
 });
 
-test('a collection is deleted to its end, though one of its objects was made anew meanwhile', async (t) => {
+test('deletecollection completes even if one of its objects was recreated meanwhile', async (t) => {
   const asked: string[] = [];
   const stage = new GatewayStage({
     delete: (_type, key) => {
@@ -117,7 +121,7 @@ test('a collection is deleted to its end, though one of its objects was made ane
   t.is((await stage.json('DELETE', PATH, JSON.stringify({ preconditions: { resourceVersion: '9' } }))).status, 409);
 });
 
-test('nobody in particular may see health and version, and nothing else', async (t) => {
+test('anonymous clients can read only health and version', async (t) => {
   const stage = new GatewayStage();
   const ask = (target: string) =>
     stage.core.server.handle({ method: 'GET', target, headers: {}, body: undefined, identity: undefined });
@@ -127,7 +131,7 @@ test('nobody in particular may see health and version, and nothing else', async 
   t.is((await ask(PATH)).status, 401);
 });
 
-test('aggregated discovery repeats its media type, and is not sent to those who have it', async (t) => {
+test('aggregated discovery echoes its media type and supports If-None-Match', async (t) => {
   const stage = new GatewayStage();
   const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json';
   const first = await stage.request('GET', '/apis', undefined, { accept });
@@ -139,7 +143,7 @@ test('aggregated discovery repeats its media type, and is not sent to those who 
   t.is(again.status, 304);
 });
 
-test('an object to be created names no resourceVersion', async (t) => {
+test('a create must not set resourceVersion', async (t) => {
   const stage = new GatewayStage();
   const { status, body: answer } = await stage.json(
     'POST',

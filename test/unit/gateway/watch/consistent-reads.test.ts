@@ -5,7 +5,7 @@ import { FeedStage, receivedEvents } from '../../runtime/views/feed-stage.js';
 
 const path = '/api/v1/namespaces/default/configmaps';
 
-test('a read sees what was committed before it, also if no event ever came', async (t) => {
+test('a read sees earlier commits, even if their change events never arrive', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -27,7 +27,7 @@ test('reads that arrive together share one read of the newest revision', async (
   t.is(stage.newestReads - before, 1);
 });
 
-test('a read that arrives after the newest revision was asked for does not believe that answer', async (t) => {
+test('a read does not share a revision lookup that started before the read arrived', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -52,7 +52,7 @@ test('a read that arrives after the newest revision was asked for does not belie
   t.is((await second).status, 200);
 });
 
-test('where the store stays silent reads are 503 with Retry-After, and resourceVersion=0 goes on', async (t) => {
+test('if the store does not respond, reads get a 503 with Retry-After, but resourceVersion=0 works', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -67,7 +67,7 @@ test('where the store stays silent reads are 503 with Retry-After, and resourceV
   t.is((await reader.get(`${path}/a?resourceVersion=0`)).status, 200);
 });
 
-test('on another server process reads are 503 and a host is asked to raise, once in a while, until it has', async (t) => {
+test('after a store restart, reads get a 503 and a generation bump is requested until it happens', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -84,7 +84,7 @@ test('on another server process reads are 503 and a host is asked to raise, once
   t.is(answer.body.metadata.resourceVersion, String(reader.cache.storeGeneration * 1e12 + 2));
 });
 
-test('after a lost tail a read never shows what is lost', async (t) => {
+test('after the store loses its latest commits, a read never returns them', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -94,7 +94,7 @@ test('after a lost tail a read never shows what is lost', async (t) => {
   t.is((await reader.getWhile(`${path}/lost`, 50)).status, 404);
 });
 
-test('a version above the cache is looked for in the store, and 504 after 3 s where nobody has it', async (t) => {
+test('a version newer than the cache is fetched from the store, or gets a 504 after 3 s', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -107,7 +107,7 @@ test('a version above the cache is looked for in the store, and 504 after 3 s wh
   t.is(answer.body.details.causes[0].reason, 'ResourceVersionTooLarge');
 });
 
-test('a gateway that was started later goes on with the list of another, also on another server process', async (t) => {
+test('a newer gateway continues the paged list of another, even after a store restart', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   for (const name of ['a', 'b', 'c', 'd']) await writer.put(name);
@@ -125,7 +125,7 @@ test('a gateway that was started later goes on with the list of another, also on
   t.deepEqual([first, second, third].map(namesOf), [['a@2', 'b@3'], ['c@4'], ['d@5']]);
 });
 
-test('a list of which the store has lost the revision expires in the next gateway', async (t) => {
+test('a paged list whose revision the store has lost expires on the next gateway', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   await writer.put('a');
@@ -137,7 +137,7 @@ test('a list of which the store has lost the revision expires in the next gatewa
   t.deepEqual([answer.status, answer.body.reason], [410, 'Expired']);
 });
 
-test('a slow watch that ends while it catches up is given no bookmark for what it has not seen', async (t) => {
+test('a watch that times out while catching up gets no bookmark for events it has not seen', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();

@@ -4,7 +4,7 @@ import { ApiStage } from '../../../harness/api-stage.js';
 const MAPS = '/api/v1/namespaces/default/configmaps';
 const MERGE = { 'content-type': 'application/merge-patch+json' };
 
-test('an object that stops to match is DELETED as it was, with the version of the change', async (t) => {
+test('an object that stops matching is DELETED with its old content and the new resourceVersion', async (t) => {
   const api = await ApiStage.start(t);
   const created = await api.ok('POST', MAPS, { metadata: { name: 'a', labels: { app: 'x' } }, data: { k: 'old' } });
   const query = `watch=1&labelSelector=app%3Dx&resourceVersion=${created.metadata.resourceVersion}`;

@@ -6,7 +6,7 @@ import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { aConfigMap, FakeCache, FakeSink, GatewayStage } from '../fakes.js';
 
-test('a watch without a version gives what exists, then changes, each once', async (t) => {
+test('a watch without a resourceVersion sends existing objects, then each change once', async (t) => {
   const stage = new GatewayStage();
   stage.cache.put(aConfigMap('a'));
   const sink = await stage.watch('');
@@ -19,7 +19,7 @@ test('a watch without a version gives what exists, then changes, each once', asy
   t.is(sink.events.at(-1)?.object.metadata.resourceVersion, '5');
 });
 
-test('a resumed watch is given what came after its version, from the log, and then what comes', async (t) => {
+test('a resumed watch replays the log after its resourceVersion, then sends live changes', async (t) => {
   const stage = new GatewayStage();
   stage.cache.put(aConfigMap('a'));
   stage.cache.put(aConfigMap('b'));
@@ -44,7 +44,7 @@ test('changes that arrive while the log is read are neither lost nor repeated', 
   t.deepEqual(other.summary, ['ADDED a', 'ADDED b', 'ADDED c']);
 });
 
-test('an object that starts or stops to match a selector is ADDED or DELETED', async (t) => {
+test('an object that starts or stops matching a selector is ADDED or DELETED', async (t) => {
   const stage = new GatewayStage();
   const sink = await stage.watch('labelSelector=app%3Dweb');
   stage.cache.put(aConfigMap('a'));
@@ -54,10 +54,14 @@ test('an object that starts or stops to match a selector is ADDED or DELETED', a
   stage.cache.remove('default/a');
   await stage.settle();
   t.deepEqual(sink.summary, ['ADDED a', 'MODIFIED a', 'DELETED a']);
-  t.deepEqual(sink.events.at(-1)?.object.metadata.labels, { app: 'web', x: 'y' }, 'as the client knows it');
+  t.deepEqual(
+    sink.events.at(-1)?.object.metadata.labels,
+    { app: 'web', x: 'y' },
+    'the event has the state that the client last saw',
+  );
 });
 
-test('a version that the log has forgotten is one ERROR event with a 410 Status, and a clean end', async (t) => {
+test('a compacted resourceVersion gets one ERROR event with a 410 Status, then a clean close', async (t) => {
   const stage = new GatewayStage();
   stage.cache.put(aConfigMap('a'));
   stage.cache.put(aConfigMap('b'));
@@ -87,7 +91,7 @@ for (const [shape, accept] of [
   });
 }
 
-test('impossible watches are refused in Kubernetes’ words, and a version that does not come is told in the stream', async (t) => {
+test('invalid watches get the Kubernetes errors, and an unreached version is reported in the stream', async (t) => {
   const stage = new GatewayStage();
   const refused = async (query: string) => {
     const { status, body } = await stage.json('GET', `/api/v1/configmaps?watch=1&${query}`);
@@ -111,7 +115,7 @@ test('impossible watches are refused in Kubernetes’ words, and a version that 
   t.is(either.ending, undefined);
 });
 
-test('a watch whose log can not be read just now ends cleanly, to be resumed where it was', async (t) => {
+test('a watch closes cleanly if the log is temporarily unreadable, so that the client can resume', async (t) => {
   const stage = new GatewayStage();
   stage.cache.put(aConfigMap('a'));
   stage.cache.put(aConfigMap('b'));
@@ -121,7 +125,7 @@ test('a watch whose log can not be read just now ends cleanly, to be resumed whe
   t.is(sink.ending, 'end');
 });
 
-test('a watch goes on where the store has lost what came after it, while it was catching up', async (t) => {
+test('a watch continues if the store loses later revisions while the watch is catching up', async (t) => {
   const stage = new GatewayStage();
   const { cache } = stage;
   cache.put(aConfigMap('a'));
@@ -161,7 +165,7 @@ test('watchers of the same selector share the bytes of a flush, in one write eac
   t.is(one.writes[0], two.writes[0]);
 });
 
-test('a watcher that does not read is closed, and the others go on', async (t) => {
+test('a watcher that stops reading is closed without affecting the others', async (t) => {
   const stage = new GatewayStage();
   const [slow, quick] = [await stage.watch(''), await stage.watch('')];
   slow.queuedBytes = 2 * 1024 * 1024;
@@ -183,21 +187,18 @@ test('a watch ends cleanly at its timeout, after a bookmark', async (t) => {
   t.is(sink.ending, 'end');
 });
 
-test('bookmarks come every minute to those who asked', async (t) => {
+test('bookmarks are sent every minute to watchers that request them', async (t) => {
   const stage = new GatewayStage();
   const asked = await stage.watch('allowWatchBookmarks=true');
   const other = await stage.watch('');
   await stage.clock.advance(60_000);
   await stage.settle();
   t.deepEqual(asked.summary, ['BOOKMARK', 'BOOKMARK']);
-  t.truthy(
-    asked.events[0]?.object.metadata.annotations,
-    'the first ends what existed, as for every watch without a version',
-  );
+  t.truthy(asked.events[0]?.object.metadata.annotations, 'the first bookmark marks the end of the initial events');
   t.deepEqual(other.summary, []);
 });
 
-test('who is about to watch a cache that has just ended is ended too, to begin anew', (t) => {
+test('a watcher that joins a cache that was just closed is closed too, so that it restarts', (t) => {
   const hubs = new WatchHubs(new ManualClock(), new SystemTurn());
   const cache = new FakeCache();
   hubs.closeCache(cache);

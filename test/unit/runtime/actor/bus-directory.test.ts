@@ -35,7 +35,7 @@ const silence: Try = () => {
 };
 const asking = { type: 'pods', name: 'default/a', method: 'patch', message: {}, from: 'user' as const };
 
-test('a wrong or missing owner is looked for again, with the same id and what is left of the budget', async (t) => {
+test('an ask to a missing owner is retried with the same ID and the remaining budget', async (t) => {
   const { clock, sent, directory } = aDirectory([nobody, nobody, () => 'done'], { newId: () => 'x1' });
   const answer = directory.ask({ ...asking, budgetMs: 5_000 });
   await clock.advance(1_000);
@@ -47,7 +47,7 @@ test('a wrong or missing owner is looked for again, with the same id and what is
   t.true(sent[2]!.ask.budgetMs < sent[0]!.ask.budgetMs);
 });
 
-test('an ask with an id is repeated when its answer is late, because its owner may have died', async (t) => {
+test('an ask with an ID is retried after a timeout, because the owner may have died', async (t) => {
   const { clock, sent, directory } = aDirectory([silence, () => 'done']);
   const answer = directory.ask({ ...asking, id: 'x' });
   await clock.advance(1_000);
@@ -55,7 +55,7 @@ test('an ask with an id is repeated when its answer is late, because its owner m
   t.is(sent[0]!.waitMs, limits.firstAttemptMs);
 });
 
-test('while its shard may be on its way to another host, an ask is sent again each second, and more seldom to one that is only slow', async (t) => {
+test('an ask is resent every second while its shard may be moving, and less often afterwards', async (t) => {
   const late: Try = async (_ask, clock) => {
     await new Promise<void>((resolve) => void clock.after(limits.firstAttemptMs, resolve));
     throw new AskTimeoutError('late');
@@ -70,13 +70,13 @@ test('while its shard may be on its way to another host, an ask is sent again ea
   t.is(waits(false).at(-1), limits.attemptMaxMs);
 });
 
-test('without an id a late answer is unknown at once: nobody would know the repeat again', async (t) => {
+test('an ask without an ID is not retried after a timeout, since it cannot be deduplicated', async (t) => {
   const { sent, directory } = aDirectory([silence]);
   await t.throwsAsync(directory.ask(asking), { instanceOf: TimeoutError });
   t.is(sent.length, 1);
 });
 
-test('where nobody is there for ten seconds the caller is told 503, long before its budget ends', async (t) => {
+test('with no responder for ten seconds, the caller gets a 503 well before its budget expires', async (t) => {
   const { clock, directory } = aDirectory([nobody]);
   const answer = t.throwsAsync(directory.ask({ ...asking, id: 'x', budgetMs: 60_000 }), {
     instanceOf: ServiceUnavailableError,
@@ -85,7 +85,7 @@ test('where nobody is there for ten seconds the caller is told 503, long before 
   await answer;
 });
 
-test('once a try may have been done, nothing but an answer or 504 is told', async (t) => {
+test('once an attempt may have been executed, the caller gets either a reply or a 504', async (t) => {
   const lost: Try = () => {
     throw new AnswerLostError('cut');
   };
@@ -108,7 +108,7 @@ test('once a try may have been done, nothing but an answer or 504 is told', asyn
   }
 });
 
-test('an ask that changes nothing is answered with 503 and Retry-After where its outcome is unknown', async (t) => {
+test('a read-only ask with an unknown outcome gets a 503 with Retry-After', async (t) => {
   for (const harmless of [
     { method: 'read', message: {} },
     { method: 'create', message: { dryRun: true } },
@@ -121,7 +121,7 @@ test('an ask that changes nothing is answered with 503 and Retry-After where its
   }
 });
 
-test('a refusal goes to the caller at once', async (t) => {
+test('a rejection is returned to the caller without a retry', async (t) => {
   const refused = new ConflictError({ group: '', resource: 'pods', name: 'a' });
   const { sent, directory } = aDirectory([
     () => {
@@ -133,7 +133,7 @@ test('a refusal goes to the caller at once', async (t) => {
   t.is(sent.length, 1);
 });
 
-test('a process that is out of touch with the store sends nothing', async (t) => {
+test('a process that has lost contact with the store sends nothing', async (t) => {
   let mayAct = false;
   const { clock, sent, directory } = aDirectory([() => 'done'], { mayAct: () => mayAct });
   const answer = directory.ask({ ...asking, id: 'x' });
@@ -144,7 +144,7 @@ test('a process that is out of touch with the store sends nothing', async (t) =>
   t.is(await answer, 'done');
 });
 
-test('what somebody else does by now is neither sent nor tried again, and its caller hears nothing', async (t) => {
+test('a superseded ask is neither sent nor retried, and its promise never settles', async (t) => {
   let isOver = false;
   const { clock, sent, directory } = aDirectory([nobody]);
   const heard: unknown[] = [];

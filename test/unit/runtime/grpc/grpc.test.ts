@@ -17,7 +17,7 @@ const fields = {
   words: [20, list(text)],
 } as const;
 
-test('a message is written as protoc writes it, and read back', (t) => {
+test('a message is encoded like protoc output, and decodes back', (t) => {
   const value = { name: 'é', size: -1, labels: { a: 'b' }, parts: [{ id: 'x' }, { isLast: true }], words: ['', 'w'] };
   const bytes = encode(fields, value);
   // printf 'name: "é" size: -1 labels { key: "a" value: "b" } …' | protoc --encode
@@ -26,7 +26,7 @@ test('a message is written as protoc writes it, and read back', (t) => {
   t.deepEqual(decode(fields, bytes), value);
 });
 
-test('what a reader does not know is passed over, and what is no message is refused', (t) => {
+test('unknown fields are skipped, and malformed messages are rejected', (t) => {
   const { name: _, size: __, ...fewer } = fields;
   t.deepEqual(decode(fewer, encode(fields, { name: 'x', size: 3, words: ['w'] })), { words: ['w'] });
   const fixed = Buffer.from('290000000000000000 2d00000000 0a0179'.replaceAll(' ', ''), 'hex');
@@ -35,7 +35,7 @@ test('what a reader does not know is passed over, and what is no message is refu
     t.throws(() => decode(fields, Buffer.from(odd, 'hex')), { instanceOf: WireError }, odd);
 });
 
-test('calls are answered with messages or with the status of the other side, and what never comes ends in time', async (t) => {
+test('calls return a message or the status from the server, and time out at their deadline', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-grpc-'));
   const socket = join(folder, 's');
   const clock = new ManualClock();

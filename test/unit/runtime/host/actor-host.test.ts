@@ -16,7 +16,7 @@ class EarlyClock extends ManualClock {
   }
 }
 
-test('a resident that can not start comes back by itself, although a timer runs a little early', async (t) => {
+test('a resident actor that fails to start is restarted, even if timers fire slightly early', async (t) => {
   const clock = new EarlyClock();
   const shards = new OwnedShards(new MemoryStore({ clock, turn: new SystemTurn(), incarnation: 'a' }), 'a');
   await shards.claimAll(['auctioneer']);
@@ -27,13 +27,13 @@ test('a resident that can not start comes back by itself, although a timer runs 
   await t.throwsAsync(serving, { message: 'the store is away' });
   for (let i = 1; i < 4; i++) {
     await settle();
-    t.true(clock.step(), `crash ${i} is followed by another try`);
+    t.true(clock.step(), `crash ${i} is followed by a retry`);
   }
   await settle();
   t.is(starts, 4);
 });
 
-test('a resident that can not start because the store is away starts soon after it is back, however long that lasted, and is no failure', async (t) => {
+test('a resident actor starts soon after a long store outage, which is not logged as an error', async (t) => {
   const clock = new ManualClock();
   const shards = new OwnedShards(new MemoryStore({ clock, turn: new SystemTurn(), incarnation: 'a' }), 'a');
   await shards.claimAll(['auctioneer']);

@@ -64,7 +64,7 @@ async function aHost() {
   return { clock, bus, host, admin, commits, made, ask };
 }
 
-test('a host tells what it owns, what lives there, and how much waits', async (t) => {
+test('a host reports its shards, active actors and queue depths', async (t) => {
   const { ask } = await aHost();
   const report = (await ask(adminHostSubject('h1'), 'report')) as HostReport;
   t.deepEqual([report.host, report.pid, report.claimed, report.pending], ['h1', 42, 7, 2]);
@@ -87,7 +87,7 @@ test('a host tells what it owns, what lives there, and how much waits', async (t
   );
 });
 
-test('commits per second are those of the last ten seconds', async (t) => {
+test('the commit rate is averaged over the last ten seconds', async (t) => {
   const { clock, admin, commits } = await aHost();
   commits.commits = 1_000;
   for (let i = 0; i < 20; i++) {
@@ -96,10 +96,10 @@ test('commits per second are those of the last ten seconds', async (t) => {
   }
   t.is(admin.report().commitsPerSecond, 55);
   admin.stop();
-  t.is(clock.nextMs(), undefined, 'nothing goes on after its end');
+  t.is(clock.nextMs(), undefined, 'no timer remains after stop');
 });
 
-test('one actor is told by its host, by whatever name a controller is called', async (t) => {
+test('a host reports on a single actor, and finds a controller by either of its names', async (t) => {
   const { ask, bus } = await aHost();
   const shown = async (address: string) =>
     (await ask(adminHostSubject('h1'), 'actor', { address })) as OwnedActorReport;
@@ -116,13 +116,13 @@ test('one actor is told by its host, by whatever name a controller is called', a
   t.is((await bus.gather(adminSubject, ask2, 1)).length, 1);
 });
 
-test('a killed actor and a killed controller are started anew, and a killed shard is lost at once', async (t) => {
+test('a killed actor or controller is restarted, and a killed shard is dropped immediately', async (t) => {
   const { clock, host, admin, made } = await aHost();
   const faults = new AdminFaults(host);
   t.deepEqual(await faults.killActor('auctioneer/main'), { isDone: true, what: 'h1: auctioneer/main killed' });
   t.is(made.actors, 1, 'the instance was stopped');
   t.like(admin.reports.actor('auctioneer/main'), { restarts: 1, lastError: 'killed by an operator' });
-  t.false((await faults.killActor('auctioneer/main')).isDone, 'it is not back yet');
+  t.false((await faults.killActor('auctioneer/main')).isDone, 'the actor has not restarted yet');
   await clock.advance(5_000);
   t.true((await faults.killActor('auctioneer/main')).isDone);
   t.deepEqual(await faults.killActor('job-controller'), { isDone: true, what: 'h1: job-controller restarted' });

@@ -5,7 +5,7 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 
 const about = { group: '', resource: 'configmaps', name: 'a' };
 
-test('a refusal is kept for five seconds after it was told last, not after it was made', async (t) => {
+test('a rejection is retained for five seconds after its last use, not its creation', async (t) => {
   const clock = new ManualClock();
   const refused = new RejectedAsks(clock);
   const refusal = new NotFoundError(about);

@@ -30,7 +30,7 @@ function told(commit: PublishedCommit) {
   return { event: message.entries[0]!, smaller: smaller.entries[0]!, own: offered[0]! };
 }
 
-test('readers are told with an object all that they index', (t) => {
+test('a change event includes all fields that readers index', (t) => {
   for (const kind of ['put', 'delete'] as const) {
     const { event, own } = told(aCommit(kind));
     t.like(event, { kind, key: 'a/x', uid: 'uid-x', selectables, previousRevision: 4 });
@@ -38,7 +38,7 @@ test('readers are told with an object all that they index', (t) => {
   }
 });
 
-test('where the bus can not carry an object, nothing of it is told, so that it is read from the log', (t) => {
+test('the fallback event for an oversized object omits it, so that readers use the log', (t) => {
   t.deepEqual(told(aCommit('put')).smaller, { revision: 5, kind: 'put', key: 'a/x', previousRevision: 4 });
 });
 

@@ -41,7 +41,7 @@ function aPut(token: OwnerToken, name: string, expected = 0, padding = ''): { en
   };
 }
 
-test('what one turn commits is one batch, folded in before anybody is answered', async (t) => {
+test('commits from one turn form one batch, which reaches the cache before any caller is answered', async (t) => {
   const { cache, token, batches, commits } = await aStage();
   const sizes: number[] = [];
   const puts = ['a', 'b', 'c'].map((name) => aPut(token, name));
@@ -58,7 +58,7 @@ test('what one turn commits is one batch, folded in before anybody is answered',
   t.deepEqual(sizes, [3, 3, 3]);
 });
 
-test('more than a batch may hold goes in several, and nothing is lost', async (t) => {
+test('commits beyond the batch limit are split into several batches, and none is lost', async (t) => {
   const { cache, token, batches, commits } = await aStage();
   await Promise.all(
     Array.from({ length: 300 }, (_, i) => aPut(token, `n${i}`)).map(({ entry, object }) =>
@@ -84,7 +84,7 @@ test('large objects are split by bytes', async (t) => {
   t.deepEqual(batches, [2, 1]);
 });
 
-test('an entry whose check fails takes no revision and leaves the others of its batch alone', async (t) => {
+test('an entry that fails its precondition takes no revision and does not affect its batch', async (t) => {
   const { cache, token, commits } = await aStage();
   const [good, bad] = [aPut(token, 'good'), aPut(token, 'bad', 7)];
   const [first, second] = await Promise.all([
@@ -96,7 +96,7 @@ test('an entry whose check fails takes no revision and leaves the others of its 
   t.is(cache.revision, 2);
 });
 
-test('when the store does not answer, every commit of the batch is unknown, and the next batch goes on', async (t) => {
+test('a store failure makes the outcome of a batch unknown, and the next batch proceeds', async (t) => {
   const { store, cache, token, commits } = await aStage();
   const commitAll = store.commitAll.bind(store);
   store.commitAll = () => Promise.reject(new UnknownOutcomeError('cut'));

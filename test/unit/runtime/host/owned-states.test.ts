@@ -39,7 +39,7 @@ const put = (name: string, revision: number, note: string) => ({
   bytes: encodeCanonical(object(name, note)),
 });
 
-test('a message before the load reads its key alone, once, also where there is nothing', async (t) => {
+test('a message that arrives before the load reads only its key, once, even if the key is absent', async (t) => {
   const states = someStates([stored('a', 3, 'stored')]);
   await states.loadIfMissing('default/a');
   t.is(states.get('default/a')?.labels?.['note'], 'stored');
@@ -48,7 +48,7 @@ test('a message before the load reads its key alone, once, also where there is n
   t.is(states.loadIfMissing('default/b'), undefined);
 });
 
-test('a page of the load replaces neither what was written nor what was deleted meanwhile', async (t) => {
+test('a loaded page does not overwrite writes or deletes made during the load', async (t) => {
   const states = someStates([stored('a', 3), stored('b', 4)]);
   await states.loadIfMissing('default/a');
   await states.loadIfMissing('default/b');
@@ -63,7 +63,7 @@ test('a page of the load replaces neither what was written nor what was deleted 
   t.is(states.loadIfMissing('default/z'), undefined);
 });
 
-test('bytes carry the resourceVersion, and a deleted object comes back with the one of its deletion', (t) => {
+test('the bytes of a deleted object carry the resourceVersion of its deletion', (t) => {
   const states = someStates();
   const [entry] = states.applyCommits([{ ...put('a', 12, 'x'), kind: 'delete' }]);
   const parsed = JSON.parse(Buffer.from(entry!.bytes).toString()) as KubeObject;
@@ -71,7 +71,7 @@ test('bytes carry the resourceVersion, and a deleted object comes back with the 
   t.is(entry!.object.metadata.resourceVersion, '12');
 });
 
-test('an entry that the view has at the same revision is held once, and an older one of the view is not believed', (t) => {
+test('an entry is shared with the view at the same revision, and an older view entry is ignored', (t) => {
   const viewed = { key: 'default/a', revision: 3, storeGeneration: 0 } as CacheEntry;
   const states = someStates([], { get: (key) => (key === 'default/a' ? viewed : undefined) });
   states.addLoaded(stored('a', 3));

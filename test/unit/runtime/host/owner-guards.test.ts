@@ -7,7 +7,7 @@ import { formatToken } from '../../../../runtime/snapshots/snapshot-store.js';
 import { ServiceUnavailableError } from '../../../../schemas/errors.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('an actor whose shard has moved can write no guard over those of its successor', async (t) => {
+test('an actor whose shard has moved cannot overwrite the guards of its successor', async (t) => {
   const store = new MemoryStore({ clock: new ManualClock(), turn: new SystemTurn(), incarnation: 'server' });
   const slot = slotOf('bidder', 'pool-1');
   const claim = async (life: string) => formatToken((await store.claim('bidder', [slot], life)).get(slot)!);
@@ -21,7 +21,7 @@ test('an actor whose shard has moved can write no guard over those of its succes
   t.is(await store.guard('pods', 'node/a'), second);
 });
 
-test('an actor that sleeps between its look and its write leaves the guards of its successor alone', async (t) => {
+test('an actor that stalls between its ownership check and its write cannot overwrite newer guards', async (t) => {
   const store = new MemoryStore({ clock: new ManualClock(), turn: new SystemTurn(), incarnation: 'server' });
   const slot = slotOf('bidder', 'pool-1');
   const claim = async (life: string) => formatToken((await store.claim('bidder', [slot], life)).get(slot)!);
@@ -44,7 +44,7 @@ test('an actor that sleeps between its look and its write leaves the guards of i
   t.is(await store.guard('pods', 'node/a'), second);
 });
 
-test('an actor whose former life wrote its guards last takes them all the same', async (t) => {
+test('an actor takes over its guards even after a late write by its previous incarnation', async (t) => {
   const store = new MemoryStore({ clock: new ManualClock(), turn: new SystemTurn(), incarnation: 'server' });
   const slot = slotOf('bidder', 'pool-1');
   const token = formatToken((await store.claim('bidder', [slot], 'life-2')).get(slot)!);

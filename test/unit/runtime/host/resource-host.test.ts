@@ -56,7 +56,7 @@ async function aHost(handle: ResourceBehaviour['handle']) {
   return { host, ask, store, shards, states: await caches.of('configmaps') };
 }
 
-test('one object handles one message at a time, in order, while others go on', async (t) => {
+test('each object handles one message at a time, in order, without blocking other objects', async (t) => {
   const log: string[] = [];
   const ends: (() => void)[] = [];
   const { ask } = await aHost((_method, message, { key }) => {
@@ -73,7 +73,7 @@ test('one object handles one message at a time, in order, while others go on', a
   t.deepEqual(log.at(-1), 'default/a 2');
 });
 
-test('users fill at most half of a mailbox, and a full one answers 429 with Retry-After', async (t) => {
+test('users fill at most half of a mailbox, and a full mailbox returns 429 with Retry-After', async (t) => {
   const { ask } = await aHost(() => new Promise(() => {}));
   void ask('a');
   const refused: StatusError[] = [];
@@ -90,7 +90,7 @@ test('users fill at most half of a mailbox, and a full one answers 429 with Retr
   t.is(refused.length, 15);
 });
 
-test('a repeated ask gets the first answer and is not done again', async (t) => {
+test('a repeated ask gets the first reply and is not executed again', async (t) => {
   let count = 0;
   const { ask } = await aHost(() => Promise.resolve(++count));
   t.is(await ask('a', { id: 'x' }), 1);
@@ -98,7 +98,7 @@ test('a repeated ask gets the first answer and is not done again', async (t) => 
   t.is(await ask('a', { id: 'y' }), 2);
 });
 
-test('a repeat of an ask that has committed is answered from the log, so that no answer has to be kept', async (t) => {
+test('a repeat of a committed ask is answered from the log, so replies need not be retained', async (t) => {
   let count = 0;
   const { ask, states } = await aHost(async (_method, _message, context) => {
     const metadata = { name: 'a', namespace: 'default', uid: `${++count}` };
@@ -110,7 +110,7 @@ test('a repeat of an ask that has committed is answered from the log, so that no
   t.is(count, 1);
 });
 
-test('an object that has grown beyond what is stored is refused as too large, and its actor has not failed', async (t) => {
+test('an object over the storage limit is rejected as too large, and its actor does not fail', async (t) => {
   const { ask, host, states } = await aHost(async (_method, message, context) => {
     const metadata = { name: 'a', namespace: 'default', uid: 'u' };
     const data = { text: 'x'.repeat(Number(message)) };
@@ -129,7 +129,7 @@ test('an object that has grown beyond what is stored is refused as too large, an
   t.is(states.get('default/a'), stored);
 });
 
-test('a broken invariant is a 500 to its caller, and the actor goes on with the next message', async (t) => {
+test('an unexpected error returns a 500, and the actor handles the next message', async (t) => {
   let first = true;
   const { ask, host } = await aHost(() => {
     if (!first) return Promise.resolve('fine');
@@ -142,7 +142,7 @@ test('a broken invariant is a 500 to its caller, and the actor goes on with the 
   t.is(host.pending, 0);
 });
 
-test('a repeat is not answered with a commit that took the number of the one that it had made, once the store has lost that', async (t) => {
+test('a repeat is not answered with another commit that reused the revision of its lost commit', async (t) => {
   const { host, ask, store, shards, states } = await aHost(async () => 'done anew');
   const slot = slotOf('configmaps', 'default/a');
   const token = shards.token('configmaps', slot)!;
@@ -158,11 +158,11 @@ test('a repeat is not answered with a commit that took the number of the one tha
   store.restore(backup, 'another');
   await store.bumpGeneration(['configmaps'], 0);
   const next = (await store.claim('configmaps', [slot], 'b')).get(slot)!;
-  t.is(await commit(next, 'default/b'), revision, 'the number is given out again');
+  t.is(await commit(next, 'default/b'), revision, 'the revision is reused');
   await t.throwsAsync(ask('a', { id: 'x' }), { instanceOf: AnswerLostError });
 });
 
-test('what the store can’t encrypt now is refused with the reason, and other types are written', async (t) => {
+test('writes that the store cannot encrypt are rejected with the reason, and other types still work', async (t) => {
   const { controlPlane, store } = await startStage();
   const client = controlPlane.clientFor('test');
   const metadata = { name: 'a', namespace: 'default' };

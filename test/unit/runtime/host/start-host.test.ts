@@ -101,7 +101,7 @@ const owned = ({ shards }: RunningHost) => shards.all().length;
 const ask = (host: { readonly directory: BusDirectory }, method: string, id: string, name = 'default/a') =>
   host.directory.ask({ type: 'configmaps', name, method, message: {}, from: 'user', id, budgetMs: 9_000 });
 
-test('the first host owns everything at once; the second gets what it ranks first for, and nothing is owned twice', async (t) => {
+test('the first host owns all shards at once, a second takes its share, and none is owned twice', async (t) => {
   const { clock, begin } = aCluster();
   const { host: first } = await begin('host-1');
   await soon(clock);
@@ -112,7 +112,7 @@ test('the first host owns everything at once; the second gets what it ranks firs
   t.is(owned(first) + owned(second), shardCount);
 });
 
-test('a host that dies is replaced within three seconds, and the next owner answers a repeat from the log', async (t) => {
+test('a dead host is replaced within three seconds, and the new owner answers a repeat from the log', async (t) => {
   const { clock, begin } = aCluster();
   const { host: first, kill } = await begin('host-1');
   await clock.advance(200);
@@ -131,7 +131,7 @@ test('a host that dies is replaced within three seconds, and the next owner answ
   t.is(await other, (revision as number) + 1);
 });
 
-test('a host that leaves gives everything back at once: nobody waits for its lease', async (t) => {
+test('a host that leaves releases all shards immediately, without waiting for its lease to expire', async (t) => {
   const { clock, begin } = aCluster();
   const { host: first } = await begin('host-1');
   const { host: second } = await begin('host-2');
@@ -144,7 +144,7 @@ test('a host that leaves gives everything back at once: nobody waits for its lea
   t.is(second.membership.leasesLost, 0);
 });
 
-test('a host that alone is cut off from the bus gives its shards to the others in time for their callers, and has its share again when it is back', async (t) => {
+test('a host that alone loses the bus hands over its shards in time, and regains them on reconnect', async (t) => {
   const { clock, begin } = aCluster();
   const { host: first, hears } = await begin('host-1');
   const { host: second } = await begin('host-2');
@@ -153,7 +153,7 @@ test('a host that alone is cut off from the bus gives its shards to the others i
   t.true(share > 0 && share < shardCount);
   hears(false);
   await clock.advance(1_000);
-  t.is(owned(first), share, 'a short silence moves nothing');
+  t.is(owned(first), share, 'a brief outage moves no shards');
   await clock.advance(3_000);
   t.is(owned(first), 0);
   t.is(owned(second), shardCount);
@@ -166,7 +166,7 @@ test('a host that alone is cut off from the bus gives its shards to the others i
   t.is(first.membership.leasesLost, 0);
 });
 
-test('where all hosts are cut off from the bus, or one has nobody beside it, each keeps its shards', async (t) => {
+test('hosts keep their shards if all of them lose the bus, or if no other host is left', async (t) => {
   const { clock, begin } = aCluster();
   const { host: first, hears: firstHears } = await begin('host-1');
   const { host: second, hears: secondHears, kill } = await begin('host-2');
@@ -182,7 +182,7 @@ test('where all hosts are cut off from the bus, or one has nobody beside it, eac
   t.is(owned(first), shardCount);
 });
 
-test('a message on which an actor broke is refused on that host until its id expires, and other messages are not', async (t) => {
+test('a message that crashed an actor keeps failing on that host, while other messages succeed', async (t) => {
   const { clock, begin } = aCluster();
   const { host } = await begin('host-1');
   await clock.advance(200);
@@ -197,7 +197,7 @@ test('a message on which an actor broke is refused on that host until its id exp
   t.is(await other, undefined);
 });
 
-test('a raise of the store ends all claims, and the same host has them again at once with tokens of the new generation', async (t) => {
+test('a generation bump voids all claims, and the host promptly reclaims its shards with new tokens', async (t) => {
   const { clock, store, begin } = aCluster();
   const { host } = await begin('host-1');
   await clock.advance(3_000);

@@ -34,7 +34,7 @@ function followed(promise: Promise<unknown>): { outcome: unknown } {
   return seen;
 }
 
-test('an ask that is lost is never answered, and its caller waits no longer than it wanted', async (t) => {
+test('a dropped ask is never delivered, and its caller times out after the requested wait', async (t) => {
   const { clock, bus, fault } = aStage();
   let heard = 0;
   bus.serve('ask.pods.1', async () => ++heard);
@@ -47,7 +47,7 @@ test('an ask that is lost is never answered, and its caller waits no longer than
   t.is(heard, 0);
 });
 
-test('an answer may be lost as well: then the ask was done', async (t) => {
+test('a reply can be dropped after the ask was executed', async (t) => {
   const draws = [0.9, 0]; // One draw for the request, one for the reply.
   const { clock, bus, fault } = aStage(() => draws.shift() ?? 0.9);
   let heard = 0;
@@ -59,7 +59,7 @@ test('an answer may be lost as well: then the ask was done', async (t) => {
   t.is(heard, 1);
 });
 
-test('an ask is doubled with its id, and never without one', async (t) => {
+test('an ask is duplicated only if it has an ID', async (t) => {
   const { bus, fault } = aStage();
   const heard: string[] = [];
   bus.serve('ask.pods.1', async ({ id }) => heard.push(id));
@@ -69,7 +69,7 @@ test('an ask is doubled with its id, and never without one', async (t) => {
   t.deepEqual(heard, ['a', 'a', '']);
 });
 
-test('a delay takes its time from the budget', async (t) => {
+test('a delay is subtracted from the budget', async (t) => {
   const { clock, bus, fault } = aStage(() => 0.5);
   let budgetMs = 0;
   bus.serve('ask.pods.1', async (ask) => (budgetMs = ask.budgetMs));
@@ -82,7 +82,7 @@ test('a delay takes its time from the budget', async (t) => {
   t.is(budgetMs, 800);
 });
 
-test('events are lost, doubled and late for each who hears them, and after its end a subscription hears none', async (t) => {
+test('events are dropped, duplicated and delayed per subscriber, and none arrive after unsubscribing', async (t) => {
   const { clock, bus, faults, fault } = aStage();
   const heard: unknown[] = [];
   const subscription = bus.subscribe('changes.>', (message) => heard.push(message));
@@ -110,7 +110,7 @@ test('events are lost, doubled and late for each who hears them, and after its e
   await clock.advance(0);
 });
 
-test('faults end by themselves, and never touch what ends them', async (t) => {
+test('faults expire, and never affect the subjects used to control them', async (t) => {
   const { clock, bus, faults, fault } = aStage();
   bus.serve('chaos.host_h1', async () => 'calm');
   bus.serve('admin.host.h1', async () => 'report');
@@ -129,7 +129,7 @@ test('faults end by themselves, and never touch what ends them', async (t) => {
   t.is(await bus.ask('heads', anAsk()), 'heads');
 });
 
-test('what has no bound is refused', (t) => {
+test('invalid or excessive faults are rejected', (t) => {
   const { fault } = aStage();
   t.throws(() => fault({ forMs: 3_600_000 }), { message: 'a fault can last at most 10 minutes' });
   t.throws(() => fault({ rate: 1.5 }), { message: 'the rate must be a number from 0 to 1' });

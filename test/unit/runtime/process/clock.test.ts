@@ -3,7 +3,7 @@ import { SystemClock } from '../../../../runtime/process/clock.js';
 
 const DAY_MS = 86_400_000;
 
-test('a wait that is longer than timers can be is as long as it was asked for', (t) => {
+test('a wait longer than the setTimeout maximum lasts for its full duration', (t) => {
   const real = globalThis.setTimeout;
   const waits: { fn: () => void; ms: number }[] = [];
   const recorded = (fn: () => void, ms: number) => (waits.push({ fn, ms }), { unref: () => {} });

@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'ava';
 import { ensureDirectory } from '../../../../runtime/process/make-directory.js';
 
-test('a folder is made with those above it, once, and with the mode that was asked for', (t) => {
+test('a directory is created once, with its parents and the requested mode', (t) => {
   const root = mkdtempSync(path.join(tmpdir(), 'troupe-make-folder-'));
   t.teardown(() => rmSync(root, { recursive: true, force: true }));
   const folder = path.join(root, 'a', 'b');
@@ -17,7 +17,7 @@ test('a folder is made with those above it, once, and with the mode that was ask
   t.throws(() => ensureDirectory(path.join(file, 'below')), { code: 'EEXIST', message: new RegExp(`'${file}'$`) });
 });
 
-test('a file system that takes no folders is an error, not an endless attempt', (t) => {
+test('a file system that does not allow directories causes an error, not an endless loop', (t) => {
   t.throws(() => ensureDirectory('/proc/troupe/data'), { message: 'cannot create directories in /proc' });
   t.false(existsSync('/proc/troupe'));
 });

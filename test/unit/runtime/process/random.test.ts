@@ -1,7 +1,7 @@
 import test from 'ava';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 
-test('uuids are of version 4, differ, and have every digit in each place that is left to chance', (t) => {
+test('UUIDs are version 4, unique, and use every digit in each random position', (t) => {
   const random = new SystemRandom();
   const all = Array.from({ length: 2_000 }, () => random.uuid());
   t.is(new Set(all).size, all.length);

@@ -5,7 +5,7 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 
 const hourMs = 3_600_000;
 
-test('daily work is done each day, and within hours of a sleep of months or a clock that was set back', (t) => {
+test('daily work runs every day, and within hours after a long suspend or a backward clock change', (t) => {
   const timers = new ManualClock();
   let aheadMs = 0;
   const clock: Clock = {
