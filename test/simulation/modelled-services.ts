@@ -34,7 +34,7 @@ export class ModelledRules implements ServiceRules {
   close(): void {}
 }
 
-/** None of its programs listens. */
+/** A machine on which no process listens on any port. */
 export const noListeners = (address: string): MachinePortsDependencies => ({
   addresses: [address],
   listening: async () => new Set(),
@@ -47,7 +47,7 @@ export interface JudgedServices {
   readonly rules: ModelledRules;
 }
 
-/** `all`: the stored objects of a type. */
+/** `all` returns the stored objects of a type. */
 export function* serviceProblems(machine: JudgedServices, all: (type: string) => KubeObject[]): Iterable<string> {
   const cluster = forClient(machine, all);
   const asked = new Set<string>();
@@ -69,7 +69,7 @@ function answerOf(front: Frontend | undefined, { from }: Question): string {
   return String(ends.map(({ address, port }) => `${address}:${port}`).sort());
 }
 
-/** The model knows one node, `a`, at an address of its own. */
+/** Converts the objects for the reference model, which has one local node, `a`, at a fixed address. */
 function forClient({ name, address }: JudgedServices, all: (type: string) => KubeObject[]): GeneratedCluster {
   const services = all('services').flatMap(({ metadata, spec, status }): GeneratedService[] => {
     if (spec.type === 'ExternalName') return [];
@@ -87,7 +87,7 @@ function forClient({ name, address }: JudgedServices, all: (type: string) => Kub
   });
   const slices = all('endpointslices.discovery.k8s.io').map(({ metadata, ports, endpoints }): GeneratedSlice => {
     const isLocal = (end: GeneratedSlice['endpoints'][number]) => end.nodeName === name;
-    // Another machine's loopback can't be reached, and this one's is not a pod's.
+    // Skips loopback addresses: another machine's is unreachable, and this machine's is not a pod's.
     const reached = ((endpoints ?? []) as GeneratedSlice['endpoints']).filter(
       (end) => !end.addresses[0].startsWith('127.'),
     );

@@ -4,7 +4,7 @@
  */
 export interface Mutation {
   readonly name: string;
-  /** Below the build folder. */
+  /** Relative to the build directory. */
   readonly module: string;
   /** Occurs exactly once in the compiled module. */
   readonly find: string;

@@ -6,7 +6,7 @@ import type { SeededRandom } from './world/seeded-random.js';
 import type { World } from './world/world.js';
 
 const TRIES_MAX = 100;
-/** Less than continue tokens live. */
+/** Less than the lifetime of a continue token. */
 const LISTED_WITHIN_MS = 280_000;
 
 type List = KubeObject & { items: KubeObject[] };

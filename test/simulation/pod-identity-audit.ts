@@ -19,16 +19,16 @@ export class PodIdentityAudit {
 
   constructor(
     private readonly world: World,
-    /** The pod as it is stored now. */
+    /** Returns the pod as currently stored. */
     private readonly stored: (key: string) => Pod | undefined,
   ) {}
 
-  /** Somebody is about to say that the pod with this uid doesn't run any more, whatever is true. */
+  /** Records that the pod with this uid is about to be force-deleted, although it may still be running. */
   force(uid: string): void {
     this.#forced.add(uid);
   }
 
-  /** A machine is gone with all that ran on it. */
+  /** Records that a machine was lost, with all its containers. */
   lost(machine: string): void {
     for (const [id, running] of this.#running) if (running.machine === machine) this.#running.delete(id);
   }
@@ -37,7 +37,7 @@ export class PodIdentityAudit {
     if (kind === 'exited' || kind === 'removed') this.#running.delete(id);
     if (kind !== 'started') return;
     const place = this.#placeOf(pod);
-    // Such a pod may even begin late, before its machine hears that it is to end.
+    // Such a pod may even start late, before its node learns of the deletion.
     if (place === undefined || this.#mayRunOn({ place, pod, machine })) return;
     for (const other of this.#running.values()) {
       if (other.place !== place || other.pod.uid === pod.uid || this.#mayRunOn(other)) continue;
@@ -59,7 +59,10 @@ export class PodIdentityAudit {
     return owner?.kind === 'Job' && indexOf(pod!) >= 0 ? `${owner.uid}/${indexOf(pod!)}` : undefined;
   }
 
-  /** A Job replaces a pod that was told to end, unless it is to wait for its failure; a StatefulSet never does. */
+  /**
+   * Whether the pod may overlap with its replacement. A Job replaces a terminating pod unless it must wait for the pod
+   * to fail; a StatefulSet never does.
+   */
   #mayRunOn({ pod, place }: Running): boolean {
     if (this.#forced.has(pod.uid)) return true;
     const isOrdinal = place === `${pod.namespace}/${pod.name}`;

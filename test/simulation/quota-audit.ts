@@ -7,7 +7,7 @@ import { cpuMillisOf, isActivePod, roomOf } from './pod-room.js';
 
 export const QUOTA_NAMESPACE = 'shared';
 const QUOTAS = 'resourcequotas';
-/** A write that was admitted happens within this time or not at all. Until then, what was allowed before still counts. */
+/** An admitted write commits within this time or never. Until then, the previous limits still apply. */
 const ADMITTED_MS = 60_000;
 
 type Current = (type: string) => ReadonlyMap<string, { readonly object: KubeObject | undefined }>;
@@ -16,7 +16,7 @@ type Amounts = Readonly<Record<string, string>>;
 const isShared = ({ metadata }: KubeObject): boolean => metadata.namespace === QUOTA_NAMESPACE;
 const hardOf = (quota: KubeObject): Amounts | undefined => quota['status']?.hard;
 
-/** How much an object takes of a resource. Pods that are about to end may be counted or not: a host's clock decides. */
+/** Returns an object's usage of a resource. Terminating pods may or may not be counted, depending on a host's clock. */
 function takenBy(type: string, object: KubeObject, resource: string): number {
   if (resource === 'pods') return type === 'pods' && isActivePod(object as Pod) ? 1 : 0;
   if (resource === 'requests.cpu') return takenBy(type, object, 'pods') && roomOf(object as Pod).cpuMillis;
@@ -39,7 +39,10 @@ function totalOf(resource: string, current: Current): number {
 }
 
 export class QuotaAudit {
-  /** By the quota's name, what it has allowed and from when on; undefined: all, since it was gone or hadn't been counted. */
+  /**
+   * The history of each quota's hard limits, by name. Undefined means unlimited: the quota was deleted or had no status
+   * yet.
+   */
   readonly #allowed = new Map<string, { readonly fromMs: number; readonly hard: Amounts | undefined }[]>();
 
   constructor(
@@ -47,14 +50,14 @@ export class QuotaAudit {
     private readonly current: Current,
   ) {}
 
-  /** `before`: the state that this one follows. */
+  /** `before` is the object's previous state. */
   committed(type: string, object: KubeObject, isGone: boolean, before: KubeObject | undefined): void {
     if (!isShared(object)) return;
     if (type === QUOTAS) this.#allows(object.metadata.name, isGone ? undefined : hardOf(object));
     else if (!isGone) this.#judge(type, object, before);
   }
 
-  /** The store has lost its latest commits. */
+  /** Records that the store lost its latest commits. */
   restored(): void {
     for (const name of this.#allowed.keys()) {
       const quota = this.current(QUOTAS).get(`${QUOTA_NAMESPACE}/${name}`)?.object;
@@ -62,7 +65,7 @@ export class QuotaAudit {
     }
   }
 
-  /** Nobody writes in the namespace before its first quotas have been counted. */
+  /** No user writes to the namespace before its first quotas have a status. */
   #allows(name: string, hard: Amounts | undefined): void {
     const all = this.#allowed.get(name);
     if (all) all.push({ fromMs: this.world.elapsedMs, hard });
@@ -91,7 +94,7 @@ export class QuotaAudit {
   }
 }
 
-/** In calm weather each quota says what is there, and remembers no write. */
+/** Without faults, each quota's status must match the actual usage, with no pending writes recorded. */
 export function* quotaProblems(current: Current): Iterable<string> {
   for (const { object } of current(QUOTAS).values()) {
     const { metadata, spec, status } = object!;

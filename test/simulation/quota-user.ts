@@ -28,7 +28,9 @@ export class QuotaUser {
     private readonly random: SeededRandom,
   ) {}
 
-  /** Before anybody writes there. True once the quotas have been counted; until then it is to be repeated. */
+  /**
+   * Call this before any write to the namespace, and repeat it until it returns true, when the quotas have a status.
+   */
   async setUp(): Promise<boolean> {
     const counted = [...this.world.current('resourcequotas').values()].filter(({ object }) => object?.['status']?.hard);
     if (counted.length === QUOTAS.length) return true;
@@ -58,7 +60,7 @@ export class QuotaUser {
     await this.#patch('resourcequotas', name, { hard: this.#hardOf(name) });
   }
 
-  /** A new one limits nothing until it has been counted. */
+  /** A new quota limits nothing until its status has been computed. */
   async #replaceQuota(): Promise<void> {
     const name = this.random.pick(QUOTAS);
     await this.world.request('DELETE', `${IN_NAMESPACE}/resourcequotas/${name}`);
@@ -104,7 +106,7 @@ export class QuotaUser {
     await Promise.all(this.#some(type).map((name) => this.world.request('DELETE', `${IN_NAMESPACE}/${type}/${name}`)));
   }
 
-  /** From one type to the other and back: only the ports of nodes are more or fewer. */
+  /** Switches Services between ClusterIP and NodePort, which changes only the usage of node ports. */
   async #changeServices(): Promise<void> {
     await Promise.all(this.#some('services').map((name) => this.#patch('services', name, this.#serviceSpec())));
   }

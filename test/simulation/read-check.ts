@@ -10,7 +10,7 @@ import type { Committed } from './history.js';
 import type { World } from './world/world.js';
 
 export class ReadCheck {
-  /** Type → the newest revision that any client has been told of. */
+  /** The newest revision of each type that any client has seen. */
   readonly #told = new Map<string, number>();
 
   constructor(
@@ -18,7 +18,7 @@ export class ReadCheck {
     private readonly auditor: Auditor,
   ) {}
 
-  /** To be called before a read is sent: what it must at least show. */
+  /** Returns the oldest revision that a read may show. Call it before sending the read. */
   floor(type: string): number {
     return this.#told.get(type) ?? 0;
   }
@@ -27,7 +27,7 @@ export class ReadCheck {
     if (revision > this.floor(type)) this.#told.set(type, revision);
   }
 
-  /** An answer to a write. Acknowledged means committed: exactly this, at exactly this revision. */
+  /** Checks the response to a write: exactly this object must be committed at exactly this revision. */
   acknowledged(type: string, object: KubeObject): Committed | undefined {
     const committed = this.#at(type, object.metadata.resourceVersion);
     const where = `${type} ${object.metadata.namespace ?? ''}/${object.metadata.name} at ${object.metadata.resourceVersion}`;
@@ -51,7 +51,7 @@ export class ReadCheck {
     return committed?.log.storeGeneration === version?.storeGeneration ? committed : undefined;
   }
 
-  /** A GET that found the object. */
+  /** Checks a GET that found the object. */
   found(type: string, key: string, object: KubeObject, floor: number): void {
     const committed = this.#at(type, object.metadata.resourceVersion);
     if (!committed || !isDeepStrictEqual(committed.object, object)) {
@@ -70,7 +70,7 @@ export class ReadCheck {
     this.#tell(type, committed.revision);
   }
 
-  /** A GET that found nothing. */
+  /** Checks a GET that found nothing. */
   absent(type: string, key: string, floor: number): void {
     let existsAtFloor = false;
     for (const { log, revision } of this.auditor.history.commits(type)) {
@@ -82,7 +82,7 @@ export class ReadCheck {
       this.world.broken('reads are not stale', `${type}/${key} was not found, though it was told before`);
   }
 
-  /** A LIST: the whole state at its resourceVersion. */
+  /** Checks a LIST, which must be the whole state at its resourceVersion. */
   listed(type: string, namespace: string | undefined, list: KubeObject, floor: number): void {
     const { revision } = decodeResourceVersion(list.metadata.resourceVersion) ?? { revision: -1 };
     const { history } = this.auditor;

@@ -7,15 +7,18 @@ import type { Judge } from './controller-judge.js';
 import { isAvailable, isActivePod } from './pod-room.js';
 
 const sizeOf = ({ spec }: ReplicaSet): number => spec?.replicas ?? 1;
-/** Pods that aren't available go first, so these are left. */
+/** The available pods that remain after scaling, as unavailable ones are deleted first. */
 const availableIn = (set: ReplicaSet): number => Math.min(sizeOf(set), set.status?.availableReplicas ?? 0);
 const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
 
 const DESIRED = 'deployment.kubernetes.io/desired-replicas';
-/** The size of its Deployment when it was sized. */
+/** The Deployment's replica count when the ReplicaSet was last scaled. */
 const desiredOf = ({ metadata }: ReplicaSet): number => Number(metadata.annotations?.[DESIRED]);
 
-/** A Deployment that is scaled in the middle of a rollout shares that out by size alone, as in Kubernetes: availability isn't judged then. */
+/**
+ * A Deployment that is scaled during a rollout scales its ReplicaSets proportionally, as in Kubernetes. Availability is
+ * not checked then.
+ */
 export class DeploymentJudge implements Judge {
   readonly #sets: Map<string, ReplicaSet>;
   readonly #most: number;

@@ -20,13 +20,13 @@ export interface ClusterSimulationReport {
   readonly watchEvents: number;
   readonly steps: number;
   readonly virtualMs: number;
-  /** Of everything that happened: equal for equal seeds. */
+  /** A hash of the whole trace, which is equal for equal seeds. */
   readonly digest: string;
   readonly failure: Error | undefined;
   readonly lastLines: readonly string[];
 }
 
-/** An emptier life than this proves nothing. */
+/** A run with fewer commits or faults than this proves nothing. */
 export const commitsMin = 200;
 export const faultsMin = 5;
 
@@ -34,12 +34,12 @@ const USERS = 3;
 const ACTIONS_PER_USER_MIN = 10;
 const ACTIONS_PER_USER_MAX = 150;
 const STORM_FAULTS = 8;
-/** Less than the auctioneer's look at what no wake-up foresaw, which would hide that one is missing. */
+/** Shorter than the auctioneer's periodic retry of pending pods, which would hide a missing wake-up. */
 const CALM_MAX_MS = 280_000;
 const LOOK_MS = 2_000;
-/** Converged is what still holds after this. */
+/** How long the desired state must hold to count as converged. */
 const HOLDS_MS = 12_000;
-/** Of how many lives there is more than one run of CronJobs to see. */
+/** The fraction of simulations that last long enough for several CronJob runs. */
 const NIGHTS = 0.15;
 const NIGHT_MS = 130_000;
 const MINUTE_MS = 60_000;
@@ -72,7 +72,7 @@ class LifeRun {
   readonly #chance: SeededRandom;
   readonly #client: ApiClient;
   #isOver = false;
-  /** Since when nothing goes wrong any more. */
+  /** When the last fault cleared. */
   #wellSinceMs = 0;
 
   constructor(private readonly world: World) {
@@ -133,7 +133,7 @@ class LifeRun {
     this.#cluster.disarm();
   }
 
-  /** Nobody works, and what runs by the clock goes on while the process dies now and then. */
+  /** An idle phase in which only CronJobs run, while the process crashes occasionally. */
   async #night(): Promise<void> {
     await this.#users[0]!.jobs.createCronJob('nightly', this.#chance.pick(['Forbid', 'Replace']), true);
     const untilMs = this.world.elapsedMs + NIGHT_MS;
@@ -141,7 +141,7 @@ class LifeRun {
     this.#cluster.disarm();
   }
 
-  /** CronJobs act when a minute begins: this is when the process is to die. */
+  /** Crashes the process at the start of a minute, when CronJobs are due. */
   async #minutes(isOn: () => boolean): Promise<void> {
     const chance = this.#chance;
     while (isOn()) {
@@ -151,7 +151,7 @@ class LifeRun {
     }
   }
 
-  /** Whatever comes from outside: crashes, kills, machines that come and go. */
+  /** Injects external events: crashes, killed containers, and added or lost nodes. */
   async #accidents(isOn: () => boolean): Promise<void> {
     const [cluster, chance] = [this.#cluster, this.#chance];
     while (isOn()) {
@@ -183,7 +183,7 @@ class LifeRun {
     void this.#client.sleep(this.#chance.next() * 5_000).then(() => machine.startAgent());
   }
 
-  /** Of memory: one pod after the other has to go. */
+  /** Makes a node run short of memory, so that its pods are evicted one by one. */
   #runShort(name: string): void {
     this.#cluster.faults.count('machine short', name);
     this.#cluster.machines.get(name)?.runShort(this.#chance.next() * SHORT_MS_MAX);
@@ -211,7 +211,7 @@ class LifeRun {
     machine!.runtime.crash(container.id);
   }
 
-  /** No more faults: within its time the cluster must be what was asked, and stay so. */
+  /** The recovery phase: without faults, the cluster must reach the desired state in time and stay in it. */
   async #calm(): Promise<void> {
     const [cluster, convergence] = [this.#cluster, new Convergence(this.#cluster)];
     this.world.trace.add('calm');

@@ -8,13 +8,15 @@ export interface Verdict {
   readonly mutation: JudgedMutation;
   /** The seed that detected the mutation, or undefined if none did. */
   readonly seed: number | undefined;
-  /** What was noticed, or why nothing could be. */
+  /** The violation that was detected, or why none was. */
   readonly what: string;
 }
 
 const fileHere = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
-/** Tries seeds 1 to `seedsMax` of the simulation that must detect the mutation. Throws if the mutation can't be applied. */
+/**
+ * Tries seeds 1 to `seedsMax` of the simulation that must detect the mutation. Throws if the mutation can't be applied.
+ */
 export async function runMutation(mutation: JudgedMutation, seedsMax: number): Promise<Verdict> {
   const args = [
     '--import',

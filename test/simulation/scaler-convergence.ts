@@ -25,7 +25,7 @@ function problemOf({ spec, status }: KubeObject, target: KubeObject | undefined,
   const { minReplicas, maxReplicas, metrics } = spec;
   if (replicas < minReplicas || replicas > maxReplicas)
     return `${replicas} is outside ${minReplicas} to ${maxReplicas}`;
-  // A pod that finds no room has no usage, which speaks against every change.
+  // An unscheduled pod has no usage metrics, which counts against scaling in either direction.
   if (pods.some((pod) => !pod['spec'].nodeName)) return undefined;
   const wanted = metrics[0].resource.target.averageUtilization === aimPercent.exceeded ? maxReplicas : minReplicas;
   if (replicas !== wanted) return `its target has ${replicas}, and usage asks for ${wanted}`;

@@ -3,7 +3,10 @@ import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { World } from './world/world.js';
 
-/** The same client. A size beyond the bounds would be cut back by the next look, so the end of a life can't show it. */
+/**
+ * Wraps the client to check each patch. The next reconcile would correct an out-of-bounds replica count, so the final
+ * state cannot reveal it.
+ */
 export function withinBounds(client: ResourceClient, { spec }: KubeObject, world: World): ResourceClient {
   const { minReplicas, maxReplicas } = spec;
   const patch: ResourceClient['patch'] = (type, key, write, ...rest) => {

@@ -12,7 +12,10 @@ export const scaledTargets = [
   { type: 'statefulsets.apps', apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db' },
 ] as const;
 
-/** A simulated pod uses 30 to 80 % of its request, so with these aims a target must end at its largest or its smallest size. */
+/**
+ * A simulated pod uses 30 to 80% of its request, so these utilization targets drive a workload to its maximum or
+ * minimum replicas.
+ */
 export const aimPercent = { exceeded: 10, neverReached: 1_000 } as const;
 
 export class ScalerUser {
@@ -65,12 +68,12 @@ export class ScalerUser {
       minReplicas: this.random.between(1, 2),
       maxReplicas: this.random.between(2, 4),
       metrics: [{ type: 'Resource', resource: { name: this.random.pick(['cpu', 'memory']), target } }],
-      // The usual five minutes before a target shrinks would outlast a calm.
+      // The default scale-down window of five minutes would outlast the recovery phase.
       behavior: { scaleDown: { stabilizationWindowSeconds: this.random.pick([0, 20]) } },
     };
   }
 
-  /** Mostly for a target that is there. */
+  /** Usually picks a target that exists. */
   async #createAutoscaler(): Promise<void> {
     const all = this.world.namespaces.flatMap((namespace) => scaledTargets.map((target) => ({ namespace, ...target })));
     const present = all.filter(({ type, namespace, name }) => this.world.current(type).has(`${namespace}/${name}`));

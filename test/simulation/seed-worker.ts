@@ -5,7 +5,7 @@ export interface WorkerOrder {
   readonly kind: SimulationKind;
   readonly first: number;
   readonly count: number;
-  /** Whether the first failure ends the order. */
+  /** Whether to stop the batch at the first failure. */
   readonly stops: boolean;
 }
 
@@ -18,7 +18,7 @@ const LINES = 40;
 
 Error.stackTraceLimit = 0; // Runs create thousands of errors. For a stack trace, run the failed seed alone.
 
-process.on('disconnect', () => process.exit()); // Nobody is left to tell.
+process.on('disconnect', () => process.exit()); // There is no parent left to report to.
 process.on('message', (order) => void live(order as WorkerOrder).then((answer) => process.send!(answer)));
 
 async function live({ kind, first, count, stops }: WorkerOrder): Promise<WorkerAnswer> {

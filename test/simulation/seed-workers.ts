@@ -55,7 +55,7 @@ export async function runSeeds(
   return { lives, failures };
 }
 
-/** One process, until nothing is left. Rejects if it dies. */
+/** Runs batches in one worker process until none is left. Rejects if the process dies. */
 function work(take: () => WorkerOrder | undefined, hear: (answer: WorkerAnswer) => void): Promise<void> {
   const worker = fork(fileURLToPath(new URL('seed-worker.js', import.meta.url)));
   return new Promise((resolve, reject) => {

@@ -6,7 +6,7 @@ type Current = (type: string) => ReadonlyMap<string, { readonly object: KubeObje
 const ADDRESSES = 'ipaddresses.networking.k8s.io';
 const PORTS = 'nodeports.troupe.dev';
 
-/** `type/name` of the reservation that each needs. */
+/** Returns the `type/name` of the reservation for each of the Service's cluster IPs and node ports. */
 function holdingsOf({ spec }: Service): string[] {
   const addresses = (spec?.clusterIPs ?? []).filter((ip) => ip !== 'None');
   const ports = new Set(
@@ -20,7 +20,7 @@ const parentOf = (reservation: KubeObject | undefined): string => {
   return `${parent?.namespace}/${parent?.name}`;
 };
 
-/** Why a Service may not have what it has; undefined if it may. */
+/** Returns why the Service may not hold its cluster IPs or node ports, or undefined if it may. */
 export function whyNotIts(key: string, service: Service, current: Current): string | undefined {
   for (const held of holdingsOf(service)) {
     const [type, name] = held.split('/') as [string, string];
@@ -33,7 +33,7 @@ export function whyNotIts(key: string, service: Service, current: Current): stri
   return undefined;
 }
 
-/** Reservations that no Service uses. That of the API's own address stays for good. */
+/** Lists reservations that no Service uses. The reservation of the API server's own address is permanent. */
 export function* unusedReservations(current: Current): Iterable<string> {
   for (const type of [ADDRESSES, PORTS]) {
     for (const [name, { object }] of current(type)) {

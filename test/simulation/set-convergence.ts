@@ -12,7 +12,7 @@ const podsOf = (all: All, { metadata }: KubeObject) =>
     pod.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid),
   );
 
-/** Where a pod finds no room, how far the others get isn't judged here. */
+/** If a pod cannot be scheduled, the progress of the other pods is not checked here. */
 const isStuck = (pod: Pod) => !pod.spec.nodeName && !isFinishedPod(pod);
 
 export function* setProblems(all: All): Iterable<string> {
@@ -32,7 +32,7 @@ export function* setProblems(all: All): Iterable<string> {
 
 const nameOf = ({ kind, metadata }: KubeObject) => `${kind} ${metadata.namespace}/${metadata.name}`;
 
-/** Each place has one ready pod of today's template. */
+/** Each ordinal or node must have one ready pod of the current template. */
 function* problemsOf(set: KubeObject, pods: readonly Pod[], places: readonly string[], placeOf: (pod: Pod) => string) {
   const { generation } = set.metadata;
   if (set['status']?.observedGeneration !== generation) yield `${nameOf(set)}: generation ${generation} isn't observed`;

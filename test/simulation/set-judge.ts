@@ -10,7 +10,7 @@ function nodeOf({ spec }: Pod): string | undefined {
   return spec.nodeName ?? terms?.[0]?.matchFields?.[0]?.values?.[0];
 }
 
-/** Nodes that can have a pod and have none that is available: no more than the limit by what the controller does. */
+/** The controller must not leave more than `maxUnavailable` eligible nodes without an available pod. */
 export class DaemonJudge implements Judge {
   readonly #wanted: readonly string[];
   readonly #deleted = new Set<string>();
@@ -47,7 +47,10 @@ export class DaemonJudge implements Judge {
   }
 }
 
-/** One wanted pod at a time. With Parallel, lower ordinals may be down for reasons of their own. */
+/**
+ * The controller may take down one desired pod at a time. With Parallel, lower ordinals may be down for unrelated
+ * reasons.
+ */
 export class StatefulJudge implements Judge {
   readonly #deleted = new Set<string>();
   readonly #isParallel: boolean;

@@ -5,17 +5,17 @@ import type { SeededRandom } from './world/seeded-random.js';
 
 const MERGE_PATCH = 'application/merge-patch+json';
 const GOOD = 'demo:1';
-/** The simulated machines can't pull it. */
+/** An image that the simulated nodes cannot pull. */
 const BAD = 'missing:1';
 const PARTITIONS = [0, 0, 1, 2] as const;
 
 type Kind = 'statefulsets' | 'daemonsets';
 
-/** Where the workloads are. */
+/** Access to the cluster that holds the workloads. */
 export interface SetWorld {
   request(method: string, target: string, body?: object, contentType?: string): Promise<Answer>;
   wrote(type: string, answer: Answer): void;
-  /** The object with this uid is about to be deleted. */
+  /** Records that the object with this uid is about to be deleted. */
   deletes(uid: string): void;
   current(type: string): ReadonlyMap<string, { readonly object: KubeObject | undefined }>;
   readonly namespaces: readonly string[];
@@ -47,7 +47,7 @@ export class SetUser {
   #template(app: string) {
     const requests = { cpu: '10m', memory: '16Mi' };
     const containers = [{ name: 'main', image: GOOD, resources: { requests } }];
-    // A grace of 0 would be a forced deletion each time.
+    // A grace period of 0 would make every deletion a forced one.
     const terminationGracePeriodSeconds = this.random.pick([1, 5]);
     return { metadata: { labels: { app } }, spec: { containers, terminationGracePeriodSeconds } };
   }
@@ -112,7 +112,10 @@ export class SetUser {
     await this.world.request('DELETE', this.#one(kind), body);
   }
 
-  /** After the storm: templates that can start and are for all pods, and none left behind by those that couldn't. True once all is so. */
+  /**
+   * After the fault phase: fixes bad templates, resets partitions, and deletes orphaned pods that have the bad image.
+   * Returns true once nothing is left to fix.
+   */
   async mend(): Promise<boolean> {
     const pods = [...this.world.current('pods').values()].map(({ object }) => object!);
     const left = pods.filter(

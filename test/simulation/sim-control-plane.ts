@@ -19,18 +19,18 @@ import type { SimBus } from './world/sim-bus.js';
 
 const CA = 'simulated';
 
-/** Where a process may die on its way through a commit or its start. */
+/** The points in a commit or in startup at which the process may crash. */
 export type CrashPoint = 'before commit' | 'in commit' | 'before answer' | 'in start';
 
 export interface ControlPlaneDependencies {
   readonly life: SimProcess;
   readonly bus: SimBus;
   readonly store: SnapshotStore;
-  /** Asked at each point; true: die here. */
+  /** Called at each crash point. Returns true if the process crashes there. */
   readonly diesAt: (point: CrashPoint) => boolean;
-  /** The store's answer did not come: the embedded store's rule is that the process ends. */
+  /** Called when a commit's outcome is unknown. With the embedded store, the process must then exit. */
   readonly onUnknown: () => void;
-  /** A flush failed: no later one is answered. */
+  /** Whether a flush has failed. No later flush is acknowledged. */
   readonly isDiskBroken: () => boolean;
 }
 
@@ -43,7 +43,7 @@ export class SimControlPlane {
     this.life = parts.life;
   }
 
-  /** Serves from when it resolves. Never settles if the process dies on the way. */
+  /** Resolves once the process serves requests. Never settles if it crashes during startup. */
   async start(): Promise<void> {
     const { life, bus } = this.parts;
     const { clock, turn, world } = life;
@@ -77,7 +77,7 @@ export class SimControlPlane {
     await controlPlane.run(container.resolve(ClusterActors).definitions(facts), controllers);
   }
 
-  /** The store, with the moments in which the process may die. */
+  /** Wraps the store with the crash points. */
   #dyingStore(): SnapshotStore {
     const { store, life, diesAt, onUnknown, isDiskBroken } = this.parts;
     const dies = (point: CrashPoint): boolean => !life.isAlive || diesAt(point);
@@ -111,7 +111,7 @@ export class SimControlPlane {
   }
 }
 
-/** Errors are broken invariants: nothing that simulation does may bring code to log one. */
+/** Logging an error violates an invariant: no simulated fault may cause one. */
 export function loggerOf(life: SimProcess): Logger {
   const { world } = life;
   const note = (level: string) => (fields: Record<string, unknown>, message: string) => {

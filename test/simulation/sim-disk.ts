@@ -10,7 +10,7 @@ import type { SeededRandom } from './world/seeded-random.js';
 
 export const GIB = 1024 ** 3;
 export const diskBytes = 100 * GIB;
-/** More than there may be. */
+/** Enough images to exceed the disk usage threshold. */
 const OLD_IMAGES_MAX = 87;
 const AN_HOUR_MS = 3_600_000;
 
@@ -20,7 +20,7 @@ interface Written {
   bytes: number;
 }
 
-/** What an agent keeps in mind on it. */
+/** A file in which the agent persists state. */
 class DiskText implements PersistedText {
   constructor(private text: string) {}
 
@@ -38,15 +38,15 @@ class DiskText implements PersistedText {
 }
 
 export class SimDisk {
-  /** Full name → id. Each takes as much. */
+  /** Maps an image's full name to its id. All images have the same size. */
   readonly images = new Map<string, string>();
   readonly imageList: PersistedText;
-  /** By the container's id. */
+  /** Writable layers, by container id. */
   readonly #layers = new Map<string, Written>();
-  /** By their paths. */
+  /** Pod directories, by path. */
   readonly #folders = new Map<string, { readonly podUid: string; bytes: number }>();
 
-  /** Earlier pods have left images, which the agent has pulled and may delete. */
+  /** The disk starts with images that the agent pulled for earlier pods and may delete. */
   constructor(
     private readonly random: SeededRandom,
     nowMs: number,
@@ -84,7 +84,7 @@ export class SimDisk {
     return new Map(folders.map((path) => [path, this.#folders.get(path)?.bytes ?? 0]));
   }
 
-  /** One of those that run writes until little is left, others a little. */
+  /** One running container writes until the disk is nearly full, and others write a little. */
   fill(): void {
     const running = [...this.#layers.values()].filter(({ isRunning }) => isRunning);
     for (const layer of running) if (this.random.chance(0.5)) this.#writes(layer, this.random.next() * 4 * GIB);
@@ -97,7 +97,7 @@ export class SimDisk {
     (folder && this.random.chance(0.7) ? folder : layer).bytes += bytes;
   }
 
-  /** Of the containers that run, and the folders: bytes by the pod's uid. */
+  /** The bytes used by running containers and pod directories, by pod uid. */
   get uses(): ReadonlyMap<string, number> {
     const uses = new Map<string, number>();
     const running = [...this.#layers.values()].filter(({ isRunning }) => isRunning);
