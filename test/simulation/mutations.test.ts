@@ -7,11 +7,11 @@ import { runMutation } from './run-mutations.js';
 
 const SEEDS_MAX = 2_000;
 
-test('no two rules that are taken out have the same name', (t) => {
+test('mutation names are unique', (t) => {
   t.is(new Set(allMutations.map(({ name }) => name)).size, allMutations.length);
 });
 
-test('each rule that is taken out is in the code exactly once', (t) => {
+test('the text that each mutation replaces occurs exactly once in its module', (t) => {
   const textOf = (module: string) => readFileSync(new URL(`../../${module}`, import.meta.url), 'utf8');
   const absent = allMutations.filter(({ module, find }) => textOf(module).split(find).length !== 2);
   t.deepEqual(
