@@ -29,7 +29,7 @@ async function resizeTo(stage: LinkStage, name: string, change: object): Promise
   await stage.controlPlane.clientFor('test').replace('pods', next, { target: 'resize' });
 }
 
-/** Admission believes what the node's status says, until the agent writes it again. */
+/** Overrides the node's allocatable CPU. Admission trusts that status until the agent rewrites it. */
 async function pretendRoom(stage: LinkStage, amount: string): Promise<void> {
   const { uid } = stage.node('node-a')!.metadata;
   await stage.controlPlane.clientFor('test').updateStatus('nodes', 'node-a', uid, ({ status }) => ({
@@ -38,7 +38,7 @@ async function pretendRoom(stage: LinkStage, amount: string): Promise<void> {
   }));
 }
 
-/** `reason` while it holds. */
+/** Returns the reason of a condition while the condition is True. */
 function held(stage: LinkStage, name: string, type: string): string | undefined {
   const condition = conditionOf(stage.pod(name)?.status?.conditions, type);
   return condition?.status === 'True' ? (condition.reason ?? '') : undefined;
@@ -78,7 +78,7 @@ test('a limit reaches the container that runs, and what its status says is what 
   await resize(stage, 'a', memory('2Gi'));
   await stage.until(() => held(stage, 'a', 'PodResizeInProgress') === 'Error');
   t.like(first(stage, 'a'), { resources: memory('1Gi'), allocatedResources: { memory: '2Gi' } });
-  Reflect.deleteProperty(runtime, 'updateResources'); // What it has of its class is in force again.
+  Reflect.deleteProperty(runtime, 'updateResources'); // Restores the method from the prototype.
   await stage.until(has(stage, 'a', memory('2Gi')));
   t.is(held(stage, 'a', 'PodResizeInProgress'), undefined);
   t.is(await memoryInside(stage, 'a'), `${2 * 1024 ** 3}\n`);

@@ -1,4 +1,4 @@
-/** What a gRPC server says of its health, over a real connection. */
+/** Tests gRPC health checks over a real connection. */
 import { createServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
@@ -31,7 +31,7 @@ for (const [status, said, expected] of [
 
 test('a server that takes the question and is silent is late, which is no failure to connect', async (t) => {
   const deadline = new AbortController();
-  // Its settings have arrived when the ping comes back.
+  // Once the ping is acknowledged, the client has received the server's settings.
   const authority = await serving(t, (stream) => void stream.session!.ping(() => deadline.abort(new Error('late'))));
   await t.throwsAsync(checkHealth(authority, '', 1_000, deadline.signal), {
     message: 'timeout: health rpc did not complete within 1s',

@@ -1,4 +1,4 @@
-/** Probes over real sockets of this machine. */
+/** Tests probes over real loopback sockets. */
 import { createServer as createHttpServer, type RequestListener } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import test, { type ExecutionContext } from 'ava';

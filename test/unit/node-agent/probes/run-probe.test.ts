@@ -1,7 +1,7 @@
 import test from 'ava';
 import { runProbe } from '../../../../node-agent/probes/run-probe.js';
 
-/** What is run for a command of a probe. */
+/** Returns the command that an exec probe actually runs. */
 async function ran(command: readonly string[], env: readonly object[]): Promise<readonly string[]> {
   let commandRun: readonly string[] = [];
   const execSync = async (_: string, given: readonly string[]) => {

@@ -10,7 +10,7 @@ import { DiskVolumes } from '../../../../node-agent/volumes/disk-volumes.js';
 import { VolumeError, type VolumeSources } from '../../../../node-agent/volumes/pod-volumes.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret, Volume } from '../../../../schemas/meta/object.js';
 
-const asRoot = process.getuid?.() === 0 ? test : test.skip; // Mounts and chgrp are root's.
+const asRoot = process.getuid?.() === 0 ? test : test.skip; // Mounting and chgrp require root.
 
 const clock = { now: () => Date.UTC(2026, 0, 2, 3, 4, 5), monotonic: () => 0, after: () => ({ cancel() {} }) };
 
@@ -381,7 +381,7 @@ test('a claim leads to where its volume is, and what is in it outlives the pod',
   t.teardown(() => rm(storage, { recursive: true }));
   const sources = aSource({ volume: { spec: { local: { path: storage } } } });
   await writeFile(join(await prepared(disk, aPod(claimed), sources), 'kept'), 'x');
-  // Nobody can tell any more whose it is: containers that restart keep what they had.
+  // The volume can no longer be looked up, but restarting containers keep the same path.
   t.is(await readFile(join(await prepared(disk, aPod(claimed)), 'kept'), 'utf8'), 'x');
   await disk.remove('uid-1');
   t.deepEqual([await readdir(root), await readdir(storage)], [[], ['kept']]);
@@ -423,7 +423,7 @@ test('an image is unpacked once for all pods that have it as a volume, without w
   t.teardown(() => rm(join(root, '../image-volumes'), { recursive: true, force: true }));
   const outside = join(files, '../troupe-outside');
   await mkdir(outside, { recursive: true });
-  await writeFile(join(outside, 'hosts'), ''); // An image whose /etc leads there must not have it removed.
+  await writeFile(join(outside, 'hosts'), ''); // The image's /etc links here; cleanup must not delete this file.
   t.teardown(() => rm(outside, { recursive: true }));
   await writeFile(join(files, 'model'), 'weights');
   await writeFile(join(files, '.dockerenv'), '');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { isMounted, mountPoints } from '../../../../node-agent/volumes/mounts.js';
 
-const onLinux = process.platform === 'linux' ? test : test.skip; // It reads /proc.
+const onLinux = process.platform === 'linux' ? test : test.skip; // The test reads /proc.
 
 test('mount points are read with the spaces that the kernel writes as octal', (t) => {
   const text = '22 1 8:1 / / rw - ext4 /dev/sda1 rw\n36 22 0:30 / /my\\040data/pods rw,relatime - tmpfs tmpfs rw\n';

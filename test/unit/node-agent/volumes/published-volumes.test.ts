@@ -24,7 +24,7 @@ async function aMachine(t: ExecutionContext) {
     await rm(base, { recursive: true });
   });
   const root = join(base, 'kubelet');
-  /** Its pod has the cluster's name as its UID, and a claim with one file. */
+  /** Creates a cluster with one pod, whose UID is the cluster's name and whose claim holds one file. */
   const aCluster = async (name: string) => {
     const dataDirectory = join(base, name);
     const data = join(dataDirectory, 'claim');
