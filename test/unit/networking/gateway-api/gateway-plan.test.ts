@@ -23,7 +23,7 @@ import {
   type World,
 } from '../../../harness/gateway-fixtures.js';
 
-test('a route leads from the hosts that it shares with the listener to its Service', (t) => {
+test('a route sends the hostnames that it shares with the listener to its Service', (t) => {
   const world: World = {
     gateways: { 'shop/gw': aGateway("[{ name: http, port: 80, protocol: HTTP, hostname: '*.example' }]") },
     routes: { 'shop/r': aRoute(`{ hostnames: [a.example, b.other], rules: [{ ${toWeb} }] }`) },
@@ -37,7 +37,7 @@ test('a route leads from the hosts that it shares with the listener to its Servi
   t.is(planOf(world).resolvedListeners[0]!.attachedRoutes, 1);
 });
 
-test('no rule of an Ingress has the id of one of a route, whatever its namespace is called', (t) => {
+test('Ingress rule IDs never collide with route rule IDs, whatever the namespace is called', (t) => {
   const backend = '{ service: { name: web, port: { number: 8080 } } }';
   const spec = `{ ingressClassName: troupe, rules: [{ http: { paths: [{ path: /, pathType: Prefix, backend: ${backend} }] } }] }`;
   const ofIngress = routingTableOf({ ingresses: { 'httproute/shop.r': anIngress(spec) } });
@@ -50,7 +50,7 @@ test('no rule of an Ingress has the id of one of a route, whatever its namespace
   t.deepEqual([idsOf(ofIngress), idsOf(table)], [['httproute.shop.r.0.0'], ['httproute..shop.r.0.0']]);
 });
 
-test('of several rules the closest host wins, then exact paths, long ones, and those that ask for more', (t) => {
+test('rule precedence is most specific host, then exact path, longest path and additional matches', (t) => {
   const match = (path: string, more = '', type = 'PathPrefix') =>
     `matches: [{ path: { type: ${type}, value: ${path} }${more} }]`;
   const { outcome } = outcomesOf({
@@ -74,7 +74,7 @@ test('of several rules the closest host wins, then exact paths, long ones, and t
   t.is(outcome('a.example', '/x/y', { method: 'POST' }), 'shop/next:8080');
 });
 
-test('a request belongs to the listener with the closest hostname, even where no route is', (t) => {
+test('a request goes to the listener with the most specific hostname, even if that has no routes', (t) => {
   const { outcome } = outcomesOf({
     gateways: {
       'shop/gw': aGateway(`[{ name: all, port: 80, protocol: HTTP, hostname: '*.example' },
@@ -86,7 +86,7 @@ test('a request belongs to the listener with the closest hostname, even where no
   t.is(outcome('b.c.example'), 'shop/web:8080');
 });
 
-test('what a route names and may not have is a 500 in proportion, and its status says why', (t) => {
+test('an invalid backendRef returns 500 for its share of the traffic, and the status gives the reason', (t) => {
   const world = (backends: string, grants = {}): World => ({
     gateways: { 'shop/gw': plain },
     routes: { 'shop/r': aRoute(`{ rules: [{ backendRefs: [${backends}] }] }`) },
@@ -106,7 +106,7 @@ test('what a route names and may not have is a 500 in proportion, and its status
   t.is(conditionsOf(world('{ kind: Bucket, name: b }'))[1], 'ResolvedRefs=False InvalidKind');
 });
 
-test('listeners choose their routes by namespace, kind and hostname', (t) => {
+test('listeners select routes by namespace, kind and hostname', (t) => {
   const world = (allowed: string, route: Partial<RouteItem> = {}): World => ({
     gateways: {
       'infra/gw': aGateway(
@@ -134,7 +134,7 @@ test('listeners choose their routes by namespace, kind and hostname', (t) => {
   t.is(conditionsOf(world('{ namespaces: { from: All } }', { parentRefs }))[0], 'Accepted=False NoMatchingParent');
 });
 
-test('listeners say what is wrong with them, and a younger Gateway waits for the place of an older', (t) => {
+test('listener conditions report problems, and a newer Gateway that conflicts with an older is Pending', (t) => {
   const saidOf = (gateways: World['gateways']) =>
     planOf({ gateways }).resolvedListeners.map(
       (one) =>
@@ -162,7 +162,7 @@ test('listeners say what is wrong with them, and a younger Gateway waits for the
   ]);
 });
 
-test('a Gateway that would answer the clients of another has an address of its own, and keeps it', (t) => {
+test('a Gateway whose hostnames overlap those of another gets its own address, and keeps it', (t) => {
   const younger = { ...plain, created: '2026-02-01T00:00:00Z' };
   const named = aGateway('[{ name: http, port: 80, protocol: HTTP, hostname: a.example }]', { created: '2026-03' });
   const placesOf = (gateways: World['gateways'], own = '127.0.0.1') =>
@@ -189,7 +189,7 @@ test('a Gateway that would answer the clients of another has an address of its o
       ['shop/b', 'shop/a'],
       ['shop/c', undefined],
     ],
-    'without another address, they share one as far as their hostnames differ',
+    'without a spare address, Gateways share one if their hostnames differ',
   );
   const wide = aGateway("[{ name: http, port: 80, protocol: HTTP, hostname: '*.example' }]", { created: '2026-04' });
   const other = aGateway('[{ name: http, port: 80, protocol: HTTP, hostname: b.other }]', { created: '2026-05' });
@@ -201,14 +201,14 @@ test('a Gateway that would answer the clients of another has an address of its o
       ['shop/e', undefined],
       ['shop/f', '127.0.0.3'],
     ],
-    'a wildcard and a name below it have clients in common',
+    'a wildcard overlaps a hostname that it matches',
   );
   const asking = (...values: string[]) => ({ 'shop/a': { ...plain, wanted: values.map((value) => ({ value })) } });
   t.deepEqual(placesOf(asking('127.0.0.9')), [['shop/a', '127.0.0.9']]);
   t.deepEqual(placesOf(asking('192.0.2.9')), [['shop/a', 'AddressNotUsable']]);
 });
 
-test("a Gateway with another protocol on a port of everybody's Ingresses is never at the nodes' own address", (t) => {
+test('a Gateway with a different protocol on an Ingress port never uses the node address', (t) => {
   const certificate = 'tls: { certificateRefs: [{ name: tls }] }';
   for (const listener of [
     'port: 443, protocol: TCP',
@@ -237,7 +237,7 @@ test("a Gateway with another protocol on a port of everybody's Ingresses is neve
   );
 });
 
-test('a ListenerSet gives a Gateway listeners that it has not yet, from namespaces that it allows', (t) => {
+test('a ListenerSet from an allowed namespace adds its non-conflicting listeners to a Gateway', (t) => {
   const setOf = (listeners: string): ListenerSetItem => ({
     ...item,
     parentRef: { name: 'gw', namespace: 'shop' },
@@ -266,7 +266,7 @@ test('a ListenerSet gives a Gateway listeners that it has not yet, from namespac
   t.deepEqual(conditionsOf(closed, 'HTTPRoute/other/r')[0], 'Accepted=False NoMatchingParent');
 });
 
-test('connections of TLSRoutes and TCPRoutes go to the oldest route of their name as they are', (t) => {
+test('TLSRoute and TCPRoute connections are passed through to the oldest matching route', (t) => {
   const listeners = `[
     { name: tls, port: 443, protocol: TLS, hostname: '*.example', tls: { mode: Passthrough } },
     { name: https, port: 443, protocol: HTTPS, hostname: a.example, tls: { certificateRefs: [{ name: tls }] } },
@@ -295,7 +295,7 @@ test('connections of TLSRoutes and TCPRoutes go to the oldest route of their nam
   t.is(conditionsOf(world, 'TCPRoute/shop/db2')[0], 'Accepted=True Accepted');
 });
 
-test('filters change requests, send them elsewhere, or are refused', (t) => {
+test('filters rewrite or redirect requests, and an invalid filter is rejected', (t) => {
   const world = (filters: string): World => ({
     gateways: { 'shop/gw': plain },
     routes: {
@@ -325,7 +325,7 @@ test('filters change requests, send them elsewhere, or are refused', (t) => {
   t.is(outcomesOf(mirror).outcome('x', '/a'), '500 invalid-filter');
 });
 
-test('a GRPCRoute goes by service and method, over HTTP/2', (t) => {
+test('a GRPCRoute matches by service and method, and uses HTTP/2', (t) => {
   const rule =
     '{ matches: [{ method: { service: shop.Cart, method: Add } }], backendRefs: [{ name: web, port: 8080 }] }';
   const { table, outcome } = outcomesOf({
@@ -340,7 +340,7 @@ test('a GRPCRoute goes by service and method, over HTTP/2', (t) => {
   );
 });
 
-test('a BackendTLSPolicy says how pods are spoken to: the oldest of a target, and that of a port before that of all', (t) => {
+test('the oldest BackendTLSPolicy of a target wins, and a per-port policy overrides a Service-wide one', (t) => {
   const aPolicy = (name: string, hostname: string, more = '', ca = 'ca'): PolicyItem => ({
     ...item,
     ...parse(`{ targetRefs: [{ kind: Service, name: ${name}${more} }],
@@ -378,7 +378,7 @@ test('a BackendTLSPolicy says how pods are spoken to: the oldest of a target, an
   }
 });
 
-test('a Gateway asks clients for certificates port by port, and serves nothing where it could trust nobody', (t) => {
+test('a Gateway requests client certificates per port, and rejects a listener without a valid CA', (t) => {
   const certificate = 'tls: { certificateRefs: [{ name: tls }] }';
   const listeners = `[{ name: a, port: 443, protocol: HTTPS, ${certificate} }, { name: b, port: 8443, protocol: HTTPS, ${certificate} },
                       { name: c, port: 80, protocol: HTTP }]`;
@@ -416,7 +416,7 @@ test('a Gateway asks clients for certificates port by port, and serves nothing w
   );
 });
 
-test('a Gateway shows its own certificate to pods that speak TLS, and no other Gateway does', (t) => {
+test('a backend client certificate is used only by the Gateway that references it', (t) => {
   const policy: PolicyItem = {
     ...item,
     targetRefs: [{ kind: 'Service', name: 'web' }],

@@ -54,26 +54,26 @@ const actions = (pod: Pod, observation: PodObservation) =>
         : action.kind,
   );
 
-test('the sandbox and the volumes are made at the same time, containers after both', (t) => {
+test('the sandbox and volumes are set up concurrently, and containers start after both', (t) => {
   const pod = aPod({ containers: [c('a'), c('b')] });
   t.deepEqual(actions(pod, seen([], { sandbox: undefined, volumesReady: false })), ['prepareVolumes', 'createSandbox']);
   t.deepEqual(actions(pod, seen([], { volumesReady: false })), ['prepareVolumes']);
   t.deepEqual(actions(pod, seen([])), ['start a 0']);
 });
 
-test('an init container must end well before the next one begins', (t) => {
+test('an init container must succeed before the next one starts', (t) => {
   const pod = aPod({ initContainers: [c('one'), c('two')], containers: [c('a')] });
   t.deepEqual(actions(pod, seen([observed('one', 'running')])), []);
   t.deepEqual(actions(pod, seen([observed('one', 'exited', { exitCode: 1 })])), ['start one 1']);
   t.deepEqual(actions(pod, seen([observed('one', 'exited', { exitCode: 0 })])), ['start two 0']);
 });
 
-test('a failed init container ends a pod that may not restart', (t) => {
+test('a failed init container finishes a pod with restartPolicy Never', (t) => {
   const pod = aPod({ restartPolicy: 'Never', initContainers: [c('one')], containers: [c('a')] });
   t.true(planPod(pod, seen([observed('one', 'exited', { exitCode: 1 })]), () => undefined).finished);
 });
 
-test('a sidecar holds the next container back until it has started, and restarts even in a pod that may not', (t) => {
+test('a sidecar blocks the next container until it has started, and restarts despite restartPolicy Never', (t) => {
   const pod = aPod({
     restartPolicy: 'Never',
     initContainers: [c('side', { restartPolicy: 'Always' })],
@@ -91,12 +91,12 @@ test('a container that was created but never started is started with the same at
   t.deepEqual(actions(aPod({ containers: [c('a')] }), seen([observed('a', 'created', { attempt: 2 })])), ['start a 2']);
 });
 
-test('another image in the spec stops the container, so that it starts anew', (t) => {
+test('an image change in the spec kills the container, so that it restarts', (t) => {
   const running = observed('a', 'running', { labels: { 'io.troupe.image': 'app:0' } });
   t.deepEqual(actions(aPod({ containers: [c('a')] }), seen([running])), ['kill a']);
 });
 
-test('in a new sandbox everything begins again, counting on', (t) => {
+test('in a new sandbox, init containers run again and attempt numbers continue', (t) => {
   const pod = aPod({ initContainers: [c('init')], containers: [c('a')] });
   const old = { labels: { 'io.troupe.sandbox-attempt': '0' } };
   const observation = seen(
@@ -114,7 +114,7 @@ const status = (name: string, state: object, more: object = {}) =>
     { name, state, ready: false, restartCount: 0, image: '', imageID: '', ...more } as unknown as ContainerStatus,
   ] as const;
 
-test('the phase follows the kubelet: waiting containers make Pending, ended ones decide by restartPolicy', (t) => {
+test('the pod phase follows the kubelet rules for container states and restartPolicy', (t) => {
   const always = aPod({ containers: [c('a'), c('b')] });
   const never = aPod({ restartPolicy: 'Never', containers: [c('a'), c('b')] });
   const runs = { running: {} };
@@ -133,7 +133,7 @@ test('the phase follows the kubelet: waiting containers make Pending, ended ones
   t.is(phase(always, ends(0), waits, true), 'Failed');
 });
 
-test('containers start one after the other, each after the postStart hook of the one before, unless that can not start', (t) => {
+test('each container starts after the postStart hook of the previous one, unless that one cannot start', (t) => {
   const pod = aPod({ containers: [c('a'), c('b')] });
   t.deepEqual(actions(pod, seen([{ ...observed('a', 'running'), starting: true }])), []);
   t.deepEqual(actions(pod, seen([observed('a', 'running')])), ['start b 0']);
@@ -141,7 +141,7 @@ test('containers start one after the other, each after the postStart hook of the
   t.deepEqual(actions(pod, seen([], { waiting })), ['start a 0', 'start b 0']);
 });
 
-test('restarts that were told count on when the runtime has forgotten the containers', (t) => {
+test('the restart count continues from the pod status when the runtime has lost the containers', (t) => {
   const containerStatuses = [{ name: 'a', restartCount: 4, containerID: 'docker://gone' }];
   const pod = { ...aPod({ containers: [c('a')] }), status: { containerStatuses } } as unknown as Pod;
   t.deepEqual(actions(pod, seen([])), ['start a 5']);

@@ -58,7 +58,7 @@ async function restart(stage: LinkStage): Promise<void> {
   await restarted;
 }
 
-test('the room that a pod gives up is free for the next', async (t) => {
+test('resources released by a resize are available to the next pod', async (t) => {
   const stage = await startLinkStage();
   await run(stage, 'a', cpu('20'));
   await resize(stage, 'a', cpu('4'));
@@ -67,7 +67,7 @@ test('the room that a pod gives up is free for the next', async (t) => {
   t.is(stage.pod('a')!.status!.phase, 'Running');
 });
 
-test('a limit reaches the container that runs, and what its status says is what it has', async (t) => {
+test('a new limit is applied to the running container, and the status shows the actual resources', async (t) => {
   const stage = await startLinkStage();
   await run(stage, 'a', memory('1Gi'));
   t.is(await memoryInside(stage, 'a'), `${1024 ** 3}\n`);
@@ -92,7 +92,7 @@ test('a limit reaches the container that runs, and what its status says is what 
   t.regex(told()[2]!, /^ResizeCompleted: Pod resize completed: /);
 });
 
-test('a resize that finds no room waits until another pod leaves, also across a restart of the agent', async (t) => {
+test('a resize that does not fit is deferred until another pod leaves, also across an agent restart', async (t) => {
   const stage = await startLinkStage();
   await run(stage, 'a', cpu('4'));
   await run(stage, 'b', cpu('20'));
@@ -110,7 +110,7 @@ test('a resize that finds no room waits until another pod leaves, also across a 
   t.is(first(stage, 'a')!.restartCount, 0);
 });
 
-test('a resize beyond the node is infeasible, takes no room, and is forgotten when it is taken back', async (t) => {
+test('a resize beyond node capacity is infeasible, reserves nothing and clears when reverted', async (t) => {
   const stage = await startLinkStage();
   await run(stage, 'a', cpu('4'));
   await t.throwsAsync(resize(stage, 'a', cpu('64')), { message: /didn't have enough allocatable resources: cpu/ });
@@ -128,7 +128,7 @@ test('a resize beyond the node is infeasible, takes no room, and is forgotten wh
   t.like(first(stage, 'a'), { resources: cpu('4'), restartCount: 0 });
 });
 
-test('a container restarts for the resources that its resizePolicy says, and only once', async (t) => {
+test('a resize restarts a container only for the resources in its resizePolicy, and only once', async (t) => {
   const stage = await startLinkStage();
   const resizePolicy = [{ resourceName: 'memory', restartPolicy: 'RestartContainer' }];
   await run(stage, 'a', { requests: { cpu: '1', memory: '1Gi' } }, { resizePolicy });
@@ -144,7 +144,7 @@ test('a container restarts for the resources that its resizePolicy says, and onl
   t.true(stage.eventsOf('a').includes('Killing: Container c resize requires restart'));
 });
 
-test('a container that does not say what it was given, being of an older version, is resized all the same', async (t) => {
+test('a container from an older version, without the resources label, can be resized', async (t) => {
   const stage = await startLinkStage();
   await run(stage, 'a', memory('64Mi'));
   const [state] = (await machine(stage).runtime.list()).containers;
@@ -158,7 +158,7 @@ test('a container that does not say what it was given, being of an older version
   t.is(await memoryInside(stage, 'a'), `${128 * 1024 ** 2}\n`);
 });
 
-test('limits of the pod that an older version has not given to a container are given to it without a restart', async (t) => {
+test('pod-level limits that an older version did not apply to a container are applied without a restart', async (t) => {
   const stage = await startLinkStage();
   const whole = (cpu: string) => ({ requests: { cpu, memory: '1Gi' }, limits: { memory: '1Gi' } });
   const resizePolicy = [{ resourceName: 'memory', restartPolicy: 'RestartContainer' }];
@@ -181,7 +181,7 @@ test('limits of the pod that an older version has not given to a container are g
   );
 });
 
-test('what a pod may have as a whole can grow, and its containers without a limit with it', async (t) => {
+test('pod-level resources can be resized, and containers without their own limit follow', async (t) => {
   const stage = await startLinkStage();
   const whole = (cpu: string, memory: string) => ({ requests: { cpu, memory }, limits: { memory } });
   const spec = { resources: whole('4', '1Gi'), containers: [{ name: 'c', image: 'app:1' }] };

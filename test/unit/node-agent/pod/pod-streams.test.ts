@@ -1,7 +1,7 @@
 import test from 'ava';
 import { serveStream } from '../../../../node-agent/pod/pod-streams.js';
 
-test('who asks for the log of a container that has ended and was removed is told so, not that it is to start', async (t) => {
+test('a log request for a removed container reports the removal, not that it is waiting to start', async (t) => {
   const ended = { name: 'dump', containerID: 'docker://1', state: { terminated: { exitCode: 0 } } };
   const messageFor = async (status: object): Promise<string | undefined> => {
     const actor = {

@@ -2,7 +2,7 @@ import test from 'ava';
 import { goDuration } from '../../../../schemas/go/format-duration.js';
 import { RestartBackOff } from '../../../../node-agent/pod/restart-back-off.js';
 
-test('the first failure waits for nothing, the following double from 10 s to 5 min', (t) => {
+test('the first restart is immediate, and later delays double from 10 s up to 5 min', (t) => {
   const backOff = new RestartBackOff();
   const delays: number[] = [];
   let now = 0;
@@ -16,7 +16,7 @@ test('the first failure waits for nothing, the following double from 10 s to 5 m
   t.deepEqual(delays, [0, 10_000, 20_000, 40_000, 80_000, 160_000, 300_000, 300_000]);
 });
 
-test('after ten quiet minutes a failure counts as the first', (t) => {
+test('the backoff resets after ten minutes without a failure', (t) => {
   const backOff = new RestartBackOff();
   backOff.next('c', 0, 0);
   backOff.next('c', 20_000, 20_000);

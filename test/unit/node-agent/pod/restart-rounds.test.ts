@@ -1,7 +1,7 @@
 import test from 'ava';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';
 
-test('all containers of a pod begin anew when one ends as its rule says, in the same sandbox and also where they may not restart', async (t) => {
+test('RestartAllContainers restarts every container in the same sandbox, even with restartPolicy Never', async (t) => {
   const stage = await startLinkStage();
   const exitCodes = { operator: 'In', values: [42] };
   const restartPolicyRules = [{ action: 'RestartAllContainers', exitCodes }];

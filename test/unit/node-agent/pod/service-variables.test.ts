@@ -11,7 +11,7 @@ const service = (address: string | undefined, ...ports: ServiceItem['ports']): S
 const redis = service('10.96.0.7', { name: '', protocol: 'TCP', port: 6_379 });
 const pod = (spec = {}) => ({ metadata: { namespace: 'shop', name: 'p' }, spec }) as unknown as Pod;
 
-test('a pod is told of the Services of its namespace in the names that Docker once gave to links', (t) => {
+test('a pod gets Docker link variables for the Services in its namespace', (t) => {
   const services = new Map([
     ['shop/redis-master', redis],
     ['shop/headless', service(undefined, { name: '', protocol: 'TCP', port: 1 })],
@@ -28,11 +28,11 @@ test('a pod is told of the Services of its namespace in the names that Docker on
   });
 });
 
-test('a pod that wants no links gets none', (t) => {
+test('a pod with enableServiceLinks false gets no link variables', (t) => {
   t.is(linkVariables(pod({ enableServiceLinks: false }), new Map([['shop/redis', redis]])).size, 0);
 });
 
-test('each port with a name has a variable, and the address of IPv6 stands in brackets', (t) => {
+test('each named port has a variable, and IPv6 addresses are bracketed', (t) => {
   const dns = service(
     'fd96::a',
     { name: 'dns', protocol: 'UDP', port: 53 },

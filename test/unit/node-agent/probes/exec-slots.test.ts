@@ -2,7 +2,7 @@ import test from 'ava';
 import { ExecSlots } from '../../../../node-agent/probes/exec-slots.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('probes wait for their turn, but not for ever where Docker has no answer for another container', async (t) => {
+test('exec probes queue for a slot, but a hung probe blocks them for at most 15 s', async (t) => {
   const clock = new ManualClock();
   const slots = new ExecSlots(1, clock);
   const begun: string[] = [];
@@ -24,7 +24,7 @@ test('probes wait for their turn, but not for ever where Docker has no answer fo
   const third = Promise.withResolvers<void>();
   const all = [probe('third', third.promise), probe('fourth', Promise.resolve())];
   await clock.advance(1_000);
-  t.deepEqual(begun, ['hung', 'second', 'third'], 'the late end has made no second slot');
+  t.deepEqual(begun, ['hung', 'second', 'third'], 'the late completion did not free a second slot');
   third.resolve();
   await Promise.all(all);
 });

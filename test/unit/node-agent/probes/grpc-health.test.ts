@@ -23,13 +23,13 @@ for (const [status, said, expected] of [
   ['12', 'no', 'error: this server does not implement the grpc health protocol (grpc.health.v1.Health): no'],
   ['99', '100%, %ff', 'error: health rpc probe failed: rpc error: code = Code(99) desc = 100%, \ufffd'],
 ] as const)
-  test(`a server that ends with status ${status} is told as Go prints it`, async (t) => {
+  test(`gRPC status ${status} is reported with the same message as in Go`, async (t) => {
     const headers = { ':status': 200, 'grpc-status': status, 'grpc-message': said };
     const authority = await serving(t, (stream) => stream.respond(headers, { endStream: true }));
     await t.throwsAsync(checkHealth(authority, '', 1_000, never), { message: expected });
   });
 
-test('a server that takes the question and is silent is late, which is no failure to connect', async (t) => {
+test('a server that accepts the call but never responds is a timeout, not a connection failure', async (t) => {
   const deadline = new AbortController();
   // Once the ping is acknowledged, the client has received the server's settings.
   const authority = await serving(t, (stream) => void stream.session!.ping(() => deadline.abort(new Error('late'))));

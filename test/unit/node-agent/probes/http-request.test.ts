@@ -11,9 +11,9 @@ for (const [path, expected] of [
   ['/a%2Fb', '/a%2Fb'],
   ['/100%?x', '/100%25%3Fx'],
 ] as const)
-  test(`a probe of ${path} asks for ${expected}`, (t) => t.is(requestOf({ path }).path, expected));
+  test(`a probe with the path ${path} requests ${expected}`, (t) => t.is(requestOf({ path }).path, expected));
 
-test('headers of one name are all sent, and an empty one takes away what is sent by default', (t) => {
+test('repeated headers are all sent, and an empty value removes a default header', (t) => {
   const header = (name: string, value: string) => ({ name, value });
   const httpHeaders = [header('x-a', '1'), header('X-A', '2'), header('accept', '')];
   t.deepEqual(requestOf({ httpHeaders }).headers, [

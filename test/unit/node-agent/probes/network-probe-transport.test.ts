@@ -6,7 +6,7 @@ import { NetworkProbeTransport } from '../../../../node-agent/probes/network-pro
 
 const transport = new NetworkProbeTransport();
 
-test('a connection that came in time counts, though this process was too busy to see it before the deadline', async (t) => {
+test('a connection made before the deadline succeeds, even if the event loop was blocked past it', async (t) => {
   const server = createServer((socket) => socket.destroy());
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
@@ -16,7 +16,7 @@ test('a connection that came in time counts, though this process was too busy to
   await new Promise((resolve) => server.close(resolve));
 });
 
-test('a server that accepts and stays silent fails at the deadline, in the words of the kubelet', async (t) => {
+test('a server that accepts but never responds fails at the deadline with the kubelet message', async (t) => {
   const server = createServer((socket) => socket.resume());
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
@@ -36,7 +36,7 @@ async function serving(t: ExecutionContext, listener: RequestListener): Promise<
 
 const request = { scheme: 'http', host: '127.0.0.1', path: '/', headers: [], timeoutMs: 5_000 } as const;
 
-test('who leads in a circle is not healthy: the tenth redirect fails', async (t) => {
+test('a redirect loop fails at the tenth redirect', async (t) => {
   let asked = 0;
   const port = await serving(t, (_, answer) => {
     asked++;
@@ -46,7 +46,7 @@ test('who leads in a circle is not healthy: the tenth redirect fails', async (t)
   t.is(asked, 10);
 });
 
-test('who is asked by TLS and speaks none is told in the words by which a hook is asked again', async (t) => {
+test('an HTTPS request to an HTTP server fails with the message that triggers the hook fallback', async (t) => {
   const port = await serving(t, (_, answer) => answer.end());
   await t.throwsAsync(transport.http({ ...request, scheme: 'https', port }), {
     message: 'http: server gave HTTP response to HTTPS client',

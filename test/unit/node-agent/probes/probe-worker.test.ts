@@ -26,13 +26,13 @@ function start(type: ProbeType, probe: object, results: ProbeResult['kind'][], i
   return { clock, told, at, worker };
 }
 
-test('a probe begins after its delay and is repeated by its period', async (t) => {
+test('a probe starts after its initial delay and repeats every period', async (t) => {
   const { clock, at } = start('Readiness', { initialDelaySeconds: 3, periodSeconds: 2 }, []);
   await clock.advance(8_000);
   t.deepEqual(at, [3_000, 5_000, 7_000]);
 });
 
-test('a result flips only at its threshold, and is told once', async (t) => {
+test('a probe result changes only at its threshold, and is reported once', async (t) => {
   const { clock, told } = start('Readiness', { periodSeconds: 1, successThreshold: 2, failureThreshold: 2 }, [
     'success',
     'failure',
@@ -48,7 +48,7 @@ test('a result flips only at its threshold, and is told once', async (t) => {
   t.deepEqual(told, [failed, 'up', failed, failed, 'down', failed]);
 });
 
-test('a liveness probe tells nothing while it succeeds, and then its third failure; what could not be tried is told, and not counted', async (t) => {
+test('a liveness probe fails at the third failure, and probe errors are reported but not counted', async (t) => {
   const results = ['success', 'failure', 'failure', 'errored', 'failure'] as const;
   const { clock, told } = start('Liveness', { periodSeconds: 1 }, [...results]);
   await clock.advance(4_500);
@@ -67,7 +67,7 @@ test('a startup probe that never passes fails', async (t) => {
   t.is(told.at(-1), 'down');
 });
 
-test('a stopped probe runs no more', async (t) => {
+test('a stopped probe does not run again', async (t) => {
   const { clock, at, worker } = start('Readiness', { periodSeconds: 1 }, []);
   await clock.advance(500);
   worker.stop();

@@ -24,7 +24,7 @@ for (const [given, expected] of [
   ['$(NOBODY) $HOME', '$(NOBODY) $HOME'],
   ['[$(FROM_SECRET)]', '[]'],
 ] as const) {
-  test(`a probe that says ${given} runs ${expected}`, async (t) => {
+  test(`the exec probe argument ${given} expands to ${expected}`, async (t) => {
     const env = [
       { name: 'DB_USER', value: 'old' },
       { name: 'DB_USER', value: 'app' },
@@ -34,7 +34,7 @@ for (const [given, expected] of [
   });
 }
 
-test('a redirect to another host is good and told, and what could not be tried is tried again', async (t) => {
+test('a redirect to another host succeeds with a warning, and a probe that errors is retried', async (t) => {
   const container: any = { name: 'c' };
   const transport = { http: async () => ({ status: 302, body: 'over there' }) };
   const target = { container, containerId: 'id', podIP: '10.0.0.5' };

@@ -73,7 +73,7 @@ async function prepared(disk: DiskVolumes, pod: Pod, sources = aSource()): Promi
 
 const modeOf = async (path: string) => (await stat(path)).mode & 0o7777;
 
-test('an emptyDir can be written by anybody, whatever the umask is, and keeps its content when it is prepared again', async (t) => {
+test('an emptyDir is world-writable regardless of the umask, and keeps its content when prepared again', async (t) => {
   const { disk } = await aDisk(t);
   const pod = aPod([{ name: 'v', emptyDir: {} }]);
   const path = await prepared(disk, pod);
@@ -83,7 +83,7 @@ test('an emptyDir can be written by anybody, whatever the umask is, and keeps it
   t.deepEqual(await readdir(path), ['kept']);
 });
 
-test('a file of a volume is read, and nothing that a link in it leads to outside', async (t) => {
+test('a file in a volume can be read, but not through a symlink that leaves the volume', async (t) => {
   const { disk } = await aDisk(t);
   const pod = aPod([{ name: 'v', emptyDir: {} }]);
   const path = await prepared(disk, pod);
@@ -98,24 +98,21 @@ test('a file of a volume is read, and nothing that a link in it leads to outside
   await t.throwsAsync(read('env', 2), { instanceOf: VolumeError, message: /larger than 2 bytes$/ });
 });
 
-asRoot(
-  'an emptyDir in memory is one tmpfs of its size limit, mounted once, and is unmounted when the pod is removed',
-  async (t) => {
-    const { root, disk } = await aDisk(t);
-    const pod = aPod([{ name: 'v', emptyDir: { medium: 'Memory', sizeLimit: '1Mi' } }]);
-    const path = await prepared(disk, pod);
-    await prepared(disk, pod);
-    const mounts = (await readFile('/proc/mounts', 'utf8')).split('\n').filter((line) => line.includes(path));
-    t.is(mounts.length, 1);
-    t.regex(mounts[0] ?? '', /^tmpfs .* tmpfs rw,.*size=1024k/);
-    t.is(await modeOf(path), 0o777);
-    await disk.remove('uid-1');
-    t.false((await readFile('/proc/mounts', 'utf8')).includes(path));
-    t.deepEqual(await readdir(root), []);
-  },
-);
+asRoot('a Memory emptyDir is a tmpfs with its size limit, mounted once and unmounted with the pod', async (t) => {
+  const { root, disk } = await aDisk(t);
+  const pod = aPod([{ name: 'v', emptyDir: { medium: 'Memory', sizeLimit: '1Mi' } }]);
+  const path = await prepared(disk, pod);
+  await prepared(disk, pod);
+  const mounts = (await readFile('/proc/mounts', 'utf8')).split('\n').filter((line) => line.includes(path));
+  t.is(mounts.length, 1);
+  t.regex(mounts[0] ?? '', /^tmpfs .* tmpfs rw,.*size=1024k/);
+  t.is(await modeOf(path), 0o777);
+  await disk.remove('uid-1');
+  t.false((await readFile('/proc/mounts', 'utf8')).includes(path));
+  t.deepEqual(await readdir(root), []);
+});
 
-asRoot('an fsGroup owns an emptyDir and what is in it, and the group of new files is inherited', async (t) => {
+asRoot('fsGroup owns an emptyDir, and new files inherit the group', async (t) => {
   const { disk } = await aDisk(t);
   const path = await prepared(disk, aPod([{ name: 'v', emptyDir: {} }], { securityContext: { fsGroup: 4321 } }));
   t.is((await stat(path)).gid, 4321);
@@ -124,7 +121,7 @@ asRoot('an fsGroup owns an emptyDir and what is in it, and the group of new file
   t.is((await stat(join(path, 'new'))).gid, 4321);
 });
 
-test('a configMap is files behind ..data with their modes, and a change moves ..data to a new directory at once', async (t) => {
+test('configMap files are served through ..data with their modes, and updates swap ..data atomically', async (t) => {
   const { disk } = await aDisk(t);
   const items = [
     { key: 'a', path: 'deep/a.txt', mode: 0o400 },
@@ -141,13 +138,13 @@ test('a configMap is files behind ..data with their modes, and a change moves ..
   t.deepEqual([...(await readFile(join(path, 'b')))], [0, 1]);
 
   await disk.refresh(pod, sources({ a: 'one' }));
-  t.is((await lstat(join(path, '..data'))).ino, before.ino, 'what is the same is not written again');
+  t.is((await lstat(join(path, '..data'))).ino, before.ino, 'unchanged content is not rewritten');
   await disk.refresh(pod, sources({ a: 'two' }));
   t.is(await readFile(join(path, 'deep/a.txt'), 'utf8'), 'two');
   t.is((await readdir(path)).filter((name) => name.startsWith('..2026_01_02_03_04_05.')).length, 1);
 });
 
-test('a key that leaves a configMap takes its file with it', async (t) => {
+test('removing a key from a configMap removes its file', async (t) => {
   const { disk } = await aDisk(t);
   const pod = aPod([{ name: 'v', configMap: { name: 'cfg' } }]);
   const path = await prepared(disk, pod, aSource({ configMap: { data: { a: '1', b: '2' } } }));
@@ -158,7 +155,7 @@ test('a key that leaves a configMap takes its file with it', async (t) => {
   );
 });
 
-test('a missing configMap, and a missing key of a secret, are said in the words of kubelet; optional ones are an empty directory', async (t) => {
+test('a missing configMap or secret key fails with the kubelet message; an optional volume is empty', async (t) => {
   const { disk } = await aDisk(t);
   await t.throwsAsync(prepared(disk, aPod([{ name: 'v', configMap: { name: 'nope' } }])), {
     instanceOf: VolumeError,
@@ -178,7 +175,7 @@ test('a missing configMap, and a missing key of a secret, are said in the words 
   );
 });
 
-test('a projected volume joins secrets, downward values and a token, and is looked at again each minute', async (t) => {
+test('a projected volume combines secrets, downward API values and a token, and refreshes every minute', async (t) => {
   const { disk } = await aDisk(t);
   const volume = {
     name: 'v',
@@ -252,7 +249,7 @@ test('an agent without root changes the owner of a token only if the pod could n
 });
 
 asRoot(
-  'a subPath is bound once, made like its volume where absent, and a link that leads outside is refused',
+  'a subPath is bind-mounted once, created with the mode of its volume, and cannot escape the volume',
   async (t) => {
     const { disk } = await aDisk(t);
     const pod = aPod([{ name: 'v', emptyDir: {} }]);
@@ -276,14 +273,14 @@ asRoot(
   },
 );
 
-asRoot('a subPath may name one file of a config map, which lies behind links that begin with two dots', async (t) => {
+asRoot('a subPath can name a single configMap file behind the ..data symlink', async (t) => {
   const { disk } = await aDisk(t);
   const pod = aPod([{ name: 'v', configMap: { name: 'files' } }]);
   await prepared(disk, pod, aSource({ configMap: { data: { 'one.conf': 'first' } } }));
   t.is(await readFile(await disk.subPath(pod, 'v', 'one.conf'), 'utf8'), 'first');
 });
 
-test('while nobody can be asked a pod keeps the content that it was given, also after a restart of its agent', async (t) => {
+test('while the control plane is down, a volume keeps its content, also across an agent restart', async (t) => {
   const { root, disk } = await aDisk(t);
   const pod = aPod([{ name: 'v', configMap: { name: 'c' } }]);
   const path = await prepared(disk, pod, aSource({ configMap: { data: { a: '1' } } }));
@@ -301,7 +298,7 @@ test('while nobody can be asked a pod keeps the content that it was given, also 
   await t.throwsAsync(prepared(next, other, away), { message: /nobody serves/ });
 });
 
-test('a volume that can not be written keeps none of the others from it', async (t) => {
+test('a volume that fails to refresh does not block the others', async (t) => {
   const { disk } = await aDisk(t);
   const pod = aPod([
     { name: 'gone', configMap: { name: 'c' } },
@@ -313,7 +310,7 @@ test('a volume that can not be written keeps none of the others from it', async 
   t.is(await readFile(join(path, 'key'), 'utf8'), 'new');
 });
 
-test('where another volume is mounted below a config map there is a directory for it, which changes leave alone', async (t) => {
+test('a mount nested in a configMap volume gets a directory that survives updates', async (t) => {
   const { disk } = await aDisk(t);
   const volumeMounts = [
     { name: 'v', mountPath: '/etc/app' },
@@ -327,7 +324,7 @@ test('where another volume is mounted below a config map there is a directory fo
   t.true((await stat(join(path, 'extra'))).isDirectory());
 });
 
-asRoot('what a pod has done in its emptyDir is left alone by the next agent, fsGroup or not', async (t) => {
+asRoot('a restarted agent does not reapply fsGroup to the files in an emptyDir', async (t) => {
   const { root, disk } = await aDisk(t);
   const pod = aPod([{ name: 'v', emptyDir: {} }], { securityContext: { fsGroup: 7 } });
   const path = await prepared(disk, pod);
@@ -343,7 +340,7 @@ asRoot('what a pod has done in its emptyDir is left alone by the next agent, fsG
   t.is(await modeOf(join(path, 'key')), 0o600);
 });
 
-test('a hostPath must be what its type says', async (t) => {
+test('a hostPath must match its type', async (t) => {
   const { root, disk } = await aDisk(t);
   const file = join(root, 'file');
   await writeFile(file, '');
@@ -360,7 +357,7 @@ test('a hostPath must be what its type says', async (t) => {
   });
 });
 
-test('a file of a pod keeps its inode when it is written again, and is read from its end', async (t) => {
+test('a pod file keeps its inode when rewritten, and reads return its tail', async (t) => {
   const { disk } = await aDisk(t);
   const path = await disk.writeFile('uid-1', 'etc-hosts', 'one', 0o666);
   const { ino } = await stat(path);
@@ -375,7 +372,7 @@ test('a file of a pod keeps its inode when it is written again, and is read from
 
 const claimed = [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] as Volume[];
 
-test('a claim leads to where its volume is, and what is in it outlives the pod', async (t) => {
+test('a PVC resolves to the path of its volume, and the data outlives the pod', async (t) => {
   const { disk, root } = await aDisk(t);
   const storage = await mkdtemp(join(tmpdir(), 'troupe-storage-'));
   t.teardown(() => rm(storage, { recursive: true }));
@@ -387,7 +384,7 @@ test('a claim leads to where its volume is, and what is in it outlives the pod',
   t.deepEqual([await readdir(root), await readdir(storage)], [[], ['kept']]);
 });
 
-test('a claim without a volume, and storage that the node does not have, are told', async (t) => {
+test('an unbound PVC, a missing local path and an unsupported volume type are reported', async (t) => {
   const { disk } = await aDisk(t);
   const whyNot = async (volume?: object) =>
     (await t.throwsAsync(prepared(disk, aPod(claimed), aSource(volume && { volume })), { instanceOf: VolumeError }))
@@ -405,7 +402,7 @@ test('a claim without a volume, and storage that the node does not have, are tol
   );
 });
 
-asRoot('a claim of a block device is the device itself, however it is named, and nothing else will do', async (t) => {
+asRoot('a Block PVC resolves symlinks to the device, and rejects a path that is not a block device', async (t) => {
   const { disk, root } = await aDisk(t);
   const [device, link] = [join(root, 'disk'), join(root, 'by-id')];
   execFileSync('mknod', [device, 'b', '7', '250']);
@@ -416,7 +413,7 @@ asRoot('a claim of a block device is the device itself, however it is named, and
   t.is(await prepared(disk, aPod(claimed), at(link)), device);
 });
 
-test('an image is unpacked once for all pods that have it as a volume, without what the engine adds, and goes with the last', async (t) => {
+test('an image volume is unpacked once, without files added by Docker, and removed with its last pod', async (t) => {
   const { disk, root } = await aDisk(t);
   const files = await mkdtemp(join(tmpdir(), 'troupe-image-'));
   t.teardown(() => rm(files, { recursive: true }));

@@ -34,14 +34,14 @@ test('each fieldRef has its value, and an unknown path has none', (t) => {
   t.is(fieldValue(pod, 'spec.hostname'), undefined);
 });
 
-test('a resource is counted in its divisor, rounded up', (t) => {
+test('a resource value is divided by its divisor and rounded up', (t) => {
   t.is(resourceValue(pod, { containerName: 'c', resource: 'limits.memory', divisor: '1Mi' }, node), '100');
   t.is(resourceValue(pod, { containerName: 'c', resource: 'limits.cpu' }, node), '2');
   t.is(resourceValue(pod, { containerName: 'c', resource: 'limits.cpu', divisor: '0' }, node), '2');
   t.is(resourceValue(pod, { containerName: 'c', resource: 'requests.cpu', divisor: '1m' }, node), '250');
 });
 
-test('a limit that is not set is what the node has, and a request that is not set is 0', (t) => {
+test('an unset limit defaults to the pod-level limit or node allocatable, and an unset request is 0', (t) => {
   t.is(resourceValue(pod, { containerName: 'i', resource: 'limits.cpu' }, node), '4');
   t.is(resourceValue(pod, { containerName: 'i', resource: 'limits.memory' }, node), '8000000');
   t.is(resourceValue(pod, { resource: 'requests.memory' }, node, 'c'), '0');

@@ -6,12 +6,12 @@ import { isMounted, mountPoints } from '../../../../node-agent/volumes/mounts.js
 
 const onLinux = process.platform === 'linux' ? test : test.skip; // The test reads /proc.
 
-test('mount points are read with the spaces that the kernel writes as octal', (t) => {
+test('octal-escaped spaces in mount points are decoded', (t) => {
   const text = '22 1 8:1 / / rw - ext4 /dev/sda1 rw\n36 22 0:30 / /my\\040data/pods rw,relatime - tmpfs tmpfs rw\n';
   t.deepEqual(mountPoints(text), ['/', '/my data/pods']);
 });
 
-onLinux('a mount is found by any path that leads to it, and a plain directory is none', async (t) => {
+onLinux('a mount is detected through a symlink, and a plain directory is not a mount', async (t) => {
   const directory = await realpath(await mkdtemp(join(tmpdir(), 'troupe-mounts-')));
   await symlink('/proc', join(directory, 'link'));
   t.true(await isMounted(join(directory, 'link')));

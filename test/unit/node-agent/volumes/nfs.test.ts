@@ -1,7 +1,7 @@
 import test from 'ava';
 import { nfsTask } from '../../../../node-agent/volumes/nfs.js';
 
-test('a folder of a server is named as mount(8) reads it, also where its address has colons', (t) => {
+test('an NFS source is formatted for mount(8), with brackets around IPv6 addresses', (t) => {
   const source = (server: string) => nfsTask({ server, path: '/data' }, '/v').source;
   t.deepEqual(['disks.example', 'fd00::1', '[fd00::1]'].map(source), [
     'disks.example:/data',

@@ -2,7 +2,7 @@ import test from 'ava';
 import { reportIfSlow } from '../../../../node-agent/volumes/slow-ownership.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('a change of owners is told once it takes half a minute, and not after its end', async (t) => {
+test('an ownership change is reported once if it takes 30 s, and not if it finishes sooner', async (t) => {
   const clock = new ManualClock();
   let told = 0;
   const { promise, resolve } = Promise.withResolvers<void>();

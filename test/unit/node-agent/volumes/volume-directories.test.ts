@@ -13,7 +13,7 @@ async function aDisk(t: ExecutionContext): Promise<string> {
   return join(root, 'claimed');
 }
 
-test('anybody may write into a new folder, and one that is there keeps its mode and its files', async (t) => {
+test('a new volume directory is world-writable, and an existing one keeps its mode and files', async (t) => {
   const folders = new VolumeDirectories(await aDisk(t), performRootTask);
   const path = await folders.create(folder);
   t.is((await stat(path)).mode & 0o7777, 0o777);
@@ -24,7 +24,7 @@ test('anybody may write into a new folder, and one that is there keeps its mode 
   t.deepEqual(await readdir(path), ['log']);
 });
 
-test('a folder is deleted once, however many ask, and what is gone is gone', async (t) => {
+test('concurrent removals delete a directory once, and removing a missing one succeeds', async (t) => {
   const root = await aDisk(t);
   let removals = 0;
   const folders = new VolumeDirectories(root, (task) => {
@@ -39,7 +39,7 @@ test('a folder is deleted once, however many ask, and what is gone is gone', asy
   await folders.remove(folder);
 });
 
-test('folders say whose they are, however long the names, and no name leads elsewhere', async (t) => {
+test('directory names identify their claim, even a long one, and path traversal is rejected', async (t) => {
   const root = await aDisk(t);
   const folders = new VolumeDirectories(root, performRootTask);
   await folders.create(folder);
