@@ -1,4 +1,4 @@
-/** Server-side apply with the real kubectl, and who owns what afterwards. */
+/** Server-side apply with the real kubectl, and the resulting field ownership. */
 import { aConfigMap, aDeployment } from '../harness/a-workload.js';
 import type { KubectlSession } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';

@@ -1,4 +1,4 @@
-/** Workloads that grow and shrink with their load, as a user sees them. */
+/** Horizontal pod autoscaling, as a user sees it. */
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
 import { OtherApiServer } from '../harness/other-api-server.js';

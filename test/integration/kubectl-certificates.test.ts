@@ -1,4 +1,4 @@
-/** Certificates by kubectl: asked for, approved, signed, and good for what their groups may do. */
+/** Certificates with kubectl: they are requested, approved and signed, and have the permissions of their groups. */
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** Claims on a fresh cluster, whose default StorageClass makes folders on the nodes' disks. */
+/** PersistentVolumeClaims on a new cluster, whose default StorageClass creates directories on the nodes' disks. */
 import { aPod } from '../harness/a-workload.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';

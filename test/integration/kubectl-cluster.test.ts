@@ -1,4 +1,4 @@
-/** What the real kubectl asks about the API and does to nodes: discovery, explain, whoami, cordon, drain, taint. */
+/** API queries and node operations with the real kubectl: discovery, explain, whoami, cordon, drain, taint. */
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';

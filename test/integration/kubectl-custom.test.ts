@@ -1,10 +1,13 @@
-/** Custom resources as an operator's user meets them, with the real kubectl. */
+/** Custom resources as the user of an operator sees them, with the real kubectl. */
 import { onCluster } from '../harness/on-cluster.js';
 import { until } from '../harness/kubectl-session.js';
 
 const onTroupe = await onCluster();
 
-/** In the manner of cert-manager: a group of several kinds, one of them for the whole cluster, with columns, a status and short names. */
+/**
+ * Modelled on cert-manager: a group with several kinds, one of them cluster-scoped, with printer columns, a status and
+ * short names.
+ */
 const definition = (kind: string, scope: string, more: object = {}) => {
   const singular = kind.toLowerCase();
   return {

@@ -1,4 +1,4 @@
-/** What the real kubectl sees of disruptions: budgets that a drain respects, and pods that make room for more important ones. */
+/** Disruptions with the real kubectl: PodDisruptionBudgets that a drain respects, and preemption. */
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';

@@ -1,4 +1,4 @@
-/** What the real kubectl shows of a cluster: every output form of get, describe, events, watches. */
+/** Reading a cluster with the real kubectl: every output format of get, describe, events and watches. */
 import { aConfigMap, aDeployment, aPod } from '../harness/a-workload.js';
 import { onCluster } from '../harness/on-cluster.js';
 import { until } from '../harness/kubectl-session.js';

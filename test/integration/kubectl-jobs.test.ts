@@ -1,4 +1,4 @@
-/** Jobs and CronJobs as a user drives them. */
+/** Jobs and CronJobs, operated with kubectl. */
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
 
@@ -13,7 +13,7 @@ const aJob = (name: string, spec: object = {}) => ({
 });
 
 check('a CronJob creates a Job on schedule, and another on request', async (t, { k }) => {
-  // The name of a Job has the minute, so there is one in each, however short the delay.
+  // A Job's name contains the minute, so at most one is created per minute, however short the interval.
   const spec = { schedule: '@every 1s', jobTemplate: { spec: { template } } };
   await k.apply({ apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'tick' }, spec });
   await until(

@@ -1,4 +1,7 @@
-/** What the real kubectl meets in a namespace with limits: a quota that holds against many at once, and a range that containers are fitted into. */
+/**
+ * Namespace limits with the real kubectl: a ResourceQuota under concurrent creates, and a LimitRange that applies to
+ * containers.
+ */
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';

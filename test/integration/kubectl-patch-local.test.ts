@@ -1,4 +1,4 @@
-/** Patches as Go's merge code answers them: `kubectl patch --local` needs no server. */
+/** Compares patch results with those of Go's merge code. `kubectl patch --local` needs no server. */
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -10,11 +10,14 @@ import { generatedPatch, type PatchCase, patches } from '../oracle/kubernetes/qu
 const { binary, ...absent } = findKubectl();
 const OBJECTS_PER_PATCH = 20;
 const AT_ONCE = 4;
-// The suite tries the same ones each time; more are found by other seeds.
+// The suite runs the same cases each time. Use other seeds to try more.
 const [seed, runs] = [Number(process.env['SEED'] ?? 1), Number(process.env['RUNS'] ?? 25)];
 const title = `${runs * OBJECTS_PER_PATCH} patched objects come out as with kubectl patch --local`;
 
-/** One patch for several objects, as kubectl's start costs more than all of them. Each has a number that no patch knows. */
+/**
+ * One patch for several objects, because starting kubectl costs more than patching all of them. Each object has a
+ * `number` field that no patch touches.
+ */
 function batch(run: number): PatchCase[] {
   const { type, patch } = generatedPatch(seed * 1_000_000 + run);
   return Array.from({ length: OBJECTS_PER_PATCH }, (_, number) => {
@@ -23,7 +26,7 @@ function batch(run: number): PatchCase[] {
   });
 }
 
-/** By their numbers; those whose patch is refused are missing. */
+/** Returns the patched objects by number. Those whose patch is rejected are missing. */
 async function patchedByKubectl(cases: readonly PatchCase[], k: KubectlSession): Promise<Map<unknown, object>> {
   const { type, patch } = cases[0]!;
   const list = { apiVersion: 'v1', kind: 'List', items: cases.map(({ object }) => object) };

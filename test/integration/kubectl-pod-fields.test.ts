@@ -1,4 +1,4 @@
-/** A user hears of pod settings that Troupe does not apply, by every way of writing them. */
+/** Users are warned about pod settings that Troupe does not apply, however the settings are written. */
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';

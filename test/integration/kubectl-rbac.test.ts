@@ -1,4 +1,4 @@
-/** In a new cluster users and pods may do what roles allow, and the cluster itself works as ever. */
+/** In a new cluster, RBAC limits users and pods, while the cluster's own components keep working. */
 import { aPod } from '../harness/a-workload.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';

@@ -1,4 +1,4 @@
-/** Rollouts as a user drives them: set image, status, history, undo, pause, resume, restart, wait. */
+/** Rollouts, operated with kubectl: set image, status, history, undo, pause, resume, restart, wait. */
 import { aDeployment } from '../harness/a-workload.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
@@ -56,7 +56,7 @@ check('a rolling update is never above its surge nor below its availability', as
     k,
     aDeployment('web', { replicas: 6, spec: { strategy: { rollingUpdate: { maxSurge: 2, maxUnavailable: 1 } } } }),
   );
-  // What was asked for, as Kubernetes has it: pods that leave may still be counted while others come.
+  // Counts desired replicas, as Kubernetes does: terminating pods may still exist while new ones start.
   const wanted = k.start(watching('rs', 'N:.metadata.name,R:.spec.replicas'));
   const available = k.start(watching('deploy', 'A:.status.availableReplicas'));
   await wanted.prints(/^web-\w+ +6$/m);
@@ -174,7 +174,7 @@ check('Recreate terminates all old pods before it starts a new one', async (t, {
   await watch.prints(/(^DELETED.*app:1[^]*?){3}/m);
   const lines = (await watch.stop()).stdout.trim().split('\n');
   const firstAdded = lines.findIndex((line) => /^ADDED.*app:2/.test(line));
-  // A pod whose containers have ended may wait for its deletion meanwhile.
+  // A pod whose containers have exited may still be awaiting deletion at that point.
   const ended = lines
     .slice(0, firstAdded)
     .filter((line) => /^DELETED.*app:1|app:1 +(Succeeded|Failed)/.test(line))

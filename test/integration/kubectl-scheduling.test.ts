@@ -1,4 +1,4 @@
-/** What users see of decisions: with the real kubectl, and with `troupe explain-placement`. */
+/** How users see scheduling decisions, with the real kubectl and with `troupe explain-placement`. */
 import { aPod } from '../harness/a-workload.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
@@ -20,7 +20,7 @@ check('an unschedulable pod is reported within a second, and the node counts per
     const pod = await until(() => k.get('pod huge'), isTold);
     t.log(`kubectl saw it after ${Math.round(performance.now() - startedMs)} ms, its own starts included`);
     const { message, lastTransitionTime } = pod.status.conditions.find(({ type }: any) => type === 'PodScheduled');
-    // Within a second it is in virtual time (auction/unheard.test.ts): this machine may be busy.
+    // The one-second bound is tested in virtual time (auction/unheard.test.ts), because this machine may be busy.
     t.true(Date.parse(lastTransitionTime) - Date.parse(pod.metadata.creationTimestamp) <= 5000);
     t.regex(
       message,

@@ -1,4 +1,4 @@
-/** Services with their addresses and ports, and what else there is of networking, with the real kubectl. */
+/** Services with their cluster IPs and ports, and other networking resources, with the real kubectl. */
 import { aDeployment } from '../harness/a-workload.js';
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
