@@ -26,13 +26,13 @@ const refused = (k: KubectlSession, object: object, more = '') =>
   k.fails(`apply --server-side -f - ${more}`.trim(), { input: JSON.stringify(object) });
 
 check(
-  'apply --server-side creates, changes, removes what is no longer applied, and leaves alone what others have added',
+  "apply --server-side creates, updates, removes fields no longer applied, and keeps other managers' fields",
   async (t, { k }) => {
     t.is(await applied(k, aConfigMap('ssa', { a: '1', b: '2' })), 'configmap/ssa serverside-applied\n');
     await k.ok('patch cm ssa -p {"data":{"other":"kept"}}');
     const before = (await k.get('cm ssa')).metadata.resourceVersion;
     t.is(await applied(k, aConfigMap('ssa', { a: '1', b: '2' })), 'configmap/ssa serverside-applied\n');
-    t.is((await k.get('cm ssa')).metadata.resourceVersion, before, 'what changes nothing makes no revision');
+    t.is((await k.get('cm ssa')).metadata.resourceVersion, before, 'a no-op apply keeps the resourceVersion');
     await applied(k, aConfigMap('ssa', { a: '3' }));
     t.deepEqual((await k.get('cm ssa')).data, { a: '3', other: 'kept' });
     t.deepEqual(await managersOf(k, 'cm/ssa'), ['kubectl Apply', 'kubectl-patch Update']);
@@ -60,14 +60,18 @@ check("applying a different value to another manager's field is a conflict, unle
   );
 });
 
-check('what was applied on the client’s side is taken over without a conflict', async (t, { k }) => {
+check('server-side apply takes over fields from client-side apply without a conflict', async (t, { k }) => {
   await k.apply(aConfigMap('moved', { a: '1', b: '2' }));
   t.deepEqual(await managersOf(k, 'cm/moved'), ['kubectl-client-side-apply Update']);
   await applied(k, aConfigMap('moved', { a: '2' }));
   t.deepEqual((await k.get('cm moved')).data, { a: '2' });
   t.deepEqual(await managersOf(k, 'cm/moved'), ['kubectl Apply', 'kubectl-last-applied Apply']);
   await k.apply(aConfigMap('moved', { c: '3' }));
-  t.deepEqual((await k.get('cm moved')).data, { c: '3' }, 'the way back is open: what was applied last is known');
+  t.deepEqual(
+    (await k.get('cm moved')).data,
+    { c: '3' },
+    'switching back to client-side apply works, because the last applied configuration is kept',
+  );
 });
 
 check(

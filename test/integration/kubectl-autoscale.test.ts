@@ -24,7 +24,7 @@ const aDeployment = (name: string, cpuUsage: string) => ({
 const conditionsOf = async (k: KubectlSession, name: string): Promise<string[]> =>
   ((await k.get(`hpa ${name}`)).status.conditions ?? []).map(({ type, reason }: any) => `${type} ${reason}`);
 
-check('a Deployment grows while its pods use more than they should', async (t, { k }) => {
+check('an HPA scales a Deployment up while CPU utilization is above the target', async (t, { k }) => {
   await k.apply(aDeployment('web', '120m'));
   await k.ok('autoscale deployment web --cpu-percent=50 --min=1 --max=3');
   await until(
@@ -48,7 +48,7 @@ check('a Deployment grows while its pods use more than they should', async (t, {
   );
 });
 
-check('an autoscaler says what it lacks: its target, requests, or an adapter for metrics', async (t, { k }) => {
+check('an HPA reports a missing target, missing requests and a missing metrics adapter', async (t, { k }) => {
   const autoscaler = (name: string, metric: object) => ({
     apiVersion: 'autoscaling/v2',
     kind: 'HorizontalPodAutoscaler',
@@ -87,7 +87,7 @@ check('an autoscaler says what it lacks: its target, requests, or an adapter for
   );
 });
 
-check('a Deployment grows with a queue that an adapter watches', async (t, { k, namespace }) => {
+check("an HPA scales a Deployment on an adapter's external metric", async (t, { k, namespace }) => {
   const version = 'external.metrics.k8s.io/v1beta1';
   await k.apply(aDeployment('worker', '10m'));
   await k.ok('rollout status deployment/worker --timeout=30s');

@@ -58,7 +58,7 @@ check('a claim that a local directory cannot satisfy is rejected, with the reaso
   t.regex(described, /failed to provision volume with StorageClass "standard": .*cannot be ReadWriteMany/);
 });
 
-check('a deleted or replaced default class stays that way after a restart', async (t, { k, troupe }) => {
+check('a deleted default StorageClass is not recreated after a restart', async (t, { k, troupe }) => {
   await k.ok('delete sc standard');
   await troupe.restartGateway();
   await k.apply(aClaim('late'));

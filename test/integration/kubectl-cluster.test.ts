@@ -33,7 +33,7 @@ check('explain describes kinds and fields, and --recursive the whole tree', asyn
   t.regex(await k.fails('explain pod.spec.colour'), /field "colour" does not exist/);
 });
 
-check('version, cluster-info and the raw health endpoints answer', async (t, { k, troupe }) => {
+check('version, cluster-info and the raw health endpoints respond', async (t, { k, troupe }) => {
   t.regex(await k.ok('version'), /^Server Version: v1\.36\.0\+troupe\./m);
   t.true((await k.ok('cluster-info')).includes(troupe.url));
   for (const path of ['/livez', '/readyz', '/healthz']) t.is(await k.ok(`get --raw ${path}`), 'ok');
@@ -71,27 +71,24 @@ check('a cordoned node takes no new pods, and takes them again once uncordoned',
   await k.ok('wait --for=condition=Ready pod/late --timeout=30s');
 });
 
-check(
-  'drain empties a node by evictions, keeps what has no owner unless forced, and the pods run elsewhere',
-  async (t, { k }) => {
-    await k.apply(aDeployment('web', { replicas: 6 }), aPod('alone', { pod: { nodeName: 'node-2' } }));
-    await k.ok('rollout status deploy/web --timeout=30s');
-    await k.ok('wait --for=condition=Ready pod/alone --timeout=30s');
-    const refused = await k.fails('drain node-2 --timeout=30s --pod-selector=app');
-    t.regex(
-      refused,
-      /cannot delete (cannot delete )?Pods that declare no controller \(use --force to override\): \S*alone/,
-    );
-    t.true(nodesOf(await k.get('pods')).includes('node-2'));
-    const said = await k.ok('drain node-2 --force --timeout=60s --pod-selector=app');
-    t.regex(said, /evicting pod \S+\/web-/);
-    t.regex(said, /pod\/alone evicted\n/);
-    t.regex(said, /node\/node-2 drained\n$/);
-    t.deepEqual((await k.get('pods --field-selector spec.nodeName=node-2')).items, []);
-    await k.ok('wait --for=jsonpath={.status.readyReplicas}=6 deploy/web --timeout=30s');
-    await k.ok('uncordon node-2');
-  },
-);
+check('drain evicts pods, which run elsewhere, and needs --force for pods without a controller', async (t, { k }) => {
+  await k.apply(aDeployment('web', { replicas: 6 }), aPod('alone', { pod: { nodeName: 'node-2' } }));
+  await k.ok('rollout status deploy/web --timeout=30s');
+  await k.ok('wait --for=condition=Ready pod/alone --timeout=30s');
+  const refused = await k.fails('drain node-2 --timeout=30s --pod-selector=app');
+  t.regex(
+    refused,
+    /cannot delete (cannot delete )?Pods that declare no controller \(use --force to override\): \S*alone/,
+  );
+  t.true(nodesOf(await k.get('pods')).includes('node-2'));
+  const said = await k.ok('drain node-2 --force --timeout=60s --pod-selector=app');
+  t.regex(said, /evicting pod \S+\/web-/);
+  t.regex(said, /pod\/alone evicted\n/);
+  t.regex(said, /node\/node-2 drained\n$/);
+  t.deepEqual((await k.get('pods --field-selector spec.nodeName=node-2')).items, []);
+  await k.ok('wait --for=jsonpath={.status.readyReplicas}=6 deploy/web --timeout=30s');
+  await k.ok('uncordon node-2');
+});
 
 check(
   'a NoSchedule taint repels pods, a NoExecute taint evicts them, and tolerations exempt them',

@@ -61,7 +61,7 @@ const paper = (name: string, spec: object) => ({
   spec,
 });
 
-onTroupe('kubectl applies a definition, waits for it, and uses its objects at once by every name', async (t, { k }) => {
+onTroupe('kubectl can use custom resources by every name as soon as their CRD is established', async (t, { k }) => {
   await k.apply(definition('Paper', 'Namespaced', { shortNames: ['pap'] }), definition('Office', 'Cluster'));
   await k.ok(
     'wait --for condition=established --timeout=30s crd/papers.papers.example.com crd/offices.papers.example.com',

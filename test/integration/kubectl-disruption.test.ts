@@ -5,7 +5,7 @@ import { onCluster } from '../harness/on-cluster.js';
 
 const check = await onCluster({ nodes: 2 });
 
-check('a drain waits for a disruption budget, and continues when it allows', async (t, { k }) => {
+check('a drain is blocked by a PodDisruptionBudget, and succeeds once the budget allows it', async (t, { k }) => {
   await k.apply(aDeployment('web', { replicas: 2 }));
   await k.ok('rollout status deploy/web --timeout=30s');
   t.is(await k.ok('create pdb web --selector=app=web --min-available=2'), 'poddisruptionbudget.policy/web created\n');
@@ -28,31 +28,34 @@ check('a drain waits for a disruption budget, and continues when it allows', asy
   await k.ok(`delete pdb/web deploy/web --timeout=30s`);
 });
 
-check('a high-priority pod preempts a less important one, which records the reason', async (t, { k, namespace }) => {
-  const { allocatable } = (await k.get('node node-1')).status;
-  const cpu = `${Math.floor(Number.parseInt(allocatable.cpu, 10) * 600)}m`;
-  const resources = { requests: { cpu } };
-  const priorityClass = {
-    apiVersion: 'scheduling.k8s.io/v1',
-    kind: 'PriorityClass',
-    metadata: { name: namespace },
-    value: 1000,
-  };
-  await k.apply(priorityClass);
-  try {
-    await k.apply(...['low-1', 'low-2'].map((name) => aPod(name, { container: { resources } })));
-    await k.ok('wait --for=condition=Ready pod/low-1 pod/low-2 --timeout=30s');
-    await k.apply(aPod('high', { container: { resources }, pod: { priorityClassName: namespace } }));
-    await k.ok('wait --for=condition=Ready pod/high --timeout=60s');
-    const left = (await k.get('pods')).items.map(({ metadata }: any) => metadata.name);
-    t.is(left.filter((name: string) => name.startsWith('low')).length, 1);
-    const said = await until(
-      () => k.ok('get events --field-selector reason=Preempted'),
-      (events) => events.includes('Preempted by pod'),
-    );
-    t.regex(said, /pod\/low-[12] +Preempted by pod \S+ on node node-[12]/);
-    t.is((await k.get('pod high')).status.nominatedNodeName, undefined);
-  } finally {
-    await k.ok(`delete priorityclass ${namespace}`);
-  }
-});
+check(
+  'a high-priority pod preempts a lower-priority one, which gets a Preempted event',
+  async (t, { k, namespace }) => {
+    const { allocatable } = (await k.get('node node-1')).status;
+    const cpu = `${Math.floor(Number.parseInt(allocatable.cpu, 10) * 600)}m`;
+    const resources = { requests: { cpu } };
+    const priorityClass = {
+      apiVersion: 'scheduling.k8s.io/v1',
+      kind: 'PriorityClass',
+      metadata: { name: namespace },
+      value: 1000,
+    };
+    await k.apply(priorityClass);
+    try {
+      await k.apply(...['low-1', 'low-2'].map((name) => aPod(name, { container: { resources } })));
+      await k.ok('wait --for=condition=Ready pod/low-1 pod/low-2 --timeout=30s');
+      await k.apply(aPod('high', { container: { resources }, pod: { priorityClassName: namespace } }));
+      await k.ok('wait --for=condition=Ready pod/high --timeout=60s');
+      const left = (await k.get('pods')).items.map(({ metadata }: any) => metadata.name);
+      t.is(left.filter((name: string) => name.startsWith('low')).length, 1);
+      const said = await until(
+        () => k.ok('get events --field-selector reason=Preempted'),
+        (events) => events.includes('Preempted by pod'),
+      );
+      t.regex(said, /pod\/low-[12] +Preempted by pod \S+ on node node-[12]/);
+      t.is((await k.get('pod high')).status.nominatedNodeName, undefined);
+    } finally {
+      await k.ok(`delete priorityclass ${namespace}`);
+    }
+  },
+);

@@ -59,31 +59,27 @@ check('get -o yaml, json, name, jsonpath and custom-columns show the stored obje
   );
 });
 
-check(
-  'get -A shows all namespaces, -l and --field-selector choose, --sort-by orders, --show-labels shows',
-  async (t, { k, namespace }) => {
-    await k.apply(aPod('b', { pod: { priority: undefined } }), aPod('a'), aConfigMap('c'));
-    await k.ok('wait --for=condition=Ready pod/a pod/b --timeout=30s');
-    t.regex(await k.ok('get pods -A'), new RegExp(`^NAMESPACE +NAME .*\\n(.*\\n)*${namespace} +a `));
-    t.is(await k.ok('get pods -l app=b -o name'), 'pod/b\n');
-    t.is(await k.ok(['get', 'pods', '-l', 'app in (a, b),app!=b', '-o', 'name']), 'pod/a\n');
-    t.is(await k.ok('get pods --field-selector metadata.name=a -o name'), 'pod/a\n');
-    t.is(await k.ok('get pods --field-selector status.phase!=Running -o name'), '');
-    t.is(
-      (await k.ok('get pods --field-selector status.phase=Running,spec.restartPolicy=Always -o name'))
-        .trim()
-        .split('\n').length,
-      2,
-    );
-    t.regex(await k.fails('get pods --field-selector spec.color=red'), /field label not supported: spec.color/);
-    const names = (output: string) => rows(output).map((row) => row[0] ?? '');
-    t.deepEqual(names(await k.ok('get pods --sort-by=.metadata.name')), ['a', 'b']);
-    t.deepEqual(names(await k.ok('get pods --sort-by={.metadata.creationTimestamp}')).sort(), ['a', 'b']);
-    t.regex(await k.ok('get pod a --show-labels'), /LABELS\na .* app=a\n/);
-    t.regex(await k.ok('get pods -L app'), /AGE +APP\na .* a\nb .* b\n/);
-    t.is(await k.ok('get pods --no-headers -l app=none'), '');
-  },
-);
+check('get supports -A, -l, --field-selector, --sort-by and --show-labels', async (t, { k, namespace }) => {
+  await k.apply(aPod('b', { pod: { priority: undefined } }), aPod('a'), aConfigMap('c'));
+  await k.ok('wait --for=condition=Ready pod/a pod/b --timeout=30s');
+  t.regex(await k.ok('get pods -A'), new RegExp(`^NAMESPACE +NAME .*\\n(.*\\n)*${namespace} +a `));
+  t.is(await k.ok('get pods -l app=b -o name'), 'pod/b\n');
+  t.is(await k.ok(['get', 'pods', '-l', 'app in (a, b),app!=b', '-o', 'name']), 'pod/a\n');
+  t.is(await k.ok('get pods --field-selector metadata.name=a -o name'), 'pod/a\n');
+  t.is(await k.ok('get pods --field-selector status.phase!=Running -o name'), '');
+  t.is(
+    (await k.ok('get pods --field-selector status.phase=Running,spec.restartPolicy=Always -o name')).trim().split('\n')
+      .length,
+    2,
+  );
+  t.regex(await k.fails('get pods --field-selector spec.color=red'), /field label not supported: spec.color/);
+  const names = (output: string) => rows(output).map((row) => row[0] ?? '');
+  t.deepEqual(names(await k.ok('get pods --sort-by=.metadata.name')), ['a', 'b']);
+  t.deepEqual(names(await k.ok('get pods --sort-by={.metadata.creationTimestamp}')).sort(), ['a', 'b']);
+  t.regex(await k.ok('get pod a --show-labels'), /LABELS\na .* app=a\n/);
+  t.regex(await k.ok('get pods -L app'), /AGE +APP\na .* a\nb .* b\n/);
+  t.is(await k.ok('get pods --no-headers -l app=none'), '');
+});
 
 check('get of a missing object fails with the message that scripts look for', async (t, { k, namespace }) => {
   t.is(await k.fails('get pod nobody'), 'Error from server (NotFound): pods "nobody" not found\n');
@@ -94,7 +90,7 @@ check('get of a missing object fails with the message that scripts look for', as
   t.is(await k.ok('get pod nobody --ignore-not-found'), '');
 });
 
-check('get -w prints each change as a row, --output-watch-events names it', async (t, { k }) => {
+check('get -w prints each change as a row, and --output-watch-events adds the event type', async (t, { k }) => {
   const pods = k.start('get pods -w -v=6');
   const maps = k.start('get cm -w --output-watch-events --field-selector metadata.name=one -v=6');
   for (const watch of [pods, maps]) await watch.prints(/watch=true/);
@@ -110,7 +106,7 @@ check('get -w prints each change as a row, --output-watch-events names it', asyn
   await pods.stop();
 });
 
-check('get -w --output json and --watch-only give whole objects', async (t, { k }) => {
+check('get --watch-only -o json prints whole objects, and only for changes', async (t, { k }) => {
   await k.apply(aConfigMap('old'));
   const watch = k.start('get cm --watch-only -o json -v=6');
   await watch.prints(/watch=true/);
@@ -156,7 +152,7 @@ check('describe shows a deployment, its pods with their events, a config map and
   t.regex(await k.ok('describe priorityclass system-node-critical'), /Value: +2000001000/);
 });
 
-check('events lists what happened to an object, and get events by field', async (t, { k }) => {
+check("events lists an object's events, and get events supports field selectors", async (t, { k }) => {
   await k.apply(aPod('p'), aPod('q'));
   await k.ok('wait --for=condition=Ready pod/p pod/q --timeout=30s');
   const eventsOf = (pod: string) =>

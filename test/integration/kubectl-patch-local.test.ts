@@ -12,7 +12,7 @@ const OBJECTS_PER_PATCH = 20;
 const AT_ONCE = 4;
 // The suite runs the same cases each time. Use other seeds to try more.
 const [seed, runs] = [Number(process.env['SEED'] ?? 1), Number(process.env['RUNS'] ?? 25)];
-const title = `${runs * OBJECTS_PER_PATCH} patched objects come out as with kubectl patch --local`;
+const title = `${runs * OBJECTS_PER_PATCH} patched objects match the result of kubectl patch --local`;
 
 /**
  * One patch for several objects, because starting kubectl costs more than patching all of them. Each object has a

@@ -7,32 +7,35 @@ import { runTroupe } from '../harness/troupe-process.js';
 
 const check = await onCluster();
 
-check('a token does what its binding says, until the binding is gone', async (t, { k, namespace, troupe }) => {
-  await k.ok('create serviceaccount ci');
-  const authorization = `Bearer ${(await k.ok('create token ci')).trim()}`;
-  const api = rawApi(troupe.kubeconfig);
-  const asCi = async (method: string, resource: string) => {
-    const path = `/api/v1/namespaces/${namespace}/${resource}`;
-    const answer = await api(method, path, undefined, { anonymous: true, headers: { authorization } });
-    return answer.status === 200 ? 200 : `${answer.status} ${answer.body.message}`;
-  };
-  const refused = (verb: string, resource: string) =>
-    `403 ${resource} is forbidden: User "system:serviceaccount:${namespace}:ci" cannot ${verb} resource "${resource}" in API group "" in the namespace "${namespace}"`;
-  t.is(await asCi('GET', 'pods'), refused('list', 'pods'));
-  await k.ok('create role reader --verb=list --resource=pods');
-  await k.ok(`create rolebinding ci --role=reader --serviceaccount=${namespace}:ci`);
-  t.is(await asCi('GET', 'pods'), 200);
-  t.is(await asCi('GET', 'secrets'), refused('list', 'secrets'));
-  t.is(await asCi('DELETE', 'pods'), refused('deletecollection', 'pods'));
-  const asAccount = ['--as', `system:serviceaccount:${namespace}:ci`];
-  t.is(await k.ok(['auth', 'can-i', 'list', 'pods', ...asAccount]), 'yes\n');
-  t.is((await k.run(['auth', 'can-i', 'create', 'pods', ...asAccount])).stdout, 'no\n');
-  t.regex(await k.ok(['auth', 'can-i', '--list', ...asAccount]), /^pods +\[\] +\[\] +\[list\]$/m);
-  await k.ok('delete rolebinding ci');
-  t.is(await asCi('GET', 'pods'), refused('list', 'pods'));
-});
+check(
+  "a service account's token has the permissions of its RoleBinding until that is deleted",
+  async (t, { k, namespace, troupe }) => {
+    await k.ok('create serviceaccount ci');
+    const authorization = `Bearer ${(await k.ok('create token ci')).trim()}`;
+    const api = rawApi(troupe.kubeconfig);
+    const asCi = async (method: string, resource: string) => {
+      const path = `/api/v1/namespaces/${namespace}/${resource}`;
+      const answer = await api(method, path, undefined, { anonymous: true, headers: { authorization } });
+      return answer.status === 200 ? 200 : `${answer.status} ${answer.body.message}`;
+    };
+    const refused = (verb: string, resource: string) =>
+      `403 ${resource} is forbidden: User "system:serviceaccount:${namespace}:ci" cannot ${verb} resource "${resource}" in API group "" in the namespace "${namespace}"`;
+    t.is(await asCi('GET', 'pods'), refused('list', 'pods'));
+    await k.ok('create role reader --verb=list --resource=pods');
+    await k.ok(`create rolebinding ci --role=reader --serviceaccount=${namespace}:ci`);
+    t.is(await asCi('GET', 'pods'), 200);
+    t.is(await asCi('GET', 'secrets'), refused('list', 'secrets'));
+    t.is(await asCi('DELETE', 'pods'), refused('deletecollection', 'pods'));
+    const asAccount = ['--as', `system:serviceaccount:${namespace}:ci`];
+    t.is(await k.ok(['auth', 'can-i', 'list', 'pods', ...asAccount]), 'yes\n');
+    t.is((await k.run(['auth', 'can-i', 'create', 'pods', ...asAccount])).stdout, 'no\n');
+    t.regex(await k.ok(['auth', 'can-i', '--list', ...asAccount]), /^pods +\[\] +\[\] +\[list\]$/m);
+    await k.ok('delete rolebinding ci');
+    t.is(await asCi('GET', 'pods'), refused('list', 'pods'));
+  },
+);
 
-check('pods run, and the small client works, without a role for either', async (t, { k, namespace, troupe }) => {
+check('pods run and the built-in client works without any additional role', async (t, { k, namespace, troupe }) => {
   await k.apply(aPod('web'));
   await until(
     () => k.get('pod web'),

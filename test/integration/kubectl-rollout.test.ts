@@ -16,7 +16,7 @@ async function images(k: KubectlSession): Promise<string[]> {
   return running.map((pod: { spec: { containers: { image: string }[] } }) => pod.spec.containers[0]!.image).sort();
 }
 
-check('rollout status follows a rollout to its end, and the pods are the new ones', async (t, { k }) => {
+check('rollout status follows a rollout to completion, after which all pods are new', async (t, { k }) => {
   await k.apply(aDeployment('web', { replicas: 4, spec: { minReadySeconds: 1 } }));
   t.regex(await k.ok('rollout status deploy/web --timeout=30s'), /deployment "web" successfully rolled out\n$/);
   // The rollout is paused until kubectl follows it. Otherwise it could be over before kubectl has started.
@@ -51,7 +51,7 @@ const rowsOf = (output: string) =>
     .split('\n')
     .map((line) => line.trim().split(/\s+/));
 
-check('a rolling update is never above its surge nor below its availability', async (t, { k }) => {
+check('a rolling update respects maxSurge and maxUnavailable', async (t, { k }) => {
   await rolledOut(
     k,
     aDeployment('web', { replicas: 6, spec: { strategy: { rollingUpdate: { maxSurge: 2, maxUnavailable: 1 } } } }),
@@ -94,7 +94,7 @@ check('rollout history lists revisions with their causes, and shows one of them'
   );
 });
 
-check('rollout undo goes back one revision or to a named one, and revisions move on', async (t, { k }) => {
+check('rollout undo returns to the previous or a given revision, under a new revision number', async (t, { k }) => {
   await rolledOut(k, aDeployment('web'));
   for (const image of ['example.test/app:2', 'example.test/app:3']) {
     await k.ok(`set image deploy/web main=${image}`);
@@ -183,7 +183,7 @@ check('Recreate terminates all old pods before it starts a new one', async (t, {
   t.is(lines.filter((line) => /^DELETED.*app:1/.test(line)).length, 3, lines.join('\n'));
 });
 
-check('a rollout that makes no progress fails after its deadline, and says so', async (t, { k }) => {
+check('a stalled rollout fails with ProgressDeadlineExceeded', async (t, { k }) => {
   await k.apply(aDeployment('web', { pod: { nodeSelector: { color: 'none' } }, spec: { progressDeadlineSeconds: 1 } }));
   const said = await k.fails('rollout status deploy/web --timeout=30s');
   t.is(said, 'error: deployment "web" exceeded its progress deadline\n');
@@ -198,7 +198,7 @@ check('a rollout that makes no progress fails after its deadline, and says so', 
   );
 });
 
-check('wait watches for a condition, a field and a deletion, and fails after its time', async (t, { k }) => {
+check('wait works for a condition, a field, a deletion and a creation, and fails on timeout', async (t, { k }) => {
   await k.apply(aDeployment('web'));
   t.is(await k.ok('wait --for=condition=Available deploy/web --timeout=30s'), 'deployment.apps/web condition met\n');
   t.is(

@@ -11,7 +11,7 @@ const explain = async (kubeconfig: string, ...args: string[]): Promise<string> =
 
 const isTold = (pod: any) => pod.status.conditions?.some(({ type }: any) => type === 'PodScheduled') === true;
 
-check('an unschedulable pod is reported within a second, and the node counts per reason add up', async (t, { k }) => {
+check('an unschedulable pod is reported promptly, and the node counts per reason add up', async (t, { k }) => {
   await k.ok('taint node node-1 dedicated=gpu:NoSchedule');
   await k.ok('cordon node-2');
   try {
@@ -146,7 +146,7 @@ check(
   },
 );
 
-check('a pod may be created as soon as its namespace is there', async (t, { troupe }) => {
+check('a pod can be created immediately after its namespace', async (t, { troupe }) => {
   const all = troupe.kubectl;
   const names = Array.from({ length: 10 }, (_, i) => `quick-${i}`);
   const items = names.flatMap((name) => {

@@ -5,7 +5,7 @@ import { onCluster } from '../harness/on-cluster.js';
 
 const check = await onCluster({ nodes: 1 });
 
-check('create service and expose give addresses and ports, which get and describe show', async (t, { k }) => {
+check('create service and expose allocate IPs and ports, which get and describe show', async (t, { k }) => {
   await k.ok('create service clusterip web --tcp=80:8080');
   await k.ok('create service nodeport out --tcp=80 --node-port=31234');
   await k.ok('create service externalname far --external-name example.com');
@@ -27,7 +27,7 @@ check('create service and expose give addresses and ports, which get and describ
   t.regex(await k.ok(`get ip ${clusterIP}`), new RegExp(`\\n${clusterIP} +services/${k.namespace}/web +`));
 });
 
-check('an address or a port that is taken is refused, and free again when its Service is gone', async (t, { k }) => {
+check('a node port in use is rejected, and deleting a Service frees its port and cluster IP', async (t, { k }) => {
   await k.ok('create service nodeport out --tcp=80 --node-port=31235');
   t.regex(
     await k.fails('create service nodeport again --tcp=80 --node-port=31235'),
@@ -66,43 +66,40 @@ check('the default objects of a new cluster exist, and Endpoints get a deprecati
   t.regex(await d.ok('get prioritylevelconfigurations'), /\nsystem +Limited +30 +64 +6 +50 +/);
 });
 
-check(
-  'a Service over running pods has an EndpointSlice and Endpoints with their addresses, which follow them',
-  async (t, { k }) => {
-    await k.apply(aDeployment('eps', { replicas: 2 }));
-    await k.ok('rollout status deployment eps');
-    await k.ok('expose deployment eps --port=80');
-    const pods = async () => (await k.get('pods')).items.filter(({ metadata }: any) => !metadata.deletionTimestamp);
-    const ips = (await pods()).map(({ status }: any) => status.podIP);
-    const slices = async (): Promise<any[]> => (await k.get('endpointslices -l kubernetes.io/service-name=eps')).items;
-    const readyIps = async (): Promise<string[]> =>
-      (await slices()).flatMap(({ endpoints }: any) =>
-        endpoints.flatMap(({ addresses, conditions }: any) => (conditions.ready ? addresses : [])),
-      );
-    await until(readyIps, ({ length }) => length === 2);
-    t.deepEqual((await readyIps()).toSorted(), ips.toSorted());
-    const [{ ports }, ...others] = await slices();
-    t.deepEqual([ports, others], [[{ name: '', port: 80, protocol: 'TCP' }], []]);
-    const listed = ips.toSorted().map((ip: string) => `${ip}:80`);
-    await until(
-      async () => k.ok('get endpoints eps'),
-      (shown) => shown.includes(listed.join()),
+check("a Service's EndpointSlice and Endpoints track the addresses of its pods", async (t, { k }) => {
+  await k.apply(aDeployment('eps', { replicas: 2 }));
+  await k.ok('rollout status deployment eps');
+  await k.ok('expose deployment eps --port=80');
+  const pods = async () => (await k.get('pods')).items.filter(({ metadata }: any) => !metadata.deletionTimestamp);
+  const ips = (await pods()).map(({ status }: any) => status.podIP);
+  const slices = async (): Promise<any[]> => (await k.get('endpointslices -l kubernetes.io/service-name=eps')).items;
+  const readyIps = async (): Promise<string[]> =>
+    (await slices()).flatMap(({ endpoints }: any) =>
+      endpoints.flatMap(({ addresses, conditions }: any) => (conditions.ready ? addresses : [])),
     );
-    const older = await k.ok('describe service eps');
-    t.regex(older, new RegExp(`\\nEndpoints: +(${listed.join()}|${listed.toReversed().join()})\\n`));
+  await until(readyIps, ({ length }) => length === 2);
+  t.deepEqual((await readyIps()).toSorted(), ips.toSorted());
+  const [{ ports }, ...others] = await slices();
+  t.deepEqual([ports, others], [[{ name: '', port: 80, protocol: 'TCP' }], []]);
+  const listed = ips.toSorted().map((ip: string) => `${ip}:80`);
+  await until(
+    async () => k.ok('get endpoints eps'),
+    (shown) => shown.includes(listed.join()),
+  );
+  const older = await k.ok('describe service eps');
+  t.regex(older, new RegExp(`\\nEndpoints: +(${listed.join()}|${listed.toReversed().join()})\\n`));
 
-    await k.ok('scale deployment eps --replicas=0');
-    await until(readyIps, ({ length }) => length === 0);
-    await k.ok('delete service eps');
-    await until(slices, ({ length }) => length === 0);
-    await until(
-      () => k.ok('get endpoints -o name'),
-      (names) => names === '',
-    );
-  },
-);
+  await k.ok('scale deployment eps --replicas=0');
+  await until(readyIps, ({ length }) => length === 0);
+  await k.ok('delete service eps');
+  await until(slices, ({ length }) => length === 0);
+  await until(
+    () => k.ok('get endpoints -o name'),
+    (names) => names === '',
+  );
+});
 
-check('Endpoints that are written by hand for a Service without a selector have a slice', async (t, { k }) => {
+check('manual Endpoints of a Service without a selector are mirrored to an EndpointSlice', async (t, { k }) => {
   await k.apply({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'db' }, spec: { ports: [{ port: 5432 }] } });
   const subsets = [{ addresses: [{ ip: '192.0.2.7' }], ports: [{ port: 5432 }] }];
   await k.apply({ apiVersion: 'v1', kind: 'Endpoints', metadata: { name: 'db' }, subsets });
