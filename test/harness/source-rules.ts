@@ -7,7 +7,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export interface SourceFile {
-  /** From the root, `runtime/host/mailbox.ts`. */
+  /** Relative to the root, such as `runtime/host/mailbox.ts`. */
   readonly name: string;
   readonly text: string;
 }
@@ -35,10 +35,10 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   bench: rooms,
 };
 
-/** Rooms in actors/ that don't know each other. */
+/** Directories in actors/ that must not import each other. */
 const strangers = ['controllers', 'scheduler', 'resources', 'node-links'];
 
-/** Packages that only one place may import. */
+/** Packages that only specific directories may import. */
 const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[] = [
   { name: /^(msgpackr|@nats-io\/.*)$/, where: /^bus\// },
   { name: /^ioredis$/, where: /^(runtime\/(snapshots|shards)|fleet\/failover)\// },
@@ -49,7 +49,7 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
 ];
 
 const portRooms = /^(schemas|networking|admission|actors|runtime|gateway|node-agent\/(pod|node|feeds))\//;
-/** The adapters of the ports, what talks to sockets, and what runs at build time only. */
+/** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
 const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/)/;
 const pastThePorts =
   /\b(Date\.now|new Date\(\)|performance\.now|setTimeout|setInterval|setImmediate|process\.nextTick|Math\.random|randomUUID|randomBytes|process\.env)\b/;
@@ -63,7 +63,7 @@ export function sourceFiles(): SourceFile[] {
   });
 }
 
-/** Each broken arrow as a sentence. */
+/** Returns a message for each forbidden import. */
 export function brokenArrows(file: SourceFile): string[] {
   return importsOf(file.text).flatMap((target) => {
     const why = target.startsWith('.')
@@ -95,7 +95,7 @@ function whyNotPackage(from: string, target: string): string | undefined {
   return kept && !kept.where.test(from) ? `only ${kept.where.source} may` : undefined;
 }
 
-/** Each use of time, chance or environment beside the ports, with its line. */
+/** Lists each use of time, randomness or the environment that bypasses the ports, with its line number. */
 export function unportedUses({ name, text }: SourceFile): string[] {
   if (!portRooms.test(name) || adapters.test(name)) return [];
   const lines = withoutComments(text).split('\n');
@@ -120,7 +120,7 @@ export function packageOf(target: string): string {
     .join('/');
 }
 
-/** Comments become as many line ends, so that line numbers stay. */
+/** Keeps the comments' line breaks, so that line numbers do not change. */
 function withoutComments(text: string): string {
   return text
     .replace(/\/\*[\s\S]*?\*\//g, (comment) => comment.replace(/[^\n]/g, ' '))

@@ -4,5 +4,8 @@ export const isLong = Boolean(process.env['TROUPE_TEST_LONG']);
 
 export const sized = <T>({ short, long }: { readonly short: T; readonly long: T }): T => (isLong ? long : short);
 
-/** Selects generated cases, chaos faults and mutations. It is fixed by default, so that a commit always gets the same ones. */
+/**
+ * Selects generated cases, chaos faults and mutations. It is fixed by default, so that a commit always gets the same
+ * ones.
+ */
 export const testSeed = Number(process.env['TROUPE_TEST_SEED'] ?? 1);

@@ -11,9 +11,9 @@ import { SyscallReader, TRACED } from './syscall-reader.js';
 import type { Acknowledgement, RecordedAcknowledgement } from './acknowledgements.js';
 
 export interface Recording {
-  /** The folder of the store; as the lives left it. */
+  /** The store's directory, as the recorded processes left it. */
   readonly directory: string;
-  /** What was in the data file before, durably. */
+  /** The durable content of the data file before the recording. */
   readonly base: Buffer | undefined;
   readonly events: readonly DiskEvent[];
   readonly told: readonly RecordedAcknowledgement[];
@@ -23,7 +23,9 @@ export type ProcessSpec = Pick<ProcessPlan, 'commits' | 'end'>;
 
 export interface RecordingOptions {
   readonly strace: string;
-  /** Absolute, without symbolic links, and there; the store is made in `data/store` below it, unless it is there already. */
+  /**
+   * An existing absolute path without symbolic links. The store is created in `data/store` below it, unless it exists.
+   */
   readonly root: string;
   readonly seed: number;
   readonly lives: readonly ProcessSpec[];
@@ -32,9 +34,14 @@ export interface RecordingOptions {
 }
 
 const STRING_BYTES_MAX = 16 * 1_048_576;
-/** A disk as slow as real ones, so that the next transaction is written while the former is being flushed. */
+/**
+ * Slows syncs to the speed of a real disk, so that the next transaction is written while the previous one is being
+ * flushed.
+ */
 const SLOW_SYNC_US = 2_500;
-/** Before and after each write of a process that is to be killed, so that its end often comes within one. */
+/**
+ * The delay before and after each write of a process that will be killed, so that the kill often interrupts a write.
+ */
 const SLOW_WRITE_US = 500;
 const PROGRAM = fileURLToPath(new URL('recorded-process.js', import.meta.url));
 
@@ -89,7 +96,7 @@ async function recordLife({ strace, root }: RecordingOptions, plan: ProcessPlan,
   let said = '';
   child.stderr.on('data', (bytes: Buffer) => (said = (said + bytes.toString()).slice(-4_000)));
   const [code, signal] = await once(child, 'close');
-  // strace ends as what it traced did.
+  // strace exits with the code or signal of the traced process.
   if (plan.end === 'kill' ? signal !== 'SIGKILL' : code !== 0)
     throw new Error(`the recorded process ended with ${signal ?? code}: ${said}`);
   const reader = new SyscallReader(root, plan.toldPath, events);
@@ -107,7 +114,10 @@ function toldOf(events: readonly DiskEvent[]): RecordedAcknowledgement[] {
   return told;
 }
 
-/** A process may be killed at the door of a call, which strace has seen then and the file has not: of a write without an end, what the file shows was done. */
+/**
+ * A process may be killed on entering a call, which strace then logs although it had no effect. So each unfinished
+ * write is truncated to the part that the file contains.
+ */
 function leaveOutUndone(events: DiskEvent[], begin: number, dataFile: string, file: Buffer): void {
   const ended = new Set(events.map((event) => (event.kind === 'end' ? event.of : -1)));
   for (let at = begin; at < events.length; at++) {
@@ -118,7 +128,7 @@ function leaveOutUndone(events: DiskEvent[], begin: number, dataFile: string, fi
   }
 }
 
-/** The recording's own check: with everything in it done, the file is what the machine shows. */
+/** Verifies the recording: replaying all of it must reproduce the real file. */
 function expectSameFile({ base, events }: Pick<Recording, 'base' | 'events'>, dataFile: string, shown: Buffer): void {
   const disk = new RecordedDisk();
   if (base) disk.addFile(dataFile, base);

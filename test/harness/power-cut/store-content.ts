@@ -7,11 +7,11 @@ import type { AcknowledgedEntry } from './acknowledgements.js';
 export interface TypeContent {
   readonly storeGeneration: number;
   readonly newest: number;
-  /** From the oldest that is kept. */
+  /** Starts at the oldest retained entry. */
   readonly log: readonly AcknowledgedEntry[];
-  /** Of each key, its revision and the digest of its bytes. */
+  /** The revision and digest of each key. */
   readonly state: ReadonlyMap<string, readonly [number, string]>;
-  /** Bytes that are nobody's. */
+  /** Data that matches no write. */
   readonly garbled: readonly string[];
 }
 
@@ -55,7 +55,9 @@ async function wholeLog(store: SnapshotStore, type: StoreType): Promise<LogEntry
   }
 }
 
-/** Enough to tell the state at the newest revision, and at those to which the log reaches back. */
+/**
+ * Returns enough entries to reconstruct the state at the newest revision, and at each one that the log still covers.
+ */
 export function historyOf({ log, state }: TypeContent): AcknowledgedEntry[] {
   const history = new Map<number, AcknowledgedEntry>();
   for (const [key, [revision, digest]] of state) history.set(revision, [revision, 'put', key, digest]);

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { findServer } from '../debian-binary.js';
 
-/** The binary, or why there is none for a skipped test. Throws on CI, where nothing is skipped. */
+/** Returns the binary, or the reason to skip a test. Throws on CI, where nothing is skipped. */
 export function findStrace(): { readonly strace: string } | { readonly strace: undefined; readonly why: string } {
   const found = findServer('strace');
   if (found.binary === undefined) return { strace: undefined, why: found.why };

@@ -4,14 +4,14 @@
  */
 import type { DiskEvent } from './disk-event.js';
 
-/** strace's names of the calls that are recorded or would blind the recording. */
+/** The system calls that are recorded, and those that would make the recording incomplete. */
 export const TRACED =
   '/^(p?writev?(64|2)?|pwritev2|lseek|f?(data)?sync|syncfs|sync_file_range|f?truncate(64)?|fallocate|msync|mmap|copy_file_range|splice|sendfile|rename(at2?)?|mkdir(at)?|openat|close)$';
 
 interface Call {
   readonly name: string;
   readonly args: string;
-  /** The event that it made at its begin. */
+  /** The event that was added when the call started. */
   readonly event: number | undefined;
 }
 
@@ -22,11 +22,11 @@ const DESCRIPTOR = /^(\d+)<([^>]*)>/;
 
 export class SyscallReader {
   readonly #pending = new Map<string, Call>();
-  /** Descriptors that write through. */
+  /** Descriptors opened with O_SYNC or O_DSYNC. */
   readonly #synced = new Set<string>();
   readonly #positions = new Map<string, number>();
 
-  /** Appends to `events`. Files below `root` are recorded; what is written to `told` becomes told lines. */
+  /** Appends to `events`. Files below `root` are recorded. Lines written to the file `told` become acknowledgements. */
   constructor(
     private readonly root: string,
     private readonly told: string,
@@ -50,7 +50,7 @@ export class SyscallReader {
     else this.#ended(call, args, args);
   }
 
-  /** Makes the event of a call that takes effect between its begin and its end. */
+  /** Adds the event of a call that takes effect at some point between its start and its completion. */
   #begun(name: string, args: string): number | undefined {
     if (name === 'rename' || name === 'renameat' || name === 'renameat2') {
       const [path, to] = strings(args);
@@ -67,7 +67,7 @@ export class SyscallReader {
       if (name === 'mmap') this.#refuseSharedMap(args);
       return undefined;
     }
-    // Room behind the end of the file changes nothing that anybody reads.
+    // Preallocating space past the end of the file does not change its content.
     if (name === 'fallocate' && /^[^,]*, FALLOC_FL_KEEP_SIZE,/.test(args)) return undefined;
     const synced = this.#synced.has(fd);
     switch (name) {
@@ -101,7 +101,8 @@ export class SyscallReader {
 
   #ended({ name, args, event }: Call, first: string, rest: string): void {
     const result = RESULT.exec(rest)?.[1];
-    if (result === undefined || result === '?') return; // The process was killed in the call, which may or may not have been done.
+    // The process was killed during the call, which may or may not have taken effect.
+    if (result === undefined || result === '?') return;
     if (event !== undefined) {
       this.#checkWhole(event, result);
       this.#add({ kind: 'end', of: event });
@@ -126,7 +127,7 @@ export class SyscallReader {
     if (Number(result) !== wanted) throw new Error(`${made.kind} ended with ${result} instead of ${wanted}`);
   }
 
-  /** LMDB reads by a map; with MDB_WRITEMAP it would write by it, and nothing of that would be seen here. */
+  /** LMDB reads through mmap. With MDB_WRITEMAP it would also write that way, which strace cannot see. */
   #refuseSharedMap(args: string): void {
     const path = /, \d+<([^>]*)>/.exec(args)?.[1];
     if (!/PROT_WRITE/.test(args) || !/MAP_SHARED/.test(args) || path === undefined) return;
@@ -150,7 +151,7 @@ function descriptor(args: string): { fd?: string; path?: string } {
 
 const unhex = (text: string): Buffer => Buffer.from(text.replaceAll('\\x', ''), 'hex');
 
-/** Everything else that strace prints is free of quotes. */
+/** Nothing else in strace's output contains quotes. */
 function strings(args: string): Buffer[] {
   const parts = args.split('"');
   if (parts.some((part, i) => i % 2 === 0 && i > 0 && part.startsWith('...')))

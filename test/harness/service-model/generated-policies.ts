@@ -8,7 +8,7 @@ import { ENDPOINT_PORTS, POD, POD_ENDPOINTS } from './generated-services.js';
 
 const WORDS: PolicyWords = {
   addresses: [POD, ...POD_ENDPOINTS],
-  // A rule for a Service's own port must not let anything pass, and a range may begin below the ends' ports.
+  // A rule for a Service's own port must not allow any traffic, and a range may start below the endpoints' ports.
   ports: [...ENDPOINT_PORTS, ...ENDPOINT_PORTS, 80, 8_900],
   protocols: ['TCP', 'TCP', 'TCP', 'UDP'],
   cidrs: ['10.200.0.0/16', '10.200.0.8/29', '10.200.0.11/32', '10.96.0.0/16', '192.0.2.0/24', '0.0.0.0/0'],

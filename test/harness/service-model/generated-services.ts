@@ -44,18 +44,18 @@ export interface GeneratedService {
 export interface GeneratedCluster {
   readonly services: readonly GeneratedService[];
   readonly slices: readonly GeneratedSlice[];
-  /** The node whose rules are looked at, by the name of its zone; '' where it has none. */
+  /** The zone of the node under test, or '' if it has none. */
   readonly zone: string;
 }
 
-/** The node is `a`, at this address; the other one is `b`. */
+/** The address of node `a`, which is under test. The other node is `b`. */
 export const NODE_ADDRESS = '192.0.2.1';
 export const OTHER_ADDRESS = '192.0.2.2';
 export const EXTERNAL_ADDRESS = '198.51.100.7';
 export const OUTSIDER = '192.0.2.100';
 /** The client inside the cluster. */
 export const POD = '10.200.1.250';
-/** The last end is on the node's own network, and the others are pods. */
+/** These endpoints are pods. `HOST_ENDPOINT` is on the host network. */
 export const POD_ENDPOINTS = Array.from({ length: 5 }, (_, i) => `10.200.0.${10 + i}`);
 export const HOST_ENDPOINT = '10.200.0.15';
 export const ENDPOINT_PORTS = [9_001, 9_002];
@@ -119,7 +119,8 @@ export function generatedCluster(random: Random): GeneratedCluster {
     };
   });
   const slices = services.flatMap(({ name }) => {
-    // One end may be in two slices while it moves, and a pod that ends may have left its address to another.
+    // An endpoint may be in two slices while it moves, and a terminating pod's address may already belong to another
+    // pod.
     const ends = Array.from({ length: 6 }, (_, number) => endpoint(number));
     const leaving = { conditions: { ready: false, serving: true, terminating: true } };
     return Array.from(

@@ -14,7 +14,7 @@ import {
 } from './generated-services.js';
 import { expected, type Question, questionsOf } from './slow-model.js';
 
-/** The ends that a connection may be led to, such as `10.200.0.10:9001`, by what policies do with it there. */
+/** The endpoints that a connection may be routed to, such as `10.200.0.10:9001`, split by whether policies allow it. */
 export interface Guarded {
   readonly open: readonly string[];
   readonly closed: readonly string[];
@@ -28,7 +28,7 @@ interface GuardedQuestion {
 
 const SOURCES = { inside: POD, outside: OUTSIDER };
 
-/** Each has one end, so these have one right answer, whatever end a Service would pick. */
+/** Direct connections. Each has one endpoint, so its result does not depend on load balancing. */
 const STRAIGHT: readonly Question[] = ENDPOINT_PORTS.flatMap((port): Question[] => [
   ...[...POD_ENDPOINTS, HOST_ENDPOINT, OUTSIDER].map(
     (address): Question => ({ address, port, from: 'inside', source: POD }),
@@ -36,7 +36,7 @@ const STRAIGHT: readonly Question[] = ENDPOINT_PORTS.flatMap((port): Question[] 
   ...POD_ENDPOINTS.map((address): Question => ({ address, port, from: 'outside', source: OUTSIDER })),
 ]);
 
-/** Undefined where no policy has a say: the way from a pod to its own machine is always open. */
+/** Returns undefined if no policy applies: traffic from a pod to its own node is always allowed. */
 export function attemptOf({ pods }: PolicyCluster, source: string, end: string): Attempt | undefined {
   const [address = '', port] = end.split(':');
   if (address === HOST_ENDPOINT) return undefined;
@@ -44,7 +44,7 @@ export function attemptOf({ pods }: PolicyCluster, source: string, end: string):
   return { from: sideAt(source), to: sideAt(address), target: { protocol: 'TCP', port: Number(port) } };
 }
 
-/** All connections that have an end, by a Service or straight. */
+/** Returns all connections that have an endpoint, through a Service or directly. */
 export function guardedQuestions(cluster: GeneratedCluster, policies: PolicyCluster): readonly GuardedQuestion[] {
   const judged = ({ source }: Question, ends: readonly string[]): Guarded => {
     const open = ends.filter((end) => {

@@ -21,10 +21,10 @@ import type { PeerCommand } from './peer.js';
 import { productPolicies } from './product-policies.js';
 import { withIpv6 } from './with-ipv6.js';
 
-/** What is sent there gets lost on the way. */
+/** Packets to this address are silently dropped. */
 export const NOBODY = '192.0.2.77';
 
-/** Undefined where the machine can. */
+/** Returns the reason to skip a test, or undefined if this machine can run it. */
 export function whyNoKernel(): string | undefined {
   if (process.geteuid?.() !== 0) return 'it takes root';
   const missing = ['nft', 'ip', 'unshare', 'perl'].filter((name) => findExecutable(name) === undefined);
@@ -48,7 +48,7 @@ class Peer {
     });
   }
 
-  /** `unshare` becomes the program that it starts. */
+  /** `unshare` execs its command, so the PID stays the same. */
   get pid(): number {
     return this.#process.pid!;
   }
@@ -66,7 +66,7 @@ class Peer {
   }
 }
 
-/** Lines for `ip`. */
+/** Adds the IPv6 equivalent of each `ip` command. */
 const withBoth = (lines: readonly string[]): string[] =>
   lines.flatMap((line) => {
     const other = withIpv6(line).replace(/^route add (\S+ dev lo)$/, 'route add local $1');
@@ -107,7 +107,7 @@ export class KernelNode {
       'addr add 10.200.1.1/24 dev pod',
       'link set pod up',
       'route add 10.96.0.0/16 dev lo',
-      // Where else these would lead doesn't matter: the node only must pass them on.
+      // The destination of this route does not matter: the node only has to forward these packets.
       `route add ${EXTERNAL_ADDRESS.replace(/\d+$/, '0/24')} dev lo`,
     ];
     await this.#node.tell({ do: 'ip', lines: withBoth(lines) });
@@ -124,17 +124,17 @@ export class KernelNode {
     return this.#node.tell({ do: 'load', fronts });
   }
 
-  /** The first ones are loaded whole, and later ones as differences. */
+  /** The first call loads all policies, and later calls apply diffs. */
   guard(cluster: PolicyCluster): Promise<void> {
     return this.#node.tell({ do: 'guard', ...productPolicies(cluster) });
   }
 
-  /** `left`: ends such as `10.200.0.10:9001`. */
+  /** `left` lists removed endpoints, such as `10.200.0.10:9001`. */
   endFlows(fronts: readonly Frontend[], left: readonly string[] = []): Promise<number> {
     return this.#node.tell({ do: 'end flows', fronts, left });
   }
 
-  /** The answer: whose it is, `refused` or `dropped`. */
+  /** Returns the endpoint that responded, `refused` or `dropped`. */
   dial(side: 'inside' | 'outside', address: string, port: number, waitMs: number, from?: number): Promise<string> {
     return this.#clients[side].tell({ do: 'dial', address, port, waitMs, from });
   }

@@ -46,11 +46,11 @@ const four: PodNetworkConfig = {
 const place: RuleTableConfig = { ...four, table: 'troupe-model', driver, six: withIpv6(four) };
 const nftables = new NftServiceRules(place, new ManualClock(), silentLogger);
 let opened: Promise<ServiceRules> | undefined;
-/** Only the peer that is the node has rules. */
+/** Only the peer that acts as the node has rules. */
 const rules = (): Promise<ServiceRules> =>
   (opened ??= driver === 'ipvs' ? openIpvs(place.table, nftables) : Promise.resolve(nftables));
 
-/** A difference that the kernel refuses would else be hidden by a whole load. */
+/** Throws, because the fallback to a full load would otherwise hide a diff that the kernel rejects. */
 const warn = (fields: object, message: string): never => {
   throw new Error(`${message}: ${JSON.stringify(fields)}`);
 };
@@ -85,13 +85,16 @@ async function obey(order: PeerCommand): Promise<unknown> {
   }
 }
 
-/** The node passes on what is for others, as the product has it do. */
+/** Enables IP forwarding, as Troupe does on a node. */
 async function forward(): Promise<void> {
   for (const setting of ['ipv4/ip_forward', 'ipv6/conf/all/forwarding'])
     await writeFile(`/proc/sys/net/${setting}`, '1');
 }
 
-/** Each says where it was reached. TCP is heard at all addresses, and UDP at these. */
+/**
+ * Each server responds with the address and port at which it was reached. TCP listens on all addresses, and UDP on
+ * `addresses`.
+ */
 async function listen(addresses: readonly string[], ports: readonly number[]): Promise<void> {
   for (const port of ports) {
     const server = net.createServer((socket) =>

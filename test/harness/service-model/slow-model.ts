@@ -9,13 +9,16 @@ import { EXTERNAL_ADDRESS, NODE_ADDRESS } from './generated-services.js';
 export interface Question {
   readonly address: string;
   readonly port: number;
-  /** `inside`: a pod of the node, or the node itself. */
+  /** `inside` is a pod on the node, or the node itself. */
   readonly from: 'inside' | 'outside';
   /** The client's own address. */
   readonly source: string;
 }
 
-/** `10.200.0.2:9001`, each as likely as the others; or what happens instead. `not ours`: no Service has a part in it. */
+/**
+ * Equally likely endpoints, such as `10.200.0.2:9001`, or what happens instead. `not ours` means that no Service
+ * matches.
+ */
 export type Expected = readonly string[] | 'refused' | 'dropped' | 'not ours';
 
 type Port = GeneratedService['spec']['ports'][number];
@@ -28,7 +31,7 @@ function isWay(way: Way, { spec, ingress }: GeneratedService, port: Port, { addr
   if (port.port !== asked) return false;
   if (way === 'cluster') return spec.clusterIPs.includes(address);
   if (way === 'external') return spec.externalIPs.includes(address);
-  // With ipMode Proxy the address is somebody's own, and only this node's own is served here.
+  // With ipMode Proxy the address belongs to a host, and this node serves only its own.
   return ingress.some(({ ip, ipMode }) => ip === address && (ipMode === 'VIP' || ip === NODE_ADDRESS));
 }
 
@@ -56,7 +59,7 @@ function answer(
         .filter((one) => one.name === port.name)
         .flatMap(({ port: number }) => slice.endpoints.map((end) => ({ end, number }))),
     );
-  // "prefer the running pod over the terminating one" that had its address
+  // If two pods have the same address, "prefer the running pod over the terminating one".
   const isSame = (a: (typeof listed)[number], b: (typeof listed)[number]) =>
     a.number === b.number && a.end.addresses[0] === b.end.addresses[0];
   const isTerminating = ({ end }: (typeof listed)[number]) => end.conditions.terminating === true;
@@ -101,7 +104,7 @@ function isIn(address: string, range: string): boolean {
   return bits(address).startsWith(bits(base).slice(0, Number(length)));
 }
 
-/** Everything that somebody could ask of this cluster. */
+/** Lists every connection to test in this cluster. */
 export function questionsOf(
   { services }: GeneratedCluster,
   sources: Readonly<Record<Question['from'], string>>,
@@ -118,7 +121,7 @@ export function questionsOf(
     ...outer.flatMap((address) => ports.map((port) => ({ address, port, inside: false }))),
     ...nodePorts.map((port) => ({ address: NODE_ADDRESS, port, inside: false })),
   ];
-  // Addresses of the cluster are for its pods alone.
+  // Cluster IPs are reachable only from inside the cluster.
   return places.flatMap(({ inside, ...place }) =>
     (inside ? (['inside'] as const) : (['inside', 'outside'] as const)).map((from) => ({
       ...place,

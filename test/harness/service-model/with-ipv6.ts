@@ -3,7 +3,7 @@ import { PAIRED_BITS, PairedAddresses } from '../../../networking/services/paire
 
 const six = new PairedAddresses('the model');
 
-/** The same with addresses of IPv6, in whatever is told or said: all that is there is at both. */
+/** Replaces each IPv4 address in a command or result with its IPv6 counterpart. Everything in the model has both. */
 export function withIpv6<Told>(told: Told): Told {
   const text = JSON.stringify(told).replaceAll(
     /(\d+\.\d+\.\d+\.\d+)(?:\/(\d+))?/g,
