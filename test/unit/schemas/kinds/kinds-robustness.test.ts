@@ -18,7 +18,7 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
   any: { a: 1 },
 };
 const DEPTH_MAX = 8;
-/** Pods and what has a template of them are tested by themselves. */
+/** Skips pods and kinds with a pod template, which have their own tests. */
 const PATHS_MAX = 400;
 
 function sampleOf({ shape, type, ref, enum: values }: FieldShape, depth: number): unknown {
@@ -28,7 +28,7 @@ function sampleOf({ shape, type, ref, enum: values }: FieldShape, depth: number)
   return shape === 'mapOfLists' ? { x: [one] } : one;
 }
 
-/** Something in every field. */
+/** An object with a sample value in every field. */
 function sampleObject(schema: string, depth = 0): Record<string, unknown> {
   const fields = depth > DEPTH_MAX ? {} : (typeNamed(schema)?.fields ?? {});
   return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, sampleOf(field, depth)]));

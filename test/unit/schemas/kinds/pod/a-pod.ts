@@ -1,7 +1,7 @@
-/** Pods for the tests of this folder. */
+/** Pod fixtures for the tests in this directory. */
 import { pod } from '../../../../../schemas/kinds/pod/pod.js';
 
-/** A container with a name and an image, and what is given. */
+/** A container with a name, an image and the given fields. */
 export const aContainer = (fields: object = {}): any => ({ name: 'c', image: 'busybox:1.36', ...fields });
 
 /** A pod as a client sends it. */
@@ -14,7 +14,7 @@ export function aPod(spec: object = {}, metadata: object = {}): any {
   };
 }
 
-/** A pod that has its defaults. */
+/** A pod with defaults applied. */
 export function aDefaultedPod(spec: object = {}, metadata: object = {}): any {
   const object = aPod(spec, metadata);
   pod.applyDefaults(object);

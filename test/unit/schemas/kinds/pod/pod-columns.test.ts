@@ -4,7 +4,7 @@ import { aContainer, aPod } from './a-pod.js';
 
 const NOW = Date.parse('2026-01-01T01:00:00Z');
 
-/** The cells by the name of their column. */
+/** The table cells of a pod, keyed by column name. */
 function row(spec: object, status: object, metadata: object = {}): Record<string, unknown> {
   const object = { ...aPod(spec, { creationTimestamp: '2026-01-01T00:00:00Z', ...metadata }), status };
   const cells = pod.cells(object, NOW);

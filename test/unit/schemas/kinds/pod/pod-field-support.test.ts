@@ -14,18 +14,18 @@ import { aContainer, aDefaultedPod } from './a-pod.js';
 const table: Readonly<Record<string, TypeSupport>> = podFieldSupport;
 const appliedOf = (type: string): string[] => table[type]?.applied.split(/\s+/).filter(Boolean) ?? [];
 
-/** It becomes an object of its own, which is validated like any other claim. */
+/** This template becomes a separate object, which is validated like any other claim. */
 const OWN_OBJECT = 'io.k8s.api.core.v1.PersistentVolumeClaimTemplate';
 
 interface Occurrence {
   readonly type: string;
   readonly fields: readonly string[];
   readonly path: string;
-  /** Returns a pod that has this value there. */
+  /** Returns a pod with the given value at this path. */
   readonly wrap: (value: object) => object;
 }
 
-/** Every place of a type in the schema of PodSpec, below applied fields. */
+/** Yields every occurrence of a type in the PodSpec schema, descending only into applied fields. */
 function* walk(schema: string, path: string, wrap: Occurrence['wrap']): Generator<Occurrence> {
   const type = schema.split('.').at(-1)!;
   const { fields } = typeNamed(schema)!;
@@ -45,7 +45,7 @@ test('every field in the schema of PodSpec is classified exactly once, and nothi
   t.deepEqual(Object.keys(table).sort(), [...new Set(occurrences.map(({ type }) => type))].sort());
 });
 
-/** For the limitations that concern only some values. */
+/** Values that trigger the limitations that apply only to some values. */
 const VALUES: Readonly<Record<string, unknown>> = {
   hostUsers: false,
   supplementalGroupsPolicy: 'Strict',

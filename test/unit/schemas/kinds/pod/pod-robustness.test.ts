@@ -15,7 +15,7 @@ const nodeTerm = {
   matchFields: [{ key: 'metadata.name', operator: 'In', values: ['n'] }],
 };
 
-/** Something of everything. */
+/** A pod that uses as many fields as possible. */
 function aFullPod(): any {
   const handler = { httpGet: { port: 80, httpHeaders: [{ name: 'A', value: 'b' }] } };
   return aPod(
@@ -131,7 +131,7 @@ function without(object: any, path: readonly string[]): any {
 
 const facts = { priorityClasses: [], serviceAccount: { metadata: { name: 'default' } } as any, suffix: 'abcde' };
 
-/** A refusal is a report. */
+/** Runs admission and ignores ForbiddenError, which is a proper denial rather than a crash. */
 function admit(object: any): void {
   try {
     admitPod(object, facts);

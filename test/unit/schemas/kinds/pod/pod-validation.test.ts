@@ -275,7 +275,8 @@ test('warnings name variables that hide others and grace periods below zero', (t
   ];
   const object = aDefaultedPod({ containers: [aContainer({ env })], terminationGracePeriodSeconds: -1 });
   t.is(object.spec.terminationGracePeriodSeconds, 1);
-  object.spec.terminationGracePeriodSeconds = -1; // As it stays in templates, for which the rule is too.
+  // Templates keep the negative value, and the rule applies to them too.
+  object.spec.terminationGracePeriodSeconds = -1;
   t.deepEqual(pod.warningsOf?.(object), [
     'spec.containers[0].env[1]: hides previous definition of "A", which may be dropped when using apply',
     'spec.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1',
