@@ -79,7 +79,7 @@ function failureOf(kind: KindDefinition, object: any, previous: any): string | u
   }
 }
 
-test('no field that is missing makes a rule of any kind fail instead of report', (t) => {
+test('no kind throws during defaulting, validation or printing when any one field is missing', (t) => {
   let judged = 0;
   const failures: string[] = [];
   for (const kind of storedKinds.filter(({ custom }) => !custom)) {

@@ -12,19 +12,19 @@ const shareOf = (spec: object) => {
 };
 
 for (const [what, spec, expected] of [
-  ['asks for nothing has no weight and no bounds', { containers: [{}] }, [0, undefined, undefined]],
+  ['has no requests or limits has no CPU weight and no limits', { containers: [{}] }, [0, undefined, undefined]],
   [
-    'has limits in all of its containers has their sum',
+    'has limits on every container is limited to their sum',
     { containers: [container({ cpu: '100m' }, { cpu: '1', memory: 10 }), container({}, { cpu: '200m', memory: 5 })] },
     [100, 1_200, 15],
   ],
   [
-    'has one without a limit is bounded by nothing',
+    'has a container without a limit is unlimited',
     { containers: [container({ cpu: '100m' }, { cpu: '1' }), container({ cpu: '1' })] },
     [1_100, undefined, undefined],
   ],
   [
-    'says what all may use together has that',
+    'has pod-level resources uses those',
     {
       containers: [container({ cpu: '100m' })],
       resources: { requests: { cpu: '2' }, limits: { cpu: '3', memory: 7 } },
@@ -32,9 +32,9 @@ for (const [what, spec, expected] of [
     [2_000, 3_000, 7],
   ],
   [
-    'starts with a hungry container may have what that needs',
+    'has a larger init container uses the limit of that container',
     { containers: [container({}, { memory: 5 })], initContainers: [container({}, { memory: 50 })] },
     [0, undefined, 50],
   ],
 ] as const)
-  test(`a pod that ${what}`, (t) => t.deepEqual(shareOf(spec), [...expected]));
+  test(`the cgroup of a pod that ${what}`, (t) => t.deepEqual(shareOf(spec), [...expected]));

@@ -9,7 +9,7 @@ import {
 } from '../../../../../schemas/kinds/networking/ip-rules.js';
 import { ipRangeText, ipText, parseIp, parseIpRange } from '../../../../../schemas/go/ip-address.js';
 
-test('every address has one text, whatever it was written as', (t) => {
+test('every spelling of an IP address has one canonical form, and malformed ones are rejected', (t) => {
   const texts = {
     '10.96.0.1': '10.96.0.1',
     '010.000.0.01': '10.0.0.1',
@@ -37,14 +37,14 @@ test('every address has one text, whatever it was written as', (t) => {
     t.is(parseIp(text), undefined, text);
 });
 
-test('a range is its prefix', (t) => {
+test('a CIDR is normalized to its prefix, and malformed ones are rejected', (t) => {
   t.is(ipRangeText(parseIpRange('10.97.3.4/12')!), '10.96.0.0/12');
   t.is(ipRangeText(parseIpRange('fd00::1/64')!), 'fd00::/64');
   for (const text of ['10.0.0.0', '10.0.0.0/33', '10.0.0.0/x', '::/129', '10.0.0.0/8/8'])
     t.is(parseIpRange(text), undefined, text);
 });
 
-test('addresses and ranges are judged in the words of Kubernetes', (t) => {
+test('IP addresses and CIDRs are validated with the Kubernetes messages', (t) => {
   t.deepEqual(looseIp('2001:DB8::1'), []);
   t.deepEqual(canonicalIp('2001:DB8::1'), ['must be in canonical form ("2001:db8::1")']);
   t.deepEqual(looseIp('::ffff:1.2.3.4'), ['must not be an IPv4-mapped IPv6 address']);

@@ -28,7 +28,7 @@ function problems(kind: KindDefinition<object>, fields: object, name?: string): 
 const backend = { service: { name: 'web', port: { number: 80 } } };
 const withPath = (path: object) => ({ spec: { rules: [{ http: { paths: [{ backend, ...path }] } }] } });
 
-test('an Ingress leads each path to one backend', (t) => {
+test('an Ingress needs rules or a default backend, with valid paths, ports and TLS hosts', (t) => {
   t.deepEqual(problems(ingress, withPath({ path: '/', pathType: 'Prefix' })), []);
   t.deepEqual(problems(ingress, {}), [
     'spec: Invalid value: null: either `defaultBackend` or `rules` must be specified',
@@ -50,7 +50,7 @@ test('an Ingress leads each path to one backend', (t) => {
   );
 });
 
-test('kubectl get ingress shows three hosts and how many rules there are more', (t) => {
+test('kubectl get ingress shows the first three hosts and the number of remaining rules', (t) => {
   const rules = ['a', 'b', 'c', 'd', 'e'].map((host) => ({ host }));
   const object = made(ingress, { spec: { rules, ingressClassName: 'nginx', tls: [{}] } });
   object.status = { loadBalancer: { ingress: [{ ip: '9.9.9.9' }, { hostname: 'lb' }] } };
@@ -58,7 +58,7 @@ test('kubectl get ingress shows three hosts and how many rules there are more', 
   t.deepEqual(ingress.cells(made(ingress, { spec: {} }), 0).slice(1, 5), ['<none>', '*', '', '80']);
 });
 
-test('the class of an Ingress is told in one place, and the old one is warned of at creation only', (t) => {
+test('the ingress.class annotation must match ingressClassName, and warns on create only', (t) => {
   const object = made(ingress, withPath({ path: '/', pathType: 'Prefix' }));
   object.metadata.annotations = { 'kubernetes.io/ingress.class': 'nginx' };
   t.deepEqual(ingress.warningsOf?.(object), [
@@ -71,7 +71,7 @@ test('the class of an Ingress is told in one place, and the old one is warned of
   ]);
 });
 
-test('an IngressClass names its controller for good, and parameters where they are', (t) => {
+test('an IngressClass has an immutable controller, and namespace-scoped parameters need a namespace', (t) => {
   const parameters = { kind: 'Config', name: 'c', apiGroup: 'acme.io' };
   t.deepEqual(problems(ingressClass, { spec: { controller: 'acme.io/foo', parameters } }), []);
   t.deepEqual(
@@ -91,7 +91,7 @@ test('an IngressClass names its controller for good, and parameters where they a
   t.deepEqual(ingressClass.cells(before, 0).slice(0, 3), ['x (default)', 'a.io/x', 'Config.acme.io/c']);
 });
 
-test('a NetworkPolicy without types is about ingress, and about egress where it has such rules', (t) => {
+test('policyTypes defaults to Ingress, plus Egress if the NetworkPolicy has egress rules', (t) => {
   t.deepEqual(made(networkPolicy, { spec: { podSelector: {} } }).spec.policyTypes, ['Ingress']);
   const egress = [{ ports: [{ port: 53 }] }];
   const { spec } = made(networkPolicy, { spec: { podSelector: {}, egress } });
@@ -99,7 +99,7 @@ test('a NetworkPolicy without types is about ingress, and about egress where it 
   t.is(spec.egress[0].ports[0].protocol, 'TCP');
 });
 
-test('a NetworkPolicy is refused peer by peer and port by port', (t) => {
+test('each invalid peer and port of a NetworkPolicy is reported', (t) => {
   const ingressRules = [
     {
       ports: [{ port: 80, endPort: 79 }, { port: 'http', endPort: 90 }, { endPort: 1 }],
@@ -118,7 +118,7 @@ test('a NetworkPolicy is refused peer by peer and port by port', (t) => {
   ]);
 });
 
-test('an IPAddress is named by the one text of its address and belongs to one object', (t) => {
+test('an IPAddress needs a canonical address as its name, and a parentRef', (t) => {
   const parentRef = { resource: 'services', namespace: 'default', name: 'web' };
   t.deepEqual(problems(ipAddress, { spec: { parentRef } }, '10.0.0.1'), []);
   t.deepEqual(problems(ipAddress, {}, 'FD00::1'), [
@@ -128,7 +128,7 @@ test('an IPAddress is named by the one text of its address and belongs to one ob
   t.is(ipAddress.cells(made(ipAddress, { spec: { parentRef } }), 0)[1], 'services/default/web');
 });
 
-test('a ServiceCIDR may get a second family and changes no more', (t) => {
+test('a ServiceCIDR may gain a second IP family but is otherwise immutable', (t) => {
   const of = (...cidrs: string[]) => made(serviceCidr, { spec: { cidrs } });
   t.deepEqual(texts(serviceCidr.validateCreate?.(of('10.0.0.0/8', '11.0.0.0/8'))), [
     'spec.cidrs: Invalid value: ["10.0.0.0/8","11.0.0.0/8"]: may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64',
@@ -140,7 +140,7 @@ test('a ServiceCIDR may get a second family and changes no more', (t) => {
   ]);
 });
 
-test("only the cluster's own ServiceCIDR gets the family that a start adds", (t) => {
+test('a second IP family is added on startup only to the default ServiceCIDR, if it has none', (t) => {
   const of = (name: string, ...cidrs: string[]) => ({
     kind: 'ServiceCIDR',
     ...made(serviceCidr, { spec: { cidrs } }, name),
@@ -155,7 +155,7 @@ test("only the cluster's own ServiceCIDR gets the family that a start adds", (t)
     t.is(withSecondRange(existing, expected), existing);
 });
 
-test('Endpoints and EndpointSlices hold addresses that traffic can be sent to', (t) => {
+test('Endpoints and EndpointSlices must have valid, routable addresses and named ports', (t) => {
   const subsets = [{ addresses: [{ ip: '127.0.0.1' }], ports: [{ port: 1 }, { port: 2, name: 'b' }] }, {}];
   t.deepEqual(problems(endpoints, { subsets }), [
     'subsets[0].addresses[0].ip: Invalid value: "127.0.0.1": may not be in the loopback range (127.0.0.0/8, ::1/128)',
@@ -176,7 +176,7 @@ test('Endpoints and EndpointSlices hold addresses that traffic can be sent to', 
   t.is(shown, '10.0.0.1:80,10.0.0.2:80,10.0.0.3:80 + 1 more...');
 });
 
-test('a RuntimeClass keeps its handler, and old names of node labels are warned of', (t) => {
+test('the handler of a RuntimeClass is immutable, and deprecated node labels cause a warning', (t) => {
   const scheduling = { nodeSelector: { 'beta.kubernetes.io/os': 'linux' }, tolerations: [{ key: 'a' }, { key: 'a' }] };
   t.deepEqual(problems(runtimeClass, { handler: 'Kata', scheduling }).slice(1), [
     'scheduling.tolerations[1]: Duplicate value: {"key":"a"}',

@@ -10,7 +10,7 @@ const made = (spec: object) => {
 };
 const problems = (spec: object) => service.validate(made(spec)).map(({ field, message }) => `${field}: ${message}`);
 
-test('a Service gets the defaults of Kubernetes but no address, and no family of addresses', (t) => {
+test('a Service gets the Kubernetes defaults, but no clusterIP or ipFamilies', (t) => {
   t.deepEqual(made({ ports: [{ port: 80 }] }).spec, {
     type: 'ClusterIP',
     sessionAffinity: 'None',
@@ -20,20 +20,20 @@ test('a Service gets the defaults of Kubernetes but no address, and no family of
   t.is(made({ type: 'NodePort', ports: [{ port: 80 }] }).spec.externalTrafficPolicy, 'Cluster');
 });
 
-test('defaults written twice change nothing the second time', (t) => {
+test('defaulting is idempotent', (t) => {
   const once = made({ type: 'LoadBalancer', clusterIP: '10.0.0.1', ports: [{ port: 80, targetPort: 'http' }] });
   const frozen = JSON.stringify(once);
   service.applyDefaults(once);
   t.is(JSON.stringify(once), frozen);
 });
 
-test('good Services of each type have no errors', (t) => {
+test('valid headless, ExternalName and ClusterIP Services have no errors', (t) => {
   t.deepEqual(problems({ clusterIP: 'None' }), []);
   t.deepEqual(problems({ type: 'ExternalName', externalName: 'example.com.' }), []);
   t.deepEqual(problems({ clusterIP: '10.96.0.10', selector: { app: 'web' }, ports: [{ port: 80 }] }), []);
 });
 
-test('what belongs to another type is refused, and what does nothing is warned of', (t) => {
+test('fields of another Service type are rejected, and ignored fields cause warnings', (t) => {
   t.deepEqual(
     problems({
       ports: [{ port: 80 }],
@@ -62,7 +62,7 @@ test('what belongs to another type is refused, and what does nothing is warned o
   ]);
 });
 
-test('addresses, families and policy must fit each other', (t) => {
+test('clusterIPs, ipFamilies and ipFamilyPolicy must be consistent', (t) => {
   const ports = [{ port: 80 }];
   t.deepEqual(problems({ ports, clusterIPs: ['10.0.0.1', '10.0.0.2'], clusterIP: '10.0.0.1' }), [
     'spec.clusterIPs: Invalid value: ["10.0.0.1","10.0.0.2"]: may specify no more than one IP for each IP family',
@@ -89,7 +89,7 @@ test('addresses, families and policy must fit each other', (t) => {
   );
 });
 
-test('a load balancer says where it is reached, and how', (t) => {
+test('the ip, ipMode and hostname in a load balancer status are validated', (t) => {
   const balancer = made({ type: 'LoadBalancer', ports: [{ port: 80 }] });
   balancer.status = {
     loadBalancer: { ingress: [{ ip: '1.2.3.4', ipMode: 'Odd' }, { hostname: '1.2.3.4' }, { ip: 'x' }] },
@@ -105,7 +105,7 @@ test('a load balancer says where it is reached, and how', (t) => {
   );
 });
 
-test('bad Services are told field by field', (t) => {
+test('each invalid field of a Service is reported', (t) => {
   t.deepEqual(problems({}), ['spec.ports: Required value']);
   t.deepEqual(problems({ ports: [{ port: 80 }, { port: 81, name: 'b', protocol: 'ICMP' }] }), [
     'spec.ports[0].name: Required value',
@@ -126,7 +126,7 @@ test('bad Services are told field by field', (t) => {
   ]);
 });
 
-test('an update keeps what was given to the Service and drops what its new type has not', (t) => {
+test('an update keeps the allocated clusterIP and node ports, and drops what the new type does not use', (t) => {
   const ports = [{ port: 80, nodePort: 30_080 }];
   const previous = made({ type: 'NodePort', clusterIP: '10.0.0.1', ports });
   const replaced = { metadata, spec: { type: 'NodePort', ports: [{ port: 80 }] } } as any;
@@ -140,13 +140,13 @@ test('an update keeps what was given to the Service and drops what its new type 
   t.is(previous.spec.ports[0].nodePort, 30_080);
 });
 
-test('an address may not change once set', (t) => {
+test('clusterIP is immutable once set', (t) => {
   const previous = made({ clusterIP: '10.0.0.1', ports: [{ port: 80 }] });
   const next = made({ clusterIP: '10.0.0.2', ports: [{ port: 80 }] });
   t.is(service.validateUpdate?.(next, previous)[0]?.field, 'spec.clusterIPs[0]');
 });
 
-test('the columns read as those of kubectl get services -o wide', (t) => {
+test('the table columns match kubectl get services -o wide', (t) => {
   const nowMs = Date.parse('2026-01-01T00:05:00Z');
   const object = made({
     clusterIP: '10.0.0.1',

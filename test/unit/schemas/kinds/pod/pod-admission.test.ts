@@ -8,7 +8,7 @@ const serviceAccount: any = { metadata: { name: 'default' }, imagePullSecrets: [
 const high: any = { metadata: { name: 'high' }, value: 1000, preemptionPolicy: 'Never' };
 const facts = { priorityClasses: [high], serviceAccount, suffix: 'abcde' };
 
-test('a plain pod gets its account, a token in every container, tolerations and a priority', (t) => {
+test('a minimal pod gets a service account, a token mount in every container, tolerations and a priority', (t) => {
   const pod = aPod({ initContainers: [aContainer({ name: 'i' })] });
   admitPod(pod, facts);
   const mount = { name: 'kube-api-access-abcde', readOnly: true, mountPath: DIRECTORY };
@@ -27,7 +27,7 @@ test('a plain pod gets its account, a token in every container, tolerations and 
   );
 });
 
-test('admission is repeatable and changes nothing that a template may share', (t) => {
+test('admission is idempotent and does not mutate objects shared with a template', (t) => {
   const containers = Object.freeze([Object.freeze(aContainer())]);
   const pod = aPod({ containers });
   admitPod(pod, facts);
@@ -37,7 +37,7 @@ test('admission is repeatable and changes nothing that a template may share', (t
   t.is(containers[0].volumeMounts, undefined);
 });
 
-test('no token is mounted where the pod, or else its account, does not want one', (t) => {
+test('automountServiceAccountToken of the service account applies unless the pod overrides it', (t) => {
   const unwanted = { ...serviceAccount, automountServiceAccountToken: false };
   const pod = aPod();
   admitPod(pod, { ...facts, serviceAccount: unwanted });
@@ -47,14 +47,14 @@ test('no token is mounted where the pod, or else its account, does not want one'
   t.is(other.spec.volumes.length, 1);
 });
 
-test('tolerations of the pod for the same taints are kept as they are', (t) => {
+test('default tolerations are not added if the pod already tolerates those taints', (t) => {
   const tolerations = [{ operator: 'Exists' }];
   const pod = aPod({ tolerations });
   admitPod(pod, facts);
   t.deepEqual(pod.spec.tolerations, tolerations);
 });
 
-test('a priority class gives its value and policy, and the default class its name', (t) => {
+test('a PriorityClass sets priority and preemptionPolicy, and the global default also sets the name', (t) => {
   const pod = aPod({ priorityClassName: 'high' });
   admitPod(pod, facts);
   t.like(pod.spec, { priority: 1000, preemptionPolicy: 'Never' });
@@ -66,7 +66,7 @@ test('a priority class gives its value and policy, and the default class its nam
   t.like(plain.spec, { priority: 5, priorityClassName: 'std' });
 });
 
-test('unknown classes and accounts and made-up priorities are forbidden', (t) => {
+test('an unknown PriorityClass or service account, or a mismatched priority, is forbidden', (t) => {
   const refusal = (spec: object, known: object = facts) => {
     const error = t.throws(() => admitPod(aPod(spec), known as typeof facts), { instanceOf: ForbiddenError });
     return error?.message;
@@ -89,7 +89,7 @@ const sandboxed: any = {
   scheduling: { nodeSelector: { sandbox: 'gvisor' }, tolerations: [{ key: 'sandbox', operator: 'Exists' }] },
 };
 
-test('a pod goes where its runtime class can run, and counts with what that takes', (t) => {
+test('a pod gets the overhead, node selector and tolerations of its RuntimeClass', (t) => {
   const own = { key: 'sandbox', operator: 'Equal', value: 'yes', effect: 'NoSchedule' };
   const pod = aPod({
     runtimeClassName: 'safe',
@@ -110,7 +110,7 @@ test('a pod goes where its runtime class can run, and counts with what that take
   t.deepEqual(copyOf(pod), once);
 });
 
-test('a pod whose runtime class is not there, or says otherwise, is refused in words of Kubernetes', (t) => {
+test('a pod whose RuntimeClass is missing or conflicts with it is denied with the Kubernetes message', (t) => {
   const refusal = (spec: object, runtimeClass?: any) =>
     t.throws(() => admitPod(aPod(spec), { ...facts, runtimeClass }), { instanceOf: ForbiddenError }).message;
   t.regex(refusal({ runtimeClassName: 'safe' }), /: pod rejected: RuntimeClass "safe" not found$/);

@@ -44,7 +44,7 @@ test('a running pod is shown as kubectl get -o wide shows it', (t) => {
   });
 });
 
-test('a pod that waits says what for', (t) => {
+test('the Status column shows why a pod is waiting', (t) => {
   t.is(statusOf({}, { phase: 'Pending' }), 'Pending');
   t.is(statusOf({}, { phase: 'Failed', reason: 'Evicted' }), 'Evicted');
   const gated = [{ type: 'PodScheduled', reason: 'SchedulingGated' }];
@@ -57,7 +57,7 @@ test('a pod that waits says what for', (t) => {
   );
 });
 
-test('a pod that ended says how', (t) => {
+test('the Status column shows the reason, exit code or signal of a terminated container', (t) => {
   const ended = (state: object) => statusOf({}, { phase: 'Failed', containerStatuses: [{ name: 'c', state }] });
   t.is(ended(terminated(0, 'Completed')), 'Completed');
   t.is(ended(terminated(1, 'Error')), 'Error');
@@ -65,7 +65,7 @@ test('a pod that ended says how', (t) => {
   t.is(ended({ terminated: { exitCode: 137, signal: 9 } }), 'Signal:9');
 });
 
-test('initialization is counted, and its failures are marked', (t) => {
+test('the Status column shows the progress and failures of init containers', (t) => {
   const initContainers = [aContainer({ name: 'a' }), aContainer({ name: 'b' })];
   const during = (...states: object[]) =>
     statusOf(
@@ -89,7 +89,7 @@ test('a started sidecar counts as a container and does not hold up initializatio
   t.like(row({ initContainers }, status), { Ready: '2/2', Status: 'Running', Restarts: '2' });
 });
 
-test('one finished container beside a running one is not the end', (t) => {
+test('a pod with one completed and one running container is not shown as Completed', (t) => {
   const containerStatuses = [
     { name: 'c', ready: false, state: terminated(0, 'Completed') },
     { name: 'd', ready: true, state: running },

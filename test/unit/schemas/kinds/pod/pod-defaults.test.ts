@@ -4,7 +4,7 @@ import { pullPolicyOf } from '../../../../../schemas/kinds/pod/pod-image-pull-po
 import { pod } from '../../../../../schemas/kinds/pod/pod.js';
 import { aContainer, aDefaultedPod, copyOf } from './a-pod.js';
 
-test('the smallest pod gets what kubectl get -o yaml shows', (t) => {
+test('a minimal pod gets the Kubernetes defaults', (t) => {
   t.deepEqual(aDefaultedPod().spec, {
     containers: [
       {
@@ -25,7 +25,7 @@ test('the smallest pod gets what kubectl get -o yaml shows', (t) => {
   });
 });
 
-test('only latest, spelled out or implied, is always pulled', (t) => {
+test('imagePullPolicy defaults to Always only for an explicit or implied latest tag', (t) => {
   t.is(pullPolicyOf('nginx'), 'Always');
   t.is(pullPolicyOf('nginx:latest'), 'Always');
   t.is(pullPolicyOf('localhost:5000/nginx'), 'Always');
@@ -35,7 +35,7 @@ test('only latest, spelled out or implied, is always pulled', (t) => {
   t.is(pullPolicyOf('nginx:latest@sha256:00'), 'Always');
 });
 
-test('probes, ports and references in the environment are completed', (t) => {
+test('probes, ports and env field references get their defaults', (t) => {
   const { containers } = aDefaultedPod({
     containers: [
       aContainer({
@@ -58,7 +58,7 @@ test('probes, ports and references in the environment are completed', (t) => {
   t.is(containers[0].livenessProbe.grpc.service, '');
 });
 
-test('limits become requests in pods but not in templates', (t) => {
+test('requests default to limits in pods but not in templates', (t) => {
   const resources = { limits: { cpu: 1, memory: '1024Mi' }, requests: { cpu: '0.25' } };
   const { containers } = aDefaultedPod({ containers: [aContainer({ resources: copyOf(resources) })] }).spec;
   t.deepEqual(containers[0].resources, {
@@ -71,7 +71,7 @@ test('limits become requests in pods but not in templates', (t) => {
   t.is(workload.spec.template.spec.enableServiceLinks, undefined);
 });
 
-test('container ports become host ports on the network of the host', (t) => {
+test('hostPort defaults to containerPort with hostNetwork', (t) => {
   const { containers } = aDefaultedPod({
     hostNetwork: true,
     containers: [aContainer({ ports: [{ containerPort: 80 }] })],
@@ -79,7 +79,7 @@ test('container ports become host ports on the network of the host', (t) => {
   t.is(containers[0].ports[0].hostPort, 80);
 });
 
-test('a volume without a source is an emptyDir, and modes are 0644', (t) => {
+test('a volume without a source defaults to emptyDir, and defaultMode to 0644', (t) => {
   const { volumes } = aDefaultedPod({
     volumes: [
       { name: 'a' },
@@ -94,7 +94,7 @@ test('a volume without a source is an emptyDir, and modes are 0644', (t) => {
   t.is(volumes[3].projected.sources[0].serviceAccountToken.expirationSeconds, 3600);
 });
 
-test('defaults of a pod that has them change nothing', (t) => {
+test('pod defaulting is idempotent', (t) => {
   const once = aDefaultedPod({ volumes: [{ name: 'a' }], serviceAccount: 'robot' });
   const twice = copyOf(once);
   pod.applyDefaults(twice);
@@ -102,7 +102,7 @@ test('defaults of a pod that has them change nothing', (t) => {
   t.is(twice.spec.serviceAccountName, 'robot');
 });
 
-test('a Deployment rolls a quarter at a time unless it says otherwise', (t) => {
+test('a Deployment defaults to a rolling update with 25% maxUnavailable and maxSurge', (t) => {
   const workload: any = { metadata: {}, spec: { template: {} } };
   deployment.applyDefaults(workload);
   t.like(workload.spec, {
@@ -116,7 +116,7 @@ test('a Deployment rolls a quarter at a time unless it says otherwise', (t) => {
   t.deepEqual(other.spec.strategy, { type: 'Recreate' });
 });
 
-test('a container has no stop signal of its own, which 1.36 drops', (t) => {
+test('lifecycle.stopSignal is dropped, as in Kubernetes 1.36', (t) => {
   const stopped = aContainer({ lifecycle: { stopSignal: 'SIGINT' } });
   const hooked = aContainer({ name: 'd', lifecycle: { stopSignal: 'SIGINT', preStop: { sleep: { seconds: 1 } } } });
   const { containers } = aDefaultedPod({ containers: [stopped, hooked] }).spec;

@@ -140,7 +140,7 @@ function admit(object: any): void {
   }
 }
 
-test('no field that is missing makes a rule fail instead of report', (t) => {
+test('admission, defaulting and validation of a pod do not throw when any one field is missing', (t) => {
   const full = aFullPod();
   const paths = pathsOf(full.spec).map((path) => ['spec', ...path]);
   t.true(paths.length > 200);
@@ -157,7 +157,7 @@ test('no field that is missing makes a rule fail instead of report', (t) => {
   }
 });
 
-test('the same holds for the template of a Deployment', (t) => {
+test('defaulting and validation of a Deployment do not throw when any one field is missing', (t) => {
   const selector = { matchLabels: { app: 'a' } };
   const { metadata, spec } = aFullPod();
   const full = { metadata: { name: 'd' }, spec: { selector, strategy: {}, template: { metadata, spec } } };
@@ -171,7 +171,7 @@ test('the same holds for the template of a Deployment', (t) => {
   }
 });
 
-test('defaults of everything are idempotent, and judged the same after a round of JSON', (t) => {
+test('defaulting a full pod is idempotent, and validation is the same after a JSON round trip', (t) => {
   const object = aFullPod();
   pod.applyDefaults(object);
   const again = copyOf(object);
@@ -185,7 +185,7 @@ function frozen<T>(value: T): T {
   return Object.freeze(value);
 }
 
-test('defaults write nothing into a pod that has them, so that it may be shared and frozen', (t) => {
+test('defaulting does not write to a defaulted pod, so it can be shared and frozen', (t) => {
   const object = aFullPod();
   object.spec.volumes[4].emptyDir.sizeLimit = '1024Mi';
   pod.applyDefaults(object);

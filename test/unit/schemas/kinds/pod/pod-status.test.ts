@@ -19,19 +19,19 @@ test('the QoS class follows from requests and limits of all containers', (t) => 
   t.is(qosClassOf(withResources({ limits: { cpu: '1' } })), 'Burstable');
 });
 
-test('a new pod is Pending whatever status its creator sent', (t) => {
+test('a new pod is Pending regardless of the status that the client sent', (t) => {
   const object = { ...aPod(), status: { phase: 'Running' } };
   pod.prepareForCreate?.(object, context);
   t.deepEqual(object.status as object, { phase: 'Pending', qosClass: 'BestEffort' });
 });
 
-test('a gated pod says so from the beginning', (t) => {
+test('a pod with scheduling gates is created with the SchedulingGated reason', (t) => {
   const object = aPod({ schedulingGates: [{ name: 'a' }] });
   pod.prepareForCreate?.(object, context);
   t.like(object.status.conditions[0], { type: 'PodScheduled', status: 'False', reason: 'SchedulingGated' });
 });
 
-test('matchLabelKeys become expressions with the values of the pod', (t) => {
+test('matchLabelKeys become match expressions with the label values of the pod', (t) => {
   const labelSelector = { matchLabels: { app: 'a' } };
   const constraint = { maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable: 'DoNotSchedule', labelSelector };
   const object = aPod(
@@ -44,7 +44,7 @@ test('matchLabelKeys become expressions with the values of the pod', (t) => {
   ]);
 });
 
-test('a status update leaves the spec, the QoS class and observed generations', (t) => {
+test('a status update preserves the spec, the QoS class and observedGeneration of conditions', (t) => {
   const conditions = [{ type: 'Ready', status: 'False', observedGeneration: 2 }];
   const previous = { ...aDefaultedPod(), status: { phase: 'Pending', qosClass: 'BestEffort', conditions } };
   const next = {
@@ -62,7 +62,7 @@ test('a status update leaves the spec, the QoS class and observed generations', 
   });
 });
 
-test('a container that ended for good does not start again', (t) => {
+test('a terminated container may run again only if its restart policy or rules allow it', (t) => {
   const ended = (exitCode: number) => ({ name: 'c', state: { terminated: { exitCode } } });
   const running = { name: 'c', state: { running: {} } };
   const change = (restartPolicy: string, exitCode: number) => {
@@ -84,14 +84,14 @@ test('a container that ended for good does not start again', (t) => {
   t.deepEqual(pod.validateStatusUpdate?.({ ...previous, status: { containerStatuses: [running] } }, previous), []);
 });
 
-test('addresses in a status are addresses, one of each family', (t) => {
+test('podIPs and hostIPs must be valid addresses, at most one per IP family', (t) => {
   const previous = { ...aDefaultedPod(), status: {} };
   const status = { podIPs: [{ ip: '10.0.0.1' }, { ip: '10.0.0.2' }], hostIP: '10.0.0.9', hostIPs: [{ ip: 'host' }] };
   const problems = pod.validateStatusUpdate?.({ ...previous, status }, previous).map(({ field }) => field);
   t.deepEqual(problems, ['status.podIPs', 'status.hostIPs[0].ip', 'status.hostIPs[0]']);
 });
 
-test('an unbound or ended pod has no grace, and a negative one counts as a second', (t) => {
+test('an unscheduled or finished pod has no grace period, and a negative one counts as 1 second', (t) => {
   const grace = (spec: object, status: object) => pod.graceSecondsOf?.({ ...aDefaultedPod(spec), status });
   t.is(grace({}, { phase: 'Pending' }), 0);
   t.is(grace({ nodeName: 'n' }, { phase: 'Running' }), 30);

@@ -9,7 +9,7 @@ function problemsOfChange(previous: any, change: (next: any) => void): string[] 
   return (pod.validateUpdate?.(next, previous) ?? []).map(({ field, message }) => `${field}: ${message}`);
 }
 
-test('images, deadlines, more tolerations and labels may change', (t) => {
+test('an update may change images and labels, lower the deadline and add tolerations', (t) => {
   const previous = aDefaultedPod({ activeDeadlineSeconds: 60, tolerations: [{ key: 'a', operator: 'Exists' }] });
   t.deepEqual(
     problemsOfChange(previous, ({ spec, metadata }) => {
@@ -22,7 +22,7 @@ test('images, deadlines, more tolerations and labels may change', (t) => {
   );
 });
 
-test('anything else is refused with the fields that may change and the difference', (t) => {
+test('an update of an immutable field is rejected with the list of mutable fields and a diff', (t) => {
   const [problem, ...others] = problemsOfChange(aDefaultedPod({ hostname: 'a' }), ({ spec }) => {
     spec.hostname = 'b';
   });
@@ -43,7 +43,7 @@ test('anything else is refused with the fields that may change and the differenc
   t.is(others.length, 0);
 });
 
-test('containers are neither added nor removed, deadlines not raised, tolerations not taken away', (t) => {
+test('an update cannot add containers, raise the deadline or remove tolerations', (t) => {
   const previous = aDefaultedPod({ activeDeadlineSeconds: 60, tolerations: [{ key: 'a', operator: 'Exists' }] });
   t.deepEqual(
     problemsOfChange(previous, ({ spec }) => spec.containers.push(aContainer({ name: 'd' }))),
@@ -73,7 +73,7 @@ test('a negative grace period may become 1 and nothing else', (t) => {
   t.is(to(2).length, 1);
 });
 
-test('gates only go, and a gated pod may narrow where it wants to run', (t) => {
+test('scheduling gates can only be removed, and a gated pod may only add to its nodeSelector', (t) => {
   const previous = aDefaultedPod({ schedulingGates: [{ name: 'a' }, { name: 'b' }], nodeSelector: { x: 'y' } });
   t.deepEqual(
     problemsOfChange(previous, ({ spec }) => {
@@ -94,7 +94,7 @@ test('gates only go, and a gated pod may narrow where it wants to run', (t) => {
   );
 });
 
-test('an unchanged pod costs no comparison: the same spec object is not looked into', (t) => {
+test('update validation does not read the spec if it is the same object', (t) => {
   const previous = aDefaultedPod();
   const spec = new Proxy(previous.spec, {
     get() {
@@ -104,7 +104,7 @@ test('an unchanged pod costs no comparison: the same spec object is not looked i
   t.deepEqual(pod.validateUpdate?.({ ...previous, spec }, { ...previous, spec }), []);
 });
 
-test('ephemeral containers are added through their subresource and stay as they are', (t) => {
+test('ephemeral containers are added through their subresource and cannot be removed', (t) => {
   const rules = pod.targetRules!['ephemeralcontainers']!;
   const previous = aDefaultedPod({ ephemeralContainers: [aContainer({ name: 'd' })] });
   const next = copyOf(previous);
@@ -121,7 +121,7 @@ test('ephemeral containers are added through their subresource and stay as they 
   );
 });
 
-test('a resize keeps all but cpu and memory, and the QoS class', (t) => {
+test('a resize changes only cpu and memory, and cannot remove requests', (t) => {
   const rules = pod.targetRules!['resize']!;
   const resources = { requests: { cpu: '100m' }, limits: { cpu: '200m' } };
   const previous = aDefaultedPod({ containers: [aContainer({ resources })] });
@@ -143,7 +143,7 @@ test('a resize keeps all but cpu and memory, and the QoS class', (t) => {
   ]);
 });
 
-test('a resize of a pod as a whole keeps all but cpu and memory, and each container in its place', (t) => {
+test('a resize may change pod-level resources, but not remove them or reorder containers', (t) => {
   const rules = pod.targetRules!['resize']!;
   const previous = aDefaultedPod({
     resources: { requests: { cpu: '1' }, limits: { cpu: '2' } },
@@ -179,7 +179,7 @@ test('a resize of a pod as a whole keeps all but cpu and memory, and each contai
   );
 });
 
-test('what a subresource makes of a pod must be a pod that could be created', (t) => {
+test('the result of a resize or ephemeralcontainers update must be a valid pod', (t) => {
   const resources = { requests: { cpu: '100m' }, limits: { cpu: '200m' } };
   const previous = aDefaultedPod({ containers: [aContainer({ name: 'c', resources })] });
   const problemsOf = (target: 'resize' | 'ephemeralcontainers', change: (spec: any) => void) => {

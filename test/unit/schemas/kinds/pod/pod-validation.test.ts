@@ -3,7 +3,7 @@ import { InvalidError } from '../../../../../schemas/errors.js';
 import { pod } from '../../../../../schemas/kinds/pod/pod.js';
 import { aContainer, aDefaultedPod, problemsOf, problemsOfContainer } from './a-pod.js';
 
-test('a rich and legal pod has no problems', (t) => {
+test('a valid pod with many fields has no errors', (t) => {
   t.deepEqual(
     problemsOf({
       volumes: [
@@ -46,13 +46,13 @@ test('a rich and legal pod has no problems', (t) => {
   );
 });
 
-test('a pod without containers says so in the words of kubectl', (t) => {
+test('a pod without containers is rejected with the Kubernetes message', (t) => {
   const object = aDefaultedPod({ containers: [] });
   const error = new InvalidError({ group: '', kind: 'Pod', name: 'p' }, pod.validate(object));
   t.is(error.message, 'Pod "p" is invalid: spec.containers: Required value');
 });
 
-test('names of containers are labels and differ, over init containers too', (t) => {
+test('container names must be DNS labels and unique, including init containers', (t) => {
   t.deepEqual(problemsOf({ containers: [aContainer(), aContainer()], initContainers: [aContainer()] }), [
     'spec.containers[1].name: Duplicate value: "c"',
     'spec.initContainers[0].name: Duplicate value: "c"',
@@ -63,7 +63,7 @@ test('names of containers are labels and differ, over init containers too', (t) 
   );
 });
 
-test('a missing image and policies that do not exist are named', (t) => {
+test('a missing image and unsupported policies are reported', (t) => {
   t.deepEqual(problemsOfContainer({ image: '', imagePullPolicy: 'Sometimes', terminationMessagePolicy: 'No' }), [
     'spec.containers[0].image: Required value',
     'spec.containers[0].terminationMessagePolicy: Unsupported value: "No": supported values: "FallbackToLogsOnError", "File"',
@@ -74,7 +74,7 @@ test('a missing image and policies that do not exist are named', (t) => {
   ]);
 });
 
-test('ports are in range, named well, and host ports differ', (t) => {
+test('ports must be in range and have valid names, and host ports must be unique', (t) => {
   t.deepEqual(
     problemsOfContainer({
       ports: [
@@ -109,7 +109,7 @@ test('an environment variable has one source', (t) => {
   ]);
 });
 
-test('mounts name a volume of the pod and differ in their paths', (t) => {
+test('a volume mount must name a volume of the pod and have a unique path', (t) => {
   const volumes = [{ name: 'v', emptyDir: {} }];
   const volumeMounts = [
     { name: 'v', mountPath: '/a' },
@@ -125,7 +125,7 @@ test('mounts name a volume of the pod and differ in their paths', (t) => {
   ]);
 });
 
-test('requests stay below limits, whole things stay whole, and unknown resources are refused', (t) => {
+test('requests cannot exceed limits, extended resources are integers, and unknown ones are rejected', (t) => {
   const resources = {
     limits: { cpu: '1', 'example.com/gpu': '1500m', gpu: '1' },
     requests: { cpu: '2', memory: '-1' },
@@ -179,7 +179,7 @@ test('init containers have probes and hooks only as sidecars', (t) => {
   ]);
 });
 
-test('a volume has exactly one source, and a broken one can not be mounted', (t) => {
+test('a volume has exactly one source, and an invalid volume cannot be mounted', (t) => {
   const volumes = [
     { name: 'a', secret: {}, emptyDir: {} },
     { name: 'b', hostPath: { path: '/a/../b', type: 'Dir' } },
@@ -199,7 +199,7 @@ test('a volume has exactly one source, and a broken one can not be mounted', (t)
   ]);
 });
 
-test('affinity, tolerations and spread are checked to the last key', (t) => {
+test('affinity, tolerations and topology spread constraints are validated in depth', (t) => {
   const required = 'requiredDuringSchedulingIgnoredDuringExecution';
   const matchExpressions = [{ key: 'zone', operator: 'In' }];
   t.deepEqual(
@@ -227,7 +227,7 @@ test('affinity, tolerations and spread are checked to the last key', (t) => {
   );
 });
 
-test('security contexts can not contradict themselves', (t) => {
+test('invalid or contradictory security settings are rejected', (t) => {
   const securityContext = { runAsUser: -1, seccompProfile: { type: 'Localhost' } };
   t.deepEqual(problemsOf({ securityContext, hostUsers: false, hostNetwork: true }), [
     'spec.securityContext.runAsUser: Invalid value: -1: must be between 0 and 2147483647, inclusive',
@@ -238,7 +238,7 @@ test('security contexts can not contradict themselves', (t) => {
   t.true(problem?.endsWith('cannot set `allowPrivilegeEscalation` to false and `privileged` to true'));
 });
 
-test('scalar fields of the spec are in their ranges', (t) => {
+test('scalar fields of the spec must have valid values', (t) => {
   t.deepEqual(
     problemsOf({
       activeDeadlineSeconds: 0,
@@ -259,7 +259,7 @@ test('scalar fields of the spec are in their ranges', (t) => {
   );
 });
 
-test('ephemeral containers can not be created with the pod and have no ports', (t) => {
+test('ephemeral containers cannot be set on create or have ports', (t) => {
   const ephemeralContainers = [aContainer({ name: 'debug', ports: [{ containerPort: 1 }], targetContainerName: 'x' })];
   t.deepEqual(problemsOf({ ephemeralContainers }), [
     'spec.ephemeralContainers[0].targetContainerName: Not found: "x"',
@@ -268,7 +268,7 @@ test('ephemeral containers can not be created with the pod and have no ports', (
   t.is(pod.validateCreate?.(aDefaultedPod({ ephemeralContainers }))[0]?.message, 'Forbidden: cannot be set on create');
 });
 
-test('warnings name variables that hide others and grace periods below zero', (t) => {
+test('duplicate env variables and a negative grace period cause warnings', (t) => {
   const env = [
     { name: 'A', value: '1' },
     { name: 'A', value: '2' },
@@ -283,7 +283,7 @@ test('warnings name variables that hide others and grace periods below zero', (t
   ]);
 });
 
-test('variables are read from files of emptyDirs of the pod', (t) => {
+test('a fileKeyRef must name an emptyDir volume of the pod', (t) => {
   const variable = (volumeName: string) => ({
     name: volumeName.toUpperCase(),
     valueFrom: { fileKeyRef: { volumeName, path: 'env', key: 'A' } },
@@ -299,7 +299,7 @@ test('variables are read from files of emptyDirs of the pod', (t) => {
   ]);
 });
 
-test('a pod with users of its own has no block devices', (t) => {
+test('a pod with hostUsers: false cannot have volumeDevices', (t) => {
   const volumes = [{ name: 'disk', persistentVolumeClaim: { claimName: 'disk' } }];
   const containers = [aContainer({ volumeDevices: [{ name: 'disk', devicePath: '/dev/xvda' }] })];
   t.deepEqual(problemsOf({ containers, volumes }), []);

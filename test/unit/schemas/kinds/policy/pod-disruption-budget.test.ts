@@ -17,7 +17,7 @@ const aBudget = (spec: any, status?: any) => ({
 
 const texts = (spec: any) => kind.validate(aBudget(spec)).map(({ field, message }) => `${field}: ${message}`);
 
-test('a budget is refused in Kubernetes’ words', (t) => {
+test('an invalid PodDisruptionBudget is rejected with the Kubernetes errors', (t) => {
   t.deepEqual(texts({ minAvailable: 1, selector: { matchLabels: { a: 'b' } } }), []);
   t.deepEqual(texts({ maxUnavailable: '50%' }), []);
   t.regex(
@@ -36,7 +36,7 @@ test('a budget is refused in Kubernetes’ words', (t) => {
   ]);
 });
 
-test('its columns are those of kubectl', (t) => {
+test('the table columns match kubectl get pdb', (t) => {
   const nowMs = Date.UTC(2026, 0, 1, 0, 5);
   t.deepEqual(kind.cells(aBudget({ maxUnavailable: '50%' }, { disruptionsAllowed: 2 }), nowMs), [
     'web',
