@@ -20,7 +20,7 @@ test('a Deployment becomes as many pods, each bound once and no node overfull; d
   for (const name of ['n1', 'n2']) await addNode(name);
   await client.create('deployments.apps', aDeployment(100));
   const bound = () => objects('pods').filter(({ spec }) => spec.nodeName);
-  // Two nodes of 4 CPUs take 40 of them each.
+  // Each of the two nodes has 4 CPUs and fits 40 pods.
   await until(
     () =>
       bound().length === 80 &&

@@ -7,7 +7,10 @@ import { frontProxy, noApis, noServers } from '../../../harness/remote-servers.j
 import { startStage } from '../../../harness/stage.js';
 import { aNode } from '../scheduler/auction/hall.js';
 
-/** All controllers, and `more`, and the scheduler, over the real runtime with a memory store. No agent runs: pods are bound, and that is all. */
+/**
+ * Runs all controllers, those in `more` and the scheduler on the real runtime with an in-memory store. There is no node
+ * agent, so pods are bound but never start.
+ */
 export async function openControllers(t: { teardown(fn: () => void): void }, more: readonly Controller[] = []) {
   const { clock, controlPlane, bus, store } = await startStage();
   t.teardown(() => controlPlane.stop());

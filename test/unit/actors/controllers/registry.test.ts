@@ -24,7 +24,7 @@ const dependencies = {
   caCertificatePem: 'PEM',
 };
 
-/** Whether the controller makes its host parse every change of a pod, as far as its start shows. */
+/** Whether the controller makes its host parse every pod change, judging by the views that it opens on start. */
 async function parsesPods(controller: Controller): Promise<boolean> {
   const stage = new Stage();
   const opened: ViewSpec<unknown>[] = [];
@@ -60,7 +60,7 @@ test('what one controller finds out and another acts on is in one shard, all oth
   t.deepEqual(
     groups.filter(({ length }) => length > 1),
     [
-      // Both act for one account: the second lets pods go whose Job is gone.
+      // Both use one service account. The second removes the finalizer from pods whose Job is gone.
       ['job-controller', 'job-controller'],
       ['node-controller', 'taint-eviction-controller'],
     ],
@@ -69,7 +69,10 @@ test('what one controller finds out and another acts on is in one shard, all oth
   t.is(new Set(names).size, names.length);
 });
 
-/** As hosts of the first release rank them. During a rolling upgrade hosts of both versions rank, so each shard that ranks otherwise would move twice. */
+/**
+ * The shard owners as the first release ranks them. During a rolling upgrade both versions rank hosts, so a shard that
+ * they rank differently would move twice.
+ */
 const released: Readonly<Record<string, readonly string[]>> = {
   'host-1': [
     'replicaset-controller',
@@ -100,7 +103,7 @@ test('an upgrade moves no shard of a controller, nor the auctioneer and the firs
     for (const name of names) t.is(ownerOf(controllerType(name), 0), host, name);
   t.is(ownerOf('auctioneer', slotOf('auctioneer', 'main')), 'host-1');
   t.is(ownerOf('bidder', slotOf('bidder', 'pool-1')), 'host-1');
-  // Another pair of hosts ranks the home apart from each shard that has none.
+  // With these other hosts, the home ranks differently from the shards that have no home.
   t.is(firstRanked(['x', 'y', 'z', 'w'], 'auctioneer', slotOf('auctioneer', 'main'), homes), 'y');
   t.is(firstRanked(['x', 'y', 'z', 'w'], 'bidder', slotOf('bidder', 'pool-2'), homes), 'w');
 });

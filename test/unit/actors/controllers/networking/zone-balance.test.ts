@@ -6,7 +6,7 @@ import { aService } from './reachable-pods.js';
 const AUTO = { 'service.kubernetes.io/topology-mode': 'Auto' };
 const service = (annotations: object = AUTO, spec: object = {}) => aService('web', spec, { annotations });
 
-/** `a:4 b:4!`: two nodes of 4 CPUs, the second isn't ready. */
+/** Parses nodes such as `a:4 b:4!`: two nodes with 4 CPUs each, in zones a and b. The second is not ready. */
 function sharesOf(nodes: string) {
   const items = nodes.split(' ').map((text, i) => {
     const [, zone, cpu, not] = /^(\w*):(\d+)(!?)$/.exec(text)!;
@@ -18,7 +18,10 @@ function sharesOf(nodes: string) {
   return cpuShares(items);
 }
 
-/** `aab`: two endpoints in zone a, one in b; `ab>a`: one of them serves a all the same. `-` isn't ready, `?` has no zone. */
+/**
+ * Zones `aab` means two endpoints in zone a and one in zone b. `-` is not ready, and `?` has no zone. `hints` has the
+ * hinted zone of each endpoint.
+ */
 const endpointsOf = (zones: string, hints = '') =>
   zones.split('').map((zone, i): any => ({
     addresses: [`10.0.0.${i}`],

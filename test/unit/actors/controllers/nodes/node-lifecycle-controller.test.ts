@@ -37,7 +37,7 @@ const watchOver = async (...names: string[]) => {
     },
   };
   let controller!: NodeLifecycleController;
-  /** Also in place of the one that is there: on another host, which knows nothing yet. */
+  /** Starts a controller. A second call simulates a failover to another host, with no prior state. */
   const begin = async () => {
     controller = new NodeLifecycleController(heartbeats, new SilentNodes());
     heartbeats.connectedSinceMs = stage.clock.monotonic();
@@ -46,7 +46,7 @@ const watchOver = async (...names: string[]) => {
   };
   for (const name of names) stage.store.put('nodes', aNode(name));
   await begin();
-  /** Time passes; only these nodes are heard. */
+  /** Advances time, with heartbeats from these nodes only. */
   const pass = async (seconds: number, ...heard: string[]) => {
     for (let i = 0; i < seconds; i += 5) {
       stage.clock.jump(5_000);
@@ -73,7 +73,7 @@ test('a silent node becomes Unknown and unreachable after its grace, and its pod
   t.deepEqual(effects(stage, 'n2'), []);
   t.is(stage.get('pods', 'default', 'web').status.conditions[0].status, 'False');
   t.deepEqual(stage.messages, ['NodeNotReady: Node n1 status is now: NodeNotReady', 'NodeNotReady: Node is not ready']);
-  // It is heard again, and says that it is ready.
+  // The node sends heartbeats again and reports Ready.
   stage.store.put('nodes', { ...stage.get('nodes', undefined, 'n1'), status: aNode('n1').status });
   await pass(5, 'n1', 'n2', 'n3');
   t.deepEqual(effects(stage, 'n1'), []);
@@ -100,7 +100,7 @@ test('a node that is back is not declared dead once more before its heartbeats a
   t.is(stage.get('nodes', undefined, 'n1').status.conditions[0].status, 'True');
   t.deepEqual(effects(stage, 'n1'), []);
   t.is(stage.messages.length, events);
-  // It goes again, and this time nobody had heard it.
+  // The node fails again before any of its heartbeats has arrived.
   await pass(30, 'n2', 'n3');
   t.is(effects(stage, 'n1').length, 2);
 });
@@ -114,7 +114,7 @@ test('while more than 55 % of the nodes are silent none is tainted, whoever judg
   t.deepEqual([...effects(stage, 'n1'), ...effects(stage, 'n2')], []);
   await pass(60, 'n3');
   t.deepEqual([...effects(stage, 'n1'), ...effects(stage, 'n2')], []);
-  // With the second it is one of three, of whom another controller has said already that it is silent.
+  // Once n2 is back, only one node of three is silent. The previous controller already marked it Unknown.
   await begin();
   await pass(25, 'n2', 'n3');
   t.is(effects(stage, 'n1').length, 2);
@@ -180,7 +180,8 @@ const leaving = test.macro(async (t, timeAdded?: string) => {
   stage.queue.add('n1');
   await stage.run(controller);
   t.deepEqual(going(), ['now', 'later']);
-  // Its successor has as long on the same node, however long it waited for that: otherwise they would follow one another without end.
+  // A replacement pod on the same node gets the full tolerationSeconds, however long it was pending. Otherwise pods
+  // would be evicted and replaced in an endless loop.
   const next = aPod('next', tolerating(300));
   const scheduled = { type: 'PodScheduled', status: 'True', lastTransitionTime: '2026-06-01T00:05:00Z' };
   stage.store.put('pods', { ...next, status: { ...next.status, conditions: [scheduled] } });

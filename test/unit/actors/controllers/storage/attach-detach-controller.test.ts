@@ -42,7 +42,7 @@ async function start(accessMode: string, driver: object = {}) {
   for (const name of ['n1', 'n2']) stage.store.put('nodes', aNode(name));
   await stage.start(controller);
   const attached = async () => {
-    stage.queue.add('pv-1'); // Its time has come, if it waits.
+    stage.queue.add('pv-1'); // Simulates a delayed requeue.
     await stage.run(controller);
     if (stage.errors.length > 0) throw stage.errors[0];
     return [...stage.store.of(ATTACHMENTS).values()].map(({ spec }: any) => spec.nodeName);

@@ -259,7 +259,7 @@ test('a volume whose claim is gone is released, and no claim gets it, not even a
   t.deepEqual(volume('disk').spec.claimRef, refTo('data'));
   t.is(claim('data').status.phase, 'Pending');
 
-  // Somebody has looked at what is in it, and lets others have it.
+  // An administrator has checked the data and makes the volume available again.
   const { claimRef: _, ...spec } = volume('disk').spec;
   stage.store.put(VOLUMES, { ...volume('disk'), spec });
   await run();

@@ -1,8 +1,8 @@
-/** CronJobs and their Jobs as short texts. */
+/** Builds CronJobs and their Jobs from short descriptions. */
 import type { CronJob, Job } from '../../../../../../schemas/meta/object.js';
 import { cronJob } from '../../../../../../schemas/kinds/batch/cron-job.js';
 
-/** The day of all cases. */
+/** Returns a timestamp on the day that all test cases use. */
 export const at = (time: string): string => `2026-03-02T${time.length === 5 ? `${time}:00` : time}Z`;
 
 export function aCronJob(spec: object = {}, status: object = {}, metadata: object = {}): CronJob {
@@ -27,7 +27,10 @@ export function aCronJob(spec: object = {}, status: object = {}, metadata: objec
 
 export const jobName = (time: string): string => `tidy-${Date.parse(at(time)) / 60_000}`;
 
-/** `03:00 Complete`: the Job of that time, and how far it is: `running`, `Complete`, `Failed`, `ending`. `by-hand running`: one that a user made. */
+/**
+ * Parses a Job such as `03:00 Complete`: its scheduled time and its state (`running`, `Complete`, `Failed`, or `ending`
+ * for terminating). `by-hand running` is a Job that a user created.
+ */
 export function aJob(text: string): Job {
   const [time = '', state = ''] = text.split(' ');
   const isOwn = time.includes(':');
@@ -56,7 +59,7 @@ export function aJob(text: string): Job {
   };
 }
 
-/** As it stands in `status.active`. */
+/** Returns the entry of a Job in `status.active`. */
 export function reference(time: string): object {
   const name = time.includes(':') ? jobName(time) : time;
   return { apiVersion: 'batch/v1', kind: 'Job', name, namespace: 'default', uid: `uid-${name}`, resourceVersion: '7' };

@@ -13,7 +13,9 @@ interface Given {
   readonly firstStart?: string;
 }
 
-/** `make 03:00; remove 02:00; tell Reason; active 02:00; last 03:00; again 04:00`. */
+/**
+ * Summarizes the decision, for example `make 03:00; remove 02:00; tell Reason; active 02:00; last 03:00; again 04:00`.
+ */
 function decided({ now, spec, last, active = [], jobs = [], missing = [], metadata, firstStart }: Given): string {
   const status = {
     ...(active.length > 0 && { active: active.map(reference) }),
@@ -44,7 +46,7 @@ function decided({ now, spec, last, active = [], jobs = [], missing = [], metada
 }
 
 const timeOf = (ms: number) => new Date(ms).toISOString().slice(11, 19).replace(/:00$/, '');
-/** The time for which a Job is named. */
+/** Returns the scheduled time that is encoded in a Job name. */
 const shown = (name: string) => {
   const minutes = /^tidy-(\d+)$/.exec(name)?.[1];
   return minutes === undefined ? name : timeOf(Number(minutes) * 60_000);
