@@ -15,7 +15,7 @@ const aDeployment = (replicas: number) => ({
   },
 });
 
-test('a Deployment becomes as many pods, each bound once and no node overfull; deleting it deletes them all', async (t) => {
+test('the pods of a Deployment are bound without overcommitting a node, and are deleted with it', async (t) => {
   const { client, objects, until, addNode } = await openControllers(t);
   for (const name of ['n1', 'n2']) await addNode(name);
   await client.create('deployments.apps', aDeployment(100));
@@ -44,7 +44,7 @@ test('a Deployment becomes as many pods, each bound once and no node overfull; d
   t.is(objects('pods').length, 100);
 });
 
-test('a namespace takes everything in it along', async (t) => {
+test('deleting a namespace deletes everything in it', async (t) => {
   const { client, objects, until } = await openControllers(t);
   await client.create('namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team' } });
   const inTeam = (type: string) => objects(type).filter(({ metadata }) => metadata.namespace === 'team');
@@ -58,7 +58,7 @@ test('a namespace takes everything in it along', async (t) => {
   }
 });
 
-test("a pod's ephemeral volume gets a claim, and the claim the volume that is there", async (t) => {
+test('an ephemeral volume gets a PVC, which binds to an existing PersistentVolume', async (t) => {
   const { client, objects, until } = await openControllers(t);
   const storage = { accessModes: ['ReadWriteOnce'], storageClassName: 'hand' };
   await client.create('persistentvolumes', {

@@ -44,7 +44,7 @@ const homeless = async (all: readonly Controller[]) => {
   return found;
 };
 
-test('no controller looks into every pod away from the home of those who do, and one that did would be found', async (t) => {
+test('every controller that parses all pods is placed in podsHome, and the check detects one that is not', async (t) => {
   t.deepEqual(await homeless(controllers(dependencies)), []);
   const forgetful: Controller = {
     name: 'forgetful-controller',
@@ -55,7 +55,7 @@ test('no controller looks into every pod away from the home of those who do, and
   t.deepEqual(await homeless([forgetful]), ['forgetful-controller']);
 });
 
-test('what one controller finds out and another acts on is in one shard, all others have their own', (t) => {
+test('controllers that share state share a shard, and every other controller has its own', (t) => {
   const groups = controllerShards(dependencies).map(({ create }) => create().map(({ name }) => name));
   t.deepEqual(
     groups.filter(({ length }) => length > 1),
@@ -96,7 +96,7 @@ const released: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-test('an upgrade moves no shard of a controller, nor the auctioneer and the first bidder, who live with those that look into pods', (t) => {
+test('an upgrade moves no controller shard, nor the auctioneer and first bidder in podsHome', (t) => {
   const homes = collectHomes(schedulerActors, controllerShards(dependencies));
   const ownerOf = (type: string, slot: number) => firstRanked(Object.keys(released), type, slot, homes);
   for (const [host, names] of Object.entries(released))

@@ -39,10 +39,10 @@ function served(nodes: string, zones: string, before: readonly any[] = [], asked
 
 const enabled = 'TopologyAwareHintsEnabled: Topology Aware Hints has been enabled';
 for (const [title, nodes, zones, hints] of [
-  ['endpoints serve their own zones where these have enough', 'a:4 b:4', 'aabb', 'aabb'],
-  ['a zone with too few is served by another', 'a:4 b:4', 'aaab', 'baab'],
-  ['a zone without any, too', 'a:4 b:4', 'aaaa', 'bbaa'],
-  ['a zone gets as much as it has CPUs', 'a:6 b:2', 'aabb', 'aaab'],
+  ['endpoints are hinted for their own zones if each zone has enough', 'a:4 b:4', 'aabb', 'aabb'],
+  ['a zone with too few endpoints gets one from another zone', 'a:4 b:4', 'aaab', 'baab'],
+  ['a zone without endpoints gets them from another zone', 'a:4 b:4', 'aaaa', 'bbaa'],
+  ['a zone gets endpoints in proportion to its CPUs', 'a:6 b:2', 'aabb', 'aaab'],
   ['nodes that are not ready do not count', 'a:4 b:4 b:9!', 'aabb', 'aabb'],
   ['endpoints that are not ready have no hint', 'a:4 b:4', 'aabb-', 'aabb.'],
 ] as const) {
@@ -61,25 +61,25 @@ for (const [title, nodes, zones, why] of [
   ['a node without CPUs', 'a:4 b:0', 'aabb', noInfo],
   ['fewer endpoints than zones', 'a:4 b:4', 'a', 'Insufficient number of endpoints (1 endpoints, 2 zones)'],
   [
-    'no fair way',
+    'no allocation within the overload threshold',
     'a:4 b:4',
     'aab',
     'Unable to allocate minimum required endpoints to each zone without exceeding overload threshold (3 endpoints, 2 zones)',
   ],
   ['an endpoint without a zone', 'a:4 b:4', 'aab?', 'One or more endpoints do not have a zone specified'],
 ] as const) {
-  test(`there are no hints with ${title}, and the Service is told why`, (t) => {
+  test(`there are no hints with ${title}, and an event gives the reason`, (t) => {
     t.is(served(nodes, zones), `${'.'.repeat(zones.length)} TopologyAwareHintsDisabled: ${why}`);
   });
 }
 
-test('hints stay as long as they are fair, so that a pod that comes changes no other endpoint', (t) => {
+test('hints are kept while they are balanced, so a new pod changes no other endpoint', (t) => {
   const before = endpointsOf('aaaaaaaaaaa', 'bbbbbaaaaaa');
   t.is(served('a:4 b:4', 'aaaaaaaaaaaa', before), 'bbbbbaaaaaaa');
   t.is(served('a:4 b:4', 'aabb', endpointsOf('aabb', 'aaaa')), 'aabb');
 });
 
-test('a Service that no longer asks is told that its hints are gone; traffic distribution has its own', (t) => {
+test('removing the annotation emits TopologyAwareHintsDisabled, unless trafficDistribution is set', (t) => {
   const before = endpointsOf('ab', 'ab');
   t.is(
     served('a:4 b:4', 'ab', before, service({})),
@@ -88,7 +88,7 @@ test('a Service that no longer asks is told that its hints are gone; traffic dis
   t.is(served('a:4 b:4', 'ab', before, service({}, { trafficDistribution: 'PreferSameZone' })), '..');
 });
 
-test('control planes count where they take pods as any other node, and not where they are set apart', (t) => {
+test('control-plane nodes count toward zone capacity unless they are tainted', (t) => {
   const role = 'node-role.kubernetes.io/control-plane';
   const sharesWith = (taints: object[]) =>
     cpuShares(

@@ -25,13 +25,13 @@ const rangesAfter = async (ranges: PodRanges | undefined, ...nodes: ReturnType<t
 
 const chosen = parsePodRanges('10.1.0.0/22') as PodRanges;
 
-test('each node gets a range of its own, and keeps the one that it has', async (t) => {
+test('each node gets its own pod CIDR, and an existing one is kept', async (t) => {
   const { found, specs } = await rangesAfter(chosen, aNode('a'), aNode('b', undefined, '10.1.0.0/24'), aNode('c'));
   t.deepEqual(found, ['10.1.1.0/24', '10.1.0.0/24', '10.1.2.0/24']);
   t.deepEqual(specs[0].podCIDRs, ['10.1.1.0/24']);
 });
 
-test('without a range that the user chose only nodes that ask get one, and none that a machine has as a network', async (t) => {
+test('without a cluster CIDR, only annotated nodes get a pod CIDR, and it avoids host networks', async (t) => {
   const { found } = await rangesAfter(undefined, aNode('a', '10.208.0.0/13,10.216.0.0/14'), aNode('b'), aNode('c', ''));
   t.regex(found[0], /^10\.2(20|21|22|23)\.\d+\.0\/24$/);
   t.is(found[1], undefined);
@@ -39,7 +39,7 @@ test('without a range that the user chose only nodes that ask get one, and none 
   t.not(found[0], found[2]);
 });
 
-test('an event says that no range is left, and the node is looked at again', async (t) => {
+test('an exhausted cluster CIDR emits CIDRNotAvailable, and the node is requeued', async (t) => {
   const { stage, found } = await rangesAfter(parsePodRanges('10.1.0.0/24') as PodRanges, aNode('a'), aNode('b'));
   t.deepEqual(found, ['10.1.0.0/24', undefined]);
   t.deepEqual(
@@ -52,7 +52,7 @@ test('an event says that no range is left, and the node is looked at again', asy
   );
 });
 
-test('where Services have both families, so have pods; nobody gets a range before that is known', async (t) => {
+test('pod CIDRs wait for the ServiceCIDR, and are dual-stack if it is', async (t) => {
   const stage = new Stage();
   stage.store.put('nodes', aNode('a', ''));
   const controller = new NodeIpamController('seed', chosen);

@@ -58,7 +58,7 @@ const watchOver = async (...names: string[]) => {
   return { stage, begin, run: () => stage.run(controller), pass, answering };
 };
 
-test('a silent node becomes Unknown and unreachable after its grace, and its pods unready', async (t) => {
+test('a silent node becomes Unknown and unreachable after the grace period, and its pods unready', async (t) => {
   const { stage, pass } = await watchOver('n1', 'n2', 'n3');
   stage.store.put('pods', aPod('web'));
   await pass(20, 'n2', 'n3');
@@ -79,7 +79,7 @@ test('a silent node becomes Unknown and unreachable after its grace, and its pod
   t.deepEqual(effects(stage, 'n1'), []);
 });
 
-test('a node whose heartbeats are lost but which answers when it is asked itself is not silent', async (t) => {
+test('a node whose heartbeats are lost stays Ready while it answers a direct probe', async (t) => {
   const { stage, pass, answering } = await watchOver('n1', 'n2', 'n3');
   answering.add('n1');
   await pass(120, 'n2', 'n3');
@@ -90,7 +90,7 @@ test('a node whose heartbeats are lost but which answers when it is asked itself
   t.is(effects(stage, 'n1').length, 2);
 });
 
-test('a node that is back is not declared dead once more before its heartbeats are heard here', async (t) => {
+test('a node that reports Ready again is not marked Unknown before its next heartbeat arrives', async (t) => {
   const { stage, pass, run } = await watchOver('n1', 'n2', 'n3');
   await pass(30, 'n2', 'n3');
   t.is(effects(stage, 'n1').length, 2);
@@ -105,7 +105,7 @@ test('a node that is back is not declared dead once more before its heartbeats a
   t.is(effects(stage, 'n1').length, 2);
 });
 
-test('while more than 55 % of the nodes are silent none is tainted, whoever judges them', async (t) => {
+test('no node is tainted while more than 55% of the nodes are silent, even after a controller failover', async (t) => {
   const { stage, begin, pass } = await watchOver('n1', 'n2', 'n3');
   await pass(60, 'n3');
   t.is(stage.get('nodes', undefined, 'n1').status.conditions[0].status, 'Unknown');
@@ -122,7 +122,7 @@ test('while more than 55 % of the nodes are silent none is tainted, whoever judg
   t.is(effects(stage, 'n1').length, 2);
 });
 
-test("time in which the controller itself slept is nobody's silence", async (t) => {
+test('time during which the controller was paused does not count toward the grace period', async (t) => {
   const { stage, pass } = await watchOver('n1', 'n2', 'n3');
   await pass(20, 'n1', 'n2', 'n3');
   stage.clock.jump(3_600_000);
@@ -130,7 +130,7 @@ test("time in which the controller itself slept is nobody's silence", async (t) 
   t.is(stage.get('nodes', undefined, 'n1').status.conditions[0].status, 'True');
 });
 
-test('a cordoned node and one that is not ready carry their taints beside those of others', async (t) => {
+test('cordoned and not-ready nodes get their taints, and other taints are kept', async (t) => {
   const { stage, run } = await watchOver();
   const taints = [{ key: 'mine', effect: 'NoSchedule' }];
   stage.store.put('nodes', aNode('n1', 'False', { unschedulable: true, taints }));
@@ -190,10 +190,10 @@ const leaving = test.macro(async (t, timeAdded?: string) => {
   t.deepEqual(stage.outcomes.at(-1), { kind: 'again', afterMs: 300_000 });
 });
 
-test('pods leave a NoExecute taint at once, after their seconds, or never', leaving, '2026-06-01T00:00:00Z');
-test('the seconds count from when a taint was first seen where it has no time, as with kubectl taint', leaving);
+test('a NoExecute taint evicts pods at once, after their tolerationSeconds, or never', leaving, '2026-06-01T00:00:00Z');
+test('without timeAdded, as from kubectl taint, tolerationSeconds count from when the taint is first seen', leaving);
 
-test("a node's silence is looked for when its grace ends, not when the next look is due", async (t) => {
+test('a silent node is checked when its grace period ends, not at the next periodic check', async (t) => {
   const { stage, pass, run } = await watchOver('n1', 'n2', 'n3');
   await pass(15, 'n2', 'n3');
   stage.clock.jump(3_000);

@@ -58,19 +58,19 @@ const one = { pods: '1', 'count/pods': '1', cpu: '500m', 'limits.memory': '2Gi' 
 
 for (const [title, pod, used] of [
   ['a pod', aPod('p', { containers: [big] }), one],
-  ['a pod that has ended is only stored', aPod('p', {}, { phase: 'Failed' }), { ...none, 'count/pods': '1' }],
+  ['a finished pod counts only toward count/pods', aPod('p', {}, { phase: 'Failed' }), { ...none, 'count/pods': '1' }],
   [
-    'a pod that should be gone, too',
+    'a pod past its deletion grace period counts only toward count/pods',
     aPod('p', {}, {}, { deletionTimestamp: NOW, deletionGracePeriodSeconds: 0 }),
     { ...none, 'count/pods': '1' },
   ],
   [
-    'a pod that still has time to end counts',
+    'a terminating pod within its grace period counts in full',
     aPod('p', { containers: [big] }, {}, { deletionTimestamp: NOW, deletionGracePeriodSeconds: 30 }),
     one,
   ],
   [
-    'sidecars count, an init container only where it needs more',
+    'sidecars count, and an init container only if it requests more',
     aPod('p', {
       containers: [big],
       initContainers: [container({ cpu: '1' }), container({ cpu: '2' }, undefined, { restartPolicy: 'Always' })],
@@ -78,12 +78,12 @@ for (const [title, pod, used] of [
     { ...one, cpu: '2500m' },
   ],
   [
-    'what the pod says as a whole stands for its containers, and overhead comes on top',
+    'pod-level requests replace container requests, and overhead is added',
     aPod('p', { containers: [big], resources: { requests: { cpu: '3' } }, overhead: { cpu: '250m' } }),
     { ...one, cpu: '3250m' },
   ],
 ] as const) {
-  test(`of a quota: ${title}`, async (t) => {
+  test(`quota usage: ${title}`, async (t) => {
     const { stage, run } = await start();
     stage.store.put('resourcequotas', aQuota(podResources));
     stage.store.put('pods', pod);
@@ -112,7 +112,7 @@ for (const [scopes, names] of [
   [ofPriority('Exists'), ['high']],
   [ofPriority('NotIn', 'high'), ['plain', 'deadline', 'best', 'near']],
 ] as const) {
-  test(`in ${JSON.stringify(scopes)} are ${names.join(' and ')}`, async (t) => {
+  test(`${JSON.stringify(scopes)} matches the pods ${names.join(' and ')}`, async (t) => {
     for (const [name, spec] of Object.entries(scoped)) {
       const { stage, run } = await start();
       stage.store.put('pods', aPod(name, spec));
@@ -122,7 +122,7 @@ for (const [scopes, names] of [
   });
 }
 
-test('Services, claims and other objects are counted as their quotas name them', async (t) => {
+test('Services, PVCs and other objects are counted under their quota resource names', async (t) => {
   const { stage, run } = await start();
   const ports = [{ port: 1 }, { port: 2, nodePort: 30_000 }];
   stage.store.put('services', anObject('Service', 'a', { spec: { type: 'NodePort', ports } }));
@@ -152,7 +152,7 @@ test('Services, claims and other objects are counted as their quotas name them',
   t.deepEqual(await run(), used);
 });
 
-test('claims of devices take the most that they may get of each class', async (t) => {
+test('a ResourceClaim is charged the most devices that it could get of each class', async (t) => {
   const { stage, run } = await start();
   const wish = (deviceClassName: string, count?: number) =>
     count ? { deviceClassName, allocationMode: 'ExactCount', count } : { deviceClassName, allocationMode: 'All' };
@@ -176,7 +176,7 @@ test('claims of devices take the most that they may get of each class', async (t
   t.deepEqual(await run(), used);
 });
 
-test('claims of storage are in the scopes of the attributes that they have or wait for', async (t) => {
+test('the VolumeAttributesClass scope matches the current and the requested class of a PVC', async (t) => {
   const inClass = (operator: string, ...values: string[]) => ({
     scopeSelector: { matchExpressions: [{ scopeName: 'VolumeAttributesClass', operator, values }] },
   });
@@ -199,14 +199,14 @@ test('claims of storage are in the scopes of the attributes that they have or wa
   }
 });
 
-test('what can’t be counted keeps its last figure, and what the quota no longer names is dropped', async (t) => {
+test('a resource that cannot be counted keeps its usage, and one removed from the quota is dropped', async (t) => {
   const { stage, run } = await start();
   const status = { used: { 'count/widgets.example.com': '3', pods: '4' } };
   stage.store.put('resourcequotas', aQuota({ 'count/widgets.example.com': '9', 'count/events': '9' }, { status }));
   t.deepEqual(await run(), { 'count/widgets.example.com': '3' });
 });
 
-test('a change wakes the quotas that it concerns, and a pod that ends late gives back by time alone', async (t) => {
+test('only relevant changes reconcile a quota, and it is requeued when a grace period expires', async (t) => {
   const { stage, run } = await start();
   stage.store.put('resourcequotas', aQuota({ pods: '9' }));
   t.deepEqual(await run(), { pods: '0' });

@@ -50,7 +50,7 @@ async function start(accessMode: string, driver: object = {}) {
   return { stage, attached };
 }
 
-test('a volume is attached where its pod runs, by the name that sidecars expect, and moves when the former node has let it go', async (t) => {
+test('a VolumeAttachment has the name that CSI sidecars expect, and moves once the old node unmounts', async (t) => {
   const { stage, attached } = await start('ReadWriteOnce');
   t.deepEqual(await attached(), []);
   stage.store.put('pods', aPod('db-0', 'n1'));
@@ -69,7 +69,7 @@ test('a volume is attached where its pod runs, by the name that sidecars expect,
   t.deepEqual(await attached(), ['n2']);
 });
 
-test('pods are told that their volume is attached, why it is not, and who has it', async (t) => {
+test('pod events report a failed attach, a successful attach and a volume in use by another pod', async (t) => {
   const { stage, attached } = await start('ReadWriteOnce');
   stage.store.put('pods', aPod('db-0', 'n1'));
   await attached();
@@ -91,7 +91,7 @@ test('pods are told that their volume is attached, why it is not, and who has it
   );
 });
 
-test('a node that is lost keeps a volume for six minutes, unless somebody says that it is out of service', async (t) => {
+test('a volume is detached from a lost node after six minutes, and at once from an out-of-service node', async (t) => {
   const { stage, attached } = await start('ReadWriteOnce');
   stage.store.put('pods', aPod('db-0', 'n1'));
   await attached();
@@ -109,7 +109,7 @@ test('a node that is lost keeps a volume for six minutes, unless somebody says t
   t.deepEqual(await attached(), []);
 });
 
-test('shared volumes are attached to all nodes that have pods of theirs, and those of drivers that attach nothing to none', async (t) => {
+test('a ReadWriteMany volume is attached to every node that uses it, unless attachRequired is false', async (t) => {
   const shared = await start('ReadWriteMany');
   shared.stage.store.put('pods', aPod('web-0', 'n1'));
   shared.stage.store.put('pods', aPod('web-1', 'n2'));

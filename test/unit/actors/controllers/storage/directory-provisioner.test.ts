@@ -73,7 +73,7 @@ async function start() {
   return { stage, run, machine, volume };
 }
 
-test('a claim gets a folder of the chosen node as a volume of its own, which only that node reaches', async (t) => {
+test('a PVC gets a directory on the selected node, as a local volume with node affinity', async (t) => {
   const { stage, run, volume } = await start();
   stage.store.put(CLAIMS, aClaim());
   t.deepEqual(await run(), ['make shop/data pvc-uid-data on node-1']);
@@ -102,7 +102,7 @@ test('a claim gets a folder of the chosen node as a volume of its own, which onl
   t.deepEqual(await run(), []);
 });
 
-test('claims that a folder can not serve keep waiting, and are told why', async (t) => {
+test('a PVC that a directory cannot satisfy stays pending with an event', async (t) => {
   const cases: [object, RegExp][] = [
     [aClaim({ accessModes: ['ReadWriteOnce', 'ReadOnlyMany'] }), /cannot be ReadOnlyMany/],
     [aClaim({ volumeMode: 'Block' }), /not a block device/],
@@ -117,7 +117,7 @@ test('claims that a folder can not serve keep waiting, and are told why', async 
   }
 });
 
-test('a claim waits in silence until a node is chosen, unless its class has nobody choose', async (t) => {
+test('a PVC without a selected node waits, with an event only if its class binds immediately', async (t) => {
   for (const volumeBindingMode of ['WaitForFirstConsumer', 'Immediate']) {
     const { stage, run } = await start();
     stage.store.put(CLASSES, { ...builtInStorageClass(true), volumeBindingMode });
@@ -127,7 +127,7 @@ test('a claim waits in silence until a node is chosen, unless its class has nobo
   }
 });
 
-test('a node that can make no folder is left to the scheduler, and one whose agent only starts is asked again', async (t) => {
+test('a failed or lost node is returned to the scheduler, but not a Ready one whose agent is starting', async (t) => {
   const cases: [string, Error, boolean][] = [
     ['True', new ServiceUnavailableError('ENOSPC: no space left on device'), true],
     ['True', new NodeUnavailableError('nobody answers'), false],
@@ -144,7 +144,7 @@ test('a node that can make no folder is left to the scheduler, and one whose age
   }
 });
 
-test('a released volume goes after its folder; one that is retained keeps the folder, also when it is deleted', async (t) => {
+test('reclaim policy Delete removes the directory, and Retain keeps it even if the volume is deleted', async (t) => {
   const { stage, run, volume } = await start();
   const released = async (policy: string) => {
     stage.store.put(CLAIMS, aClaim());
@@ -172,7 +172,7 @@ test('a released volume goes after its folder; one that is retained keeps the fo
   t.deepEqual(volume().metadata.finalizers, [PROTECTION]);
 });
 
-test('a volume of a node that is away waits for it; where the node is gone for good, the volume goes without', async (t) => {
+test('deleting a volume waits for its unavailable node, and completes once the Node is deleted', async (t) => {
   const { stage, run, machine, volume } = await start();
   stage.store.put(CLAIMS, aClaim());
   await run();
@@ -188,7 +188,7 @@ test('a volume of a node that is away waits for it; where the node is gone for g
   t.is(volume(), undefined);
 });
 
-test('the class is made once in the life of a cluster, and is no default beside one of the user', async (t) => {
+test('the built-in StorageClass is created once per cluster, and is not the default if one exists', async (t) => {
   const begin = async (records: Map<string, Uint8Array>, ...classes: object[]) => {
     const stage = new Stage();
     for (const each of classes) stage.store.put(CLASSES, each);

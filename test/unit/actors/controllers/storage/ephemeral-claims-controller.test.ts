@@ -24,7 +24,7 @@ const start = async () => {
   return { stage, run: () => stage.run(controller) };
 };
 
-test('a pod gets a claim of its own for each ephemeral volume, and another one where that is deleted', async (t) => {
+test('a pod gets a PVC for each ephemeral volume, which is recreated if deleted', async (t) => {
   const { stage, run } = await start();
   stage.store.put('pods', aPod('web'));
   await run();
@@ -48,7 +48,7 @@ test('a pod that is being deleted gets no claims', async (t) => {
   t.deepEqual(stage.list(CLAIMS), []);
 });
 
-test("somebody else's claim of that name is left alone, and the pod says so until it is gone", async (t) => {
+test('an unowned PVC with the same name is left alone, and the pod reports FailedBinding', async (t) => {
   const { stage, run } = await start();
   const other = {
     apiVersion: 'v1',
@@ -67,7 +67,7 @@ test("somebody else's claim of that name is left alone, and the pod says so unti
   t.is(stage.get(CLAIMS, 'default', 'web-scratch').metadata.ownerReferences[0].uid, 'uid-web');
 });
 
-test('a claim that is refused is told of at the pod, and tried again', async (t) => {
+test('a rejected PVC emits an event on the pod and is retried', async (t) => {
   const { stage, run } = await start();
   stage.client.refuse = () => {
     throw new ForbiddenError({ group: '', resource: CLAIMS, name: 'web-scratch' }, 'exceeded quota');

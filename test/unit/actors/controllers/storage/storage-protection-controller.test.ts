@@ -16,7 +16,7 @@ const aPod = (name: string, nodeName?: string) => ({
   spec: { containers: [], nodeName, volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
 });
 
-test('a claim that is deleted stays while a pod that has a node mounts it, and no longer', async (t) => {
+test('a deleted PVC is kept only while a scheduled pod uses it', async (t) => {
   const [stage, controller] = [new Stage(), new ClaimProtectionController()];
   await stage.start(controller);
   const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data', namespace: 'default' } };
@@ -34,7 +34,7 @@ test('a claim that is deleted stays while a pod that has a node mounts it, and n
   t.deepEqual(stage.list(CLAIMS), []);
 });
 
-test('a pod that has ended and waits for the deletion of its ephemeral claim does not keep it', async (t) => {
+test('a stopped pod that waits for the deletion of its ephemeral PVC does not block that deletion', async (t) => {
   const [stage, controller] = [new Stage(), new ClaimProtectionController()];
   await stage.start(controller);
   const finalizers = ['kubernetes.io/pvc-protection'];
@@ -54,7 +54,7 @@ test('a pod that has ended and waits for the deletion of its ephemeral claim doe
   t.deepEqual(stage.list(CLAIMS), []);
 });
 
-test('a volume that is deleted stays while a claim has it', async (t) => {
+test('a deleted PersistentVolume is kept while it is bound', async (t) => {
   const [stage, controller] = [new Stage(), new VolumeProtectionController()];
   await stage.start(controller);
   const finalizers = ['kubernetes.io/pv-protection', 'example.com/other'];

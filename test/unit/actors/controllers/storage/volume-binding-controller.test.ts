@@ -70,7 +70,7 @@ const start = async () => {
   return { stage, controller, run, volume, claim };
 };
 
-test('a claim gets the smallest volume that is large enough, and each says so of the other', async (t) => {
+test('a claim and the smallest volume that is large enough are bound to each other', async (t) => {
   const { stage, run, volume, claim } = await start();
   stage.store.put(VOLUMES, aVolume('huge', '50Gi'));
   stage.store.put(VOLUMES, aVolume('right', '10Gi'));
@@ -100,7 +100,7 @@ test('a claim gets the smallest volume that is large enough, and each says so of
   t.deepEqual([volume('huge').status.phase, volume('small').status.phase], ['Available', 'Available']);
 });
 
-test('a claim waits while no volume has its class, mode, access and labels, and gets the first that has', async (t) => {
+test('a claim stays pending until a volume matches its class, volume mode, access modes and selector', async (t) => {
   const { stage, run, claim } = await start();
   const wanted = { storageClassName: 'hand', selector: { matchLabels: { disk: 'fast' } } };
   const labels = { disk: 'fast' };
@@ -124,7 +124,7 @@ test('a claim waits while no volume has its class, mode, access and labels, and 
   t.is(claim('data').spec.volumeName, 'right');
 });
 
-test('a volume that is kept for a claim goes to no other, and that claim gets it although a smaller one is free', async (t) => {
+test('a pre-bound volume goes only to its claim, even if a smaller volume is available', async (t) => {
   const { stage, run, volume, claim } = await start();
   const { uid: _, ...byName } = refTo('data');
   stage.store.put(VOLUMES, aVolume('kept', '100Gi', { claimRef: byName }));
@@ -146,7 +146,7 @@ test('a volume that is kept for a claim goes to no other, and that claim gets it
   t.is(volume('kept').metadata.annotations, undefined);
 });
 
-test('a claim that names its volume gets that one, if it would do and is free', async (t) => {
+test('a claim with a volumeName is bound to that volume if it is suitable and available', async (t) => {
   const { stage, run, claim } = await start();
   stage.store.put(CLAIMS, aClaim('data', { volumeName: 'mine' }));
   stage.store.put(CLAIMS, aClaim('late', { volumeName: 'mine' }));
@@ -164,7 +164,7 @@ test('a claim that names its volume gets that one, if it would do and is free', 
   t.true(stage.messages.includes('VolumeMismatch: Cannot bind to requested volume "small": requested PV is too small'));
 });
 
-test('where no volume matches, the provisioner of the class is called, and its volume is bound', async (t) => {
+test('if no volume matches, the claim is handed to the provisioner of its class and bound to the result', async (t) => {
   const { stage, run, volume, claim } = await start();
   stage.store.put(CLAIMS, aClaim('data', { storageClassName: 'fast' }));
   await run();
@@ -185,7 +185,7 @@ test('where no volume matches, the provisioner of the class is called, and its v
   t.deepEqual(volume('pvc-1').metadata.annotations, MADE);
 });
 
-test('a claim whose class waits for a consumer gets no volume until the scheduler has chosen one, or a node', async (t) => {
+test('a WaitForFirstConsumer claim waits until the scheduler has selected a volume or a node', async (t) => {
   const { stage, run, volume, claim } = await start();
   stage.store.put(CLASSES, aClass('local', { volumeBindingMode: 'WaitForFirstConsumer' }));
   stage.store.put(VOLUMES, aVolume('disk', '5Gi', { storageClassName: 'local' }));
@@ -207,7 +207,7 @@ test('a claim whose class waits for a consumer gets no volume until the schedule
   t.is(claim('more').metadata.annotations['volume.kubernetes.io/storage-provisioner'], 'csi.example');
 });
 
-test('a class that the view lacks is asked whether the scheduler chooses the volume', async (t) => {
+test('the binding mode of a StorageClass that is missing from the cache is read from the store', async (t) => {
   const { stage, run, claim } = await start();
   stage.store.put(CLASSES, aClass('local', { volumeBindingMode: 'WaitForFirstConsumer' }));
   stage.store.put(VOLUMES, aVolume('disk', '5Gi', { storageClassName: 'local' }));
@@ -218,7 +218,7 @@ test('a class that the view lacks is asked whether the scheduler chooses the vol
   t.is(claim('data').spec.volumeName, undefined);
 });
 
-test('a claim without a class gets the newest default class, also one that comes later; one of class "" does not', async (t) => {
+test('a claim without a class gets the newest default class retroactively, but class "" is kept', async (t) => {
   const { stage, run, claim } = await start();
   stage.store.put(CLAIMS, aClaim('data', { storageClassName: undefined }));
   stage.store.put(CLAIMS, aClaim('bare'));
@@ -234,7 +234,7 @@ test('a claim without a class gets the newest default class, also one that comes
   t.deepEqual([claim('data').spec.storageClassName, claim('bare').spec.storageClassName], ['new', '']);
 });
 
-test('a claim whose volume is gone is lost, and its size with it', async (t) => {
+test('a claim whose volume is deleted becomes Lost and loses its capacity', async (t) => {
   const { stage, run, claim } = await start();
   stage.store.put(VOLUMES, aVolume('disk', '5Gi'));
   stage.store.put(CLAIMS, aClaim('data'));
@@ -247,7 +247,7 @@ test('a claim whose volume is gone is lost, and its size with it', async (t) => 
   ]);
 });
 
-test('a volume whose claim is gone is released, and no claim gets it, not even a new one of that name', async (t) => {
+test('a volume whose claim is deleted becomes Released, and does not bind to a new claim of that name', async (t) => {
   const { stage, run, volume, claim } = await start();
   stage.store.put(VOLUMES, aVolume('disk', '5Gi'));
   stage.store.put(CLAIMS, aClaim('data'));
@@ -267,7 +267,7 @@ test('a volume whose claim is gone is released, and no claim gets it, not even a
   t.deepEqual(volume('disk').spec.claimRef, refTo('data', 'another'));
 });
 
-test('a volume out of a backup, whose claim is of another cluster, is released and not given to others', async (t) => {
+test('a restored volume whose claim is missing becomes Released and is not bound to another claim', async (t) => {
   const { stage, run, volume } = await start();
   stage.store.put(VOLUMES, aVolume('disk', '5Gi', { claimRef: refTo('data') }, { annotations: BY_CONTROLLER }));
   stage.store.put(CLAIMS, aClaim('other'));
@@ -276,7 +276,7 @@ test('a volume out of a backup, whose claim is of another cluster, is released a
   t.deepEqual(volume('disk').spec.claimRef, refTo('data'));
 });
 
-test('a volume whose claim went before it was bound is free again', async (t) => {
+test('a volume whose claim was deleted before binding completed becomes Available again', async (t) => {
   const { stage, run, volume } = await start();
   stage.store.put(VOLUMES, {
     ...aVolume('disk', '5Gi', { claimRef: refTo('data') }, { annotations: BY_CONTROLLER }),
@@ -288,7 +288,7 @@ test('a volume whose claim went before it was bound is free again', async (t) =>
   t.is(volume('disk').status.phase, 'Available');
 });
 
-test('neither a volume nor a claim that only a view lacks is taken for gone', async (t) => {
+test('a volume or claim that is only missing from the cache is not treated as deleted', async (t) => {
   const { stage, run, volume, claim } = await start();
   stage.store.put(VOLUMES, aVolume('disk', '5Gi'));
   stage.store.put(CLAIMS, aClaim('data'));
@@ -304,7 +304,7 @@ test('neither a volume nor a claim that only a view lacks is taken for gone', as
   }
 });
 
-test('a volume that was made for a claim which has another one is given up for deletion, any other is free again', async (t) => {
+test('if its claim is bound elsewhere, a provisioned volume is Released and any other becomes Available', async (t) => {
   const { stage, run, volume } = await start();
   stage.store.put(VOLUMES, aVolume('disk', '5Gi'));
   stage.store.put(CLAIMS, aClaim('data'));
@@ -322,7 +322,7 @@ test('a volume that was made for a claim which has another one is given up for d
   t.deepEqual([volume('chosen').status.phase, volume('kept').status.phase], ['Available', 'Available']);
 });
 
-test('whoever died between any two steps of a binding leaves what the next run completes', async (t) => {
+test('a binding that is interrupted after any step is completed by the next reconcile', async (t) => {
   for (let steps = 0; steps < 4; steps++) {
     const { stage, controller, run, volume, claim } = await start();
     stage.store.put(VOLUMES, aVolume('disk', '5Gi'));
@@ -345,7 +345,7 @@ test('whoever died between any two steps of a binding leaves what the next run c
   }
 });
 
-test('claims that are settled at once get a volume each', async (t) => {
+test('claims that are reconciled concurrently each get a different volume', async (t) => {
   const { stage, controller, run } = await start();
   for (const name of ['a', 'b', 'c']) stage.store.put(VOLUMES, aVolume(name, '5Gi'));
   await run();

@@ -53,71 +53,71 @@ const shown = (name: string) => {
 };
 
 const table: readonly [string, Given, string][] = [
-  ['before the first time nothing happens', { now: '00:30' }, 'again 01:00'],
-  ['at its time a Job is made', { now: '01:00' }, 'make 01:00; again 02:00'],
+  ['no Job is created before the first scheduled time', { now: '00:30' }, 'again 01:00'],
+  ['a Job is created at the scheduled time', { now: '01:00' }, 'make 01:00; again 02:00'],
   [
-    'a Job that was made is noted before anything else',
+    'a created Job is recorded in the status before anything else happens',
     { now: '01:00:01', jobs: ['01:00 running'] },
     'active 01:00; last 01:00',
   ],
   [
-    'also if it has ended meanwhile, and the history keeps none',
+    'a Job that has already finished is recorded, even with a history limit of 0',
     { now: '01:10', jobs: ['01:00 Complete'], spec: { successfulJobsHistoryLimit: 0 } },
     'tell SawCompletedJob; last 01:00',
   ],
   [
-    'one time has one Job',
+    'a scheduled time gets only one Job',
     { now: '01:10', last: '01:00', active: ['01:00'], jobs: ['01:00 running'] },
     'active 01:00; again 02:00',
   ],
-  ['only the newest of missed times is made up for', { now: '05:30', last: '01:00' }, 'make 05:00; again 06:00'],
+  ['only the most recent missed run is started', { now: '05:30', last: '01:00' }, 'make 05:00; again 06:00'],
   [
-    'more than a hundred of them are a warning',
+    'more than 100 missed runs emit a warning',
     { now: '05:30', spec: { schedule: '* * * * *' } },
     'make 05:30; tell TooManyMissedTimes; again 05:31',
   ],
   [
-    'a time is too late after its deadline',
+    'a run is skipped after startingDeadlineSeconds',
     { now: '05:30', last: '01:00', spec: { startingDeadlineSeconds: 600 } },
     'tell MissSchedule; again 06:00',
   ],
   [
-    'and not before',
+    'a run is started within startingDeadlineSeconds',
     { now: '05:10', last: '01:00', spec: { startingDeadlineSeconds: 600 } },
     'make 05:00; again 05:10',
   ],
   [
-    'Allow starts a Job beside another',
+    'Allow starts a Job while another is running',
     { now: '02:00', last: '01:00', active: ['01:00'], jobs: ['01:00 running'] },
     'make 02:00; active 01:00; again 03:00',
   ],
   [
-    'Forbid waits for the other one',
+    'Forbid waits for the running Job',
     { now: '02:00', last: '01:00', active: ['01:00'], jobs: ['01:00 running'], spec: { concurrencyPolicy: 'Forbid' } },
     'tell JobAlreadyActive; active 01:00; again 03:00',
   ],
   [
-    'and begins when that has ended',
+    'Forbid starts the Job once the previous one has finished',
     { now: '02:20', last: '01:00', active: ['01:00'], jobs: ['01:00 Complete'], spec: { concurrencyPolicy: 'Forbid' } },
     'make 02:00; tell SawCompletedJob; again 03:00',
   ],
   [
-    'Replace ends the other one',
+    'Replace deletes the running Job',
     { now: '02:00', last: '01:00', active: ['01:00'], jobs: ['01:00 running'], spec: { concurrencyPolicy: 'Replace' } },
     'make 02:00; remove 01:00; again 03:00',
   ],
   [
-    'a Job that is gone is no longer active',
+    'a deleted Job is removed from status.active',
     { now: '01:10', last: '01:00', active: ['01:00'], missing: ['01:00'] },
     'tell MissingJob; again 02:00',
   ],
   [
-    "a user's Job is not counted",
+    'a manually created Job does not count as active',
     { now: '02:00', last: '01:00', jobs: ['by-hand running'], spec: { concurrencyPolicy: 'Forbid' } },
     'make 02:00; tell UnexpectedJob; again 03:00',
   ],
   [
-    'the oldest finished Jobs go, failures apart',
+    'the oldest finished Jobs are deleted, with a separate limit for failed ones',
     {
       now: '07:30',
       last: '07:00',
@@ -125,9 +125,9 @@ const table: readonly [string, Given, string][] = [
     },
     'remove 01:00 02:00; again 08:00',
   ],
-  ['a suspended one makes none', { now: '02:00', spec: { suspend: true } }, ''],
+  ['a suspended CronJob creates no Job', { now: '02:00', spec: { suspend: true } }, ''],
   [
-    'one that is being deleted only counts',
+    'a terminating CronJob only updates its status',
     {
       now: '02:00',
       last: '01:00',
@@ -138,28 +138,40 @@ const table: readonly [string, Given, string][] = [
     'tell SawCompletedJob',
   ],
   [
-    'a changed schedule has no earlier times',
+    'a changed schedule does not run times from before the change',
     { now: '01:30', metadata: { annotations: { 'batch.troupe.dev/scheduled-since': at('01:20') } } },
     'again 02:00',
   ],
-  ['nor has one that an older version only stored', { now: '05:30', firstStart: '05:20' }, 'again 06:00'],
   [
-    'delays are counted from the last run',
+    'a CronJob that was stored but never reconciled does not catch up on missed runs',
+    { now: '05:30', firstStart: '05:20' },
+    'again 06:00',
+  ],
+  [
+    'an @every interval counts from the last run',
     { now: '02:00', last: '01:10', spec: { schedule: '@every 45m' } },
     'make 01:55; again 02:40',
   ],
   [
-    'a minute has one Job, however short the delay',
+    'at most one Job is created per minute, however short the interval',
     { now: '01:00:20', last: '01:00:05', jobs: ['01:00 Complete'], spec: { schedule: '@every 10s' } },
     'again 01:00:25',
   ],
-  ['a date that never comes is said', { now: '02:00', spec: { schedule: '0 0 30 2 *' } }, 'tell InvalidSchedule'],
-  ['so is a zone that is gone', { now: '02:00', spec: { timeZone: 'Old/Town' } }, 'tell UnknownTimeZone'],
+  [
+    'a date that never occurs emits InvalidSchedule',
+    { now: '02:00', spec: { schedule: '0 0 30 2 *' } },
+    'tell InvalidSchedule',
+  ],
+  [
+    'an unknown time zone emits UnknownTimeZone',
+    { now: '02:00', spec: { timeZone: 'Old/Town' } },
+    'tell UnknownTimeZone',
+  ],
 ];
 
 for (const [title, given, expected] of table) test(title, (t) => t.is(decided(given), expected));
 
-test('an event tells why a run is missing, or comes twice, when the clocks change', (t) => {
+test('an event explains a run that is skipped or repeated because of daylight saving time', (t) => {
   const told = (last: string, now: string, schedule = '30 2 * * *') => {
     const cronJob = aCronJob({ schedule, timeZone: 'Europe/Berlin' }, { lastScheduleTime: last });
     const { events, create } = decideCronJob({
