@@ -1,4 +1,4 @@
-/** Sessions of a server under load. The first load of each kind warms it up. */
+/** Sessions that put a server under load. The first load of each kind is a warm-up. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { Subprocess } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
@@ -13,21 +13,26 @@ import { costOf, costUnit } from './cost.js';
 import type { Measured, Session } from './comparisons.js';
 import { ReleasedServer } from './released-server.js';
 
-/** So many objects are made first: with 10,000 the first measured creates still paid for compiling. */
+/** Objects created during warm-up. With 10,000, the first measured creates still included JIT compilation. */
 const warmUpCount = 20_000;
 const measuredCount = 2_000;
 const inFlight = 64;
-/** Loads end by their count: on a machine that others keep busy, a time would end the warm-up while the server still compiles. */
+/**
+ * Loads are bounded by count, not time. On a busy machine, a time limit would end the warm-up while the server is still
+ * compiling.
+ */
 const warmUpReads = 40_000;
 const measuredReads = 6_000;
 const loadMaxMs = 300_000;
-/** Objects that the load reads by turns. */
+/** Number of objects that the load reads in rotation. */
 const readCount = 256;
 const settleMs = 2_000;
 
 const named = { configmap: 'create of a ConfigMap', pod: 'create of a Pod' } as const;
 
-/** Each kind has a server of its own: what V8 makes of one that gets both by turns differs by a tenth from life to life. */
+/**
+ * Each kind gets its own server. If one server alternates between both, V8's optimized code varies by 10% between runs.
+ */
 export async function creating(root: string): Promise<Session> {
   const kinds = await Promise.all([creatingOne(root, 'configmap'), creatingOne(root, 'pod')]);
   for (const kind of kinds) await kind.warmUp();
@@ -43,7 +48,7 @@ export async function creating(root: string): Promise<Session> {
   };
 }
 
-/** A server, and who asks it. */
+/** A server and the client credentials to use with it. */
 export interface Opened {
   readonly server: ReleasedServer;
   readonly target: Target;
@@ -54,7 +59,7 @@ async function asItIs(root: string): Promise<Opened> {
   return { server, target: server.target };
 }
 
-/** How a load is not the usual one. */
+/** Overrides for the default load. */
 interface LoadOptions {
   readonly name?: string;
   readonly open?: (root: string) => Promise<Opened>;
@@ -90,7 +95,7 @@ export async function getting(
     const { count, failed } = await load.ask<VerbResult>(run);
     return done(count, failed);
   };
-  await ask('apply', readCount); // Makes what is read.
+  await ask('apply', readCount); // Creates the objects to read.
   await ask('get', warmUpReads);
   return {
     measure: async () => ({
@@ -100,7 +105,7 @@ export async function getting(
   };
 }
 
-/** From the creation of a Deployment until a watch has shown all its pods running. */
+/** Measures from the creation of a Deployment until a watch shows all its pods ready. */
 export async function rollingOut(root: string): Promise<Session> {
   const server = await ReleasedServer.start(root, { nodes: 20 });
   const connection = await H2Connection.open(server.target);
@@ -131,7 +136,7 @@ export async function rollingOut(root: string): Promise<Session> {
   };
 }
 
-/** `work` says how much it has done. */
+/** Returns the cost per unit of work. `work` returns the number of units. */
 export async function perUnit(server: ReleasedServer, work: () => Promise<number>): Promise<number> {
   let count = 0;
   const cost = await costOf(server.pid, async () => (count = await work()));

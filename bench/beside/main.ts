@@ -11,7 +11,7 @@ import { type Comparison, comparisons, type Measured, type Session } from './com
 
 export interface BesideOptions {
   readonly commit: string;
-  /** How much worse than the other build is allowed, in %. Without it the ratios are only reported. */
+  /** Allowed regression against the other build, in percent. If undefined, the ratios are only reported. */
   readonly limitPercent: number | undefined;
 }
 
@@ -27,7 +27,7 @@ interface Compared {
   readonly interval: Interval;
 }
 
-/** Resolves with whether each figure has a result that keeps the limit. */
+/** Returns true if every figure is conclusive and within the limit. */
 export async function beside(
   names: readonly string[],
   { commit, limitPercent }: BesideOptions,
@@ -54,7 +54,7 @@ export async function beside(
   return compared.every(({ interval }) => verdictOf(interval, limit) === 'held');
 }
 
-/** Until all intervals are narrow, or the rounds are over. */
+/** Runs rounds until all confidence intervals are narrow or the maximum number of rounds is reached. */
 async function compare(part: Comparison, other: string, say: (text: string) => void): Promise<Compared[]> {
   const rounds: Round[] = [];
   for (;;) {
@@ -75,7 +75,9 @@ interface Turn {
 
 type Round = readonly Turn[];
 
-/** Both builds run, and are measured in turns. Who goes first changes with each turn, as the machine's speed drifts. */
+/**
+ * Starts both builds and measures them alternately. The order flips on each turn, because the machine's speed drifts.
+ */
 async function roundOf(part: Comparison, other: string, ownFirst: boolean): Promise<Round> {
   const sessions = new Map<string, Session>();
   try {
@@ -97,7 +99,10 @@ async function roundOf(part: Comparison, other: string, ownFirst: boolean): Prom
   }
 }
 
-/** All turns of a round count alike: a collection of garbage makes one turn half as dear again, and belongs to the cost of all. */
+/**
+ * Uses the mean of a round's turns: a garbage collection makes one turn 50% more expensive, and that cost belongs to
+ * all of them.
+ */
 function comparedOf(name: string, rounds: readonly Round[]): Compared {
   const meanOf = (turns: Round, side: keyof Turn) =>
     turns.reduce((sum, turn) => sum + turn[side][name]!, 0) / turns.length;

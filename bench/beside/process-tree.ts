@@ -1,9 +1,9 @@
-/** A process with all that it has started. Linux only. */
+/** Helpers for a process and its descendants. Linux only. */
 import { readdirSync, readFileSync } from 'node:fs';
 
 const tickMs = 10; // USER_HZ is 100 on every Linux that Node runs on.
 
-/** The process first, then its descendants. Empty once it has ended. */
+/** Returns the process followed by its descendants, or an empty list if it has exited. */
 export function treeOf(pid: number): number[] {
   try {
     const threads = readdirSync(`/proc/${pid}/task`);
@@ -16,7 +16,7 @@ export function treeOf(pid: number): number[] {
   }
 }
 
-/** User and system time of all threads of the tree, ended children included. */
+/** User and system CPU time of all threads in the tree, including exited children. */
 export function cpuMsOf(pid: number): number {
   const ticks = treeOf(pid).map((one) => {
     const stat = readFileSync(`/proc/${one}/stat`, 'utf8');
@@ -26,7 +26,10 @@ export function cpuMsOf(pid: number): number {
   return ticks.reduce((sum, one) => sum + one, 0) * tickMs;
 }
 
-/** Ms on a processor by living thread of the tree, as exactly as the kernel counts: short work is lost between ticks. */
+/**
+ * CPU time in ms of each live thread in the tree, at the kernel's full precision. Tick-based accounting would miss
+ * short work.
+ */
 export function threadTimesOf(pid: number): ReadonlyMap<string, number> {
   const times = new Map<string, number>();
   for (const one of treeOf(pid))
@@ -37,13 +40,13 @@ export function threadTimesOf(pid: number): ReadonlyMap<string, number> {
   return times;
 }
 
-/** Repeatable. */
+/** Idempotent. */
 export function killTree(pid: number): void {
   for (const one of treeOf(pid).toReversed()) {
     try {
       process.kill(one, 'SIGKILL');
     } catch {
-      // It has ended meanwhile.
+      // The process has already exited.
     }
   }
 }

@@ -1,4 +1,7 @@
-/** A server of any build, started as `npm start` does and by flags that every released version has, so that only the builds differ. */
+/**
+ * Runs a server of any build the way `npm start` does. Uses only flags that every released version supports, so that
+ * only the builds differ.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, rmSync } from 'node:fs';
@@ -9,13 +12,13 @@ import { newDataDirectory } from '../harness/troupe-server.js';
 import { killTree, treeOf } from './process-tree.js';
 
 export interface StartOptions {
-  /** Simulated ones. */
+  /** Number of simulated nodes. */
   readonly nodes?: number;
-  /** A folder that `keep` has answered: the server begins with a copy of its data. */
+  /** A directory returned by `keep`. The server starts with a copy of its data. */
   readonly founded?: string;
-  /** Stands before the command. */
+  /** Command prefix. */
   readonly under?: readonly string[];
-  /** A data folder that stays the caller's. Its pods are Docker's. */
+  /** A data directory that the caller owns. If set, pods run on Docker. */
   readonly onDocker?: string;
 }
 
@@ -40,7 +43,7 @@ export class ReleasedServer {
     process.once('exit', this.#killAtExit);
   }
 
-  /** Resolves when it says that it is ready. Rejects, with what it printed, where it ends first. */
+  /** Resolves when the server reports that it is ready. Rejects with its output if it exits first. */
   static async start(root: string, options: StartOptions = {}): Promise<ReleasedServer> {
     const server = new ReleasedServer(root, options);
     await server.#ready();
@@ -76,20 +79,20 @@ export class ReleasedServer {
     return targetOf(this.kubeconfig);
   }
 
-  /** At once, and its data with it. */
+  /** Kills the server and deletes its data. */
   async kill(): Promise<void> {
     await this.#end();
     this.#remove();
   }
 
-  /** Ends it at once. Answers its data folder, which goes with this process. */
+  /** Kills the server and returns its data directory, which is deleted when this process exits. */
   async keep(): Promise<string> {
     await this.#end();
     process.once('exit', this.#remove);
     return this.#folder;
   }
 
-  /** Ends it at once with all that it has started, and leaves its data. */
+  /** Kills the server and its descendants, and keeps its data. */
   async leave(): Promise<void> {
     const ended = once(this.#child, 'exit');
     killTree(this.pid);
@@ -100,9 +103,9 @@ export class ReleasedServer {
   async #end(): Promise<void> {
     const ended = once(this.#child, 'close');
     const server = this.serverPid;
-    // Whatever stands above it ends by itself, and may have something to write then.
+    // A wrapper process such as perf exits on its own, and may still need to write its output.
     process.kill(server, 'SIGKILL');
     await ended;
-    process.off('exit', this.#killAtExit); // Another process may get its number.
+    process.off('exit', this.#killAtExit); // The PID may be reused.
   }
 }

@@ -15,7 +15,10 @@ const nodes = 500;
 const warmUp = 2_000;
 const measured = 4_000;
 const inFlight = 64;
-/** The nodes are objects with nothing behind them, so that only the scheduling is measured. After 20 s of silence a server takes them for lost. */
+/**
+ * The nodes are only API objects, so that only scheduling is measured. The server considers them lost after 20 s
+ * without a heartbeat.
+ */
 const deadlineMs = 20_000;
 
 export async function schedulingCost(root: string): Promise<Measured> {

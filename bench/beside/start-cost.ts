@@ -1,4 +1,4 @@
-/** `npm start` on an empty folder, from the start of the process until it is ready. */
+/** Measures `npm start` with an empty data directory, from process start until ready. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -14,7 +14,7 @@ export async function startCost(root: string): Promise<Measured> {
   const server = await ReleasedServer.start(root, { under: countsInstructions ? countingLine(file) : [] });
   const readyMs = performance.now() - startedAt;
   const cpuMs = cpuMsOf(server.pid);
-  await server.kill(); // What ends in order would be counted, too.
+  await server.kill(); // A graceful shutdown would be counted too.
   const cost = countsInstructions ? countIn(readFileSync(file, 'utf8')) : cpuMs;
   rmSync(folder, { recursive: true });
   return { [`start, ${costUnit}`]: cost, 'start, ms until ready': readyMs };

@@ -1,4 +1,6 @@
-/** Makes a data folder what it is after a quiet day: the log holds nothing but its newest row, and each object lies by itself. */
+/**
+ * Ages a data directory by one idle day: the log is trimmed to its newest entry, and each object is stored separately.
+ */
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { SystemClock } from '../../runtime/process/clock.js';
@@ -6,15 +8,15 @@ import { SystemTurn } from '../../runtime/process/turn.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 
 const dayMs = 86_400_000;
-/** Few objects may all lie in the newest row, which stays. */
+/** With few objects, all may be in the newest log entry, which is never trimmed. */
 const waitSecondsMax = 60;
 
-/** Nobody else may have the folder open. `type` is the one that is waited for. */
+/** No other process may have the directory open. Waits until the log of `type` is trimmed. */
 export async function ageStore(dataDirectory: string, type: string): Promise<void> {
   const directory = path.join(dataDirectory, 'store');
   const clock = new TomorrowsClock();
   const store = await LmdbStore.open({ directory, incarnation: 'tomorrow', clock, turn: new SystemTurn() });
-  await store.get(type, ''); // Trimming begins once it is known where objects stand.
+  await store.get(type, ''); // Trimming starts once the store has indexed the locations of the objects.
   let oldest = 0;
   for (let seconds = 0; seconds < waitSecondsMax; seconds++) {
     await setTimeout(1_000);
@@ -30,7 +32,7 @@ class TomorrowsClock extends SystemClock {
     return super.now() + dayMs;
   }
 
-  /** What is done from time to time is done at once. */
+  /** Runs periodic tasks almost immediately. */
   override after(ms: number, fn: () => void) {
     return super.after(Math.min(ms, 100), fn);
   }

@@ -1,4 +1,7 @@
-/** Certificates for bare servers, of the same kind as Troupe's: handshake and cipher cost both the same. */
+/**
+ * Certificates for baseline servers. They are of the same kind as Troupe's, so that handshakes and encryption cost the
+ * same.
+ */
 import { randomBytes } from 'node:crypto';
 import { makeCertificate } from '../../gateway/access/certificate.js';
 
@@ -10,7 +13,7 @@ export interface TlsCredentials {
 
 const DAY_MS = 86_400_000;
 
-/** One authority; its server, and a client that it knows. */
+/** Creates a CA and uses it to sign a server and a client certificate. */
 export function makeCertificates(): { server: TlsCredentials; client: TlsCredentials } {
   const now = Date.now();
   const times = { notBeforeMs: now - DAY_MS, notAfterMs: now + DAY_MS };

@@ -1,4 +1,4 @@
-/** How much a server of Troupe has committed: each type counts its own commits, and its resourceVersion is that number. */
+/** Counts a Troupe server's commits. Each resource type has its own commit counter, which is its resourceVersion. */
 import type { H2Connection } from '../load/h2-connection.js';
 import { answerOf } from '../load/request.js';
 
@@ -11,7 +11,7 @@ const written = [
   '/apis/apps/v1/controllerrevisions',
 ];
 
-/** The number of commits, since the store was made, to the types that workloads write. */
+/** Returns the total number of commits to the resource types that workloads write, since the store was created. */
 export async function commitsOf(connection: H2Connection): Promise<number> {
   const lists = await Promise.all(written.map((path) => answerOf(connection, `${path}?limit=1`)));
   return lists.reduce<number>((sum, list) => sum + Number((list as List).metadata.resourceVersion), 0);

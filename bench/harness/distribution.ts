@@ -1,4 +1,4 @@
-/** Samples and what may be said of them. */
+/** Summary statistics of a set of samples. */
 export interface Distribution {
   readonly count: number;
   readonly p50: number;
@@ -6,7 +6,7 @@ export interface Distribution {
   readonly max: number;
 }
 
-/** Sorts in place. Nearest rank. */
+/** Computes nearest-rank percentiles. Sorts `samples` in place. */
 export function distributionOf(samples: number[]): Distribution {
   samples.sort((a, b) => a - b);
   const at = (share: number) =>
@@ -14,7 +14,7 @@ export function distributionOf(samples: number[]): Distribution {
   return { count: samples.length, p50: at(0.5), p99: at(0.99), max: at(1) };
 }
 
-/** The middle one; of an even number the mean of the two in the middle. */
+/** For an even number of values, returns the mean of the middle two. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = sorted.length >> 1;

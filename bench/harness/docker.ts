@@ -1,10 +1,10 @@
-/** The machine's Docker Engine, where there is one. */
+/** Access to the local Docker Engine, if there is one. */
 import { existsSync } from 'node:fs';
 import Docker from 'dockerode';
 
 const socketPath = '/var/run/docker.sock';
 
-/** Undefined without an engine. */
+/** Returns undefined if there is no Docker Engine. */
 export function dockerSocket(): string | undefined {
   return existsSync(socketPath) ? socketPath : undefined;
 }

@@ -1,4 +1,4 @@
-/** What a kubeconfig says: where the API is, and who its administrator is. */
+/** Reads the API server address and the admin credentials from a kubeconfig. */
 import { readFileSync } from 'node:fs';
 import type { Target } from './target.js';
 

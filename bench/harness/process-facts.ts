@@ -1,16 +1,16 @@
-/** What the kernel knows of a process. Linux only. */
+/** Reads the CPU and memory usage of a process from /proc. Linux only. */
 import { readdirSync, readFileSync } from 'node:fs';
 
 const TICK_MS = 10; // USER_HZ is 100 on every Linux that Node runs on.
 
-/** Time on a processor, all threads, in ms. */
+/** CPU time of all threads, in ms. */
 export function cpuMs(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
 }
 
-/** The same to the microsecond, for what takes less than a second. */
+/** CPU time of all threads in microseconds, for work that takes less than a second. */
 export const cpuMicros = (pid: number): number =>
   readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => {
     const [nanos] = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ');
@@ -19,9 +19,9 @@ export const cpuMicros = (pid: number): number =>
 
 export interface Memory {
   readonly rssMb: number;
-  /** Pages that are shared with other processes count by their share. */
+  /** Proportional set size: shared pages are divided among the processes that map them. */
   readonly pssMb: number;
-  /** Resident pages that belong to files, such as the store and the program. The kernel takes them back when it needs them. */
+  /** Resident file-backed pages, such as the store and the executable. The kernel can reclaim them. */
   readonly fileMb: number;
 }
 

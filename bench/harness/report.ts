@@ -1,9 +1,9 @@
 /** The figures that a benchmark reports, and their formatting. */
 export interface Figure {
   readonly name: string;
-  /** With its unit. */
+  /** Includes the unit. */
   readonly value: string;
-  /** What it is held against, with its unit. */
+  /** The baseline, including the unit. */
   readonly limit?: string;
   readonly ratio?: number;
   readonly p50?: string;
@@ -13,7 +13,7 @@ export interface Figure {
 
 export type Benchmark = (say: (text: string) => void) => Promise<readonly Figure[]>;
 
-/** `limit` is the title of what the figures are held against. */
+/** `limit` is the heading of the baseline column. */
 export function tableOf(figures: readonly Figure[], limit = 'baseline'): string {
   const rows = figures.map(({ name, value, limit: held, ratio, p50, p99, note }) =>
     [name, value, held, ratio?.toFixed(2), p50, p99, note].map((cell) => cell ?? ''),

@@ -10,13 +10,13 @@ type Reply = { readonly result: unknown } | { readonly error: string };
 export class Subprocess {
   private constructor(private readonly child: ChildProcess) {}
 
-  /** `name` is a compiled file below bench/, e.g. `load/create-load`; `flags` are Node's. */
+  /** `name` is a compiled file under bench/, such as `load/create-load`. `flags` are Node.js flags. */
   static start(name: string, flags: readonly string[] = []): Subprocess {
     const file = fileURLToPath(new URL(`../${name}.js`, import.meta.url));
     return new Subprocess(fork(file, [], { serialization: 'advanced', execArgv: [...flags] }));
   }
 
-  /** The same with `entering` before Node's command, such as an `nsenter` that becomes it. */
+  /** Like `start`, but with a command prefix that execs Node.js, such as `nsenter`. */
   static startUnder([execPath, ...entering]: readonly string[], name: string): Subprocess {
     const file = fileURLToPath(new URL(`../${name}.js`, import.meta.url));
     const execArgv = [...entering, process.execPath];
@@ -27,7 +27,7 @@ export class Subprocess {
     return this.child.pid!;
   }
 
-  /** One question at a time. Rejects with what went wrong over there. */
+  /** Sends one request at a time. Rejects with the subprocess's error. */
   ask<T>(message: unknown): Promise<T> {
     return new Promise((resolve, reject) => {
       const gone = () => reject(new Error('the benchmark subprocess exited before it replied'));
@@ -41,7 +41,7 @@ export class Subprocess {
     });
   }
 
-  /** In order, so that a CPU profile is written. */
+  /** Stops the subprocess gracefully, so that it writes its CPU profile. */
   async end(): Promise<void> {
     if (this.child.exitCode !== null) return;
     const ended = new Promise((resolve) => this.child.once('exit', resolve));
@@ -58,7 +58,7 @@ export class Subprocess {
   }
 }
 
-/** The other side: answers each message of the parent with what `handle` returns, and ends with the parent. */
+/** Subprocess side: replies to each message from the parent with the result of `handle`, and exits with the parent. */
 export function answerParent<M>(handle: (message: M) => unknown): void {
   process.on('disconnect', () => process.exit(0));
   process.on('message', (message: M) => {

@@ -1,4 +1,4 @@
-/** A TLS server to load, and who asks. */
+/** The address of a TLS server under load, and the client credentials. */
 export interface Target {
   readonly host: string;
   readonly port: number;

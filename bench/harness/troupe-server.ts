@@ -1,4 +1,4 @@
-/** Troupe as users run it: the bundle, in a process of its own, with a data folder of its own that goes with it. */
+/** Runs Troupe as users do: the bundle in a separate process, with a temporary data directory. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import type { Target } from './target.js';
 
 const program = fileURLToPath(new URL('../../bundle/main.js', import.meta.url));
 
-/** What the command `troupe` tells the C library. */
+/** The `troupe` launcher sets environment variables that tune the C library. */
 const launcher = readFileSync(new URL('../../../cli/troupe.sh', import.meta.url), 'utf8');
 const ofLauncher = Object.fromEntries(
   Array.from(launcher.matchAll(/^export (\w+)=(\d+)$/gm), ([, name, value]) => [name, value]),
@@ -18,17 +18,17 @@ const ofLauncher = Object.fromEntries(
 export interface ServerOptions {
   readonly runtime?: 'docker' | 'simulated';
   readonly nodes?: number;
-  /** An existing data folder; kept at the end. */
+  /** An existing data directory, which is not deleted on stop. */
   readonly data?: string;
-  /** Beside those that users' servers have. */
+  /** Node.js flags in addition to the defaults. */
   readonly nodeFlags?: readonly string[];
-  /** Further ones of `troupe up`. */
+  /** Additional flags for `troupe up`. */
   readonly upFlags?: readonly string[];
 }
 
 export class TroupeServer {
   #output = '';
-  /** From the start of the process to the line that says it is ready. */
+  /** Time from process start to the ready line. */
   readyMs = 0;
 
   private constructor(
@@ -37,7 +37,7 @@ export class TroupeServer {
     private readonly child: ChildProcess,
   ) {}
 
-  /** Resolves once it is ready. Rejects, with what it printed, where it ends first. */
+  /** Resolves when the server is ready. Rejects with its output if it exits first. */
   static async start({
     runtime = 'simulated',
     nodes = 1,
@@ -58,7 +58,7 @@ export class TroupeServer {
       ...upFlags,
     ];
     const profiled = process.env['BENCH_PROFILE'] ? ['--cpu-prof', '--cpu-prof-dir', process.env['BENCH_PROFILE']] : [];
-    // Those that bootstrap.cjs gives a server: the bench gets them from it too.
+    // bootstrap.cjs starts the benchmark with the same Node.js flags as a server.
     const nodeFlags = process.execArgv;
     const startedAt = performance.now();
     const child = spawn(process.execPath, [...nodeFlags, ...more, ...profiled, program, 'up', ...flags], {
@@ -73,7 +73,7 @@ export class TroupeServer {
     return server;
   }
 
-  /** Everything that it has printed. */
+  /** The server's output so far. */
   get output(): string {
     return this.#output;
   }
@@ -86,7 +86,7 @@ export class TroupeServer {
     return path.join(this.dataDirectory, 'admin.kubeconfig');
   }
 
-  /** Where it listens, and who its administrator is. */
+  /** The server's address and admin credentials. */
   get target(): Target {
     return targetOf(this.kubeconfig);
   }
@@ -107,7 +107,7 @@ export class TroupeServer {
     });
   }
 
-  /** Ends it in order. */
+  /** Stops the server gracefully. */
   async stop(): Promise<void> {
     if (this.child.exitCode === null) {
       const ended = new Promise((resolve) => this.child.once('exit', resolve));

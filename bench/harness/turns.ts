@@ -1,9 +1,9 @@
-/** How measurements that are compared take turns. */
+/** Interleaves measurements that are compared with each other. */
 import { availableParallelism } from 'node:os';
 
 /**
- * One after the other, or all at once where they have a single processor (`taskset -c 0`). Then the kernel lets them take turns every few milliseconds, so that a machine
- * whose speed changes from second to second slows all of them alike.
+ * Runs the measurements sequentially, or concurrently on a single CPU (`taskset -c 0`). In that case the kernel
+ * switches between them every few milliseconds, so changes in the machine's speed affect all of them equally.
  */
 export async function inTurns(measures: readonly (() => Promise<unknown>)[]): Promise<void> {
   if (availableParallelism() === 1) await Promise.all(measures.map((measure) => measure()));

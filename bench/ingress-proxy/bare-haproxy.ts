@@ -8,12 +8,12 @@ import { LOGGED_HEADERS } from '../../node-agent/ingress-proxy/requests/request-
 const TIMEOUTS = ['timeout connect 5s', 'timeout client 60s', 'timeout server 60s'];
 const PAGE_BYTES = 1_024;
 
-/** The edge's line. An administrator writes the name of the rule where the edge has looked it up. */
+/** The ingress proxy's log format, with the rule name hard-coded instead of looked up. */
 const LOG_LINE = '%ci - - [%trg] %{+Q}r %ST %B %{+Q}hrl %Ta cart %s %ts';
 
 const filed = (...lines: readonly string[]) => ['defaults', 'mode http', ...TIMEOUTS, ...lines, ''].join('\n');
 
-/** 1 kB for every request. */
+/** Responds to every request with 1 kB. */
 export const pageAt = (port: number): string =>
   filed(
     'frontend page',
@@ -21,7 +21,7 @@ export const pageAt = (port: number): string =>
     `http-request return status 200 content-type text/plain string ${'x'.repeat(PAGE_BYTES)}`,
   );
 
-/** The same access log, headers and repeats; the host and path are conditions. */
+/** Has the same access log, headers and retries as the ingress proxy, but matches the host and path with ACLs. */
 export const proxyAt = (port: number, host: string, to: number): string =>
   filed(
     `log fd@${PIPE_NUMBER} len 4096 format raw local0`,
@@ -48,7 +48,10 @@ export const proxyAt = (port: number, host: string, to: number): string =>
     `server one 127.0.0.1:${to}`,
   );
 
-/** `log`: where its access log goes. It has a session of its own, as the edge's has: Linux shares busy processors among sessions, so one beside its clients would get less. */
+/**
+ * `log` is the file descriptor for the access log. HAProxy runs in its own session, like the ingress proxy: Linux
+ * divides busy CPUs among sessions, so it would get less CPU in the session of its clients.
+ */
 export function startBare(program: string, file: string, text: string, log: number): ChildProcess {
   writeFileSync(file, text);
   const child = spawn(program, ['-db', '-f', path.basename(file)], {

@@ -1,4 +1,4 @@
-/** Clients that ask for the same page again and again, each on a connection of its own that stays open. */
+/** Clients that repeatedly request the same page, each on its own keep-alive connection. */
 import { connect } from 'node:net';
 
 export interface PageLoad {
@@ -7,7 +7,7 @@ export interface PageLoad {
   readonly latenciesMs: number[];
 }
 
-/** Rejects where an answer isn't as long as the first, as an error's would be. */
+/** Rejects if a response differs in length from the first, as an error response would. */
 export async function requestPages(port: number, host: string, clients: number, forMs: number): Promise<PageLoad> {
   const request = `GET /cart HTTP/1.1\r\nHost: ${host}\r\nUser-Agent: bench\r\n\r\n`;
   const latenciesMs: number[] = [];
@@ -40,7 +40,7 @@ function client(port: number, request: string, untilMs: number, latenciesMs: num
   return promise;
 }
 
-/** This size is that of the whole answer, from its first packet. */
+/** Computes the length of the whole response from its first packet. */
 function lengthOf(text: string): number {
   const head = text.indexOf('\r\n\r\n') + 4;
   const [, body] = /^HTTP\/1\.1 200 [^]*\r\ncontent-length: (\d+)\r\n/i.exec(text) ?? [];

@@ -1,4 +1,4 @@
-/** 5,000 hosts with certificates of their own: HAProxy's memory, and how long a change takes. */
+/** Measures HAProxy's memory and the time to apply a change, with 5,000 hosts that each have their own certificate. */
 import type { ProxyFilters } from '../../networking/proxy/proxy-filters.js';
 import type { VirtualHost, RoutingTable } from '../../networking/proxy/routing-table.js';
 import { certificateFor, type IngressProxyFixture } from '../../test/harness/ingress-proxy-fixture.js';
@@ -6,13 +6,13 @@ import { memoryOf } from '../harness/process-facts.js';
 
 export interface ManyHosts {
   readonly memoryMb: number;
-  /** One more host with its certificate, by commands to the running HAProxy. */
+  /** Time to add a host and its certificate through HAProxy's runtime API. */
   readonly hostMs: number;
-  /** The same for a host that leads to a new Service. */
+  /** Time to add a host that routes to a new Service. */
   readonly serviceMs: number;
-  /** A pod more. */
+  /** Time to add a pod. */
   readonly podMs: number;
-  /** What takes a new configuration, such as the first rule that changes a path. */
+  /** Time for a change that needs a reload, such as the first path rewrite rule. */
   readonly reloadedMs: number;
 }
 

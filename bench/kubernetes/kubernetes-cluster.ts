@@ -1,4 +1,7 @@
-/** Kubernetes' own control plane on 127.0.0.1, from the programs on the PATH, with stand-ins for kubelets and a folder that goes with it. */
+/**
+ * Runs the upstream Kubernetes control plane on 127.0.0.1 from binaries on the PATH, with stand-in kubelets and a
+ * temporary data directory.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
@@ -16,7 +19,7 @@ import type { KubeletsRun } from './stand-in-kubelets.js';
 const START_MAX_MS = 300_000;
 const LOOK_MS = 500;
 
-/** Those that are not on the PATH. */
+/** Returns the required binaries that are not on the PATH. */
 export function missingBinaries(): readonly string[] {
   const folders = (process.env['PATH'] ?? '').split(path.delimiter);
   return kubernetesBinaries.filter((name) => !folders.some((folder) => existsSync(path.join(folder, name))));
@@ -32,7 +35,10 @@ export class KubernetesCluster {
     private readonly flags: Readonly<Record<KubernetesBinary, readonly string[]>>,
   ) {}
 
-  /** Resolves once its scheduler has placed a pod, so that it knows the nodes. Rejects, with the end of its log, where a program ends first. */
+  /**
+   * Resolves once the scheduler has placed a pod, which shows that it knows the nodes. If a component exits first,
+   * rejects with the tail of its log.
+   */
   static async start(nodes: number): Promise<KubernetesCluster> {
     const folder = newDataDirectory();
     const [api = 0, etcd = 0, peer = 0] = await freePorts(3);
@@ -46,7 +52,7 @@ export class KubernetesCluster {
     }
   }
 
-  /** The stand-ins are not among them. */
+  /** Excludes the stand-in kubelets. */
   get pids(): readonly number[] {
     return [...this.#children.values()].map(({ pid }) => pid!);
   }

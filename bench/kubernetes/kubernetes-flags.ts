@@ -1,4 +1,7 @@
-/** How Kubernetes' programs are set up for a comparison: nothing limits their rates, nobody's rights are looked up, and no node is expected to send heartbeats. */
+/**
+ * Configures the Kubernetes components for a comparison: no rate limits, no authorization checks and no node
+ * heartbeats.
+ */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { makeCertificates } from '../harness/certificate.js';
@@ -14,10 +17,10 @@ export interface Ports {
 }
 
 const HOST = '127.0.0.1';
-/** As many as Troupe's controllers have. */
+/** Matches the concurrency of Troupe's controllers. */
 const WORKERS = 16;
 
-/** Writes the files that the flags name. */
+/** Writes the files that the flags refer to. */
 export function prepareDirectory(folder: string, port: number): Target {
   const { server, client } = makeCertificates();
   const cluster = {

@@ -1,4 +1,7 @@
-/** The least that kubelets do, for any number of nodes: one status for each bound pod, and the last delete of one that is to go. They send no heartbeats and no Events. */
+/**
+ * Minimal kubelets for any number of nodes: they write one status for each bound pod and do the final delete of
+ * terminating pods. They send no heartbeats or Events.
+ */
 import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { H2Connection } from '../load/h2-connection.js';
@@ -10,7 +13,7 @@ import { firstPod, nodeOf, type SeenPod, statusOf } from './stand-in-objects.js'
 export interface KubeletsRun {
   readonly target: Target;
   readonly nodes: number;
-  /** The cluster has its first node already, with an agent. */
+  /** True if the first node already exists and has a real agent. */
   readonly hasFirst?: boolean;
 }
 
@@ -18,7 +21,7 @@ const IN_FLIGHT = 64;
 const pods = '/api/v1/namespaces/default/pods';
 
 class Kubelets {
-  /** The uid of each pod that was dealt with, and whether it was going then. */
+  /** Maps the UID of each handled pod to whether it was terminating at the time. */
   readonly #handled = new Map<string, boolean>();
   readonly #waiting: (() => Promise<unknown>)[] = [];
   #inFlight = 0;
@@ -44,7 +47,7 @@ class Kubelets {
     if (this.#inFlight < IN_FLIGHT) void this.#work();
   }
 
-  /** A failure ends the program, unless the pod has gone meanwhile. */
+  /** A failed request crashes the process, unless the pod has already been deleted. */
   async #work(): Promise<void> {
     this.#inFlight++;
     for (let request = this.#waiting.shift(); request; request = this.#waiting.shift())
@@ -55,7 +58,7 @@ class Kubelets {
   }
 }
 
-/** Resolves when a pod has run on the last node. They work on until the program ends. */
+/** Resolves once a pod is running on the last node. The kubelets keep running until the process exits. */
 async function begin({ target, nodes, hasFirst = false }: KubeletsRun): Promise<void> {
   const connection = await H2Connection.open(target);
   let next = hasFirst ? 1 : 0;

@@ -1,4 +1,4 @@
-/** What stand-ins for kubelets write. */
+/** Objects that the stand-in kubelets write. */
 export interface SeenPod {
   readonly metadata: { readonly name: string; readonly uid: string; readonly deletionTimestamp?: string };
   readonly spec: {
@@ -16,14 +16,14 @@ export function nodeOf(serial: number) {
   return { apiVersion: 'v1', kind: 'Node', metadata: { name, labels: { [HOSTNAME]: name } }, status };
 }
 
-/** Only the node with this number may have it. */
+/** A pod that can be scheduled only on the node with this number. */
 export function firstPod(node: number) {
   const containers = [{ name: 'main', image: 'registry.example.com/team/service:1' }];
   const spec = { containers, nodeSelector: { [HOSTNAME]: `node-${node}` } };
   return { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'first' }, spec };
 }
 
-/** A pod that is never restarted has succeeded at once, and any other is ready. */
+/** A pod with restartPolicy Never succeeds immediately. Any other pod becomes ready. */
 export function statusOf({ spec }: SeenPod) {
   const now = new Date().toISOString();
   const ready = spec.restartPolicy !== 'Never';

@@ -1,4 +1,4 @@
-/** What is created: objects of the sizes that clusters hold. */
+/** Request bodies for creates, with sizes typical of real clusters. */
 import { Buffer } from 'node:buffer';
 
 export type BodyKind = 'configmap' | 'pod';
@@ -11,14 +11,17 @@ export const pathOf = {
   pod: '/api/v1/namespaces/default/pods',
 } as const;
 
-/** Microseconds of the clock that all processes of a machine share, in base 36. */
+/** The system-wide monotonic clock in microseconds, in base 36. */
 const stamp = () => (process.hrtime.bigint() / 1000n).toString(36);
 
-/** When the object of this name was sent, in ms of `performance`'s kind: only differences mean anything. */
+/** Returns when the named object was sent, in ms of a monotonic clock. Only differences are meaningful. */
 export const sentMs = (name: string) => Number.parseInt(name.slice(name.lastIndexOf('-') + 1), 36) / 1000;
 export const nowMs = () => Number(process.hrtime.bigint() / 1000n) / 1000;
 
-/** Makes one body after the other, each with a name of its own that tells when it was made; everything else is encoded once. */
+/**
+ * Returns a generator of bodies, each with a unique name that encodes its creation time. The rest of the body is
+ * serialized once.
+ */
 export function bodyMaker(kind: BodyKind, prefix: string): () => Buffer {
   const marker = 'NAME-NAME-NAME-NAME-NAME-NAME-';
   const object = kind === 'configmap' ? configMap(marker) : pod(marker);
@@ -101,7 +104,7 @@ function pod(name: string) {
       annotations: { 'example.com/note': '' },
     },
     spec: {
-      // Bound to nobody: what is measured is the API.
+      // Never scheduled, so that only the API is measured.
       schedulerName: 'none',
       restartPolicy: 'Always',
       terminationGracePeriodSeconds: 30,

@@ -8,16 +8,16 @@ export interface CreateRun {
   readonly target: Target;
   readonly kind: BodyKind;
   readonly inFlight: number;
-  /** Creates before the measuring begins. */
+  /** Number of creates before the measurement starts. */
   readonly warmUpCount: number;
   readonly measuredMs: number;
 }
 
 export interface CreateResult {
   readonly perSecond: number;
-  /** Creates while it was being measured. */
+  /** Number of creates during the measurement. */
   readonly count: number;
-  /** And with the warm-up. */
+  /** Number of creates including the warm-up. */
   readonly all: number;
   readonly latenciesMs: Float64Array;
   readonly failed: number;

@@ -1,4 +1,7 @@
-/** Definitions of custom types such as operators bring: two versions, a schema of some hundred fields, columns, a status, rules. */
+/**
+ * CRDs like those that operators install: two versions, a schema of a few hundred fields, printer columns, a status
+ * subresource and validation rules.
+ */
 const fieldsPerPart = 12;
 
 const partOf = (depth: number): object => ({
@@ -21,7 +24,7 @@ const fieldOf = (i: number): object => {
 
 export const definitionGroup = 'bench.example.com';
 
-/** The `index`th: each with names of its own. */
+/** Returns a CRD whose names are unique to `index`. */
 export function definitionOf(index: number): object {
   const singular = `thing${index}`;
   const version = (name: string, storage: boolean) => ({

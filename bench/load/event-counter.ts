@@ -1,10 +1,13 @@
-/** Counts the events in a watch's bytes, and times them where asked. An event is a line; the line ends of HTTP/1.1's chunks come after a carriage return. */
+/**
+ * Counts the events in a watch stream and optionally measures their latency. Each event is one line. Line feeds after a
+ * carriage return belong to HTTP/1.1 chunk framing and are ignored.
+ */
 import { nowMs, sentMs } from './bodies.js';
 
 const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
 const NAME = /"name":"([^"]+)"/;
-/** An object's name comes early in its event, behind the managedFields. */
+/** An object's name appears early in its event, after managedFields. */
 const HEAD_BYTES = 1_024;
 
 export class EventCounter {
@@ -12,7 +15,10 @@ export class EventCounter {
   #last = 0;
   #open = '';
 
-  /** `latenciesMs` gets the age of each event whose name tells when it was made; without, events are only counted. */
+  /**
+   * If `latenciesMs` is given, it receives the latency of each event, computed from the creation time in the object's
+   * name.
+   */
   constructor(private readonly latenciesMs?: number[]) {}
 
   add(bytes: Buffer): void {

@@ -1,13 +1,14 @@
 /**
- * Just enough of an HTTP/2 client to load a server: node's own costs as much per request as the server does, and on two cores that would be measured instead.
- * Header blocks are made once and name what they repeat by HPACK index, as clients do; those of answers are not decoded.
+ * A minimal HTTP/2 client for load generation. The Node.js client costs as much per request as the server, and would
+ * dominate the measurement on two cores. Like real clients, this one refers to repeated headers by HPACK index. It does
+ * not decode response headers.
  */
 import { connect, type TLSSocket } from 'node:tls';
 import type { Target } from '../harness/target.js';
 
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 const FRAME_HEADER = 9;
-/** What a server takes unless it says otherwise. */
+/** The default maximum frame size. */
 const FRAME_MAX = 16_384;
 const WINDOW_MAX = 0x7fffffff;
 const FIRST_WINDOW = 65_535;
@@ -15,7 +16,7 @@ const TYPE = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, w
 const END_STREAM = 1;
 const END_HEADERS = 4;
 const ACK = 1;
-/** Static table: name only, the value follows. */
+/** Indexes of header names in the HPACK static table. The value follows as a literal. */
 const NAME = { authority: 1, path: 4, accept: 19, contentLength: 28, contentType: 31, userAgent: 58 } as const;
 const HTTPS = 0x87;
 const GET = Buffer.from([0x82, HTTPS]);
@@ -25,7 +26,7 @@ const DELETE = methodOf('DELETE');
 const PUT = methodOf('PUT');
 const PATCH = methodOf('PATCH');
 
-/** What a stream's owner is told. `bytes` are views of the socket's buffer. */
+/** Callbacks for one stream. `bytes` is a view of the socket's buffer. */
 export interface StreamListener {
   data(bytes: Buffer): void;
   end(): void;
@@ -47,7 +48,7 @@ export class H2Connection {
     private readonly contentType: string,
   ) {}
 
-  /** `contentType`: of all bodies that are sent. */
+  /** `contentType` applies to all request bodies. */
   static open({ host, port, ca, cert, key }: Target, contentType = 'application/json'): Promise<H2Connection> {
     return new Promise((resolve, reject) => {
       const socket = connect({ host, port, ca, cert, key, ALPNProtocols: ['h2'], servername: 'localhost' });
@@ -116,7 +117,7 @@ export class H2Connection {
     return stream;
   }
 
-  /** What one turn sends goes out in one write, as of a client that multiplexes. */
+  /** Coalesces the frames of one tick into a single write, as a multiplexing client does. */
   #send(...pieces: Buffer[]): void {
     if (this.#out.length === 0) {
       queueMicrotask(() => {
@@ -128,7 +129,7 @@ export class H2Connection {
     this.#out.push(...pieces);
   }
 
-  /** The first request puts the constant headers into the dynamic table, all others name them by index. */
+  /** The first request adds the constant headers to the dynamic table. Later requests refer to them by index. */
   #block(method: Buffer, path: string, bodyLength: number | undefined): Buffer {
     const pieces = [method, literal(0x00, 4, NAME.path, path)];
     if (this.#hasNames) pieces.push(Buffer.from([0x80 | 65, 0x80 | 64, 0x80 | 63, 0x80 | 62]));
@@ -226,7 +227,7 @@ function frame(type: number, flags: number, stream: number, payload: Buffer): Bu
   return Buffer.concat([frameHeader(payload.length, type, flags, stream), payload]);
 }
 
-/** SETTINGS_INITIAL_WINDOW_SIZE: as large as it gets, so that one stream never waits for us. */
+/** Sets SETTINGS_INITIAL_WINDOW_SIZE to the maximum, so that flow control never blocks a stream. */
 function initialWindow(): Buffer {
   const payload = Buffer.alloc(6);
   payload.writeUInt16BE(4, 0);
@@ -240,7 +241,7 @@ function windowUpdate(bytes: number): Buffer {
   return frame(TYPE.windowUpdate, 0, 0, payload);
 }
 
-/** A header with a name from the static table (RFC 7541, 6.2), its value without Huffman code. */
+/** Encodes a header with a name from the static table (RFC 7541, 6.2), without Huffman coding. */
 function literal(pattern: number, prefixBits: number, name: number, value: string): Buffer {
   return Buffer.concat([
     integer(pattern, prefixBits, name),

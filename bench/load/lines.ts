@@ -1,4 +1,4 @@
-/** Whole lines out of a stream's pieces. */
+/** Reassembles the chunks of a stream into lines. */
 export function lineSplitter(onLine: (line: Buffer) => void): (bytes: Buffer) => void {
   let open: Buffer[] = [];
   return (bytes) => {

@@ -1,4 +1,7 @@
-/** The asking side in the benchmark of the bus. It asks in three ways: bare (own numbers over one reply subject, a message each), the client's own request(), and the bus. */
+/**
+ * The requester in the bus benchmark. It has three modes: plain messages (one per request, with its own request IDs and
+ * one reply subject), the NATS client's request(), and the bus.
+ */
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
@@ -34,7 +37,7 @@ answerParent(async ({ url, way, inFlight, measuredMs }: NatsRequestsRun): Promis
   });
   const ask = { bare: bareAsk(nats), request: request(nats), bus: busAsk(bus) }[way];
   await nats.flush();
-  await load(ask, inFlight, measuredMs / 3); // The engine has to see the code first.
+  await load(ask, inFlight, measuredMs / 3); // JIT warm-up.
   const result = await load(ask, inFlight, measuredMs);
   await nats.close();
   await bus.close();
@@ -74,7 +77,7 @@ function bareAsk(nats: NatsConnection): AskOnce {
   return (number) =>
     new Promise<void>((resolve) => {
       waiting.set(number, resolve);
-      const bytes = Buffer.alloc(4 + body.length, body); // The client keeps it until the end of the turn.
+      const bytes = Buffer.alloc(4 + body.length, body); // The client holds the buffer until the end of the tick.
       bytes.writeUInt32LE(number, 0);
       nats.publish('bare.echo', bytes, { reply: 'bare.reply' });
     });

@@ -1,4 +1,7 @@
-/** Watches objects, and tells how many of them show what is waited for. Looks at bytes: parsing each event would compete with the server for the machine. */
+/**
+ * Watches objects and counts those that have reached a given state. Matches raw bytes, because parsing each event would
+ * compete with the server for CPU.
+ */
 import type { H2Connection } from './h2-connection.js';
 import { watchLines } from './lasting-watch.js';
 import { objectName } from './object-name.js';
@@ -10,7 +13,7 @@ export class ObjectCounter {
   readonly #seen = new Map<string, number>();
   #wake: (() => void) | undefined;
 
-  /** `marks` all stand in the JSON of an object that counts. */
+  /** An object is counted when its JSON contains all of `marks`. */
   constructor(
     connection: H2Connection,
     path: string,
@@ -19,7 +22,7 @@ export class ObjectCounter {
     watchLines(connection, path, (line) => this.#event(line));
   }
 
-  /** Those that are there now and have once shown the marks, with the time at which each first did. */
+  /** Existing objects that have matched at some point, with the time of the first match. */
   get seen(): ReadonlyMap<string, number> {
     return this.#seen;
   }

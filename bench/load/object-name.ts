@@ -1,4 +1,7 @@
-/** The object's name in the bytes of a watch event: it stands behind the managedFields, in which quotes are escaped. */
+/**
+ * Finds the object's name in the raw bytes of a watch event. The name follows managedFields, in which quotes are
+ * escaped.
+ */
 const START = '"name":"';
 
 export function objectName(line: Buffer): string | undefined {

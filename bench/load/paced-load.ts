@@ -1,4 +1,4 @@
-/** Creates ConfigMaps at a steady rate, whatever the answers do: what a user's changes look like to watchers. */
+/** Creates ConfigMaps at a constant rate without waiting for responses, to simulate a user's changes for watchers. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';

@@ -1,4 +1,6 @@
-/** Creates equal pods over one HTTP/2 connection, so many in flight or so many a second, and tells when each was sent. */
+/**
+ * Creates identical pods over one HTTP/2 connection, at a fixed concurrency or rate, and reports when each was sent.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
@@ -15,14 +17,14 @@ export interface PodRun {
 }
 
 export interface PodResult {
-  /** The time for the pod with the prefix and this number, in ms since the epoch. */
+  /** Send time of each pod by index, in ms since the epoch. */
   readonly sentAtMs: Float64Array;
   readonly failed: number;
 }
 
 const TRIES_MAX = 50;
 const PAUSE_MS = 100;
-/** A refusal is short. */
+/** Error responses are short. */
 const PIECES_KEPT = 2;
 const STATUS = Buffer.from('{"kind":"Status"');
 
@@ -36,7 +38,7 @@ answerParent(async ({ target, namespace, prefix, count, template, pace }: PodRun
     sentAtMs[i] = performance.timeOrigin + performance.now();
     create(i, 1, done);
   };
-  // A refusal is tried again, as clients do: while shards move from host to host there are some.
+  // Retries rejected requests, as real clients do. Some are rejected while shards move between hosts.
   const create = (i: number, tries: number, done: () => void) => {
     const pieces: Buffer[] = [];
     connection.post(`/api/v1/namespaces/${namespace}/pods`, Buffer.from(template.replace('NAME', `${prefix}-${i}`)), {

@@ -1,17 +1,17 @@
-/** One request, its answer parsed. */
+/** Sends a single request and parses the response. */
 import type { H2Connection } from './h2-connection.js';
 
-/** Rejects where the answer is a failure. */
+/** Rejects if the response is a failure Status. */
 export function post(connection: H2Connection, path: string, object: unknown): Promise<unknown> {
   return answered((listener) => connection.post(path, Buffer.from(JSON.stringify(object)), listener));
 }
 
-/** Replaces an object, whatever its version. */
+/** Replaces an object regardless of its resourceVersion. */
 export function put(connection: H2Connection, path: string, object: unknown): Promise<unknown> {
   return answered((listener) => connection.put(path, Buffer.from(JSON.stringify(object)), listener));
 }
 
-/** The connection's content type says what kind of patch it is. */
+/** The connection's content type determines the patch type. */
 export function patch(connection: H2Connection, path: string, change: unknown): Promise<unknown> {
   return answered((listener) => connection.patch(path, Buffer.from(JSON.stringify(change)), listener));
 }

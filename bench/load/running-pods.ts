@@ -1,15 +1,18 @@
-/** Starts and removes pods of real containers. It runs in the network of their server, which nobody else reaches. */
+/**
+ * Creates and deletes pods with real containers. Runs in the server's network namespace, which is unreachable from
+ * outside.
+ */
 import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { H2Connection } from './h2-connection.js';
 import { PodCounter } from './pod-counter.js';
 import { post, remove } from './request.js';
 
-/** Answered with the ms until `to` pods run. */
+/** The reply is the time in ms until `to` pods are running. */
 export interface PodsRun {
   readonly target: Target;
   readonly image: string;
-  /** So many are there now. */
+  /** The current number of pods. */
   readonly from: number;
   readonly to: number;
 }
@@ -30,7 +33,10 @@ answerParent(async ({ target, image, from, to }: PodsRun) => {
   return performance.now() - startedAt;
 });
 
-/** As most pods, it has requests and its account's token. With a grace period it is gone only when its containers are. */
+/**
+ * Like most pods, this one has resource requests and a service account token. With a grace period, the pod is deleted
+ * only after its containers have stopped.
+ */
 function podOf(name: string, image: string) {
   const resources = { requests: { cpu: '5m', memory: '8Mi' } };
   const containers = [{ name: 'main', image, imagePullPolicy: 'Never', resources }];
