@@ -12,7 +12,10 @@ import { settle } from '../../../harness/manual-clock.js';
 import { startStage } from '../../../harness/stage.js';
 import { FeedStage, TYPE } from '../views/feed-stage.js';
 
-/** A controller that writes down what its view holds each time that a key is handed to it. `commits` is noted as what its run has committed. */
+/**
+ * A controller that records the contents of its view on every reconcile. Each entry of `commits` is treated as the
+ * version that one reconcile committed.
+ */
 async function aRunner() {
   const stage = new FeedStage();
   const writer = await stage.writer();
@@ -138,7 +141,7 @@ test('once the store has lost something, no key runs before all views are of the
   const { container, controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
   const loaded: Record<string, { storeGeneration: number; fresh(): Promise<void> }> = {};
-  // A view learns of another generation when it hears of a change, or when it is asked to be fresh.
+  // A view learns of a new generation when it receives a change, or when it is refreshed.
   for (const type of ['jobs.batch', 'pods'])
     loaded[type] = { storeGeneration: 1, fresh: async () => void (loaded[type]!.storeGeneration = generation) };
   let generation = 1;

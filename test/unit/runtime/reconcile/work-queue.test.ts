@@ -3,7 +3,7 @@ import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { WorkQueue } from '../../../../runtime/reconcile/work-queue.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
-/** A queue whose runs end when the test says so. */
+/** A queue whose runs finish when the test calls `end`. */
 function aQueue(concurrency = 2) {
   const clock = new ManualClock();
   const started: string[] = [];

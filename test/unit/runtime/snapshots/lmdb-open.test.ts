@@ -22,7 +22,7 @@ function aFolder(t: ExecutionContext): string {
 const open = (directory: string, incarnation = 'one', more: Partial<Parameters<typeof LmdbStore.open>[0]> = {}) =>
   LmdbStore.open({ directory, incarnation, clock: new ManualClock(), turn: new SystemTurn(), ...more });
 
-/** The bytes of a store with some objects, closed. */
+/** Returns the data file of a closed store that contains some objects. */
 async function dataFile(t: ExecutionContext): Promise<Buffer> {
   const folder = aFolder(t);
   const store = await open(folder);
@@ -148,7 +148,7 @@ test('a backup that is restored within a minute of the last start gives no resou
     await store.close();
   };
   const first = await open(folder, 'first', options);
-  await first.claim(TYPE, [0], 'first'); // The backup knows one of the types.
+  await first.claim(TYPE, [0], 'first'); // The backup contains only one of the types.
   await first.close();
   const backup = readFileSync(file);
   await live('second');

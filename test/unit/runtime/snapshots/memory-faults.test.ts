@@ -5,7 +5,7 @@ import { type BatchOutcome, NO_FAULTS, type StoreFaults } from '../../../../runt
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { commitOne, del, newestRevision, owned, put, revisionOf, TYPE } from '../../../contract/store-entries.js';
 
-/** A store whose next commits meet the given fates; then none. */
+/** A store whose next commits have the given outcomes. Later commits succeed. */
 function aStore(...fates: BatchOutcome[]) {
   const clock = new ManualClock();
   const faults: StoreFaults = { ...NO_FAULTS, outcomeOf: () => fates.shift() ?? { kind: 'flushed', afterMs: 0 } };

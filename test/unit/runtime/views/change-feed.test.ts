@@ -14,7 +14,7 @@ test('what several hosts commit is folded in by revision, with no read of the lo
   await first.remove('a');
   t.deepEqual(reader.names, ['b@3']);
   t.is(reader.cache.revision, 4);
-  t.is(stage.logReads, 1); // The load's.
+  t.is(stage.logReads, 1); // Only the read of the initial load.
 });
 
 test('an event that overtakes another waits for it', async (t) => {
@@ -156,7 +156,7 @@ test('a restart that lost a tail ends exactly the watches that had seen it, and 
   await writer.put('a');
   const [lost, kept] = [await ahead.watch(), await behind.watch()];
   const backup = stage.store.backup();
-  behind.feeds.stop(); // It hears nothing of what will be lost.
+  behind.feeds.stop(); // This reader receives none of the commits that will be lost.
   await writer.put('b');
   await writer.put('a', { x: 'y' });
   await settle();
@@ -249,7 +249,7 @@ test('a type is not loaded anew from a store that shows less than the cache has'
   const [backup, newest] = [stage.store.backup(), await stage.store.newest(['configmaps'])];
   await writer.put('b');
   stage.store.restore(backup, 'first');
-  stage.store.newest = () => Promise.resolve(newest); // As of a server that doesn't know that another has taken over.
+  stage.store.newest = () => Promise.resolve(newest); // Like a server that does not know that it has been replaced.
   await t.throwsAsync(reader.cache.load(), { instanceOf: ServiceUnavailableError, message: /returned stale data/ });
   t.deepEqual(reader.names, ['a@2', 'b@3']);
 });

@@ -11,7 +11,7 @@ type Step =
   | { kind: 'watch' }
   | { kind: 'restart'; loses: boolean };
 
-/** Lost, late, doubled or in time. */
+/** A message is lost, delayed, duplicated or delivered on time. */
 const fate = fc.oneof(fc.constant([]), fc.constant([0]), fc.array(fc.nat(60), { minLength: 1, maxLength: 3 }));
 const write = fc.record({
   kind: fc.constantFrom('put' as const, 'put' as const, 'remove' as const),
@@ -22,7 +22,7 @@ const wait = fc.record({ kind: fc.constant('wait' as const), ms: fc.nat(50) });
 const watch = fc.record({ kind: fc.constant('watch' as const) });
 const restart = fc.record({ kind: fc.constant('restart' as const), loses: fc.boolean() });
 
-/** What a watch from `from` is to be given: every put and delete of the history that survived. */
+/** The events that a watch from `from` must receive: every put and delete in the surviving history. */
 function expected(history: readonly LogEntry[], from: number): string[] {
   const events: string[] = [];
   const present = new Set<string>();

@@ -1,4 +1,4 @@
-/** Writers and readers of one type in one store, with a bus between them that does to each message what the test says. */
+/** Writers and readers of one type in one store, connected by a bus whose message delivery the test controls. */
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { ChangePublisher } from '../../../../runtime/host/change-publisher.js';
 import { HeadPublisher } from '../../../../runtime/host/head-publisher.js';
@@ -22,7 +22,7 @@ import { ADMIN, FakeSink, parsed } from '../../gateway/fakes.js';
 
 export const TYPE = 'configmaps';
 
-/** Milliseconds after which each copy of a message arrives; none: it is lost. */
+/** The delay in milliseconds of each copy of a message. An empty list drops the message. */
 export type Fate = (subject: string) => readonly number[];
 
 class FatefulBus extends MemoryBus {
@@ -44,7 +44,7 @@ export class FeedStage {
   readonly clock = new ManualClock();
   readonly bus = new FatefulBus(this.clock);
   readonly store: MemoryStore;
-  /** Everything that was ever durable, lost or not. */
+  /** Every entry that was ever durable, including those lost later. */
   readonly history: LogEntry[] = [];
   logReads = 0;
   newestReads = 0;
@@ -59,7 +59,7 @@ export class FeedStage {
     this.store.newest = (...parameters) => (this.newestReads++, newest(...parameters));
   }
 
-  /** Loses every message until told otherwise. */
+  /** Drops every message until `loud` is called. */
   silence(): void {
     this.bus.fate = () => [];
   }
@@ -87,7 +87,10 @@ export class FeedStage {
     return heads;
   }
 
-  /** The store is now another server, with what `backup` holds (undefined: with everything), and a host has raised. */
+  /**
+   * Replaces the store with a new server that has the contents of `backup` (by default, everything), and bumps the
+   * generation if `isRaised`.
+   */
   async restart(incarnation: string, backup = this.store.backup(), isRaised = true): Promise<void> {
     this.store.restore(backup, incarnation);
     if (isRaised) await this.store.bumpGeneration([TYPE], 0);
@@ -118,7 +121,7 @@ export class Writer {
     return this.#commit(name, { kind: 'delete', bytes: encodeCanonical(aConfigMap(name)) });
   }
 
-  /** Many markers, told to nobody. */
+  /** Commits many markers without publishing them. */
   async markers(count: number): Promise<void> {
     const entry = { slot: this.slot, token: this.#token!, key: undefined, expected: undefined };
     for (let left = count; left > 0; left -= 128) {
@@ -150,7 +153,7 @@ export class Writer {
   }
 }
 
-/** A gateway with caches of its own. */
+/** A gateway with its own caches. */
 export class Reader {
   readonly feeds: ChangeFeeds;
   readonly caches: TypeCaches;
@@ -188,7 +191,7 @@ export class Reader {
     return this.cache.list().map(({ name, revision }) => `${name}@${revision}`);
   }
 
-  /** Where the cache stands: generation and revision. */
+  /** The generation and revision of the cache. */
   get position(): [number, number] {
     return [this.cache.storeGeneration, this.cache.revision];
   }
@@ -204,7 +207,7 @@ export class Reader {
     return { ...parsed(response), headers: response.headers as Record<string, unknown> };
   }
 
-  /** GET, while the clock moves on by `ms`. */
+  /** Sends a GET and advances the clock by `ms` while it is pending. */
   async getWhile(target: string, ms: number): Promise<{ status: number; body: any; headers: Record<string, unknown> }> {
     const answer = this.get(target);
     for (let i = 0; i < 5; i++) await settle();
@@ -229,7 +232,7 @@ export class Reader {
   }
 }
 
-/** `ADDED a@2` for each event; the resourceVersion as it is. */
+/** `ADDED a@2` for each event, with the raw resourceVersion. */
 export const receivedEvents = (sink: FakeSink): string[] =>
   sink.events.map(({ type, object }) =>
     type === 'ERROR'

@@ -14,7 +14,7 @@ const spec: ViewSpec<Item> = {
   indexes: { node: ({ node }) => [node] },
 };
 
-/** A cache of which only the changes are real. */
+/** A fake cache that only delivers changes. */
 function changing() {
   let tell: ChangeListener = () => {};
   const cache = {

@@ -8,7 +8,7 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 
 const names: ViewSpec<string> = { type: 'pods', project: ({ metadata }) => metadata.name };
 
-/** A cache that counts who follows it. */
+/** A cache that tracks its subscribers. */
 function followed() {
   const listeners = new Set<ChangeListener>();
   const cache = {

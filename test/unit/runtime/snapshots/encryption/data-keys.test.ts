@@ -14,7 +14,7 @@ import { ManualClock } from '../../../../harness/manual-clock.js';
 class Service implements KeyService {
   key = 1;
   isAway = false;
-  /** Keys that it has destroyed. */
+  /** Keys that the service has destroyed. */
   readonly gone: number[] = [];
   calls = 0;
 

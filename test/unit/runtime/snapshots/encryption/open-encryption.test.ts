@@ -13,7 +13,7 @@ import { type SnapshotStore, StoreUnusableError } from '../../../../../runtime/s
 import { loadAll, owned, put, revisionOf, text } from '../../../../contract/store-entries.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
 
-/** `key2 key1` in a file: both are known, the first writes. `-` is identity. */
+/** Parses a file such as `key2 key1`: both keys can decrypt, and the first encrypts. `-` is the identity provider. */
 function rulesOf(text: string): readonly EncryptionRule[] {
   if (text === 'broken') throw new Error('FILE: broken');
   const providers = text
@@ -48,7 +48,7 @@ class Stage {
     return openEncryption(this.raw, keys === undefined ? undefined : file, ports);
   }
 
-  /** The key that the stored object begins with; undefined for clear text. */
+  /** The key name in the prefix of the stored object, or undefined for plaintext. */
   async keyOf(name: string): Promise<string | undefined> {
     return /^k8s:enc:aesgcm:v1:(\w+):/.exec(text((await this.raw.get('secrets', name))?.bytes) ?? '')?.[1];
   }
@@ -95,7 +95,7 @@ test('after a change of the file the new key writes, the old one reads, and reco
     (await loadAll(next, undefined, 'secrets')).map(({ bytes }) => text(bytes)),
     ['one'],
   );
-  // What the log still has by the old key counts as forgotten.
+  // Log entries that are still encrypted with the old key count as compacted.
   t.deepEqual(await next.readLog('secrets', 0, 100), { kind: 'behind', oldest: revision + 1 });
 });
 

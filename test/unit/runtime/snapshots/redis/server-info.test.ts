@@ -22,7 +22,8 @@ test('a replica that was promoted is none to rely on before its append-only file
   const whyNot = (fields: Record<string, string>) => checkInitialAof(parseServerInfo(info(fields)));
   t.regex(whyNot({ ...promoted, aof_rewrite_in_progress: '1' }) ?? '', /still writing its append-only file/);
   t.regex(whyNot({ ...promoted, aof_rewrite_scheduled: '1' }) ?? '', /still writing/);
-  t.is(whyNot({ ...promoted, aof_last_bgrewrite_status: 'err' }), undefined); // It may be of long after.
+  // The failed rewrite may be a much later one.
+  t.is(whyNot({ ...promoted, aof_last_bgrewrite_status: 'err' }), undefined);
   t.is(whyNot({ aof_rewrite_in_progress: '1' }), undefined);
 });
 
