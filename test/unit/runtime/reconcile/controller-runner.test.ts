@@ -57,7 +57,7 @@ async function aRunner() {
   return { stage, writer, reader, runner, runs, commits, enqueue: (key: string) => enqueue(key) };
 }
 
-test('after a claim no key runs before the views hold what was newest then, also if every event of it was lost', async (t) => {
+test('after a claim, no key is reconciled until the views have caught up, even if events were lost', async (t) => {
   const { stage, writer, runner, runs } = await aRunner();
   stage.silence();
   await writer.put('by-the-owner-before');
@@ -70,7 +70,7 @@ test('after a claim no key runs before the views hold what was newest then, also
   t.deepEqual(runs, ['by-the-owner-before@2']);
 });
 
-test('a controller does not start while the store does not tell what is newest', async (t) => {
+test('a controller does not start while the newest revision cannot be read from the store', async (t) => {
   const { stage, runner, runs } = await aRunner();
   stage.store.newest = () => Promise.reject(new Error('away'));
   const refused = t.throwsAsync(runner.start(), { message: /the store is not responding/ });
@@ -79,7 +79,7 @@ test('a controller does not start while the store does not tell what is newest',
   t.deepEqual(runs, []);
 });
 
-test('a key runs again only when the view holds what its last run committed', async (t) => {
+test('a key is reconciled again only after the view contains what its last reconcile committed', async (t) => {
   const { stage, writer, runner, runs, commits, enqueue } = await aRunner();
   commits.push({ storeGeneration: 0, revision: 2 });
   await runner.start();
@@ -96,7 +96,7 @@ test('a key runs again only when the view holds what its last run committed', as
   t.deepEqual(runs.slice(1), ['other@3,own@2']);
 });
 
-test('what the store has lost of its own writes is not waited for', async (t) => {
+test('a controller does not wait for its own writes if the store has lost them', async (t) => {
   const { stage, writer, reader, runner, runs, commits, enqueue } = await aRunner();
   const backup = stage.store.backup();
   commits.push({ storeGeneration: 0, revision: 9 });
@@ -113,7 +113,7 @@ test('what the store has lost of its own writes is not waited for', async (t) =>
   t.deepEqual(runs.slice(1), ['a@2']);
 });
 
-test('a run that is under way when its controller stops writes nothing more: the next owner acts already', async (t) => {
+test('a reconcile in progress stops writing when its controller stops, since the next owner is active', async (t) => {
   const { container, controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
   const aMap = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'default' } });
@@ -137,7 +137,7 @@ test('a run that is under way when its controller stops writes nothing more: the
   );
 });
 
-test('once the store has lost something, no key runs before all views are of the history that is left', async (t) => {
+test('after the store loses data, no key is reconciled until all views are at the new generation', async (t) => {
   const { container, controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
   const loaded: Record<string, { storeGeneration: number; fresh(): Promise<void> }> = {};

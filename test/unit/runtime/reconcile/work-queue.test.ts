@@ -20,14 +20,14 @@ function aQueue(concurrency = 2) {
   return { clock, queue, started, end };
 }
 
-test('a key that is named often before it runs runs once', async (t) => {
+test('a key that is added repeatedly before it runs is processed once', async (t) => {
   const { queue, started } = aQueue();
   for (let i = 0; i < 10; i++) queue.add('default/web');
   await settle();
   t.deepEqual(started, ['default/web']);
 });
 
-test('a key that is named while it runs runs once more after, never at the same time', async (t) => {
+test('a key that is added while it runs is processed once more afterwards, never concurrently', async (t) => {
   const { queue, started, end } = aQueue();
   queue.add('a');
   await settle();
@@ -42,7 +42,7 @@ test('a key that is named while it runs runs once more after, never at the same 
   t.is(queue.depth, 0);
 });
 
-test('no more keys run at once than allowed, and the next starts when one ends', async (t) => {
+test('concurrency is limited, and the next key starts when one finishes', async (t) => {
   const { queue, started, end } = aQueue(2);
   for (const key of ['a', 'b', 'c']) queue.add(key);
   await settle();
@@ -51,7 +51,7 @@ test('no more keys run at once than allowed, and the next starts when one ends',
   t.deepEqual(started, ['a', 'b', 'c']);
 });
 
-test('of several wishes for later the earliest counts', async (t) => {
+test('the earliest of several delayed adds applies', async (t) => {
   const { clock, queue, started } = aQueue();
   queue.addAfter('a', 5_000);
   queue.addAfter('a', 1_000);
@@ -63,7 +63,7 @@ test('of several wishes for later the earliest counts', async (t) => {
   t.deepEqual(started, ['a']);
 });
 
-test('a stopped queue starts nothing, also not what was due later', async (t) => {
+test('a stopped queue starts nothing, including delayed keys', async (t) => {
   const { clock, queue, started } = aQueue();
   queue.addAfter('a', 1_000);
   queue.add('b');

@@ -28,7 +28,7 @@ async function aCluster() {
 const ports = [{ name: 'tls', port: 443, targetPort: 'https' }];
 const spec = { selector: { app: 'web' }, ports };
 
-test('the way to a Service leads to a pod of it through its node, and to what is no pod by its address', async (t) => {
+test('a Service resolves to a pod through its node, and to any other endpoint by address', async (t) => {
   const { create, createSlice, way } = await aCluster();
   await create('services', 'Service', { spec });
   const pod = await create('pods', 'Pod', { spec: { nodeName: 'n1', containers: CONTAINERS } });
@@ -43,7 +43,7 @@ test('the way to a Service leads to a pod of it through its node, and to what is
   t.like(await outside.way(), { address: '192.0.2.7', port: 9443 });
 });
 
-test('what is missing on the way to a Service is said', async (t) => {
+test('a missing Service, port or ready endpoint is reported by name', async (t) => {
   const { create, createSlice, way } = await aCluster();
   await t.throwsAsync(way, { message: 'service "web" not found' });
   await create('services', 'Service', { spec });

@@ -7,7 +7,7 @@ import { HostMembership } from '../../../../runtime/shards/host-membership.js';
 import { hosts as limits } from '../../../../schemas/limits.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('a host whose store is slow to tell who lives keeps its own lease all the same', async (t) => {
+test('a host keeps renewing its lease while listing the live hosts hangs', async (t) => {
   const clock = new ManualClock();
   let renewals = 0;
   const leases: HostLeases = {

@@ -7,7 +7,7 @@ const types = ['pods', 'events', 'nodes', 'configmaps', 'deployments.apps', 'rep
 const shards = types.flatMap((type) => Array.from({ length: slotsOf(type) }, (_, slot) => [type, slot] as const));
 const ranks = (hosts: readonly string[]) => shards.map(([type, slot]) => firstRanked(hosts, type, slot, none));
 
-test('all hosts rank a shard the same way, in whatever order they know each other', (t) => {
+test('the ranking of a shard does not depend on the order of the hosts', (t) => {
   t.deepEqual(ranks(['a', 'b', 'c']), ranks(['c', 'a', 'b']));
   t.is(firstRanked([], 'pods', 0, none), undefined);
 });
@@ -20,7 +20,7 @@ test('shards are spread: none of three hosts has less than a fifth or more than 
   }
 });
 
-test('shards of one home rank the same host first, whichever it is', (t) => {
+test('shards with the same home are assigned to the same host', (t) => {
   const actors = [{ type: 'auctioneer', homes: { main: podsHome } }];
   const homes = collectHomes(actors, [{ name: 'a-controller', home: podsHome }, { name: 'b-controller' }]);
   t.deepEqual([...homes.keys()], [`auctioneer#${slotOf('auctioneer', 'main')}`, 'controller-a-controller#0']);
@@ -34,7 +34,7 @@ test('shards of one home rank the same host first, whichever it is', (t) => {
   }
 });
 
-test('a host that goes moves its own shards only, and one that comes takes only what it ranks first for', (t) => {
+test('a leaving host moves only its own shards, and a joining host takes only those it ranks first for', (t) => {
   const before = ranks(['a', 'b', 'c']);
   const without = ranks(['a', 'c']);
   before.forEach((owner, i) => owner !== 'b' && t.is(without[i], owner));

@@ -37,7 +37,7 @@ function lockAsReleased(directory: string) {
   return { status, release: () => closeSync(file) };
 }
 
-test('a locked directory is refused to other processes until its holder is killed', async (t) => {
+test('other processes cannot lock a directory until its holder is killed', async (t) => {
   const directory = newDirectory(t);
   const holder = await startHolder(t, directory);
   await t.throwsAsync(lockDirectory(directory), { message: new RegExp(`another process \\(${holder.pid}\\)`) });
@@ -46,7 +46,7 @@ test('a locked directory is refused to other processes until its holder is kille
   (await lockDirectory(directory)).release();
 });
 
-test('a second attempt by the same process is refused and leaves the first lock in force', async (t) => {
+test('a second attempt by the same process fails and leaves the first lock in place', async (t) => {
   const directory = newDirectory(t);
   const first = await lockDirectory(directory);
   await t.throwsAsync(lockDirectory(directory), { message: /is in use/ });
@@ -57,7 +57,7 @@ test('a second attempt by the same process is refused and leaves the first lock 
   t.notThrows(() => first.release());
 });
 
-test("a released version's lock is respected until it is released", async (t) => {
+test('a lock held by an earlier release is respected until it is dropped', async (t) => {
   const directory = newDirectory(t);
   const released = lockAsReleased(directory);
   t.is(released.status, 0);

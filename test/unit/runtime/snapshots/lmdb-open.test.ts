@@ -38,24 +38,24 @@ async function isRefused(t: ExecutionContext, bytes: Buffer, message: RegExp): P
   mkdirSync(folder);
   writeFileSync(path, bytes);
   const error = await t.throwsAsync(open(folder), { instanceOf: StoreUnusableError, message });
-  t.true(error?.message.includes(path), 'the file is named');
-  t.true(readFileSync(path).equals(bytes), 'the file is left as it was');
-  t.false(existsSync(join(folder, 'lock.mdb')), 'LMDB has not touched the folder');
+  t.true(error?.message.includes(path), 'the error names the file');
+  t.true(readFileSync(path).equals(bytes), 'the file is unchanged');
+  t.false(existsSync(join(folder, 'lock.mdb')), 'LMDB has not touched the directory');
 }
 
-test('files of zeros, of text and of nothing are refused by name and left alone', async (t) => {
+test('zero-filled, text and empty files are rejected by name and left unchanged', async (t) => {
   await isRefused(t, Buffer.alloc(100_000), /not a Troupe data file/);
   await isRefused(t, Buffer.from('apiVersion: v1\n'.repeat(1_000)), /not a Troupe data file/);
   await isRefused(t, Buffer.alloc(0), /not a Troupe data file/);
 });
 
-test('a file cut in the middle is refused by name and left alone', async (t) => {
+test('a truncated file is rejected by name and left unchanged', async (t) => {
   const bytes = await dataFile(t);
   await isRefused(t, bytes.subarray(0, bytes.length >> 1), /is damaged \(the file is truncated\)|is damaged/);
   await isRefused(t, bytes.subarray(0, PAGE), /is damaged/);
 });
 
-test('a zeroed page of the tree is refused, whichever it is, or was not in use', async (t) => {
+test('zeroing any page either is detected or loses no objects', async (t) => {
   const bytes = await dataFile(t);
   let refused = 0;
   for (let page = 0; page < bytes.length / PAGE; page++) {
@@ -76,7 +76,7 @@ test('a zeroed page of the tree is refused, whichever it is, or was not in use',
   t.true(refused > 20);
 });
 
-test("another program's LMDB file is refused and left alone", async (t) => {
+test('the LMDB file of another application is rejected and left unchanged', async (t) => {
   const folder = aFolder(t);
   const foreign = openForeign({ path: folder, noSubdir: false });
   await foreign.put('their key', 'their value');
@@ -84,7 +84,7 @@ test("another program's LMDB file is refused and left alone", async (t) => {
   await isRefused(t, readFileSync(join(folder, 'data.mdb')), /not a Troupe data file/);
 });
 
-test('a file of a newer format is refused and left alone', async (t) => {
+test('a file in a newer format is rejected and left unchanged', async (t) => {
   const folder = aFolder(t);
   const newer = openForeign({ path: folder, noSubdir: false, encoding: 'binary', keyEncoding: 'binary' });
   await newer.put(FORMAT_KEY, Buffer.from('troupe 999'));
@@ -96,7 +96,7 @@ test('a file of a newer format is refused and left alone', async (t) => {
   );
 });
 
-test('a folder that a store has open is refused, and free again once it is closed', async (t) => {
+test('a directory cannot be opened while another store has it open', async (t) => {
   const folder = aFolder(t);
   const first = await open(folder);
   await t.throwsAsync(open(folder, 'two'), {
@@ -109,13 +109,13 @@ test('a folder that a store has open is refused, and free again once it is close
   t.pass();
 });
 
-test('a file where the folder should be is refused', async (t) => {
+test('a file in place of the data directory is rejected', async (t) => {
   const path = aFolder(t);
   writeFileSync(path, 'a file');
   await t.throwsAsync(open(path), { instanceOf: StoreUnusableError, message: /cannot use .* as the data directory/ });
 });
 
-test('a clean end is told to the next life, a sudden one is not', async (t) => {
+test('a clean shutdown is recorded for the next start, and a crash is not', async (t) => {
   const folder = aFolder(t);
   const first = await open(folder);
   t.true(first.openedClean, 'a new store has lost nothing');
@@ -128,12 +128,12 @@ test('a clean end is told to the next life, a sudden one is not', async (t) => {
   const afterSudden = await open(sudden, 'two');
   t.is(text(await afterClean.getRecord('clean')), 'true');
   t.is(await afterSudden.getRecord('clean'), undefined);
-  t.deepEqual((await afterClean.generations(TYPE)).length, 1, 'the generation is raised all the same');
+  t.deepEqual((await afterClean.generations(TYPE)).length, 1, 'the generation is bumped even after a clean shutdown');
   await afterClean.close();
   await afterSudden.close();
 });
 
-test('a backup that is restored within a minute of the last start gives no resourceVersion out twice', async (t) => {
+test('restoring a backup within a minute of the last start never reuses a resourceVersion', async (t) => {
   const folder = aFolder(t);
   const file = join(folder, 'data.mdb');
   const options = { generationFile: `${folder}.next`, clock: new ManualClock(Date.UTC(2026, 11, 22)) };
@@ -158,7 +158,7 @@ test('a backup that is restored within a minute of the last start gives no resou
   t.is(new Set(versions).size, 4, versions.join(', '));
 });
 
-test('a start on a full disk says which folder needs how much, and leaves the folder alone', async (t) => {
+test('starting on a full disk reports the directory and the space needed, and writes nothing', async (t) => {
   const folder = aFolder(t);
   const limits = { freeDiskForStartMin: Number.MAX_SAFE_INTEGER };
   const message = new RegExp(`^the disk of ${folder} has \\d+ MB free, but starting requires \\d+ MB: free some`);
@@ -166,7 +166,7 @@ test('a start on a full disk says which folder needs how much, and leaves the fo
   t.deepEqual(readdirSync(folder), []);
 });
 
-test('with little disk left creates are full, deletions and the updates before them pass', async (t) => {
+test('as disk space runs low, creates are rejected first, then updates, but deletes still succeed', async (t) => {
   const free = Number.MAX_SAFE_INTEGER;
   const limits = { freeDiskForCreatesMin: free, freeDiskForUpdatesMin: 0 };
   const folder = aFolder(t);
@@ -187,7 +187,7 @@ test('with little disk left creates are full, deletions and the updates before t
   await fuller.close();
 });
 
-test('the file system of a path is that of its nearest mount, the later of two on one place', (t) => {
+test('the file system of a path is that of its nearest mount, and the later mount at a path wins', (t) => {
   const mountinfo = [
     '22 1 254:0 / / rw,relatime - ext4 /dev/vda rw',
     '23 22 0:40 / /mnt/c rw shared:1 - 9p C:\\134 rw',

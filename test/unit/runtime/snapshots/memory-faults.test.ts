@@ -20,14 +20,14 @@ const unknown = (effect: 'none' | 'now' | 'late', effectAfterMs = 0): BatchOutco
   answerAfterMs: 10,
 });
 
-test('what is not flushed when the machine stops is gone, and its revision is given again under a new generation', async (t) => {
+test('unflushed commits are lost in a crash, and their revisions are reused in a new generation', async (t) => {
   const { clock, store } = aStore({ kind: 'flushed', afterMs: 0 }, { kind: 'flushed', afterMs: 50 });
   const token = await owned(store, 'one');
   t.is(await revisionOf(store, put(token, 'kept', 0)), 2);
   let answered = false;
   void commitOne(store, put(token, 'lost', 0)).then(() => (answered = true));
   clock.jump(49);
-  t.is(await newestRevision(store), 2, 'newest is what is durable');
+  t.is(await newestRevision(store), 2, 'the newest revision is the last durable one');
   t.is(store.crash(), 1);
   store.reopen('two');
   clock.jump(1_000);
@@ -40,7 +40,7 @@ test('what is not flushed when the machine stops is gone, and its revision is gi
   t.is(await revisionOf(store, put(await owned(store, 'two'), 'other', 0)), 3);
 });
 
-test('a slow flush holds back the answers of later commits', async (t) => {
+test('a slow flush delays the results of later commits', async (t) => {
   const { clock, store } = aStore({ kind: 'flushed', afterMs: 30 }, { kind: 'flushed', afterMs: 5 });
   const token = await owned(store, 'one');
   const order: string[] = [];
@@ -54,7 +54,7 @@ test('a slow flush holds back the answers of later commits', async (t) => {
   t.deepEqual(order, ['a', 'b']);
 });
 
-test('a commit without an answer is unknown: it happened, or not', async (t) => {
+test('an unanswered commit has an unknown outcome, whether or not it took effect', async (t) => {
   for (const effect of ['now', 'none'] as const) {
     const { clock, store } = aStore(unknown(effect));
     const token = await owned(store, 'one');
@@ -82,7 +82,7 @@ test('a late commit takes effect after its caller has given up, unless the claim
   }
 });
 
-test('a full store refuses puts and takes deletes', async (t) => {
+test('a full store rejects puts and accepts deletes', async (t) => {
   const { store } = aStore({ kind: 'flushed', afterMs: 0 }, { kind: 'full' }, { kind: 'full' });
   const token = await owned(store, 'one');
   await revisionOf(store, put(token, 'a', 0));
@@ -90,7 +90,7 @@ test('a full store refuses puts and takes deletes', async (t) => {
   t.is(await revisionOf(store, del(token, 'a', 2)), 3);
 });
 
-test('a server process that was not raised takes no commit and no claim', async (t) => {
+test('a restarted store accepts no commit or claim until its generation is bumped', async (t) => {
   const { store } = aStore();
   const token = await owned(store, 'one');
   await revisionOf(store, put(token, 'a', 0));

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { RevisionAges } from '../../../../runtime/snapshots/revision-ages.js';
 
-test('what is said to have been there was there, and what is older than half a minute more is said', (t) => {
+test('newestAt never returns a revision that is too new, and lags by at most 30 seconds', (t) => {
   const ages = new RevisionAges();
   const commits = Array.from({ length: 200 }, (_, i) => ({
     revision: i + 1,
@@ -17,7 +17,7 @@ test('what is said to have been there was there, and what is older than half a m
   }
 });
 
-test('a log that is read backwards tells as much', (t) => {
+test('revision ages can also be recorded by reading the log backwards', (t) => {
   const ages = new RevisionAges();
   for (const atMs of [500_000, 490_000, 400_000, 100_000]) ages.recordOlder(atMs / 1_000, atMs);
   ages.record(501, 501_000);

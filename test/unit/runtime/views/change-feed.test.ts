@@ -5,7 +5,7 @@ import { ask, feed as limits } from '../../../../schemas/limits.js';
 import { settle } from '../../../harness/manual-clock.js';
 import { FeedStage, Reader, receivedEvents, TYPE } from './feed-stage.js';
 
-test('what several hosts commit is folded in by revision, with no read of the log', async (t) => {
+test('commits from several hosts are applied in revision order, without reading the log', async (t) => {
   const stage = new FeedStage();
   const [first, second] = [await stage.writer(0), await stage.writer(1)];
   const reader = await stage.reader();
@@ -17,7 +17,7 @@ test('what several hosts commit is folded in by revision, with no read of the lo
   t.is(stage.logReads, 1); // Only the read of the initial load.
 });
 
-test('an event that overtakes another waits for it', async (t) => {
+test('an out-of-order event waits for the earlier one', async (t) => {
   const stage = new FeedStage();
   const [first, second] = [await stage.writer(0), await stage.writer(1)];
   const reader = await stage.reader();
@@ -31,7 +31,7 @@ test('an event that overtakes another waits for it', async (t) => {
   t.is(stage.logReads, 1);
 });
 
-test('a lost event is read from the log a while after the next one came, once for all holes', async (t) => {
+test('lost events are read from the log shortly after a gap appears, in one read for all gaps', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader(0);
@@ -50,7 +50,7 @@ test('a lost event is read from the log a while after the next one came, once fo
   t.deepEqual(receivedEvents(sink), ['ADDED a@2', 'ADDED b@3', 'ADDED c@4', 'ADDED d@5']);
 });
 
-test('the loss of the last event is seen by the head, also if the first head is lost as well', async (t) => {
+test('a head message reveals that the last event was lost, even if the first head is lost too', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -66,7 +66,7 @@ test('the loss of the last event is seen by the head, also if the first head is 
   t.deepEqual(reader.names, ['a@2']);
 });
 
-test('a new owner tells the head at once', async (t) => {
+test('a new owner publishes the head immediately', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -80,7 +80,7 @@ test('a new owner tells the head at once', async (t) => {
   t.deepEqual(reader.names, ['a@2']);
 });
 
-test('an event that comes twice, or late, changes nothing', async (t) => {
+test('a duplicate or late event has no effect', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -108,7 +108,7 @@ test('an event without bytes is completed from the log', async (t) => {
   t.deepEqual(reader.names, ['big@2']);
 });
 
-test('where the log no longer reaches back the type is loaded anew: views go on, watches get 410', async (t) => {
+test('if the log is compacted past the cache, the type is reloaded: views continue, watches get 410', async (t) => {
   const stage = new FeedStage({ logEntriesMax: 1_000 });
   const writer = await stage.writer();
   await writer.put('gone');
@@ -132,7 +132,7 @@ test('where the log no longer reaches back the type is loaded anew: views go on,
   t.is(sink.ending, 'end');
 });
 
-test('a restart that lost nothing disturbs no watch, and later versions are of the new generation', async (t) => {
+test('a store restart without data loss keeps watches open, and later versions use the new generation', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -149,7 +149,7 @@ test('a restart that lost nothing disturbs no watch, and later versions are of t
   t.is(sink.ending, undefined);
 });
 
-test('a restart that lost a tail ends exactly the watches that had seen it, and the cache shows what the store has', async (t) => {
+test('a restart that loses commits expires only the watches that saw them, and corrects the cache', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const [ahead, behind] = [await stage.reader(), await stage.reader()];
@@ -176,7 +176,7 @@ test('a restart that lost a tail ends exactly the watches that had seen it, and 
   t.deepEqual(receivedEvents(gone), ['ERROR 410']);
 });
 
-test('a watch that stood at the number where the cache stands after a loss has seen another history, and ends', async (t) => {
+test('a watch that saw a lost commit expires, even if the revision number has been reused', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -192,7 +192,7 @@ test('a watch that stood at the number where the cache stands after a loss has s
   t.deepEqual(receivedEvents(sink), ['ADDED lost@2', 'ERROR 410']);
 });
 
-test('a loss is seen without any commit, by the next head', async (t) => {
+test('the next head message reveals lost commits, even without a new commit', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -206,7 +206,7 @@ test('a loss is seen without any commit, by the next head', async (t) => {
   t.deepEqual(reader.position, [reader.cache.storeGeneration, 1]);
 });
 
-test('events of a generation that has ended are dropped', async (t) => {
+test('events from an earlier generation are dropped', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -223,7 +223,7 @@ test('events of a generation that has ended are dropped', async (t) => {
   t.deepEqual(reader.names, ['kept@2']);
 });
 
-test('a store that does not answer is asked again, later each time, until it does', async (t) => {
+test('failed log reads are retried with backoff until they succeed', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -241,7 +241,7 @@ test('a store that does not answer is asked again, later each time, until it doe
   t.deepEqual(reader.names, ['a@2', 'b@3']);
 });
 
-test('a type is not loaded anew from a store that shows less than the cache has', async (t) => {
+test('a type is not reloaded from a store that is behind the cache', async (t) => {
   const stage = new FeedStage();
   const writer = await stage.writer();
   const reader = await stage.reader();
@@ -254,7 +254,7 @@ test('a type is not loaded anew from a store that shows less than the cache has'
   t.deepEqual(reader.names, ['a@2', 'b@3']);
 });
 
-test('who looks for lost events while a type is loaded waits for that load: the older of two could end last', async (t) => {
+test('a resync during a load waits for that load, since the older of two loads could finish last', async (t) => {
   const stage = new FeedStage({ logEntriesMax: 1_000 });
   const writer = await stage.writer();
   await writer.put('a');
@@ -281,7 +281,7 @@ test('who looks for lost events while a type is loaded waits for that load: the 
   t.deepEqual(reader.names, ['a@2']);
 });
 
-test('a read waits while the store moves to another machine, and is refused where it stays away', async (t) => {
+test('a read waits during a store failover, and gets a 503 if the store stays unavailable', async (t) => {
   const stage = new FeedStage();
   await (await stage.writer()).put('a');
   const reader = await stage.reader();

@@ -7,7 +7,7 @@ import { ChangeWindow, type WindowedChange } from '../../../../runtime/views/cha
 const change = (revision: number): WindowedChange =>
   ({ kind: 'marker', storeGeneration: 0, revision, key: '' }) as WindowedChange;
 
-test('the newest changes are held, and whoever asks for older ones is sent to the log', (t) => {
+test('the window retains the newest changes, and older ones must be read from the log', (t) => {
   const window = new ChangeWindow(2, 1_000_000);
   for (const revision of [1, 2, 3]) window.push(change(revision));
   t.deepEqual(
@@ -17,14 +17,14 @@ test('the newest changes are held, and whoever asks for older ones is sent to th
   t.is(window.since(0, 3), undefined);
 });
 
-test('a window for nobody holds nothing, and still knows that nothing follows the newest revision', (t) => {
+test('a window of size zero retains nothing, but knows that nothing follows the newest revision', (t) => {
   const window = new ChangeWindow(0, 1_000_000);
   window.push(change(1));
   t.is(window.since(0, 1), undefined);
   t.deepEqual(window.since(1, 1), []);
 });
 
-test('a change that was dropped is not kept alive', async (t) => {
+test('an evicted change can be garbage collected', async (t) => {
   const window = new ChangeWindow(2, 1_000_000);
   const first = new WeakRef(change(1));
   window.push(first.deref()!);

@@ -6,7 +6,7 @@ import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { settle } from '../../../harness/manual-clock.js';
 import { FeedStage, TYPE } from './feed-stage.js';
 
-test('a version whose conversion took too long is served once that is done', async (t) => {
+test('a version whose conversion timed out is served once the conversion finishes', async (t) => {
   const stage = new FeedStage();
   await (await stage.writer()).put('a');
   const reader = await stage.reader();

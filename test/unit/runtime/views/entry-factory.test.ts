@@ -39,7 +39,7 @@ const damaged = {
   bytes: Buffer.from('{"kind":"Pod","apiVersion":"v1","metadata":{"name'),
 };
 
-test('with its facts told, an entry is made of bytes that nobody parses', (t) => {
+test('an entry is created without parsing if the commit includes its UID and selectable fields', (t) => {
   const entry = aMaker().fromCommit({ ...damaged, ...facts('uid-x') }, undefined);
   t.deepEqual(entry.labels, { app: 'told' });
   t.deepEqual(entry.fields, { 'spec.nodeName': 'told' });
@@ -47,14 +47,14 @@ test('with its facts told, an entry is made of bytes that nobody parses', (t) =>
   t.throws(() => entry.object, { instanceOf: SyntaxError });
 });
 
-test('who looks at an entry that came unparsed sees the object with its resourceVersion, each time the same', (t) => {
+test('an unparsed entry is parsed on access, with its resourceVersion, and the result is cached', (t) => {
   const entry = aMaker().fromCommit({ ...aState(aPod('x')), ...facts('uid-x') }, undefined);
   t.is(entry.object.metadata.resourceVersion, '1000000000007');
   t.deepEqual(entry.object['spec'], { nodeName: 'node-1' });
   t.is(entry.object, entry.object);
 });
 
-test('without its facts, an entry takes them from the object', (t) => {
+test('an entry takes its UID and selectable fields from the object if the commit lacks them', (t) => {
   const pod = aPod('x', { app: 'web' });
   for (const told of [{}, { uid: 'told' }, { selectables: {} }]) {
     const entry = aMaker().fromCommit({ ...aState(pod), ...told }, undefined);
@@ -64,7 +64,7 @@ test('without its facts, an entry takes them from the object', (t) => {
   }
 });
 
-test('a new object that is looked at pushes out no object that was changed', (t) => {
+test('parsing newly created objects does not evict parsed objects that were updated', (t) => {
   const maker = aMaker(1);
   const before = maker.fromCommit(aState(aPod('old'), 1), undefined);
   const changed = maker.fromCommit(aState(aPod('old'), 2), before);
@@ -74,7 +74,7 @@ test('a new object that is looked at pushes out no object that was changed', (t)
   t.is(changed.object, held);
 });
 
-test('until everybody is told of a batch its objects stay parsed, and then only as many as there is room for', (t) => {
+test('the objects of a batch stay parsed until announced, and then only up to the cache limit', (t) => {
   const maker = aMaker(1);
   const entries = [3, 4, 5].map((i) =>
     maker.fromCommit({ ...aState(aPod(`new-${i}`), i), ...facts(`uid-${i}`) }, undefined),
@@ -87,7 +87,7 @@ test('until everybody is told of a batch its objects stay parsed, and then only 
   t.deepEqual(entries[0]!.object, seen[0]!);
 });
 
-test('a deleted object is told without being parsed, and can be looked at', (t) => {
+test('the entry for a deleted object is created without parsing, and is parsed on access', (t) => {
   t.notThrows(() => aMaker().createDetached({ ...damaged, ...facts('uid-x') }));
   const entry = aMaker().createDetached({ ...aState(aPod('x')), ...facts('uid-x') });
   t.is(entry.name, 'x');
@@ -96,7 +96,7 @@ test('a deleted object is told without being parsed, and can be looked at', (t) 
   t.is(JSON.parse(Buffer.from(entry.bytes).toString()).metadata.resourceVersion, '1000000000007');
 });
 
-test('equal labels and fields of different objects are held once, different ones never', (t) => {
+test('equal labels and fields are shared between objects, and different ones are not', (t) => {
   const maker = aMaker();
   const [one, two, other] = [
     aPod('one', { app: 'web' }),
@@ -108,14 +108,14 @@ test('equal labels and fields of different objects are held once, different ones
   t.deepEqual(other!.labels, { app: 'webs', b: '' });
 });
 
-test('what is loaded is parsed, so that damage is told with the name of the object', (t) => {
+test('loaded objects are parsed, so that corruption is reported with the name of the object', (t) => {
   t.throws(() => aMaker().fromSnapshot(damaged), {
     instanceOf: StoreUnusableError,
     message: /^the stored object pods\/a\/x is damaged: /,
   });
 });
 
-test('an entry tells what ties its object to others, whether it was loaded, committed or deleted', (t) => {
+test('an entry exposes owner references and finalizers, whether loaded, committed or deleted', (t) => {
   const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'owner', uid: 'uid-owner' }];
   for (const ties of [{}, { ownerReferences }, { finalizers: ['example.com/wait'] }]) {
     const pod = aPod('x');
@@ -130,7 +130,7 @@ test('an entry tells what ties its object to others, whether it was loaded, comm
   }
 });
 
-test('of an object that nothing ties to others, the entry itself tells who it is: there is no copy to keep', (t) => {
+test('an entry without owner references or finalizers serves as its own ties, avoiding a copy', (t) => {
   const state = aState(aPod('x'));
   const maker = aMaker();
   for (const entry of [maker.fromSnapshot(state), maker.fromCommit(state, undefined)]) {

@@ -79,7 +79,7 @@ async function live(steps: readonly Step[]) {
   return { stage, reader, watches, history: log.entries };
 }
 
-test('whatever the bus loses, delays or doubles, each watch is given exactly the log after its start', async (t) => {
+test('each watch receives exactly the log after its start, despite lost, late or duplicate messages', async (t) => {
   const steps = fc.array(fc.oneof({ weight: 6, arbitrary: write }, { weight: 2, arbitrary: wait }, watch), {
     maxLength: 25,
   });
@@ -93,7 +93,7 @@ test('whatever the bus loses, delays or doubles, each watch is given exactly the
   );
 });
 
-test('when the store also loses its tail, a watch is given exactly what survived, or ends with 410', async (t) => {
+test('if the store also loses commits, a watch receives exactly the surviving ones or ends with 410', async (t) => {
   let ended = 0;
   const steps = fc.array(
     fc.oneof({ weight: 6, arbitrary: write }, { weight: 2, arbitrary: wait }, watch, { weight: 1, arbitrary: restart }),

@@ -38,7 +38,7 @@ function changing() {
   return { caches, put, remove };
 }
 
-test('a listener for one value of an index hears of items that come to it, change there and leave it, and of no others', async (t) => {
+test('a listener for an index value receives only items that enter, change within or leave that value', async (t) => {
   const { caches, put, remove } = changing();
   const view = await new LiveViews(caches).of(spec);
   const heard: string[] = [];
@@ -69,7 +69,7 @@ test('each view has the index `key`', async (t) => {
   t.deepEqual(heard, ['one', 'one']);
 });
 
-test('an object whose fields tell that a view leaves it out is not parsed for it, and leaves the view if it was there', async (t) => {
+test('an object that a view excludes by its fields is not parsed, and is removed from the view', async (t) => {
   let tell: ChangeListener = () => {};
   const cache = { list: () => [], subscribe: (listener: ChangeListener) => (tell = listener) };
   const caches = { of: () => Promise.resolve(cache) } as unknown as ResourceCaches;
@@ -97,7 +97,7 @@ test('an object whose fields tell that a view leaves it out is not parsed for it
   t.deepEqual([parsed, view.size, [...view.by('node', 'a')]], [1, 0, []]);
 });
 
-test('a view looks at nothing of objects that it is not about, and at no more than their ties if that is all it needs', async (t) => {
+test('a view does not read excluded objects, and reads only the ties if it needs nothing else', async (t) => {
   const entry = (key: string) => ({
     key,
     get ties() {
@@ -118,7 +118,7 @@ test('a view looks at nothing of objects that it is not about, and at no more th
   t.deepEqual([...view.all()], [['a/one', 'uid of a/one']]);
 });
 
-test('views that begin together have each object parsed once, up to a bound', async (t) => {
+test('views that start together share one parse per object, up to a limit', async (t) => {
   for (const [count, expected] of [
     [5_000, 5_000],
     [9_000, 8_192 + 3 * 808],

@@ -7,13 +7,13 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 const entry = (bytes: number) => ({ bytes: { length: bytes } }) as unknown as CacheEntry;
 const cache = {};
 
-test('what was read for a page is there for the next one, and forgotten when nobody asks for more', async (t) => {
+test('states read for one page are cached for the next, and expire when unused', async (t) => {
   const clock = new ManualClock();
   const lists = new PastLists(clock);
   const first = lists.of(cache, 7);
   first.add('default/a', entry(10));
   first.add('default/a', undefined);
-  t.is(first.states.get('default/a')?.bytes.length, 10, 'the first state counts');
+  t.is(first.states.get('default/a')?.bytes.length, 10, 'the first recorded state is kept');
   await clock.advance(limits.cacheTtlMs * 0.9);
   t.is(lists.of(cache, 7), first);
   await clock.advance(limits.cacheTtlMs * 0.9);
@@ -22,7 +22,7 @@ test('what was read for a page is there for the next one, and forgotten when nob
   t.not(lists.of(cache, 7), first);
 });
 
-test('all lists together are bounded: the oldest goes first, and one that is too large itself has expired', (t) => {
+test('past lists share a size limit: the oldest is evicted first, and an oversized one expires', (t) => {
   const lists = new PastLists(new ManualClock());
   const [one, two] = [lists.of(cache, 1), lists.of(cache, 2)];
   one.add('a', entry(limits.bytesMax * 0.6));
@@ -37,7 +37,7 @@ test('all lists together are bounded: the oldest goes first, and one that is too
   t.not(lists.of(cache, 2), two);
 });
 
-test('a cache that was loaded anew forgets its lists, also those that are being read', (t) => {
+test('reloading a cache invalidates its past lists, including those being read', (t) => {
   const lists = new PastLists(new ManualClock());
   const [mine, other] = [lists.of(cache, 1), lists.of({}, 1)];
   lists.invalidate(cache);

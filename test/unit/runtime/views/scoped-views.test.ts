@@ -26,7 +26,7 @@ function followed() {
   return { caches, listeners, put };
 }
 
-test('a view ends a while after the last of those that it was lent to', async (t) => {
+test('a view is closed some time after its last scope closes', async (t) => {
   const { caches, listeners, put } = followed();
   const clock = new ManualClock();
   const views = new LiveViews(caches, clock);
@@ -45,7 +45,7 @@ test('a view ends a while after the last of those that it was lent to', async (t
   t.is(listeners.size, 0);
 });
 
-test('who asks again in time finds the same view, as it is now', async (t) => {
+test('a view that is requested again in time is reused and up to date', async (t) => {
   const { caches, listeners, put } = followed();
   const clock = new ManualClock();
   const views = new LiveViews(caches, clock);
@@ -59,7 +59,7 @@ test('who asks again in time finds the same view, as it is now', async (t) => {
   t.deepEqual([listeners.size, view.size], [1, 1]);
 });
 
-test('a view that somebody keeps does not end with those that it was lent to', async (t) => {
+test('a view with an unscoped user stays open after its scopes close', async (t) => {
   const { caches, listeners } = followed();
   const clock = new ManualClock();
   const views = new LiveViews(caches, clock);

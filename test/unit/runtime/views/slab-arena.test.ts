@@ -2,7 +2,7 @@ import test from 'ava';
 import { SlabArena } from '../../../../runtime/views/slab-arena.js';
 import { FeedStage, Reader, TYPE } from './feed-stage.js';
 
-test('what is kept of a quiet type keeps none of the memory of a busy one', async (t) => {
+test('types use separate slabs, so a quiet type does not retain the memory of a busy one', async (t) => {
   const reader = new Reader(new FeedStage(), 0);
   const slabOf = async (type: string) => {
     const cache = await reader.caches.of(type);
@@ -15,7 +15,7 @@ test('what is kept of a quiet type keeps none of the memory of a busy one', asyn
   t.not(await slabOf(TYPE), await slabOf('secrets'));
 });
 
-test('slabs grow with what is in them, and the emptiest are named first, not too many at once', (t) => {
+test('slabs grow with their contents, and only a limited number of sparse slabs is reported at once', (t) => {
   const arena = new SlabArena();
   t.is(arena.reserve(100).buffer.length, 16 * 1024);
   const mebibyte = 1024 * 1024;

@@ -62,7 +62,7 @@ function started(t: ExecutionContext) {
   return { raw, service, open, later, storedText };
 }
 
-test('a key service opens the keys that encrypt, and is not asked for each object', async (t) => {
+test('the KMS decrypts the data keys, and is not called for each object', async (t) => {
   const { raw, service, open, storedText } = started(t);
   const store: SnapshotStore = await open();
   const token = await owned(store, 'a', 0, 'secrets');
@@ -72,14 +72,14 @@ test('a key service opens the keys that encrypt, and is not asked for each objec
   t.regex(await storedText('a'), /^k8s:enc:kms:v2:cloud:0:/);
   t.notRegex(await storedText('a'), /clear/);
   const other: SnapshotStore = await open(true);
-  t.is(text((await other.get('secrets', 'b'))?.bytes), 'clear', 'another process reads it');
+  t.is(text((await other.get('secrets', 'b'))?.bytes), 'clear', 'another process can read the object');
   service.isAway = true;
-  t.is(text((await store.get('secrets', 'a'))?.bytes), 'clear', 'what was opened stays open');
+  t.is(text((await store.get('secrets', 'a'))?.bytes), 'clear', 'decrypted keys stay usable');
   await t.throwsAsync(open(), { message: 'it is away' });
   t.truthy(await raw.getRecord('encryption/kms/cloud/0'));
 });
 
-test('three minutes after the key service was last well nothing more is written by its keys, and all is read', async (t) => {
+test('three minutes after the KMS was last healthy, encrypted writes are blocked but reads work', async (t) => {
   const { service, open, later } = started(t);
   const store: SnapshotStore = await open();
   const token = await owned(store, 'a', 0, 'secrets');
@@ -92,15 +92,15 @@ test('three minutes after the key service was last well nothing more is written 
   await later(70_000);
   const why = store.writeBlocker?.('secrets') ?? '';
   t.regex(why, /^encryptedDEKSource with keyID hash "sha256:6b86b2\w+" expired at \S+:\d\dZ \(current time is \S+Z\)$/);
-  t.is(store.writeBlocker?.('configmaps'), undefined, 'they are in clear text');
+  t.is(store.writeBlocker?.('configmaps'), undefined, 'unencrypted types are not blocked');
   t.is(text((await store.get('secrets', 'a'))?.bytes), 'clear');
   service.isAway = false;
   await later(10_000);
-  t.is(store.writeBlocker?.('secrets'), undefined, 'it is asked every ten seconds while it is ill');
+  t.is(store.writeBlocker?.('secrets'), undefined, 'an unhealthy KMS is checked every ten seconds');
   t.is(store.kmsError?.(), undefined);
 });
 
-test('when the service takes another key, everybody can read by it before anybody writes by it', async (t) => {
+test('after a KMS key rotation, all processes can read with the new key before any writes with it', async (t) => {
   const { service, open, later, storedText } = started(t);
   const store: SnapshotStore = await open();
   const other: SnapshotStore = await open(true);

@@ -11,7 +11,7 @@ const file = (resources: unknown[], providers: unknown[] = [right]) => ({
   resources: [{ resources, providers }],
 });
 
-test("Kubernetes' own file is read, also in its old spelling", (t) => {
+test('a Kubernetes EncryptionConfiguration is parsed, also with its legacy kind and apiVersion', (t) => {
   for (const spelling of [{}, { apiVersion: 'v1', kind: 'EncryptionConfig' }]) {
     const rules = parseEncryptionConfiguration({
       ...file(['secrets', '*.apps'], [right, { identity: {} }]),
@@ -34,15 +34,15 @@ const refused: [what: string, document: unknown, problem: RegExp][] = [
   ['another kind', { ...file(['secrets']), kind: 'Pod' }, /^kind: /],
   ['no resources', file([]), /^resources\[0\]\.resources: Required value/],
   ['no providers', file(['secrets'], []), /^resources\[0\]\.providers: Required value/],
-  ['an overlap', file(['secrets', '*.']), /overlapping resources/],
+  ['overlapping resources', file(['secrets', '*.']), /overlapping resources/],
   ['a double', file(['secrets', 'secrets']), /the same resource cannot be specified multiple times/],
   ['capitals', file(['Secrets']), /should not contain capital letters/],
-  ['a bare star', file(['*']), /use '\*\.'/],
+  ['a bare wildcard', file(['*']), /use '\*\.'/],
   ['a type in all groups', file(['secrets.*']), /across groups/],
   ['a misspelt field', { ...file(['secrets']), resource: [] }, /^resource: unknown field$/],
   ['two providers in one', file(['secrets'], [{ ...right, identity: {} }]), /more than one provider/],
   ['an unknown provider', file(['secrets'], [{ rot13: {} }]), /rot13: unknown field/],
-  ['an old KMS', file(['secrets'], [{ kms: { name: 'x', endpoint: 'unix:///x' } }]), /only v2 is supported/],
+  ['a KMS v1 provider', file(['secrets'], [{ kms: { name: 'x', endpoint: 'unix:///x' } }]), /only v2 is supported/],
   [
     'a KMS elsewhere',
     file(['secrets'], [{ kms: { apiVersion: 'v2', name: 'x', endpoint: 'tcp://x' } }]),
@@ -50,12 +50,12 @@ const refused: [what: string, document: unknown, problem: RegExp][] = [
   ],
   ['no keys', file(['secrets'], [{ aescbc: {} }]), /aescbc\.keys: Required value/],
   ['a short key', file(['secrets'], [aesgcm({ name: 'a', secret: 'AAAA' })]), /got 3, expected one of \[16 24 32\]/],
-  ['what is no base64', file(['secrets'], [aesgcm({ name: 'a', secret: 'ä' })]), /must be base64 encoded/],
+  ['a secret that is not base64', file(['secrets'], [aesgcm({ name: 'a', secret: 'ä' })]), /must be base64 encoded/],
   ['a key without a name', file(['secrets'], [aesgcm({ secret })]), /name is a mandatory field/],
 ];
 
 for (const [what, document, problem] of refused) {
-  test(`a file with ${what} is refused with the field's path, and without the secret`, (t) => {
+  test(`a file with ${what} is rejected with the field path, without revealing the secret`, (t) => {
     const error = t.throws(() => parseEncryptionConfiguration(document), { instanceOf: ConfigurationError });
     t.true(
       error.problems.some((line) => problem.test(line)),

@@ -59,7 +59,7 @@ class Stage {
   }
 }
 
-test('what was stored in clear text is read on, and is encrypted once it is written', async (t) => {
+test('plaintext objects stay readable, and are encrypted on their next write', async (t) => {
   const stage = new Stage(t);
   const token = await owned(stage.raw, 'a', 0, 'secrets');
   await stage.raw.putRecord('certificates/ca', Buffer.from('PEM'));
@@ -74,7 +74,7 @@ test('what was stored in clear text is read on, and is encrypted once it is writ
   t.is(text(await store.getRecord('certificates/ca')), 'PEM');
 });
 
-test('after a change of the file the new key writes, the old one reads, and records follow by themselves', async (t) => {
+test('after a reload the new key encrypts, the old key still decrypts, and records are re-encrypted', async (t) => {
   const stage = new Stage(t);
   const store = await stage.start('key1');
   const token = await owned(store, 'a', 0, 'secrets');
@@ -99,7 +99,7 @@ test('after a change of the file the new key writes, the old one reads, and reco
   t.deepEqual(await next.readLog('secrets', 0, 100), { kind: 'behind', oldest: revision + 1 });
 });
 
-test('a start without a key, or with another of its name, names it and writes nothing', async (t) => {
+test('starting without a required key fails with the name of the key and writes nothing', async (t) => {
   const stage = new Stage(t);
   const store = await stage.start('key1');
   const token = await owned(store, 'a', 0, 'secrets');
@@ -113,7 +113,7 @@ test('a start without a key, or with another of its name, names it and writes no
   t.is(text(await stage.raw.getRecord('encryption/keys')), noted);
 });
 
-test('in clear text again, a store needs no key once its log has forgotten them', async (t) => {
+test('a decrypted store counts as unencrypted once its encrypted log entries are compacted', async (t) => {
   const stage = new Stage(t);
   const first = await stage.start('key1');
   const token = await owned(first, 'a', 0, 'secrets');
@@ -129,7 +129,7 @@ test('in clear text again, a store needs no key once its log has forgotten them'
   t.false(await isEncrypted(stage.raw));
 });
 
-test('a file that breaks while we run changes nothing, and is complained of once', async (t) => {
+test('a configuration that becomes invalid at runtime is ignored, with one warning', async (t) => {
   const stage = new Stage(t);
   const store = await stage.start('key1');
   const token = await owned(store, 'a', 0, 'secrets');

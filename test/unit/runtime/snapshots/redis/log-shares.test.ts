@@ -10,18 +10,18 @@ function shares(maxMemoryBytes: number, sizes: readonly number[]): LogShares {
   return all;
 }
 
-test('without a limit of the server, and below a quarter of it, each log may keep its own most', (t) => {
+test('each log keeps its own limit if maxmemory is unset or the logs use under a quarter of it', (t) => {
   t.is(shares(0, [1_000 * MiB]).bytesMax(), 256 * MiB);
   t.is(shares(400 * MiB, [50 * MiB, 49 * MiB]).bytesMax(), 256 * MiB);
 });
 
-test('above a quarter the longest logs give until it fits, and small ones keep what they have', (t) => {
+test('above a quarter of maxmemory, the largest logs are trimmed to fit and small ones are kept', (t) => {
   const most = shares(400 * MiB, [10 * MiB, 80 * MiB, 70 * MiB]).bytesMax();
   t.is(most, 45 * MiB);
   t.is(shares(4_000 * MiB, [900 * MiB, 300 * MiB]).bytesMax(), 256 * MiB);
 });
 
-test('a log that was cut counts with what it holds then', (t) => {
+test('a trimmed log counts with its new size', (t) => {
   const all = shares(400 * MiB, [80 * MiB, 70 * MiB]);
   t.is(all.bytesMax(), 50 * MiB);
   all.recordSize('type-0', 50 * MiB);

@@ -6,7 +6,7 @@ const info = (fields: Record<string, string>) =>
     .map(([name, value]) => `${name}:${value}`)
     .join('\r\n');
 
-test('a server older than 7, one that loads and one that is no master are named as such', (t) => {
+test('a server older than Redis 7, a loading server and a replica are each reported as unusable', (t) => {
   t.is(checkPrimary(parseServerInfo(info({}))), undefined);
   t.is(
     checkPrimary(parseServerInfo(info({ redis_version: '6.2.14' }))),
@@ -17,7 +17,7 @@ test('a server older than 7, one that loads and one that is no master are named 
   t.regex(checkPrimary(parseServerInfo(info({ role: 'slave' }))) ?? '', /read-only replica/);
 });
 
-test('a replica that was promoted is none to rely on before its append-only file is whole', (t) => {
+test('a promoted replica is not usable until its append-only file is complete', (t) => {
   const promoted = { master_replid2: '1'.repeat(40) };
   const whyNot = (fields: Record<string, string>) => checkInitialAof(parseServerInfo(info(fields)));
   t.regex(whyNot({ ...promoted, aof_rewrite_in_progress: '1' }) ?? '', /still writing its append-only file/);
@@ -27,7 +27,7 @@ test('a replica that was promoted is none to rely on before its append-only file
   t.is(whyNot({ aof_rewrite_in_progress: '1' }), undefined);
 });
 
-test('a promotion makes another server of the same process, and attaching a replica does not', (t) => {
+test('a promotion changes the run ID of a process, and attaching a replica does not', (t) => {
   const zeros = '0'.repeat(40);
   t.is(parseServerInfo(info({ master_replid2: zeros, master_replid: 'f'.repeat(40) })).runId, 'abc');
   t.is(parseServerInfo(info({ master_replid2: `1234567890${zeros.slice(10)}` })).runId, 'abc-12345678');
