@@ -1,4 +1,7 @@
-/** DaemonSets and StatefulSets as a user drives them: rollout status, history, undo and restart, and a set that is made anew around its pods. */
+/**
+ * DaemonSets and StatefulSets, operated with kubectl: rollout status, history, undo and restart, and adoption of
+ * orphaned pods by a recreated set.
+ */
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
 

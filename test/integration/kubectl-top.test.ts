@@ -1,4 +1,4 @@
-/** What nodes and pods use, as `kubectl top` and other clients of metrics.k8s.io see it on a fresh cluster. */
+/** Resource usage of nodes and pods on a new cluster, as `kubectl top` and other clients of metrics.k8s.io see it. */
 import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
 

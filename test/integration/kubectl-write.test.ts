@@ -24,7 +24,7 @@ function anEditor(place: ClusterTestContext, name: string, script: string): Reco
 const resourceVersionOf = async (k: KubectlSession, name: string) =>
   (await k.get(name)).metadata.resourceVersion as string;
 
-/** kubectl 1.33 and later say whence something was deleted, earlier ones don't. */
+/** Strips the namespace from deletion messages. kubectl 1.33 and later print it, earlier versions do not. */
 const unplaced = (said: string): string => said.replaceAll(/ from \S+ namespace/g, '');
 
 check(

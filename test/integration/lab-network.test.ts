@@ -1,4 +1,7 @@
-/** The network of a cluster of three machines, as pods see it by IPv4 and IPv6: each other, Services, names and the API; also where the network between the machines lets no pods pass. */
+/**
+ * The network of a three-machine cluster as pods see it over IPv4 and IPv6: other pods, Services, DNS and the API. Also
+ * covers a network between the machines that drops pod traffic.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
@@ -71,7 +74,7 @@ if (!why) {
   test.after.always(() => lab?.stop());
 }
 
-/** The one that answers at each of them, '' for nobody. */
+/** Returns the name of the pod that responds at each URL, or '' if none does. */
 const pages = async (from: Pod, urls: readonly string[]): Promise<readonly string[]> => {
   const ask = urls.map((url) => `echo "$(timeout 5 wget -qO- ${url})"`).join('; ');
   const { stdout } = await k.run(['exec', from.metadata.name, '--', 'sh', '-c', ask]);
@@ -81,7 +84,7 @@ const pages = async (from: Pod, urls: readonly string[]): Promise<readonly strin
 const inUrl = (address: string) => (address.includes(':') ? `[${address}]` : address);
 const names = () => pods.map(({ metadata }) => metadata.name);
 const urlsOf = ({ status }: Pod) => status.podIPs.map(({ ip }) => `http://${inUrl(ip)}:8080/`);
-/** By either family. */
+/** The URLs of all pods, in both IP families. */
 const allPods = () => pods.flatMap(urlsOf);
 const eachTwice = () => names().flatMap((name) => [name, name]);
 const rangesOfNodes = async (): Promise<readonly (readonly [string, string])[]> =>
@@ -92,13 +95,13 @@ function unusedAddressIn(range: string): string {
   return ipText({ family, value: base + 200n });
 }
 
-/** What `ip` says at the first machine. */
+/** Runs `ip` on the first machine and returns its output. */
 function ipAtFirst(line: string): string {
   const [, machine] = /^ *machine-1 .*?(\d+)$/m.exec(lab.stderr)!;
   return spawnSync('nsenter', ['-n', '-t', machine!, 'ip', ...line.split(' ')], { encoding: 'utf8' }).stdout;
 }
 
-/** Over which interface the first machine sends what is for the pods of each other one. */
+/** The interface over which the first machine routes to the pod CIDR of each other machine. */
 function waysOfFirst(family: '-4' | '-6', bits: number): readonly string[] {
   const routes = ipAtFirst(`${family} route show proto 84`);
   return [...routes.matchAll(new RegExp(`^\\S+/${bits} via \\S+ dev (eth|vxlan)`, 'gm'))].map(([, device]) => device!);
@@ -149,7 +152,7 @@ inLab(
 );
 
 inLab(`an address that no pod has is refused to pods of all machines${skipped}`, async (t) => {
-  // Without a default route, which the lab has for IPv4 alone, the kernel itself would say that no way leads there.
+  // The lab has a default route only for IPv4. Without one, the kernel itself would report that there is no route.
   ipAtFirst('-6 route add default dev eth0');
   t.teardown(() => void ipAtFirst('-6 route delete default dev eth0'));
   const ranges: readonly string[] = (await k.get('node machine-1')).spec.podCIDRs;

@@ -1,4 +1,7 @@
-/** `npm run lab -- 2` as its user sees it: two machines with engines of their own, one that fails and comes back, and nothing afterwards. */
+/**
+ * `npm run lab -- 2` as its user sees it: two machines with their own Docker Engines, a machine that fails and
+ * recovers, and complete cleanup.
+ */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, utimesSync } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +19,7 @@ const inLab = why ? test.skip : test.serial;
 const skipped = why ? ` (skipped: ${why})` : '';
 const startDeadlineMs = 120_000;
 
-/** As a power cut leaves them. */
+/** A lab directory such as a power failure leaves behind. */
 const deadLab = '/var/tmp/troupe-lab-dead';
 
 let lab: RunningCommand;
@@ -47,7 +50,7 @@ if (!why) {
   test.after.always(() => lab?.stop());
 }
 
-/** The first process of a machine, as the lab has last said. */
+/** The PID of a machine's init process, as the lab last printed it. */
 const firstProcessOf = (machine: string): number =>
   Number([...lab.stderr.matchAll(new RegExp(`^ *${machine} .*?(\\d+)\\.?$`, 'gm'))].at(-1)![1]);
 
@@ -104,7 +107,7 @@ inLab(
     const killed = spawnSync('nsenter', ['-a', '-t', String(pid), 'busybox', 'killall', '-9', 'dockerd']);
     t.is(killed.status, 0, String(killed.stderr));
     await k.ok('wait --for=condition=Ready=False node/machine-2 --timeout=30s');
-    // Keeps its network for a while, as a busy kernel does.
+    // Keeps the machine's network namespace alive for a while, as a busy kernel does.
     const straggler = spawn('nsenter', ['-n', '-t', String(pid), 'sleep', '60']);
     t.teardown(() => straggler.kill());
     await until(
@@ -148,7 +151,7 @@ inLab(`nothing is left of a lab whose process was killed${skipped}`, async (t) =
   );
 });
 
-/** Command lines that name the folder. */
+/** The command lines that mention the directory. */
 function processesOf(folder: string): string[] {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   return pids.map(commandOf).filter((command) => command.includes(folder));
@@ -158,7 +161,7 @@ function commandOf(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
   } catch {
-    return ''; // It has ended meanwhile.
+    return ''; // The process has exited in the meantime.
   }
 }
 

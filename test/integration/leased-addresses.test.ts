@@ -1,4 +1,4 @@
-/** Addresses with an owner and an end, on a real kernel. */
+/** Leased IP addresses, which have an owner and an expiry, on a real kernel. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

@@ -1,4 +1,7 @@
-/** Services of type LoadBalancer on a machine without a cloud: their address is the machine's own, asked from pods, from the machine, and from outside of the cluster. */
+/**
+ * Services of type LoadBalancer without a cloud provider. They get the machine's own address, which is tested from
+ * pods, from the machine, and from outside the cluster.
+ */
 import net from 'node:net';
 import { Writable } from 'node:stream';
 import { aDeployment, aPod } from '../harness/a-workload.js';
@@ -32,7 +35,7 @@ const whyWaiting = (k: KubectlSession, name: string): Promise<string> =>
     (shown) => shown.includes(`service/${name}`),
   );
 
-/** What a container that isn't the cluster's gets from there. */
+/** Connects from a container outside the cluster, and returns its output. */
 async function fromOutside(address: string, port: number): Promise<string> {
   const { docker } = await findDocker();
   const said: Buffer[] = [];

@@ -1,4 +1,4 @@
-/** What is said to systemd's programs, with others in their place. */
+/** How systemd's commands are called, tested with stubs in their place. */
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

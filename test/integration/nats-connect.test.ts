@@ -67,7 +67,7 @@ realTest('TLS where the server has none is refused', async (t) => {
   t.regex(error.message, /TLS negotiation .* failed/);
 });
 
-/** With a certificate for these names. */
+/** Starts a NATS server with a certificate for these names and addresses. */
 async function secured(t: ExecutionContext, dnsNames: readonly string[], addresses: readonly string[]) {
   const certificates = new Certificates(memoryRecords(), new SystemClock(), new SystemRandom());
   const { ca } = await certificates.ensure({ dnsNames: ['unused'], addresses: [] });
@@ -128,7 +128,7 @@ realTest('a client with several configured servers ignores the addresses that th
   t.is(misled, 0);
 });
 
-/** By the server that was connected, or by the next one. */
+/** Waits for a response from the connected server or the next one. */
 async function answered(bus: NatsBus): Promise<void> {
   const isAnswered = () =>
     bus.roundTrip(5_000).then(

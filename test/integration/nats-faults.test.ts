@@ -8,7 +8,7 @@ import { freePort, NatsServer } from '../harness/nats-server.js';
 import { anAsk, connectBus, settled } from './nats-stage.js';
 
 const found = findServer('nats-server');
-// One at a time: they freeze and kill servers, and wait for what is noticed in time.
+// Serial, because these tests freeze and kill servers and depend on timely failure detection.
 const realTest =
   found.binary === undefined ? (title: string) => test.skip(`${title} (${found.why})`, () => {}) : test.serial;
 
@@ -24,7 +24,7 @@ async function stage(t: ExecutionContext, config = '', pingIntervalMs = 1_000) {
   return { server, caller: caller!, serving: serving! };
 }
 
-/** As a caller does: the same id inside the budget, until it is answered. */
+/** Retries with the same ID until there is an answer or the budget is spent, as a real caller does. */
 async function askRepeatedly(bus: NatsBus, id: string, budgetMs = 20_000): Promise<{ tries: number; answer: unknown }> {
   const end = performance.now() + budgetMs;
   for (let tries = 1; ; tries++) {
@@ -113,7 +113,8 @@ realTest('what is sent to a frozen NATS is bounded, and the process comes back',
   await waitFor(() => !caller.isConnected(), 'it is noticed');
   server.thaw();
   await waitFor(() => caller.isConnected() && serving.isConnected(), 'both are back');
-  // On a busy machine the megabytes that were kept may hold up a ping and cost the connection once more: a message may be lost then, but not all.
+  // On a busy machine the buffered megabytes may delay a ping and drop the connection again. Some messages may then be
+  // lost, but not all.
   for (const end = Date.now() + deadlineFor(); seen.at(-1) !== 'after' && Date.now() < end; ) {
     caller.publish('changes.pods', 'after');
     await settled(caller, serving);

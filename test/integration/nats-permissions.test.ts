@@ -97,7 +97,7 @@ realTest('an ask that NATS denies fails immediately, and a denied subscription i
   t.true(problems.some((message) => /refused the subscription to test\.changes\.pods/.test(message)));
 });
 
-/** Tries what was refused again after a moment. */
+/** Shortens the delay before a denied subscription is retried. */
 class HurriedClock extends SystemClock {
   override after(ms: number, fn: () => void) {
     return super.after(ms >= natsLimits.refusedFirstMs && ms % natsLimits.refusedFirstMs === 0 ? 50 : ms, fn);

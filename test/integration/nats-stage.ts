@@ -1,4 +1,4 @@
-/** Processes on a real NATS, for the tests of the bus under faults. */
+/** Clients of a real NATS server, for the fault tests of the bus. */
 import type { Ask } from '../../bus/bus.js';
 import { connectNatsBus, type NatsBus, type NatsBusOptions } from '../../bus/nats-bus.js';
 import { SystemClock } from '../../runtime/process/clock.js';
@@ -27,7 +27,7 @@ export const anAsk = (id: string, message: unknown = {}, budgetMs = 20_000): Ask
   from: 'user',
 });
 
-/** Everybody's messages so far have arrived everywhere. */
+/** Waits until all messages sent so far by these buses have been delivered. */
 export async function settled(...buses: readonly NatsBus[]): Promise<void> {
   for (let round = 0; round < 2; round++) {
     await new Promise((resolve) => setImmediate(resolve));
