@@ -65,7 +65,7 @@ check('a DaemonSet has a pod on each node, and rolls out, rolls back and restart
   t.regex(await k.ok('describe ds agent'), /Desired Number of Nodes Scheduled: 2\n(.*\n)*.*SuccessfulCreate/);
 });
 
-check('a StatefulSet rolls out, and back from a template that never starts', async (t, { k }) => {
+check('a StatefulSet rolls out, rolls back from a template that cannot start, and restarts', async (t, { k }) => {
   await k.apply(aSet('StatefulSet', 'db', { replicas: 2, serviceName: 'db' }));
   t.regex(
     await k.ok('rollout status sts/db --timeout=30s'),

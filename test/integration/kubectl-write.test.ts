@@ -28,7 +28,7 @@ const resourceVersionOf = async (k: KubectlSession, name: string) =>
 const unplaced = (said: string): string => said.replaceAll(/ from \S+ namespace/g, '');
 
 check(
-  'apply creates, then leaves unchanged, then merges: fields that others set stay, those no longer named go',
+  'apply creates, reports unchanged, and merges: it keeps fields set by others and removes omitted ones',
   async (t, { k }) => {
     t.is(await k.apply(aConfigMap('one', { a: '1', b: '2' })), 'configmap/one created\n');
     const first = await resourceVersionOf(k, 'cm/one');
@@ -55,23 +55,20 @@ check('apply merges containers by name and keeps the replicas that scale has set
   t.deepEqual(images, ['example.test/app:2', 'example.test/side:1']);
 });
 
-check(
-  'apply takes a directory, several documents of YAML, a List, and --prune removes what is no longer there',
-  async (t, place) => {
-    const { k } = place;
-    const yaml = (name: string) =>
-      `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  labels: {set: x}\ndata:\n  text: |\n    two\n    lines\n`;
-    const both = aFile(place, 'both.yaml', `${yaml('a')}---\n${yaml('b')}`);
-    t.is(await k.ok(`apply -f ${both}`), 'configmap/a created\nconfigmap/b created\n');
-    t.is((await k.get('cm b')).data.text, 'two\nlines\n');
-    const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [aConfigMap('c'), aConfigMap('d')] });
-    t.is(await k.ok('apply -f -', { input: list }), 'configmap/c created\nconfigmap/d created\n');
-    const one = aFile(place, 'one.yaml', yaml('a'));
-    const pruned = await k.ok(`apply -f ${one} --prune -l set=x --prune-allowlist=core/v1/ConfigMap`);
-    t.is(pruned, 'configmap/a unchanged\nconfigmap/b pruned\n');
-    t.regex(await k.fails('get cm b'), /NotFound/);
-  },
-);
+check('apply accepts multi-document YAML and a List, and --prune deletes omitted objects', async (t, place) => {
+  const { k } = place;
+  const yaml = (name: string) =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  labels: {set: x}\ndata:\n  text: |\n    two\n    lines\n`;
+  const both = aFile(place, 'both.yaml', `${yaml('a')}---\n${yaml('b')}`);
+  t.is(await k.ok(`apply -f ${both}`), 'configmap/a created\nconfigmap/b created\n');
+  t.is((await k.get('cm b')).data.text, 'two\nlines\n');
+  const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [aConfigMap('c'), aConfigMap('d')] });
+  t.is(await k.ok('apply -f -', { input: list }), 'configmap/c created\nconfigmap/d created\n');
+  const one = aFile(place, 'one.yaml', yaml('a'));
+  const pruned = await k.ok(`apply -f ${one} --prune -l set=x --prune-allowlist=core/v1/ConfigMap`);
+  t.is(pruned, 'configmap/a unchanged\nconfigmap/b pruned\n');
+  t.regex(await k.fails('get cm b'), /NotFound/);
+});
 
 check(
   'apply --dry-run=server returns what would be stored and stores nothing; --dry-run=client sends no write',
@@ -95,29 +92,29 @@ check(
 
 for (const [http, DISABLE_HTTP2] of Object.entries({ 'HTTP/2': '', 'HTTP/1.1': '1' })) {
   const env = { DISABLE_HTTP2 };
-  check(`an object called proxy is changed and deleted as the request’s body says, over ${http}`, async (t, { k }) => {
-    await k.apply(aConfigMap('proxy'));
-    await k.ok('label cm proxy color=blue', { env });
-    await k.ok('delete cm proxy --dry-run=server', { env });
-    t.is((await k.get('cm proxy')).metadata.labels.color, 'blue');
-  });
+  check(
+    `the request body is honoured when an object named proxy is patched or deleted, over ${http}`,
+    async (t, { k }) => {
+      await k.apply(aConfigMap('proxy'));
+      await k.ok('label cm proxy color=blue', { env });
+      await k.ok('delete cm proxy --dry-run=server', { env });
+      t.is((await k.get('cm proxy')).metadata.labels.color, 'blue');
+    },
+  );
 }
 
-check(
-  'diff shows what apply would change, with exit code 1, and nothing with 0 where nothing would',
-  async (t, { k }) => {
-    await k.apply(aConfigMap('one', { color: 'red' }));
-    const changed = await k.run('diff -f -', { input: JSON.stringify(aConfigMap('one', { color: 'blue' })) });
-    t.is(changed.code, 1);
-    t.regex(changed.stdout, /^- {2}color: red$/m);
-    t.regex(changed.stdout, /^\+ {2}color: blue$/m);
-    const same = await k.run('diff -f -', { input: JSON.stringify(aConfigMap('one', { color: 'red' })) });
-    t.deepEqual([same.code, same.stdout], [0, '']);
-    t.is((await k.get('cm one')).data.color, 'red');
-  },
-);
+check('diff prints the pending changes and exits with 1, or prints nothing and exits with 0', async (t, { k }) => {
+  await k.apply(aConfigMap('one', { color: 'red' }));
+  const changed = await k.run('diff -f -', { input: JSON.stringify(aConfigMap('one', { color: 'blue' })) });
+  t.is(changed.code, 1);
+  t.regex(changed.stdout, /^- {2}color: red$/m);
+  t.regex(changed.stdout, /^\+ {2}color: blue$/m);
+  const same = await k.run('diff -f -', { input: JSON.stringify(aConfigMap('one', { color: 'red' })) });
+  t.deepEqual([same.code, same.stdout], [0, '']);
+  t.is((await k.get('cm one')).data.color, 'red');
+});
 
-check('create makes each kind that it has a generator for, and refuses a name that is taken', async (t, { k }) => {
+check("kubectl's generators create their objects, and a duplicate name is rejected", async (t, { k }) => {
   t.is(
     await k.ok('create deployment web --image=example.test/app:1 --replicas=2 --port=80'),
     'deployment.apps/web created\n',
@@ -145,7 +142,7 @@ check('create makes each kind that it has a generator for, and refuses a name th
   await k.ok('delete priorityclass test-high');
 });
 
-check('edit stores what the editor left, and shows the reason when that is refused', async (t, place) => {
+check('edit stores the edited object, and shows the reason if it is rejected', async (t, place) => {
   const { k } = place;
   await k.apply(aConfigMap('one', { color: 'red' }), aDeployment('web', { replicas: 1 }));
   t.is(
@@ -166,7 +163,7 @@ check('edit stores what the editor left, and shows the reason when that is refus
   t.is((await k.get('deploy web')).spec.replicas, 2);
 });
 
-check('patch in all three types changes what it names, and says when it changed nothing', async (t, { k }) => {
+check('strategic, merge and JSON patches apply, and a no-op patch reports no change', async (t, { k }) => {
   await k.apply(aDeployment('web', { replicas: 1, pod: { tolerations: [{ key: 'a', operator: 'Exists' }] } }));
   const strategic = {
     spec: { template: { spec: { containers: [{ name: 'main', env: [{ name: 'A', value: '1' }] }] } } },
@@ -230,7 +227,7 @@ check('patch in all three types changes what it names, and says when it changed 
 });
 
 check(
-  'replace stores the whole object, --force makes a new one, and a stale resourceVersion is a conflict',
+  'replace stores the whole object, --force recreates it, and a stale resourceVersion is a conflict',
   async (t, { k }) => {
     await k.apply(aConfigMap('one', { a: '1', b: '2' }));
     const old = await k.get('cm one');
@@ -272,33 +269,27 @@ check('label and annotate set values, refuse to overwrite without --overwrite, a
   t.regex(await k.fails(['label', 'cm', 'one', 'a=not valid']), /invalid label value: "a=not valid"/);
 });
 
-check(
-  'jobs, cron jobs and quotas are created, and what kubectl knows of each workload is in its tables',
-  async (t, { k }) => {
-    t.is(await k.ok('create job one --image=example.test/app:1'), 'job.batch/one created\n');
-    const cron = 'create cronjob nightly --image=example.test/app:1 --schedule=@daily';
-    t.is(await k.ok(cron), 'cronjob.batch/nightly created\n');
-    t.is(await k.ok('create job now --from=cronjob/nightly'), 'job.batch/now created\n');
-    t.is((await k.get('job now')).metadata.ownerReferences[0].name, 'nightly');
-    t.is(await k.ok('create quota small --hard=pods=5'), 'resourcequota/small created\n');
-    const { spec } = aDeployment('db', { replicas: 1 }) as { spec: Record<string, unknown> };
-    const { selector, template, replicas } = spec;
-    const head = { apiVersion: 'apps/v1', metadata: { name: 'db' } };
-    await k.apply(
-      { ...head, kind: 'StatefulSet', spec: { selector, template, replicas, serviceName: 'db' } },
-      { ...head, kind: 'DaemonSet', spec: { selector, template } },
-    );
-    t.is(await k.ok('scale sts db --replicas=2'), 'statefulset.apps/db scaled\n');
-    t.regex(await k.ok('get sts,ds,cj,jobs'), /^NAME +READY +AGE\nstatefulset\.apps\/db +\d\/2 /);
-    t.regex(await k.ok('get cj nightly'), /^NAME +SCHEDULE +TIMEZONE +SUSPEND +ACTIVE +LAST SCHEDULE +AGE\n/);
-    t.is(
-      await k.ok('autoscale sts db --max=3 --cpu-percent=70'),
-      'horizontalpodautoscaler.autoscaling/db autoscaled\n',
-    );
-    t.regex(await k.ok('get hpa db'), /^db +StatefulSet\/db +cpu: <unknown>\/70% +1 +3 +\d /m);
-    t.regex(await k.ok('get cs'), /^scheduler +Healthy +ok *$/m);
-  },
-);
+check('Jobs, CronJobs, quotas and HPAs can be created, and get prints the tables of workloads', async (t, { k }) => {
+  t.is(await k.ok('create job one --image=example.test/app:1'), 'job.batch/one created\n');
+  const cron = 'create cronjob nightly --image=example.test/app:1 --schedule=@daily';
+  t.is(await k.ok(cron), 'cronjob.batch/nightly created\n');
+  t.is(await k.ok('create job now --from=cronjob/nightly'), 'job.batch/now created\n');
+  t.is((await k.get('job now')).metadata.ownerReferences[0].name, 'nightly');
+  t.is(await k.ok('create quota small --hard=pods=5'), 'resourcequota/small created\n');
+  const { spec } = aDeployment('db', { replicas: 1 }) as { spec: Record<string, unknown> };
+  const { selector, template, replicas } = spec;
+  const head = { apiVersion: 'apps/v1', metadata: { name: 'db' } };
+  await k.apply(
+    { ...head, kind: 'StatefulSet', spec: { selector, template, replicas, serviceName: 'db' } },
+    { ...head, kind: 'DaemonSet', spec: { selector, template } },
+  );
+  t.is(await k.ok('scale sts db --replicas=2'), 'statefulset.apps/db scaled\n');
+  t.regex(await k.ok('get sts,ds,cj,jobs'), /^NAME +READY +AGE\nstatefulset\.apps\/db +\d\/2 /);
+  t.regex(await k.ok('get cj nightly'), /^NAME +SCHEDULE +TIMEZONE +SUSPEND +ACTIVE +LAST SCHEDULE +AGE\n/);
+  t.is(await k.ok('autoscale sts db --max=3 --cpu-percent=70'), 'horizontalpodautoscaler.autoscaling/db autoscaled\n');
+  t.regex(await k.ok('get hpa db'), /^db +StatefulSet\/db +cpu: <unknown>\/70% +1 +3 +\d /m);
+  t.regex(await k.ok('get cs'), /^scheduler +Healthy +ok *$/m);
+});
 
 check('describe shows workloads, claims and limits, and explain their fields', async (t, { k }) => {
   await k.ok('create job one --image=example.test/app:1');
@@ -344,7 +335,7 @@ check('delete waits for completion, takes labels and --all, and reports missing 
   t.is(await k.ok('delete cm one --ignore-not-found'), '');
 });
 
-check('delete --force --grace-period=0 removes a pod at once, whatever its grace', async (t, { k }) => {
+check('delete --force --grace-period=0 removes a pod immediately, regardless of its grace period', async (t, { k }) => {
   await k.apply(aPod('slow', { pod: { terminationGracePeriodSeconds: 600 } }));
   await k.ok('wait --for=condition=Ready pod/slow --timeout=30s');
   const { stdout, stderr } = await k.run('delete pod slow --force --grace-period=0');
@@ -385,7 +376,7 @@ check(
   },
 );
 
-check('a deployment adopts the orphans that its selector finds', async (t, { k }) => {
+check('a Deployment adopts an orphaned ReplicaSet that matches its selector', async (t, { k }) => {
   await k.apply(aDeployment('web', { replicas: 2 }));
   await k.ok('rollout status deploy/web --timeout=30s');
   const names = async () => (await k.ok('get pods -o name')).trim().split('\n').sort();

@@ -108,7 +108,7 @@ function waysOfFirst(family: '-4' | '-6', bits: number): readonly string[] {
 }
 const allWays = () => [...waysOfFirst('-4', 24), ...waysOfFirst('-6', 120)];
 
-inLab(`each machine has a range of its own, and pods of all reach each other${skipped}`, async (t) => {
+inLab(`each node has its own pod CIDRs, and pods on all nodes reach each other${skipped}`, async (t) => {
   const ranges = await rangesOfNodes();
   t.is(new Set(ranges.flat()).size, 6);
   for (const [range, range6] of ranges) {
@@ -136,22 +136,19 @@ inLab(`a Service routes to pods of all machines, by its name and by each node's 
   }
 });
 
-inLab(
-  `a pod with a hostPort is reached from all machines, at its own addresses and at its machine's${skipped}`,
-  async (t) => {
-    const container = { ports: [{ containerPort: 8_080, hostPort: 8_088 }], readinessProbe };
-    await k.apply(
-      aPod('door', { image: TEST_IMAGE, command: ['sh', '-c', serve], container, pod: { nodeName: 'machine-2' } }),
-    );
-    t.teardown(() => k.ok('delete pod door --grace-period=1'));
-    await k.ok('wait --for=condition=Ready pod/door --timeout=60s');
-    const door: Pod = await k.get('pod door');
-    const urls = [...urlsOf(door), 'http://10.250.0.2:8088/', 'http://[fd00:250::2]:8088/'];
-    for (const pod of [...pods, door]) t.deepEqual(await pages(pod, urls), Array(4).fill('door'), pod.metadata.name);
-  },
-);
+inLab(`a pod with a hostPort is reachable from all nodes, at its pod IPs and its node's IPs${skipped}`, async (t) => {
+  const container = { ports: [{ containerPort: 8_080, hostPort: 8_088 }], readinessProbe };
+  await k.apply(
+    aPod('door', { image: TEST_IMAGE, command: ['sh', '-c', serve], container, pod: { nodeName: 'machine-2' } }),
+  );
+  t.teardown(() => k.ok('delete pod door --grace-period=1'));
+  await k.ok('wait --for=condition=Ready pod/door --timeout=60s');
+  const door: Pod = await k.get('pod door');
+  const urls = [...urlsOf(door), 'http://10.250.0.2:8088/', 'http://[fd00:250::2]:8088/'];
+  for (const pod of [...pods, door]) t.deepEqual(await pages(pod, urls), Array(4).fill('door'), pod.metadata.name);
+});
 
-inLab(`an address that no pod has is refused to pods of all machines${skipped}`, async (t) => {
+inLab(`connections to an unused pod IP are refused, from pods on all nodes${skipped}`, async (t) => {
   // The lab has a default route only for IPv4. Without one, the kernel itself would report that there is no route.
   ipAtFirst('-6 route add default dev eth0');
   t.teardown(() => void ipAtFirst('-6 route delete default dev eth0'));
@@ -170,7 +167,7 @@ inLab(`pods of all machines reach the API at kubernetes.default${skipped}`, asyn
   }
 });
 
-inLab(`a tunnel takes over where the network between machines drops what pods send${skipped}`, async (t) => {
+inLab(`a VXLAN tunnel takes over if the network between machines drops pod traffic${skipped}`, async (t) => {
   const deadlineMs = 120_000;
   const [, network] = /nsenter -n -t (\d+) busybox/.exec(lab.stderr)!;
   await until(

@@ -69,7 +69,7 @@ const web = aDeployment('web', {
   },
 });
 
-inLab(`pods of two machines, which have addresses of their own, reach each other${skipped}`, async (t) => {
+inLab(`two machines have their own addresses, and their pods reach each other${skipped}`, async (t) => {
   await k.ok('wait --for=condition=Ready node --all --timeout=30s');
   const { items: nodes } = await k.get('nodes');
   // biome-ignore lint/suspicious/noExplicitAny: objects as kubectl prints them
@@ -94,12 +94,12 @@ inLab(`pods of two machines, which have addresses of their own, reach each other
   t.deepEqual(interfacesIn(k.entering), interfacesIn(['unshare', '--net']), 'the lab adds no interface to its host');
 });
 
-inLab(`a start removes what a dead lab has left${skipped}`, (t) => {
+inLab(`starting a lab removes the leftovers of a dead one${skipped}`, (t) => {
   t.false(existsSync(deadLab));
 });
 
 inLab(
-  `a node without its engine is not ready, and is again, with its pods' data, after its machine was switched off and on${skipped}`,
+  `a node without its engine is NotReady, and recovers with its pods' data after a power cycle${skipped}`,
   async (t) => {
     await k.apply(aDatabase(TEST_IMAGE, { nodeSelector: { 'kubernetes.io/hostname': 'machine-2' } }));
     await k.ok('rollout status sts/db --timeout=60s');
@@ -134,7 +134,7 @@ inLab(
   },
 );
 
-inLab(`nothing is left of a lab whose process was killed${skipped}`, async (t) => {
+inLab(`a lab is cleaned up completely after its process is killed${skipped}`, async (t) => {
   const folder = path.resolve(k.kubeconfig, '../../..');
   t.true(existsSync(folder));
   const uids = (await k.get('pods')).items.map(({ metadata }: { metadata: { uid: string } }) => metadata.uid);
@@ -166,7 +166,7 @@ function commandOf(pid: string): string {
 }
 
 for (const count of ['0', '99', 'two', '1.5'])
-  test(`a lab of ${count} machines is refused in one line that says what is possible`, async (t) => {
+  test(`a lab of ${count} machines is rejected in one line that states the valid range`, async (t) => {
     const { code, stderr } = await start(count).ended;
     t.is(code, 1);
     t.regex(stderr, /^error: .*whole number from 1 to 20\.\n$/);

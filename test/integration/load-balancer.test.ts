@@ -61,23 +61,26 @@ check("a load balancer has the machine's address, and serves all clients there",
   t.true(isAnswer(await until(() => fromOutside(address, 18_080), isAnswer)));
   t.true(isAnswer(await k.ok(`exec client -- nc -w 5 ${address} 18080`)));
   t.is(await addressOf(k, 'ranged'), address);
-  t.regex(await fromOutside(address, 18_081), /timed out/, 'its address is in no range that may ask');
+  t.regex(await fromOutside(address, 18_081), /timed out/, 'the client is outside loadBalancerSourceRanges');
 });
 
-check('a port held by another Service or a process is left to it, and an event reports that', async (t, { k }) => {
-  await k.apply(balanced('first', 18_090));
-  const address = await addressOf(k, 'first');
-  await k.apply(balanced('second', 18_090));
-  t.regex(await whyWaiting(k, 'second'), /port 18090\/TCP of the nodes is already used by Service \S+\/first/);
-  t.regex(await k.ok('get service second'), /<pending>/);
+check(
+  'a load balancer does not take a port that another Service or a process holds, and an event reports it',
+  async (t, { k }) => {
+    await k.apply(balanced('first', 18_090));
+    const address = await addressOf(k, 'first');
+    await k.apply(balanced('second', 18_090));
+    t.regex(await whyWaiting(k, 'second'), /port 18090\/TCP of the nodes is already used by Service \S+\/first/);
+    t.regex(await k.ok('get service second'), /<pending>/);
 
-  const program = net.createServer((socket) => socket.end('program'));
-  await new Promise<void>((resolve) => program.listen(18_091, address, resolve));
-  t.teardown(() => program.close());
-  await k.apply(balanced('late', 18_091));
-  t.regex(await whyWaiting(k, 'late'), /a process on node \S+ is already listening on port 18091\/TCP/);
-  t.is(await fromOutside(address, 18_091), 'program');
-});
+    const program = net.createServer((socket) => socket.end('program'));
+    await new Promise<void>((resolve) => program.listen(18_091, address, resolve));
+    t.teardown(() => program.close());
+    await k.apply(balanced('late', 18_091));
+    t.regex(await whyWaiting(k, 'late'), /a process on node \S+ is already listening on port 18091\/TCP/);
+    t.is(await fromOutside(address, 18_091), 'program');
+  },
+);
 
 check('the health check node port tells external load balancers which nodes have pods', async (t, { k }) => {
   await k.apply(balanced('web', 18_100, { externalTrafficPolicy: 'Local' }));

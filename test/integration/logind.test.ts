@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { Logind } from '../../node-agent/housekeeping/logind.js';
 
-test.serial('a shutdown is signalled while the lock is held, and releasing the lock removes it', async (t) => {
+test.serial('a shutdown is signalled while the inhibitor lock is held, and the lock can be released', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-logind-'));
   const before = process.env['PATH'];
   t.teardown(() => {
@@ -29,7 +29,7 @@ test.serial('a shutdown is signalled while the lock is held, and releasing the l
   const settings = file('logind.conf.d');
   const logind = new Logind(settings);
   await logind.allow(5);
-  t.false(existsSync(settings), 'what it allows anyway needs no file');
+  t.false(existsSync(settings), 'no file is written for a delay that logind already allows');
   await logind.allow(30);
   t.regex(readFileSync(join(settings, '99-troupe.conf'), 'utf8'), /^\[Login\]\nInhibitDelayMaxSec=30$/m);
   t.regex(readFileSync(file('reloaded'), 'utf8'), /HUP systemd-logind/);

@@ -51,14 +51,14 @@ realTest('a token in the URL is used as a token', async (t) => {
   await t.throwsAsync(connectBus(`nats://other@127.0.0.1:${server.port}`, { identity }), { message: /credentials/ });
 });
 
-realTest('a NATS whose messages are too small is refused', async (t) => {
+realTest('a NATS server whose max_payload is too small is rejected', async (t) => {
   const server = await NatsServer.start({ config: 'max_payload: 4096' });
   t.teardown(() => server.remove());
   const error = await t.throwsAsync(connectBus(server.url, { identity }), { instanceOf: BusUnusableError });
   t.regex(error.message, /limits messages to 4096 bytes: increase max_payload to at least 65536/);
 });
 
-realTest('TLS where the server has none is refused', async (t) => {
+realTest('a tls:// URL fails for a server without TLS', async (t) => {
   const server = await NatsServer.start();
   t.teardown(() => server.remove());
   const error = await t.throwsAsync(connectBus(`tls://127.0.0.1:${server.port}`, { identity }), {
@@ -86,7 +86,7 @@ async function secured(t: ExecutionContext, dnsNames: readonly string[], address
   return { connect };
 }
 
-realTest('a server that is named by its address needs a certificate for that address, and nothing else', async (t) => {
+realTest("the server's certificate must match the IP address or host name in the URL", async (t) => {
   const byAddress = await secured(t, [], ['127.0.0.1']);
   await (await byAddress.connect('127.0.0.1')).close();
   const byName = await secured(t, ['localhost'], []);
@@ -178,7 +178,7 @@ test('a server that is not NATS is recognized, and a silent one does not cause a
   });
 });
 
-test('what is not a valid NATS URL is refused, without its password', async (t) => {
+test('an invalid NATS URL is rejected without revealing its password', async (t) => {
   for (const url of ['http://u:secret@127.0.0.1:4222', 'nats://', '']) {
     const error = await t.throwsAsync(connectBus(url, { identity }), { instanceOf: BusUnusableError });
     t.regex(error.message, /is not a valid NATS URL/);

@@ -98,7 +98,7 @@ realTest('a frozen NATS is detected by its silence, and in-flight asks get an un
   t.is((await askRepeatedly(caller, '3')).answer, 'here');
 });
 
-realTest('what is sent to a frozen NATS is bounded, and the process comes back', async (t) => {
+realTest('data buffered for a frozen NATS is bounded, and the client reconnects', async (t) => {
   const { server, caller, serving } = await stage(t, '', 500);
   const seen: unknown[] = [];
   serving.subscribe('changes.pods', (message) => seen.push(message));
@@ -119,7 +119,7 @@ realTest('what is sent to a frozen NATS is bounded, and the process comes back',
     caller.publish('changes.pods', 'after');
     await settled(caller, serving);
   }
-  t.true(seen.at(-1) === 'after', 'what is said afterwards arrives');
+  t.true(seen.at(-1) === 'after', 'a message published afterwards arrives');
 });
 
 realTest('a rolling restart of two NATS servers in lame duck mode loses no ask', async (t) => {
@@ -176,7 +176,7 @@ realTest('a stream closes on both sides when NATS or either process stops', asyn
   t.is((await far[1])?.message, 'the connection to NATS was lost');
 });
 
-realTest('with the smallest max_payload that is accepted, objects of 3 MiB and long batches still pass', async (t) => {
+realTest('objects of 3 MiB and long batches are delivered with the smallest accepted max_payload', async (t) => {
   const { caller, serving } = await stage(t, 'max_payload: 65536');
   serving.serve('ask.pods.1', ({ message }) => Promise.resolve(message));
   const seen: unknown[] = [];

@@ -124,7 +124,7 @@ realTest('a denied subscription recovers once the permissions are corrected, wit
   agent.onGap(() => gaps++);
   agent.subscribe(nodeDownSubject('node.a'), (message) => received.push(message));
   await waitFor(() => (server.log.match(/Violation/g) ?? []).length > 2, 'it is asked for again');
-  t.is(problems.length, 1, 'what is refused again is no news');
+  t.is(problems.length, 1, 'a repeated denial is not reported again');
   server.reload(configOf('test.>'));
   await waitFor(() => gaps > 0, 'readers look for what they have missed');
   t.regex(problems.at(-1)!, /^NATS now allows the subscription to test\.down\.node_a\./);
