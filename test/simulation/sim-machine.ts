@@ -20,7 +20,7 @@ import { loggerOf } from './sim-control-plane.js';
 import { diskBytes, SimDisk } from './sim-disk.js';
 import type { SimProcess } from './world/sim-process.js';
 import type { World } from './world/world.js';
-// Loaded before a life begins: to read a file takes time that no seed knows.
+// Loaded before the simulation starts, because reading a file takes real time that the seed does not control.
 import '../../node-agent/housekeeping/evictor.js';
 import '../../node-agent/housekeeping/image-manager.js';
 import '../../node-agent/kubelet-api/agent-endpoints.js';
@@ -29,29 +29,29 @@ export const machineCpuMillis = 4_000;
 const CPU_CORES = 4;
 const MEMORY_BYTES = 8 * 1024 ** 3;
 export const machinePodsMax = 12;
-/** Of how many starts a container of a Job ends badly, within its usual life. */
+/** The fraction of a Job's containers that fail, within their usual run time. */
 const JOB_FAILURES = 0.2;
 const JOB_LIFE_MS = 1_000;
 const THRESHOLDS = parseThresholds('memory.available<100Mi,nodefs.available<10%,imagefs.available<15%');
-/** Within a calm, in which nodes must be without taints. */
+/** Shorter than the recovery phase, by whose end nodes must have no taints. */
 const TOLD_MS = 60_000;
 
 export class SimMachine {
   readonly hardware: SimProcess;
   readonly runtime: DiskRuntime;
   readonly disk: SimDisk;
-  /** Like a kernel's, they stay while no agent is there. */
+  /** Like kernel rules, these persist while no agent is running. */
   readonly rules = new ModelledRules();
   readonly #volumes: DiskVolumes;
   readonly #evictions: DiskAudit;
   #state = new MemoryAgentState();
   onEvicted: (pod: string) => void = () => {};
-  /** In a calm no container of a Job ends badly: the wait after its next failure might outlast the calm. */
+  /** No Job container fails during recovery, because the backoff after another failure might outlast that phase. */
   isCalm = false;
   #agentLife: SimProcess | undefined;
   #agent: NodeAgent | undefined;
   #lives = 0;
-  /** Of the world's time: until then it has too little memory. */
+  /** The simulated time until which the node is short of memory. */
   #shortUntilMs = 0;
 
   constructor(
@@ -93,12 +93,12 @@ export class SimMachine {
     return this.#agentLife?.isAlive ?? false;
   }
 
-  /** Of the agent that lives, if one does. */
+  /** The agent's process, if it is running. */
   get agentLife(): SimProcess | undefined {
     return this.hasAgent ? this.#agentLife : undefined;
   }
 
-  /** RuntimeClass → handler, as its agent has heard. */
+  /** The handler of each RuntimeClass, as known to the agent. */
   get handlers(): ReadonlyMap<string, string> {
     return this.#agent?.feeds.subscribe(runtimeHandlers).items ?? new Map();
   }
@@ -138,7 +138,7 @@ export class SimMachine {
     this.#shortUntilMs = this.world.elapsedMs + ms;
   }
 
-  /** It evicts and deletes images as a real machine; it has no logs to look after. */
+  /** Creates housekeeping that evicts pods and deletes images as on a real node. There are no logs to manage. */
   #careOf(agent: HousekeepingContext): Housekeeping {
     const available = () => (this.world.elapsedMs < this.#shortUntilMs ? 1 : MEMORY_BYTES);
     const gauge: MachineGauge = {
@@ -187,20 +187,20 @@ export class SimMachine {
     });
   }
 
-  /** With or without what it kept of what it was told. */
+  /** Kills the agent, and discards its persisted state if `losesState`. */
   crashAgent(losesState = false): void {
     this.#agentLife?.kill();
     if (losesState) this.#state = new MemoryAgentState();
   }
 
-  /** The agent's process ends as it should. */
+  /** Stops the agent gracefully. */
   async stopAgent(): Promise<void> {
     const life = this.#agentLife;
     await this.#agent?.stop();
     life?.kill();
   }
 
-  /** The machine is gone, with all that ran on it. */
+  /** Destroys the machine and everything that runs on it. */
   destroy(): void {
     this.crashAgent();
     this.hardware.kill();

@@ -10,7 +10,7 @@ export interface SeedReport {
   readonly faults: ReadonlyMap<string, number>;
   readonly steps: number;
   readonly virtualMs: number;
-  /** Of everything that happened: equal for equal seeds. */
+  /** A hash of the whole trace, which is equal for equal seeds. */
   readonly digest: string;
   readonly failure: Error | undefined;
   readonly lastLines: readonly string[];

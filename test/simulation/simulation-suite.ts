@@ -1,4 +1,6 @@
-/** Declares the tests of one kind of simulation: determinism, a range of seeds, and the faults that these must cover. */
+/**
+ * Declares the tests of one kind of simulation: determinism, a range of seeds, and the faults that these must cover.
+ */
 import type { TestFn } from 'ava';
 import { deadlineFor } from '../harness/deadlines.js';
 import { failureText, type SimulationKind, simulationKinds } from './simulation-kinds.js';
@@ -7,9 +9,9 @@ export interface SimulationSuite {
   readonly kind: SimulationKind;
   readonly first: number;
   readonly count: number;
-  /** Seeds first to last … */
+  /** What the seeds must show. Completes the test title "<kind> of seeds <first> to <last> …". */
   readonly promise: string;
-  /** What must have struck over this part's seeds, and how often. */
+  /** The faults that must occur across the seeds, each at least `timesMin` times. */
   readonly expected: readonly string[];
   readonly timesMin: number;
 }

@@ -12,7 +12,7 @@ import type { SeededRandom } from './world/seeded-random.js';
 
 export interface Watched {
   readonly type: string;
-  /** `/api/v1/pods`, `/apis/apps/v1/namespaces/a/deployments`. */
+  /** For example `/api/v1/pods` or `/apis/apps/v1/namespaces/a/deployments`. */
   readonly path: string;
   readonly namespace?: string;
   readonly label?: readonly [string, string];
@@ -25,7 +25,7 @@ export class WatchRecorder {
   resumes = 0;
   readonly #client: ApiClient;
   readonly #random: SeededRandom;
-  /** Everything up to here was seen. */
+  /** The last revision seen. */
   #revision = 0;
   #resourceVersion = '';
   #isEnded = false;
@@ -39,7 +39,7 @@ export class WatchRecorder {
     this.#random = cluster.world.random(`watch ${watched.type} ${watched.path}`);
   }
 
-  /** What was committed and should have been seen, but wasn't. */
+  /** The number of commits that the watch should have received but has not. */
   get missing(): number {
     return this.#after(this.#revision).length;
   }
@@ -127,7 +127,7 @@ export class WatchRecorder {
       );
   }
 
-  /** 410 is right only where the log may have forgotten. */
+  /** 410 is correct only if the log may have been compacted. */
   #expired(status: KubeObject): void {
     const next = this.cluster.auditor.history.at(this.watched.type, this.#revision + 1);
     const isOld = next !== undefined && this.cluster.world.elapsedMs - next.atMs > LOG_KEPT_MS;
@@ -145,7 +145,7 @@ export class WatchRecorder {
     this.cluster.world.broken(invariant, detail);
   }
 
-  /** Commits after a revision that this watch is to be told of. */
+  /** Returns the commits after a revision that this watch must receive. */
   #after(revision: number): Committed[] {
     return this.cluster.auditor.history
       .commits(this.watched.type)

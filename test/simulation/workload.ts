@@ -13,7 +13,7 @@ import { ScalerUser } from './scaler-user.js';
 import { SetUser } from './set-user.js';
 import type { SeededRandom } from './world/seeded-random.js';
 
-/** Some more often than others, so that users meet. */
+/** Some names are repeated, so that users conflict more often. */
 const NAMESPACES = ['default', 'default', 'team-a', 'team-a', 'team-b'] as const;
 const CONFIG_NAMES = ['settings', 'settings', 'settings', 'flags'] as const;
 const DEPLOYMENT_NAMES = ['web', 'api', 'worker'] as const;
@@ -64,10 +64,10 @@ export class Workload {
     [3, () => this.listSomething()],
     [2, () => this.listInPages()],
   ];
-  /** In some lives pods are so big that there is no room for all. */
+  /** In some runs, pods are so large that not all of them fit. */
   readonly #sizes: readonly number[];
   #serial = 0;
-  /** Operations that were refused for certain: they must never be seen. */
+  /** Operations that were definitely rejected, and must never take effect. */
   readonly refused: string[] = [];
 
   constructor(
@@ -91,11 +91,11 @@ export class Workload {
     this.#sizes = cluster.world.random('sizes').chance(0.3) ? [500, 1_000, 1_900] : [50, 100, 300, 700];
   }
 
-  /** Goes on until it is enough, but not for ever. */
+  /** Performs at least `actionsMin` actions, and continues until `isEnough` or `actionsMax`. */
   async run(actionsMin: number, actionsMax: number, isEnough: () => boolean): Promise<void> {
     for (let i = 0; i < actionsMin || (i < actionsMax && !isEnough()); i++) {
       await this.#client.sleep(this.#random.next() * this.#random.pick([20, 200, 800]));
-      // Mostly there is somebody to talk to; trying anyway is worth a try, too.
+      // Usually waits for the control plane, but sometimes sends a request while it is down.
       while (!this.cluster.serving && this.#random.chance(0.9)) await this.#client.sleep(300);
       const users = [this.#sets, this.#scalers, this.jobs, this.quotas];
       const actions = [...this.#actions, ...users.flatMap((user) => user.actions)];
@@ -110,7 +110,7 @@ export class Workload {
     return this.#random.pick(NAMESPACES);
   }
 
-  /** A name for what this write is, unlike any other's. */
+  /** Returns a unique id for a write. */
   #op(): string {
     return `${this.name}-${++this.#serial}`;
   }
@@ -163,7 +163,7 @@ export class Workload {
     );
   }
 
-  /** Conditional, unconditional, or a patch. */
+  /** Uses a conditional update, an unconditional update or a patch. */
   async updateConfigMap(): Promise<void> {
     const [namespace, name, op] = [this.#namespace, this.#random.pick(CONFIG_NAMES), this.#op()];
     const path = `/api/v1/namespaces/${namespace}/configmaps/${name}`;
@@ -233,7 +233,7 @@ export class Workload {
       ...(this.#random.chance(0.5) && { 'ephemeral-storage': '5Gi' }),
     };
     const configMap = this.#random.chance(0.15) ? [{ name: 'config', configMap: { name: 'kube-root-ca.crt' } }] : [];
-    // Some are on the machines' disks since long ago.
+    // Some of these images are already on the nodes' disks.
     const image = `${this.#random.pick(['demo', 'old'])}-${this.#random.between(1, 5)}:1`;
     const volumeMounts = [{ name: 'scratch', mountPath: '/scratch' }];
     return {
@@ -287,7 +287,7 @@ export class Workload {
     this.#wrote('pods', await this.#client.request('POST', `/api/v1/namespaces/${namespace}/pods`, body));
   }
 
-  /** A bare pod by its name, or any pod that there is. */
+  /** Deletes a random existing pod. */
   async deletePod(): Promise<void> {
     const pods = [...this.cluster.auditor.history.current('pods').values()];
     if (pods.length === 0) return;
@@ -319,14 +319,14 @@ export class Workload {
     this.#wrote('services', await this.#client.request('POST', `/api/v1/namespaces/${namespace}/services`, body));
   }
 
-  /** To another type, which needs another address and other ports, or to none. */
+  /** Deletes a Service or changes its type, which changes the addresses and ports that it needs. */
   async changeService(): Promise<void> {
     const path = `/api/v1/namespaces/${this.#namespace}/services/${this.#random.pick(DEPLOYMENT_NAMES)}`;
     if (this.#random.chance(0.4)) await this.#client.request('DELETE', path);
     else this.#wrote('services', await this.#client.request('PATCH', path, { spec: this.#serviceSpec }, MERGE_PATCH));
   }
 
-  /** What every agent must know. */
+  /** Changes a RuntimeClass, which every agent must receive. */
   async changeRuntimeClass(): Promise<void> {
     const name = this.#random.pick(['fast', 'safe']);
     const path = '/apis/node.k8s.io/v1/runtimeclasses';
@@ -336,7 +336,7 @@ export class Workload {
     this.#wrote('runtimeclasses.node.k8s.io', await this.#client.request('POST', path, body));
   }
 
-  /** Its pods push nobody away. True once it is there. */
+  /** Creates a PriorityClass whose pods never preempt others. Returns true once it exists. */
   async createPriorityClass(): Promise<boolean> {
     const [type, group] = ['priorityclasses.scheduling.k8s.io', 'scheduling.k8s.io/v1'];
     const body = { metadata: { name: PRIORITY_CLASS }, value: 10, preemptionPolicy: 'Never' };
@@ -394,7 +394,7 @@ export class Workload {
     if (answer.kind === 'answered' && answer.code === 200) this.reads.listed(type, undefined, answer.body, floor);
   }
 
-  /** Something goes that others may wait for. */
+  /** Scales a Deployment to zero, which frees capacity that pending pods may be waiting for. */
   async makeRoom(): Promise<void> {
     const deployments = [...this.cluster.auditor.history.current('deployments.apps').values()];
     if (deployments.length === 0) return;
@@ -402,7 +402,7 @@ export class Workload {
     await this.scaleDeployment(`/apis/apps/v1/namespaces/${namespace}/deployments/${name}`, 0);
   }
 
-  /** At the end of the storm: nodes and templates as they should be. True once done. */
+  /** Repairs nodes and pod templates after the fault phase. Returns true once done. */
   async repair(): Promise<boolean> {
     const areMended = (await this.#sets.mend()) && (await this.jobs.mend());
     const nodes = Array.from(this.cluster.auditor.history.current('nodes').values());

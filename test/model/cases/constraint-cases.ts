@@ -1,4 +1,6 @@
-/** Constraints by chance: what pods ask of their nodes' labels, of each other and of their spread. Valid as Kubernetes' API would have them. */
+/**
+ * Generates random node affinity, pod affinity and topology spread constraints that pass Kubernetes' API validation.
+ */
 import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import type {
   Labels,
@@ -68,7 +70,7 @@ export function toleration(random: SeededRandom): Toleration {
   };
 }
 
-/** Mostly one that the pod itself, or another app, has. */
+/** Usually selects the pod's own app or another app. */
 export function podSelector(random: SeededRandom, own: Labels): LabelSelector | undefined {
   if (random.chance(0.03)) return undefined;
   if (random.chance(0.04)) return {};
@@ -81,7 +83,7 @@ export function podSelector(random: SeededRandom, own: Labels): LabelSelector | 
 const isIn = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector, label: string): boolean =>
   label in matchLabels || matchExpressions.some(({ key }) => key === label);
 
-/** Keys that the selector doesn't speak of: the API refuses others. */
+/** Picks keys that the selector does not use, because the API rejects the others. */
 function labelKeys(random: SeededRandom, selector: LabelSelector | undefined): string[] {
   return selector ? ['tier', 'version'].filter((key) => !isIn(selector, key) && random.chance(0.6)) : [];
 }

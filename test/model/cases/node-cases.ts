@@ -1,18 +1,18 @@
-/** Nodes by chance: zones, racks, odd labels, taints and sizes, so that each rule has something to say. */
+/** Generates random nodes with zones, racks, unusual labels, taints and sizes, so that every rule is exercised. */
 import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import type { Node, Taint } from '../objects.js';
 
 export const ZONE = 'topology.kubernetes.io/zone';
 export const HOSTNAME = 'kubernetes.io/hostname';
 export const RACK = 'example.com/rack';
-/** An inherited property of every object: a label only where somebody set it. */
+/** A property that every object inherits. It must count as a label only where it was set explicitly. */
 export const ODD_KEY = 'constructor';
 export const GPU = 'example.com/gpu';
 
 export const ZONES = ['z1', 'z2', 'z3'] as const;
 export const RACKS = ['r1', 'r2', 'r3', 'r4'] as const;
 export const DISKS = ['ssd', 'hdd'] as const;
-/** Some look like numbers to some languages only. */
+/** Some of these parse as numbers only in some languages. */
 export const GENERATIONS = ['3', '4', '12', '007', '1e3', '0x10', '', '5.5', 'x'] as const;
 
 export const TAINTS: readonly Taint[] = [
@@ -35,7 +35,7 @@ export function randomLabels(random: SeededRandom, name: string): Record<string,
   return labels;
 }
 
-/** Taints, and perhaps a cordon with or without the taint that the node controller adds to it. */
+/** Generates taints and sometimes a cordon, with or without the taint that the node controller adds for it. */
 export function randomRefusals(random: SeededRandom): NonNullable<Node['spec']> {
   const taints: Taint[] = [];
   if (random.chance(0.14)) taints.push(random.pick(TAINTS));

@@ -1,4 +1,4 @@
-/** Pods by chance, in families of equals as controllers make them. About half of them find a node. */
+/** Generates random pods in families of identical replicas, as controllers create them. About half are schedulable. */
 import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import type { Container, ContainerPort, Labels, Namespace, Pod, PodSpec, Quantities } from '../objects.js';
 import {

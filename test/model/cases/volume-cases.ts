@@ -1,4 +1,4 @@
-/** Storage by chance: classes, volumes, claims and what pods mount. Valid as Kubernetes' API would have them. */
+/** Generates random StorageClasses, PersistentVolumes, claims and pod volumes that pass Kubernetes' API validation. */
 import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import {
   type Claim,
@@ -21,7 +21,7 @@ const CLASSES = [
   { name: 'waits-by-hand', provisioner: NO_DRIVER, volumeBindingMode: 'WaitForFirstConsumer' },
 ] as const;
 
-/** Always the same names, which `randomVolume` knows; some provision in some zones only. */
+/** The names are fixed, because `randomVolume` uses them. Some classes provision only in certain zones. */
 export function randomClasses(random: SeededRandom): StorageClass[] {
   return CLASSES.map(({ name, provisioner, volumeBindingMode }) => {
     const values = random.chance(0.5) ? [random.pick(ZONES)] : ZONES.slice(1);
@@ -35,7 +35,7 @@ export function randomClasses(random: SeededRandom): StorageClass[] {
   });
 }
 
-/** Few volumes, so that nodes are full soon; some nodes set no bound. */
+/** Volume limits are low, so that nodes reach them quickly. Some nodes have no limit. */
 export const randomCsiNode = (random: SeededRandom, name: string): CsiNode => ({
   metadata: { name, uid: `csi-node-${name}` },
   spec: {
@@ -67,7 +67,7 @@ const only = (key: string, values: readonly string[]) => ({
 
 type Place = Pick<Volume['spec'], 'csi' | 'hostPath' | 'local' | 'nodeAffinity'>;
 
-/** On a node's own disk, in a zone, or anywhere. */
+/** Places a volume on a node's local disk, in a zone, or anywhere. */
 function place(random: SeededRandom, name: string, nodes: readonly string[]): Place {
   if (random.chance(0.4)) return { local: { path: `/disks/${name}` }, ...only(HOSTNAME, [random.pick(nodes)]) };
   const csi = { driver: DRIVER, volumeHandle: `handle-${name}` };
@@ -83,7 +83,7 @@ function volumeLabels(random: SeededRandom): Record<string, string> {
   return labels;
 }
 
-/** Sizes are odd so that hardly two are equal: which of equals a claim gets is left open. */
+/** Sizes are irregular so that ties are rare: it is unspecified which of two equal volumes a claim gets. */
 export function randomVolume(random: SeededRandom, name: string, nodes: readonly string[]): Volume {
   return {
     metadata: { name, uid: `volume-${name}`, labels: volumeLabels(random) },
@@ -98,7 +98,7 @@ export function randomVolume(random: SeededRandom, name: string, nodes: readonly
   };
 }
 
-/** More of those that wait: a pod that mounts one that is bound at once, but isn't yet, gets no further. */
+/** Prefers WaitForFirstConsumer classes, because a pod with an unbound Immediate claim reaches no further rules. */
 function className(random: SeededRandom, classes: readonly StorageClass[]): string {
   const waiting = classes.filter(({ volumeBindingMode }) => volumeBindingMode === 'WaitForFirstConsumer');
   return random.pick(waiting.length > 0 && random.chance(0.7) ? waiting : classes).metadata.name;
@@ -134,7 +134,7 @@ function inlineDisk(random: SeededRandom): Omit<Mount, 'name'> {
   ]);
 }
 
-/** One or two of the claims, none twice, and now and then a disk that other pods name too. */
+/** Generates one or two distinct claims, and sometimes an inline disk that other pods also use. */
 export function randomMounts(random: SeededRandom, claimNames: readonly string[]): Mount[] {
   const picked = Array.from({ length: random.pick([1, 1, 2]) }, () => random.pick(claimNames));
   const mounts: Mount[] = [...new Set(claimNames.length > 0 ? picked : [])].map((claimName, i) => ({
@@ -144,7 +144,7 @@ export function randomMounts(random: SeededRandom, claimNames: readonly string[]
   return random.chance(0.25) ? [...mounts, { name: 'disk', ...inlineDisk(random) }] : mounts;
 }
 
-/** Both as the volume controller leaves them when it has bound one to the other. */
+/** Returns the claim and the volume as the volume controller leaves them after binding. */
 export function boundPair(claim: Claim, volume: Volume): { readonly claim: Claim; readonly volume: Volume } {
   const { name, uid } = claim.metadata;
   const byController = { 'pv.kubernetes.io/bound-by-controller': 'yes' };

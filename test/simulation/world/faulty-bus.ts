@@ -21,13 +21,16 @@ import { sleep } from '../../../runtime/process/clock.js';
 import type { SimProcess } from './sim-process.js';
 
 export interface LinkFaults {
-  /** When each copy of a message arrives; none: it is lost. `told`: the subject of one that is told to all. */
+  /**
+   * Returns the delay of each copy of a message; an empty list means that it is lost. `told` is the subject, for a
+   * published message.
+   */
   arrivalsMs(from: SimProcess, to: SimProcess, told?: string): readonly number[];
   /** How long a new subscription is unknown to others. */
   unseenMs(): number;
-  /** False where the process knows that it has no connection: nothing is sent then. Absent: always true. */
+  /** False if the process knows that it is disconnected, in which case nothing is sent. Defaults to true. */
   isConnected?(life: SimProcess): boolean;
-  /** Would a message to oneself come back? Absent: always. */
+  /** Whether a message to the process itself would come back. Defaults to true. */
   hearsItself?(life: SimProcess): boolean;
 }
 
@@ -46,12 +49,12 @@ export class FaultyBus {
   readonly #subscribers = new Set<Member<EventHandler>>();
   readonly #connections = new Map<ConnectionListener, SimProcess>();
   readonly #gaps = new Map<() => void, SimProcess>();
-  /** Messages from one life to another keep their order, but for those that are very late. */
+  /** Messages between two processes stay in order, except for very late ones. */
   readonly #lastArrival = new WeakMap<SimProcess, WeakMap<SimProcess, number>>();
 
   constructor(private readonly faults: LinkFaults) {}
 
-  /** The bus as one life sees it. */
+  /** Returns the bus as seen by one process. */
   of(life: SimProcess): Bus {
     const unused = () => Promise.reject(new Error('not part of this simulation'));
     return life.scoped<Bus>({
@@ -71,7 +74,10 @@ export class FaultyBus {
     });
   }
 
-  /** The server went away or came back: whoever listens is told, and after its return also that something may have been missed. */
+  /**
+   * Notifies listeners that the server went down or came back, and in the latter case that messages may have been
+   * missed.
+   */
   connectionChanged(isConnected: boolean): void {
     for (const [listener, life] of Array.from(this.#connections)) life.clock.after(0, () => listener(isConnected));
     if (isConnected) for (const [listener, life] of Array.from(this.#gaps)) life.clock.after(0, listener);
@@ -127,7 +133,8 @@ export class FaultyBus {
       };
       for (const member of served) {
         this.#send(from, member.life, () => {
-          // The server takes a message to where it was subscribed; who has gone meanwhile refuses it.
+          // The server delivers to the subscribers at the time of sending. One that has since unsubscribed rejects the
+          // ask.
           const answer = members.has(member)
             ? member.handler(ask)
             : Promise.reject(new NotServedHereError(`${ask.address} is not served here`));

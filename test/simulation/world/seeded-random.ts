@@ -7,7 +7,7 @@ export class SeededRandom implements Random {
   #c: number;
   #d = 1;
 
-  /** Streams with other labels are independent, so that more draws in one don't change another. */
+  /** Streams with different labels are independent, so extra draws from one do not affect another. */
   constructor(
     readonly seed: number,
     label = '',
@@ -49,7 +49,7 @@ export class SeededRandom implements Random {
     return this.next() < probability;
   }
 
-  /** A whole number from `min` to `max`, both included. */
+  /** Returns an integer from `min` to `max`, inclusive. */
   between(min: number, max: number): number {
     return min + Math.floor(this.next() * (max - min + 1));
   }

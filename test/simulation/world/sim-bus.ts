@@ -22,9 +22,9 @@ type Handler = (message: unknown, subject: string) => void;
 type StreamHandler = (open: unknown, stream: BusStream) => void;
 
 export interface BusFaults {
-  /** How long a message between two lives is on its way. */
+  /** The latency of a message between two processes. */
   latencyMs(): number;
-  /** What becomes of an event on its way; undefined: it is lost. */
+  /** The delay of an event, or undefined if it is lost. */
   eventDelayMs(subject: string): number | undefined;
 }
 
@@ -38,12 +38,12 @@ export class SimBus {
   readonly #gatherers = new Map<string, Set<{ life: SimProcess; handler: AskHandler }>>();
   readonly #streams = new Map<string, { life: SimProcess; handler: StreamHandler }>();
   readonly #subscribers = new Map<string, Set<Subscriber>>();
-  /** When the last message from one life to another arrives. */
+  /** When the last message from one process to another arrives. */
   readonly #lastArrival = new WeakMap<SimProcess, WeakMap<SimProcess, number>>();
 
   constructor(private readonly faults: BusFaults) {}
 
-  /** The bus as one life sees it. */
+  /** Returns the bus as seen by one process. */
   of(life: SimProcess): Bus {
     return life.scoped<Bus>({
       ask: (subject, ask, options) => this.#ask(life, subject, ask, options),
@@ -117,7 +117,7 @@ export class SimBus {
   #publish(from: SimProcess, subject: string, message: unknown): void {
     for (const [wanted, subscribers] of this.#subscribers) {
       if (!matchesSubject(wanted, subject)) continue;
-      const receivers = Array.from(subscribers); // Handlers subscribe and end subscriptions.
+      const receivers = Array.from(subscribers); // Copied, because handlers may subscribe and unsubscribe.
       for (const { life, handler } of receivers) {
         if (life === from) {
           handler(message, subject);

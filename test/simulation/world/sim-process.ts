@@ -9,15 +9,15 @@ import type { World } from './world.js';
 export class SimProcess {
   readonly clock: Clock;
   readonly turn: Turn;
-  /** What it wants done in later turns, in order. */
+  /** Callbacks queued for later turns, in order. */
   readonly turns: (() => void)[] = [];
-  /** Among those that the world may let go next. */
+  /** Whether the process is in the world's ready queue. */
   isQueued = false;
-  /** What fell due while it was frozen. */
+  /** Callbacks that became due while the process was frozen. */
   readonly #held: (() => void)[] = [];
   #isAlive = true;
   #isFrozen = false;
-  /** How far its wall clock is off. */
+  /** The skew of the process's wall clock. */
   clockOffsetMs = 0;
   readonly #onDeath: (() => void)[] = [];
 
@@ -42,12 +42,12 @@ export class SimProcess {
     return this.#isFrozen;
   }
 
-  /** It is stopped (SIGSTOP, a machine that sleeps): time goes on, and nothing of it happens. */
+  /** Suspends the process, like SIGSTOP or a sleeping machine: time passes, but none of its code runs. */
   freeze(): void {
     if (this.#isAlive) this.#isFrozen = true;
   }
 
-  /** It wakes, with everything due at once that fell due meanwhile. */
+  /** Resumes the process. Everything that became due in the meantime runs immediately. */
   thaw(): void {
     if (!this.#isFrozen) return;
     this.#isFrozen = false;
@@ -56,7 +56,7 @@ export class SimProcess {
     if (this.turns.length > 0) this.world.hasTurns(this);
   }
 
-  /** Now, or when it wakes. */
+  /** Runs `fn` now, or on resuming if the process is frozen. */
   whenAwake(fn: () => void): void {
     if (this.#isFrozen) this.#held.push(fn);
     else fn();
@@ -86,7 +86,7 @@ export class SimProcess {
     this.world.hasTurns(this);
   }
 
-  /** A port as this life sees it: when it is dead, calls are not made, and answers under way never come. */
+  /** Ties a port to this process: once the process is dead, calls are not made and pending responses never arrive. */
   scoped<T extends object>(port: T): T {
     return new Proxy(port, {
       get: (target, name) => {
@@ -106,7 +106,7 @@ export class SimProcess {
     return result;
   }
 
-  /** Settles as the promise does, unless this life ends first. */
+  /** Settles as the promise does, unless the process dies first. */
   whileAlive<T>(promise: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       promise.then(
@@ -125,7 +125,7 @@ export class SimProcess {
   }
 }
 
-/** What a dead life is answered: a promise that never settles, and a handle that can be closed. */
+/** The result of a dead process's call: a promise that never settles, and also a handle that can be closed. */
 function nothing(): unknown {
   return Object.assign(new Promise(() => {}), { cancel() {}, close() {}, end() {} });
 }

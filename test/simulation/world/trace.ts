@@ -27,7 +27,7 @@ export class Trace {
     this.#unhashed = [];
   }
 
-  /** Ends the trace. */
+  /** Finishes the trace and returns its hash. */
   digest(): string {
     this.#hashAll();
     return this.#hash.digest('hex');

@@ -8,7 +8,7 @@ import { SeededRandom } from './seeded-random.js';
 import { TimerHeap } from './timer-heap.js';
 import { Trace } from './trace.js';
 
-/** A rule that must hold was broken. */
+/** An invariant was violated. */
 export class BrokenInvariantError extends Error {
   override readonly name = 'BrokenInvariantError';
 
@@ -28,19 +28,19 @@ interface WorldTimer {
 }
 
 const EPOCH_MS = Date.UTC(2026, 2, 1);
-/** When the first full minute comes, in which CronJobs act: early, while faults strike. */
+/** When the first full minute starts and CronJobs are due: early, during the fault phase. */
 const MINUTE_MIN_MS = 4_000;
 const MINUTE_MAX_MS = 20_000;
 const STEPS_MAX = 3_000_000;
-/** Node settles all promises after each of the callbacks that it takes from one queue, so one turn of its event loop can hold many steps. */
+/** Node.js settles all promises after each callback from a queue, so one turn of the event loop can run many steps. */
 const STEPS_PER_LOOP = 64;
 
 export class World {
   readonly trace = new Trace(() => `${this.#steps} ${this.#elapsedMs.toFixed(3)}`);
   failure: Error | undefined;
-  /** Called before each step of a living life: where faults strike. */
+  /** Called before each step of a live process, to inject faults. */
   beforeStep: ((life: SimProcess) => void) | undefined;
-  /** What happens without any process: messages on the wire, the operator's hand. */
+  /** Runs events that belong to no process, such as message delivery and operator actions. */
   readonly nature: SimProcess;
   readonly #timers = new TimerHeap<WorldTimer>();
   readonly #ready: SimProcess[] = [];
@@ -86,7 +86,10 @@ export class World {
     this.fail(new BrokenInvariantError(invariant, detail));
   }
 
-  /** What is due later is never due now, though the sum may be rounded to that: whoever waits for its time would wait without end. */
+  /**
+   * A positive delay always gives a later time, even if the sum rounds to the current time. Otherwise code that waits
+   * for a deadline would loop forever.
+   */
   #after(ms: number): number {
     const atMs = this.#elapsedMs + Math.max(0, ms);
     return ms > 0 && atMs === this.#elapsedMs ? atMs * (1 + 2 * Number.EPSILON) : atMs;
@@ -108,7 +111,7 @@ export class World {
     this.#ready.push(life);
   }
 
-  /** Steps until `isDone`, a failure, or nothing is left to do. */
+  /** Runs steps until `isDone` returns true, a failure occurs, or nothing is left to do. */
   run(isDone: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       let isOver = false;
@@ -148,7 +151,7 @@ export class World {
     return false;
   }
 
-  /** Any of those that have something to do now. */
+  /** Picks a random process that is ready to run. */
   #takeReady(): SimProcess | undefined {
     while (this.#ready.length > 0) {
       const at = this.#ready.length === 1 ? 0 : this.#chance.between(0, this.#ready.length - 1);
@@ -166,7 +169,7 @@ export class World {
     try {
       next()?.();
     } catch (error) {
-      this.fail(error as Error); // Nobody would have caught it: the process would have died.
+      this.fail(error as Error); // An uncaught exception would have crashed the process.
     }
   }
 }
