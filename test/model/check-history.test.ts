@@ -34,7 +34,7 @@ const spread: Partial<PodSpec> = {
   ],
 };
 
-test('a node that is given more than it has is found, and one that was freed before is not', (t) => {
+test('a binding that overcommits a node is reported, unless capacity was freed first', (t) => {
   const [a, b, c] = [pod('a'), pod('b'), pod('c')];
   const before = [node('n1'), put(a), put(b), put(c), bind(a, 'n1'), bind(b, 'n1')];
   t.deepEqual(
@@ -44,12 +44,12 @@ test('a node that is given more than it has is found, and one that was freed bef
   t.deepEqual(checkHistory([...before, gone('a'), bind(c, 'n1')]), []);
 });
 
-test('a bind to a node that never was is found', (t) => {
+test('a binding to a node that never existed is reported', (t) => {
   const a = pod('a');
   t.like(checkHistory([put(a), bind(a, 'n1')])[0], { pod: 'default/a', reasons: [] });
 });
 
-test('binds that are close together may come in any order, others not', (t) => {
+test('bindings may be reordered only within the time window', (t) => {
   const [a, b, c] = [pod('a', spread), pod('b', spread), pod('c', spread)];
   const start = [node('n1'), node('n2'), put(a), put(b), put(c)];
   const history = (atMs: number) => [...start, bind(a, 'n1', 101), bind(b, 'n1', 102), bind(c, 'n2', atMs)];
@@ -59,7 +59,7 @@ test('binds that are close together may come in any order, others not', (t) => {
   t.is(checkHistory(history(103).slice(0, -1), { windowMs: 10 }).length, 1);
 });
 
-test('a decision may rest on labels and taints of a moment ago, and on no other', (t) => {
+test('a binding may be based on stale node taints only within the time window', (t) => {
   const a = pod('a');
   const taint = node('n1', 100, { spec: { taints: [{ key: 'k', effect: 'NoSchedule' }] } });
   const history = (atMs: number) => [node('n1'), put(a), taint, bind(a, 'n1', atMs)];
@@ -68,7 +68,7 @@ test('a decision may rest on labels and taints of a moment ago, and on no other'
   t.is(checkHistory(history(150), { windowMs: 10 }).length, 1);
 });
 
-test('a window never hides a pod that was bound before', (t) => {
+test('the time window does not hide an anti-affinity conflict with a pod bound earlier', (t) => {
   const anti = {
     affinity: {
       podAntiAffinity: {

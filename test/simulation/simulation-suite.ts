@@ -27,7 +27,7 @@ export function declareSimulationTests(
   const live = simulationKinds[kind];
   Error.stackTraceLimit = 0; // Runs create thousands of errors. For a stack trace, run the failed seed alone.
 
-  test.serial('a seed repeats its life exactly, and another seed lives another', async (t) => {
+  test.serial('the same seed repeats a run exactly, and a different seed does not', async (t) => {
     const [one, again, other] = [await live(first), await live(first), await live(first + 1)];
     t.is(again.digest, one.digest);
     t.is(again.steps, one.steps);
@@ -47,7 +47,7 @@ export function declareSimulationTests(
     });
   }
 
-  test.serial('each kind of fault struck often enough, in each phase of the protocol that it has', (t) => {
+  test.serial('each expected fault was injected often enough in each of its protocol phases', (t) => {
     const texts = [...totals].map(([fault, times]) => `${fault}: ${times}`);
     t.log(texts.sort().join(', '));
     t.deepEqual(

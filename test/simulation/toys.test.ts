@@ -1,7 +1,7 @@
 import test from 'ava';
 import { runToySimulation } from './full/run-toy-simulation.js';
 
-test('a custom type that comes and goes while hosts die loses nothing acknowledged and leaves nothing behind', async (t) => {
+test('creating and deleting a CRD while hosts crash loses no acknowledged write and leaves no orphans', async (t) => {
   let made = 0;
   for (let seed = 1; seed <= 2; seed++) {
     const life = await runToySimulation(seed);
