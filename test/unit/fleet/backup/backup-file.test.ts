@@ -28,7 +28,7 @@ const facts: BackupMetadata = {
   machines: [],
   secrets: { ca: 'a certificate', caKey: 'ü', redisAdmin: 'x', redisReplica: 'y' },
 };
-/** Longer than what is read at once. */
+/** Larger than one read chunk. */
 const store = Buffer.alloc(200_000, 'REDIS\n');
 
 async function aBackup(t: ExecutionContext): Promise<string> {

@@ -26,7 +26,7 @@ const worldOf = (annotations: Readonly<Record<string, string>>, more = {}): Ingr
   secrets: { 'shop/users': { auth: base64('ann:$2y$05$abcdefghijklmnopqrstuv\nbob:$apr1$x$y\n') } },
 });
 
-/** Those of the host `a.example`. */
+/** The rules of the host `a.example`. */
 function rulesOf(world: IngressObjects): readonly ProxyRule[] {
   const table = routingTableOf(world);
   const { serves } = table.listeners[0]!;

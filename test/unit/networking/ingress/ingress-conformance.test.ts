@@ -1,4 +1,7 @@
-/** The scenarios of ingress-controller-conformance, asked of the edge table. test/integration/ingress-proxy.test.ts asks HAProxy. */
+/**
+ * Runs the ingress-controller-conformance scenarios against the routing table. test/integration/ingress-proxy.test.ts
+ * runs them against HAProxy.
+ */
 import test from 'ava';
 import { outcomeOf } from '../../../harness/ingress-fixtures.js';
 import {

@@ -1,4 +1,4 @@
-/** What a policy lets pass, as data for a machine's rules. */
+/** Tests how a NetworkPolicy compiles to the allow rules that nodes load. */
 import test from 'ava';
 import { rangesOf } from '../../../../networking/policies/address-ranges.js';
 import { type NetworkPolicy, compilePolicy } from '../../../../networking/policies/compile-policy.js';
@@ -14,7 +14,7 @@ const compiled = (spec: Omit<Spec, 'podSelector'>) => {
     spec: { podSelector: {}, ...spec },
   };
   const { in: into, out, sets } = compilePolicy(policy as NetworkPolicy);
-  // Names of sets are made from what is in them.
+  // Set names are derived from their contents, so replace each name with the contents.
   const names = [...sets].map(([name, set]) => [name, JSON.stringify(set)] as const);
   const readable = names.reduce(
     (text, [name, set]) => text.replaceAll(`"${name}"`, set),

@@ -1,4 +1,4 @@
-/** The rules of nodes against an independent reading of Kubernetes' documentation. A failure names its seed. */
+/** Compares node rules with an independent model of the Kubernetes documentation. A failure prints its seed. */
 import test from 'ava';
 import { aPolicyCluster, anAttempt } from '../../../model/policy-cluster.js';
 import { mayConnect } from '../../../model/policy-model.js';

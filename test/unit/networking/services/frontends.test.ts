@@ -11,7 +11,7 @@ type State = Partial<EndpointItem>;
 const leaving: State = { ready: false, serving: true, terminating: true };
 const unready: State = { ready: false };
 
-/** The ends 10.1.0.1, 10.1.0.2 … in these states; without a node they are on `b`. */
+/** An EndpointSlice with the endpoints 10.1.0.1, 10.1.0.2 … in the given states. The default node is `b`. */
 const ends = (...states: State[]): EndpointSliceItem => ({
   service: 'shop/web',
   family: 'IPv4',
@@ -23,7 +23,7 @@ interface Case {
   readonly title: string;
   readonly service: ServiceItem;
   readonly states: readonly State[];
-  /** The last numbers of the addresses that the only front leads to, or what it does instead. */
+  /** The last octets of the endpoints that the single frontend routes to, or its action if there are none. */
   readonly externalTarget: readonly number[] | 'refuse' | 'drop';
   readonly fromInside?: readonly number[];
 }

@@ -1,4 +1,6 @@
-/** 20,000 clusters go through with TROUPE_SERVICE_CLUSTERS=20000, which takes some seconds more; the same seeds each time. */
+/**
+ * Set TROUPE_SERVICE_CLUSTERS=20000 to check 20,000 clusters, which takes a few seconds longer. The seeds are fixed.
+ */
 import test from 'ava';
 import type { Frontend } from '../../../../networking/services/frontends.js';
 import { generatedPolicies } from '../../../harness/service-model/generated-policies.js';
@@ -11,7 +13,7 @@ import { SeededRandom } from '../../../simulation/world/seeded-random.js';
 
 const CLUSTERS = Number(process.env['TROUPE_SERVICE_CLUSTERS'] ?? 2_000);
 
-/** What a front does, by its own description. */
+/** The outcome of a connection according to the given frontends. */
 function answered(fronts: readonly Frontend[], { address, port, from, source }: Question): Expected {
   const front = fronts.find((one) => one.address === address && one.port === port);
   if (!front) return 'not ours';
