@@ -40,7 +40,7 @@ async function aBackup(t: ExecutionContext): Promise<string> {
   return file;
 }
 
-test('a backup has the facts and the store as they were, and only its owner may read it', async (t) => {
+test('a backup preserves the metadata and the store, and is readable only by its owner', async (t) => {
   const file = await aBackup(t);
   t.is(statSync(file).mode & 0o777, 0o600);
   const found = await verifyBackup(file);
@@ -48,7 +48,7 @@ test('a backup has the facts and the store as they were, and only its owner may 
   t.true(readFileSync(file).subarray(found.storeOffset).equals(store));
 });
 
-test('whatever is no whole backup is refused, with what to do', async (t) => {
+test('a truncated, damaged, newer or missing backup is rejected with a specific error', async (t) => {
   const file = await aBackup(t);
   const refused = async (change: (copy: string) => void, message: RegExp) => {
     copyFileSync(file, `${file}.copy`);

@@ -19,7 +19,7 @@ const request = {
 const seen = new X509Certificate(makeCertificate(request).certificatePem);
 const about = { what: 'API server', where: 'https://m1:6443', renewedBy: 'itself' };
 
-test('a certificate needs somebody when it was not renewed in time, or is not shown', (t) => {
+test('a certificate needs attention if its renewal is overdue or it cannot be retrieved', (t) => {
   const at = (days: number) => getCertificateStatus({ ...about, seen }, endMs - days * dayMs);
   t.false(needsAttention(at(30)));
   t.true(needsAttention(at(29)));

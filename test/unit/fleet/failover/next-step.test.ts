@@ -37,13 +37,13 @@ const aSight = (more: Partial<Observation> = {}): Observation => ({
 
 const master = aServer({ role: 'master', followers: ['m2', 'm3'] });
 
-test('a master with its mark beats, and may have the address', (t) => {
+test('a primary whose data has its term mark sends heartbeats and holds the store address', (t) => {
   const step = nextStep(view, aSight({ me: 'm1', server: master }));
   t.deepEqual(step.holds, ['store']);
   t.deepEqual(step.view?.store, { ...reign, beat: 5 });
 });
 
-test('a master that is silent is given up while its address runs out, if the voter was there to hear it', (t) => {
+test('a silent primary is deposed while its address expires, unless the voter has only just returned', (t) => {
   const { suspectMs } = failoverTimings;
   t.is(nextStep(view, aSight({ storeStaleMs: suspectMs - 1 })).view, undefined);
   t.is(nextStep(view, aSight({ storeStaleMs: suspectMs, voterBackMs: 0 })).view, undefined);
@@ -53,7 +53,7 @@ test('a master that is silent is given up while its address runs out, if the vot
   t.deepEqual(store, { kind: 'election', last: 7, basis: 5, deposed: 'm1', fenceMs, answers: {} });
 });
 
-test('the next master has the address only when that of the last one has surely ended', (t) => {
+test('a new primary takes the address only after the previous primary must have lost it', (t) => {
   const elected: FleetView = { ...view, number: 9, store: { ...reign, fenceMs: 1_300 } };
   const server = { ...master, mark: { term: 9, stream: 'x' } };
   const step = (fenceAgeMs: number) => nextStep(elected, aSight({ me: 'm1', server, heartbeatAgeMs: 0, fenceAgeMs }));
@@ -61,7 +61,7 @@ test('the next master has the address only when that of the last one has surely 
   t.deepEqual([step(1_300).holds, step(1_300).view?.store], [['store'], { ...reign, beat: 5 }]);
 });
 
-test('a server that was restarted, or has other data, does not go on as the master', (t) => {
+test('a server that was restarted or has different data does not remain primary', (t) => {
   for (const server of [aServer(), aServer({ mark: undefined }), aServer({ role: 'master', mark: undefined })]) {
     const step = nextStep(view, aSight({ me: 'm1', server }));
     t.is(step.view?.store.kind, 'election');
@@ -69,7 +69,7 @@ test('a server that was restarted, or has other data, does not go on as the mast
   }
 });
 
-test('a master whose server is silent keeps the address for a moment, and then gives up', (t) => {
+test('a primary whose server is unresponsive keeps the address briefly, then steps down', (t) => {
   const silent = { me: 'm1', server: undefined, isServing: true };
   t.deepEqual(nextStep(view, aSight({ ...silent, serverSilentMs: failoverTimings.silentMaxMs - 1 })).holds, ['store']);
   const step = nextStep(view, aSight({ ...silent, serverSilentMs: failoverTimings.silentMaxMs }));
@@ -77,7 +77,7 @@ test('a master whose server is silent keeps the address for a moment, and then g
   t.deepEqual(step.holds, []);
 });
 
-test('in an election a machine leaves the old master first, and answers then', (t) => {
+test('in an election, a replica detaches from the old primary before it votes', (t) => {
   const election: FleetView = {
     ...view,
     number: 8,
@@ -89,7 +89,7 @@ test('in an election a machine leaves the old master first, and answers then', (
   t.deepEqual(store.kind === 'election' && store.answers, { m2: { term: 7, offset: 100 } });
 });
 
-test('the answer that completes an election ends it', (t) => {
+test('the deciding vote ends the election and starts a new term', (t) => {
   const answers = { m3: { term: 7, offset: 90 } };
   const store = { kind: 'election', last: 7, basis: 5, deposed: 'm1', fenceMs: 1_300, answers } as const;
   const step = nextStep({ ...view, number: 8, store }, aSight({ server: aServer() }));
@@ -97,13 +97,13 @@ test('the answer that completes an election ends it', (t) => {
   t.is(step.view?.number, 9);
 });
 
-test('a copy refuses lonely writes before it is the master', (t) => {
+test('in a three-member cluster, a replica enables the write guard before it can become primary', (t) => {
   const copy = aServer({ follows: 'm1', isGuarded: false });
   t.deepEqual(nextStep(view, aSight({ server: copy })).action, { kind: 'guard', isOn: true });
   t.is(nextStep({ ...view, members: ['m1', 'm2'] }, aSight({ server: copy })).action, undefined);
 });
 
-test('whoever is elected is promoted, lets others copy, marks its data, and only then has the address', (t) => {
+test('the winner is promoted, opens replication and marks its data before it takes the address', (t) => {
   const elected = (isOpen: boolean): FleetView => ({ ...view, number: 9, store: { ...reign, basis: 7, isOpen } });
   const step = (isOpen: boolean, server: StoreServerState) =>
     nextStep(elected(isOpen), aSight({ me: 'm1', server, heartbeatAgeMs: 0 }));
@@ -116,12 +116,12 @@ test('whoever is elected is promoted, lets others copy, marks its data, and only
   t.deepEqual(step(true, { ...master, mark: { term: 9, stream: 'x' } }).holds, ['store']);
 });
 
-test('an old master that wakes becomes a copy of the new one', (t) => {
+test('an old primary that returns becomes a replica of the new one', (t) => {
   const step = nextStep({ ...view, number: 9 }, aSight({ me: 'm3', server: master }));
   t.deepEqual([step.action, step.holds], [{ kind: 'follow', master: 'm1' }, []]);
 });
 
-test('the third machine counts only after writes need a second copy, and one that left counts no more', (t) => {
+test('a third node becomes a member only after the write guard is on, and a removed node is dropped', (t) => {
   const members = (of: readonly string[], isGuarded: boolean, names = machines) =>
     nextStep(
       { ...view, members: of },
@@ -133,14 +133,14 @@ test('the third machine counts only after writes need a second copy, and one tha
   t.deepEqual(members(machines, true, ['m1', 'm2']).view?.members, ['m1', 'm2']);
 });
 
-test('of three machines two are guarded while the third is not there, since hosts start on no other store', (t) => {
+test('with three nodes configured, the write guard is on before the third joins, as hosts require it', (t) => {
   const server = { ...master, followers: ['m2'], isGuarded: false };
   const deedOf = (names: readonly string[]) =>
     nextStep({ ...view, members: ['m1', 'm2'] }, aSight({ me: 'm1', machines: names, server, isServing: true })).action;
   t.deepEqual([deedOf(machines), deedOf(['m1', 'm2'])], [{ kind: 'guard', isOn: true }, undefined]);
 });
 
-test("the API's address goes to whoever has a gateway, once its owner has surely lost it", (t) => {
+test('the API address moves to a node with a live gateway once the owner must have lost it', (t) => {
   const api = { owner: 'm1', beat: 3 };
   const asked = (more: Partial<Observation>) => nextStep({ ...view, api }, aSight({ apiSilentMs: 0, ...more }));
   t.is(asked({ apiStaleMs: ownerExpiryMs - 1 }).view, undefined);
@@ -151,13 +151,13 @@ test("the API's address goes to whoever has a gateway, once its owner has surely
   t.deepEqual([gone.view?.api, gone.holds], [undefined, ['store']]);
 });
 
-test('the first machine begins a fleet, but never with data of one whose view is gone', (t) => {
+test('the first node bootstraps the view, but never from the data of a cluster whose view was lost', (t) => {
   t.is(nextStep(undefined, aSight({ me: 'm1', server: aServer({ mark: undefined }) })).view?.number, 1);
   t.is(nextStep(undefined, aSight({ me: 'm1', server: aServer() })).view, undefined);
   t.is(nextStep(undefined, aSight({ server: aServer({ mark: undefined }) })).view, undefined);
 });
 
-test('a machine that is about to be switched off hands over as soon as another one is up to date, and takes nothing back', (t) => {
+test('a draining node hands over once a replica has caught up, and does not reclaim an address', (t) => {
   const leaving = { me: 'm1', isLeaving: true, apiSilentMs: 0 };
   const api = { owner: 'm1', beat: 1 };
   t.is(
@@ -166,7 +166,7 @@ test('a machine that is about to be switched off hands over as soon as another o
   );
   const { view: next, holds } = nextStep({ ...view, api }, aSight({ ...leaving, server: master }));
   t.is(next?.store.kind, 'election');
-  t.deepEqual([next?.api?.owner, holds], ['m1', ['api']], 'its gateway still answers somebody');
+  t.deepEqual([next?.api?.owner, holds], ['m1', ['api']], 'its gateway is still serving');
   const silent = { ...leaving, server: master, apiSilentMs: failoverTimings.apiLeavesMs };
   t.is(nextStep({ ...view, api }, aSight(silent)).view?.api, undefined);
   t.is(nextStep(view, aSight({ ...leaving, me: 'm2' })).view, undefined);

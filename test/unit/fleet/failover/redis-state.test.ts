@@ -9,7 +9,7 @@ const file = ['aof_rewrite_in_progress:0', 'aof_rewrite_scheduled:0', 'aof_last_
 const info = (...lines: readonly string[]) => [...file, ...lines].join('\r\n');
 const mark = JSON.stringify({ term: 3, stream: 'aaa' });
 
-test('an offset counts in the stream of the mark, and right after a promotion, but not after a restart', (t) => {
+test('the offset is valid in the marked replication stream and after a promotion, but not after a restart', (t) => {
   const offset = (...lines: readonly string[]) =>
     parseRedisState(info('role:slave', 'master_repl_offset:42', ...lines), mark, places).offset;
   t.is(offset('master_replid:aaa', 'master_replid2:000'), 42);
@@ -17,7 +17,7 @@ test('an offset counts in the stream of the mark, and right after a promotion, b
   t.is(offset('master_replid:bbb', 'master_replid2:000'), undefined);
 });
 
-test('whom a server follows is named as the machine, and nowhere is nobody', (t) => {
+test('the primary of a replica is reported by node name, and a detached replica has none', (t) => {
   const follows = (host: string, port: number) =>
     parseRedisState(info('role:slave', `master_host:${host}`, `master_port:${port}`), null, places).follows;
   t.is(follows('10.0.0.1', 6379), 'm1');
@@ -25,7 +25,7 @@ test('whom a server follows is named as the machine, and nowhere is nobody', (t)
   t.is(follows('10.0.0.9', 6379), '10.0.0.9');
 });
 
-test('only copies that are up to date count', (t) => {
+test('only up-to-date replicas count', (t) => {
   const followers = (line: string) => parseRedisState(info('role:master', line), null, places).followers;
   t.deepEqual(followers('slave0:ip=10.0.0.2,port=6379,state=online,offset=99,lag=0'), ['m2']);
   t.deepEqual(followers('slave0:ip=10.0.0.2,port=6379,state=online,offset=0,lag=0'), []);

@@ -15,7 +15,7 @@ const aFleet = (machine: string, more: Partial<Fleet> = {}): Fleet => ({
 });
 const plain = { isControl: false, isReplacing: false };
 
-test('a machine that runs pods finds its cluster again by a plain token, and by none that would make it something else', (t) => {
+test('a worker can rejoin with a plain token, but not with a control-plane or replacement token', (t) => {
   const why = (token: typeof plain) => findRejoinProblems(token, aFleet('m4'), aFleet('m1', { era: 1 })).join();
   t.is(why(plain), '');
   t.regex(
@@ -25,7 +25,7 @@ test('a machine that runs pods finds its cluster again by a plain token, and by 
   t.regex(why({ ...plain, isReplacing: true }), /is for a replacement machine, but m4 is already in/);
 });
 
-test('it is not led back to a machine that was left behind', (t) => {
+test('a worker cannot rejoin through a node that is no longer part of the cluster', (t) => {
   t.deepEqual(findRejoinProblems(plain, aFleet('m4', { era: 1 }), aFleet('m1')), [
     'the token was issued by m1, which is no longer part of the cluster',
   ]);

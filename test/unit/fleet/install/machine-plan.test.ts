@@ -11,7 +11,7 @@ const having =
   (program: string) =>
     programs.includes(program);
 
-test('a bare Debian gets with the engine all that Services need, and one with an engine of its own keeps that', (t) => {
+test('a bare Debian needs Docker and the Service networking packages, and an existing Docker is kept', (t) => {
   t.deepEqual(missingPackages(pods, having('apt-get')), [
     'docker.io',
     'iptables',
@@ -26,11 +26,11 @@ test('a bare Debian gets with the engine all that Services need, and one with an
   t.deepEqual(missingPackages({ ...pods, runtime: 'simulated' }, having('apt-get')), []);
 });
 
-test('a machine that is no Debian needs neither busybox nor ipvsadm', (t) => {
+test('a non-Debian machine needs neither busybox nor ipvsadm', (t) => {
   t.deepEqual(missingPackages(pods, having('dockerd', 'iptables', 'ip', 'nft')), []);
 });
 
-test('the installer for machines without a network looks for the same programs', (t) => {
+test('the offline installer checks for the same executables', (t) => {
   const [, pairs] = /^engine='(.*)'$/m.exec(readFileSync(path.join(root, 'deploy', 'offline.sh'), 'utf8'))!;
   t.deepEqual(Object.fromEntries(pairs!.split(' ').map((pair) => pair.split(':'))), engineExecutables);
 });

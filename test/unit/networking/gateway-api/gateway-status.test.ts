@@ -29,7 +29,7 @@ function statusOf(gateway: GatewayItem, before?: GatewayStatus): GatewayStatus {
 const summarize = ({ conditions = [] }: Pick<GatewayStatus, 'conditions'>): string[] =>
   conditions.map(({ type, status, reason }) => `${type}=${status} ${reason}`);
 
-test('a GatewayClass names each feature once, in the order of the alphabet, since its type refuses others', (t) => {
+test('GatewayClass supportedFeatures are unique and sorted, as the schema requires', (t) => {
   const names = classStatus(undefined, { generation: 1, now: '2026-01-01T00:00:00Z' }).supportedFeatures.map(
     ({ name }) => name,
   );
@@ -41,7 +41,7 @@ test('a GatewayClass with parameters is not accepted', (t) => {
   t.deepEqual(summarize(classStatus(undefined, saying)), ['Accepted=True Accepted']);
 });
 
-test('a UDP listener is refused without taking the TCP listener of its port with it', (t) => {
+test('a UDP listener is rejected without affecting the TCP listener on the same port', (t) => {
   const gateway = aGateway('[{ name: tcp, port: 53, protocol: TCP }, { name: udp, port: 53, protocol: UDP }]');
   t.deepEqual(
     planOf({ gateways: { 'shop/gw': gateway } }).listeners.map(({ id }) => id),
@@ -90,7 +90,7 @@ test('TLS listeners with overlapping hostnames are marked only while they overla
   t.deepEqual(marked(statusOf(withHosts('foo.example.com', 'foo.example.org', '*.example.net'), before)), []);
 });
 
-test('conditions that may only be true are removed when their cause is gone', (t) => {
+test('conditions that can only be True are removed when their cause is gone', (t) => {
   const validation = { mode: 'AllowInsecureFallback', caCertificateRefs: [{ name: 'ca' }] };
   const insecure = statusOf({ ...plain, tls: { frontend: { default: { validation } } } });
   t.is(summarize(insecure).at(-1), 'InsecureFrontendValidationMode=True ConfigurationChanged');
@@ -118,7 +118,7 @@ const withPolicy = (policy: Partial<PolicyItem>): World => ({
 });
 const acceptanceOf = (policy: Partial<PolicyItem>) => planOf(withPolicy(policy)).policies.get('shop/p')!.conditions[0];
 
-test('TLS options, which have no effect, are named in the status', (t) => {
+test('ignored TLS options are listed in the status', (t) => {
   const gateway = aGateway(
     `[{ name: a, port: 443, protocol: HTTPS, tls: { ${certificate}, options: { example.com/min: '1.3' } } }]`,
   );

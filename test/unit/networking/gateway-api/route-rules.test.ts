@@ -92,7 +92,7 @@ test('a route without a valid rule is not accepted, and another route does not r
   t.is(planOf(world).resolvedListeners[0]!.attachedRoutes, 1);
 });
 
-test('the filters of an only backend are applied', (t) => {
+test('the filters of a single backendRef are applied', (t) => {
   const filters = `{ type: CORS, cors: { maxAge: 9 } }, ${rewrite('{ type: ReplaceFullPath, replaceFullPath: /b }')}`;
   t.like(compiled(`{ backendRefs: [{ name: web, port: 8080, filters: [${filters}] }] }`), {
     filters: { cors: { maxAgeSeconds: 9 } },
@@ -100,7 +100,7 @@ test('the filters of an only backend are applied', (t) => {
   });
 });
 
-test('empty values in filters mean what the specification says', (t) => {
+test('empty values in filters follow the specification', (t) => {
   t.deepEqual(filtersOf(rewrite("{ type: ReplaceFullPath, replaceFullPath: '' }")), {
     path: { kind: 'full', value: '/' },
   });
@@ -111,7 +111,7 @@ test('empty values in filters mean what the specification says', (t) => {
   t.deepEqual(filtersOf('{ type: CORS, cors: { allowMethods: [] } }')?.cors?.methods, ['GET', 'HEAD', 'POST']);
 });
 
-test('a new path is percent-encoded, and of equivalent header names the first counts', (t) => {
+test('a rewritten path is percent-encoded, and the first of equivalent header names wins', (t) => {
   t.is(filtersOf(rewrite("{ type: ReplaceFullPath, replaceFullPath: '/a b/é%20' }"))?.path?.value, '/a%20b/%C3%A9%20');
   t.deepEqual(filtersOf(modify('set: [{ name: Foo, value: a }, { name: foo, value: b }]'))?.requestHeaders?.set, [
     { name: 'Foo', value: 'a' },
@@ -170,7 +170,7 @@ test('a match that cannot be applied selects no request and is reported', (t) =>
   t.is(conditionsOf(lookahead)[0], 'Accepted=True Accepted');
 });
 
-test('fields of the experimental channel that have no effect are named in the status', (t) => {
+test('ignored fields of the experimental channel are listed in the status', (t) => {
   const world = withRules(`{ retry: {}, sessionPersistence: {}, ${toWeb} }`);
   t.is(outcomesOf(world).outcome('a'), 'shop/web:8080');
   t.is(messagesOf(world)[0], 'not supported and ignored: spec.rules[0].retry; spec.rules[0].sessionPersistence');

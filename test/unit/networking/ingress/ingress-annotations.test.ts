@@ -38,7 +38,7 @@ const poolOf = (annotations: Readonly<Record<string, string>>) =>
   Object.values(routingTableOf(worldOf(annotations)).pools)[0]!;
 const reasonsOf = (world: IngressObjects) => planOf(world).notes.map(({ message }) => message);
 
-test('sources, rates, sizes and users hold requests back', (t) => {
+test('source range, rate limit, body size and basic auth annotations become filters', (t) => {
   t.deepEqual(filtersOf({ 'whitelist-source-range': '10.0.0.0/8, 192.0.2.1' }), {
     allowedSources: ['10.0.0.0/8', '192.0.2.1/32'],
   });
@@ -53,7 +53,7 @@ test('sources, rates, sizes and users hold requests back', (t) => {
   });
 });
 
-test('an access rule that does nothing here lets nobody pass, and an event says so', (t) => {
+test('an unsupported or invalid access annotation fails closed with 503 and an event', (t) => {
   const all: readonly Readonly<Record<string, string>>[] = [
     { 'auth-url': 'auth.example' },
     { 'auth-url': 'http://web:8080/', 'auth-proxy-set-headers': 'shop/headers' },
@@ -77,7 +77,7 @@ test('an access rule that does nothing here lets nobody pass, and an event says 
   }
 });
 
-test('a check that is switched off, or that is the default, neither closes the site nor warns', (t) => {
+test('a disabled or default access check neither blocks requests nor warns', (t) => {
   const all: readonly Readonly<Record<string, string>>[] = [
     { 'enable-modsecurity': 'false', 'enable-owasp-core-rules': 'False', 'enable-global-auth': '0' },
     { 'auth-tls-verify-client': 'off', 'auth-tls-secret': 'shop/ca' },
@@ -94,7 +94,7 @@ test('a check that is switched off, or that is the default, neither closes the s
   );
 });
 
-test('access annotations of other controllers close the site, and their other annotations warn', (t) => {
+test('access annotations of other controllers fail closed, and their other annotations warn', (t) => {
   const outcome = (line: string) => {
     const [name = '', value = 'x'] = line.split('=');
     const rules = `[{ http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: web, port: { name: http } } } }] } }]`;
@@ -134,7 +134,7 @@ test("cert-manager's solver path needs no login", (t) => {
   t.truthy(rulesOf(worldOf(login, { path: '/.well-known/acme-challenge/../../x' }))[0]?.filters?.users);
 });
 
-test('an annotation that is not honoured, or not understood, is named', (t) => {
+test('an unsupported or invalid annotation is reported by name', (t) => {
   t.deepEqual(reasonsOf(worldOf({ 'server-snippet': 'return 200;', 'proxy-read-timeout': 'long', affinity: 'ip' })), [
     'annotation nginx.ingress.kubernetes.io/proxy-read-timeout must be a whole number, such as "60"',
     'annotation nginx.ingress.kubernetes.io/affinity must be cookie',
@@ -142,7 +142,7 @@ test('an annotation that is not honoured, or not understood, is named', (t) => {
   ]);
 });
 
-test('ends are spoken to as the annotations say', (t) => {
+test('annotations set the backend protocol, timeouts and session affinity', (t) => {
   t.is(poolOf({ 'backend-protocol': 'GRPC' }).protocol, 'h2c');
   t.deepEqual(poolOf({ 'proxy-read-timeout': '3600', 'proxy-connect-timeout': '5s' }).timeouts, {
     connectMs: 5_000,
@@ -154,7 +154,7 @@ test('ends are spoken to as the annotations say', (t) => {
   });
 });
 
-test('rewrite-target makes a regular expression of the path, for that Ingress alone', (t) => {
+test('rewrite-target turns the path into a regular expression, for that Ingress only', (t) => {
   const world = worldOf({ 'rewrite-target': '/$2' }, { path: '/app(/|$)(.*)' });
   const [rule] = rulesOf({ ...world, ingresses: { ...world.ingresses, 'shop/b': ingress({}, { path: '/plain' }) } });
   t.deepEqual(rule?.path, { kind: 'regex', value: '/app(/|$)(.*)', ignoresCase: true });
@@ -167,7 +167,7 @@ test('rewrite-target makes a regular expression of the path, for that Ingress al
   t.is(outcomeOf(table, { host: 'a.example', path: '/PLAIN' }), '404 no-route');
 });
 
-test('redirects lead away, to the application, or to the other name', (t) => {
+test('permanent-redirect, app-root, from-to-www-redirect and force-ssl-redirect return redirects', (t) => {
   const [rule] = rulesOf(worldOf({ 'permanent-redirect': 'https://b.example:8443/x' }));
   t.deepEqual(rule?.action, {
     kind: 'redirect',
@@ -184,7 +184,7 @@ test('redirects lead away, to the application, or to the other name', (t) => {
   t.is(outcomeOf(table, { host: 'a.example' }), '308 https');
 });
 
-test('a canary takes those with its header or cookie, and its share of the rest', (t) => {
+test('a canary gets requests with its header or cookie, and its weighted share of the rest', (t) => {
   const canary = { canary: 'true', 'canary-by-header': 'x-next', 'canary-by-cookie': 'next', 'canary-weight': '20' };
   const ingresses = { 'shop/a': ingress({}), 'shop/b': ingress(canary, { to: 'next' }) };
   const table = routingTableOf({ ingresses, services });
@@ -197,7 +197,7 @@ test('a canary takes those with its header or cookie, and its share of the rest'
   t.deepEqual(action.kind === 'forward' && action.targets.map(({ weight }) => weight), [80, 20]);
 });
 
-test('ssl-passthrough leaves TLS to the ends', (t) => {
+test('ssl-passthrough forwards TLS to the endpoints', (t) => {
   const { serves } = routingTableOf(worldOf({ 'ssl-passthrough': 'true' })).listeners[1]!;
   t.deepEqual(serves.protocol === 'TLS' && serves.names.map(({ name, mode }) => `${name} ${mode}`), [
     'a.example passthrough',
@@ -212,7 +212,7 @@ test("ssl-passthrough does not bypass another Ingress's access rules", (t) => {
   t.regex(reasonsOf(world).join(), /ssl-passthrough is not applied to a\.example/);
 });
 
-test('nothing that an annotation says can break a line', (t) => {
+test('an annotation value cannot inject a line break into the configuration', (t) => {
   const evil = 'x\nbind :81';
   for (const name of ['upstream-vhost', 'app-root', 'rewrite-target', 'session-cookie-name', 'cors-allow-origin']) {
     const annotations = { [name]: `/${evil}`, affinity: 'cookie', 'enable-cors': 'true' };

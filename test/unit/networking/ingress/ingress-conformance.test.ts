@@ -16,11 +16,11 @@ import {
 for (const scenario of scenarios)
   test(scenarioTitle(scenario), (t) => t.is(outcomeOf(scenario.table, scenario.request), scenario.outcome));
 
-test('all pods of a backend are ends', (t) => {
+test('all pods of a backend are endpoints', (t) => {
   t.is(defaultBackendTable.pools['t.echo.8080']!.ends.length, PODS);
 });
 
-test('an Ingress of a class that nobody has made is not served', (t) => {
+test('an Ingress with an unknown class is not served', (t) => {
   t.deepEqual(unknownClassTable.listeners, []);
 });
 

@@ -38,7 +38,7 @@ const services = { 'shop/web': aService(), 'shop/old': aService() };
 const messagesOf = (world: IngressObjects) =>
   planOf(world).notes.map(({ key, reason, message }) => `${key} ${reason}: ${message}`);
 
-test('paths of several Ingresses for a host are merged, and the oldest has what two want', (t) => {
+test('paths of several Ingresses for one host are merged, and the oldest wins a conflict', (t) => {
   const ingresses = {
     'shop/new': ingressOf(`${ruleFor('a.example')}, ${ruleFor('a.example', { at: '/x' })}`, '', {
       creationTimestamp: '2026-02-01T00:00:00Z',
@@ -53,7 +53,7 @@ test('paths of several Ingresses for a host are merged, and the oldest has what 
   ]);
 });
 
-test('what is wrong with a backend is a 503 and an event, and the rest of the Ingress is served', (t) => {
+test('an invalid backend causes a 503 and an event, and the rest of the Ingress is served', (t) => {
   const world: IngressObjects = {
     ingresses: {
       'shop/a': ingressOf(
@@ -70,7 +70,7 @@ test('what is wrong with a backend is a 503 and an event, and the rest of the In
   };
   const table = routingTableOf(world);
   t.is(outcomeOf(table, { host: 'gone.example' }), '503 no-service');
-  t.is(outcomeOf(table, { host: 'port.example' }), '503 no-port', 'the port of the pods is not that of the Service');
+  t.is(outcomeOf(table, { host: 'port.example' }), '503 no-port', 'the target port is not a Service port');
   t.is(outcomeOf(table, { host: 'name.example' }), '503 external-name');
   t.is(outcomeOf(table, { host: 'file.example' }), '503 resource');
   t.is(outcomeOf(table, { host: 'good.example' }), 'shop/web:8080');
@@ -82,7 +82,7 @@ test('what is wrong with a backend is a 503 and an event, and the rest of the In
   ]);
 });
 
-test('a path that would be more than one word in a file is refused with an event, and leads nobody astray', (t) => {
+test('a path that would corrupt a map file is rejected with an event and gets no rule', (t) => {
   const bad = ['/a\0b', '/x\nb.example/ other', '/a\tb', '#', `/${'a'.repeat(1_000)}`];
   const rules = bad.map((at) => ruleFor('a.example', { at, pathType: 'ImplementationSpecific' }));
   const world: IngressObjects = { ingresses: { 'shop/a': ingressOf(rules.join()) }, services };
@@ -96,7 +96,7 @@ test('a path that would be more than one word in a file is refused with an event
   t.is(messagesOf(world)[1], String.raw`shop/a PathRefused: path "/x\nb.example/ other" contains control characters`);
 });
 
-test('a host that is no name is refused with an event, and the others of its Ingress are served', (t) => {
+test('an invalid host is rejected with an event, and the other hosts of the Ingress are served', (t) => {
   const bad = [
     'x\nb.example',
     'b.example;',
@@ -123,7 +123,7 @@ test('a host that is no name is refused with an event, and the others of its Ing
   );
 });
 
-test('an Ingress reaches nothing of another namespace, however it names that', (t) => {
+test('an Ingress cannot reference a Service or Secret in another namespace', (t) => {
   const others = {
     services: { ...services, 'bank/vault': aService() },
     secrets: {
@@ -173,7 +173,7 @@ test('a path with spaces or non-ASCII characters matches their percent-encoding'
   t.is(outcomeOf(table, { host: 'a.example', path: '/%c3%a4%20b/x' }), 'shop/web:8080');
 });
 
-test('a certificate serves the hosts of its Ingress that only the certificate lists', (t) => {
+test('a certificate also serves the hosts of its Ingress that it covers but spec.tls does not list', (t) => {
   const rules = `${ruleFor('a.example')}, ${ruleFor('www.a.example')}, ${ruleFor('b.example')}`;
   const ingresses = { 'shop/a': ingressOf(rules, 'tls: [{ hosts: [x.a.example], secretName: tls }]') };
   const table = routingTableOf({ ingresses, services, secrets: { 'shop/tls': tlsData('*.a.example') } });
@@ -183,7 +183,7 @@ test('a certificate serves the hosts of its Ingress that only the certificate li
   );
 });
 
-test('a host is sent to HTTPS once its certificate is there, but never what proves that the host is ours', (t) => {
+test('a host redirects to HTTPS once its certificate exists, except for ACME challenges', (t) => {
   const ingresses = { 'shop/a': ingressOf(ruleFor('a.example'), 'tls: [{ hosts: [a.example], secretName: tls }]') };
   const waiting = { ingresses, services };
   t.is(outcomeOf(routingTableOf(waiting), { host: 'a.example' }), 'shop/web:8080');
@@ -194,7 +194,7 @@ test('a host is sent to HTTPS once its certificate is there, but never what prov
   t.is(outcomeOf(table, { host: 'a.example', path: '/.well-known/acme-challenge/x' }), 'shop/web:8080');
 });
 
-test('a broken certificate harms its own host alone', (t) => {
+test('an invalid certificate affects only its own host', (t) => {
   const tls = tlsData('a.example');
   const ingresses = {
     'shop/a': ingressOf(
@@ -217,7 +217,7 @@ test('a broken certificate harms its own host alone', (t) => {
   ]);
 });
 
-test('who shows a certificate that is for another host hears of it', (t) => {
+test('a certificate that does not cover a host causes an event', (t) => {
   const hosts = ['x.wide.example', 'x.y.wide.example', 'a.example'];
   const tls = `tls: [{ hosts: [${hosts.join()}], secretName: wide }]`;
   const world = {
@@ -231,7 +231,7 @@ test('who shows a certificate that is for another host hears of it', (t) => {
   ]);
 });
 
-test('ends that leave keep their clients, and get new ones while there is nobody else', (t) => {
+test('terminating endpoints keep their clients, and get new ones only if no endpoint is ready', (t) => {
   const world = (...states: object[]) => {
     const { ends, ...slice } = anEndpointSlice('shop/web', states.length);
     const slices = [{ ...slice, ends: ends.map((end, i) => ({ ...end, ...states[i] })) }];
@@ -251,5 +251,9 @@ test('ends that leave keep their clients, and get new ones while there is nobody
   const countedOn = (...states: object[]) =>
     ['10.1.0.1', '10.1.0.2'].map((one) => routesNewClientsTo(routingTableOf(world(...states)), one));
   t.deepEqual(countedOn({}, leaving), [true, false]);
-  t.deepEqual(countedOn(leaving, leaving), [false, false], 'the last pods of a Service must not wait for the edge');
+  t.deepEqual(
+    countedOn(leaving, leaving),
+    [false, false],
+    'the last pods of a Service must not wait for the ingress proxy',
+  );
 });

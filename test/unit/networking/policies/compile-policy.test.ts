@@ -26,12 +26,16 @@ const compiled = (spec: Omit<Spec, 'podSelector'>) => {
 const tcp = (...ranges: string[]) => ({ ports: { protocol: 'TCP', ranges } });
 
 const cases: readonly [title: string, spec: Omit<Spec, 'podSelector'>, passages: object][] = [
-  ['a policy without rules lets nothing in and everything out', {}, { in: [] }],
-  ['a rule without peers and ports lets everything in', { ingress: [{}] }, { in: [{}] }],
-  ['egress rules make it a policy of both ways', { egress: [{}] }, { in: [], out: [{}] }],
-  ['what policyTypes leave out is not looked at', { policyTypes: ['Egress'], ingress: [{}] }, { out: [] }],
+  ['a policy without rules denies all ingress and allows all egress', {}, { in: [] }],
+  ['a rule without peers or ports allows all ingress', { ingress: [{}] }, { in: [{}] }],
+  ['egress rules make a policy apply to both directions', { egress: [{}] }, { in: [], out: [{}] }],
   [
-    'pods are those of the namespace unless namespaces are selected',
+    'rules for a direction missing from policyTypes are ignored',
+    { policyTypes: ['Egress'], ingress: [{}] },
+    { out: [] },
+  ],
+  [
+    'a podSelector matches in the policy namespace unless a namespaceSelector is set',
     {
       ingress: [
         {
@@ -52,7 +56,7 @@ const cases: readonly [title: string, spec: Omit<Spec, 'podSelector'>, passages:
     },
   ],
   [
-    'ports of one protocol are together, and those that touch are joined',
+    'ports are grouped by protocol, and adjacent or overlapping ranges are merged',
     { ingress: [{ ports: [{ port: 80 }, { port: 90, endPort: 99 }, { port: 81 }, { port: 95, endPort: 120 }] }] },
     { in: [tcp('80-81', '90-120')] },
   ],
@@ -62,7 +66,7 @@ const cases: readonly [title: string, spec: Omit<Spec, 'podSelector'>, passages:
     { in: [{ ports: { protocol: 'UDP', ranges: ['0-65535'] } }] },
   ],
   [
-    "a port's name means what the selected pods call so, for what comes in",
+    'a named ingress port resolves on the pods that the policy selects',
     { ingress: [{ from: [{ ipBlock: { cidr: '10.0.0.0/30' } }], ports: [{ port: 'http' }] }] },
     {
       in: [
@@ -74,7 +78,7 @@ const cases: readonly [title: string, spec: Omit<Spec, 'podSelector'>, passages:
     },
   ],
   [
-    "a port's name means what the others call so, for what goes out",
+    'a named egress port resolves on the destination pods',
     {
       policyTypes: ['Egress'],
       egress: [{ to: [{ podSelector: {} }, { ipBlock: { cidr: '10.0.0.9/32' } }], ports: [{ port: 'http' }] }],
@@ -90,7 +94,7 @@ const cases: readonly [title: string, spec: Omit<Spec, 'podSelector'>, passages:
 
 for (const [title, spec, passages] of cases) test(title, (t) => t.deepEqual(compiled(spec), passages));
 
-test('what a block excepts is cut out of it, but not out of another', (t) => {
+test('an except list applies only to its own ipBlock', (t) => {
   t.deepEqual(rangesOf([{ cidr: '10.0.0.0/24', except: ['10.0.0.0/26', '10.0.0.128/32'] }]), [
     '10.0.0.64-10.0.0.127',
     '10.0.0.129-10.0.0.255',

@@ -8,7 +8,7 @@ import { seededPick } from '../../../harness/any-fields.js';
 const CLUSTERS = 5_000;
 const ATTEMPTS = 30;
 
-test('of 150,000 connections in 5,000 clusters none passes, or is dropped, against the documentation', (t) => {
+test('150,000 connections in 5,000 clusters are allowed or denied as the documentation specifies', (t) => {
   const wrong: string[] = [];
   let passed = 0;
   for (let seed = 1; seed <= CLUSTERS; seed++) {

@@ -21,7 +21,7 @@ function namesOf(ofGateway: readonly ServerName[], ofIngresses: Partial<TlsServi
   return listener.serves.names.map(({ name, mode, certificates = [] }) => [name, mode, ...certificates].join(' '));
 }
 
-test('a Gateway that passes on TLS for any name leaves hosts of Ingresses alone, with and without a certificate', (t) => {
+test('a catch-all TLS passthrough Gateway does not capture Ingress hosts, with or without a certificate', (t) => {
   const any: ServerName = { name: '', mode: 'passthrough', targets: [] };
   const hosts = hostsOf('', 'a.example', 'b.example', 'c.other');
   const own: ServerName = { name: 'a.example', mode: 'http', certificates: ['a'] };
@@ -35,7 +35,7 @@ test('a Gateway that passes on TLS for any name leaves hosts of Ingresses alone,
   t.true(namesOf([any], { hosts, names: [wide] }).includes('b.example http wide'));
 });
 
-test('a host that a Gateway names is its own, and where it ends TLS itself no name is added', (t) => {
+test('a Gateway keeps the hosts that it names, and no server name is added where it terminates TLS', (t) => {
   const named: ServerName = { name: 'a.example', mode: 'passthrough', targets: [] };
   const wide: ServerName = { name: '*.example', labels: 'any', mode: 'http', certificates: ['wide'] };
   const hosts = hostsOf('a.example', 'b.example');

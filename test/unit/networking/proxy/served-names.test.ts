@@ -15,12 +15,12 @@ const hostsOf = (...names: (readonly [string, VirtualHost['labels']?])[]): Pick<
   ],
 });
 
-test('a name is served that a host or a wildcard names, and rules for any host name nobody', (t) => {
+test('a name is served if a host or wildcard matches it, and catch-all rules do not count', (t) => {
   const isServed = servedNames(hostsOf(['a.example'], ['*.one.example', 'one'], ['*.any.example', 'any'], ['']));
   const names = ['a.example', 'x.one.example', 'x.any.example', 'x.y.any.example'];
   t.deepEqual(names.filter(isServed), names);
   const elsewhere = hostsOf(['a.example']).listeners.map((one) => ({ ...one, address: '127.0.0.2' }));
-  t.false(servedNames({ listeners: elsewhere })('a.example'), 'a Gateway with an address of its own is not here');
+  t.false(servedNames({ listeners: elsewhere })('a.example'), 'a Gateway with its own address does not count');
   const others = ['b.example', 'x.a.example', 'one.example', 'x.y.one.example', 'any.example', 'example', ''];
   t.deepEqual(others.filter(isServed), []);
 });

@@ -23,7 +23,7 @@ const aNode = (
     },
   }) as unknown as Node;
 
-test('a node serves if it is ready, has a service network, and nobody said that it should not', (t) => {
+test('a node serves load balancers if it is ready, has a Service network and is not excluded', (t) => {
   t.deepEqual(balancerNode(aNode([])), { name: 'n', address: '192.0.2.1', taken: [] });
   t.deepEqual(balancerNode(aNode(['22/TCP', '80/TCP']))?.taken, ['22/TCP', '80/TCP']);
   t.is(balancerNode(aNode(undefined)), undefined);
@@ -42,7 +42,7 @@ const service = (spec: object, ingress: readonly object[] = []) =>
     status: { loadBalancer: { ingress } },
   } as unknown as Service);
 
-test('a Service of another class, or with an address of another balancer, is left alone', (t) => {
+test('a Service with another loadBalancerClass, or an address from another load balancer, is ignored', (t) => {
   t.deepEqual(service({})?.ports, ['80/TCP']);
   t.is(service({ loadBalancerClass: 'example.com/x' }), undefined);
   t.is(service({ type: 'NodePort' }), undefined);
@@ -62,7 +62,7 @@ const nodes = [
   { name: 'a', address: '192.0.2.1', taken: [] },
 ];
 
-test('it is served on every node where its ports are free, and the reason for the others is told', (t) => {
+test('a load balancer is served on each node where its ports are free, and conflicts are reported', (t) => {
   t.deepEqual(planBalancer(wanting(['80/TCP']), nodes, [], undefined), {
     addresses: ['192.0.2.1', '192.0.2.2'],
     obstacles: [],
@@ -78,7 +78,7 @@ test('it is served on every node where its ports are free, and the reason for th
   t.deepEqual(planBalancer(wanting(['80/UDP']), nodes, [wanting(['80/TCP'], ['192.0.2.1'])], undefined).obstacles, []);
 });
 
-test('one that takes outside connections only beside its pods is told only where these are', (t) => {
+test('with externalTrafficPolicy Local, only the addresses of nodes with endpoints are published', (t) => {
   t.deepEqual(planBalancer(wanting(['80/TCP']), nodes, [], new Set(['b'])).addresses, ['192.0.2.2']);
   t.deepEqual(planBalancer(wanting(['80/TCP']), nodes, [], new Set()).addresses, []);
 });

@@ -14,7 +14,7 @@ const front = (kind: FrontendKind, end: string, address = '192.0.2.1'): Frontend
 const externalTarget = (claims: FrontendClaims) =>
   claims.changes().map(({ before, after }) => [before?.ends[0]?.address, after?.ends[0]?.address]);
 
-test('an address from outside never takes what the cluster has given out, whichever came first', (t) => {
+test('an external IP never overrides a cluster IP, whichever was claimed first', (t) => {
   const claims = new FrontendClaims();
   claims.put('a/thief', [front('externalIP', 'thief')]);
   claims.put('z/owner', [front('clusterIP', 'owner')]);
@@ -27,7 +27,7 @@ test('an address from outside never takes what the cluster has given out, whiche
   );
 });
 
-test('of equals the same one has it on every node, and the next takes over when it goes', (t) => {
+test('equal claims resolve deterministically, and the next takes over when the winner is removed', (t) => {
   const claims = new FrontendClaims();
   claims.put('b/two', [front('externalIP', 'two')]);
   claims.put('a/one', [front('externalIP', 'one')]);
@@ -39,7 +39,7 @@ test('of equals the same one has it on every node, and the next takes over when 
   t.deepEqual([...claims.all()], []);
 });
 
-test('an address that a Service names twice keeps the ranges that may ask', (t) => {
+test('an address that is both a load balancer IP and an external IP keeps its source ranges', (t) => {
   const claims = new FrontendClaims();
   const ranged = { ...front('loadBalancer', 'one'), sources: ['192.0.2.0/24'] };
   claims.put('a/one', [ranged, front('externalIP', 'one')]);

@@ -32,7 +32,7 @@ const localInside: ServiceItem = { ...plain, internalPolicy: 'Local' };
 const localOutside: ServiceItem = { ...onNode, externalPolicy: 'Local' };
 const here: State = { node: 'a' };
 
-test('the API is reached where this node has it, whatever its endpoints are', (t) => {
+test('the API Service routes to the local API endpoint, unless that is only a fallback', (t) => {
   const api = { host: '10.96.0.5', port: 80, endpoint: { address: '10.200.0.1', port: 6_443 } };
   const [front] = frontendsOf(plain, [ends({})], { ...place, api });
   t.deepEqual(front?.ends, [api.endpoint]);
@@ -41,81 +41,81 @@ test('the API is reached where this node has it, whatever its endpoints are', (t
   t.notDeepEqual(
     frontendsOf(plain, [ends({})], { ...place, api: spare })[0]?.ends,
     [api.endpoint],
-    'an endpoint is nearer',
+    'a Service endpoint is preferred to the fallback',
   );
   const [other] = frontendsOf({ ...plain, clusterIPs: ['10.96.0.6'] }, [ends({})], { ...place, api });
   t.deepEqual(other?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
 });
 
 const cases: readonly Case[] = [
-  { title: 'all ready ends serve, on whatever node', service: plain, states: [here, {}], externalTarget: [1, 2] },
-  { title: 'an end that is not ready gets nothing', service: plain, states: [unready, {}], externalTarget: [2] },
+  { title: 'all ready endpoints get traffic, on any node', service: plain, states: [here, {}], externalTarget: [1, 2] },
+  { title: 'an unready endpoint gets no traffic', service: plain, states: [unready, {}], externalTarget: [2] },
   {
-    title: 'one that leaves gets nothing while others serve',
+    title: 'a terminating endpoint gets no traffic while another is ready',
     service: plain,
     states: [leaving, {}],
     externalTarget: [2],
   },
   {
-    title: 'the last that leave are better than nobody',
+    title: 'terminating endpoints get traffic if none is ready',
     service: plain,
     states: [leaving, unready],
     externalTarget: [1],
   },
   {
-    title: 'one that leaves and answers no more is nobody',
+    title: 'a terminating endpoint that is no longer serving gets no traffic',
     service: plain,
     states: [{ ...leaving, serving: false }],
     externalTarget: 'refuse',
   },
-  { title: 'where nobody serves a client is refused', service: plain, states: [], externalTarget: 'refuse' },
+  { title: 'a Service without endpoints refuses connections', service: plain, states: [], externalTarget: 'refuse' },
   {
-    title: 'a local Service leads to ends of this node alone',
+    title: 'internalTrafficPolicy Local routes only to endpoints on this node',
     service: localInside,
     states: [here, {}],
     externalTarget: [1],
   },
   {
-    title: 'a local Service that is served elsewhere drops',
+    title: 'internalTrafficPolicy Local drops traffic if all endpoints are on other nodes',
     service: localInside,
     states: [{}],
     externalTarget: 'drop',
   },
   {
-    title: 'a local Service that nobody serves refuses',
+    title: 'internalTrafficPolicy Local refuses connections if no endpoint is serving',
     service: localInside,
     states: [unready],
     externalTarget: 'refuse',
   },
   {
-    title: 'a local end that leaves is taken if it is the last here',
+    title: 'internalTrafficPolicy Local uses a terminating endpoint if it is the last on this node',
     service: localInside,
     states: [{ ...here, ...leaving }, {}],
     externalTarget: [1],
   },
-  { title: 'a node port leads to all ends', service: onNode, states: [here, {}], externalTarget: [1, 2] },
+  { title: 'a node port routes to all endpoints', service: onNode, states: [here, {}], externalTarget: [1, 2] },
   {
-    title: 'a local node port is for all ends to who asks from inside',
+    title: 'externalTrafficPolicy Local still routes in-cluster clients to all endpoints',
     service: localOutside,
     states: [here, {}],
     externalTarget: [1],
     fromInside: [1, 2],
   },
   {
-    title: 'a local node port without ends here drops what is from outside',
+    title: 'externalTrafficPolicy Local drops external traffic if this node has no endpoint',
     service: localOutside,
     states: [{}],
     externalTarget: 'drop',
     fromInside: [1],
   },
   {
-    title: 'ends for this zone are preferred',
+    title: 'endpoints hinted for this zone are preferred',
     service: plain,
     states: [{ forZones: ['z1'] }, { forZones: ['z2'] }],
     externalTarget: [1],
   },
   {
-    title: 'ends for this node are preferred to those for its zone',
+    title: 'node hints take precedence over zone hints',
     service: plain,
     states: [
       { forZones: ['z1'], forNodes: ['b'] },
@@ -124,19 +124,19 @@ const cases: readonly Case[] = [
     externalTarget: [2],
   },
   {
-    title: 'hints are worth nothing where one end has none',
+    title: 'hints are ignored if one endpoint has none',
     service: plain,
     states: [{ forZones: ['z1'] }, {}],
     externalTarget: [1, 2],
   },
   {
-    title: 'hints for other zones alone are worth nothing',
+    title: 'hints are ignored if none is for this zone',
     service: plain,
     states: [{ forZones: ['z2'] }, { forZones: ['z3'] }],
     externalTarget: [1, 2],
   },
   {
-    title: 'a hint of an end that is not ready does not count',
+    title: 'the hint of an unready endpoint is ignored',
     service: plain,
     states: [{ ...unready, forZones: ['z1'] }, { forZones: ['z2'] }],
     externalTarget: [2],
@@ -155,7 +155,7 @@ for (const { title, service, states, externalTarget, fromInside } of cases)
     t.deepEqual(front!.endsFromInside && numbersOf(front!.endsFromInside), fromInside);
   });
 
-test('each port leads to the ends of its own name, and what has no number leads nowhere', (t) => {
+test('each Service port routes to the endpoint port of the same name, if that has a number', (t) => {
   const [http, admin] = [
     { ...port, name: 'http' },
     { ...port, name: 'admin', port: 81 },
@@ -177,7 +177,7 @@ test('each port leads to the ends of its own name, and what has no number leads 
   );
 });
 
-test('a Service of both families leads to the ends of each, and one end counts once though two slices have it', (t) => {
+test('a dual-stack Service routes each family to its endpoints, and duplicate endpoints count once', (t) => {
   const six: EndpointSliceItem = { ...ends({ addresses: ['fd00::1'] }), family: 'IPv6' };
   const fronts = frontendsOf({ ...plain, clusterIPs: ['10.96.0.5', 'fd96::5'] }, [ends({}), ends({}), six], place);
   t.deepEqual(
@@ -186,7 +186,7 @@ test('a Service of both families leads to the ends of each, and one end counts o
   );
 });
 
-test('a client stays for the seconds that the Service says, on its node port too', (t) => {
+test('the session affinity timeout applies to both the cluster IP and the node port', (t) => {
   const service = { ...onNode, clusterIPs: ['10.96.0.5'], affinitySeconds: 60 };
   t.deepEqual(
     frontendsOf(service, [], place).map(({ affinitySeconds }) => affinitySeconds),
@@ -194,13 +194,13 @@ test('a client stays for the seconds that the Service says, on its node port too
   );
 });
 
-test("an end on a loopback is not led to, since it would be the client's own", (t) => {
+test('a loopback endpoint gets no traffic, since that address would be the client itself', (t) => {
   t.deepEqual(frontendsOf(plain, [ends({ addresses: ['127.0.0.1'] })], place)[0]?.ends, []);
 });
 
 const balanced: ServiceItem = { ...plain, clusterIPs: [], type: 'LoadBalancer', nodeIPs: ['192.0.2.1', '192.0.2.2'] };
 
-test("the cluster's DNS is the node's own until pods take its place, and again when they are gone", (t) => {
+test('cluster DNS routes to the built-in server of the node unless a DNS pod is ready', (t) => {
   const own = { ...ends({}), ends: [{ addresses: ['10.96.0.5'], ready: true }] };
   const ledTo = (...states: readonly State[]) => {
     const [front] = frontendsOf(plain, [own, ends(...states)], place);
@@ -211,7 +211,7 @@ test("the cluster's DNS is the node's own until pods take its place, and again w
   t.deepEqual(ledTo(unready, {}), ['10.1.0.2']);
 });
 
-test('a node without a DNS of its own leads to the pods that serve it, and refuses while there are none', (t) => {
+test('a node without built-in DNS routes to DNS pods, and refuses queries while none is ready', (t) => {
   const own = { ...ends({}), ends: [{ addresses: ['10.96.0.5'], ready: true }] };
   const ledTo = (...states: readonly State[]) => {
     const [front] = frontendsOf(plain, [own, ends(...states)], { ...place, isDnsExternal: true });
@@ -221,7 +221,7 @@ test('a node without a DNS of its own leads to the pods that serve it, and refus
   t.deepEqual(ledTo(unready, {}), [['10.1.0.2'], 'refuse']);
 });
 
-test("a load balancer is served at this node's own address, and others' are left to them", (t) => {
+test('a load balancer is served on its IPs and the address of this node, not those of other nodes', (t) => {
   const fronts = frontendsOf({ ...balanced, balancerIPs: ['198.51.100.7'] }, [ends({})], place);
   t.deepEqual(
     fronts.map(({ kind, address, port: number }) => [kind, address, number]),
@@ -232,7 +232,7 @@ test("a load balancer is served at this node's own address, and others' are left
   );
 });
 
-test('a program of the machine keeps its port, whoever wants it', (t) => {
+test('a Service does not take over a port on which a host process listens', (t) => {
   const service = { ...balanced, externalIPs: ['192.0.2.1', '198.51.100.7'] };
   const fronts = frontendsOf(service, [], { ...place, listening: new Set(['80/TCP']) });
   t.deepEqual(
@@ -241,7 +241,7 @@ test('a program of the machine keeps its port, whoever wants it', (t) => {
   );
 });
 
-test('source ranges are for the load balancer alone, each for addresses of its family', (t) => {
+test('source ranges apply only to load balancer addresses of the same IP family', (t) => {
   const sourcesOf = (...sourceRanges: string[]) =>
     frontendsOf({ ...balanced, clusterIPs: ['10.96.0.5'], sourceRanges }, [], place).map(({ sources }) => sources);
   t.deepEqual(sourcesOf('10.0.0.0/8', 'fd00::/8', ' 192.168.0.0/16'), [undefined, ['10.0.0.0/8', '192.168.0.0/16']]);
@@ -249,7 +249,7 @@ test('source ranges are for the load balancer alone, each for addresses of its f
   t.deepEqual(sourcesOf('10.0.0.0/8', '0.0.0.0/0'), [undefined, undefined]);
 });
 
-test('a pod that got the address of one that ends is led to, in whatever order they are listed', (t) => {
+test('a pod that reuses the IP of a terminating pod gets traffic, in any order of EndpointSlices', (t) => {
   const [old, next] = [ends({ ...leaving, serving: false }), ends({})];
   for (const slices of [
     [old, next],

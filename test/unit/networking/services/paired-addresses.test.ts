@@ -2,7 +2,7 @@ import test from 'ava';
 import { parseIp } from '../../../../schemas/go/ip-address.js';
 import { PairedAddresses } from '../../../../networking/services/paired-addresses.js';
 
-test('an address of IPv6 ends with the one of IPv4, and clusters have different ones', (t) => {
+test('a paired IPv6 address ends in the IPv4 address, and has a different prefix per cluster', (t) => {
   const paired = new PairedAddresses('a');
   const address = paired.of('10.200.1.5');
   t.regex(address, /^fd[0-9a-f]{2}:[0-9a-f]{1,4}:[0-9a-f]{1,4}::ac8:105$/);

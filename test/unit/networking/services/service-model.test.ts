@@ -30,7 +30,7 @@ const isIn = (address: string, range: string): boolean => {
   return Math.floor(numberOf(address) / size) === Math.floor(numberOf(base) / size);
 };
 
-test(`each address of ${CLUSTERS} generated clusters leads where a slow model of Kubernetes leads it`, (t) => {
+test(`each address in ${CLUSTERS} generated clusters is routed as in a reference model of Kubernetes`, (t) => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= CLUSTERS; seed++) {
     const cluster = generatedCluster(new SeededRandom(seed));
@@ -42,10 +42,10 @@ test(`each address of ${CLUSTERS} generated clusters leads where a slow model of
         return t.deepEqual(found, wanted, `seed ${seed}: ${JSON.stringify({ question, cluster })}`);
     }
   }
-  t.deepEqual([...seen].sort(), ['dropped', 'not ours', 'refused', 'served'], 'all of it was asked for');
+  t.deepEqual([...seen].sort(), ['dropped', 'not ours', 'refused', 'served'], 'every kind of outcome occurred');
 });
 
-test(`with generated policies, the same ${CLUSTERS} clusters let each client reach the ends that the model lets it`, (t) => {
+test(`with generated policies, clients in ${CLUSTERS} clusters reach the endpoints that the model allows`, (t) => {
   const counts = { open: 0, closed: 0 };
   for (let seed = 1; seed <= CLUSTERS; seed++) {
     const [cluster, policies] = [generatedCluster(new SeededRandom(seed)), generatedPolicies(seed)];
