@@ -1,4 +1,7 @@
-/** One verb after the other on the same ConfigMaps, over one HTTP/2 connection with a fixed number in flight. */
+/**
+ * Runs one verb at a time against the same ConfigMaps, over one HTTP/2 connection with a fixed number of requests in
+ * flight.
+ */
 import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { CONFIG_MAP_BYTES, pathOf } from './bodies.js';
@@ -10,9 +13,9 @@ export interface VerbRun {
   readonly target: Target;
   readonly verb: Verb;
   readonly measuredMs: number;
-  /** Ends it before its time is over. */
+  /** Stops after this many requests, even if time remains. */
   readonly countMax?: number;
-  /** What `list` asks for. */
+  /** The request path for `list`. */
   readonly path?: string;
 }
 

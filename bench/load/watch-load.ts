@@ -1,4 +1,4 @@
-/** A thousand watchers, each on a TLS connection of its own, that count what they are given. */
+/** Runs a thousand watchers, each on its own TLS connection, and counts the events that they receive. */
 import { connect, type TLSSocket } from 'node:tls';
 import { setTimeout as pause } from 'node:timers/promises';
 import { answerParent } from '../harness/subprocess.js';
@@ -20,9 +20,9 @@ export type WatchMessage =
 export interface WatchResult {
   readonly deliveries: number;
   readonly measuredMs: number;
-  /** Measured at every twentieth watcher. */
+  /** Sampled from every twentieth watcher. */
   readonly latenciesMs: Float64Array;
-  /** Whose watch the server has ended. */
+  /** Number of watches that the server closed. */
   readonly ended: number;
 }
 

@@ -1,4 +1,4 @@
-/** One object of each kind of workload, as small as people write them. */
+/** Minimal but realistic objects of each workload kind. */
 const container = {
   name: 'main',
   image: 'registry.example.com/team/service:1',
@@ -40,7 +40,7 @@ export function statefulSet(name: string, replicas: number) {
   };
 }
 
-/** Its pod ends at once. */
+/** A Job whose pod exits immediately. */
 export function job(name: string) {
   const { metadata, spec } = templateOf({ app: 'batch' });
   const annotations = { 'simulated.troupe.dev/exit-after': '1ms' };

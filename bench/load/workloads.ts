@@ -1,4 +1,4 @@
-/** What is asked of the controllers of a cluster, whoever runs it. Each resolves when the cluster says that it is done. */
+/** Tasks for the workload controllers of Troupe or Kubernetes. Each resolves when the status reports it done. */
 import type { Target } from '../harness/target.js';
 import { H2Connection } from './h2-connection.js';
 import { ObjectCounter } from './object-counter.js';
@@ -21,7 +21,7 @@ export interface Workload {
   run(target: Target): Promise<void>;
 }
 
-/** In this order, each once in the life of a cluster. */
+/** Run these in order, once per cluster. */
 export const workloadsOf = ({ jobs: count, members, nodes }: Scale): readonly Workload[] => [
   { name: `Time until ${count} single-pod Jobs are complete`, run: (target) => runJobs(target, count) },
   {
@@ -65,7 +65,7 @@ function rollOut(target: Target, nodes: number): Promise<void> {
   });
 }
 
-/** On a connection of its own, whose watch ends with it. */
+/** Runs `work` on a new connection. Closing it also ends the watch. */
 async function watched(
   target: Target,
   path: string,

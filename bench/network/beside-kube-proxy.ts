@@ -1,6 +1,7 @@
 /**
- * What kube-proxy needs for the rules of 10,000 Services with three ends each, and for a change of one, in a network of its own (`unshare --net`): `beside-kube-proxy PROGRAM`. It follows
- * a Troupe with a simulated node. Prints a line of JSON (`KubeProxyTimes`).
+ * Measures how long kube-proxy takes to load the rules of 10,000 Services with three endpoints each, and to change one.
+ * Runs in its own network namespace (`unshare --net`) as `beside-kube-proxy PROGRAM`, against a Troupe server with a
+ * simulated node. Prints one line of JSON (`KubeProxyTimes`).
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
@@ -11,14 +12,14 @@ import { post, put } from '../load/request.js';
 import { aService, endpointSliceOf, SERVICES } from './shop-services.js';
 
 export interface KubeProxyTimes {
-  /** From its start until all are in force. */
+  /** Time from kube-proxy's start until all rules are applied. */
   readonly loadMs: number;
   readonly changesMs: readonly number[];
 }
 
 const CHANGES = Number(process.env['BENCH_ROUNDS'] ?? 5);
 const IN_FLIGHT = 64;
-/** It changes rules no sooner than a second after the last time. */
+/** kube-proxy syncs its rules at most once per second. */
 const CALM_MS = 2_000;
 const GIVE_UP_MS = 600_000;
 const services = '/api/v1/namespaces/default/services';
@@ -39,7 +40,7 @@ const slice = (i: number, count: number) => ({
   endpoints: endpointSliceOf(i, count).ends.map(({ addresses }) => ({ addresses, conditions: { ready: true } })),
 });
 
-/** Its log says when it is done: to ask the kernel takes seconds where there are so many rules. */
+/** Detects a completed sync from kube-proxy's log, because querying the kernel takes seconds with this many rules. */
 class KubeProxy {
   readonly #process: ChildProcess;
   readonly #lines: AsyncIterator<string>;
@@ -47,7 +48,7 @@ class KubeProxy {
   constructor(program: string, kubeconfig: string) {
     const node = ['--proxy-mode', 'nftables', '--hostname-override', 'node-1', '--conntrack-max-per-core', '0'];
     const flags = ['--kubeconfig', kubeconfig, ...node, '--iptables-sync-period', '1h', '-v', '2'];
-    // On the PATH that npm sets, `nft` is a tool for JavaScript.
+    // On the PATH that npm sets, `nft` is an unrelated JavaScript tool.
     const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
     const proxy = spawn(program, flags, { env, stdio: ['ignore', 'ignore', 'pipe'], timeout: GIVE_UP_MS });
     process.once('exit', () => proxy.kill('SIGKILL'));
@@ -55,7 +56,7 @@ class KubeProxy {
     this.#lines = createInterface(proxy.stderr)[Symbol.asyncIterator]();
   }
 
-  /** From now until it has next put rules in force, for at least so many ends. */
+  /** Returns the time until the next completed sync with at least `ends` endpoints. */
   async msUntil(ends: number): Promise<number> {
     const startedAt = performance.now();
     await this.#untilSaid((line) => Number(/"IPv4" numServices=\d+ numEndpoints=(\d+)/.exec(line)?.[1]) >= ends);

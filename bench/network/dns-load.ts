@@ -1,4 +1,7 @@
-/** Asks a DNS server of this machine for the addresses of Services, 64 questions at a time: `dns-load PORT MS`. Prints how many a second had an address for an answer. */
+/**
+ * Queries a local DNS server for Service addresses, with 64 queries in flight: `dns-load PORT MS`. Prints the number of
+ * successful responses per second.
+ */
 import { createSocket } from 'node:dgram';
 import { SERVICES } from './shop-services.js';
 
@@ -19,7 +22,7 @@ const socket = createSocket('udp4');
 let [sent, answered] = [0, 0];
 const ask = () => socket.send(questions[sent++ % SERVICES]!, port, '127.0.0.1');
 socket.on('message', (answer) => {
-  if (answer.readUInt16BE(6) === 1) answered++; // The number of answers in it.
+  if (answer.readUInt16BE(6) === 1) answered++; // ANCOUNT, the number of answer records.
   ask();
 });
 const startedAt = performance.now();

@@ -1,4 +1,4 @@
-/** The DNS of a node that knows 10,000 Services, at a port of this machine alone: `dns-server PORT`. */
+/** A node's DNS server with 10,000 Services, on a loopback port: `dns-server PORT`. */
 import { DnsServer } from '../../node-agent/dns/dns-server.js';
 import { FeedRecords, type FeedItems } from '../../node-agent/dns/feed-records.js';
 import { Resolver } from '../../node-agent/dns/resolver.js';

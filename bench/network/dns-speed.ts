@@ -1,4 +1,7 @@
-/** The node's DNS beside CoreDNS, by turns, in a network of its own (`unshare --net`): `dns-speed [COREDNS]`. Prints a line of JSON (`DnsSpeeds`). */
+/**
+ * Compares the node's DNS server with CoreDNS in alternating rounds. Runs in its own network namespace (`unshare
+ * --net`) as `dns-speed [COREDNS]`. Prints one line of JSON (`DnsSpeeds`).
+ */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +14,7 @@ import { addressAt, SERVICES } from './shop-services.js';
 /** One for each round. */
 interface Speed {
   readonly perSecond: number[];
-  /** The server's time on a processor for one answer. */
+  /** The server's CPU time per response. */
   readonly microseconds: number[];
 }
 
@@ -34,7 +37,7 @@ function ask(port: number, { pid }: ChildProcess, speed: Speed): void {
   speed.microseconds.push(((cpuMs(pid!) - before) * 1_000) / (perSecond * (ROUND_MS / 1_000)));
 }
 
-/** The same names, from a zone's file. */
+/** Serves the same names from a zone file. */
 function startCoreDns(program: string, folder: string): ChildProcess {
   const names = Array.from({ length: SERVICES }, (_, i) => `web-${i}.shop.svc 5 IN A ${addressAt('10.96', i)}`);
   const zone = '$ORIGIN cluster.local.\n@ 5 IN SOA ns.dns hostmaster 1 7200 1800 86400 5\n@ 5 IN NS ns.dns\n';

@@ -1,6 +1,7 @@
 /**
- * A cluster over NATS with simulated nodes that follow its Services, each by a connection of its own, and one whose rules are this machine's (started by `unshare --net`): how long
- * after a change was sent each has the new rule in force. Prints a line of JSON (`Followed`).
+ * Measures how long a Service change takes to apply on each node of a cluster over NATS. Each simulated node watches
+ * Services over its own connection, and one node programs real nftables rules. Run it under `unshare --net`. Prints one
+ * line of JSON (`Followed`).
  */
 import { execFileSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -21,10 +22,10 @@ import { targetOf } from '../harness/kubeconfig.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { post, put } from '../load/request.js';
 
-/** Milliseconds after the request, for each change: its commit is a part of them. */
+/** For each change, the milliseconds since the request, including the commit. */
 export interface Followed {
   readonly nodes: number;
-  /** Half of the simulated nodes, and all. */
+  /** Time until half of the simulated nodes, and until all of them, have applied the change. */
   readonly halfMs: readonly number[];
   readonly allMs: readonly number[];
   readonly realMs: readonly number[];
@@ -32,20 +33,20 @@ export interface Followed {
 
 const NODES = Number(process.env['BENCH_NODES'] ?? 1_000);
 const CHANGES = Number(process.env['BENCH_ROUNDS'] ?? 20);
-/** Between changes, so that each is told by itself. */
+/** Pause between changes, so that they are not batched. */
 const CALM_MS = 500;
 const DEADLINE_MS = 30_000;
-/** Nodes that begin at once. */
+/** Number of nodes that start concurrently. */
 const TOGETHER = 50;
 const PORT = 80;
 const ports = { clock: new SystemClock(), random: new SystemRandom(), turn: new SystemTurn() };
 const slices = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices';
 
-/** Node → when it had the end that was put last. */
+/** Maps each node to the time when it applied the latest endpoint. */
 let seen = new Map<string, number>();
 let wanted = '';
 
-/** Tells when the rules beneath are in force. */
+/** Records when the underlying rules have been applied. */
 class TimedRules extends ModelledRules {
   constructor(
     private readonly node: string,

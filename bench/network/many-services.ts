@@ -1,5 +1,6 @@
 /**
- * A node's rules of 10,000 Services with three ends each, in a network of its own (`unshare --net`) and with the product's own parts, but for whoever tells it. Prints a line of JSON
+ * Measures a node's rules for 10,000 Services with three endpoints each, in its own network namespace (`unshare
+ * --net`). Uses the production components, except for the source of the feeds. Prints one line of JSON
  * (`ManyServices`).
  */
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -21,19 +22,19 @@ import { aService, addressAt, endpointSliceOf, key, SERVICES } from './shop-serv
 
 export interface ManyServices {
   readonly loadMs: number;
-  /** nft alone, with the same table. */
+  /** Time for nft alone to load the same table. */
   readonly bareLoadMs: number;
   readonly changesMs: readonly number[];
-  /** A new nft for each of the same changes. */
+  /** Time for similar changes, with a new nft process for each. */
   readonly bareChangesMs: readonly number[];
-  /** More than with none. */
+  /** Increase over the memory used with a single Service. */
   readonly memoryMb: number;
 }
 
 const CHANGES = 50;
 const TABLE = 'troupe-bench';
 
-/** Tells when what was last said is in force. */
+/** Measures the time until the latest update has been applied. */
 class Noticed {
   #inForce = Promise.withResolvers<void>();
 

@@ -1,4 +1,4 @@
-/** As many Services of one namespace as are asked for, as agents hear of them. */
+/** Generates Services in one namespace, in the form in which agents receive them. */
 import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 
 export const SERVICES = 10_000;

@@ -1,4 +1,7 @@
-/** One end of a stream of bytes: `take PORT` for ever, or `send HOST PORT MS`, which prints how many MB a second got there. */
+/**
+ * One side of a TCP throughput test: `take PORT` receives forever, and `send HOST PORT MS` prints the throughput in
+ * MB/s.
+ */
 import net from 'node:net';
 
 const [what, ...rest] = process.argv.slice(2);

@@ -1,4 +1,7 @@
-/** Two pods of a machine, each a network of its own (started by `unshare --net`): how fast one sends to the other, with bare routes, and by a Service. Prints a line of JSON (`Speeds`). */
+/**
+ * Measures throughput between two pods on one node, each in its own network namespace, over plain routes and through a
+ * Service. Run it under `unshare --net`. Prints one line of JSON (`Speeds`).
+ */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -8,7 +11,7 @@ import { NftServiceRules } from '../../node-agent/network/services/nft-service-r
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 
-/** MB a second, one for each round. */
+/** Throughput in MB/s, one value per round. */
 export interface Speeds {
   readonly bare: readonly number[];
   readonly beside: readonly number[];

@@ -1,6 +1,7 @@
 /**
- * The embedded control plane as far as pods are scheduled: real store with every commit flushed, resource actors, auctioneer and bidders. Nodes are objects alone, with no
- * agent and no controller behind them; pods mount no token, as in scheduler_perf.
+ * The parts of the embedded control plane that scheduling needs: a real store that flushes every commit, resource
+ * actors, the auctioneer and bidders. Nodes are only API objects, with no agent or controller. As in scheduler_perf,
+ * pods mount no service account token.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,7 +24,7 @@ import { highPriorityClass } from './templates.js';
 
 const namespaces = ['default', 'sched-0', 'sched-1'] as const;
 
-/** Creates under way at once: a batch. */
+/** Number of concurrent creates. */
 const BATCH = 512;
 
 export class BenchCluster {
@@ -61,7 +62,7 @@ export class BenchCluster {
     return this.controlPlane.clientFor('bench');
   }
 
-  /** One batch of asks after the other: the next begins when one of the last is answered. */
+  /** Calls `work` `count` times, with at most BATCH calls in flight. */
   async each(count: number, work: (index: number) => Promise<unknown>): Promise<void> {
     let next = 0;
     const worker = async () => {

@@ -1,10 +1,10 @@
-/** When pods were bound: as the process's cache shows it, which is after the commit is on the disk. */
+/** Records when pods are bound, as seen in the process's cache, which is updated after the commit is on disk. */
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 
 const STUCK_MS = 60_000;
 
 export class Bindings {
-  /** By namespace/name; ms of performance.now(). */
+  /** Maps namespace/name to a performance.now() timestamp. */
   readonly boundAtMs = new Map<string, number>();
   readonly #perNamespace = new Map<string, number>();
   #wanted: { namespace: string; count: number; done: () => void } | undefined;
@@ -22,12 +22,15 @@ export class Bindings {
     });
   }
 
-  /** How many have ever been bound there. */
+  /** Returns the total number of pods bound so far in the namespace. */
   bound(namespace: string): number {
     return this.#perNamespace.get(namespace) ?? 0;
   }
 
-  /** Resolves when so many pods of the namespace have ever been bound. Rejects where none was for a minute. One at a time. */
+  /**
+   * Resolves when a total of `count` pods have been bound in the namespace. Rejects after a minute without progress.
+   * Supports one caller at a time.
+   */
   until(namespace: string, count: number): Promise<void> {
     return new Promise((resolve, reject) => {
       let before = -1;

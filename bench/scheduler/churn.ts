@@ -1,4 +1,4 @@
-/** What goes on while pods are measured: more pods, nodes that come and go, pods that are deleted. */
+/** Background churn during a measurement: creates pods, adds and removes nodes, or deletes pods. */
 import type { ActorResourceClient } from '../../runtime/writes/actor-resource-client.js';
 import { nodeOf, podOf, serviceOf } from './templates.js';
 import type { Step } from './workloads.js';
@@ -10,7 +10,7 @@ export class Churn {
   readonly #under = new Set<Promise<unknown>>();
   #number = 0;
 
-  /** `deletable`: keys of pods, for a step that deletes. */
+  /** `deletable` lists the keys of the pods that a delete step may delete. */
   constructor(
     private readonly client: ActorResourceClient,
     private readonly step: Exclude<Step, { kind: 'pods' }>,
@@ -29,7 +29,7 @@ export class Churn {
     const { step } = this;
     if (step.kind === 'delete') return this.#deleteOne();
     const number = this.#number++;
-    // Pods stay; of mixed churn the last ones go, and the next ones come a tick later.
+    // Pod churn only creates. Mixed churn alternates between creating objects and deleting them on the next tick.
     if (step.what === 'mixed' && number % 2 === 1) return this.#goes(number - 1);
     this.#do(this.client.create('pods', podOf(step.template, NAMESPACE, `churn-${number}`)));
     if (step.what !== 'mixed') return;

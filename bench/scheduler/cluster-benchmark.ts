@@ -1,6 +1,7 @@
 /**
- * The cluster setting: the same pods scheduled by one host and by two, each in a new cluster that has the machine to itself and holds the same number of pods. They
- * take turns, so that a minute in which the machine is slower is not always the same one's.
+ * Compares scheduling the same pods with one host and with two. Each run uses a new cluster that has the machine to
+ * itself and holds the same number of pods. The runs alternate, so that a slow period on the machine does not always
+ * affect the same setup.
  */
 import { whyNoCluster } from '../../test/harness/cluster-processes.js';
 import { median } from '../harness/distribution.js';
@@ -8,7 +9,7 @@ import { type Figure, perSecond } from '../harness/report.js';
 import { ClusterSetting, NODES, type Round } from './cluster-setting.js';
 import type { BenchOptions } from './options.js';
 
-/** A host that is still compiling takes a fifth more time, and of two each sees half of the pods. */
+/** A host is 20% slower until JIT compilation is done, and with two hosts each sees only half of the pods. */
 const WARM_ROUNDS = 4;
 
 export async function clusterBenchmark(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {

@@ -1,4 +1,7 @@
-/** A cluster of hosts as users start it: real nats-server and redis-server (every commit flushed), a gateway, and an agent of simulated nodes. */
+/**
+ * A multi-process cluster as users run it: hosts, real nats-server and redis-server (flushing every commit), a gateway,
+ * and an agent with simulated nodes.
+ */
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -26,7 +29,10 @@ export interface Round {
   readonly perSecond: number;
   /** Messages through NATS, per pod. */
   readonly messages: number;
-  /** CPU time of all processes of a kind together, per pod, until it runs. It says more than the rate if something else runs on the machine. */
+  /**
+   * CPU time per pod until it runs, summed over the processes of each component. It is more reliable than the rate on a
+   * busy machine.
+   */
   readonly cpuMs: Readonly<Record<Component, number>>;
 }
 
@@ -45,7 +51,7 @@ export class ClusterSetting {
     private readonly monitorPort: number,
   ) {}
 
-  /** Resolves once the hosts have shared their work. */
+  /** Resolves once the hosts have balanced their shards. */
   static async start(hosts: number): Promise<ClusterSetting> {
     const monitorPort = await freePort();
     const nats = await NatsServer.start({ config: `http: "127.0.0.1:${monitorPort}"` });
@@ -82,7 +88,10 @@ export class ClusterSetting {
     if (name && !this.#boundAtMs.has(name)) this.#boundAtMs.set(name, performance.timeOrigin + performance.now());
   }
 
-  /** Creates the pods, waits until a watch has shown all of them bound, and deletes none: the nodes have room for all rounds. */
+  /**
+   * Creates the pods and waits until a watch shows all of them bound. They are not deleted: the nodes have capacity for
+   * all rounds.
+   */
   async round(prefix: string, count: number): Promise<Round> {
     this.#boundAtMs.clear();
     const messages = await this.#messages();
@@ -93,7 +102,7 @@ export class ClusterSetting {
     const { sentAtMs, failed } = await this.#load.ask<PodResult>(run);
     if (failed > 0) throw new Error(`${failed} creates were rejected`);
     const tookMs = (await this.#lastBoundMs(`${prefix}-`, count)) - sentAtMs[0]!;
-    await pause(2_000); // They begin to run.
+    await pause(2_000); // Lets the pods start.
     const afterMs = this.#cpuMs();
     const perPod = Object.entries(afterMs).map(([part, ms]) => [part, (ms - beforeMs[part as Component]) / count]);
     return {

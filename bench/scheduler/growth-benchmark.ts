@@ -1,4 +1,4 @@
-/** SchedulingBasic at ten times the nodes. */
+/** Compares SchedulingBasic on 5,000 and 50,000 nodes. */
 import { median } from '../harness/distribution.js';
 import { type Figure, perSecond } from '../harness/report.js';
 import type { BenchOptions } from './options.js';

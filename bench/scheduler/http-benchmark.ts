@@ -1,4 +1,4 @@
-/** SchedulingBasic with a request for each pod: as fast as it goes, and how late a pod is bound at 1,000 a second. */
+/** SchedulingBasic with one HTTP request per pod: maximum throughput, and binding latency at 1,000 pods per second. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { distributionOf, median } from '../harness/distribution.js';
 import { cpuMs } from '../harness/process-facts.js';
@@ -21,7 +21,7 @@ interface Round {
   readonly cpuMicros: number;
 }
 
-/** After a run at full speed: its events are still being written. */
+/** Pause after a run at full speed, while its events are still being written. */
 const SETTLE_MS = 4_000;
 
 export async function httpBenchmark(options: BenchOptions, say: (text: string) => void): Promise<readonly Figure[]> {
@@ -44,7 +44,7 @@ export async function httpBenchmark(options: BenchOptions, say: (text: string) =
   ];
 }
 
-/** As fast as it goes, then at the offered rate, on a server that has run for a while. */
+/** Warms up a new server, then measures at full speed and at the offered rate. */
 async function onNewServer(count: number): Promise<[Round, Round]> {
   const server = Subprocess.start('scheduler/http-server', subprocessFlags());
   const load = Subprocess.start('load/pod-load');

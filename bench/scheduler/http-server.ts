@@ -1,4 +1,4 @@
-/** The bench's control plane with the real API in front of it: pods come by requests of another process. */
+/** The benchmark control plane behind the real API server. Another process creates the pods over HTTP. */
 import { listen } from '../../server/api/api-server.js';
 import { writeKubeconfig } from '../../server/auth/kubeconfig-file.js';
 import { Certificates, serverNames } from '../../gateway/access/certificates.js';
@@ -11,7 +11,10 @@ import { nodeOf } from './templates.js';
 
 export type HttpServerCommand =
   | { readonly kind: 'start'; readonly nodes: number }
-  /** Answers when so many pods of the namespace have ever been bound: name → ms since the epoch. */
+  /**
+   * Replies once a total of `count` pods are bound in the namespace, with a map of pod name to binding time in ms since
+   * the epoch.
+   */
   | { readonly kind: 'bound'; readonly namespace: string; readonly count: number };
 
 const HOST = '127.0.0.1';

@@ -1,4 +1,4 @@
-/** What a bidder keeps of a node: facts and ledger, of nodes with 50 images as a kubelet lists them. */
+/** Measures a bidder's memory per node (facts and ledger), for nodes that report 50 images as a kubelet does. */
 import { Ledger } from '../../actors/scheduler/bidding/ledger.js';
 import { nodeFacts } from '../../actors/scheduler/facts/node-facts.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -20,7 +20,7 @@ answerParent(({ nodes }: NodeMemoryRun): number => {
   return (after - before) / nodes;
 });
 
-/** As it comes from the store: nothing is shared with the node before. */
+/** Builds a node as if it were read from the store, so that it shares no memory with other nodes. */
 function factsOf(number: number) {
   const node = nodeOf(`node-${number}`, { zone: `zone-${number % 3}` }) as any;
   const images = Array.from({ length: 50 }, (_, i) => ({

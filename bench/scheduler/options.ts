@@ -1,17 +1,17 @@
-/** What all parts are told. */
+/** Options common to all scheduler benchmarks. */
 export interface BenchOptions {
-  /** All where absent. */
+  /** Defaults to all workloads. */
   readonly workload?: readonly string[];
   readonly nodes: readonly number[];
   readonly rounds: number;
   readonly isQuick: boolean;
 }
 
-/** Node's flags for a server: the young memory that bootstrap.cjs gives it, and a profile where one is wanted. */
+/** Node.js flags for a server: the young generation size that bootstrap.cjs sets, and CPU profiling if requested. */
 export function serverFlags(): readonly string[] {
   const folder = process.env['BENCH_PROFILE'];
   return ['--max-semi-space-size=32', ...(folder ? ['--cpu-prof', '--cpu-prof-dir', folder] : [])];
 }
 
-/** For a process that schedules and measures itself. */
+/** Node.js flags for a subprocess that runs the scheduler and measures itself. */
 export const subprocessFlags = (): readonly string[] => [...serverFlags(), '--expose-gc'];

@@ -1,4 +1,4 @@
-/** Placement without commits beside a bare scan, by turns in the same process. */
+/** Compares placement without commits against a plain scan, alternating in the same process. */
 import { median } from '../harness/distribution.js';
 import { Subprocess } from '../harness/subprocess.js';
 import type { Figure } from '../harness/report.js';
@@ -8,7 +8,9 @@ import type { PlacementResult, PlacementRun } from './placement.js';
 const micros = (value: number) => `${value.toFixed(2)} µs`;
 const NODES = 5_000;
 
-/** Two sizes of calls: with much waiting, and with little. Anti-affinity over hosts has room for a pod per node. */
+/**
+ * Two batch sizes, for a long and a short queue of pending pods. Hostname anti-affinity allows only one pod per node.
+ */
 const runs: readonly (PlacementRun & { readonly most: number })[] = [
   { template: 'default', pods: 50_000, group: 1_024, nodes: NODES, most: 4 },
   { template: 'default', pods: 50_000, group: 64, nodes: NODES, most: 4 },
@@ -45,7 +47,7 @@ export async function placementBenchmark(
 async function roundsOf(run: PlacementRun, count: number): Promise<PlacementResult[]> {
   const program = Subprocess.start('scheduler/placement', subprocessFlags());
   try {
-    await program.ask<PlacementResult>(run); // Until the code is compiled.
+    await program.ask<PlacementResult>(run); // JIT warm-up.
     const rounds: PlacementResult[] = [];
     for (let round = 1; round <= count; round++) rounds.push(await program.ask<PlacementResult>(run));
     await program.end();

@@ -1,6 +1,6 @@
 /**
- * Placement alone, without commits: what auctioneer and bidders do from a call for bids to the reservations, in one process and with nothing on the way; and a bare scan
- * of typed arrays.
+ * Measures placement without commits: the work of the auctioneer and bidders from the call for bids to the
+ * reservations, in one process with no messaging. The baseline is a plain scan of typed arrays.
  */
 import { callForBids } from '../../actors/scheduler/auction/bid-round.js';
 import { mergeByRules } from '../../actors/scheduler/auction/merge-by-rules.js';
@@ -27,12 +27,12 @@ export interface PlacementRun {
   readonly template: PodTemplateName;
   readonly nodes: number;
   readonly pods: number;
-  /** Equal pods to a call. */
+  /** Number of identical pods per call for bids. */
   readonly group: number;
 }
 
 export interface PlacementResult {
-  /** Time on a processor per pod. */
+  /** CPU time per pod. */
   readonly oursMicros: number;
   readonly bareMicros: number;
 }
@@ -68,7 +68,7 @@ function unbound(template: PodTemplateName, number: number): UnboundPod {
   return unboundPodsView.project({ ...pod, metadata } as KubeObject, `sched-1/pod-${number}` as ObjectKey)!;
 }
 
-/** Bidders are ledgers that answer at once. */
+/** An auction whose bidders are ledgers that respond immediately. */
 class Hall {
   readonly #pools = new Pools();
   readonly #ledgers = new Map<Pool, Ledger>();
@@ -109,7 +109,7 @@ class Hall {
     return { kind: 'bid', digest: digestOf(ledger), ...placed };
   }
 
-  /** Answers how many were placed. */
+  /** Returns the number of pods placed. */
   async auction(pods: readonly UnboundPod[]): Promise<number> {
     const first = pods[0]!;
     const { cluster } = this;
@@ -132,7 +132,10 @@ class Hall {
   }
 }
 
-/** What nobody can do with less: each pod alone, so many of the nodes as kube-scheduler looks at, from where the last scan ended, the best by least and balanced allocation. */
+/**
+ * The lower bound: for each pod, samples as many nodes as kube-scheduler does, starting where the last scan stopped,
+ * and picks the best by LeastAllocated and BalancedAllocation.
+ */
 class BareScan {
   readonly #cpu: Float64Array;
   readonly #memory: Float64Array;

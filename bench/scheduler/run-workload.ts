@@ -1,4 +1,4 @@
-/** One round of one workload, in a process of its own. */
+/** Runs one round of one workload in a subprocess. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { answerParent } from '../harness/subprocess.js';
 import { type Distribution, distributionOf } from '../harness/distribution.js';
@@ -17,7 +17,7 @@ export interface WorkloadResult {
   readonly pods: number;
   /** From the first create until the last pod was bound. */
   readonly perSecond: number;
-  /** Time of the process's main thread on a processor, per pod: what the rate is on a machine with nothing else to do. */
+  /** Main-thread CPU time per pod, which determines the rate on an otherwise idle machine. */
   readonly cpuMicros: number;
   /** Per pod, from its create being sent until it is bound. */
   readonly latencyMs: Distribution;
@@ -32,7 +32,7 @@ answerParent(async ({ workload, nodes, isQuick }: WorkloadRun): Promise<Workload
   return inCluster(isQuick ? shortened(plan) : plan);
 });
 
-/** A server's code is as fast as it gets after some thousand requests; users' servers live longer than that. */
+/** The server's code is fully optimized after a few thousand requests, and real servers run longer than that. */
 const WARM_UP: Plan = {
   nodes: 200,
   before: [],
@@ -73,7 +73,7 @@ async function measured(cluster: BenchCluster, plan: Plan): Promise<WorkloadResu
   };
 }
 
-/** What was begun before, events and conditions, is written meanwhile. */
+/** Time for the events and conditions of the setup steps to be written. */
 const SETTLE_MS = 500;
 
 async function createNodes(cluster: BenchCluster, { nodes, zones, namedNodePods }: Plan): Promise<void> {
@@ -91,7 +91,7 @@ async function run(cluster: BenchCluster, step: Step, name: string, churns: Chur
   churns.push(new Churn(cluster.client, step, deletable));
 }
 
-/** Resolves when they are bound. */
+/** Resolves when the pods are bound. */
 async function createPods(cluster: BenchCluster, step: PodsStep, name: string, sentAtMs?: Float64Array): Promise<void> {
   const { template, count, namespace, unbound } = step;
   const { client, bindings } = cluster;

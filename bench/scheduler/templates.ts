@@ -1,16 +1,19 @@
-/** The nodes and pods of scheduler_perf's workloads, as its templates describe them. Pods share their spec: creates copy it. */
+/**
+ * The nodes and pods of scheduler_perf's workloads, as its templates describe them. Pods share their spec: creates copy
+ * it.
+ */
 import type { Draft } from '../../runtime/writes/resource-client.js';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const HOST_NAME = 'kubernetes.io/hostname';
-/** The priority of the pods that preempt. */
+/** The PriorityClass of the preempting pods. */
 const HIGH_PRIORITY = 'scheduler-perf-high';
 const HIGH_PRIORITY_VALUE = 10;
-/** The node that the pods of SchedulingDaemonset name. */
+/** The node that the pods of SchedulingDaemonset select by name. */
 export const NAMED_NODE = 'scheduler-perf-node';
 
 const IMAGE = 'registry.k8s.io/pause:3.10.1';
-/** Both namespaces, as the terms of scheduler_perf name them. */
+/** The two namespaces in scheduler_perf's affinity terms. */
 const NAMESPACES = ['sched-1', 'sched-0'];
 
 type PodTemplate = {
@@ -99,7 +102,7 @@ interface NodeTemplate {
   readonly zone?: string;
 }
 
-/** An object, and nothing behind it. */
+/** A Node object with no agent. */
 export function nodeOf(name: string, { pods = 110, zone }: NodeTemplate = {}): Draft {
   const capacity = { pods: String(pods), ...(pods > 0 && { cpu: '4', memory: '32Gi' }) };
   return {

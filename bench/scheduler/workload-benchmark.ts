@@ -1,4 +1,4 @@
-/** Each workload at each number of nodes: rounds in processes of their own, the middle one is told. */
+/** Runs each workload at each node count, with a new process per round, and reports the median. */
 import { median } from '../harness/distribution.js';
 import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
@@ -17,7 +17,7 @@ export async function workloadBenchmark(
   return figures;
 }
 
-/** A workload that fails is told as such: the others go on. */
+/** A failed workload is reported as failed and does not stop the others. */
 async function figureOf(
   workload: Workload,
   nodes: number,
@@ -56,7 +56,7 @@ async function figureOf(
   };
 }
 
-/** In a process of its own. */
+/** Runs one round in a subprocess. */
 export async function roundOf(run: WorkloadRun): Promise<WorkloadResult> {
   const program = Subprocess.start('scheduler/run-workload', subprocessFlags());
   try {
