@@ -1,5 +1,5 @@
 import type { FieldError } from '../../../../schemas/errors.js';
 
-/** As the message of an answer tells them. */
+/** Formats field errors as they appear in an API error message. */
 export const textsOf = (errors: readonly FieldError[] = []): string[] =>
   errors.map(({ field, message }) => `${field}: ${message}`);

@@ -1,4 +1,4 @@
-/** What an agent may say, one good message per method, and ways to spoil one. */
+/** One valid agent message for each method, and a generator of corrupted ones. */
 import { fc } from '../../../harness/fast-check.js';
 
 const status = {
@@ -101,7 +101,7 @@ const odd = fc.oneof(
   ),
 );
 
-/** A good message, in which one place (any, also the whole) holds something else. */
+/** Generates a valid message in which one value (possibly the whole message) is replaced by something else. */
 export function spoiltMessages(node: string, uid: string): fc.Arbitrary<{ method: string; message: unknown }> {
   const good = Object.entries(goodMessages(node, uid));
   return fc

@@ -3,7 +3,7 @@ import { formatTime, parseTime } from '../../../../schemas/meta/time.js';
 
 test('times are written and read as they are, whatever others were asked for meanwhile', (t) => {
   const firstMs = Date.UTC(2026, 11, 22, 18, 0, 0);
-  // Some of them lie a minute, an hour or a power of two apart.
+  // Some of the times are a minute, an hour or a power of two seconds apart.
   const apartMs = [0, 1_000, 60_000, 64_000, 3_600_000, 4_096_000, 86_400_000, -1_000, -firstMs - 1_000];
   for (let round = 0; round < 2; round++) {
     for (const ms of apartMs) {

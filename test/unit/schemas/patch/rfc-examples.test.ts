@@ -1,4 +1,4 @@
-/** The examples of the RFCs' appendices, as far as a patch is for an object. */
+/** The examples from the appendices of the RFCs, limited to those that apply to an object. */
 import test from 'ava';
 import { applyJsonPatch } from '../../../../schemas/patch/json-patch.js';
 import { UnprocessablePatchError } from '../../../../schemas/patch/patch-errors.js';

@@ -77,7 +77,7 @@ test('10,000 generated namespaces take of a quota what a slow model says', (t) =
 const inThousandths = (amounts: object = {}) =>
   Object.fromEntries(Object.entries(amounts).map(([name, text]) => [name, thousandthsOf(text)]));
 
-/** Some resources are limited. It may be above its limits already, as after they were lowered. */
+/** A quota that limits some resources. Usage may already exceed the limits, as it can after they are lowered. */
 function aQuota(pick: Pick): ResourceQuota {
   const names = HARD.filter(() => pick(4) === 0);
   const choices = (name: string) =>
@@ -88,14 +88,14 @@ function aQuota(pick: Pick): ResourceQuota {
   return { apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard }, status: { hard, used } };
 }
 
-/** Creates and updates. What is being deleted is not written by users. */
+/** A random create or update. Users do not write objects that are being deleted. */
 function aWrite(pick: Pick) {
   const [type, make] = pick(3) > 0 ? (['pods', aPod] as const) : (['services', aService] as const);
   const anObject = () => ({ ...make(pick), metadata: {}, status: { phase: 'Pending' } }) as unknown as KubeObject;
   return { type, object: anObject(), before: pick(3) === 0 ? anObject() : undefined };
 }
 
-/** The three lists of a refusal, in thousandths. */
+/** The requested, used and limited lists of a denial message, in thousandths. */
 function listsIn(why: string) {
   const [, ...lists] = /^exceeded quota: q, requested: (\S+), used: (\S+), limited: (\S+)$/.exec(why)!;
   const pairs = (list: string) => list.split(',').map((pair) => pair.split('='));
