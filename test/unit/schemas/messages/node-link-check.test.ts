@@ -4,7 +4,7 @@ import { validateUpMessage, type UpMethod, parseUpMethod } from '../../../../sch
 import { fc } from '../../../harness/fast-check.js';
 import { goodMessages, spoiltMessages } from './up-messages.js';
 
-test('what agents say passes as it is, and what the protocol does not name is dropped', (t) => {
+test('valid agent messages pass unchanged, and unknown fields are dropped', (t) => {
   for (const [method, message] of Object.entries(goodMessages('node-a', 'u-1'))) {
     t.deepEqual(validateUpMessage(method as UpMethod, message) as unknown, message, method);
     t.deepEqual(validateUpMessage(method as UpMethod, { ...message, more: 1 }) as unknown, message, method);
@@ -15,13 +15,13 @@ test('what agents say passes as it is, and what the protocol does not name is dr
   });
 });
 
-test('only methods of the protocol are methods', (t) => {
+test('only protocol methods are accepted as method names', (t) => {
   t.is(parseUpMethod('report'), 'report');
   for (const method of ['wake', 'stop', 'start', 'constructor', '__proto__', 'toString', ''])
     t.is(parseUpMethod(method), undefined, method);
 });
 
-test('names that would reach other keys, lists without end and wrong types are refused by their place', (t) => {
+test('names with slashes, oversized lists and wrong types are rejected with the field path', (t) => {
   const report = { namespace: 'default', name: 'web', uid: 'u-1', status: {} };
   const refusals: [UpMethod, unknown, RegExp][] = [
     ['podGone', { namespace: 'default', name: 'a/b', uid: 'u-1' }, /^podGone\.name /],
@@ -43,7 +43,7 @@ test('names that would reach other keys, lists without end and wrong types are r
     t.throws(() => validateUpMessage(method, message), { instanceOf: BadRequestError, message: expected });
 });
 
-test('whatever one place of a message holds, it passes or is refused as a bad request', (t) => {
+test('a message with any one value replaced is either accepted or rejected as a BadRequest', (t) => {
   fc.assert(
     fc.property(spoiltMessages('node-a', 'u-1'), ({ method, message }) => {
       try {

@@ -20,11 +20,11 @@ const told = (wireguard: string, labels: Readonly<Record<string, string>> = {}) 
 
 const item = { range: '10.208.1.0/24', machine: '10.0.0.1' };
 
-test('a machine with WireGuard has its key told, and whether others may reach each other by it', (t) => {
+test('the feed includes the WireGuard key of a node, and marks control-plane nodes as hubs', (t) => {
   t.deepEqual(told(key), { ...item, key });
   t.deepEqual(told(key, { 'node-role.kubernetes.io/control-plane': '' }), { ...item, key, isHub: true });
 });
 
-test('what is no key is told to nobody', (t) => {
+test('an invalid WireGuard key is left out of the feed', (t) => {
   for (const text of ['', `${key}\n`, `-${key}`, 'remove']) t.deepEqual(told(text), item);
 });

@@ -6,7 +6,7 @@ const aPod = (status: object, metadata: object = {}) =>
   ({ metadata: { uid: 'u', name: 'web', ...metadata }, spec: {}, status }) as unknown as Pod;
 const condition = (type: string, more: object = {}) => ({ type, status: 'True', ...more });
 
-test('conditions of others stay, and the scheduler keeps the time of its own', (t) => {
+test('a status report keeps conditions of other owners and the transition time of PodScheduled', (t) => {
   const gate = condition('example.com/gate');
   const pod = aPod({
     phase: 'Pending',
@@ -26,17 +26,21 @@ test('conditions of others stay, and the scheduler keeps the time of its own', (
   ]);
 });
 
-test('a pod that has ended stays so, and the same report twice commits nothing', (t) => {
+test('a terminal phase does not change, and a repeated report commits nothing', (t) => {
   const pod = aPod({ phase: 'Failed', reason: 'Evicted' });
   t.is(mergePodStatus(pod, { phase: 'Running' }), undefined);
   t.is(mergePodStatus(pod, { phase: 'Succeeded' })?.phase, 'Failed');
   const merged = mergePodStatus(aPod({}), { phase: 'Running' })!;
   t.is(mergePodStatus(aPod(merged), { phase: 'Running' }), undefined);
   const stored = aPod({ ...merged, podIP: '10.0.0.1', phase: 'Running' });
-  t.is(mergePodStatus(stored, { phase: 'Running', podIP: '10.0.0.1' }), undefined, 'the same in another order');
+  t.is(
+    mergePodStatus(stored, { phase: 'Running', podIP: '10.0.0.1' }),
+    undefined,
+    'the same status with another key order',
+  );
 });
 
-test('an agent is told of deletions, labels and gates, but not of its own reports', (t) => {
+test('the agent fingerprint changes with deletion, labels and readiness gates, but not its own reports', (t) => {
   const base = agentFingerprint(aPod({ phase: 'Pending' }));
   t.is(agentFingerprint(aPod({ phase: 'Running', conditions: [condition('Ready')] })), base);
   t.not(agentFingerprint(aPod({ phase: 'Pending', conditions: [condition('example.com/gate')] })), base);
@@ -44,7 +48,7 @@ test('an agent is told of deletions, labels and gates, but not of its own report
   t.not(agentFingerprint(aPod({ phase: 'Pending' }, { labels: { a: 'b' } })), base);
 });
 
-test("what an agent has saved of others' conditions doesn't replace what they say now", (t) => {
+test('a stale copy of a foreign condition in a report does not overwrite the current one', (t) => {
   const gate = (status: string) => condition('example.com/archived', { status });
   const saved = { phase: 'Succeeded', conditions: [condition('Ready'), gate('False')] };
   const merged = mergePodStatus(

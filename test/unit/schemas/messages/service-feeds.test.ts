@@ -12,7 +12,7 @@ const slice = (more: object, labels: Record<string, string> = metadata.labels) =
     ...more,
   } as unknown as KubeObject);
 
-test('a plain Service says its addresses and ports, and nothing that is usual', (t) => {
+test('the feed has the addresses and ports of a Service, and omits default values', (t) => {
   const spec = {
     type: 'ClusterIP',
     clusterIPs: ['10.96.0.5'],
@@ -23,7 +23,7 @@ test('a plain Service says its addresses and ports, and nothing that is usual', 
   t.deepEqual(service({ ...spec, ...usual }), { type: 'ClusterIP', clusterIPs: ['10.96.0.5'], ports });
 });
 
-test('a headless Service and one that is only a name have no address', (t) => {
+test('headless and ExternalName Services have no cluster IPs', (t) => {
   t.deepEqual(service({ clusterIPs: ['None'] })?.clusterIPs, []);
   t.like(service({ type: 'ExternalName', externalName: 'example.com' }), {
     clusterIPs: [],
@@ -31,7 +31,7 @@ test('a headless Service and one that is only a name have no address', (t) => {
   });
 });
 
-test('an address of a load balancer that stands before the nodes is not one of theirs', (t) => {
+test('only VIP-mode addresses of a LoadBalancer Service are in balancerIPs', (t) => {
   const ingress = [
     { ip: '192.0.2.1', ipMode: 'VIP' },
     { ip: '192.0.2.2', ipMode: 'Proxy' },
@@ -41,7 +41,7 @@ test('an address of a load balancer that stands before the nodes is not one of t
   t.is(service({ type: 'NodePort' }, { loadBalancer: { ingress } })?.balancerIPs, undefined);
 });
 
-test('an end whose slice says nothing of its state is ready', (t) => {
+test('an endpoint without conditions is ready', (t) => {
   const ends = slice({ ports: [{ port: 8080 }], endpoints: [{ addresses: ['10.1.0.1'] }] });
   t.deepEqual(ends, {
     service: 'shop/web',
@@ -51,7 +51,7 @@ test('an end whose slice says nothing of its state is ready', (t) => {
   });
 });
 
-test('an end that is about to leave still says that it answers', (t) => {
+test('a terminating endpoint keeps its serving condition', (t) => {
   const conditions = { ready: false, serving: true, terminating: true };
   const endpoint = { addresses: ['10.1.0.1'], conditions, nodeName: 'a', hostname: 'web-0' };
   t.deepEqual(slice({ endpoints: [endpoint] })?.ends, [
@@ -59,7 +59,7 @@ test('an end that is about to leave still says that it answers', (t) => {
   ]);
 });
 
-test('a slice of domain names, or of no Service, is told to nobody', (t) => {
+test('an FQDN EndpointSlice, or one without a Service, is left out of the feed', (t) => {
   t.is(slice({ addressType: 'FQDN' }), undefined);
   t.is(slice({}, {}), undefined);
 });

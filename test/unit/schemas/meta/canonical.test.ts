@@ -18,7 +18,7 @@ const objects = fc.record({
   ownerReferences: fc.array(fc.record({ uid: fc.string(), controller: fc.boolean() }), { maxLength: 2 }),
 });
 
-test('the metadata alone are what the whole object has, with and without managedFields and resourceVersion', (t) => {
+test('readMetadata matches a full parse, with and without managedFields and resourceVersion', (t) => {
   fc.assert(
     fc.property(objects, fc.constantFrom('', managed), fc.boolean(), (metadata, managedFields, isVersioned) => {
       const object = { kind: 'A', apiVersion: 'v1', metadata: { name: 'x', uid: 'u', ...metadata }, data: { a: '}' } };
@@ -30,7 +30,7 @@ test('the metadata alone are what the whole object has, with and without managed
   );
 });
 
-test('what objects have alike in their metadata is right for each of them, in whatever order they come', (t) => {
+test('SharedMetadataReader returns the right shared fields for each object, in any order', (t) => {
   const own = fc.record({
     name: fc.string({ minLength: 1 }),
     namespace: fc.option(fc.string(), { nil: undefined }),
@@ -51,7 +51,7 @@ test('what objects have alike in their metadata is right for each of them, in wh
   );
 });
 
-test('metadata that are cut short are damaged', (t) => {
+test('truncated metadata throws a SyntaxError', (t) => {
   const bytes = encodeCanonical({ kind: 'A', apiVersion: 'v1', metadata: { name: 'x', uid: 'u' } } as KubeObject);
   t.throws(() => readMetadata(bytes.subarray(0, -3)), { instanceOf: SyntaxError });
   t.throws(() => new SharedMetadataReader().read(bytes.subarray(0, -3)), { instanceOf: SyntaxError });

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { dropOldest } from '../../../../schemas/meta/drop-oldest.js';
 
-test('what is over the limit goes, an eighth at once and the oldest first', (t) => {
+test('a map over its limit drops an eighth of its entries, oldest first', (t) => {
   const map = new Map(Array.from({ length: 16 }, (_, i) => [i, i]));
   dropOldest(map, 16);
   t.is(map.size, 16);

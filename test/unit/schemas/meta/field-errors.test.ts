@@ -5,7 +5,7 @@ import { quoted } from '../../../../schemas/go/quote.js';
 
 const { duplicate, forbidden, invalid, notFound, notSupported, required, tooLong, tooMany, typeInvalid } = fieldErrors;
 
-test('each kind of error has the reason and the words of Kubernetes', (t) => {
+test('each error type has the Kubernetes reason and message', (t) => {
   const rows: [{ reason: string; message: string }, string, string][] = [
     [required('a'), 'FieldValueRequired', 'Required value'],
     [required('a', 'why'), 'FieldValueRequired', 'Required value: why'],
@@ -32,7 +32,7 @@ test('control characters are quoted as Go does', (t) => {
   t.is(quoted('a\u0001\n\u007f☃'), '"a\\x01\\n\\x7f☃"');
 });
 
-test('a list of errors becomes one message that tells each once', (t) => {
+test('a list of errors becomes one message without duplicates', (t) => {
   const errors = [required('a'), required('a'), forbidden('b', 'no')];
   const error = new InvalidError({ group: 'apps', kind: 'Deployment', name: 'web' }, errors);
   t.is(error.message, 'Deployment.apps "web" is invalid: [a: Required value, b: Forbidden: no]');

@@ -14,7 +14,7 @@ test('=, == and != are understood, with escapes, and absent fields are empty', (
   t.true(matchesFields(parseFieldSelector('spec.nodeName='), {}));
 });
 
-test('a field that cannot be selected is refused, and so is text without an operator', (t) => {
+test('an unsupported field or a selector without an operator is rejected', (t) => {
   t.throws(() => checkSelectableFields(parseFieldSelector('spec.foo=1'), { reason: 1 }), {
     message: 'field label not supported: spec.foo',
   });

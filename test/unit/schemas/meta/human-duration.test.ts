@@ -1,7 +1,7 @@
 import test from 'ava';
 import { ageOf, humanDuration } from '../../../../schemas/meta/human-duration.js';
 
-test('ages read as kubectl prints them', (t) => {
+test('ages are formatted as kubectl prints them', (t) => {
   const [second, minute, hour, day] = [1_000, 60_000, 3_600_000, 86_400_000];
   const ages: [number, string][] = [
     [-2 * second, '<invalid>'],

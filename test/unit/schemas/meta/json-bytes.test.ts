@@ -4,7 +4,7 @@ import { fc } from '../../../harness/fast-check.js';
 
 const asText = (value: unknown) => jsonBytes(value).toString();
 
-test('any value that JSON can carry has the bytes that JSON.stringify gives it', (t) => {
+test('any JSON value is encoded to the same bytes as by JSON.stringify', (t) => {
   fc.assert(
     fc.property(fc.jsonValue({ depthSize: 'large', stringUnit: 'binary' }), (value) => {
       t.is(asText(value), JSON.stringify(value));
@@ -13,11 +13,11 @@ test('any value that JSON can carry has the bytes that JSON.stringify gives it',
   );
 });
 
-test('fields that are undefined are left out, also the first and the last', (t) => {
+test('undefined fields are omitted, including the first and the last', (t) => {
   t.is(asText({ a: undefined, b: 1, c: undefined, d: { e: undefined }, f: undefined }), '{"b":1,"d":{}}');
 });
 
-test('strings of every length around the limit of short ones are escaped alike', (t) => {
+test('strings are escaped correctly on both sides of the short-string threshold', (t) => {
   for (let length = 0; length < 100; length++) {
     for (const last of ['x', '"', '\\', '\n', '\u007f', 'é', '😀', '\ud800']) {
       const text = 'y'.repeat(length) + last;
@@ -31,7 +31,7 @@ test('numbers are written as JSON.stringify writes them', (t) => {
   t.is(asText(numbers), JSON.stringify(numbers));
 });
 
-test('a value larger than a chunk is whole, and results that came before keep their bytes', (t) => {
+test('a value larger than a chunk is encoded in full, without overwriting earlier results', (t) => {
   const before = jsonBytes({ before: 'x'.repeat(1_000) });
   const large = { items: Array.from({ length: 5_000 }, (_, i) => ({ name: `item-${i}`, text: 'ü'.repeat(i % 50) })) };
   const bytes = jsonBytes(large);
@@ -41,14 +41,14 @@ test('a value larger than a chunk is whole, and results that came before keep th
   after.forEach((result, i) => t.is(result.toString(), JSON.stringify({ after: String(i).repeat(500) })));
 });
 
-test('a value too deep for the stack leaves the next result alone', (t) => {
+test('a stack overflow on a deep value does not corrupt the next result', (t) => {
   let deep: unknown = 1;
   for (let i = 0; i < 200_000; i++) deep = [deep];
   t.throws(() => jsonBytes(deep), { instanceOf: RangeError });
   t.is(asText({ a: [1, 'b'] }), '{"a":[1,"b"]}');
 });
 
-test('what JSON would not bring back as it is has no exact form, and leaves no trace', (t) => {
+test('exactJsonBytes returns undefined for values that do not round-trip, without affecting later calls', (t) => {
   for (const odd of [
     { a: new Uint8Array(3) },
     [undefined],

@@ -8,22 +8,22 @@ import {
   validateLabelSelector,
 } from '../../../../schemas/meta/label-selector.js';
 
-test('a query selects what Kubernetes selects', (t) => {
+test('a selector string matches the same labels as in Kubernetes', (t) => {
   const selected = (text: string, labels?: Record<string, string>) => compileLabelSelector(text)(labels);
   t.true(selected('', undefined));
   t.true(selected('a=1,b in (x, y),!c,d!=2', { a: '1', b: 'y', d: '3' }));
   t.false(selected('a=1', { a: '2' }));
-  t.true(selected('a!=1', {}), 'an absent label is different');
+  t.true(selected('a!=1', {}), 'an absent label satisfies !=');
   t.true(selected('a notin (1)', undefined));
   t.true(selected('a=', { a: '' }));
   t.false(selected('a=', {}));
   t.true(selected('n>5', { n: '12' }), 'numbers compare as numbers');
   t.false(selected('n<5', { n: 'many' }));
   t.true(selected('a in (,x)', { a: '' }));
-  t.false(selected('toString', {}), 'inherited properties are no labels');
+  t.false(selected('toString', {}), 'inherited properties are not labels');
 });
 
-test('a selector that cannot be parsed is refused in the words of Kubernetes', (t) => {
+test('an unparsable selector is rejected with the Kubernetes message', (t) => {
   const messages = {
     'a,': "found '', expected: identifier after ','",
     ',a': "found ',', expected: !, identifier, or 'end of string'",
@@ -58,7 +58,7 @@ test('selectors and labels are printed sorted by key', (t) => {
   t.is(formatLabels({}), '<none>');
 });
 
-test('a bad selector object is told field by field', (t) => {
+test('each invalid field of a selector object is reported', (t) => {
   const matchExpressions = [
     { key: 'a', operator: 'In' },
     { key: 'b', operator: 'Exists', values: ['x'] },

@@ -16,12 +16,12 @@ const meta = (changes: object = {}): ObjectMeta => ({
 });
 const texts = (errors: FieldError[]) => errors.map(({ field, message }) => `${field}: ${message}`);
 
-test('good metadata has no errors', (t) => {
+test('valid metadata has no errors', (t) => {
   const annotations = { 'Example.COM/x': 'any text ☃' };
   t.deepEqual(validateObjectMeta(meta({ labels: { app: 'web' }, annotations, finalizers: ['a.b/c'] }), RULES), []);
 });
 
-test('a missing name and a namespace in the wrong place are told', (t) => {
+test('a missing name or namespace, and a namespace on a cluster-scoped object, are reported', (t) => {
   t.deepEqual(texts(validateObjectMeta(meta({ name: '', namespace: undefined }), RULES)), [
     'metadata.name: Required value: name or generateName is required',
     'metadata.namespace: Required value',
@@ -50,7 +50,7 @@ test('only one owner may be the controller', (t) => {
   t.true(error?.endsWith('Found "true" in references for Pod/a and Pod/b'));
 });
 
-test('an update may not change identity, nor add finalizers to what is being deleted', (t) => {
+test('an update cannot change the UID or add finalizers to an object that is being deleted', (t) => {
   const deleted = { deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: ['a/b'] };
   t.deepEqual(
     texts(validateObjectMetaUpdate(meta({ ...deleted, uid: 'other', finalizers: ['a/b', 'c/d'] }), meta(deleted))),
@@ -61,7 +61,7 @@ test('an update may not change identity, nor add finalizers to what is being del
   );
 });
 
-test('a condition keeps its transition time until its status changes, and its list until anything does', (t) => {
+test('lastTransitionTime changes only with the status, and a no-op returns the same list', (t) => {
   const before: readonly Condition[] = [{ type: 'Ready', status: 'True', reason: 'A', lastTransitionTime: 'then' }];
   t.is(setCondition(before, { type: 'Ready', status: 'True', reason: 'A' }, 'now'), before);
   t.is(setCondition(before, { type: 'Ready', status: 'True', reason: 'B' }, 'now')[0]?.lastTransitionTime, 'then');
@@ -69,7 +69,7 @@ test('a condition keeps its transition time until its status changes, and its li
   t.is(setCondition(before, { type: 'New', status: 'True' }, 'now').length, 2);
 });
 
-test('a finalizer without a domain is one of the standard ones', (t) => {
+test('a finalizer without a domain must be a standard one', (t) => {
   t.deepEqual(texts(validateObjectMeta(meta({ finalizers: ['orphan', 'mine'] }), RULES)), [
     'metadata.finalizers[1]: Invalid value: "mine": name is neither a standard finalizer name nor is it fully qualified',
   ]);

@@ -10,7 +10,7 @@ import {
   qualifiedName,
 } from '../../../../schemas/meta/names.js';
 
-test('good names have no messages', (t) => {
+test('valid names produce no errors', (t) => {
   for (const messages of [
     dns1123Label('a-1'),
     dns1123Subdomain('a.b-c.1'),
@@ -28,7 +28,7 @@ test('good names have no messages', (t) => {
   }
 });
 
-test('bad names are told in the words of Kubernetes, the pattern included', (t) => {
+test('invalid names are reported with the Kubernetes messages, including the pattern', (t) => {
   t.deepEqual(dns1123Label('My_Name'), [
     "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')",
   ]);
@@ -44,7 +44,7 @@ test('bad names are told in the words of Kubernetes, the pattern included', (t) 
   t.deepEqual(portName('a--b'), ['must not contain consecutive hyphens']);
 });
 
-test('a name that was found bad stays bad when it is asked for again', (t) => {
+test('an invalid name is still invalid when it is checked again', (t) => {
   t.is(qualifiedName('-bad').length, 1);
   t.is(qualifiedName('-bad').length, 1);
 });

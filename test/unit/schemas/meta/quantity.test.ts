@@ -35,14 +35,14 @@ test('quantities are printed as Go prints them', (t) => {
   for (const [text, expected] of Object.entries(printed)) t.is(canonicalQuantity(text), expected, text);
 });
 
-test('text that is no quantity has no canonical form', (t) => {
+test('an invalid quantity has no canonical form', (t) => {
   for (const text of ['', 'abc', '1.2.3', '1kk', '1 Gi', '1e', '--1', '1K']) {
     t.is(canonicalQuantity(text), undefined, text);
   }
   t.throws(() => milliOf('abc'), { instanceOf: RangeError, message: /^quantities must match the regular expression/ });
 });
 
-test('values are rounded up, as the scheduler must see them', (t) => {
+test('values are rounded up, as the scheduler requires', (t) => {
   t.is(valueOf('1500m'), 2);
   t.is(milliOf('1u'), 1);
   t.is(milliOf('2'), 2000);
@@ -63,7 +63,7 @@ test('sums and comparisons are exact, whatever the formats', (t) => {
   t.is(quantityOfBytes(1_073_741_824), '1Gi');
 });
 
-test('the canonical form means the same and is its own canonical form', (t) => {
+test('canonicalization preserves the value and is idempotent', (t) => {
   const suffixes = ['', 'm', 'k', 'M', 'G', 'Ki', 'Mi', 'Gi', 'e3', 'E-2', 'u'];
   const texts = fc
     .tuple(fc.integer({ min: -99_999, max: 99_999 }), fc.integer({ min: 0, max: 999 }), fc.constantFrom(...suffixes))

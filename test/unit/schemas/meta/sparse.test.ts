@@ -2,7 +2,7 @@ import test from 'ava';
 import { SparseMap, SparseSet } from '../../../../schemas/meta/sparse.js';
 import { SeededRandom } from '../../../simulation/world/seeded-random.js';
 
-test('a sparse Map and Set answer as the usual ones do, also when they have been empty in between', (t) => {
+test('SparseMap and SparseSet behave like Map and Set, including after being emptied', (t) => {
   const random = new SeededRandom(1);
   const [map, usualMap] = [new SparseMap<number, number>(), new Map<number, number>()];
   const [set, usualSet] = [new SparseSet<number>(), new Set<number>()];

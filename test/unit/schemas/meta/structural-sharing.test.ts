@@ -3,7 +3,7 @@ import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { shareEqualParts } from '../../../../schemas/meta/structural-sharing.js';
 import { fc } from '../../../harness/fast-check.js';
 
-test('what is equal comes from the previous object, what is not from the next', (t) => {
+test('equal parts are reused from the previous object, and changed parts come from the next', (t) => {
   const previous = { spec: { a: { x: 1 }, b: [{ y: 1 }, { y: 2 }] }, gone: { z: 1 } };
   const next = { spec: { a: { x: 1 }, b: [{ y: 1 }, { y: 3 }] } };
   const made = shareEqualParts(next, previous) as typeof previous;
@@ -14,7 +14,7 @@ test('what is equal comes from the previous object, what is not from the next', 
   t.is(shareEqualParts(structuredClone(previous), previous), previous);
 });
 
-test('it says the same as the next object, and neither is changed', (t) => {
+test('the result equals the next object, and neither input is mutated', (t) => {
   const value = fc.letrec<{ any: unknown }>((tie) => ({
     any: fc.oneof(
       { maxDepth: 4 },

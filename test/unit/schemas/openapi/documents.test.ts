@@ -16,7 +16,7 @@ function refsIn(value: unknown, found = new Set<string>()): Set<string> {
   return found;
 }
 
-test('every reference in every document leads to something in the same document', (t) => {
+test('every $ref resolves within its own document', (t) => {
   for (const path of [...Object.keys(openApiIndex().paths), 'v2']) {
     const document = read(path);
     const { definitions = document.components.schemas, parameters = {} } = document;
@@ -41,13 +41,13 @@ test('every served kind is found in its document by its group, version and kind'
   }
 });
 
-test('a patch of a deployment takes fieldValidation and a strategic merge patch, which is what kubectl apply looks for', (t) => {
+test('the Deployment patch operation lists fieldValidation and strategic merge patch for kubectl apply', (t) => {
   const { patch } = read('apis/apps/v1').paths['/apis/apps/v1/namespaces/{namespace}/deployments/{name}'];
   t.true(patch.parameters.some((parameter: Json) => parameter.name === 'fieldValidation'));
   t.true(Object.keys(patch.requestBody.content).includes('application/strategic-merge-patch+json'));
 });
 
-test('fields say how they merge, what they default to and which values they take', (t) => {
+test('fields have their merge keys, defaults and enums', (t) => {
   const { properties } = read('api/v1').components.schemas['io.k8s.api.core.v1.Container'];
   t.is(properties.ports['x-kubernetes-patch-merge-key'], 'containerPort');
   t.deepEqual(properties.ports['x-kubernetes-list-map-keys'], ['containerPort', 'protocol']);

@@ -11,14 +11,14 @@ const checked = (object: unknown, schema: string, mode: FieldValidation = 'Stric
   return { object: kept as any, unknown };
 };
 
-test('a well-formed pod comes out as it went in, with nothing to report', (t) => {
+test('a well-formed pod is returned unchanged, with no unknown fields', (t) => {
   const object = { kind: 'Pod', metadata: { name: 'a' }, spec: { containers: [{ name: 'c', image: 'i' }] } };
   const { object: kept, unknown } = checked(object, pod);
   t.is(kept, object);
   t.deepEqual(unknown, []);
 });
 
-test('unknown fields are pruned in every mode and told with indexes, in document order', (t) => {
+test('unknown fields are always pruned, and reported with list indexes in document order', (t) => {
   const given = { foo: 1, spec: { containers: [{ name: 'c' }, { name: 'd', imagePullPolice: 'x' }], bar: {} } };
   const object = { spec: { containers: [{ name: 'c' }, { name: 'd' }] } };
   const unknown = ['foo', 'spec.containers[1].imagePullPolice', 'spec.bar'];
@@ -26,7 +26,7 @@ test('unknown fields are pruned in every mode and told with indexes, in document
   t.deepEqual(checked(given, pod, 'Ignore'), { object, unknown: [] });
 });
 
-test('no more than a hundred unknown fields are told', (t) => {
+test('at most 100 unknown fields are reported', (t) => {
   const object = Object.fromEntries(Array.from({ length: 300 }, (_, index) => [`f${index}`, 1]));
   const { object: kept, unknown } = checked(object, pod);
   t.is(unknown.length, 100);
@@ -95,19 +95,19 @@ const wrong: [title: string, schema: string, object: unknown, error: string][] =
     'json: cannot unmarshal bool into Go struct field RollingUpdateDeployment.spec.strategy.rollingUpdate.maxSurge of type int32',
   ],
   [
-    'a quantity of letters',
+    'a non-numeric quantity',
     pod,
     { spec: { containers: [{ resources: { limits: { cpu: 'lots' } } }] } },
     "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
   ],
   [
-    'a quantity with a strange suffix',
+    'a quantity with an invalid suffix',
     pod,
     { spec: { overhead: { cpu: '1iM' } } },
     "unable to parse quantity's suffix",
   ],
   [
-    'a time of letters',
+    'a non-numeric time',
     pod,
     { metadata: { creationTimestamp: 'today' } },
     'parsing time "today" as "2006-01-02T15:04:05Z07:00": cannot parse "today" as "2006"',
@@ -119,7 +119,7 @@ const wrong: [title: string, schema: string, object: unknown, error: string][] =
     'parsing time "2026-13-01T00:00:00Z": month out of range',
   ],
   [
-    'a MicroTime of three digits',
+    'a MicroTime with three fractional digits',
     'io.k8s.api.coordination.v1.Lease',
     { spec: { renewTime: '2026-01-01T00:00:00.123Z' } },
     'parsing time "2026-01-01T00:00:00.123Z" as "2006-01-02T15:04:05.000000Z07:00": cannot parse ".123Z" as ".000000"',
@@ -129,11 +129,11 @@ const wrong: [title: string, schema: string, object: unknown, error: string][] =
 ];
 
 for (const [title, schema, object, error] of wrong)
-  test(`${title} is refused in Go's words`, (t) => {
+  test(`${title} is rejected with the Go error message`, (t) => {
     t.is(normalizeObject(object, schema, 'Strict').error, error);
   });
 
-test('nulls go, and empty values go only where Kubernetes omits them', (t) => {
+test('nulls are dropped, and empty values only where Kubernetes omits them', (t) => {
   const object = {
     metadata: { name: 'a', creationTimestamp: null, labels: {}, annotations: { a: '' }, finalizers: [] },
     spec: {
@@ -177,13 +177,13 @@ test('a key named __proto__ is data in a map and an unknown field elsewhere', (t
   t.is(JSON.stringify(object), '{"data":{"__proto__":"x"}}');
 });
 
-test('a type that contains itself is checked to the depth of the object', (t) => {
+test('a recursive type is checked at every level of the object', (t) => {
   const schema = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps';
   const object = { properties: { a: { properties: { b: { typ: 'x' } } } } };
   t.deepEqual(checked(object, schema).unknown, ['properties.a.properties.b.typ']);
 });
 
-test('what an object shares with others is copied before it is changed', (t) => {
+test('shared parts of an object are copied before they are changed', (t) => {
   const frozen = Object.freeze({ containers: Object.freeze([Object.freeze({ name: 'c', image: '', typo: 1 })]) });
   const object = { metadata: { name: 'a' }, spec: frozen };
   const { object: kept, unknown } = checked(object, pod);
@@ -192,7 +192,7 @@ test('what an object shares with others is copied before it is changed', (t) => 
   t.deepEqual(frozen.containers[0], { name: 'c', image: '', typo: 1 });
 });
 
-test('checking twice is checking once', (t) => {
+test('normalization is idempotent', (t) => {
   const objects = fc.object({
     key: fc.constantFrom('metadata', 'spec', 'labels', 'containers', 'name', 'volumes', 'x'),
     maxDepth: 4,

@@ -2,7 +2,7 @@ import test from 'ava';
 import { parseYaml } from '../../../../schemas/encoding/yaml/parse-yaml.js';
 import { yamlText } from '../../../../schemas/openapi/yaml-text.js';
 
-test('texts that look like numbers to Go, or have line breaks of their own, stay texts', (t) => {
+test('strings that Go would parse as numbers, or that contain line breaks, round-trip as strings', (t) => {
   const texts = ['0o644', '0X1F', '-0b11', '0644', '1e3', 'yes', '12:30:45', 'a\u2028b', 'a\u0085b', 'line\nline'];
   const value = { data: Object.fromEntries(texts.map((text, i) => [`k${i}`, text])), '0o7': 1 };
   const yaml = yamlText(value);

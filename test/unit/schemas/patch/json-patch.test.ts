@@ -13,7 +13,7 @@ const refused = (run: () => unknown): StatusError => {
   throw new Error('was accepted');
 };
 
-test('operations see the results of those before them and the input stays as it was', (t) => {
+test('operations apply in sequence, and the input is not mutated', (t) => {
   const object = web();
   const patched = applyJsonPatch(object, [
     { op: 'add', path: '/metadata/labels/tier~1x', value: 'front' },
@@ -59,7 +59,7 @@ test('a patch that does not apply is 422 with the message of kube-apiserver', (t
   }
 });
 
-test('a field that is not there can be replaced and copied, as with the library of kube-apiserver', (t) => {
+test('a missing field can be replaced and copied, as in the library that kube-apiserver uses', (t) => {
   const patched = applyJsonPatch({ a: { b: 1 } }, [
     { op: 'replace', path: '/a/c', value: 2 },
     { op: 'copy', from: '/a/d', path: '/e' },
@@ -68,7 +68,7 @@ test('a field that is not there can be replaced and copied, as with the library 
   t.deepEqual(applyJsonPatch({ a: 1 }, [{ op: 'replace', path: '', value: { b: 2 } }]) as unknown, { b: 2 });
 });
 
-test('more than 10,000 operations are 413 and a body that is no list is 400', (t) => {
+test('more than 10,000 operations return 413, and a body that is not a list returns 400', (t) => {
   const operation = { op: 'test', path: '/metadata/labels/app', value: 'web' };
   t.is(
     refused(() =>
@@ -88,7 +88,7 @@ test('more than 10,000 operations are 413 and a body that is no list is 400', (t
   t.is(refused(() => applyJsonPatch(web(), { op: 'add' })).code, 400);
 });
 
-test('copies that would multiply the document are refused', (t) => {
+test('copy operations that would inflate the document are rejected', (t) => {
   const object = { data: { a: 'x'.repeat(1024 * 1024) } };
   const copies = Array.from({ length: 40 }, (_, i) => ({ op: 'copy', from: '/data/a', path: `/data/b${i}` }));
   t.is(refused(() => applyJsonPatch(object, copies)).code, 422);

@@ -10,12 +10,12 @@ test('null removes, objects merge, lists and scalars are replaced', (t) => {
   t.deepEqual(object, { a: { b: 1, c: 2 }, list: [1, 2], gone: true, same: { x: 1 } });
 });
 
-test('nulls in a new list are left out of its objects, and those in a list that replaces an object stay', (t) => {
+test('null fields are dropped from the objects of a new list, unless the list replaces an object', (t) => {
   const patched = applyMergePatch({ a: [], b: {} }, { a: [{ x: null, y: 1 }], b: [{ x: null }], c: [null] });
   t.deepEqual(patched as unknown, { a: [{ y: 1 }], b: [{ x: null }], c: [null] });
 });
 
-test('a patch that changes nothing gives back the same object', (t) => {
+test('a no-op patch returns the same object', (t) => {
   const object = { a: { b: 1 }, list: [{ x: 1 }] };
   t.is(applyMergePatch(object, { a: { b: 1, c: null }, list: [{ x: 1 }] }), object);
 });
@@ -25,7 +25,7 @@ test('a key named __proto__ is data like any other', (t) => {
   t.is(JSON.stringify(patched), '{"data":{"__proto__":"x"}}');
 });
 
-test('a patch that is no object is refused in the words of Go', (t) => {
+test('a patch that is not an object is rejected with the Go error message', (t) => {
   t.throws(() => applyMergePatch({}, [1]), {
     instanceOf: BadRequestError,
     message: 'error decoding patch: json: cannot unmarshal array into Go value of type map[string]interface {}',

@@ -21,7 +21,7 @@ const { document } = fc.letrec<{ document: object; value: unknown }>((tie) => ({
   ),
 }));
 
-test('a JSON patch made from two documents leads from one to the other without changing it', (t) => {
+test('a JSON patch computed from two documents turns one into the other without mutating it', (t) => {
   fc.assert(
     fc.property(document, document, (from, to) => {
       const patch = JSON.parse(JSON.stringify(createPatch(from, to)));
@@ -31,7 +31,7 @@ test('a JSON patch made from two documents leads from one to the other without c
   );
 });
 
-test('a merge patch applied twice is as one applied once, and neither input changes', (t) => {
+test('a merge patch is idempotent and mutates neither input', (t) => {
   fc.assert(
     fc.property(document, document, (object, patch) => {
       const once = applyMergePatch(frozen(object), frozen(patch));

@@ -26,7 +26,7 @@ const merges: readonly (readonly [unknown, unknown, unknown])[] = [
   [{}, { a: { bb: { ccc: null } } }, { a: { bb: {} } }],
 ];
 
-test('merge patches do what RFC 7386 shows', (t) => {
+test('merge patches match the examples of RFC 7386', (t) => {
   for (const [original, patch, result] of merges)
     t.deepEqual(applyMergePatch({ x: original }, { x: patch }), { x: result }, JSON.stringify(patch));
 });
@@ -70,7 +70,7 @@ const operations: readonly (readonly [name: string, object, readonly object[], u
   ['A.16', { foo: ['bar'] }, [{ op: 'add', path: '/foo/-', value: ['abc', 'def'] }], { foo: ['bar', ['abc', 'def']] }],
 ];
 
-test('JSON patches do what RFC 6902 shows', (t) => {
+test('JSON patches match the examples of RFC 6902', (t) => {
   for (const [name, document, patch, result] of operations) {
     if (result) t.deepEqual(applyJsonPatch(document, patch) as unknown, result, name);
     else t.throws(() => applyJsonPatch(document, patch), { instanceOf: UnprocessablePatchError }, name);

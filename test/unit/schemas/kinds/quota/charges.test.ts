@@ -24,13 +24,17 @@ const charge = (id: string, memory: string) => ({
 const hard = { pods: '9', 'requests.memory': '4Gi' };
 const none = { pods: '0', 'requests.memory': '0' };
 
-test('charges are taken one after another; what is too much leaves the room to those after it', (t) => {
+test('charges apply in order, and one that exceeds the quota does not block later ones', (t) => {
   const quota = aQuota(hard, none, { own: '1' });
   const charges = [charge('a', '3Gi'), charge('b', '2Gi'), charge('c', '1Gi'), charge('a', '3Gi')];
   const next = applyAccounting(quota, { charges }, 7);
   t.deepEqual(next.status?.used, { pods: '2', 'requests.memory': '4Gi' });
   t.deepEqual([...chargesOf(next).keys()], ['a', 'c']);
-  t.is(applyAccounting(next, { charges: [charge('d', '1')] }, 8), next, 'nothing changes where all are refused');
+  t.is(
+    applyAccounting(next, { charges: [charge('d', '1')] }, 8),
+    next,
+    'the quota is unchanged if every charge is denied',
+  );
   const settled = [
     { id: 'a', isUsed: false },
     { id: 'c', isUsed: true },
@@ -38,12 +42,16 @@ test('charges are taken one after another; what is too much leaves the room to t
   ];
   const after = applyAccounting(next, { settled }, 9);
   t.deepEqual(after.status?.used, { pods: '1', 'requests.memory': '1Gi' });
-  t.deepEqual([...chargesOf(after).keys()], ['c'], 'what was written stays until it is counted');
+  t.deepEqual(
+    [...chargesOf(after).keys()],
+    ['c'],
+    'the charge of a successful write stays until a recount sees the object',
+  );
   const count = { hard, used: { pods: '1', 'requests.memory': '1Gi' }, seen: ['c'] };
   t.deepEqual(applyAccounting(after, { count }, 9).metadata.annotations, { own: '1' });
 });
 
-test('a count adds what is charged and not yet seen, until that can’t come any more', (t) => {
+test('a recount includes pending charges that it has not seen, until they expire', (t) => {
   const charged = applyAccounting(aQuota(hard, none), { charges: [charge('a', '1Gi'), charge('b', '2Gi')] }, 1_000);
   const count = { hard, used: { pods: '5', 'requests.memory': '512Mi' }, seen: ['a'] };
   const next = applyAccounting(charged, { count }, 2_000);
@@ -54,7 +62,7 @@ test('a count adds what is charged and not yet seen, until that can’t come any
   t.is(last.metadata.annotations, undefined);
 });
 
-test('a charge by a clock that was ahead is forgotten as soon as others, counted from when that is seen', (t) => {
+test('a charge with a future timestamp expires after the usual time from when it is first seen', (t) => {
   const ahead = applyAccounting(aQuota(hard, none), { charges: [charge('a', '1Gi')] }, 3_600_000);
   const count = { hard, used: none, seen: [] };
   const seen = applyAccounting(ahead, { count }, 1_000);
@@ -62,7 +70,7 @@ test('a charge by a clock that was ahead is forgotten as soon as others, counted
   t.is(chargesOf(applyAccounting(seen, { count }, 1_000 + limits.chargeMs)).size, 0);
 });
 
-test('what people write in the place of the charges counts for nothing', (t) => {
+test('a malformed charges annotation is ignored', (t) => {
   for (const text of ['', '7', 'null', '{"a":1,"b":null,"c":{"atMs":1,"amounts":{"pods":"many"}}}']) {
     const quota = aQuota(hard, none, { 'quota.troupe.dev/charges': text });
     t.is(chargesOf(quota).size, 0);
@@ -73,7 +81,7 @@ test('what people write in the place of the charges counts for nothing', (t) => 
   }
 });
 
-test('of very many charges the newest are remembered', (t) => {
+test('beyond the maximum number of charges, only the newest are recorded', (t) => {
   const charges = Array.from({ length: limits.chargesMax + 5 }, (_, i) => ({
     id: `c${i}`,
     type: 'pods',

@@ -48,7 +48,7 @@ function aService(pick: Pick): object {
   return { kind: 'Service', metadata: {}, spec: { type, ports } };
 }
 
-test('10,000 generated namespaces take of a quota what a slow model says', (t) => {
+test('quota usage matches a reference model for 10,000 random namespaces', (t) => {
   const metadata = { name: 'q', uid: 'q', namespace: 'a', resourceVersion: '1', creationTimestamp: '' };
   const hard = Object.fromEntries(HARD.map((name) => [name, '1']));
   const quota = { apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard } };
@@ -102,7 +102,7 @@ function listsIn(why: string) {
   return lists.map((list) => pairs(list).map(([name, amount]) => [name, thousandthsOf(amount!)]));
 }
 
-test('10,000 generated quotas take, refuse and give back writes as a slow model does', (t) => {
+test('10,000 random quotas admit, deny and refund writes as a reference model does', (t) => {
   const seen = { taken: 0, refused: 0, givenBack: 0, filled: 0 };
   for (let seed = 1; seed <= 10_000; seed++) {
     const pick = seededPick(seed);

@@ -30,35 +30,39 @@ type Case = readonly [
 ];
 
 const cases: readonly Case[] = [
-  ['without a quota nobody gets what is limited', CPU, [], aPod('1'), 'insufficient quota to consume: requests.cpu'],
+  ['a limited resource is denied without a quota', CPU, [], aPod('1'), 'insufficient quota to consume: requests.cpu'],
   [
-    'a quota for something else is none',
+    'a quota for another resource does not cover a limited resource',
     CPU,
     [aQuota({ pods: '9' })],
     aPod('1'),
     'insufficient quota to consume: requests.cpu',
   ],
-  ['a quota for it is enough', CPU, [aQuota({ 'requests.cpu': '9' })], aPod('1')],
-  ['who asks for nothing needs no quota', CPU, [], aPod('0')],
+  ['a quota for the limited resource covers it', CPU, [aQuota({ 'requests.cpu': '9' })], aPod('1')],
+  ['a pod that requests none of the limited resource needs no quota', CPU, [], aPod('0')],
   [
-    'a priority may need a quota of its own',
+    'a limited PriorityClass is denied without a quota scoped to it',
     FIRST,
     [aQuota({ pods: '9' })],
     aPod('1', 'high'),
     'insufficient quota to match these scopes: [{PriorityClass In [high]}]',
   ],
   [
-    'a quota for the priority is enough',
+    'a quota scoped to the limited PriorityClass covers it',
     FIRST,
     [aQuota({ pods: '9' }, { scopeSelector: { matchExpressions: [HIGH] } })],
     aPod('1', 'high'),
   ],
-  ['other priorities need none', FIRST, [], aPod('1', 'low')],
+  ['other priority classes need no quota', FIRST, [], aPod('1', 'low')],
 ];
 
 for (const [title, limited, quotas, pod, why] of cases)
   test(title, (t) => {
     const now = usageOf('pods', pod as never);
     t.is(findUncoveredUsage([limited], quotas, { type: 'pods', now, before: undefined }), why);
-    t.is(findUncoveredUsage([limited], quotas, { type: 'pods', now, before: now }), undefined, 'nothing more is taken');
+    t.is(
+      findUncoveredUsage([limited], quotas, { type: 'pods', now, before: now }),
+      undefined,
+      'an update that adds no usage is allowed',
+    );
   });

@@ -17,7 +17,7 @@ const aClaim = (spec: object = {}) => ({
   spec: { accessModes, resources: { requests: { storage: '1Gi' } }, ...spec },
 });
 
-test('a PersistentVolume waits to be bound, and says since when', (t) => {
+test('a PersistentVolume starts as Pending, and lastPhaseTransitionTime tracks phase changes', (t) => {
   const { spec, status } = created(persistentVolume, aVolume());
   t.like(spec, { persistentVolumeReclaimPolicy: 'Retain', volumeMode: 'Filesystem', hostPath: { type: '' } });
   t.deepEqual(status, { phase: 'Pending', lastPhaseTransitionTime: '2026-01-01T00:05:00Z' });
@@ -33,7 +33,7 @@ test('a PersistentVolume waits to be bound, and says since when', (t) => {
   t.is(since({ phase: 'Available', lastPhaseTransitionTime: '2025-01-01T00:00:00Z' }), '2025-01-01T00:00:00Z');
 });
 
-test('a PersistentVolume is one thing of a certain size', (t) => {
+test('a PersistentVolume needs access modes, a capacity and exactly one valid source', (t) => {
   t.deepEqual(problemsOf(persistentVolume, { spec: {} }), [
     'spec.accessModes: Required value',
     'spec.capacity: Required value',
@@ -57,7 +57,7 @@ test('a PersistentVolume is one thing of a certain size', (t) => {
   ]);
 });
 
-test('what a PersistentVolume stands for is for life', (t) => {
+test('the source of a PersistentVolume is immutable, but its claimRef may be set', (t) => {
   const stored = created(persistentVolume, aVolume());
   const bound = changed(persistentVolume, stored, ({ spec }) => (spec.claimRef = { namespace: 'default', name: 'c' }));
   t.deepEqual(bound.problems, []);
@@ -79,7 +79,7 @@ test('what a PersistentVolume stands for is for life', (t) => {
   ]);
 });
 
-test('a claim names what it is filled from under both names, or not at all', (t) => {
+test('dataSource and dataSourceRef mirror each other, and an unsupported dataSource is dropped', (t) => {
   const source = { kind: 'PersistentVolumeClaim', name: 'old' };
   const { spec } = created(persistentVolumeClaim, aClaim({ dataSource: source }));
   t.deepEqual(spec.dataSourceRef, source);
@@ -89,7 +89,7 @@ test('a claim names what it is filled from under both names, or not at all', (t)
   t.deepEqual(created(persistentVolumeClaim, aClaim({ dataSourceRef: ref })).spec.dataSource, ref);
 });
 
-test('a claim is refused in the words of Kubernetes', (t) => {
+test('an invalid PersistentVolumeClaim is rejected with the Kubernetes errors', (t) => {
   t.deepEqual(problemsOf(persistentVolumeClaim, { spec: { accessModes: ['Odd'], storageClassName: 'A' } }), [
     'spec.accessModes: Unsupported value: "Odd": supported values: "ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"',
     'spec.resources[storage]: Required value',
@@ -97,7 +97,7 @@ test('a claim is refused in the words of Kubernetes', (t) => {
   ]);
 });
 
-test('a claim gets its volume and its class once, and grows only while it is bound', (t) => {
+test('a claim gets its volumeName and class once, and can be expanded only while it is bound', (t) => {
   const stored = created(persistentVolumeClaim, aClaim());
   const grow = ({ spec }: any) => (spec.resources.requests.storage = '2Gi');
   const taken = changed(persistentVolumeClaim, stored, ({ spec }) => {
@@ -130,7 +130,7 @@ test('a claim gets its volume and its class once, and grows only while it is bou
   ]);
 });
 
-test('a StorageClass binds at once unless it says otherwise, and is what it is for life', (t) => {
+test('a StorageClass defaults to Immediate binding, and its provisioner is required and immutable', (t) => {
   const stored = created(
     storageClass,
     { provisioner: 'csi.example.test' },
@@ -151,7 +151,7 @@ test('a StorageClass binds at once unless it says otherwise, and is what it is f
   ]);
 });
 
-test('a VolumeAttributesClass has parameters, and keeps them', (t) => {
+test('the parameters of a VolumeAttributesClass are required and immutable', (t) => {
   t.deepEqual(problemsOf(volumeAttributesClass, { driverName: 'd' }), [
     'parameters: Required value: must contain at least one key/value pair',
   ]);
@@ -161,7 +161,7 @@ test('a VolumeAttributesClass has parameters, and keeps them', (t) => {
   ]);
 });
 
-test('a CSIDriver attaches volumes that last, unless it says otherwise', (t) => {
+test('a CSIDriver defaults to attachRequired and Persistent mode, and attachRequired is immutable', (t) => {
   const stored = created(csiDriver, {});
   t.deepEqual(csiDriver.cells(stored, NOW), ['x', true, false, false, '<unset>', false, 'Persistent', '5m']);
   t.deepEqual(problemsOf(csiDriver, { spec: { tokenRequests: [{ audience: 'a' }, { audience: 'a' }] } }), [
@@ -172,7 +172,7 @@ test('a CSIDriver attaches volumes that last, unless it says otherwise', (t) => 
   ]);
 });
 
-test('a driver on a node keeps its identity, but may have room for more', (t) => {
+test('the nodeID of a CSINode driver is immutable, but its allocatable count may change', (t) => {
   const driver = { name: 'csi.example.test', nodeID: 'n' };
   const stored = created(csiNode, { spec: { drivers: [driver] } });
   t.deepEqual(problemsOf(csiNode, { spec: { drivers: [driver, { ...driver, nodeID: '' }] } }), [
@@ -185,7 +185,7 @@ test('a driver on a node keeps its identity, but may have room for more', (t) =>
   t.regex(other.problems.join(), /^spec\.drivers: Invalid value: .*: field is immutable$/);
 });
 
-test('what is left of a class may change, the class and the nodes may not', (t) => {
+test('the capacity of a CSIStorageCapacity may change, but its storageClassName may not', (t) => {
   const stored = created(csiStorageCapacity, { storageClassName: 'fast', capacity: '1Gi' });
   t.deepEqual(csiStorageCapacity.cells(stored, NOW), ['x', 'fast', '1Gi']);
   t.deepEqual(changed(csiStorageCapacity, stored, (next) => (next.capacity = '2Gi')).problems, []);
@@ -194,7 +194,7 @@ test('what is left of a class may change, the class and the nodes may not', (t) 
   ]);
 });
 
-test('a VolumeAttachment is about one volume, and its status is all that its driver writes', (t) => {
+test('a VolumeAttachment needs exactly one source, its spec is immutable, and its status is writable', (t) => {
   const spec = { attacher: 'csi.example.test', nodeName: 'n', source: { persistentVolumeName: 'pv' } };
   const stored = created(volumeAttachment, { spec });
   t.deepEqual(problemsOf(volumeAttachment, { spec: { ...spec, source: {} } }), [
