@@ -19,7 +19,7 @@ const aDeployment = (image: string, replicas = 4): any => ({
   },
 });
 
-/** Both controllers, and pods that become ready as soon as they exist. */
+/** Starts the Deployment and ReplicaSet controllers. Pods become ready as soon as they exist. */
 const start = async () => {
   const stage = new Stage();
   const [deployments, sets] = [new DeploymentController(), new WorkloadController(replicaSetWorkload)];

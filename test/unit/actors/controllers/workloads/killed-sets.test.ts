@@ -1,4 +1,7 @@
-/** StatefulSets and DaemonSets whose controller is killed at any of its writes: the next one does what is left, and nothing twice. */
+/**
+ * Kills the StatefulSet or DaemonSet controller at each of its writes, and checks that its successor finishes the work
+ * without repeating any.
+ */
 import test, { type ExecutionContext } from 'ava';
 import { daemonSetWorkload } from '../../../../../actors/controllers/workloads/daemon-set/daemon-set-workload.js';
 import { statefulSetWorkload } from '../../../../../actors/controllers/workloads/stateful-set/stateful-set-workload.js';
@@ -20,7 +23,7 @@ const claims = { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: { ac
 interface Life {
   readonly type: string;
   readonly controller: () => Controller;
-  /** What the set is to be, one after the other. */
+  /** The successive desired states of the workload. */
   readonly wishes: readonly any[];
 }
 
@@ -41,7 +44,7 @@ const lives: readonly Life[] = [
   },
 ];
 
-/** A node that runs every pod at once, and ends it when it is deleted. */
+/** Simulates a node that starts every pod at once and removes it once it is deleted. */
 function runPods(stage: Stage): void {
   const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: '2026-01-01T00:00:00Z' }];
   for (const pod of stage.list('pods')) {
@@ -50,7 +53,7 @@ function runPods(stage: Stage): void {
   }
 }
 
-/** Answers which writes came through. The first controller is killed at its write number `killedAt`. */
+/** Returns the writes that succeeded. The first controller is killed at write number `killedAt`. */
 async function lived(
   { type, controller, wishes }: Life,
   killedAt: number,
@@ -87,7 +90,7 @@ async function lived(
 const countsOf = (written: readonly string[]) =>
   Object.fromEntries([...Map.groupBy(written, (write) => write)].map(([write, all]) => [write, all.length]));
 
-/** Statuses may be written more or less often: each run tells what it saw. */
+/** Ignores status writes, whose number varies because each reconcile reports what it observed. */
 const deeds = (written: readonly string[]) =>
   countsOf(written.filter((write) => !write.startsWith('replace/status')).toSorted());
 

@@ -112,7 +112,7 @@ test('old pods go while 75 % stay available, rounded up', (t) => {
 });
 
 test('old pods that are on their way out are not counted as available', (t) => {
-  // Of eight, one is being deleted: seven and two are one more than must stay.
+  // One of the eight old pods is being deleted. Seven old and two new pods are one more than the minimum.
   t.deepEqual(sizes(look(aDeployment('v2'), [aSet('v1', 7, 8, 1), aSet('v2', 6, 2, 2)])), { 'web-v1': 6 });
 });
 

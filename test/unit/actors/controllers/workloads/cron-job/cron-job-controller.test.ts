@@ -114,7 +114,10 @@ test('CronJobs that an older version only stored count from the first start, whi
 
 const hours = ['01:00', '02:00', '03:00', '04:00'];
 
-/** Which Jobs are made in four hours by a controller that is killed after its `lastWrite`th write. Each Job is complete at once, or after its hour. */
+/**
+ * Returns the Jobs created in four hours by a controller that is killed after write number `lastWrite`. Each Job
+ * completes at once if `isQuick`, and otherwise before the next hour.
+ */
 async function madeDespiteKill(lastWrite: number, isQuick: boolean, spec: object): Promise<string[]> {
   const stage = new Stage();
   let writes = 0;

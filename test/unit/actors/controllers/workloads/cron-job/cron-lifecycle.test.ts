@@ -1,4 +1,4 @@
-/** CronJobs over some minutes: what Kubernetes' conformance specs ask of them. */
+/** Runs CronJobs for several minutes and checks what the Kubernetes conformance tests require. */
 import test from 'ava';
 import { JobStage, podTemplate } from '../job/job-stage.js';
 

@@ -25,7 +25,10 @@ const surge = { updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxSur
 const two = { updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 2 } } };
 const half = { updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: '34%' } } };
 
-/** `n1`, or `n1 NoSchedule` with a taint of that effect; `silent` has what the node controller gives a node that says nothing. */
+/**
+ * Parses `n1`, or `n1 NoSchedule` for a node with a taint of that effect. `n1 silent` has the unreachable taint that
+ * the node controller adds when heartbeats stop.
+ */
 function aNode(text: string): NodeItem {
   const [name = '', effect] = text.split(' ');
   const unreachable: Taint = { key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' };
@@ -33,7 +36,7 @@ function aNode(text: string): NodeItem {
   return { name, labels: {}, taints } as unknown as NodeItem;
 }
 
-/** `n1 old ready`: the pod `n1-old` on n1. */
+/** Parses a pod such as `n1 old ready`: the pod `n1-old` on node n1. */
 function aDaemon(text: string) {
   const [node = '', age = '', ...words] = text.split(' ');
   const labels = { app: 'logs', 'pod-template-generation': age === 'new' ? '2' : '1' };
@@ -51,7 +54,7 @@ interface Given {
   readonly spec?: object;
   readonly metadata?: object;
   readonly owned?: readonly ControllerRevision[];
-  /** Pods that stay for a while after they failed. */
+  /** Failed pods that are still in backoff. */
   readonly waiting?: readonly string[];
   readonly gone?: readonly string[];
 }
@@ -238,7 +241,7 @@ test("a pod with the number of today's generation is replaced if it names anothe
     const facts = { nodes, revisions, goneNodes: new Set<string>(), backoffUntilMs: new Map(), nowMs };
     return textOf(decideDaemons({ owner: aDaemonSet(), pods: [left, pods[1]!], ...facts }).steps);
   };
-  // An earlier DaemonSet of the same name has left it.
+  // The revision is left over from an earlier DaemonSet with the same name.
   t.is(does([former, made]), 'remove n1-new');
   t.is(does([made]), '');
 });

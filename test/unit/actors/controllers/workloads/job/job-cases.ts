@@ -1,4 +1,4 @@
-/** For tables of decisions: Jobs, and their pods as short texts. */
+/** Fixtures for decision tables: builds Jobs, and their pods from short descriptions. */
 import { type JobPod, jobPodsView } from '../../../../../../actors/controllers/workloads/job/job-pod.js';
 import { job } from '../../../../../../schemas/kinds/batch/job.js';
 import type { Job } from '../../../../../../schemas/meta/object.js';
@@ -16,7 +16,10 @@ export function aJob(spec: object = {}, status?: object, metadata: object = {}):
   return object as unknown as Job;
 }
 
-/** `p1 Succeeded`, `p2 3 Failed`: the second has index 3. `counted`: without the finalizer. `exit=42`, `fails=1`, `restarts=2`, `evicted` say more. */
+/**
+ * Parses a pod such as `p1 Succeeded` or `p2 3 Failed` (completion index 3). `counted` means that it has no tracking
+ * finalizer. Other options are `exit=42`, `fails=1`, `restarts=2` and `evicted`.
+ */
 export function aJobPod(text: string): JobPod {
   const [name = '', ...words] = text.split(' ');
   const valueOf = (what: string) => words.find((word) => word.startsWith(`${what}=`))?.split('=')[1];

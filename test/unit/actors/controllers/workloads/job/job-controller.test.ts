@@ -15,7 +15,7 @@ const complete = { conditions: [{ type: 'Complete', status: 'True' }] };
 const ownPod = (word: string, name = 'own') =>
   aPod(name, [word], { metadata: { labels, finalizers, ownerReferences: [owner] } });
 
-/** Its own pod has ended, and another one that nobody owns has its labels. Answers what the controller writes at its first look. */
+/** Returns the writes of the first reconcile of a Job that has one succeeded pod and matches one orphan pod. */
 async function writesOf(controller: Controller, spec: object, status?: object): Promise<readonly string[]> {
   const stage = new Stage();
   stage.store.put('jobs.batch', aJob({ selector: { matchLabels: labels }, ...spec }, status));

@@ -1,4 +1,7 @@
-/** Jobs over many looks, by a controller that is killed between any two of its writes: each end of a pod is counted exactly once. */
+/**
+ * Reconciles Jobs many times with a controller that is killed between any two writes, and checks that each finished pod
+ * is counted exactly once.
+ */
 import test from 'ava';
 import { decideJob } from '../../../../../../actors/controllers/workloads/job/job-decision.js';
 import { finishOf } from '../../../../../../actors/controllers/workloads/job/job-finish.js';
@@ -14,7 +17,7 @@ const CHECKS_MAX = 400;
 
 class World {
   readonly pods = new Map<string, JobPod>();
-  /** By uid, what became of each pod that ended. */
+  /** The final phase of each finished pod, by UID. */
   readonly ends = new Map<string, string>();
   nowMs = Date.UTC(2026, 0, 1, 1);
   #made = 0;
@@ -25,7 +28,7 @@ class World {
     return finishOf(this.job) !== undefined;
   }
 
-  /** One look at the Job, which is left alone once it is over. Writes are made until there is no more `luck`: the controller is killed then. */
+  /** Reconciles the Job once, unless it has finished. The controller is killed after `luck` writes. */
   look(luck: number): void {
     if (this.isOver) return;
     this.nowMs += HOUR;
@@ -57,7 +60,7 @@ class World {
     );
   }
 
-  /** A pod that is being deleted is gone once it has ended and nobody holds it. */
+  /** A terminating pod is removed once it has finished and has no finalizer. */
   #set(uid: string, change: Partial<JobPod>): void {
     const pod = this.pods.get(uid);
     if (!pod) return;

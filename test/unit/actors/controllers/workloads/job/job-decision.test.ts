@@ -215,7 +215,7 @@ test('a Job that has ended must have begun, and not after its end', (t) => {
   t.deepEqual(timesOf({ suspend: true }, undefined), ['2026-01-01T01:00:00Z', '2026-01-01T01:00:00Z']);
 });
 
-/** What events say, beside that pods came and went. */
+/** Returns the planned events, other than those for creating and deleting pods. */
 function told(...given: Parameters<typeof decided>): string[] {
   const { steps = [] } = decided(...given).plan;
   return steps.flatMap((step) => ('event' in step ? `${step.event.reason}: ${step.event.message}` : []));

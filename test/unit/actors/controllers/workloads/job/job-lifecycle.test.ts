@@ -1,4 +1,4 @@
-/** Whole lives of Jobs: what Kubernetes' conformance specs ask of them. */
+/** Runs Jobs from start to finish and checks what the Kubernetes conformance tests require. */
 import test from 'ava';
 import { conditionOf } from '../../../../../../schemas/meta/conditions.js';
 import { type ExitCodes, JobStage } from './job-stage.js';
@@ -19,7 +19,7 @@ interface Life {
   readonly spec: object;
   readonly pod?: object;
   readonly ends: ExitCodes;
-  /** The reason and what the status says. */
+  /** The expected condition reason and status fields. */
   readonly gives: readonly [reason: string, status: object];
 }
 

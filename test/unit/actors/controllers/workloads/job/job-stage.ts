@@ -1,4 +1,4 @@
-/** Jobs on a whole control plane in virtual time. A test says how their pods end, in place of a node. */
+/** Runs Jobs on a full control plane in virtual time. There is no node: the test decides how each pod exits. */
 import { formatTime } from '../../../../../../schemas/meta/time.js';
 import { ApiStage } from '../../../../../harness/api-stage.js';
 
@@ -8,7 +8,10 @@ const INDEX = 'batch.kubernetes.io/job-completion-index';
 const MERGE = { 'content-type': 'application/merge-patch+json' };
 const STEPS_MAX = 2_000;
 
-/** The exit code of a container, by its index and by how many have ended before it there; undefined for one that runs on. */
+/**
+ * Returns the exit code of a container, given its completion index and how many containers of that index have exited
+ * before. Undefined keeps the container running.
+ */
 export type ExitCodes = (index: number, before: number) => number | undefined;
 
 export class JobStage {
@@ -54,7 +57,7 @@ export class JobStage {
     return this.api.ok('POST', `${PODS}/${name}/eviction`, { metadata: { name } });
   }
 
-  /** Lets time go on until it holds. */
+  /** Advances time until the condition holds. */
   async until(holds: () => Promise<boolean>, stepMs = 200): Promise<void> {
     for (let i = 0; !(await holds()); i++) {
       if (i > STEPS_MAX) throw new Error(`never: ${holds.toString()}`);
