@@ -55,7 +55,7 @@ const roll = (stage: Stage, image: string, spec = {}) => {
   stage.store.put('deployments.apps', { ...old, metadata, spec: { ...old.spec, template, ...spec } });
 };
 
-test('a Deployment comes up, rolls without ever having fewer available than asked, and remembers one revision', async (t) => {
+test('a Deployment rolls out without losing availability, and keeps one old revision', async (t) => {
   const { stage, run } = await start();
   stage.store.put('deployments.apps', aDeployment('v1'));
   await run();
@@ -91,7 +91,7 @@ test('a Deployment comes up, rolls without ever having fewer available than aske
   );
 });
 
-test('a ReplicaSet that is refused is told in the condition Progressing and by an event', async (t) => {
+test('a rejected ReplicaSet is reported in the Progressing condition and in an event', async (t) => {
   const { stage, run } = await start();
   stage.client.refuse = (call, type) => {
     if (call === 'create' && type === 'replicasets.apps') {
@@ -111,7 +111,7 @@ test('a ReplicaSet that is refused is told in the condition Progressing and by a
   );
 });
 
-test('a name that another template has taken counts as a collision and is avoided', async (t) => {
+test('a ReplicaSet name collision increments collisionCount, and another name is used', async (t) => {
   const { stage, run } = await start();
   stage.store.put('deployments.apps', aDeployment('v1'));
   await run();

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { FailureBackoff } from '../../../../../actors/controllers/workloads/failure-backoff.js';
 
-test('the first failed pod of a place makes room at once, the next ones later each time', (t) => {
+test('the first failed pod of a key is replaced at once, and later ones with exponential backoff', (t) => {
   const backOff = new FailureBackoff(4_000);
   let nowMs = 1_000_000;
   const waits = ['a', 'b', 'c', 'd', 'e'].map((pod) => {
@@ -16,7 +16,7 @@ test('the first failed pod of a place makes room at once, the next ones later ea
   t.is(backOff.backoffUntilMs('n1', ['f'], nowMs + 8_001), nowMs + 8_001);
 });
 
-test('two failed pods in one place do not put each other off, however often they are looked at', (t) => {
+test('repeated checks of two failed pods with the same key do not extend the backoff', (t) => {
   const backOff = new FailureBackoff(900_000);
   backOff.backoffUntilMs('n1', ['first'], 0);
   t.is(backOff.backoffUntilMs('n1', ['new'], 0), 1_000);

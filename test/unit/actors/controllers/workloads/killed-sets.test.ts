@@ -95,7 +95,7 @@ const deeds = (written: readonly string[]) =>
   countsOf(written.filter((write) => !write.startsWith('replace/status')).toSorted());
 
 for (const life of lives)
-  test(`nothing is done twice or left out, whenever the controller is killed: ${life.type}`, async (t: ExecutionContext) => {
+  test(`no write is repeated or skipped, whenever the controller is killed: ${life.type}`, async (t: ExecutionContext) => {
     const calm = await lived(life, -1);
     t.true(calm.written.length > 10);
     const { status } = calm.stage.get(life.type, 'default', 'db');

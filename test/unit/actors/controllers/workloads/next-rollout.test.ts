@@ -73,7 +73,7 @@ const look = (deployment: any, replicaSets: any[], more: any = {}) =>
 const sizes = (plan: any) => Object.fromEntries(plan.updates.map((set: any) => [set.metadata.name, set.spec.replicas]));
 const condition = (plan: any, type: string) => plan.deployment.status.conditions.find((c: any) => c.type === type);
 
-test('the first look plans a ReplicaSet of full size with hash, revision 1 and its annotations', (t) => {
+test('the first reconcile plans a full-size ReplicaSet with the hash, revision 1 and annotations', (t) => {
   const annotations = {
     'kubernetes.io/change-cause': 'first',
     'kubectl.kubernetes.io/last-applied-configuration': '{}',
@@ -98,34 +98,34 @@ test('the first look plans a ReplicaSet of full size with hash, revision 1 and i
   t.is(plan.deployment.status?.observedGeneration, 1);
 });
 
-test('a new template starts with the surge of 25 %, rounded up', (t) => {
+test('a new template starts with a maxSurge of 25%, rounded up', (t) => {
   const plan = look(aDeployment('v2'), [aSet('v1', 10, 10, 1)]);
   t.is(plan.create?.spec?.replicas, 3);
   t.is(plan.create?.metadata.annotations?.['deployment.kubernetes.io/revision'], '2');
   t.deepEqual(sizes(plan), {});
 });
 
-test('old pods go while 75 % stay available, rounded up', (t) => {
+test('old pods are scaled down as long as 75%, rounded up, stay available', (t) => {
   const plan = look(aDeployment('v2'), [aSet('v1', 10, 10, 1), aSet('v2', 3, 0, 2)]);
   t.deepEqual(sizes(plan), { 'web-v1': 8 });
   t.deepEqual([...plan.scalings.values()], ['Scaled down replica set web-v1 from 10 to 8']);
 });
 
-test('old pods that are on their way out are not counted as available', (t) => {
+test('old pods that are about to be deleted do not count as available', (t) => {
   // One of the eight old pods is being deleted. Seven old and two new pods are one more than the minimum.
   t.deepEqual(sizes(look(aDeployment('v2'), [aSet('v1', 7, 8, 1), aSet('v2', 6, 2, 2)])), { 'web-v1': 6 });
 });
 
-test('unhealthy old pods go first, and make room', (t) => {
+test('unhealthy old pods are scaled down first', (t) => {
   const plan = look(aDeployment('v3'), [aSet('v1', 4, 4, 1), aSet('v2', 4, 0, 2), aSet('v3', 5, 5, 3)]);
   t.deepEqual(sizes(plan), { 'web-v1': 3, 'web-v2': 0 });
 });
 
-test('a rollout whose new pods do not become available stops at its bounds', (t) => {
+test('a rollout whose new pods do not become available stops at maxSurge and maxUnavailable', (t) => {
   t.deepEqual(sizes(look(aDeployment('v2'), [aSet('v1', 8, 8, 1), aSet('v2', 5, 0, 2)])), {});
 });
 
-test('scaling in the middle of a rollout is shared out in proportion', (t) => {
+test('scaling during a rollout is distributed proportionally', (t) => {
   const sets = [aSet('v1', 8, 8, 1), aSet('v2', 5, 5, 2)];
   const plan = look(aDeployment('v2', { replicas: 20 }), sets);
   t.deepEqual(sizes(plan), { 'web-v1': 15, 'web-v2': 10 });
@@ -140,7 +140,7 @@ test('Recreate waits until the last old pod is gone', (t) => {
   t.is(look(deployment, [aSet('v1', 0, 0, 1)]).create?.spec?.replicas, 10);
 });
 
-test('a paused Deployment scales and says so, but does not roll', (t) => {
+test('a paused Deployment scales and reports DeploymentPaused, but does not roll out', (t) => {
   const plan = look(aDeployment('v2', { paused: true, replicas: 12 }), [aSet('v1', 10, 10, 1)]);
   t.is(plan.create, undefined);
   t.deepEqual(sizes(plan), { 'web-v1': 12 });
@@ -151,13 +151,13 @@ test('a paused Deployment scales and says so, but does not roll', (t) => {
   });
 });
 
-test('a revision of 64 bits is followed by the next one, whatever a double makes of it', (t) => {
+test('a 64-bit revision is incremented without loss of precision', (t) => {
   const annotations = { 'deployment.kubernetes.io/revision': '3546343826724305832' };
   const plan = look(aDeployment('v2'), [aSet('v1', 10, 10, 1, { annotations })]);
   t.is(plan.deployment.metadata.annotations?.['deployment.kubernetes.io/revision'], '3546343826724305833');
 });
 
-test('undo makes an old ReplicaSet the newest again and remembers which revision it was', (t) => {
+test('a rollback gives the old ReplicaSet the newest revision and records its revision history', (t) => {
   const plan = look(aDeployment('v1'), [aSet('v1', 0, 0, 1), aSet('v2', 10, 10, 2)]);
   t.is(plan.create, undefined);
   const [back] = plan.updates.filter((set) => set.metadata.name === 'web-v1');
@@ -167,7 +167,7 @@ test('undo makes an old ReplicaSet the newest again and remembers which revision
   t.is(plan.deployment.metadata.annotations?.['deployment.kubernetes.io/revision'], '3');
 });
 
-test('a complete rollout says that its ReplicaSet has progressed, and forgets what is beyond its history limit', (t) => {
+test('a complete rollout reports NewReplicaSetAvailable and enforces revisionHistoryLimit', (t) => {
   const status = { replicas: 10, updatedReplicas: 10, availableReplicas: 10, observedGeneration: 1 };
   const sets = [aSet('v1', 0, 0, 1), aSet('v2', 0, 0, 2), aSet('v3', 10, 10, 3)];
   const plan = look(aDeployment('v3', { revisionHistoryLimit: 1 }, { status }), sets);
@@ -183,7 +183,7 @@ test('a complete rollout says that its ReplicaSet has progressed, and forgets wh
   t.like(condition(plan, 'Available'), { status: 'True', message: 'Deployment has minimum availability.' });
 });
 
-test('a rollout that stands still past its deadline has timed out, and is looked at again before that', (t) => {
+test('a stalled rollout is requeued until its progress deadline, and then times out', (t) => {
   const progressing = (at: string) => ({
     status: {
       replicas: 13,
@@ -214,7 +214,7 @@ test('a rollout that stands still past its deadline has timed out, and is looked
   });
 });
 
-test('a look at a settled Deployment changes nothing', (t) => {
+test('reconciling a stable Deployment changes nothing', (t) => {
   const sets = [aSet('v1', 10, 10, 1)];
   const first = look(aDeployment('v1'), sets).deployment;
   const second = look(first, sets);

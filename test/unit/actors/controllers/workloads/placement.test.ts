@@ -14,16 +14,16 @@ const isN1 = { matchFields: [{ key: 'metadata.name', operator: 'In', values: ['n
 const taint = (effect: 'NoExecute' | 'NoSchedule' | 'PreferNoSchedule') => [{ key: 'k', effect }];
 
 const table: readonly [string, object, NodeItem, string][] = [
-  ['a template without wishes', {}, aNode(), 'starts stays'],
-  ['a nodeSelector that the node has', { nodeSelector: { disk: 'ssd' } }, aNode(), 'starts stays'],
-  ['another nodeSelector', { nodeSelector: { disk: 'hdd' } }, aNode(), ''],
-  ['a label that only objects have', { nodeSelector: { constructor: 'x' } }, aNode(), ''],
-  ['a node of its own', { nodeName: 'n2' }, aNode(), ''],
-  ['a required label', requiring(isHdd), aNode(), ''],
-  ['a required name', requiring(isN1), aNode(), 'starts stays'],
-  ['a taint against new pods', {}, aNode(taint('NoSchedule')), 'stays'],
-  ['a taint against all pods', {}, aNode(taint('NoExecute')), ''],
-  ['a taint that only asks', {}, aNode(taint('PreferNoSchedule')), 'starts stays'],
+  ['a template without constraints', {}, aNode(), 'starts stays'],
+  ['a matching nodeSelector', { nodeSelector: { disk: 'ssd' } }, aNode(), 'starts stays'],
+  ['a nodeSelector that does not match', { nodeSelector: { disk: 'hdd' } }, aNode(), ''],
+  ['a nodeSelector key that is a property of Object.prototype', { nodeSelector: { constructor: 'x' } }, aNode(), ''],
+  ['a nodeName of another node', { nodeName: 'n2' }, aNode(), ''],
+  ['a required label that the node lacks', requiring(isHdd), aNode(), ''],
+  ['a required node name that matches', requiring(isN1), aNode(), 'starts stays'],
+  ['a NoSchedule taint', {}, aNode(taint('NoSchedule')), 'stays'],
+  ['a NoExecute taint', {}, aNode(taint('NoExecute')), ''],
+  ['a PreferNoSchedule taint', {}, aNode(taint('PreferNoSchedule')), 'starts stays'],
   ['a tolerated taint', { tolerations: [{ operator: 'Exists' }] }, aNode(taint('NoExecute')), 'starts stays'],
 ];
 
@@ -39,7 +39,7 @@ for (const [title, spec, node, allowed] of table)
     );
   });
 
-test('a pod is made as drafted: its labels beside the template’s, its node required, its claims in place of volumes', (t) => {
+test('a pod gets the extra labels, the required node affinity and the PVC volumes of its draft', (t) => {
   const owner = {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',

@@ -6,7 +6,7 @@ const NOW = 1_000_000_000;
 const refused = (count: number, agoMs = 0) =>
   Array.from({ length: count }, () => ({ refused: true, createdMs: NOW - agoMs }) as PodItem);
 
-test('the more pods were refused, the later the next is made, up to a minute', (t) => {
+test('the backoff grows with the number of rejected pods, up to a minute', (t) => {
   t.is(rejectionBackoffMs(refused(9), 1, NOW), 0);
   t.is(rejectionBackoffMs(refused(10), 1, NOW), 1_000);
   t.is(rejectionBackoffMs(refused(13, 3_000), 1, NOW), 5_000);
@@ -14,7 +14,7 @@ test('the more pods were refused, the later the next is made, up to a minute', (
   t.is(rejectionBackoffMs(refused(50, 700_000), 1, NOW), 0);
 });
 
-test('many replicas may be refused once each, and pods that failed by themselves are made anew at once', (t) => {
+test('there is no backoff for about one rejection per replica, or for pods that failed on their own', (t) => {
   t.is(rejectionBackoffMs(refused(150), 100, NOW), 0);
   t.is(
     rejectionBackoffMs(

@@ -28,7 +28,7 @@ const finish = (stage: Stage, time: string, state: string) => {
   stage.store.put('jobs.batch', { ...job, status: aJob(`${time} ${state}`).status });
 };
 
-test('a Job is made at its time, noted as active, and its success is remembered', async (t) => {
+test('a Job is created on schedule, listed as active, and its success is recorded', async (t) => {
   const { stage, runAt, cronJob } = await onStage('01:00');
   const [job] = stage.list('jobs.batch');
   t.like(job, {
@@ -49,7 +49,7 @@ test('a Job is made at its time, noted as active, and its success is remembered'
   ]);
 });
 
-test('a run that is held up is told of once, and what it waits for can be deleted', async (t) => {
+test('a blocked run emits one event, and starts once the blocking Job is deleted', async (t) => {
   const status = { active: [reference('01:00')], lastScheduleTime: at('01:00') };
   const { stage, runAt, cronJob } = await onStage('01:10', { concurrencyPolicy: 'Forbid' }, status);
   t.deepEqual(cronJob().status, { lastScheduleTime: at('01:00') });
@@ -61,7 +61,7 @@ test('a run that is held up is told of once, and what it waits for can be delete
   t.like(cronJob().status, { active: [{ name: jobName('03:00') }], lastScheduleTime: at('03:00') });
 });
 
-test('a Job that is replaced goes with its pods before the next one comes', async (t) => {
+test('Replace deletes the running Job before it creates the next one', async (t) => {
   const { stage, runAt } = await onStage('01:00', { concurrencyPolicy: 'Replace' });
   stage.client.calls.length = 0;
   await runAt('02:00');
@@ -75,7 +75,7 @@ test('a Job that is replaced goes with its pods before the next one comes', asyn
   );
 });
 
-test('a Job that is refused is told of and tried again; a name that is taken is left for the next time', async (t) => {
+test('a rejected Job emits an event and is retried, and a run whose Job name is taken is skipped', async (t) => {
   const { stage, runAt, cronJob } = await onStage('00:30');
   stage.client.refuse = (call) => {
     if (call === 'create') throw new StatusError(403, 'Forbidden', 'exceeded quota');
@@ -91,7 +91,7 @@ test('a Job that is refused is told of and tried again; a name that is taken is 
   t.like(cronJob().status, { active: [{ name: jobName('03:00') }] });
 });
 
-test('CronJobs that an older version only stored count from the first start, which outlives the process', async (t) => {
+test('a CronJob that was never reconciled is scheduled from the first controller start, across restarts', async (t) => {
   const stage = new Stage();
   const create = stage.client.create.bind(stage.client);
   stage.client.create = (type, draft) => {
@@ -155,7 +155,7 @@ function completeAll(stage: Stage): void {
 }
 
 for (const concurrencyPolicy of ['Allow', 'Forbid', 'Replace']) {
-  test(`whenever the controller is killed, no run is doubled or lost (${concurrencyPolicy})`, async (t) => {
+  test(`no run is duplicated or lost, whenever the controller is killed (${concurrencyPolicy})`, async (t) => {
     const expected = hours.map((time) => `create jobs.batch default/${jobName(time)}`);
     for (let lastWrite = 1; lastWrite <= 16; lastWrite++) {
       for (const isQuick of [true, false]) {

@@ -5,10 +5,10 @@ import { JobStage, podTemplate } from '../job/job-stage.js';
 const CRON_JOBS = '/apis/batch/v1/namespaces/default/cronjobs';
 
 for (const [what, spec, active] of [
-  ['Allow: each minute has a Job, beside those that run', { concurrencyPolicy: 'Allow' }, 3],
+  ['Allow: a Job starts every minute, alongside the running ones', { concurrencyPolicy: 'Allow' }, 3],
   ['Forbid: no Job starts while another runs', { concurrencyPolicy: 'Forbid' }, 1],
-  ['Replace: the next Job ends the one before', { concurrencyPolicy: 'Replace' }, 1],
-  ['a suspended CronJob makes none', { suspend: true }, 0],
+  ['Replace: each Job replaces the previous one', { concurrencyPolicy: 'Replace' }, 1],
+  ['a suspended CronJob creates no Jobs', { suspend: true }, 0],
 ] as const) {
   test(what, async (t) => {
     const stage = await JobStage.start(t, () => undefined, 'cronjob-controller', 'generic-garbage-collector');

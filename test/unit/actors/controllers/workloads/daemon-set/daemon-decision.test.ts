@@ -83,93 +83,109 @@ const olds = ['n1 old ready', 'n2 old ready', 'n3 old ready'];
 
 const table: readonly [string, Given, string][] = [
   ['each node gets a pod', {}, 'create n1 n2 n3'],
-  ['a node with a pod gets no other', { pods: ['n1 new ready', 'n2 new unbound'] }, 'create n3'],
+  ['a node with a pod gets no second one', { pods: ['n1 new ready', 'n2 new unbound'] }, 'create n3'],
   [
-    'a tainted node gets none, but keeps what it has',
+    'a node with a NoSchedule taint gets no pod, but keeps an existing one',
     { nodes: ['n1 NoSchedule', 'n2 NoSchedule'], pods: ['n1 new ready'] },
     '',
   ],
-  ['a node whose taint evicts loses its pod', { nodes: ['n1 NoExecute'], pods: ['n1 new ready'] }, 'remove n1-new'],
-  ['a pod that still ends fills its node', { nodes: ['n1'], pods: ['n1 new ready ending'] }, ''],
+  ['a node with a NoExecute taint loses its pod', { nodes: ['n1 NoExecute'], pods: ['n1 new ready'] }, 'remove n1-new'],
+  ['a terminating pod blocks a new one on its node', { nodes: ['n1'], pods: ['n1 new ready ending'] }, ''],
   [
-    'one that has ended does not, though it is still there',
+    'a terminating pod that has already failed does not block a new one',
     { nodes: ['n1'], pods: ['n1 new Failed ending'] },
     'create n1',
   ],
-  ['a failed pod makes room', { nodes: ['n1'], pods: ['n1 new Failed'] }, 'FailedDaemonPod; remove n1-new'],
-  ['but not before its time', { nodes: ['n1'], pods: ['n1 new Failed'], waiting: ['n1-new'] }, ''],
-  ['nor does surge go round that', { nodes: ['n1'], pods: ['n1 new Failed'], waiting: ['n1-new'], spec: surge }, ''],
+  ['a failed pod is deleted', { nodes: ['n1'], pods: ['n1 new Failed'] }, 'FailedDaemonPod; remove n1-new'],
+  ['a failed pod is kept during its backoff', { nodes: ['n1'], pods: ['n1 new Failed'], waiting: ['n1-new'] }, ''],
+  [
+    'maxSurge does not bypass the backoff',
+    { nodes: ['n1'], pods: ['n1 new Failed'], waiting: ['n1-new'], spec: surge },
+    '',
+  ],
   [
     'a pod that succeeded is replaced',
     { nodes: ['n1'], pods: ['n1 new Succeeded'] },
     'SucceededDaemonPod; remove n1-new',
   ],
   [
-    'of two pods on a node the bound one stays',
+    'of two pods for a node, the bound one is kept',
     { nodes: ['n1'], pods: ['n1 new unbound', 'n1 old ready'] },
     'remove n1-new',
   ],
   [
-    'a pod that waits for a node that is gone is deleted',
+    'an unbound pod for a deleted node is deleted',
     { nodes: [], pods: ['n9 new unbound'], gone: ['n9'] },
     'remove n9-new',
   ],
-  ['a DaemonSet that is being deleted does nothing', { metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } }, ''],
-  ['one that selects everything says so, and no more', { spec: { selector: {} } }, 'SelectingAll'],
+  ['a terminating DaemonSet creates no pods', { metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } }, ''],
+  ['an empty selector only emits SelectingAll', { spec: { selector: {} } }, 'SelectingAll'],
 
   ['a rollout replaces one pod', { pods: olds }, 'remove n1-old'],
-  ['a rollout replaces as many as may be unavailable', { pods: olds, spec: two }, 'remove n1-old n2-old'],
-  ['a share of the nodes is rounded up', { pods: olds, spec: half }, 'remove n1-old n2-old'],
+  ['a rollout replaces up to maxUnavailable pods', { pods: olds, spec: two }, 'remove n1-old n2-old'],
+  ['a maxUnavailable percentage is rounded up', { pods: olds, spec: half }, 'remove n1-old n2-old'],
   [
-    'an old pod that is no use goes first, and counts',
+    'an unavailable old pod is replaced first and counts toward maxUnavailable',
     { pods: ['n1 old ready', 'n2 old unready', 'n3 old ready'] },
     'remove n2-old',
   ],
-  ['a new pod that is not available yet holds up the next', { pods: ['n1 new unready', ...olds.slice(1)] }, ''],
-  ['minReadySeconds must have passed', { pods: ['n1 new late', ...olds.slice(1)], spec: { minReadySeconds: 5 } }, ''],
-  ['a rollout waits for a pod that ends', { pods: ['n1 old ready ending', ...olds.slice(1)] }, ''],
+  ['a new pod that is not yet available blocks the rollout', { pods: ['n1 new unready', ...olds.slice(1)] }, ''],
   [
-    'a node that was silent before holds up nobody',
+    'a rollout waits for minReadySeconds',
+    { pods: ['n1 new late', ...olds.slice(1)], spec: { minReadySeconds: 5 } },
+    '',
+  ],
+  ['a rollout waits for a terminating pod', { pods: ['n1 old ready ending', ...olds.slice(1)] }, ''],
+  [
+    'an unreachable node with an old pod does not block the rollout',
     { nodes: ['n1 silent', 'n2', 'n3'], pods: ['n1 old unready', ...olds.slice(1)] },
     'remove n2-old',
   ],
   [
-    'one that fell silent with its new pod does',
+    'an unreachable node with a new pod blocks the rollout',
     { nodes: ['n1 silent', 'n2', 'n3'], pods: ['n1 new unready', ...olds.slice(1)] },
     '',
   ],
   ['with OnDelete nothing is replaced', { pods: olds, spec: { updateStrategy: { type: 'OnDelete' } } }, ''],
 
-  ['with surge a new pod comes beside an old one', { pods: olds, spec: surge }, 'create n1'],
+  ['with maxSurge, a new pod is created alongside an old one', { pods: olds, spec: surge }, 'create n1'],
   [
-    'beside one of no use at once',
+    'with maxSurge, an unavailable old pod gets its replacement at once',
     { pods: ['n1 old ready', 'n2 old unready', 'n3 old ready'], spec: surge },
     'create n2 n1',
   ],
-  ['the old one stays until the new one is available', { pods: [...olds, 'n1 new unready'], spec: surge }, ''],
-  ['and then goes', { pods: [...olds, 'n1 new ready'], spec: surge }, 'remove n1-old'],
   [
-    'or when it is no use any more',
+    'with maxSurge, the old pod is kept until the new one is available',
+    { pods: [...olds, 'n1 new unready'], spec: surge },
+    '',
+  ],
+  [
+    'with maxSurge, the old pod is deleted once the new one is available',
+    { pods: [...olds, 'n1 new ready'], spec: surge },
+    'remove n1-old',
+  ],
+  [
+    'with maxSurge, an unavailable old pod is deleted before the new one is available',
     { nodes: ['n1'], pods: ['n1 old unready', 'n1 new unready'], spec: surge },
     'remove n1-old',
   ],
   [
-    'of two old pods the one that serves stays, and a new one waits for the surge',
+    'with maxSurge, the unready one of two old pods is deleted before a new pod is created',
     { nodes: ['n1'], pods: ['n1 bad unready', 'n1 old ready'], spec: surge },
     'remove n1-bad',
   ],
   [
-    'with surge the successor of a pod that ends does not wait',
+    'with maxSurge, a terminating pod is replaced at once',
     { nodes: ['n1'], pods: ['n1 new ready ending'], spec: surge },
     'create n1',
   ],
   [
-    'on a node that fits no more the old pod goes when another node has one in its place',
+    'with maxSurge, an old pod on an ineligible node is kept while the new pod elsewhere is unready',
     { nodes: ['n1 NoSchedule', 'n2'], pods: ['n1 old ready', 'n2 new unready'], spec: surge },
     '',
   ],
   [
-    'which is then',
+    'with maxSurge, an old pod on an ineligible node is deleted once the new pod elsewhere is ready',
     { nodes: ['n1 NoSchedule', 'n2'], pods: ['n1 old ready', 'n2 new ready'], spec: surge },
     'remove n1-old',
   ],
@@ -178,7 +194,7 @@ const table: readonly [string, Given, string][] = [
 for (const [title, given, expected] of table)
   test(`DaemonSet: ${title}`, (t) => t.is(textOf(decided(given).steps), expected));
 
-test('a pod is made for its node, with the tolerations that keep it there, and is known by its revision', (t) => {
+test('a pod is created for its node, with the DaemonSet tolerations and the revision labels', (t) => {
   const { steps = [] } = decided({ nodes: ['n1'], spec: {} });
   const [write, create] = [steps.find((step) => 'write' in step), steps.find((step) => 'create' in step)];
   const revision = (write as any).write[0].create;
@@ -199,7 +215,7 @@ test('a pod is made for its node, with the tolerations that keep it there, and i
   ]);
 });
 
-test('the status counts nodes by their oldest pods, and keeps what others wrote into it', (t) => {
+test('the status counts each node by its oldest pod, and keeps conditions written by others', (t) => {
   const conditions = [{ type: 'Mine', status: 'True' }];
   const given = {
     nodes: ['n1', 'n2', 'n3', 'n4 NoSchedule'],
@@ -228,7 +244,7 @@ test('the status counts nodes by their oldest pods, and keeps what others wrote 
   });
 });
 
-test("a pod with the number of today's generation is replaced if it names another template, and stays if its revision is gone", (t) => {
+test('a pod with the current generation but another revision is replaced, unless that revision is gone', (t) => {
   const { steps = [] } = decided({});
   const made = (steps.find((step) => 'write' in step) as any).write[0].create;
   const labels = { 'controller-revision-hash': 'former' };
@@ -246,7 +262,7 @@ test("a pod with the number of today's generation is replaced if it names anothe
   t.is(does([made]), '');
 });
 
-test('of two revisions of one template the newer stays: first its pods are relabelled, then the other goes', (t) => {
+test('of two identical revisions the newer is kept: pods are relabelled, then the older is deleted', (t) => {
   const { steps = [] } = decided({});
   const made = (steps.find((step) => 'write' in step) as any).write[0].create;
   const revisionOf = (name: string, revision: number) =>

@@ -17,7 +17,7 @@ const aDaemonSet = (name = 'logs', nodeSelector?: object) => ({
   },
 });
 
-test('each node has one pod, whichever pods or nodes come and go', async (t) => {
+test('each node has exactly one pod as pods are deleted and nodes are added or removed', async (t) => {
   const { client, objects, until, addNode } = await openControllers(t);
   const living = () => objects('pods').filter(({ metadata }) => !metadata.deletionTimestamp);
   const nodes = () => living().map(({ spec }) => spec.nodeName ?? '');
@@ -56,7 +56,7 @@ async function startStage() {
   return { stage, run: () => stage.run(controller) };
 }
 
-test('of 5,000 heartbeats and statuses of nodes none wakes a DaemonSet, and a new label only that which asks for it', async (t) => {
+test('node status updates enqueue no DaemonSet, and a new label enqueues only those that select it', async (t) => {
   const { stage, run } = await startStage();
   for (let i = 0; i < 50; i++) stage.store.put('nodes', aNode(`n${i}`, {}));
   stage.store.put('daemonsets.apps', aDaemonSet());
@@ -72,7 +72,7 @@ test('of 5,000 heartbeats and statuses of nodes none wakes a DaemonSet, and a ne
   t.deepEqual([...stage.queue], ['default/gpu']);
 });
 
-test('a node that has refused its daemon again and again gets it at once when its pressure is over', async (t) => {
+test('the backoff for failed pods on a node is reset when its disk pressure ends', async (t) => {
   const { stage, run } = await startStage();
   const taints = [{ key: 'node.kubernetes.io/disk-pressure', effect: 'NoSchedule' }];
   stage.store.put('nodes', { ...aNode('n1', {}), spec: { taints } });
@@ -89,7 +89,7 @@ test('a node that has refused its daemon again and again gets it at once when it
   t.deepEqual(phases(), ['Pending']);
 });
 
-test('a second revision of a template may stand until something else happens, and a deleted one comes back', async (t) => {
+test('a duplicate ControllerRevision triggers no reconcile, and a deleted one is recreated', async (t) => {
   const { stage, run } = await startStage();
   stage.store.put('daemonsets.apps', aDaemonSet());
   await run();

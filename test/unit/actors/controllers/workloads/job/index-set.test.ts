@@ -6,7 +6,7 @@ const END = 12;
 const indexes = fc.uniqueArray(fc.nat(END - 1));
 const setOf = (...among: number[]) => IndexSet.parse('', END).with(among);
 
-test('a set of indexes answers as a list of numbers would, and reads what it writes', (t) => {
+test('an IndexSet behaves like a list of numbers and round-trips through its text form', (t) => {
   fc.assert(
     fc.property(indexes, indexes, (some, others) => {
       const [a, b] = [setOf(...some), setOf(...others)];
@@ -25,8 +25,8 @@ test('a set of indexes answers as a list of numbers would, and reads what it wri
   );
 });
 
-test('it is written as Kubernetes writes it', (t) => {
+test('an IndexSet uses the text format of Kubernetes', (t) => {
   t.is(setOf(0, 1, 3, 5, 6, 7, 8).text, '0,1,3,5-8');
-  t.is(IndexSet.parse('0-4,7,9-11', 10).text, '0-4,7,9', 'without what is beyond the end');
-  t.is(IndexSet.parse('x,3-1,2', 10).text, '2', 'without what makes no sense');
+  t.is(IndexSet.parse('0-4,7,9-11', 10).text, '0-4,7,9', 'out-of-range indexes are dropped');
+  t.is(IndexSet.parse('x,3-1,2', 10).text, '2', 'invalid intervals are dropped');
 });

@@ -28,24 +28,24 @@ async function writesOf(controller: Controller, spec: object, status?: object): 
 }
 
 for (const [what, spec, status] of [
-  ['that somebody else manages', { managedBy: 'example.org/jobs' }, undefined],
+  ['that another controller manages', { managedBy: 'example.org/jobs' }, undefined],
   ['that is finished', {}, complete],
 ] as const) {
-  test(`a Job ${what} is left alone: no pod is adopted, made or let go`, async (t) =>
+  test(`a Job ${what} is left alone: no pod is adopted, created or released`, async (t) =>
     t.deepEqual(await writesOf(new WorkloadController(jobWorkload), spec, status), []));
 }
 
-test('any other one adopts what has its labels', async (t) =>
+test('an active Job adopts orphan pods that match its selector', async (t) =>
   t.true((await writesOf(new WorkloadController(jobWorkload), {})).includes('patch pods default/stray')));
 
-test("a pod that its Job still held when it finished is let go, unless the Job is somebody else's", async (t) => {
+test('pods of a finished Job lose the tracking finalizer, unless another controller manages the Job', async (t) => {
   const released = ['patch pods default/own'];
   t.deepEqual(await writesOf(new JobOrphansController(), {}), []);
   t.deepEqual(await writesOf(new JobOrphansController(), {}, complete), released);
   t.deepEqual(await writesOf(new JobOrphansController(), { managedBy: 'example.org/jobs' }, complete), []);
 });
 
-test('a pod that succeeds just when it is no longer wanted is kept until that is counted', async (t) => {
+test('a surplus pod that succeeds just before it is deleted is kept until it is counted', async (t) => {
   const stage = new Stage();
   stage.store.put('jobs.batch', aJob({ selector: { matchLabels: labels }, parallelism: 0 }));
   stage.store.put('pods', ownPod('ready'));
@@ -59,7 +59,7 @@ test('a pod that succeeds just when it is no longer wanted is kept until that is
   t.false(stage.client.calls.includes('delete pods default/own'));
 });
 
-test('a pod that failed on a node whose clock is ahead delays the next one by no more than any other', async (t) => {
+test('a finish time from a node whose clock is ahead does not extend the backoff', async (t) => {
   const stage = new Stage();
   stage.store.put('jobs.batch', aJob({ selector: { matchLabels: labels } }, { failed: 1 }));
   const { metadata, status, ...pod } = ownPod('Failed');
@@ -74,7 +74,7 @@ test('a pod that failed on a node whose clock is ahead delays the next one by no
   t.deepEqual(await controller.reconcile('default/sum', stage.client as never), { kind: 'again', afterMs: 6_000 });
 });
 
-test('what becomes of the pods of a large Job is gathered, and a change of its spec acts at once', async (t) => {
+test('pod changes of a large Job are batched, and a spec change is reconciled at once', async (t) => {
   const stage = new Stage();
   const job = aJob({ selector: { matchLabels: labels }, completions: 30, parallelism: 30 });
   stage.store.put('jobs.batch', job);

@@ -84,9 +84,12 @@ const event = fc.record({ luck: fc.oneof(fc.nat(4), fc.constant(1e9)), nth: fc.n
 for (const [what, spec] of [
   ['a Job', { completions: 5, parallelism: 3, backoffLimit: 1000 }],
   ['an Indexed Job', { completions: 5, parallelism: 3, backoffLimit: 1000, completionMode: 'Indexed' }],
-  ['a limit for each index', { completions: 5, parallelism: 3, completionMode: 'Indexed', backoffLimitPerIndex: 2 }],
+  [
+    'a Job with backoffLimitPerIndex',
+    { completions: 5, parallelism: 3, completionMode: 'Indexed', backoffLimitPerIndex: 2 },
+  ],
 ] as const) {
-  test(`each end of a pod is counted once, whenever the controller is killed: ${what}`, (t) => {
+  test(`each finished pod is counted once, whenever the controller is killed: ${what}`, (t) => {
     fc.assert(
       fc.property(fc.array(event, { minLength: 5, maxLength: 40 }), (events) => {
         const world = new World(aJob(spec));
@@ -100,10 +103,10 @@ for (const [what, spec] of [
         }
         const ended = [...world.ends.values()];
         const { succeeded = 0, failed = 0 } = world.job.status!;
-        t.true(world.isOver, 'it comes to an end');
+        t.true(world.isOver, 'the Job finishes');
         t.false(
           [...world.pods.values()].some(({ isTracked }) => isTracked),
-          'and lets all pods go',
+          'no pod keeps the tracking finalizer',
         );
         t.is(succeeded, ended.filter((phase) => phase === 'Succeeded').length);
         t.is(failed, ended.filter((phase) => phase === 'Failed').length);

@@ -29,68 +29,90 @@ function released(steps: readonly Step[] = []): string {
 
 const cases: readonly [what: string, spec: object, pods: readonly string[], does: string, status?: object][] = [
   ['a new Job gets its pod', {}, [], 'create '],
-  ['as many at once as it asks for', { completions: 5, parallelism: 3 }, [], 'create   '],
-  ['never more than are missing', { completions: 5, parallelism: 3 }, ['a ready'], 'create ', { succeeded: 3 }],
+  ['as many pods are created as parallelism allows', { completions: 5, parallelism: 3 }, [], 'create   '],
   [
-    'too many: those that run least go, and are let go first',
+    'no more pods are created than completions remain',
+    { completions: 5, parallelism: 3 },
+    ['a ready'],
+    'create ',
+    { succeeded: 3 },
+  ],
+  [
+    'surplus pods are released and then deleted, pending ones first',
     { parallelism: 1, completions: 2 },
     ['a ready', 'b Pending'],
     'release b; remove b',
   ],
-  ['without completions no pod follows the first success', { parallelism: 2 }, ['a ready', 'b Succeeded'], ''],
-  ['a success is written down before its pod is let go', {}, ['a Succeeded'], ''],
   [
-    'then it is let go and counted',
+    'without completions, no pod is created after the first success',
+    { parallelism: 2 },
+    ['a ready', 'b Succeeded'],
+    '',
+  ],
+  ['a success is recorded before the finalizer is removed', {}, ['a Succeeded'], ''],
+  [
+    'a recorded success is released and counted',
     {},
     ['a Succeeded'],
     'release a; Completed',
     { uncountedTerminatedPods: { succeeded: ['uid-a'] }, conditions: [{ type: 'SuccessCriteriaMet', status: 'True' }] },
   ],
-  ['after a failure it waits', {}, ['a Failed at=2026-01-01T00:59:55Z'], ''],
-  ['and tries again', {}, ['a Failed at=2026-01-01T00:59:49Z'], 'create '],
+  ['no pod is created during the backoff after a failure', {}, ['a Failed at=2026-01-01T00:59:55Z'], ''],
+  ['a pod is created once the backoff has passed', {}, ['a Failed at=2026-01-01T00:59:49Z'], 'create '],
   [
-    'longer after the second',
+    'the backoff is longer after the second failure',
     {},
     ['a Failed counted at=2026-01-01T00:59:45Z', 'b Failed counted at=2026-01-01T00:59:45Z'],
     '',
     { failed: 2 },
   ],
   [
-    'a success in between ends that',
+    'a success resets the backoff',
     { completions: 3 },
     ['a Failed counted at=2026-01-01T00:59:50Z', 'b Succeeded counted at=2026-01-01T00:59:51Z'],
     'create ',
     { failed: 1, succeeded: 1 },
   ],
   [
-    'suspended: all go, and none counts as failed',
+    'suspending deletes all pods without counting them as failed',
     { suspend: true, completions: 2, parallelism: 2 },
     ['a ready', 'b ready'],
     'release a b; remove a b; Suspended',
   ],
   ['resumed', {}, [], 'create ; Resumed', { conditions: [{ type: 'Suspended', status: 'True' }] }],
-  ['indexes: the lowest that are free', indexed, ['a 1 ready'], 'create 2', { completedIndexes: '0' }],
   [
-    'indexes: doubles go, and those without one',
+    'Indexed: pods are created for the lowest free indexes',
+    indexed,
+    ['a 1 ready'],
+    'create 2',
+    { completedIndexes: '0' },
+  ],
+  [
+    'Indexed: pods with a duplicate or missing index are deleted',
     { ...indexed, parallelism: 4 },
     ['a 1 ready', 'b 1 Pending', 'c ready'],
     'release b c; remove b c',
   ],
-  ['indexes beyond the end go', { ...indexed, completions: 2 }, ['a 3 ready', 'b 0 ready'], 'release a; remove a'],
   [
-    'indexes with limits of their own: one that waits after a failure holds up no other',
+    'Indexed: pods with an out-of-range index are deleted',
+    { ...indexed, completions: 2 },
+    ['a 3 ready', 'b 0 ready'],
+    'release a; remove a',
+  ],
+  [
+    'with backoffLimitPerIndex, an index in backoff does not block the others',
     { ...indexed, backoffLimitPerIndex: 3 },
     ['a 0 Failed at=2026-01-01T00:59:55Z'],
     'create 1 2',
   ],
   [
-    'why it ends is written down before what runs is deleted',
+    'FailureTarget is recorded before running pods are deleted',
     { backoffLimit: 0, completions: 2, parallelism: 2 },
     ['a Failed', 'b ready'],
     '',
   ],
   [
-    'then it goes',
+    'running pods are deleted once FailureTarget is recorded',
     { backoffLimit: 0, completions: 2, parallelism: 2 },
     ['a Failed', 'b ready'],
     'release a b; remove b',
@@ -105,7 +127,7 @@ for (const [what, spec, pods, does, status] of cases) {
   test(`next step: ${what}`, (t) => t.is(decided(spec, pods, status).does, does));
 }
 
-test('a pod that was let go and is wanted again is held, so that its end counts', (t) => {
+test('a released pod that is needed again gets its finalizer back, so that its result is counted', (t) => {
   const { plan } = decided({ parallelism: 2, completions: 2 }, ['a ready counted', 'b ready']);
   const writes = plan.steps!.flatMap((step) => ('write' in step ? step.write : []));
   t.deepEqual(
@@ -125,19 +147,29 @@ const ends: readonly [
   reason: string | undefined,
   status?: object,
 ][] = [
-  ['one failure too many', { backoffLimit: 0 }, ['a Failed'], 'BackoffLimitExceeded'],
-  ['as many as are allowed', { backoffLimit: 1 }, ['a Failed'], undefined],
+  ['one failure over backoffLimit', { backoffLimit: 0 }, ['a Failed'], 'BackoffLimitExceeded'],
+  ['as many failures as backoffLimit allows', { backoffLimit: 1 }, ['a Failed'], undefined],
   [
-    'restarts count where containers restart in place',
+    'container restarts count with restartPolicy OnFailure',
     { backoffLimit: 2, template: { spec: { restartPolicy: 'OnFailure', containers: [{ name: 'c', image: 'x' }] } } },
     ['a ready restarts=2'],
     'BackoffLimitExceeded',
   ],
-  ['too long', { activeDeadlineSeconds: 3600 }, ['a ready'], 'DeadlineExceeded'],
-  ['not while suspended', { activeDeadlineSeconds: 3600, suspend: true }, [], undefined],
-  ['an exit code that says it is hopeless', policy('FailJob', exit42), ['a Failed exit=42'], 'PodFailurePolicy'],
-  ['another exit code', policy('FailJob', exit42), ['a Failed exit=1'], undefined],
-  ['a failure that is ignored', { backoffLimit: 0, ...policy('Ignore', disrupted) }, ['a Failed evicted'], undefined],
+  ['activeDeadlineSeconds has passed', { activeDeadlineSeconds: 3600 }, ['a ready'], 'DeadlineExceeded'],
+  [
+    'activeDeadlineSeconds does not apply while suspended',
+    { activeDeadlineSeconds: 3600, suspend: true },
+    [],
+    undefined,
+  ],
+  ['an exit code that matches a FailJob rule', policy('FailJob', exit42), ['a Failed exit=42'], 'PodFailurePolicy'],
+  ['an exit code that matches no rule', policy('FailJob', exit42), ['a Failed exit=1'], undefined],
+  [
+    'a failure that matches an Ignore rule',
+    { backoffLimit: 0, ...policy('Ignore', disrupted) },
+    ['a Failed evicted'],
+    undefined,
+  ],
   [
     'too many failed indexes',
     { ...indexed, backoffLimitPerIndex: 0, maxFailedIndexes: 0 },
@@ -145,34 +177,34 @@ const ends: readonly [
     'MaxFailedIndexesExceeded',
   ],
   [
-    'all indexes have ended, and some failed',
+    'all indexes have finished, and some failed',
     { ...indexed, backoffLimitPerIndex: 0 },
     ['a 3 Failed'],
     'FailedIndexes',
     { completedIndexes: '0-2' },
   ],
   [
-    'enough successes by policy',
+    'succeededCount of the success policy is reached',
     { ...indexed, successPolicy: { rules: [{ succeededCount: 1 }] } },
     ['a 2 Succeeded', 'b 1 ready'],
     'SuccessPolicy',
   ],
   [
-    'the wanted successes by policy',
+    'succeededIndexes of the success policy have succeeded',
     { ...indexed, successPolicy: { rules: [{ succeededIndexes: '0,2' }] } },
     ['a 2 Succeeded'],
     'SuccessPolicy',
     { completedIndexes: '0' },
   ],
   [
-    'other successes',
+    'succeededIndexes of the success policy have not all succeeded',
     { ...indexed, successPolicy: { rules: [{ succeededIndexes: '0,2' }] } },
     ['a 2 Succeeded'],
     undefined,
     { completedIndexes: '1' },
   ],
   [
-    'all completions',
+    'all completions are reached',
     { completions: 2 },
     ['a Succeeded', 'b Succeeded counted'],
     'CompletionsReached',
@@ -181,14 +213,14 @@ const ends: readonly [
 ];
 
 for (const [what, spec, pods, reason, status] of ends) {
-  test(`end: ${what}`, (t) => {
+  test(`Job outcome: ${what}`, (t) => {
     const { after, reasons } = decided(spec, pods, status);
     const said = conditionOf(after.conditions, 'FailureTarget') ?? conditionOf(after.conditions, 'SuccessCriteriaMet');
     t.is(said?.reason, reason, reasons.join(', '));
   });
 }
 
-test('a pod that is being deleted has failed, unless only those are replaced that say so', (t) => {
+test('a terminating pod counts as failed, unless podReplacementPolicy is Failed', (t) => {
   const look = (podReplacementPolicy: string) => {
     const { plan, after } = decided({ podReplacementPolicy }, ['a ready ending']);
     return [plan.requeueAtMs, after.uncountedTerminatedPods, after.terminating];
@@ -197,13 +229,13 @@ test('a pod that is being deleted has failed, unless only those are replaced tha
   t.deepEqual(look('Failed'), [undefined, {}, 1]);
 });
 
-test('indexes beyond a new end no longer count, and their failures do', (t) => {
+test('lowering completions drops out-of-range indexes but keeps the failure count', (t) => {
   const status = { completedIndexes: '1,3', succeeded: 2, failedIndexes: '2', failed: 3 };
   const { after } = decided({ ...indexed, completions: 2, backoffLimitPerIndex: 2 }, ['a 0 ready'], status);
   t.like(after, { completedIndexes: '1', succeeded: 1, failedIndexes: '', failed: 3 });
 });
 
-test('a Job that has ended must have begun, and not after its end', (t) => {
+test('a finished Job has a startTime that is no later than its completionTime', (t) => {
   const conditions = [{ type: 'SuccessCriteriaMet', status: 'True' }];
   const timesOf = (spec: object, start: string | undefined) => {
     const { after } = decided(spec, ['a Succeeded counted'], { succeeded: 1, conditions, startTime: start });
@@ -221,22 +253,22 @@ function told(...given: Parameters<typeof decided>): string[] {
   return steps.flatMap((step) => ('event' in step ? `${step.event.reason}: ${step.event.message}` : []));
 }
 
-test('an event tells that a pod which was evicted counts as a failure, unless a policy says what that is', (t) => {
+test('an event reports that an evicted pod counts as a failure, unless a pod failure policy covers it', (t) => {
   t.regex(told({}, ['a Failed evicted', 'b Failed'])[0]!, /^DisruptionCounted: A pod was evicted/);
   t.is(told({}, ['a Failed evicted', 'b Failed']).length, 1);
   t.deepEqual(told({}, ['a Failed evicted'], { uncountedTerminatedPods: { failed: ['uid-a'] } }), []);
   t.deepEqual(told(policy('Count', disrupted), ['a Failed evicted']), []);
 });
 
-test('where containers restart in place, the last exit code outlives the pod', (t) => {
+test('with restartPolicy OnFailure, an event records the last exit code before the pod is deleted', (t) => {
   const template = { spec: { restartPolicy: 'OnFailure', containers: [{ name: 'c', image: 'x' }] } };
   const given = [{ backoffLimit: 2, template }, ['a ready restarts=2 exit=3']] as const;
   t.deepEqual(told(...given), ['ContainerFailed: Pod a: c exited with code 3']);
   const conditions = [{ type: 'FailureTarget', status: 'True', reason: 'BackoffLimitExceeded' }];
-  t.deepEqual(told(...given, { conditions }), [], 'it is told once');
+  t.deepEqual(told(...given, { conditions }), [], 'the event is emitted once');
 });
 
-test('more successes than were asked for are told of', (t) => {
+test('more successes than completions emit TooManySucceededPods', (t) => {
   const conditions = [{ type: 'SuccessCriteriaMet', status: 'True' }];
   t.deepEqual(told({ completions: 1 }, [], { succeeded: 2, conditions }), [
     'TooManySucceededPods: Too many succeeded pods running after completion count reached',
@@ -244,7 +276,7 @@ test('more successes than were asked for are told of', (t) => {
   ]);
 });
 
-test('a failing index keeps its last pod until the next one knows how often it has failed', (t) => {
+test('the last failed pod of an index is kept until its replacement carries the failure count', (t) => {
   const spec = { ...indexed, completions: 1, backoffLimitPerIndex: 3 };
   const first = decided(spec, ['a 0 Failed fails=1 at=2026-01-01T00:00:00Z']);
   t.is(first.does, 'create 0');

@@ -25,13 +25,13 @@ interface Life {
 
 const lives: readonly Life[] = [
   {
-    title: 'an exit code that a policy names fails the Job with its first pod',
+    title: 'an exit code that matches a FailJob rule fails the Job on its first pod',
     spec: { completions: 4, parallelism: 1, podFailurePolicy: { rules: [{ action: 'FailJob', onExitCodes }] } },
     ends: failOnce,
     gives: ['PodFailurePolicy', { failed: 1 }],
   },
   {
-    title: 'each index is done once',
+    title: 'each index completes once',
     spec: indexed,
     ends: succeed,
     gives: ['CompletionsReached', { succeeded: 4, completedIndexes: '0-3' }],
@@ -43,31 +43,31 @@ const lives: readonly Life[] = [
     gives: ['SuccessPolicy', { succeeded: 2, completedIndexes: '0,1' }],
   },
   {
-    title: 'the indexes of a success policy are enough, and what still runs has not failed',
+    title: 'succeededIndexes completes the Job, and pods that still run do not count as failed',
     spec: { ...indexed, completions: 5, successPolicy: { rules: [{ succeededIndexes: '0' }] } },
     ends: succeedFirst,
     gives: ['SuccessPolicy', { succeeded: 1, completedIndexes: '0' }],
   },
   {
-    title: 'so is the number of a success policy',
+    title: 'succeededCount completes the Job, and pods that still run do not count as failed',
     spec: { ...indexed, completions: 5, successPolicy: { rules: [{ succeededCount: 1 }] } },
     ends: succeedFirst,
     gives: ['SuccessPolicy', { succeeded: 1, completedIndexes: '0' }],
   },
   {
-    title: 'with a limit for each index all are tried, however many fail',
+    title: 'with backoffLimitPerIndex, all indexes run however many fail',
     spec: { ...indexed, backoffLimitPerIndex: 1 },
     ends: failOdd,
     gives: ['FailedIndexes', { failed: 4, succeeded: 2, failedIndexes: '1,3', completedIndexes: '0,2' }],
   },
   {
-    title: 'one failed index too many ends the Job',
+    title: 'exceeding maxFailedIndexes fails the Job',
     spec: { ...indexed, parallelism: 1, backoffLimitPerIndex: 0, maxFailedIndexes: 0 },
     ends: fail,
     gives: ['MaxFailedIndexesExceeded', { failed: 1, failedIndexes: '0' }],
   },
   {
-    title: 'a policy fails an index that has tries left',
+    title: 'a FailIndex rule fails an index that has retries left',
     spec: {
       ...indexed,
       completions: 2,
@@ -78,7 +78,7 @@ const lives: readonly Life[] = [
     gives: ['FailedIndexes', { failed: 1, succeeded: 1, failedIndexes: '1', completedIndexes: '0' }],
   },
   {
-    title: 'a container that fails is started again in its pod, which is no failure',
+    title: 'with restartPolicy OnFailure, a restarted container does not count as a failed pod',
     spec: { completions: 4, parallelism: 2 },
     pod: { restartPolicy: 'OnFailure' },
     ends: failOnce,
@@ -105,7 +105,7 @@ for (const { title, spec, pod, ends, gives } of lives) {
   });
 }
 
-test('pods of an Indexed Job are told their index, and evictions that a policy ignores use up no limit', async (t) => {
+test('pods of an Indexed Job get their index, and ignored evictions do not count toward backoffLimit', async (t) => {
   const stage = await JobStage.start(t, runOn);
   const podFailurePolicy = { rules: [{ action: 'Ignore', onPodConditions }] };
   await stage.create({ ...indexed, completions: 3, parallelism: 3, backoffLimit: 2, podFailurePolicy });
@@ -124,7 +124,7 @@ test('pods of an Indexed Job are told their index, and evictions that a policy i
   t.like(status, { succeeded: 3, failed: undefined, completedIndexes: '0-2' });
 });
 
-test('the pod after one that was evicted waits like any after a failure, and one after a pause does not', async (t) => {
+test('the backoff applies after an eviction, but not after resuming a suspended Job', async (t) => {
   const stage = await JobStage.start(t, runOn);
   await stage.create({});
   const { clock } = stage.api.stage;
@@ -146,7 +146,7 @@ test('the pod after one that was evicted waits like any after a failure, and one
   t.true(waitedMs >= 9_000 && waitedMs <= 11_000, `${waitedMs} ms`);
 });
 
-test('a pod without an owner is adopted again, and one without labels is released and replaced', async (t) => {
+test('a pod that loses its owner is adopted again, and one that loses its labels is released and replaced', async (t) => {
   const stage = await JobStage.start(t, runOn);
   await stage.create({ completions: 4, parallelism: 2 });
   const count = async (holds: (metadata: any) => boolean) =>
@@ -162,7 +162,7 @@ test('a pod without an owner is adopted again, and one without labels is release
   t.is(await count(({ name, finalizers }) => name === metadata.name && !finalizers), 1);
 });
 
-test('a condition of somebody else stays in the status', async (t) => {
+test('a condition written by another client stays in the status', async (t) => {
   const stage = await JobStage.start(t, runOn);
   await stage.create({ completions: 4, parallelism: 2 });
   await stage.until(async () => (await stage.job()).status.ready === 2);
@@ -174,7 +174,7 @@ test('a condition of somebody else stays in the status', async (t) => {
   t.deepEqual((await stage.job()).status.conditions[0], conditions[0]);
 });
 
-test('a Job that is deleted takes its pods with it', async (t) => {
+test('deleting a Job deletes its pods', async (t) => {
   const stage = await JobStage.start(t, runOn, 'generic-garbage-collector');
   for (const propagationPolicy of ['Background', 'Foreground']) {
     await stage.create({ completions: 4, parallelism: 2 });
