@@ -1,4 +1,4 @@
-/** Network policies on a real Docker Engine and a real kernel: who reaches whom, asked from pods. */
+/** NetworkPolicies on a real Docker Engine and a real kernel, tested with connections from pods. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
@@ -38,7 +38,7 @@ const reaches = connectsWithin(1);
 /** For a single attempt that must succeed. */
 const connects = connectsWithin(30);
 
-/** A policy holds a moment after it was written. */
+/** A policy takes effect shortly after it is written. */
 const becomes = (isReached: boolean, ask: () => Promise<boolean>) => until(ask, (answered) => answered === isReached);
 
 const web = { podSelector: { matchLabels: { app: 'web' } } };

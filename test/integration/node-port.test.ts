@@ -1,4 +1,7 @@
-/** The port of a node that runs in Docker: what Prometheus' node role and metrics-server ask there, with a token as they have one. */
+/**
+ * The kubelet port of a node with the Docker runtime: what Prometheus' node role and metrics-server request there, with
+ * a token like theirs.
+ */
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { readFileSync } from 'node:fs';
@@ -31,7 +34,7 @@ async function addressOf({ kubectl, kubeconfig }: TroupeProcess): Promise<NodeAd
   };
 }
 
-/** The certificate must be one of the cluster's CA, for the node's address. */
+/** Verifies that the node's certificate is signed by the cluster's CA and valid for the node's address. */
 function ask(node: NodeAddress, path: string, token?: string): Promise<{ status: number | undefined; body: string }> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-/** A node that gets other addresses for its pods than it had, on a real kernel. */
+/** A node whose pod CIDRs change, on a real kernel. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

@@ -1,4 +1,7 @@
-/** A kubelet's certificate, made as kubeadm has it made, opens what the pods of its node need and nothing of other nodes. */
+/**
+ * A kubelet certificate, issued as for kubeadm, gives access to what the pods of its node need, and to nothing of other
+ * nodes.
+ */
 import { generateKeyPairSync } from 'node:crypto';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
@@ -10,7 +13,9 @@ import { onCluster } from '../harness/on-cluster.js';
 
 const check = await onCluster();
 
-/** Answers requests as the node; the second part is the object, or the message of a refusal. */
+/**
+ * Returns a function that sends requests as the node. It resolves with the status code and the object or error message.
+ */
 async function kubeletOf(k: KubectlSession, node: string) {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const subject = { commonName: `system:node:${node}`, organizations: ['system:nodes'] };

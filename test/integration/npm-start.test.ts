@@ -1,4 +1,4 @@
-/** `npm start` as a terminal runs it: what stays in memory, and how it ends. */
+/** `npm start` as run from a terminal: its memory use, and how it exits. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -21,13 +21,16 @@ interface Started {
   readonly output: () => string;
 }
 
-/** Without the folders that `npm test` puts before it: npm would run on the server's own Node, which users have in no PATH, and share its memory. */
+/**
+ * The PATH without the directories that `npm test` prepends. Otherwise npm would run on the server's own Node.js, which
+ * is in no user's PATH, and share memory with it.
+ */
 function usersPath(): string {
   const folders = (process.env['PATH'] ?? '').split(path.delimiter);
   return folders.filter((folder) => !folder.includes('node_modules')).join(path.delimiter);
 }
 
-/** In a process group of its own, as a terminal's. */
+/** Starts in a new process group, as a terminal does. */
 async function npmStart(t: ExecutionContext): Promise<Started> {
   const data = newDataDirectory();
   const flags = ['--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
@@ -50,7 +53,7 @@ async function npmStart(t: ExecutionContext): Promise<Started> {
   return { npm, data, output: () => output };
 }
 
-/** Of a process and all below it. */
+/** The PIDs of a process and all its descendants. */
 function treeOf(pid: number): number[] {
   const children = readdirSync(`/proc/${pid}/task`).flatMap((task) =>
     readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8').split(' ').filter(Boolean).map(Number),
@@ -58,7 +61,7 @@ function treeOf(pid: number): number[] {
   return [pid, ...children.flatMap(treeOf)];
 }
 
-/** The memory of an idle tree, which falls for a while. */
+/** The memory use of an idle process tree, which keeps falling for a while after startup. */
 async function idleKb(pids: readonly number[]): Promise<number> {
   for (let waitedMs = 0; ; waitedMs += lookEveryMs) {
     await pause(lookEveryMs);
@@ -104,7 +107,7 @@ test.serial(
   async (t) => {
     const { data } = await npmStart(t);
     const settings = path.join(data, 'npmrc');
-    // The npm that runs the tests hands its own configuration on, which is not that of this user.
+    // The npm that runs the tests passes on its own configuration, which must not apply to this user.
     const configuration = { npm_config_userconfig: settings, npm_config_yes: undefined };
     const env = { KUBECONFIG: path.join(data, 'admin.kubeconfig'), ...configuration };
     const created = npmRun('run k -- create job kept --image=busybox:1', env);

@@ -1,4 +1,4 @@
-/** `--authentication-config`: whoever has a token of the company's own issuer is let in, as soon as the file names it. */
+/** `--authentication-config`: tokens of an OIDC issuer are accepted as soon as the file lists it. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

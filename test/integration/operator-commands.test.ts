@@ -20,7 +20,7 @@ if (why === undefined) {
   test.after.always((t) => t.context.cluster?.stop());
 }
 
-/** What a command prints; it may fail. */
+/** Returns a command's output, even if it fails. */
 async function troupe(cluster: ClusterProcesses, ...args: string[]): Promise<string> {
   const result = await runTroupe([...args, '--bus', cluster.nats.url]).catch(
     (error: Error & { stdout?: string; stderr?: string }) => ({
@@ -31,7 +31,7 @@ async function troupe(cluster: ClusterProcesses, ...args: string[]): Promise<str
   return result.stdout + result.stderr;
 }
 
-/** Until it prints what is wanted, which may take a handover of shards. */
+/** Repeats the command until its output matches, which may require a shard handover. */
 async function prints(pattern: RegExp, command: () => Promise<string>): Promise<string> {
   for (const end = Date.now() + deadlineFor(); ; ) {
     const text = await command();
@@ -48,7 +48,7 @@ function planIn(cluster: ClusterProcesses, name: string, text: string): string {
 
 real('actors lists each host with what it owns, and shows one actor wherever it lives', async (t) => {
   const { cluster } = t.context;
-  // The node's link begins with its agent, maybe after the last shard is owned.
+  // The node's link actor starts with its agent, possibly after the last shard gets an owner.
   const isComplete = /node-link +8\/8 +host-1:\d host-2:\d +\S+ +1 [^]*pods +64\/64 +host-1:\d+ host-2:\d+/;
   const listed = await prints(isComplete, () => troupe(cluster, 'actors'));
   t.regex(listed, /HOST +LEASE +UP +SHARDS +ACTORS/);

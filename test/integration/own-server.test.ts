@@ -1,4 +1,4 @@
-/** Clusters of one machine that take the same address for their DNS, each from its predecessor. */
+/** Clusters on one machine that take over the same DNS address from each other. */
 import test from 'ava';
 import { Resolver } from 'node:dns/promises';
 import { OwnServer } from '../../node-agent/dns/own-server.js';

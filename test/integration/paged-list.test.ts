@@ -1,4 +1,4 @@
-/** A list in pages between which Troupe is restarted, in one process and over NATS and Redis. */
+/** A paginated list with a restart of Troupe between its pages, both in one process and over NATS and Redis. */
 import test, { type ExecutionContext } from 'ava';
 import { findServer } from '../harness/debian-binary.js';
 import { NatsServer } from '../harness/nats-server.js';

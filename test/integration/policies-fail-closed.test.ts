@@ -1,4 +1,7 @@
-/** Clients probe a pod that a policy closes, without a pause, while its node's agent restarts under bad conditions. */
+/**
+ * Clients continuously probe a pod that a NetworkPolicy isolates, while its node's agent restarts under adverse
+ * conditions.
+ */
 import '../harness/in-cluster-setting.js';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -54,7 +57,9 @@ async function untilReaches(client: string, server: string): Promise<void> {
   );
 }
 
-/** The answers of the closed pod to clients that its policy does not admit. Each client is shown to be probing. */
+/**
+ * Counts the isolated pod's responses to clients that its policy denies. First verifies that each client is probing.
+ */
 async function leaks(): Promise<number> {
   const denied = [untilReaches('stranger', 'open'), untilReaches('outsider', 'open')];
   await Promise.all([untilReaches('friend', 'closed'), ...denied]);

@@ -1,6 +1,7 @@
 /**
- * Power cuts, for the embedded store as we use it: lives of a store are recorded down to its writes and syncs, what a disk may hold when the power goes is
- * made from that, opened with the real store, and compared with what had been acknowledged. See docs/concepts/reliability.md.
+ * Simulated power failures for the embedded store. The writes and syncs of several runs of a store are recorded. Disk
+ * images that a power failure could leave are built from that, opened with the real store, and compared with what had
+ * been acknowledged. See docs/concepts/reliability.md.
  */
 import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +15,7 @@ import { type ProcessSpec, record, type Recording } from '../harness/power-cut/r
 import { findStrace } from '../harness/power-cut/strace.js';
 import { sized } from '../harness/test-size.js';
 
-/** How many seeds; one takes about fifteen seconds. */
+/** The number of seeds. Each takes about fifteen seconds. */
 const seeds = Number(process.env['TROUPE_POWER_CUT_SEEDS'] ?? 1);
 const firstSeed = Number(process.env['TROUPE_POWER_CUT_SEED'] ?? 1);
 const IMAGES = sized({ short: 40, long: 80 });
@@ -30,7 +31,7 @@ function newFolder(t: ExecutionContext, below = tmpdir()): string {
   return folder;
 }
 
-/** Images needn't survive anything. */
+/** The disk images need not be durable. */
 const inMemory = (): string => (existsSync('/dev/shm') ? '/dev/shm' : tmpdir());
 
 type Cuts = Pick<CutOptions, 'seed' | 'imagesMax' | 'atBegins'>;
@@ -71,7 +72,7 @@ for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const first = await record({ ...options, root: newFolder(t), lives: FIRST_LIVES });
     const { sample } = await isWhole(t, first, { seed, imagesMax: IMAGES });
     if (!sample) return t.fail('no sound image');
-    // What the cut left is where the next lives begin, and theirs may be cut too.
+    // The next runs start from what the power cut left, and are cut in turn.
     const root = newFolder(t);
     mkdirSync(join(root, 'data'));
     writeImage(sample, join(root, 'data', 'store'));
@@ -79,7 +80,8 @@ for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     await isWhole(t, later, { seed, imagesMax: IMAGES / 2 });
   });
 
-  // The state that a start finds must stay whole until what the start wrote is flushed, also under two transactions more.
+  // The state found at startup must stay intact until the startup's writes are flushed, even after two more
+  // transactions.
   check(`a power cut during a start leaves what was there before (seed ${seed})`, async (t) => {
     const recording = await record({ strace, seed, nowMs: NOW_MS, root: newFolder(t), lives: STARTS });
     await isWhole(t, recording, { seed, imagesMax: 4 * IMAGES, atBegins: 1 });

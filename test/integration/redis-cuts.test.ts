@@ -1,4 +1,7 @@
-/** A connection that is cut after every few bytes, in both directions: nothing acknowledged is lost, nothing is done twice, and what was unknown is settled by a new claim. */
+/**
+ * The connection is cut every few bytes, in both directions. No acknowledged write is lost, none is applied twice, and
+ * a new claim resolves unknown outcomes.
+ */
 import test, { type ExecutionContext } from 'ava';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { type OwnerToken, StoreUnavailableError, UnknownOutcomeError } from '../../runtime/snapshots/snapshot-store.js';
@@ -12,7 +15,7 @@ const why = whyNoRedis();
 const real = why === undefined ? test : test.skip;
 const KEYS = ['a', 'b', 'c'];
 
-/** An owner of one shard that keeps counters, each update of which is an ask with an id of its own. */
+/** The owner of one shard of counters. Each update is an ask with its own ID. */
 class Counters {
   readonly #revisions = new Map<string, number>();
   readonly acknowledged: string[] = [];
@@ -22,7 +25,7 @@ class Counters {
 
   constructor(private readonly store: RedisStore) {}
 
-  /** Repeats until it knows what became of it. */
+  /** Retries until the outcome is known. */
   async count(round: number): Promise<void> {
     for (;;) {
       try {
@@ -50,7 +53,7 @@ class Counters {
     }
   }
 
-  /** As a new owner reads the record of asks before it answers anything. */
+  /** Reads the ask records, as a new owner does before it answers anything. */
   async #wasDone(round: number): Promise<boolean> {
     const asks = await this.#read(() => this.store.asks(TYPE, [0]));
     const ours = asks.filter(({ askId }) => KEYS.some((key) => askId === `${key}${round}`));

@@ -1,4 +1,7 @@
-/** What a store on Redis does when its server restarts, loses its tail, freezes, is demoted or comes back from a backup. */
+/**
+ * How the Redis store behaves when its server restarts, loses its latest writes, freezes, is demoted or is restored
+ * from a backup.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -57,7 +60,7 @@ real('a new server process first requires a generation bump, after which everyth
   );
   await server.restart();
   await waitFor(() => store.connected);
-  // Each try in vain tells of the loss again.
+  // Each failed reconnection attempt reports the loss again.
   const told = events.filter((event, i) => event !== 'lost' || events[i + 1] !== 'lost');
   t.deepEqual(told, ['lost', 'connected', 'run-id-changed']);
 
@@ -121,7 +124,7 @@ real('a truncated append-only file loses exactly its suffix, and no resourceVers
   const length = server.appendedBytes();
   const lost = await writeMany(store, token, 'lost', 20);
   await server.kill();
-  server.cutAppendFile(length + 40); // In the middle of a commit, which must vanish whole.
+  server.cutAppendFile(length + 40); // Cuts in the middle of a commit, which must be lost entirely.
   await server.start();
   await waitFor(() => store.connected);
   await store.bumpGeneration(await store.types(), 0);
@@ -144,7 +147,8 @@ real('restoring a backup twice, with writes in between, reuses no resourceVersio
     server.restore(backup);
     await server.start();
     await waitFor(() => store.connected);
-    // A host that lives on knows the highest generation; one that knows none is protected by the minutes alone.
+    // A surviving host knows the highest generation. A host that knows none is protected only by the time-based
+    // minimum, in minutes.
     const seen = Math.max(...versions.map((version) => Number.parseInt(version, 10)));
     await store.bumpGeneration(await store.types(), seen);
     t.deepEqual((await loadAll(store)).length, 5, 'exactly what the backup held');

@@ -1,4 +1,4 @@
-/** A store on a Redis that runs out of memory, and how much memory a process needs to load a large type. */
+/** The store on a Redis that runs out of memory, and the memory that a process needs to load a large type. */
 import test, { type ExecutionContext } from 'ava';
 import { type Logger, silentLogger } from '../../runtime/process/logger.js';
 import { bucketOf } from '../../runtime/snapshots/redis/redis-keys.js';
@@ -46,7 +46,7 @@ real(
       /"pods".*creates and growing updates of pods are rejected; delete objects, or increase maxmemory/,
     );
 
-    // Far above, where Redis itself refuses every command that could take memory.
+    // Usage is now far above the limit, so Redis itself rejects every command that could allocate memory.
     await server.control.config('SET', 'maxmemory', '8mb');
     await t.throwsAsync(server.control.set('more', 'x'), { message: /OOM/ });
     const of = (key: string) => revisions.get(key) as number;
@@ -86,13 +86,13 @@ real('all logs together hold at most a quarter of maxmemory', async (t) => {
     types.map(async (type) => Number(await server.control.hget(`{test//${type}}:meta`, 'bytes'))),
   );
   const [pods, nodes] = bytes as [number, number];
-  // Pods' log gives its half back when pods are written to again, or at the next sweep.
+  // The pods' log releases half of its share at the next write to pods, or at the next sweep.
   t.true(pods <= 8.1 * 1_048_576 && nodes <= 4.2 * 1_048_576 && nodes > 3.8 * 1_048_576, bytes.join());
   const read = await store.readLog('nodes', 1, 10);
   t.is(read.kind, 'behind');
 });
 
-/** Puts objects where the store would, without their logs: a large type in a second. */
+/** Writes objects directly in the store's layout, without logs. This creates a large type in a second. */
 const FILL = `
 for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do
   local bucket = ARGV[i - tonumber(ARGV[1]) + 4]

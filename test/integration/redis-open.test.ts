@@ -1,4 +1,4 @@
-/** What a store says about a Redis that can't be it: one line with cause and remedy. */
+/** How the store reports an unusable Redis: one line with the cause and the fix. */
 import { createServer, type AddressInfo } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
@@ -64,7 +64,8 @@ real('a promoted replica is not used before its data is on its own disk', async 
   const store = await openRedisStore(replica);
   await store.claim('namespaces', [0], 'test~1');
   await store.close();
-  await replica.control.call('BGREWRITEAOF'); // A later one is written beside the one that counts.
+  // A later rewrite goes to a separate file, so the current one stays valid.
+  await replica.control.call('BGREWRITEAOF');
   t.regex(await replica.control.info(), /aof_rewrite_in_progress:1|aof_rewrite_scheduled:1/);
   await (await openRedisStore(replica)).close();
   while (!/aof_rewrite_in_progress:0/.test(await replica.control.info())) await pause(20);
