@@ -60,7 +60,7 @@ check('a pod selected by a policy is reachable only by the allowed peers, on the
 });
 
 check(
-  'namespaces are let in by their labels, and their pods behind a Service too',
+  'a namespaceSelector follows namespace labels, also for traffic through a Service',
   async (t, { k, namespace, troupe }) => {
     const other = troupe.kubectl.in('default');
     const name = `guest-${namespace}`;
@@ -122,7 +122,7 @@ check('a trace names the rule that admits one pod and not the other, matching re
   t.regex(failed.stdout, /The connection fails: no response\.\n$/);
 });
 
-check('a connection that a new policy forbids is cut', async (t, { k }) => {
+check('an established connection is blocked by a new policy', async (t, { k }) => {
   // nc closes the connection when its input ends, so the listener's input stays open.
   const listen = { image, command: ['sh', '-c', 'sleep 100000 | nc -l -p 9000 > /tmp/heard'] };
   await k.apply(aPod('web', listen));
@@ -146,7 +146,7 @@ check('a connection that a new policy forbids is cut', async (t, { k }) => {
   await until(heard, (now) => now > bytes);
 });
 
-check("a pod's policies are in force before its first container begins", async (t, { k }) => {
+check("a pod's policies are enforced before its first container starts", async (t, { k }) => {
   await k.apply(
     aPod('web', serve),
     aPolicy('closed', { podSelector: { matchLabels: { app: 'eager' } }, policyTypes: ['Egress'] }),

@@ -46,7 +46,7 @@ function ask(node: NodeAddress, path: string, token?: string): Promise<{ status:
   });
 }
 
-withDocker(title('a node answers at the port that it names, to those who have a token'), async (t) => {
+withDocker(title('a node serves the kubelet API on its advertised port, to authorized tokens only'), async (t) => {
   const troupe = await startTroupe(t, { runtime: 'docker' });
   const { kubectl } = troupe;
   const resources = { limits: { cpu: '500m', memory: '64Mi' } };
@@ -91,7 +91,7 @@ withDocker(title('a node answers at the port that it names, to those who have a 
 
   const other = await startTroupe(t, { runtime: 'docker' });
   const second = await addressOf(other);
-  t.not(second.port, node.port, 'the port is taken, so another is named');
+  t.not(second.port, node.port, 'the port is in use, so the second node advertises another');
   t.is((await ask(second, '/healthz')).status, 401);
-  t.is((await ask(second, '/healthz', token)).status, 401, 'the token is good for its own cluster');
+  t.is((await ask(second, '/healthz', token)).status, 401, 'the token is valid only in its own cluster');
 });

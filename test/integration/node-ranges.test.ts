@@ -22,7 +22,7 @@ async function machineAfterEach(given: readonly GivenRange[]): Promise<readonly 
 }
 
 withKernel(
-  `a node has the addresses that its pods were given last and no others, once nothing is in the way, and IPv4 also without IPv6${why ? ` (skipped: ${why})` : ''}`,
+  `a node has only its latest pod CIDRs once no network conflicts, and keeps IPv4 if IPv6 is off${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const both = { range: '10.208.3.0/24', range6: 'fd01:2:3::ad0:300/120' };
     const [first, withoutIpv6, second] = await machineAfterEach([

@@ -70,16 +70,19 @@ async function idleKb(pids: readonly number[]): Promise<number> {
   }
 }
 
-test.serial('an idle `npm start` is npm and the server alone, and the server takes less than 120 MB', async (t) => {
-  const { npm, data } = await npmStart(t);
-  const { pid } = JSON.parse(readFileSync(path.join(data, 'run.json'), 'utf8')) as { pid: number };
-  t.deepEqual(treeOf(npm.pid!), [npm.pid, pid]);
-  const kilobytes = await idleKb([pid]);
-  t.log(`${kilobytes} kB`);
-  t.true(kilobytes < pssMaxKb, `${kilobytes} kB`);
-  npm.kill('SIGTERM');
-  t.deepEqual(await once(npm, 'exit'), [0, null], 'npm hands SIGTERM on and waits');
-});
+test.serial(
+  'an idle `npm start` consists of only npm and the server, and the server uses less than 120 MB',
+  async (t) => {
+    const { npm, data } = await npmStart(t);
+    const { pid } = JSON.parse(readFileSync(path.join(data, 'run.json'), 'utf8')) as { pid: number };
+    t.deepEqual(treeOf(npm.pid!), [npm.pid, pid]);
+    const kilobytes = await idleKb([pid]);
+    t.log(`${kilobytes} kB`);
+    t.true(kilobytes < pssMaxKb, `${kilobytes} kB`);
+    npm.kill('SIGTERM');
+    t.deepEqual(await once(npm, 'exit'), [0, null], 'npm forwards SIGTERM and waits');
+  },
+);
 
 test.serial("Ctrl-C stops the cluster gracefully, although npm repeats the terminal's signal", async (t) => {
   const { npm, output } = await npmStart(t);
@@ -124,7 +127,7 @@ test.serial(
     t.regex(npmRun('run k get pods -A', env).stderr, /npm consumed -A, so nothing was done/);
     writeFileSync(settings, 'yes=false\nforce=true\n');
     const listed = npmRun('run k get jobs,deployments', env);
-    t.regex(listed.stdout, /kept/, "npm's configuration is no lost flag");
+    t.regex(listed.stdout, /kept/, "npm's configuration is not mistaken for a consumed flag");
     t.notRegex(listed.stdout, /hello/);
   },
 );

@@ -9,7 +9,7 @@ import { rawApi } from '../harness/raw-api.js';
 import { signedBy, tokenIssuer } from '../harness/token-issuer.js';
 import { removeTroupe, startTroupe } from '../harness/troupe-process.js';
 
-test('an issuer is added and removed through its file, and its users have names and groups', async (t) => {
+test('tokens of a configured OIDC issuer map to a user and groups until the issuer is removed from the file', async (t) => {
   t.timeout(deadlineFor(90_000));
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-openid-'));
   t.teardown(() => rmSync(folder, { recursive: true }));

@@ -46,7 +46,7 @@ function planIn(cluster: ClusterProcesses, name: string, text: string): string {
   return file;
 }
 
-real('actors lists each host with what it owns, and shows one actor wherever it lives', async (t) => {
+real('actors lists each host with its shards, and shows an actor on any host', async (t) => {
   const { cluster } = t.context;
   // The node's link actor starts with its agent, possibly after the last shard gets an owner.
   const isComplete = /node-link +8\/8 +host-1:\d host-2:\d +\S+ +1 [^]*pods +64\/64 +host-1:\d+ host-2:\d+/;
@@ -97,7 +97,7 @@ real('a killed actor and shard recover, with a restart count and a newer epoch',
   );
 });
 
-real('a plan runs beside load, everything holds, and the report names the slowest recovery', async (t) => {
+real('a chaos plan runs under load, all checks pass, and the report includes recovery times', async (t) => {
   const { cluster } = t.context;
   const plan = planIn(
     cluster,

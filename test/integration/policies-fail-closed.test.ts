@@ -108,7 +108,7 @@ if (!why) {
   });
 }
 
-check(`containers whose sandbox died or was removed while the agent was down stay closed${skipped}`, async (t) => {
+check(`pods stay isolated if their sandbox died or was removed while the agent was down${skipped}`, async (t) => {
   for (const harm of ['kill', 'remove'] as const) {
     await node.stop('SIGKILL');
     const before = await sandboxOfClosed();

@@ -42,7 +42,7 @@ const cut = (t: ExecutionContext, recording: Recording, cuts: Cuts): Promise<Cut
 async function isWhole(t: ExecutionContext, recording: Recording, cuts: Cuts): Promise<CutReport> {
   const report = await cut(t, recording, cuts);
   t.deepEqual(report.problems, [], `seed ${cuts.seed}`);
-  t.true(report.partial > cuts.imagesMax / 4, `${report.partial} images of what was not yet durable`);
+  t.true(report.partial > cuts.imagesMax / 4, `${report.partial} images contain writes that were not yet durable`);
   return report;
 }
 
@@ -82,13 +82,13 @@ for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
 
   // The state found at startup must stay intact until the startup's writes are flushed, even after two more
   // transactions.
-  check(`a power cut during a start leaves what was there before (seed ${seed})`, async (t) => {
+  check(`a power cut during startup preserves the existing data (seed ${seed})`, async (t) => {
     const recording = await record({ strace, seed, nowMs: NOW_MS, root: newFolder(t), lives: STARTS });
     await isWhole(t, recording, { seed, imagesMax: 4 * IMAGES, atBegins: 1 });
   });
 }
 
-check('a store that does not wait for its flush is found to lose acknowledged commits', async (t) => {
+check('the check detects lost commits in a store that does not wait for its flush', async (t) => {
   const lives: readonly ProcessSpec[] = [{ commits: 100, end: 'close' }];
   const recording = await record({ strace, seed: 1, nowMs: NOW_MS, root: newFolder(t), lives, noFlushWait: true });
   const { problems } = await cut(t, recording, { seed: 1, imagesMax: 40 });
@@ -98,11 +98,11 @@ check('a store that does not wait for its flush is found to lose acknowledged co
   );
 });
 
-check('a power cut leaves every key and state file whole, and never takes back a finished write', async (t) => {
+check('a power cut leaves every key and state file intact, and never undoes a completed write', async (t) => {
   t.deepEqual(await keyLosses(strace, newFolder(t)), { acknowledged: 6, problems: [] });
 });
 
-check('a key that is renamed without a flush is found to be at risk', async (t) => {
+check('the check detects a key file that is renamed without a flush', async (t) => {
   const { problems } = await keyLosses(strace, newFolder(t), 'unflushed');
   t.deepEqual(problems, ['key can be left empty or torn', 'key can be lost after its write returned']);
 });

@@ -106,7 +106,7 @@ async function survives(t: ExecutionContext, direction: keyof Cut, bytesMax: num
   await waitFor(() => store.connected);
   const done = (await logAfter(store, 1)).map(({ key, bytes }) => `${key}${text(bytes)}`);
   const wanted = Array.from({ length: round }, (_, i) => KEYS.map((key) => `${key}${i + 1}`)).flat();
-  t.deepEqual(done, wanted, 'each once, in its order');
+  t.deepEqual(done, wanted, 'each write is applied once, in order');
   t.deepEqual([...counters.acknowledged, ...counters.settled].sort(), [...wanted].sort());
   return counters;
 }
@@ -121,6 +121,6 @@ real('cutting the Redis connection every few bytes sent loses and duplicates not
 real('cutting the Redis connection every few bytes received loses and duplicates nothing', async (t) => {
   const { unknown, settled } = await survives(t, 'toClient', 90, 2);
   t.true(unknown > 15, `${unknown} were unknown`);
-  t.true(settled.length > 15, 'some of the unknown had been done');
+  t.true(settled.length > 15, 'some commits with an unknown outcome had been applied');
   t.log(`${unknown} unknown, of which ${settled.length / 3} had been done`);
 });

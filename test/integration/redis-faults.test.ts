@@ -199,7 +199,7 @@ real('a primary that was demoted and promoted again counts as a new server', asy
   await waitFor(async () => /master_link_status:up/.test(await server.control.info('replication')));
   await server.control.replicaof('NO', 'ONE');
   await waitFor(async () => (await head(store).catch(() => ({ raiseDue: false }))).raiseDue === true);
-  t.true((await head(store)).runId.startsWith(`${runId}-`), 'the same process, another time as a master');
+  t.true((await head(store)).runId.startsWith(`${runId}-`), 'the same process, in a new term as primary');
   await waitFor(() => store.connected);
   t.is((await commitOne(store, put(token, 'b', 0))).kind, 'generation');
 });
@@ -258,7 +258,7 @@ real('an unanswered commit is unknown; a renewed claim settles it, and the ask r
 });
 
 real(
-  'with replicas that must confirm, silence makes a commit unknown, and nothing is admitted until they confirm again',
+  'a commit that replicas do not confirm has an unknown outcome, and writes are rejected until they recover',
   async (t) => {
     const master = await startRedis(t, { settings: { 'min-replicas-to-write': '1' } });
     const replica = await startRedis(t, { replicaOf: master });
@@ -273,7 +273,7 @@ real(
     const before = performance.now();
     await t.throwsAsync(commitOne(store, put(token, 'c', 0)), { instanceOf: StoreUnavailableError });
     t.true(performance.now() - before < 4_500);
-    t.is(await newestRevision(store), 3, 'the unknown one happened, the refused one did not');
+    t.is(await newestRevision(store), 3, 'the commit with the unknown outcome was applied, the rejected one was not');
     replica.thaw();
     await waitFor(async () => (await store.claim(TYPE, [0], 'a~2').catch(() => new Map())).size === 1);
     t.is(await newestRevision(store), 3);

@@ -100,33 +100,30 @@ for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do
   redis.call('HSET', KEYS[1] .. ':s:' .. bucket, key, ARGV[3], '\\1' .. key, struct.pack('<Hdd', tonumber(bucket) % 64, i, 0))
 end`;
 
-real(
-  '150,000 objects of 2 kB are loaded in pages that never take 100 MB, and a slot reads its own objects only',
-  async (t) => {
-    const server = await start(t, {});
-    const store = await open(t, server);
-    await owned(store, 'a~1');
-    const count = 150_000;
-    const body = 'x'.repeat(2_000);
-    for (let first = 0; first < count; first += 1_000) {
-      const buckets = Array.from({ length: 1_000 }, (_, i) => bucketOf(`default/object-${first + i}`));
-      await server.control.eval(FILL, 1, '{test//pods}', first, first + 999, body, ...buckets);
-    }
-    const before = process.memoryUsage().rss;
-    let [loaded, peak, most] = [0, 0, 0];
-    for await (const page of store.load(TYPE)) {
-      loaded += page.length;
-      most = Math.max(most, page.length);
-      peak = Math.max(peak, process.memoryUsage().rss);
-    }
-    t.is(loaded, count);
-    t.true(most <= 256);
-    t.log(`${Math.round((peak - before) / 1_048_576)} MB`);
-    t.true(peak - before < 100 * 1_048_576, `${Math.round((peak - before) / 1_048_576)} MB`);
-    const sent = async () => Number(/total_net_output_bytes:(\d+)/.exec(await server.control.info('stats'))?.[1]);
-    const sentBefore = await sent();
-    const some = await loadAll(store, [7]);
-    t.true(some.length > 2_000 && some.every(({ slot }) => slot === 7));
-    t.true((await sent()) - sentBefore < some.length * 2_200 + 100_000);
-  },
-);
+real('loading 150,000 objects of 2 kB in pages uses under 100 MB, and a slot reads only its own objects', async (t) => {
+  const server = await start(t, {});
+  const store = await open(t, server);
+  await owned(store, 'a~1');
+  const count = 150_000;
+  const body = 'x'.repeat(2_000);
+  for (let first = 0; first < count; first += 1_000) {
+    const buckets = Array.from({ length: 1_000 }, (_, i) => bucketOf(`default/object-${first + i}`));
+    await server.control.eval(FILL, 1, '{test//pods}', first, first + 999, body, ...buckets);
+  }
+  const before = process.memoryUsage().rss;
+  let [loaded, peak, most] = [0, 0, 0];
+  for await (const page of store.load(TYPE)) {
+    loaded += page.length;
+    most = Math.max(most, page.length);
+    peak = Math.max(peak, process.memoryUsage().rss);
+  }
+  t.is(loaded, count);
+  t.true(most <= 256);
+  t.log(`${Math.round((peak - before) / 1_048_576)} MB`);
+  t.true(peak - before < 100 * 1_048_576, `${Math.round((peak - before) / 1_048_576)} MB`);
+  const sent = async () => Number(/total_net_output_bytes:(\d+)/.exec(await server.control.info('stats'))?.[1]);
+  const sentBefore = await sent();
+  const some = await loadAll(store, [7]);
+  t.true(some.length > 2_000 && some.every(({ slot }) => slot === 7));
+  t.true((await sent()) - sentBefore < some.length * 2_200 + 100_000);
+});

@@ -36,7 +36,7 @@ async function refused(
   return error;
 }
 
-real('a server that may evict objects is refused', async (t) => {
+real('a server that may evict objects is rejected', async (t) => {
   const { url } = await startRedis(t, { settings: { 'maxmemory-policy': 'allkeys-lru' } });
   await refused(
     t,
@@ -84,7 +84,7 @@ real('an emptied server whose hosts still run is reported as such', async (t) =>
   );
 });
 
-real('a wrong password, none, and an unknown user are refused as such', async (t) => {
+real('a wrong password, a missing password and an unknown user are reported as authentication errors', async (t) => {
   const server = await startRedis(t, { password: 's3cret' });
   const bare = `redis://127.0.0.1:${server.port}`;
   for (const url of [
@@ -105,7 +105,7 @@ test('an invalid address is rejected without a connection attempt', async (t) =>
   await refused(t, 'redis://127.0.0.1', { cluster: 'Not A Name' }, /is not a valid cluster name/);
 });
 
-test('a server that dies during a request may be usable later', async (t) => {
+test('a server that dies during a request causes a retryable error', async (t) => {
   const server = createServer((socket) => socket.once('data', () => socket.resetAndDestroy()));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   t.teardown(() => server.close());
@@ -114,16 +114,16 @@ test('a server that dies during a request may be usable later', async (t) => {
   t.true(error.isRetryable);
 });
 
-test('a port where nobody listens is refused, and may be usable later', async (t) => {
+test('a closed port causes a retryable error', async (t) => {
   const error = await refused(t, 'redis://:s3cret@127.0.0.1:1', {}, /refused the connection/);
   t.true(error.isRetryable);
 });
 
 for (const [what, answer] of [
-  ['says nothing', undefined],
+  ['stays silent', undefined],
   ['speaks HTTP', 'HTTP/1.1 400 Bad Request\r\n\r\n'],
 ] as const) {
-  test(`a server that ${what} is refused, not waited for`, async (t) => {
+  test(`a server that ${what} is rejected without a hang`, async (t) => {
     const server = createServer((socket) => {
       socket.on('error', () => {});
       socket.on('data', () => {
@@ -137,7 +137,7 @@ for (const [what, answer] of [
   });
 }
 
-real('each durability refuses a server that does not keep it', async (t) => {
+real('each durability level rejects a server whose settings do not guarantee it', async (t) => {
   const none = await startRedis(t, { appendFsync: 'none' });
   await refused(t, none.url, {}, /durability fsync requires the append-only file: set `appendonly yes`/);
   const everySecond = await startRedis(t, { appendFsync: 'everysec' });
@@ -153,7 +153,7 @@ real('each durability refuses a server that does not keep it', async (t) => {
   await store.close();
 });
 
-real('a master of a Redis Cluster is refused, also one that has all keys', async (t) => {
+real('a Redis Cluster primary is rejected, even if it has all hash slots', async (t) => {
   const server = await startRedis(t, { settings: { 'cluster-enabled': 'yes' } });
   await server.control.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16_383);
   const error = await refused(
@@ -166,7 +166,7 @@ real('a master of a Redis Cluster is refused, also one that has all keys', async
   t.is(error.message.split('\n').length, 1);
 });
 
-real('a server that would drop its own append-only file at the next start is refused', async (t) => {
+real('a server that would discard its append-only file at the next start is rejected', async (t) => {
   const acl = ['user default off -@all', 'user host on >s3cret ~* &* +@all'];
   const server = await startRedis(t, { acl });
   const host = { username: 'host', password: 's3cret' };
@@ -233,7 +233,7 @@ real('a read-only process needs no write permission, and waits until the cluster
   await t.throwsAsync(commitOne(store, put(token, 'b', 0)), { name: 'StoreUnavailableError' });
 });
 
-real('slots that differ from those recorded, a newer format and foreign data are refused and left alone', async (t) => {
+real('a slot count mismatch, a newer storage format and foreign data are rejected and left unchanged', async (t) => {
   const server = await startRedis(t);
   const store = await openRedisStore(server);
   await store.close();
@@ -263,7 +263,7 @@ real('slots that differ from those recorded, a newer format and foreign data are
   t.deepEqual(await server.control.keys('{other/*'), ['{other/apps/things}']);
 });
 
-real('two clusters on one server know nothing of each other', async (t) => {
+real('two clusters on one server are isolated from each other', async (t) => {
   const server = await startRedis(t);
   const [red, redder] = await Promise.all([
     openRedisStore(server, { cluster: 'red' }),
