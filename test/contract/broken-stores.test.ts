@@ -3,7 +3,7 @@ import { BROKEN_RESTARTS, BROKEN_STORES, openBroken } from './broken-stores.js';
 import { openMemory } from './memory-stage.js';
 import { check, type OpenStage, STORE_PROMISES } from './snapshot-store.js';
 
-/** The promises that a store does not keep. */
+/** Returns the titles of the contract checks that a store fails. */
 async function broken(open: OpenStage): Promise<string[]> {
   const titles: string[] = [];
   for (const promise of STORE_PROMISES) await check(promise, open).catch(() => titles.push(promise.title));

@@ -1,4 +1,4 @@
-/** Stores that break one promise each, to see that the contract notices. */
+/** Stores that each violate one guarantee, to verify that the contract suite detects it. */
 import {
   type CommitEntry,
   type CommitOutcome,
@@ -13,7 +13,7 @@ import { marker } from './store-entries.js';
 
 export interface BrokenStore {
   readonly what: string;
-  /** Replaces methods of a store that is right; called anew for each life. */
+  /** Overrides methods of a correct store. Called again after each reopen. */
   breaks(right: SnapshotStore): Partial<SnapshotStore>;
 }
 
@@ -44,7 +44,7 @@ function withMethods(right: SnapshotStore, wrong: Partial<SnapshotStore>): Snaps
   return store;
 }
 
-/** Rewrites the entries before the right store sees them. */
+/** Rewrites the entries before they reach the correct store. */
 const rewriting = (
   rewrite: (entry: CommitEntry, right: SnapshotStore, type: string) => Promise<CommitEntry> | CommitEntry,
 ) => ({
@@ -267,7 +267,7 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
   },
 ];
 
-/** Flaws in what a store does beside single commits. */
+/** Defects in operations other than single commits. */
 const BROKEN_TURNS: readonly BrokenStore[] = [
   { what: 'hides markers from readers of the log', ...hiding(({ kind }) => kind === 'marker') },
   {
@@ -364,7 +364,7 @@ const BROKEN_TURNS: readonly BrokenStore[] = [
 
 export const BROKEN_STORES: readonly BrokenStore[] = [...BROKEN_COMMITS, ...BROKEN_TURNS];
 
-/** Lives that are broken as wholes: how a process ends and the next begins. */
+/** Stores with defects in how they restart. */
 export const BROKEN_RESTARTS: readonly { readonly what: string; wrap: (open: OpenStage) => OpenStage }[] = [
   { what: 'acknowledges before it is durable', wrap: (open) => withReopen(open, async (_, fresh) => fresh()) },
   { what: 'begins no generation in the next life', wrap: (open) => withReopen(open, async (stage) => stage) },

@@ -1,4 +1,4 @@
-/** What every Bus promises of streams. */
+/** The contract for streams on a Bus. */
 import assert from 'node:assert/strict';
 import { NoResponderError } from '../../bus/bus.js';
 import type { BusStream } from '../../bus/stream.js';

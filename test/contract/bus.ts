@@ -1,16 +1,19 @@
-/** What every Bus promises. Plain functions, so that the tests of an adapter and the tests of deliberately broken ones run the same checks. */
+/**
+ * The Bus contract. The checks are plain functions, so that they can run against real adapters and deliberately broken
+ * ones.
+ */
 import assert from 'node:assert/strict';
 import { type Ask, AskTimeoutError, type Bus, NoResponderError } from '../../bus/bus.js';
 import { nodeAskSubject, nodeUpSubject, queueSubject } from '../../bus/subjects.js';
 import { ConflictError, StatusError, TooManyRequestsError } from '../../schemas/errors.js';
 import { busStreamContract } from './bus-streams.js';
 
-/** The same bus three times, or three processes on one. */
+/** The same bus three times, or three processes on one bus. */
 export interface BusStage {
   readonly caller: Bus;
   readonly server: Bus;
   readonly other: Bus;
-  /** Resolves when what was served, subscribed or published before has arrived everywhere. */
+  /** Resolves once earlier handlers, subscriptions and messages have propagated everywhere. */
   readonly settled: () => Promise<void>;
 }
 
@@ -136,7 +139,7 @@ const asks: Readonly<Record<string, BusCheck>> = {
     await settled();
     const sizes = Array.from({ length: 24 }, (_, n) => (n % 4 === 0 ? 700_000 : 1_000 * n));
     const lengths = await Promise.all(sizes.map((size) => caller.ask('ask.pods.1', anAsk(Buffer.alloc(size)))));
-    // Compared one by one: a difference between lists of large buffers takes minutes to print.
+    // Compared one by one, because a diff of lists of large buffers takes minutes to print.
     for (const [n, size] of sizes.entries()) assert.ok(lengths[n] === size, `ask ${n} was answered otherwise`);
   },
 

@@ -1,4 +1,7 @@
-/** What every ContainerRuntime promises. Plain functions, so that the tests of an adapter and of deliberately broken ones run the same checks. */
+/**
+ * The ContainerRuntime contract. The checks are plain functions, so that they can run against real adapters and
+ * deliberately broken ones.
+ */
 import assert from 'node:assert/strict';
 import {
   type ContainerRuntime,
@@ -15,16 +18,19 @@ import { readAll } from './read-all.js';
 /** One machine with its runtime. */
 export interface RuntimeStage {
   readonly runtime: ContainerRuntime;
-  /** An image that is there, and a name of which there is none anywhere. */
+  /** An image that is present, and one that exists nowhere. */
   readonly image: string;
   readonly missingImage: string;
-  /** What makes a container of this runtime run until it is stopped, having written some lines; or end at once with this code. */
+  /**
+   * Adapts the spec so that the container logs a few lines and runs until it is stopped, or exits immediately with this
+   * code.
+   */
   behave(spec: ContainerSpec, behaviour: 'runs' | { readonly exits: number }): ContainerSpec;
-  /** A pod that no other check has used. */
+  /** Returns a pod that no other check has used. */
   newPod(): PodIdentity;
   /** A second runtime on the same machine, as after a restart of the agent. */
   restarted(): ContainerRuntime;
-  /** Lets time pass until the condition holds; fails after 20 s. */
+  /** Waits until the condition is true. Fails after 20 s. */
   until(condition: () => boolean | Promise<boolean>): Promise<void>;
 }
 
@@ -88,7 +94,7 @@ async function cleaned(stage: RuntimeStage, sandboxId: string, ...ids: string[])
 }
 
 const MIB = 1024 ** 2;
-/** Of the container's own cgroup: version 2, or 1. */
+/** Prints the limit of the container's own cgroup, under cgroup v2 or v1. */
 const MEMORY_LIMIT = 'cat /sys/fs/cgroup/memory.max 2>/dev/null || cat /sys/fs/cgroup/memory/memory.limit_in_bytes';
 
 const kindOf = (error: unknown) => (error instanceof RuntimeError ? error.kind : String(error));

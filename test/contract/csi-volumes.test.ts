@@ -1,4 +1,4 @@
-/** Volumes of storage drivers, with real mounts: whatever kills the agent, no mount is left over and none is lost under a pod that runs. */
+/** CSI volumes with real mounts. Wherever the agent is killed, no mount leaks and no running pod loses one. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -16,7 +16,7 @@ import { DRIVER, DirectoryDriver } from '../harness/csi/directory-driver.js';
 import { KUBERNETES_DRIVER, KubernetesDriver, csiBinariesDirectory } from '../harness/csi/kubernetes-driver.js';
 import { waitFor } from '../harness/deadlines.js';
 
-const asRoot = process.getuid?.() === 0 ? test : test.skip; // Mounts are root's.
+const asRoot = process.getuid?.() === 0 ? test : test.skip; // Mounting requires root.
 const clock = new SystemClock();
 
 const aPod = (uid: string): Pod =>
@@ -45,7 +45,7 @@ const folders =
   (root: string, disks: string): DirectoryDriver =>
     new DirectoryDriver(root, disks, capabilities);
 
-/** A machine: agents come and go on it, its driver stays. */
+/** A node whose agent can be restarted while its driver keeps running. */
 async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: string, disks: string) => D) {
   const folder = mkdtempSync('/tmp/troupe-csi-');
   const root = join(folder, 'kubelet');
@@ -61,7 +61,7 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
     },
     ownershipIsSlow() {},
   };
-  /** What the one before had in memory is lost; what it waits for never comes. */
+  /** Starts a new agent. The previous one's in-memory state is lost, and its pending calls never return. */
   const start = async (bootId = 'boot-1') => {
     const tell = async (drivers: DriverReport) => void (told.drivers = drivers);
     delete told.drivers;
@@ -134,7 +134,7 @@ interface Kind {
   readonly whose: string;
   readonly driverIn: DriverIn;
   readonly volume: Partial<CsiVolume>;
-  /** Of a volume that one pod has. */
+  /** The number of mounts of a volume that one pod uses. */
   readonly mountsEach: number;
 }
 
@@ -155,7 +155,7 @@ for (const { whose, driverIn, volume: more, mountsEach } of csiBinariesDirectory
       const { root, driver, sources, start, mounts } = await aMachine(t, driverIn);
       const [pod, volume] = [aPod('uid-1'), aVolume(more)];
       const path = join(root, 'pods/uid-1/volumes/kubernetes.io~csi/pv-1/mount');
-      /** Runs until the driver comes to this point, where the agent dies. */
+      /** Runs until the driver reaches this point, and simulates an agent crash there. */
       const killedAt = async (point: string, act: (volumes: Awaited<ReturnType<typeof start>>) => Promise<unknown>) => {
         const volumes = await start();
         const reached = Promise.withResolvers<void>();
@@ -205,7 +205,7 @@ asRoot(
     driver.hooks.at = undefined as never;
     await second.refresh(aPod('uid-1'), aVolume({ bytes: 3_000 }), sources, undefined);
     t.deepEqual([driver.told['expand'].range, told.grown], [{ requiredBytes: 3_000 }, 1]);
-    // Another pod has the same volume: what is done for the node is done once, and undone with the last.
+    // A second pod uses the same volume. It is staged once per node, and unstaged with the last pod.
     await second.setUp(aPod('uid-2'), aVolume(), sources, undefined);
     driver.calls.length = 0;
     await second.tearDown('uid-1');

@@ -25,7 +25,7 @@ import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { readAll } from './read-all.js';
 
 const found = await findDocker();
-// Skipped where no Docker Engine answers: nothing here means anything without one.
+// Skipped if no Docker Engine responds, since every test here needs one.
 const withDocker = found.docker ? test.serial : test.serial.skip;
 const docker = found.docker as Docker;
 const clock = new SystemClock();
@@ -222,7 +222,8 @@ withDocker(
       {},
       { ...script('id -u; id -g; id -G; touch /x 2>&1; grep -E "NoNewPrivs|CapBnd" /proc/self/status'), security },
       {
-        // Not at once: an OOM before containerd listens for it is lost, and with it Docker's OOMKilled.
+        // Sleeps first, because an OOM event is lost if containerd is not listening yet, and Docker then omits
+        // OOMKilled.
         ...script('sleep 1; tail /dev/zero'),
         resources: {
           cpuShares: 2,
@@ -235,7 +236,7 @@ withDocker(
     );
     const [limited = '', greedy = ''] = ids;
     await waitFor(async () => (await runtime.container(limited))?.state === 'exited');
-    // Docker may write the last line, and tell of the memory, a moment after the exit.
+    // Docker may write the last line, and report the OOM kill, shortly after the exit.
     await waitFor(async () => (await logText(runtime, limited)).includes('NoNewPrivs'));
     const log = await logText(runtime, limited);
     t.regex(log, /^1000\n1001\n1001 2002\ntouch: \/x: Read-only file system\nCapBnd:\t0+\nNoNewPrivs:\t1\n$/);
@@ -268,7 +269,7 @@ withDocker('what cannot start says why: no such executable, image or mount sourc
   await rm(directory, { recursive: true });
 });
 
-/** Stands before the engine's socket, and can be away. */
+/** A proxy for the engine's socket that can be taken down. */
 async function aCut(path: string) {
   const sockets = new Set<Socket>();
   const server = createServer((client) => {
@@ -308,7 +309,7 @@ withDocker('while Docker is away nothing has ended; what did end meanwhile is to
   const told: string[] = [];
   let resyncs = 0;
   const watch = distant.watch(
-    // Containers of other tests start and end meanwhile.
+    // Containers of other tests start and exit in the meantime.
     (event) => event.id === id && told.push(`${event.kind} ${event.id}`),
     () => resyncs++,
   );
@@ -318,7 +319,7 @@ withDocker('while Docker is away nothing has ended; what did end meanwhile is to
   const away = await t.throwsAsync<RuntimeError>(distant.list());
   t.is(away?.kind, 'unavailable');
   await docker.getContainer(id).kill();
-  // Docker may have told the start late.
+  // Docker may have reported the start late.
   t.deepEqual([told.filter((line) => line !== `started ${id}`), resyncs], [[], 0]);
   await line.listen();
   await waitFor(() => told.includes(`exited ${id}`));
@@ -372,7 +373,7 @@ withDocker(
   },
 );
 
-/** Its range has one address for pods, and nothing is made on the machine. */
+/** Its range has a single pod IP. It creates no network interfaces on the host. */
 function runtimeWithOneAddress(nodeName: string): DockerRuntime {
   const addresses = new PodAddresses(parseIpRange('10.9.0.0/30')!);
   const links = new PodLinks({ addresses, gateway: '10.9.0.1', mark: 'nothing', clock });

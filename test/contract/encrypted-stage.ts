@@ -1,4 +1,4 @@
-/** Any store behind encryption, for contract tests: everything that the suite writes is encrypted. */
+/** Wraps any store in encryption for the contract tests. Everything that the suite writes is encrypted. */
 import type { ProviderKind } from '../../runtime/snapshots/encryption/encryption-configuration.js';
 import { encryptedStore, type KeySource } from '../../runtime/snapshots/encryption/encrypted-store.js';
 import { KeyRing } from '../../runtime/snapshots/encryption/key-ring.js';

@@ -32,7 +32,7 @@ if (why === undefined) {
       await store.commit(type, [put(token, 'a', 1 + 1, 'pass-word 2', more), del(token, 'b', 1 + 2, more)]);
     }
     await store.putRecord('certificates/ca', Buffer.from('pass-word'));
-    await server.control.config('SET', 'rdbcompression', 'no'); // Or a dump would hide words.
+    await server.control.config('SET', 'rdbcompression', 'no'); // Compression would hide clear text in a dump.
     const found: string[] = [];
     for (const key of await server.control.keys('*')) {
       const dump = (await server.control.dumpBuffer(key)).toString('latin1');

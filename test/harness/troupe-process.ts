@@ -9,7 +9,10 @@ import { promisify } from 'node:util';
 import { KubectlSession } from './kubectl-session.js';
 import { deadlineFor } from './deadlines.js';
 
-/** `npm test` selects the bundle, which is what users run and starts in half the time. The default is the compiler's output. */
+/**
+ * `npm test` selects the bundle, which is what users run and starts in half the time. The default is the compiler's
+ * output.
+ */
 export const troupeEntryPoint =
   process.env['TROUPE_TEST_PROGRAM'] ?? fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 /** Keeps the DNS queries of test pods from leaving the machine. */
