@@ -14,7 +14,7 @@ for (const store of BROKEN_STORES) {
   test(`the contract notices a store that ${store.what}`, async (t) => {
     const titles = await broken(openBroken(openMemory, store));
     t.true(titles.length > 0);
-    t.true(titles.length < STORE_PROMISES.length / 2, 'only what is broken is noticed');
+    t.true(titles.length < STORE_PROMISES.length / 2, 'unrelated checks still pass');
   });
 }
 
@@ -24,7 +24,7 @@ for (const { what, wrap } of BROKEN_RESTARTS) {
   });
 }
 
-test('each promise catches a store that breaks it', async (t) => {
+test('each contract check fails for at least one broken store', async (t) => {
   const flawed = [
     ...BROKEN_STORES.map((store) => openBroken(openMemory, store)),
     ...BROKEN_RESTARTS.map(({ wrap }) => wrap(openMemory)),

@@ -111,14 +111,14 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
     ),
   },
   {
-    what: 'accepts any older epoch of the same life',
+    what: 'accepts any older epoch of the same incarnation',
     ...rewriting((entry, right, type) =>
       asOwner(entry, right, type, (recorded) => recorded.incarnation === entry.token.incarnation),
     ),
   },
   { what: 'ignores guards', ...rewriting((entry) => ({ ...entry, guards: [] })) },
   {
-    what: 'ignores guards that ask for absence',
+    what: 'ignores guards that require absence',
     ...rewriting((entry) => ({ ...entry, guards: entry.guards?.filter(({ value }) => value !== null) })),
   },
   {
@@ -128,36 +128,39 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
     ),
   },
   {
-    what: 'lets checks pass without looking',
+    what: 'passes check entries without comparing revisions',
     ...rewriting((entry) => (entry.write.kind === 'check' ? { ...entry, key: undefined, expected: undefined } : entry)),
   },
   {
-    what: 'gives checks a revision',
+    what: 'assigns a revision to check entries',
     ...rewriting((entry) =>
       entry.write.kind === 'check' ? { ...entry, key: undefined, write: { kind: 'marker' } } : entry,
     ),
   },
   {
-    what: 'refuses a whole batch for one entry',
+    what: 'rejects a whole batch because of one entry',
     ...answering((outcomes) => {
       const refused = outcomes.find(({ kind }) => kind !== 'committed');
       return refused ? outcomes.map(() => refused) : outcomes;
     }),
   },
-  { what: 'answers in another order', ...answering((outcomes) => [...outcomes].reverse()) },
-  { what: 'forgets asks', ...rewriting((entry) => ({ ...entry, askId: undefined })) },
-  { what: 'forgets what selectors saw before', ...logging((entry) => ({ ...entry, previous: undefined })) },
-  { what: 'forgets what selectors see', ...logging((entry) => ({ ...entry, selectables: undefined })) },
-  { what: 'forgets the previous revision', ...logging((entry) => ({ ...entry, previousRevision: 0 })) },
+  { what: 'returns outcomes in reverse order', ...answering((outcomes) => [...outcomes].reverse()) },
+  { what: 'does not record ask IDs', ...rewriting((entry) => ({ ...entry, askId: undefined })) },
+  { what: 'omits previous labels and fields from the log', ...logging((entry) => ({ ...entry, previous: undefined })) },
+  {
+    what: 'omits current labels and fields from the log',
+    ...logging((entry) => ({ ...entry, selectables: undefined })),
+  },
+  { what: 'omits the previous revision from the log', ...logging((entry) => ({ ...entry, previousRevision: 0 })) },
   {
     what: 'logs deletes without the last object',
     ...logging((entry) => (entry.kind === 'delete' ? { ...entry, bytes: undefined } : entry)),
   },
   { what: 'logs puts without bytes', ...logging((entry) => ({ ...entry, bytes: new Uint8Array() })) },
-  { what: 'cuts large bodies', ...snapshots((found) => ({ ...found, bytes: found.bytes.slice(0, 65_536) })) },
-  { what: 'tells every snapshot as of this generation', ...snapshots((found) => ({ ...found, storeGeneration: 7 })) },
+  { what: 'truncates large bodies', ...snapshots((found) => ({ ...found, bytes: found.bytes.slice(0, 65_536) })) },
+  { what: 'reports a wrong generation for snapshots', ...snapshots((found) => ({ ...found, storeGeneration: 7 })) },
   {
-    what: 'tells objects as they are for what they were',
+    what: 'returns current objects for a past revision',
     breaks: (right) => ({
       async readPast(type, at, from, most) {
         const read = await right.readPast(type, at, from, most);
@@ -168,7 +171,7 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
     }),
   },
   {
-    what: 'reads the log as if it never ended',
+    what: 'hides that the log was trimmed',
     breaks: (right) => ({
       async readLog(type, from, most) {
         const read = await right.readLog(type, from, most);
@@ -181,15 +184,15 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
     breaks: (right) => ({ readLog: (type, from) => right.readLog(type, from, 1_000_000) }),
   },
   {
-    what: 'grants claims without comparing what was seen',
+    what: 'grants claims without comparing the last observed owner',
     breaks: (right) => ({ claim: (type, slots, incarnation) => right.claim(type, slots, incarnation) }),
   },
   {
-    what: 'does not release',
+    what: 'does not release slots',
     breaks: () => ({ release: async () => {} }),
   },
   {
-    what: 'lets anybody release',
+    what: 'lets any incarnation release a slot',
     breaks: (right) => ({
       async release(type, slots) {
         for (const slot of slots) {
@@ -200,7 +203,7 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
     }),
   },
   {
-    what: 'keeps the first guard',
+    what: 'never overwrites a guard',
     breaks: (right) => ({
       async setGuards(type, guards) {
         for (const [name, value] of guards) {
@@ -210,7 +213,7 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
     }),
   },
   {
-    what: 'swaps guards without a look',
+    what: 'swaps guards without comparing them',
     breaks: (right) => ({
       async swapGuards(type, guards) {
         await right.setGuards(type, guards);
@@ -218,7 +221,7 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
       },
     }),
   },
-  { what: 'forgets generations', breaks: () => ({ generations: async () => [] }) },
+  { what: 'returns no generation history', breaks: () => ({ generations: async () => [] }) },
   {
     what: 'loads all slots',
     breaks: (right) => ({ load: (type) => right.load(type) }),
@@ -235,11 +238,11 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
     }),
   },
   {
-    what: 'tells asks of other slots',
+    what: 'returns asks of other slots',
     breaks: (right) => ({ asks: (type) => right.asks(type, [0, 1]) }),
   },
   {
-    what: 'keeps the first record',
+    what: 'never overwrites a record',
     breaks: (right) => ({
       async putRecord(name, bytes) {
         if (!(await right.getRecord(name))) await right.putRecord(name, bytes);
@@ -247,7 +250,7 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
     }),
   },
   {
-    what: 'keeps the last record',
+    what: 'overwrites a record in putRecordIfAbsent',
     breaks: (right) => ({
       async putRecordIfAbsent(name, bytes) {
         await right.putRecord(name, bytes);
@@ -271,7 +274,7 @@ const BROKEN_COMMITS: readonly BrokenStore[] = [
 const BROKEN_TURNS: readonly BrokenStore[] = [
   { what: 'hides markers from readers of the log', ...hiding(({ kind }) => kind === 'marker') },
   {
-    what: 'makes a marker at each claim',
+    what: 'writes a marker on each claim',
     breaks: (right) => ({
       async claim(type, slots, incarnation, seen) {
         const granted = await right.claim(type, slots, incarnation, seen);
@@ -283,7 +286,7 @@ const BROKEN_TURNS: readonly BrokenStore[] = [
     }),
   },
   {
-    what: 'writes all types of a turn to the first',
+    what: 'writes all batches of a commitAll to the first type',
     breaks: (right) => ({
       async commitAll(batches) {
         const [first] = batches.keys();
@@ -295,7 +298,7 @@ const BROKEN_TURNS: readonly BrokenStore[] = [
     }),
   },
   {
-    what: 'fails a whole turn for one batch',
+    what: 'fails a whole commitAll because of one batch',
     breaks: (right) => ({
       async commitAll(batches) {
         const outcomes = await right.commitAll(batches);
@@ -305,7 +308,7 @@ const BROKEN_TURNS: readonly BrokenStore[] = [
     }),
   },
   {
-    what: 'answers some commits later than those after them',
+    what: 'acknowledges commits out of order',
     breaks(right) {
       let count = 0;
       return {
@@ -319,7 +322,7 @@ const BROKEN_TURNS: readonly BrokenStore[] = [
     },
   },
   {
-    what: 'raises at each wish',
+    what: 'bumps the generation on every request',
     breaks(right) {
       let wishes = 0;
       return {
@@ -337,7 +340,7 @@ const BROKEN_TURNS: readonly BrokenStore[] = [
     },
   },
   {
-    what: 'lets a new server process begin without a raise',
+    what: 'lets a new server process claim without a generation bump',
     breaks: (right) => ({
       async claim(type, slots, incarnation, seen) {
         await right.bumpGeneration([type], 0);
@@ -346,11 +349,11 @@ const BROKEN_TURNS: readonly BrokenStore[] = [
     }),
   },
   {
-    what: 'raises without regard to what was seen',
+    what: 'ignores the observed generation in a bump',
     breaks: (right) => ({ bumpGeneration: (types) => right.bumpGeneration(types, 0) }),
   },
   {
-    what: 'claims a type when somebody looks for its owner',
+    what: 'claims a slot when its owner is queried',
     breaks: (right) => ({
       async owner(type, slot) {
         const found = await right.owner(type, slot);
@@ -366,8 +369,11 @@ export const BROKEN_STORES: readonly BrokenStore[] = [...BROKEN_COMMITS, ...BROK
 
 /** Stores with defects in how they restart. */
 export const BROKEN_RESTARTS: readonly { readonly what: string; wrap: (open: OpenStage) => OpenStage }[] = [
-  { what: 'acknowledges before it is durable', wrap: (open) => withReopen(open, async (_, fresh) => fresh()) },
-  { what: 'begins no generation in the next life', wrap: (open) => withReopen(open, async (stage) => stage) },
+  {
+    what: 'acknowledges writes before they are durable',
+    wrap: (open) => withReopen(open, async (_, fresh) => fresh()),
+  },
+  { what: 'starts no new generation after a restart', wrap: (open) => withReopen(open, async (stage) => stage) },
 ];
 
 function withReopen(

@@ -22,11 +22,11 @@ export const busStreamContract: Readonly<Record<string, BusCheck>> = {
     assert.equal(await stream.closed, undefined);
   },
 
-  'streams that nobody serves are refused at once': async ({ caller }) => {
+  'opening a stream that has no server fails immediately': async ({ caller }) => {
     await assert.rejects(caller.openStream(subject, {}), NoResponderError);
   },
 
-  'who stops serving streams gets no new one, and open ones go on': async ({ caller, server, settled }) => {
+  'after a server unsubscribes, new streams fail and open ones continue': async ({ caller, server, settled }) => {
     const serving = server.serveStreams(subject, (open, stream) => void echo(open, stream));
     await settled();
     const stream = await caller.openStream(subject, { kind: 'exec' });
@@ -43,7 +43,7 @@ export const busStreamContract: Readonly<Record<string, BusCheck>> = {
     stream.close();
   },
 
-  'streams at once do not mix': async ({ caller, server, settled }) => {
+  'concurrent streams do not mix their frames': async ({ caller, server, settled }) => {
     server.serveStreams(subject, (open, stream) => void echo(open, stream));
     await settled();
     const texts = await Promise.all(
@@ -62,7 +62,7 @@ export const busStreamContract: Readonly<Record<string, BusCheck>> = {
     );
   },
 
-  'a writer waits for a reader that is behind': async ({ caller, server, settled }) => {
+  'a slow reader applies backpressure to the writer': async ({ caller, server, settled }) => {
     let far: BusStream | undefined;
     server.serveStreams(subject, (_open, stream) => {
       far = stream;
@@ -75,14 +75,14 @@ export const busStreamContract: Readonly<Record<string, BusCheck>> = {
     })();
     await settled();
     await settled();
-    assert.ok(written < 32, `${written} frames of 64 KiB were taken without a reader`);
+    assert.ok(written < 32, `${written} frames of 64 KiB were accepted without a reader`);
     let read = 0;
     for await (const { data } of far!.frames) if ((read += data.length) === 64 * 64 * 1024) break;
     await writing;
     stream.close();
   },
 
-  'what one side ends a stream with reaches the other, and nothing can be written then': async (stage) => {
+  'the error that closes a stream reaches the other side, and later writes fail': async (stage) => {
     const { caller, server, settled } = stage;
     server.serveStreams(subject, (_open, stream) => stream.close(new Error('no such container')));
     await settled();
@@ -91,7 +91,7 @@ export const busStreamContract: Readonly<Record<string, BusCheck>> = {
     await assert.rejects(stream.write(0, Buffer.from('late')));
   },
 
-  'a Status that ends a stream keeps its class': async ({ caller, server, settled }) => {
+  'a Status error that closes a stream keeps its class': async ({ caller, server, settled }) => {
     const about = { group: '', resource: 'pods', name: 'web' };
     server.serveStreams(subject, (_open, stream) => stream.close(new NotFoundError(about)));
     await settled();
@@ -99,7 +99,7 @@ export const busStreamContract: Readonly<Record<string, BusCheck>> = {
     assert.ok((await stream.closed) instanceof NotFoundError);
   },
 
-  'what was written before the close is read after it': async ({ caller, server, settled }) => {
+  'frames written before a close can be read after it': async ({ caller, server, settled }) => {
     server.serveStreams(subject, (_open, stream) => {
       void stream.write(1, Buffer.from('last words'));
       stream.close();
@@ -112,7 +112,7 @@ export const busStreamContract: Readonly<Record<string, BusCheck>> = {
     assert.deepEqual(seen, ['last words']);
   },
 
-  'the close of the opener ends the frames of the server': async ({ caller, server, settled }) => {
+  "closing a stream on the client side ends the server's read loop": async ({ caller, server, settled }) => {
     const ended = new Promise<Error | undefined>((resolve, reject) => {
       server.serveStreams(subject, (_open, stream) => {
         const read = async () => {
@@ -128,7 +128,7 @@ export const busStreamContract: Readonly<Record<string, BusCheck>> = {
     assert.equal(await ended, undefined);
   },
 
-  'a large frame arrives whole': async ({ caller, server, settled }) => {
+  'a large frame arrives intact': async ({ caller, server, settled }) => {
     const far = new Promise<BusStream>((resolve) => server.serveStreams(subject, (_open, stream) => resolve(stream)));
     await settled();
     const stream = await caller.openStream(subject, {});

@@ -30,12 +30,16 @@ export const anAsk = (message: unknown, budgetMs = 5_000): Ask => ({
 
 const failure = (asked: Promise<unknown>): Promise<Error> =>
   asked.then(
-    () => assert.fail('it was answered'),
+    () => assert.fail('the ask unexpectedly succeeded'),
     (error: Error) => error,
   );
 
 const asks: Readonly<Record<string, BusCheck>> = {
-  'an ask reaches who serves its subject whole, and the answer comes back': async ({ caller, server, settled }) => {
+  'an ask reaches the handler of its subject intact, and the reply is returned': async ({
+    caller,
+    server,
+    settled,
+  }) => {
     server.serve('ask.pods.1', (ask) => Promise.resolve({ got: ask.message, ask }));
     await settled();
     const { got, ask } = (await caller.ask('ask.pods.1', anAsk({ n: 1 }))) as { got: unknown; ask: Ask };
@@ -46,7 +50,7 @@ const asks: Readonly<Record<string, BusCheck>> = {
     assert.ok(budgetMs > 0 && budgetMs <= given, `${budgetMs} ms of ${given} are left`);
   },
 
-  'many asks at once get each its own answer': async ({ caller, server, settled }) => {
+  'concurrent asks each get their own reply': async ({ caller, server, settled }) => {
     server.serve('ask.pods.1', async ({ message }) => {
       if ((message as number) % 3 === 0) await Promise.resolve();
       if ((message as number) % 7 === 0) throw new TooManyRequestsError(`no ${String(message)}`);
@@ -64,7 +68,7 @@ const asks: Readonly<Record<string, BusCheck>> = {
     );
   },
 
-  'asks of one caller to one subject arrive in their order': async ({ caller, server, settled }) => {
+  'asks from one caller to one subject arrive in order': async ({ caller, server, settled }) => {
     const seen: unknown[] = [];
     server.serve('ask.pods.1', ({ message }) => Promise.resolve(seen.push(message)));
     await settled();
@@ -73,7 +77,7 @@ const asks: Readonly<Record<string, BusCheck>> = {
     assert.deepEqual(seen, numbers);
   },
 
-  'a refusal reaches the caller as the class and the Status that it was': async ({ caller, server, settled }) => {
+  'a rejection reaches the caller with its error class and Status': async ({ caller, server, settled }) => {
     const refusal = new ConflictError({ group: '', resource: 'pods', name: 'web' });
     server.serve('ask.pods.1', () => Promise.reject(refusal));
     await settled();
@@ -82,7 +86,7 @@ const asks: Readonly<Record<string, BusCheck>> = {
     assert.deepEqual((error as StatusError).toStatus(), refusal.toStatus());
   },
 
-  'a handler that throws before it promises has refused': async ({ caller, server, settled }) => {
+  "an error that a handler throws becomes the ask's rejection": async ({ caller, server, settled }) => {
     server.serve('ask.pods.1', async () => {
       throw new TooManyRequestsError('busy');
     });
@@ -92,11 +96,11 @@ const asks: Readonly<Record<string, BusCheck>> = {
     assert.ok((await failure(caller.ask('ask.pods.2', anAsk({})))) instanceof NoResponderError);
   },
 
-  'an ask that nobody serves fails at once as such': async ({ caller }) => {
+  'an ask without a handler fails immediately with NoResponderError': async ({ caller }) => {
     await assert.rejects(caller.ask('ask.pods.2', anAsk({}, 60_000)), NoResponderError);
   },
 
-  'who stops serving is asked no more': async ({ caller, server, settled }) => {
+  'a handler that unsubscribed receives no more asks': async ({ caller, server, settled }) => {
     const serving = server.serve('ask.pods.1', () => Promise.resolve('here'));
     await settled();
     serving.unsubscribe();
@@ -106,7 +110,7 @@ const asks: Readonly<Record<string, BusCheck>> = {
     await assert.rejects(caller.ask('ask.pods.1', anAsk({}, 60_000)), NoResponderError);
   },
 
-  'who serves in the place of another is asked instead': async ({ caller, server, settled }) => {
+  'a second handler for a subject replaces the first': async ({ caller, server, settled }) => {
     const first = server.serve('ask.pods.1', () => Promise.resolve('first'));
     server.serve('ask.pods.1', () => Promise.resolve('second'));
     await settled();
@@ -115,41 +119,41 @@ const asks: Readonly<Record<string, BusCheck>> = {
     assert.equal(await caller.ask('ask.pods.1', anAsk({})), 'second');
   },
 
-  'an ask whose budget or patience ends is unknown': async ({ caller, server, settled }) => {
+  'an ask times out when its budget or waitMs expires': async ({ caller, server, settled }) => {
     server.serve('ask.pods.1', () => new Promise(() => {}));
     await settled();
     await assert.rejects(caller.ask('ask.pods.1', anAsk({}, 20)), AskTimeoutError);
     await assert.rejects(caller.ask('ask.pods.1', anAsk({}, 60_000), { waitMs: 20 }), AskTimeoutError);
   },
 
-  'objects of 3 MiB go there and come back, bytes as bytes': async ({ caller, server, settled }) => {
+  'messages of up to 3 MiB make a round trip, and binary data stays binary': async ({ caller, server, settled }) => {
     server.serve('ask.pods.1', ({ message }) => Promise.resolve(message));
     await settled();
     for (const size of [100, 1_000_000, 1_048_576, 1_500_000, 3 * 1024 * 1024]) {
       const object = { small: 1, bytes: Buffer.alloc(size, size % 251) };
       const got = (await caller.ask('ask.pods.1', anAsk(object))) as typeof object;
       assert.ok(got.bytes instanceof Uint8Array);
-      assert.ok(object.bytes.equals(got.bytes), `${size} bytes came back otherwise`);
+      assert.ok(object.bytes.equals(got.bytes), `a message of ${size} bytes came back changed`);
       assert.equal(got.small, 1);
     }
   },
 
-  'large and small asks at once all come through': async ({ caller, server, settled }) => {
+  'concurrent large and small asks are all delivered': async ({ caller, server, settled }) => {
     server.serve('ask.pods.1', ({ message }) => Promise.resolve((message as Uint8Array).length));
     await settled();
     const sizes = Array.from({ length: 24 }, (_, n) => (n % 4 === 0 ? 700_000 : 1_000 * n));
     const lengths = await Promise.all(sizes.map((size) => caller.ask('ask.pods.1', anAsk(Buffer.alloc(size)))));
     // Compared one by one, because a diff of lists of large buffers takes minutes to print.
-    for (const [n, size] of sizes.entries()) assert.ok(lengths[n] === size, `ask ${n} was answered otherwise`);
+    for (const [n, size] of sizes.entries()) assert.ok(lengths[n] === size, `ask ${n} got a wrong reply`);
   },
 
-  'an answer may be nothing at all': async ({ caller, server, settled }) => {
+  'a reply may be undefined': async ({ caller, server, settled }) => {
     server.serve('ask.pods.1', () => Promise.resolve());
     await settled();
     assert.equal(await caller.ask('ask.pods.1', anAsk(undefined)), undefined);
   },
 
-  'asks up to and down from a node are answered': async ({ caller, server, settled }) => {
+  'asks from and to a node reach only the handlers for that node': async ({ caller, server, settled }) => {
     server.serve(nodeUpSubject('node.a'), () => Promise.resolve('up'));
     server.serve(nodeAskSubject('node.a'), () => Promise.resolve('down'));
     await settled();
@@ -161,7 +165,7 @@ const asks: Readonly<Record<string, BusCheck>> = {
 };
 
 const groups: Readonly<Record<string, BusCheck>> = {
-  'an ask of a queue reaches one of its members': async ({ caller, server, other, settled }) => {
+  'an ask to a queue group reaches exactly one member': async ({ caller, server, other, settled }) => {
     const seen: unknown[] = [];
     for (const member of [server, other])
       member.serveQueue(queueSubject('gateways'), ({ message }) => Promise.resolve(seen.push(message)));
@@ -175,7 +179,7 @@ const groups: Readonly<Record<string, BusCheck>> = {
     );
   },
 
-  'a gathering ends when all that were expected have answered, refusals too': async (stage) => {
+  'a gather completes once the expected replies have arrived, including rejections': async (stage) => {
     const { caller, server, other, settled } = stage;
     server.serveGather('admin.hosts', ({ message }) => Promise.resolve(`one ${String(message)}`));
     other.serveGather('admin.hosts', () => Promise.reject(new TooManyRequestsError('busy')));
@@ -187,7 +191,7 @@ const groups: Readonly<Record<string, BusCheck>> = {
     );
   },
 
-  'a gathering without anybody there, and one whose budget ends, hold what came': async (stage) => {
+  'a gather returns the replies so far if there are no handlers or its budget expires': async (stage) => {
     const { caller, server, other, settled } = stage;
     assert.deepEqual(await caller.gather('admin.hosts', anAsk('?', 60_000), 3), []);
     server.serveGather('admin.hosts', () => Promise.resolve('here'));
@@ -225,7 +229,7 @@ const events: Readonly<Record<string, BusCheck>> = {
     assert.equal(seen.length, 900);
   },
 
-  'who publishes hears itself, once': async ({ caller, settled }) => {
+  'a publisher receives its own message once': async ({ caller, settled }) => {
     const seen: unknown[] = [];
     caller.subscribe('event.pods', (message) => seen.push(message));
     await settled();
@@ -234,7 +238,7 @@ const events: Readonly<Record<string, BusCheck>> = {
     assert.deepEqual(seen, [1]);
   },
 
-  'a wildcard hears everything below its prefix and nothing beside it': async ({ caller, server, settled }) => {
+  'the > wildcard matches all subjects below its prefix and no others': async ({ caller, server, settled }) => {
     const seen: string[] = [];
     server.subscribe('up.node-1.>', (_message, subject) => seen.push(subject));
     await settled();
@@ -243,7 +247,7 @@ const events: Readonly<Record<string, BusCheck>> = {
     assert.deepEqual(seen, ['up.node-1.status', 'up.node-1.a.b']);
   },
 
-  'a star stands for one token': async ({ caller, server, settled }) => {
+  'the * wildcard matches exactly one token': async ({ caller, server, settled }) => {
     const seen: string[] = [];
     server.subscribe('up.*.hello', (_message, subject) => seen.push(subject));
     await settled();
@@ -252,7 +256,7 @@ const events: Readonly<Record<string, BusCheck>> = {
     assert.deepEqual(seen, ['up.a.hello', 'up.b.hello']);
   },
 
-  'who ends a subscription hears nothing more, and others go on': async ({ caller, server, settled }) => {
+  'unsubscribing stops delivery to that subscriber only': async ({ caller, server, settled }) => {
     const seen: string[] = [];
     const subscription = server.subscribe('event.pods', (message) => seen.push(`a${String(message)}`));
     server.subscribe('event.pods', (message) => seen.push(`b${String(message)}`));
@@ -266,7 +270,7 @@ const events: Readonly<Record<string, BusCheck>> = {
     assert.deepEqual(seen, ['a1', 'b1', 'b2']);
   },
 
-  'an event is heard by who subscribes, and asks are not': async ({ caller, server, settled }) => {
+  'event subscribers do not receive asks': async ({ caller, server, settled }) => {
     const seen: unknown[] = [];
     server.serve(nodeUpSubject('node-1'), () => Promise.resolve('answer'));
     server.subscribe('up.*.hello', (message) => seen.push(message));
@@ -276,7 +280,7 @@ const events: Readonly<Record<string, BusCheck>> = {
     assert.deepEqual(seen, []);
   },
 
-  'a bus that is in touch says so, and its echo comes back': async ({ caller }) => {
+  'a connected bus reports that it is connected and completes a round trip': async ({ caller }) => {
     assert.equal(caller.isConnected(), true);
     await caller.roundTrip(5_000);
   },

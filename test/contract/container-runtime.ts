@@ -101,7 +101,7 @@ const kindOf = (error: unknown) => (error instanceof RuntimeError ? error.kind :
 const failure = (promise: Promise<unknown>) => promise.then(() => 'nothing failed', kindOf);
 
 export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
-  'a sandbox asked for twice is one sandbox, with an address, and the next attempt is another': async (stage) => {
+  'creating a sandbox is idempotent and assigns an IP, and the next attempt gets a new sandbox': async (stage) => {
     const pod = stage.newPod();
     const first = await stage.runtime.createSandbox(aSandbox(pod));
     const again = await stage.runtime.createSandbox(aSandbox(pod));
@@ -121,9 +121,7 @@ export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
     assert.equal(await stage.runtime.sandbox(first.id), undefined);
   },
 
-  'a sandbox that nobody wants any more when its turn comes is not made, and one that was made is found': async (
-    stage,
-  ) => {
+  'a sandbox that is no longer wanted is not created, but an existing one is returned': async (stage) => {
     const pod = stage.newPod();
     const unwanted = () => stage.runtime.createSandbox(aSandbox(pod), () => false);
     assert.equal(await failure(unwanted()), 'unwanted');
@@ -137,7 +135,7 @@ export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
     await cleaned(stage, id);
   },
 
-  'a container is created, runs and ends with its exit code, and each step may be repeated': async (stage) => {
+  'a container is created, runs and reports its exit code, and create and remove are idempotent': async (stage) => {
     const { runtime } = stage;
     const pod = stage.newPod();
     const { id: sandboxId } = await runtime.createSandbox(aSandbox(pod, { labels: { 'a/b': 'b' } }));
@@ -160,7 +158,7 @@ export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
     assert.equal(await runtime.container(id), undefined);
   },
 
-  'a stopped container has exited, and stopping it again or when it is gone is no error': async (stage) => {
+  'a stopped container has exited, and stopping it again or after removal is not an error': async (stage) => {
     const { id, sandbox } = await running(stage);
     const stopped = stage.runtime.stopContainer(id, 1);
     let done = false;
@@ -173,7 +171,7 @@ export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
     assert.equal(await failure(stage.runtime.startContainer(id)), 'not-found');
   },
 
-  'a running container gets other resources without a restart, and asking twice is as asking once': async (stage) => {
+  "a running container's resources are updated idempotently and without a restart": async (stage) => {
     const { runtime } = stage;
     const resources = { cpuShares: 512, oomScoreAdj: 1000 };
     const { id, sandbox } = await running(stage, { resources: { ...resources, memoryBytes: 64 * MIB } });
@@ -189,7 +187,7 @@ export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
     assert.equal(await failure(runtime.updateResources(id, resources)), 'not-found');
   },
 
-  'an agent that has restarted finds everything that runs, with identities and start times': async (stage) => {
+  'a restarted agent finds running containers with their identities and start times': async (stage) => {
     const { id, pod, sandbox } = await running(stage, { attempt: 4 });
     const before = await stage.runtime.container(id);
     const second = stage.restarted();
@@ -206,7 +204,7 @@ export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
     );
   },
 
-  'who watches is told of a start, an exit and a removal, and of nothing after it has closed': async (stage) => {
+  'a watch reports start, exit and removal, and nothing after it is closed': async (stage) => {
     const events: RuntimeEvent[] = [];
     const watch = stage.runtime.watch(
       (event) => events.push(event),
@@ -226,7 +224,7 @@ export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
     assert.equal(events.length, count);
   },
 
-  'a command in a container answers with its code and output': async (stage) => {
+  "exec returns the command's exit code and output": async (stage) => {
     const { id, sandbox } = await running(stage);
     assert.deepEqual(await stage.runtime.execSync(id, ['echo', 'hello'], 5_000), { exitCode: 0, output: 'hello\n' });
     assert.equal((await stage.runtime.execSync(id, ['false'], 5_000)).exitCode, 1);
@@ -239,7 +237,7 @@ export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
     await cleaned(stage, sandbox.id, id);
   },
 
-  'a log is cut by tail and limit, and each line has its time where that is asked': async (stage) => {
+  'logs honor tailLines, limitBytes, timestamps, sinceTime and stream': async (stage) => {
     const { id, sandbox } = await running(stage);
     await stage.until(async () => (await logText(stage.runtime, id)).split('\n').length > 2);
     const whole = await logText(stage.runtime, id);
@@ -255,7 +253,7 @@ export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
     await cleaned(stage, sandbox.id, id);
   },
 
-  'an image is known or not, and pulling one that exists nowhere says so': async (stage) => {
+  'present images are found, and a missing image is neither found nor pulled': async (stage) => {
     assert.equal(typeof (await stage.runtime.image(stage.image))?.id, 'string');
     assert.equal(await stage.runtime.image(stage.missingImage), undefined);
     assert.match(

@@ -90,7 +90,7 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
   return { root, driver, facts, told, sources, start, mounts };
 }
 
-asRoot('a driver registers, is told all that it must know, and undoes what it did in reverse order', async (t) => {
+asRoot('a CSI driver registers, receives complete requests, and is called in reverse order on teardown', async (t) => {
   const { root, driver, facts, told, sources, start, mounts } = await aMachine(t, folders());
   const volumes = await start();
   await waitFor(() => driver.registered?.isRegistered);
@@ -149,46 +149,43 @@ const kinds: readonly Kind[] = [
 ];
 
 for (const { whose, driverIn, volume: more, mountsEach } of csiBinariesDirectory ? kinds : kinds.slice(0, 1))
-  asRoot(
-    `wherever the agent is killed, the next one ends with the volume of ${whose} mounted once, or with nothing`,
-    async (t) => {
-      const { root, driver, sources, start, mounts } = await aMachine(t, driverIn);
-      const [pod, volume] = [aPod('uid-1'), aVolume(more)];
-      const path = join(root, 'pods/uid-1/volumes/kubernetes.io~csi/pv-1/mount');
-      /** Runs until the driver reaches this point, and simulates an agent crash there. */
-      const killedAt = async (point: string, act: (volumes: Awaited<ReturnType<typeof start>>) => Promise<unknown>) => {
-        const volumes = await start();
-        const reached = Promise.withResolvers<void>();
-        driver.hooks.at = (now) => {
-          if (now !== point) return;
-          reached.resolve();
-          return new Promise(() => {});
-        };
-        act(volumes).catch(() => {});
-        await reached.promise;
-        driver.hooks.at = undefined as never;
+  asRoot(`after an agent crash at any step, a volume of ${whose} is mounted once or fully cleaned up`, async (t) => {
+    const { root, driver, sources, start, mounts } = await aMachine(t, driverIn);
+    const [pod, volume] = [aPod('uid-1'), aVolume(more)];
+    const path = join(root, 'pods/uid-1/volumes/kubernetes.io~csi/pv-1/mount');
+    /** Runs until the driver reaches this point, and simulates an agent crash there. */
+    const killedAt = async (point: string, act: (volumes: Awaited<ReturnType<typeof start>>) => Promise<unknown>) => {
+      const volumes = await start();
+      const reached = Promise.withResolvers<void>();
+      driver.hooks.at = (now) => {
+        if (now !== point) return;
+        reached.resolve();
+        return new Promise(() => {});
       };
-      for (const point of ['stage before', 'stage after', 'publish before', 'publish after']) {
-        await killedAt(point, (volumes) => volumes.setUp(pod, volume, sources, undefined));
-        await (await start()).tearDown('uid-1');
-        t.deepEqual([await mounts(), readdirSync(join(root, 'pods'))], [0, []], `${point}, and the pod was deleted`);
-        await killedAt(point, (volumes) => volumes.setUp(pod, volume, sources, undefined));
-        const next = await start();
-        await next.setUp(pod, volume, sources, undefined);
-        t.deepEqual([await mounts(), existsSync(join(path, 'name'))], [mountsEach, true], point);
-        await next.tearDown('uid-1');
-      }
-      for (const point of ['unpublish before', 'unpublish after', 'unstage before', 'unstage after']) {
-        await (await start()).setUp(pod, volume, sources, undefined);
-        await killedAt(point, (volumes) => volumes.tearDown('uid-1'));
-        await (await start()).tearDown('uid-1');
-        t.deepEqual([await mounts(), readdirSync(join(root, 'pods'))], [0, []], point);
-      }
-    },
-  );
+      act(volumes).catch(() => {});
+      await reached.promise;
+      driver.hooks.at = undefined as never;
+    };
+    for (const point of ['stage before', 'stage after', 'publish before', 'publish after']) {
+      await killedAt(point, (volumes) => volumes.setUp(pod, volume, sources, undefined));
+      await (await start()).tearDown('uid-1');
+      t.deepEqual([await mounts(), readdirSync(join(root, 'pods'))], [0, []], `${point}, and the pod was deleted`);
+      await killedAt(point, (volumes) => volumes.setUp(pod, volume, sources, undefined));
+      const next = await start();
+      await next.setUp(pod, volume, sources, undefined);
+      t.deepEqual([await mounts(), existsSync(join(path, 'name'))], [mountsEach, true], point);
+      await next.tearDown('uid-1');
+    }
+    for (const point of ['unpublish before', 'unpublish after', 'unstage before', 'unstage after']) {
+      await (await start()).setUp(pod, volume, sources, undefined);
+      await killedAt(point, (volumes) => volumes.tearDown('uid-1'));
+      await (await start()).tearDown('uid-1');
+      t.deepEqual([await mounts(), readdirSync(join(root, 'pods'))], [0, []], point);
+    }
+  });
 
 asRoot(
-  'a volume that is mounted stays so while the agent or the driver is away, and comes back after a reboot',
+  'a volume stays mounted through agent restarts and driver errors, and is remounted after a reboot',
   async (t) => {
     const { driver, facts, sources, start, mounts, told } = await aMachine(t, folders());
     const first = await start();
@@ -219,20 +216,17 @@ asRoot(
   },
 );
 
-asRoot(
-  'an inline volume needs a driver that has such, is not staged, and is given to the fsGroup by its policy',
-  async (t) => {
-    const { driver, facts, sources, start, mounts } = await aMachine(t, folders([nodeCapabilities.stage]));
-    const volumes = await start();
-    const inline = aVolume({ isInline: true, name: 'scratch', handle: 'csi-1' });
-    const group = { gid: 2_000, readOnly: false };
-    const whyNot = async () => (await t.throwsAsync(volumes.setUp(aPod('uid-1'), inline, sources, group))).message;
-    t.regex(await whyNot(), /^volume mode "Ephemeral" not supported by driver .* \(no CSIDriver object\)$/);
-    facts.now = { driver: { volumeLifecycleModes: ['Ephemeral'], fsGroupPolicy: 'File' }, secrets: {} };
-    const path = await volumes.setUp(aPod('uid-1'), inline, sources, group);
-    t.is(statSync(path).gid, 2_000);
-    t.deepEqual([driver.calls, await mounts()], [['publish'], 1]);
-    await volumes.tearDown('uid-1');
-    t.deepEqual([driver.calls, await mounts()], [['publish', 'unpublish'], 0]);
-  },
-);
+asRoot('an inline volume requires the Ephemeral mode, is not staged, and follows fsGroupPolicy', async (t) => {
+  const { driver, facts, sources, start, mounts } = await aMachine(t, folders([nodeCapabilities.stage]));
+  const volumes = await start();
+  const inline = aVolume({ isInline: true, name: 'scratch', handle: 'csi-1' });
+  const group = { gid: 2_000, readOnly: false };
+  const whyNot = async () => (await t.throwsAsync(volumes.setUp(aPod('uid-1'), inline, sources, group))).message;
+  t.regex(await whyNot(), /^volume mode "Ephemeral" not supported by driver .* \(no CSIDriver object\)$/);
+  facts.now = { driver: { volumeLifecycleModes: ['Ephemeral'], fsGroupPolicy: 'File' }, secrets: {} };
+  const path = await volumes.setUp(aPod('uid-1'), inline, sources, group);
+  t.is(statSync(path).gid, 2_000);
+  t.deepEqual([driver.calls, await mounts()], [['publish'], 1]);
+  await volumes.tearDown('uid-1');
+  t.deepEqual([driver.calls, await mounts()], [['publish', 'unpublish'], 0]);
+});

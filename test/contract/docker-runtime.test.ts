@@ -84,77 +84,69 @@ for (const [promise, check] of Object.entries(runtimeContract)) {
   });
 }
 
-withDocker(
-  'a pod has its hostname, its own loopback and one process namespace if it shares it; its ports are on the host',
-  async (t) => {
-    const probe = createServer().listen(0, '127.0.0.1');
-    await new Promise((resolve) => probe.once('listening', resolve));
-    const hostPort = (probe.address() as AddressInfo).port;
-    await new Promise((resolve) => probe.close(resolve));
-    const ports = [{ hostIP: '127.0.0.1', hostPort, containerPort: 80, protocol: 'TCP' as const }];
-    const serve = (address: string, text: string) => `echo ${text} >/tmp/index.html; httpd -f -p ${address} -h /tmp`;
-    const { sandboxId, ids } = await started(
-      { shareProcessNamespace: true, ports },
-      script(`echo $(hostname) $HOSTNAME; ps; ${serve('80', 'outside')}`),
-      script(serve('127.0.0.1:81', 'loopback')),
-    );
-    const [first = '', second = ''] = ids;
-    await waitFor(async () => (await logText(runtime, first)).includes('/pause'));
-    t.regex(await logText(runtime, first), /^web-0 web-0\n/);
-    t.regex((await runtime.execSync(second, ['ps'], 5_000)).output, /1 .*\/pause/);
-    await waitFor(async () =>
-      /(?=[^]*:80 )(?=[^]*:81 )/.test((await runtime.execSync(second, ['netstat', '-ltn'], 5_000)).output),
-    );
-    for (const [port, text] of [
-      [80, 'outside\n'],
-      [81, 'loopback\n'],
-    ] as const) {
-      const [ours, theirs] = createStreamPair();
-      const answer = readAll(theirs);
-      await theirs.write(1, Buffer.from('GET / HTTP/1.0\r\n\r\n'));
-      await runtime.portForward(sandboxId, port, ours);
-      ours.close();
-      t.true((await answer).get(1)?.endsWith(`\r\n\r\n${text}`));
-    }
-    const refused = await runtime
-      .portForward(sandboxId, 82, createStreamPair()[0])
-      .catch((error: RuntimeError) => error);
-    t.regex((refused as RuntimeError).message, /^failed to connect to localhost:82 inside namespace: .*ECONNREFUSED/);
-    const inspected = await docker.getContainer(sandboxId).inspect();
-    t.is(inspected.NetworkSettings.Ports['80/tcp']?.[0]?.HostPort, String(hostPort));
-  },
-);
-
-withDocker(
-  'a line of 40 kB is one line to tail, and a follower of the tail misses nothing and sees nothing twice',
-  async (t) => {
-    const whenTold = 'while [ ! -e /go ]; do sleep 0.1; done';
-    const long = `i=0; while [ $i -lt 4000 ]; do printf 0123456789; i=$((i+1)); done; echo`;
-    const { id } = await started(
-      {},
-      script(`echo first; ${long}; echo last; ${whenTold}; echo later; sleep 0.3; echo error >&2; exit 0`),
-    );
-    await waitFor(async () => (await logText(runtime, id)).includes('last'));
-    const tail = await logText(runtime, id, { tailLines: 2 });
-    t.is(tail.length, 40_001 + 'last\n'.length);
+withDocker('a pod has its hostname, its own loopback, a shared PID namespace on request, and host ports', async (t) => {
+  const probe = createServer().listen(0, '127.0.0.1');
+  await new Promise((resolve) => probe.once('listening', resolve));
+  const hostPort = (probe.address() as AddressInfo).port;
+  await new Promise((resolve) => probe.close(resolve));
+  const ports = [{ hostIP: '127.0.0.1', hostPort, containerPort: 80, protocol: 'TCP' as const }];
+  const serve = (address: string, text: string) => `echo ${text} >/tmp/index.html; httpd -f -p ${address} -h /tmp`;
+  const { sandboxId, ids } = await started(
+    { shareProcessNamespace: true, ports },
+    script(`echo $(hostname) $HOSTNAME; ps; ${serve('80', 'outside')}`),
+    script(serve('127.0.0.1:81', 'loopback')),
+  );
+  const [first = '', second = ''] = ids;
+  await waitFor(async () => (await logText(runtime, first)).includes('/pause'));
+  t.regex(await logText(runtime, first), /^web-0 web-0\n/);
+  t.regex((await runtime.execSync(second, ['ps'], 5_000)).output, /1 .*\/pause/);
+  await waitFor(async () =>
+    /(?=[^]*:80 )(?=[^]*:81 )/.test((await runtime.execSync(second, ['netstat', '-ltn'], 5_000)).output),
+  );
+  for (const [port, text] of [
+    [80, 'outside\n'],
+    [81, 'loopback\n'],
+  ] as const) {
     const [ours, theirs] = createStreamPair();
-    let followed = '';
-    const end = (async () => {
-      for await (const { data } of theirs.frames) {
-        followed += Buffer.from(data).toString();
-        if (followed === 'last\n') await runtime.execSync(id, ['touch', '/go'], 20_000);
-      }
-    })();
-    await runtime.logs(id, { follow: true, previous: false, timestamps: false, tailLines: 1 }, ours);
+    const answer = readAll(theirs);
+    await theirs.write(1, Buffer.from('GET / HTTP/1.0\r\n\r\n'));
+    await runtime.portForward(sandboxId, port, ours);
     ours.close();
-    await end;
-    t.is(followed, 'last\nlater\nerror\n');
-    t.is(await logText(runtime, id, { stream: 'Stderr' }), 'error\n');
-  },
-);
+    t.true((await answer).get(1)?.endsWith(`\r\n\r\n${text}`));
+  }
+  const refused = await runtime.portForward(sandboxId, 82, createStreamPair()[0]).catch((error: RuntimeError) => error);
+  t.regex((refused as RuntimeError).message, /^failed to connect to localhost:82 inside namespace: .*ECONNREFUSED/);
+  const inspected = await docker.getContainer(sandboxId).inspect();
+  t.is(inspected.NetworkSettings.Ports['80/tcp']?.[0]?.HostPort, String(hostPort));
+});
+
+withDocker('tailLines counts a 40 kB line as one, and following a log neither drops nor repeats lines', async (t) => {
+  const whenTold = 'while [ ! -e /go ]; do sleep 0.1; done';
+  const long = `i=0; while [ $i -lt 4000 ]; do printf 0123456789; i=$((i+1)); done; echo`;
+  const { id } = await started(
+    {},
+    script(`echo first; ${long}; echo last; ${whenTold}; echo later; sleep 0.3; echo error >&2; exit 0`),
+  );
+  await waitFor(async () => (await logText(runtime, id)).includes('last'));
+  const tail = await logText(runtime, id, { tailLines: 2 });
+  t.is(tail.length, 40_001 + 'last\n'.length);
+  const [ours, theirs] = createStreamPair();
+  let followed = '';
+  const end = (async () => {
+    for await (const { data } of theirs.frames) {
+      followed += Buffer.from(data).toString();
+      if (followed === 'last\n') await runtime.execSync(id, ['touch', '/go'], 20_000);
+    }
+  })();
+  await runtime.logs(id, { follow: true, previous: false, timestamps: false, tailLines: 1 }, ours);
+  ours.close();
+  await end;
+  t.is(followed, 'last\nlater\nerror\n');
+  t.is(await logText(runtime, id, { stream: 'Stderr' }), 'error\n');
+});
 
 withDocker(
-  'a command gets its input to the end, a terminal its size, and one that takes too long is killed',
+  'exec and attach forward stdin until EOF, a TTY gets its size, and a timed-out exec is killed',
   async (t) => {
     const { id } = await started({}, { ...script('cat; echo over'), stdin: true, stdinOnce: true });
     const [ours, theirs] = createStreamPair();
@@ -197,7 +189,7 @@ withDocker(
   },
 );
 
-withDocker('attaching to a container that has just ended fails, and does not wait for output for ever', async (t) => {
+withDocker('attaching to a container that has just exited fails instead of hanging', async (t) => {
   const { id } = await started({}, { ...script('echo over'), stdin: true, stdinOnce: true });
   await waitFor(async () => (await docker.getContainer(id).inspect()).State.Status === 'exited');
   const [attached] = createStreamPair();
@@ -206,68 +198,68 @@ withDocker('attaching to a container that has just ended fails, and does not wai
   await t.throwsAsync(Promise.race([end, late]), { message: /^container .* has exited$/ });
 });
 
-withDocker(
-  'security and limits reach the process: user, groups, read-only root, and memory with OOMKilled',
-  async (t) => {
-    const base = aContainer(newPod(), TEST_IMAGE);
-    const security = {
-      ...base.security,
-      user: '1000:1001',
-      groups: [2002],
-      readOnlyRootFilesystem: true,
-      noNewPrivileges: true,
-      capabilitiesDrop: ['ALL'],
-    };
-    const { ids } = await started(
-      {},
-      { ...script('id -u; id -g; id -G; touch /x 2>&1; grep -E "NoNewPrivs|CapBnd" /proc/self/status'), security },
-      {
-        // Sleeps first, because an OOM event is lost if containerd is not listening yet, and Docker then omits
-        // OOMKilled.
-        ...script('sleep 1; tail /dev/zero'),
-        resources: {
-          cpuShares: 2,
-          oomScoreAdj: 1000,
-          memoryBytes: 16 * 1024 * 1024,
-          pidsLimit: 20,
-          cpuQuotaMicros: 50_000,
-        },
+withDocker('user, groups, read-only root and memory limit are applied, and an OOM kill is reported', async (t) => {
+  const base = aContainer(newPod(), TEST_IMAGE);
+  const security = {
+    ...base.security,
+    user: '1000:1001',
+    groups: [2002],
+    readOnlyRootFilesystem: true,
+    noNewPrivileges: true,
+    capabilitiesDrop: ['ALL'],
+  };
+  const { ids } = await started(
+    {},
+    { ...script('id -u; id -g; id -G; touch /x 2>&1; grep -E "NoNewPrivs|CapBnd" /proc/self/status'), security },
+    {
+      // Sleeps first, because an OOM event is lost if containerd is not listening yet, and Docker then omits
+      // OOMKilled.
+      ...script('sleep 1; tail /dev/zero'),
+      resources: {
+        cpuShares: 2,
+        oomScoreAdj: 1000,
+        memoryBytes: 16 * 1024 * 1024,
+        pidsLimit: 20,
+        cpuQuotaMicros: 50_000,
       },
+    },
+  );
+  const [limited = '', greedy = ''] = ids;
+  await waitFor(async () => (await runtime.container(limited))?.state === 'exited');
+  // Docker may write the last line, and report the OOM kill, shortly after the exit.
+  await waitFor(async () => (await logText(runtime, limited)).includes('NoNewPrivs'));
+  const log = await logText(runtime, limited);
+  t.regex(log, /^1000\n1001\n1001 2002\ntouch: \/x: Read-only file system\nCapBnd:\t0+\nNoNewPrivs:\t1\n$/);
+  await waitFor(async () => (await runtime.container(greedy))?.oomKilled === true);
+  const killed = await runtime.container(greedy);
+  t.deepEqual([killed?.oomKilled, killed?.exitCode, killed?.signal], [true, 137, 9]);
+});
+
+withDocker(
+  'start failures report their cause: a missing executable, image or mount source, or a bad host IP',
+  async (t) => {
+    const directory = await mkdtemp(join(tmpdir(), 'troupe-docker-'));
+    const { sandboxId, pod } = await started({});
+    const create = (name: string, overrides: Partial<ContainerSpec>) =>
+      runtime.createContainer(sandboxId, aContainer(pod, TEST_IMAGE, { name, ...overrides }));
+    const id = await create('executable', { command: ['/nonexistent'] });
+    await t.throwsAsync(runtime.startContainer(id), { message: /exec: "\/nonexistent": .*no such file or directory/ });
+    const state = await runtime.container(id);
+    t.is(state?.state, 'created');
+    t.regex(state?.error ?? '', /no such file or directory/);
+    const noImage = await t.throwsAsync<RuntimeError>(create('image', { image: 'troupe/absent:1' }));
+    t.is(noImage?.kind, 'image-not-found');
+    const mounts = [{ hostPath: join(directory, 'absent'), containerPath: '/data', readOnly: false }];
+    await t.throwsAsync(create('mount', { mounts }), { message: /bind source path does not exist/ });
+    const busy = await t.throwsAsync<RuntimeError>(
+      runtime.createSandbox(
+        aSandbox(newPod(), { ports: [{ hostIP: '192.0.2.1', hostPort: 80, containerPort: 80, protocol: 'TCP' }] }),
+      ),
     );
-    const [limited = '', greedy = ''] = ids;
-    await waitFor(async () => (await runtime.container(limited))?.state === 'exited');
-    // Docker may write the last line, and report the OOM kill, shortly after the exit.
-    await waitFor(async () => (await logText(runtime, limited)).includes('NoNewPrivs'));
-    const log = await logText(runtime, limited);
-    t.regex(log, /^1000\n1001\n1001 2002\ntouch: \/x: Read-only file system\nCapBnd:\t0+\nNoNewPrivs:\t1\n$/);
-    await waitFor(async () => (await runtime.container(greedy))?.oomKilled === true);
-    const killed = await runtime.container(greedy);
-    t.deepEqual([killed?.oomKilled, killed?.exitCode, killed?.signal], [true, 137, 9]);
+    t.is(busy?.kind, 'start-failed');
+    await rm(directory, { recursive: true });
   },
 );
-
-withDocker('what cannot start says why: no such executable, image or mount source', async (t) => {
-  const directory = await mkdtemp(join(tmpdir(), 'troupe-docker-'));
-  const { sandboxId, pod } = await started({});
-  const create = (name: string, overrides: Partial<ContainerSpec>) =>
-    runtime.createContainer(sandboxId, aContainer(pod, TEST_IMAGE, { name, ...overrides }));
-  const id = await create('executable', { command: ['/nonexistent'] });
-  await t.throwsAsync(runtime.startContainer(id), { message: /exec: "\/nonexistent": .*no such file or directory/ });
-  const state = await runtime.container(id);
-  t.is(state?.state, 'created');
-  t.regex(state?.error ?? '', /no such file or directory/);
-  const noImage = await t.throwsAsync<RuntimeError>(create('image', { image: 'troupe/absent:1' }));
-  t.is(noImage?.kind, 'image-not-found');
-  const mounts = [{ hostPath: join(directory, 'absent'), containerPath: '/data', readOnly: false }];
-  await t.throwsAsync(create('mount', { mounts }), { message: /bind source path does not exist/ });
-  const busy = await t.throwsAsync<RuntimeError>(
-    runtime.createSandbox(
-      aSandbox(newPod(), { ports: [{ hostIP: '192.0.2.1', hostPort: 80, containerPort: 80, protocol: 'TCP' }] }),
-    ),
-  );
-  t.is(busy?.kind, 'start-failed');
-  await rm(directory, { recursive: true });
-});
 
 /** A proxy for the engine's socket that can be taken down. */
 async function aCut(path: string) {
@@ -293,7 +285,7 @@ async function aCut(path: string) {
   return { listen, cut };
 }
 
-withDocker('while Docker is away nothing has ended; what did end meanwhile is told once it is back', async (t) => {
+withDocker('a Docker outage is not reported as an exit, and exits during it are reported afterwards', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'troupe-docker-'));
   const socketPath = join(directory, 'docker.sock');
   const line = await aCut(socketPath);
@@ -330,48 +322,45 @@ withDocker('while Docker is away nothing has ended; what did end meanwhile is to
   await rm(directory, { recursive: true });
 });
 
-withDocker(
-  'a second list sees what has ended since, and joins only a sandbox again that has lost its link',
-  async (t) => {
-    const rejoined: string[] = [];
-    let isWhole = true;
-    const nothing = () => {};
-    const interfaces = {
-      allocate: () => '10.9.0.2',
-      releaseAddress: nothing,
-      hold: nothing,
-      release: nothing,
-      join: async () => {},
-      rejoin: async (_pid: number, address: string) => void rejoined.push(address),
-      checkConnected: async () => () => isWhole,
-    };
-    const own = new DockerRuntime({
-      asRoot: performRootTask,
-      docker,
-      nodeName: 'lists',
-      clusterId,
-      clock,
-      logger: silentLogger,
-      interfaces,
-    });
-    t.teardown(() => own.removeAll());
-    const pod = newPod();
-    const sandbox = await own.createSandbox(aSandbox(pod));
-    const id = await own.createContainer(sandbox.id, stage.behave(aContainer(pod, TEST_IMAGE), 'runs'));
-    await own.startContainer(id);
-    const listed = async () => {
-      const { sandboxes, containers } = await own.list();
-      return [sandboxes[0]?.running, containers[0]?.state, rejoined.length];
-    };
-    t.deepEqual(await listed(), [true, 'running', 1]);
-    t.deepEqual(await listed(), [true, 'running', 1]);
-    isWhole = false;
-    t.deepEqual(await listed(), [true, 'running', 2]);
-    isWhole = true;
-    for (const one of [id, sandbox.id]) await docker.getContainer(one).kill();
-    await waitFor(async () => (await listed()).join() === 'false,exited,2');
-  },
-);
+withDocker('a repeated list sees new exits, and reconnects only sandboxes that lost their network link', async (t) => {
+  const rejoined: string[] = [];
+  let isWhole = true;
+  const nothing = () => {};
+  const interfaces = {
+    allocate: () => '10.9.0.2',
+    releaseAddress: nothing,
+    hold: nothing,
+    release: nothing,
+    join: async () => {},
+    rejoin: async (_pid: number, address: string) => void rejoined.push(address),
+    checkConnected: async () => () => isWhole,
+  };
+  const own = new DockerRuntime({
+    asRoot: performRootTask,
+    docker,
+    nodeName: 'lists',
+    clusterId,
+    clock,
+    logger: silentLogger,
+    interfaces,
+  });
+  t.teardown(() => own.removeAll());
+  const pod = newPod();
+  const sandbox = await own.createSandbox(aSandbox(pod));
+  const id = await own.createContainer(sandbox.id, stage.behave(aContainer(pod, TEST_IMAGE), 'runs'));
+  await own.startContainer(id);
+  const listed = async () => {
+    const { sandboxes, containers } = await own.list();
+    return [sandboxes[0]?.running, containers[0]?.state, rejoined.length];
+  };
+  t.deepEqual(await listed(), [true, 'running', 1]);
+  t.deepEqual(await listed(), [true, 'running', 1]);
+  isWhole = false;
+  t.deepEqual(await listed(), [true, 'running', 2]);
+  isWhole = true;
+  for (const one of [id, sandbox.id]) await docker.getContainer(one).kill();
+  await waitFor(async () => (await listed()).join() === 'false,exited,2');
+});
 
 /** Its range has a single pod IP. It creates no network interfaces on the host. */
 function runtimeWithOneAddress(nodeName: string): DockerRuntime {
@@ -390,7 +379,7 @@ function runtimeWithOneAddress(nodeName: string): DockerRuntime {
 }
 
 withDocker(
-  'the address of a stopped sandbox is free, also for the next agent, and none is made without one',
+  "a stopped sandbox's IP is reusable, also after an agent restart, and creation fails without a free IP",
   async (t) => {
     const first = runtimeWithOneAddress('addresses');
     t.teardown(() => first.removeAll());
@@ -413,7 +402,7 @@ withDocker(
   },
 );
 
-withDocker('a sandbox that does not start keeps no address', async (t) => {
+withDocker('a sandbox that fails to start releases its IP', async (t) => {
   const own = runtimeWithOneAddress('failures');
   t.teardown(() => own.removeAll());
   const sysctls = { 'net.ipv4.no_such_setting': '1' };

@@ -10,7 +10,7 @@ import { del, owned, put } from './store-entries.js';
 
 const except = {
   'a batch above the limits is a broken invariant, and nothing of it is written':
-    'the store behind it counts encrypted bytes, so it is opened with room for them',
+    'the underlying store counts encrypted bytes, so it is opened with higher limits',
 };
 
 snapshotStoreContract(test, 'MemoryStore behind secretbox', openEncrypted(openMemory, 'secretbox'), except);
@@ -20,7 +20,7 @@ const why = whyNoRedis();
 if (why === undefined) {
   snapshotStoreContract(test, 'RedisStore behind aescbc', openEncrypted(openRedis, 'aescbc'), except);
 
-  test('Redis gets nothing of an encrypted object in clear text, but its key', async (t) => {
+  test('Redis stores only the key of an encrypted object in clear text', async (t) => {
     const server = await RedisServer.start();
     const raw = await openRedisStore(server);
     t.teardown(() => raw.close().then(() => server.end()));
@@ -40,4 +40,4 @@ if (why === undefined) {
     }
     t.true(found.length > 0 && found.every((key) => key.includes('configmaps')), found.join());
   });
-} else test.skip(`RedisStore behind encryption keeps the contract (${why})`, () => {});
+} else test.skip(`RedisStore behind encryption satisfies the contract (${why})`, () => {});
