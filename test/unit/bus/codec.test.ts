@@ -73,7 +73,8 @@ test('plain data comes out as it went in', (t) => {
       fc.string({ unit: 'grapheme' }),
       fc.integer(),
       fc.maxSafeInteger(),
-      fc.double({ noNaN: true }).map((number) => number + 0), // −0 is 0 in JSON, as in everything that API objects hold.
+      // −0 is 0 in JSON, as in everything that API objects hold.
+      fc.double({ noNaN: true }).map((number) => number + 0),
       fc.boolean(),
       fc.constant(null),
       fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes)),

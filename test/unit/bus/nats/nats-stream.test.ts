@@ -4,7 +4,7 @@ import { NatsStream } from '../../../../bus/nats/nats-stream.js';
 import { decodeEnvelope } from '../../../../bus/nats/wire.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-/** Two ends whose frames arrive at once, unless they are lost. */
+/** Two stream endpoints whose frames arrive immediately, unless they are lost. */
 function pair(lose: (n: number) => boolean = () => false) {
   const clock = new ManualClock();
   let sent = 0;

@@ -19,7 +19,7 @@ async function aRecorder() {
   const all = new BatchingEventRecorder(clock);
   const recorder = all.by(controlPlane.clientFor('test'));
   const written = async () => {
-    for (let i = 0; i < 50; i++) await settle(); // Commits take turns of the event loop.
+    for (let i = 0; i < 50; i++) await settle(); // Commits take several event loop turns.
     return (await controlPlane.caches.of('events'))
       .list('default')
       .map(({ object }) => [object['message'], object['count']]);

@@ -25,7 +25,7 @@ const aMap = (data: object = { key: 'value' }, metadata: object = {}): any => ({
 const patch = (data: object) => ({ patchType: 'merge', patch: { data }, target: '' }) as const;
 const ofMaps = ({ definition }: WriteKind) => definition.type === 'configmaps';
 
-/** What a plug-in saw, by stage. */
+/** A plugin that records the requests it sees at each stage. */
 function recorder(more: Partial<AdmissionPlugin> = {}) {
   const seen: { stage: string; request: AdmissionRequest }[] = [];
   const plugIn: AdmissionPlugin = {
@@ -174,7 +174,7 @@ test('what a write takes is taken after the checks, settled by what was written,
   t.deepEqual(told.splice(0), ['check', `take ${key}`, 'give back']);
   await client.create('configmaps', aMap({}, { name: 'dry' }), { dryRun: true });
   t.deepEqual(told.splice(0), ['check', 'take default/dry', 'give back']);
-  // After a timeout the write may still happen: only a controller can tell.
+  // After a timeout the write may still happen, so only a controller can settle the reservation.
   const lost = controlPlane.clientFor('gateway').by(() => ({
     ask: async () => {
       throw new TimeoutError('too late');

@@ -11,9 +11,9 @@ const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 interface Given {
   readonly spec: object;
-  /** What was applied before; undefined for nothing. */
+  /** The last applied spec, if any. */
   readonly last?: object;
-  /** By manager, who updates, or by `manager subresource`. */
+  /** Fields owned through Update, keyed by `manager` or `manager subresource`. */
   readonly owners?: Readonly<Record<string, object>>;
 }
 

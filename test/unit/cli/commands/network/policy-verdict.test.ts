@@ -1,4 +1,7 @@
-/** What a trace says of policies, against an independent reading of Kubernetes' documentation. A failure names its seed. */
+/**
+ * Compares the policy verdicts of a trace with an independent model of the Kubernetes documentation. A failure reports
+ * its seed.
+ */
 import test from 'ava';
 import { isAllowed, evaluatePolicies } from '../../../../../cli/commands/network/policy-verdict.js';
 import { seededPick } from '../../../../harness/any-fields.js';
