@@ -32,7 +32,7 @@ const refusals: readonly errors.StatusError[] = [
 
 const overTheWire = (error: Error): Error => decodeError(decode(encode(encodeError(error))));
 
-test('each refusal comes out as the class that went in, with the same Status', (t) => {
+test('each StatusError keeps its class and Status across encoding', (t) => {
   for (const refusal of refusals) {
     const got = overTheWire(refusal);
     t.is(Object.getPrototypeOf(got), Object.getPrototypeOf(refusal));
@@ -42,7 +42,7 @@ test('each refusal comes out as the class that went in, with the same Status', (
   }
 });
 
-test('every class of refusals has a name on the wire', (t) => {
+test('every StatusError class is covered by the encoding test', (t) => {
   const classes = Object.values(errors).filter((value) => typeof value === 'function');
   const covered = new Set(refusals.map((refusal) => refusal.constructor));
   t.deepEqual(
@@ -51,14 +51,14 @@ test('every class of refusals has a name on the wire', (t) => {
   );
 });
 
-test('a subclass that the wire does not know arrives as a StatusError', (t) => {
+test('an unregistered subclass is decoded as a StatusError', (t) => {
   class OddError extends errors.StatusError {}
   const got = overTheWire(new OddError(409, 'Odd', 'odd', { name: 'x' }));
   t.is(Object.getPrototypeOf(got), errors.StatusError.prototype);
   t.deepEqual((got as errors.StatusError).details, { name: 'x' });
 });
 
-test("the bus' own errors and plain ones keep class and message", (t) => {
+test('bus errors and plain errors keep their class and message', (t) => {
   for (const error of [new AnswerLostError('a'), new NoResponderError('b'), new AskTimeoutError('c'), new Error('d')]) {
     const got = overTheWire(error);
     t.is(got.constructor, error.constructor);
@@ -66,7 +66,7 @@ test("the bus' own errors and plain ones keep class and message", (t) => {
   }
 });
 
-test('plain data comes out as it went in', (t) => {
+test('plain data survives a round trip', (t) => {
   const value = fc.letrec((tie) => ({
     any: fc.oneof(
       { maxDepth: 4 },
@@ -89,25 +89,25 @@ test('plain data comes out as it went in', (t) => {
   fc.assert(fc.property(value, (data) => void t.deepEqual(decode(encode(data)), data)));
 });
 
-test('keys without a value are dropped, an absent answer stays absent, and keys may be called like methods', (t) => {
+test('undefined properties are dropped, undefined round-trips, and keys may be named like methods', (t) => {
   t.deepEqual(decode(encode({ a: 1, b: undefined, c: [undefined] })), { a: 1, c: [undefined] });
   t.is(decode(encode(undefined)), undefined);
   const odd = { toJSON: 'x', constructor: 'y', hasOwnProperty: 'z' };
   t.deepEqual(decode(encode(odd)), odd);
 });
 
-test('a number that a double would round is the nearest one: who computes with it needs no more', (t) => {
+test('an ExactNumber is decoded as the nearest double', (t) => {
   t.deepEqual(decode(encode({ a: [new ExactNumber('9223372036854775807')] })), { a: [2 ** 63] });
 });
 
-test('bytes are bytes, also those of a part of a larger buffer', (t) => {
+test('byte arrays round-trip, including views of a larger buffer', (t) => {
   const part = new Uint8Array(Buffer.from('0123456789').buffer, 0, 4);
   const got = decode(encode({ part })) as { part: Uint8Array };
   t.true(Buffer.isBuffer(got.part));
   t.deepEqual([...got.part], [...part]);
 });
 
-test('bytes that are no message are refused as such, whatever they are', (t) => {
+test('malformed input only ever causes a MalformedMessageError', (t) => {
   const refusedAs = (bytes: Uint8Array) => {
     try {
       decode(bytes);
@@ -135,11 +135,11 @@ test('bytes that are no message are refused as such, whatever they are', (t) => 
   t.deepEqual(decode(encode(['still', 'works'])), ['still', 'works']);
 });
 
-test('a message nested without end is refused', (t) => {
+test('an excessively nested message is rejected', (t) => {
   t.throws(() => decode(Buffer.alloc(1_000_000, 0x91)), { instanceOf: MalformedMessageError });
 });
 
-test('records, sets, regular expressions, errors and references are refused', (t) => {
+test('records, sets, regular expressions, errors and references are rejected', (t) => {
   const records = new Packr({ useRecords: true });
   const clones = new Packr({ useRecords: false, structuredClone: true, moreTypes: true } as object);
   const shared = { a: 1 };

@@ -5,7 +5,7 @@ import { MemoryBus } from '../../../bus/memory-bus.js';
 
 const anAsk = { id: 'a', address: 'x/y', method: 'm', message: {}, budgetMs: 1_000, from: 'system' as const };
 
-test('until its connection comes a late bus is away, and drops what is published', async (t) => {
+test('a deferred bus is unavailable until attached, and drops published messages', async (t) => {
   const bus = new DeferredBus();
   t.false(bus.isConnected());
   await t.throwsAsync(bus.ask('ask.x.1', anAsk), { instanceOf: NoResponderError });
@@ -15,7 +15,7 @@ test('until its connection comes a late bus is away, and drops what is published
   t.notThrows(() => bus.publish('e', {}));
 });
 
-test('what was served and heard before begins with the connection, unless it was ended', async (t) => {
+test('earlier handlers and subscriptions start on attach, unless they were unsubscribed', async (t) => {
   const [bus, real] = [new DeferredBus(), new MemoryBus()];
   const heard: unknown[] = [];
   const states: boolean[] = [];

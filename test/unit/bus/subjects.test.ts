@@ -4,7 +4,7 @@ import { getBusPermissions } from '../../../bus/permissions.js';
 import { matchesSubject } from '../../../bus/subject-pattern.js';
 import { askSubject, nodeAskSubject, nodeStreamSubject, nodeUpSubject } from '../../../bus/subjects.js';
 
-test('a pattern names its subjects and no others', (t) => {
+test('a pattern matches its subjects and no others', (t) => {
   t.true(matchesSubject('a.b', 'a.b'));
   t.false(matchesSubject('a.b', 'a.b.c'));
   t.true(matchesSubject('a.>', 'a.b.c'));
@@ -15,7 +15,7 @@ test('a pattern names its subjects and no others', (t) => {
   t.true(matchesSubject('*.b.>', 'a.b.c'));
 });
 
-test('answers of agents and to agents stay below their own subjects', (t) => {
+test('replies from and to agents stay under the subjects of their node', (t) => {
   const gateway = new WireSubjects('prod', { role: 'gateway', name: 'g.1' }, 'life');
   const agent = new WireSubjects('prod', { role: 'agent', name: 'node.a' }, 'life');
   t.is(gateway.replyBase(askSubject('pods', 3)), 'prod.reply.gateway.g_1.life');
@@ -25,7 +25,7 @@ test('answers of agents and to agents stay below their own subjects', (t) => {
   t.is(agent.replyPattern(nodeUpSubject('node.a')), 'prod.down.node_a.reply.agent.node_a.life.*');
 });
 
-test('frames of a stream name their opener, and those that answer come back to it', (t) => {
+test('stream subjects identify the opener, and replies are routed back to it', (t) => {
   const subjects = new WireSubjects('prod', { role: 'gateway', name: 'g1' }, 'life');
   const there = subjects.streamToServer(nodeStreamSubject('a'), 'id');
   t.is(there, 'prod.down.a.stream.gateway.g1.id');
@@ -40,7 +40,7 @@ test('frames of a stream name their opener, and those that answer come back to i
   t.throws(() => subjects.streamToServer('ask.pods.1', 'id') && subjects.streamToOpener('ask.pods.1', 'id'));
 });
 
-test('who asks may have the answer sent to where the asker hears, and nowhere else', (t) => {
+test('a reply subject is accepted only under the reply prefix for the requester', (t) => {
   const host = new WireSubjects('prod', { role: 'host', name: 'h' }, 'life');
   t.true(host.mayReply('prod.ask.pods.1', 'prod.reply.gateway.g.life.1-1'));
   t.false(host.mayReply('prod.ask.pods.1', 'prod.changes.pods'));
@@ -50,7 +50,7 @@ test('who asks may have the answer sent to where the asker hears, and nowhere el
   t.false(host.mayReply('prod.up.a.ask', ''));
 });
 
-test('an agent speaks below its own name only and hears besides what is for all nodes, and chaos is for those who are allowed it', (t) => {
+test('an agent is limited to its own subjects and node broadcasts, and chaos subjects need permission', (t) => {
   t.deepEqual(getBusPermissions('prod', { role: 'agent', name: 'node.a' }), {
     publish: { allow: ['prod.up.node_a.>'] },
     subscribe: { allow: ['prod.down.node_a.>', 'prod.nodes.>'] },
@@ -61,7 +61,7 @@ test('an agent speaks below its own name only and hears besides what is for all 
   t.true(getBusPermissions('prod', { role: 'host', name: 'h' }).publish.deny!.includes('prod.chaos.>'));
 });
 
-test("a cluster's name that would change the subjects is refused", (t) => {
+test('a cluster name that would alter subjects is rejected', (t) => {
   for (const name of ['', 'a.b', '*', '>', 'a b', 'x'.repeat(64)])
     t.throws(() => new WireSubjects(name, { role: 'host', name: 'h' }, 'life'), { message: /cluster name/ });
 });

@@ -10,7 +10,7 @@ const payloadBytesMax = natsLimits.payloadBytesMin;
 const chunksOf = (message: Buffer, transfer = 't1'): Chunk[] =>
   splitIntoChunks(message, payloadBytesMax, () => transfer).map((piece) => parseChunk(decodeEnvelope(piece).fields));
 
-test('a message of any size up to the limit comes together again, in pieces that the server carries', (t) => {
+test('a message up to the size limit is split into chunks that fit the payload limit, and reassembled', (t) => {
   const sizes = [payloadBytesMax + 1, 2 * payloadBytesMax, 1_500_000, natsLimits.messageBytesMax];
   for (const size of sizes) {
     const message = Buffer.alloc(size, size % 253);
@@ -28,7 +28,7 @@ test('a message of any size up to the limit comes together again, in pieces that
   });
 });
 
-test('transfers that arrive mixed come together each on its own', (t) => {
+test('interleaved transfers are reassembled independently', (t) => {
   fc.assert(
     fc.property(fc.array(fc.nat(2), { minLength: 60, maxLength: 60 }), (order) => {
       const messages = [1, 2, 3].map((fill) => Buffer.alloc(300_000, fill));
@@ -49,7 +49,7 @@ test('transfers that arrive mixed come together each on its own', (t) => {
   );
 });
 
-test('a message whose chunk was lost is dropped, and one whose beginning was missed is not begun', (t) => {
+test('a message with a lost chunk is dropped, and its remaining chunks are ignored', (t) => {
   const assembler = new ChunkAssembler(new ManualClock());
   const chunks = chunksOf(Buffer.alloc(300_000));
   assembler.add('s', chunks[0]!);
@@ -58,7 +58,7 @@ test('a message whose chunk was lost is dropped, and one whose beginning was mis
   t.is(assembler.pending, 0);
 });
 
-test('chunks of one transfer name from two speakers do not mix', (t) => {
+test('chunks with the same transfer name from two senders do not mix', (t) => {
   const assembler = new ChunkAssembler(new ManualClock());
   const [one, two] = [chunksOf(Buffer.alloc(100_000, 1)), chunksOf(Buffer.alloc(100_000, 2))];
   assembler.add('a', one[0]!);
@@ -67,7 +67,7 @@ test('chunks of one transfer name from two speakers do not mix', (t) => {
   t.is(assembler.add('b', two[1]!)?.message.at(-1), 2);
 });
 
-test('what stays incomplete is forgotten after a while, and the time that chunks took is told', (t) => {
+test('incomplete messages expire, and the assembly time of complete ones is reported', (t) => {
   const clock = new ManualClock();
   const assembler = new ChunkAssembler(clock);
   const chunks = chunksOf(Buffer.alloc(100_000));
@@ -79,7 +79,7 @@ test('what stays incomplete is forgotten after a while, and the time that chunks
   t.is(assembler.pending, 0);
 });
 
-test('incomplete messages take bounded memory: the oldest go', (t) => {
+test('memory for incomplete messages is bounded by evicting the oldest', (t) => {
   const assembler = new ChunkAssembler(new ManualClock());
   const bytes = Buffer.alloc(1024 * 1024);
   for (let n = 0; n < 100; n++) assembler.add('s', { transfer: `t${n}`, index: 0, count: 2, bytes });

@@ -24,7 +24,7 @@ function pair(lose: (n: number) => boolean = () => false) {
   return { clock, near, far, cut };
 }
 
-test('ends that say nothing for long stay open, because they keep each other awake', async (t) => {
+test('keep-alives hold an idle stream open', async (t) => {
   const { clock, near, far } = pair();
   clock.jump(100 * natsLimits.keepAliveMs);
   await near.write(1, Buffer.from('still'));
@@ -32,7 +32,7 @@ test('ends that say nothing for long stay open, because they keep each other awa
   t.is(Buffer.from((await frames.next()).value!.data).toString(), 'still');
 });
 
-test('an end whose peer vanished finds out', async (t) => {
+test('a stream detects that its peer has vanished', async (t) => {
   const { clock, near, far, cut } = pair();
   cut.isCut = true;
   clock.jump(5 * natsLimits.keepAliveMs);
@@ -41,7 +41,7 @@ test('an end whose peer vanished finds out', async (t) => {
   await t.throwsAsync(near.write(1, Buffer.from('x')), { message: 'the remote side of the stream is gone' });
 });
 
-test('a lost frame ends the stream on both sides instead of leaving a hole', async (t) => {
+test('a lost frame closes the stream on both sides instead of leaving a gap', async (t) => {
   const { near, far } = pair((n) => n === 1);
   for (const text of ['one', 'two', 'three']) await near.write(1, Buffer.from(text)).catch(() => {});
   t.is((await far.closed)?.message, 'stream frames were lost on the bus');
@@ -51,13 +51,13 @@ test('a lost frame ends the stream on both sides instead of leaving a hole', asy
   t.deepEqual(seen, ['one']);
 });
 
-test('a peer that sends without waiting is cut off', async (t) => {
+test('a peer that exceeds the flow control window is disconnected', async (t) => {
   const { near, far } = pair();
   for (let n = 0; n < 200; n++) near.write(1, Buffer.alloc(natsLimits.frameBytesMax)).catch(() => {});
   t.is((await far.closed)?.message, 'the peer exceeded the flow control window');
 });
 
-test('a writer goes on as its reader takes frames', async (t) => {
+test('a writer proceeds as the reader consumes frames', async (t) => {
   const { near, far } = pair();
   let written = 0;
   const writing = (async () => {
@@ -65,7 +65,7 @@ test('a writer goes on as its reader takes frames', async (t) => {
     near.close();
   })();
   await new Promise((resolve) => setImmediate(resolve));
-  t.true(written < 8, `${written} frames were taken without a reader`);
+  t.true(written < 8, `${written} frames were written without a reader`);
   let read = 0;
   for await (const { data } of far.frames) read += data.length;
   await writing;

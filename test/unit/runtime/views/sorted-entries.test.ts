@@ -12,7 +12,7 @@ class CountedEntries extends Map<string, SlabEntry> {
 
 const anEntry = (key: string) => ({ key }) as SlabEntry;
 
-test('changes are merged in, and keys that come and go while nobody lists are not collected for ever', (t) => {
+test('changes are merged in order, and short-lived keys do not accumulate between lists', (t) => {
   const order = new SortedEntries();
   const entries = new CountedEntries();
   const put = (key: string) => {
@@ -31,7 +31,7 @@ test('changes are merged in, and keys that come and go while nobody lists are no
   put('a');
   entries.reads = 0;
   t.deepEqual(listed(), ['a', 'b', 'c']);
-  t.true(entries.reads <= 1_100, `${entries.reads} keys had been collected`);
+  t.true(entries.reads <= 1_100, `${entries.reads} keys had accumulated`);
   put('aa');
   entries.delete('b');
   order.touch('b');

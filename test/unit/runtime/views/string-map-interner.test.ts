@@ -2,7 +2,7 @@ import test from 'ava';
 import { RecentStringMapInterner, StringMapInterner } from '../../../../runtime/views/string-map-interner.js';
 import { fc } from '../../../harness/fast-check.js';
 
-test('whatever was asked before, the answer is equal to what is asked', (t) => {
+test('an interned map always equals its input, regardless of earlier calls', (t) => {
   const texts = fc.dictionary(
     fc.constantFrom('a', 'b', 'ab', '1 1 a'),
     fc.constantFrom('', 'a', '1 1 bc', 'b1 0 a', '\0'),
@@ -15,7 +15,7 @@ test('whatever was asked before, the answer is equal to what is asked', (t) => {
   );
 });
 
-test('of equal sets the first is held, until there are too many sets', (t) => {
+test('equal maps share the first instance until the capacity is exceeded', (t) => {
   const shared = new StringMapInterner(2);
   const first = shared.intern({ app: 'web' });
   t.is(shared.intern({ app: 'web' }), first);
@@ -25,11 +25,11 @@ test('of equal sets the first is held, until there are too many sets', (t) => {
   t.is(shared.intern(anew), anew);
 });
 
-test('no labels stay no labels', (t) => {
+test('undefined is returned unchanged', (t) => {
   t.is(new StringMapInterner(2).intern(undefined), undefined);
 });
 
-test('of recent sets the last eight that differ are held once', (t) => {
+test('the last eight distinct maps are shared', (t) => {
   const texts = new RecentStringMapInterner();
   const opaque = texts.intern({ type: 'Opaque' });
   for (let i = 0; i < 7; i++) t.deepEqual(texts.intern({ type: `${i}` }), { type: `${i}` });

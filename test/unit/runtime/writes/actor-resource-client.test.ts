@@ -8,7 +8,7 @@ import { startStage } from '../../../harness/stage.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
 
-test('a name that is made up is tried eight times, and then told as taken but worth another try', async (t) => {
+test('generateName is tried eight times, then fails with a retryable AlreadyExists', async (t) => {
   const names = new Set<string>();
   const ask = async ({ name }: { name: string }) => {
     names.add(name);
@@ -35,7 +35,7 @@ test('a name that is made up is tried eight times, and then told as taken but wo
   t.like(error?.details, { kind: 'configmaps', retryAfterSeconds: 1 });
 });
 
-test('a status is sent without the rest of its object, which stays as it is, and answered without either', async (t) => {
+test('a status update omits the rest of the object, leaves it unchanged, and returns no body', async (t) => {
   const { controlPlane } = await startStage();
   const sent: unknown[] = [];
   const client = controlPlane.clientFor('test').by((asks) => ({
@@ -54,7 +54,7 @@ test('a status is sent without the rest of its object, which stays as it is, and
   t.like({ spec, status: now }, { spec: node.spec, status });
 });
 
-test('a user’s object gets a uid that no other had, whatever it says; ours keep theirs', async (t) => {
+test('a UID supplied by a user is replaced, and one supplied by a system component is kept', async (t) => {
   const { controlPlane } = await startStage();
   const system = controlPlane.clientFor('test');
   const user = system.as({ username: 'u', groups: [], class: 'user' });

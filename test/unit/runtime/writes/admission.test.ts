@@ -6,7 +6,7 @@ import { startStage } from '../../../harness/stage.js';
 
 const ANNA = { username: 'anna', groups: ['staff'], extra: { from: ['vpn'] }, class: 'user' } as const;
 
-test('a certificate request tells who asked, whatever it says itself', async (t) => {
+test('a CSR records the requesting user, overriding the identity in its spec', async (t) => {
   const { controlPlane } = await startStage();
   const draft = {
     apiVersion: 'certificates.k8s.io/v1',
@@ -41,7 +41,7 @@ const aClaim = (namespace: string, adminAccess: boolean) => ({
 });
 const result = { request: 'one', driver: 'gpu.example.com', pool: 'p', device: 'd' };
 
-test('devices of others are looked at only from namespaces that are labelled for it', async (t) => {
+test('admin access to devices is allowed only in namespaces with the admin-access label', async (t) => {
   const { controlPlane } = await startStage();
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'admins', labels: LABELLED } };
   await controlPlane.ensure([namespace]);
@@ -67,7 +67,7 @@ test('devices of others are looked at only from namespaces that are labelled for
   controlPlane.stop();
 });
 
-test('a claim gets the default class and its protection before anybody can bind it, a volume its protection', async (t) => {
+test('a new PVC gets the default class and its protection finalizer, and a new PV gets its finalizer', async (t) => {
   const api = await ApiStage.start(t, { controllers: [] });
   const aClass = (name: string, isDefault: string) => ({
     metadata: { name, annotations: { 'storageclass.kubernetes.io/is-default-class': isDefault } },
@@ -98,7 +98,7 @@ test('a claim gets the default class and its protection before anybody can bind 
   t.deepEqual(volume.metadata.finalizers, ['example.com/own', 'kubernetes.io/pv-protection']);
 });
 
-test('a claim grows only where its class lets it', async (t) => {
+test('a PVC can be expanded only if its StorageClass allows it', async (t) => {
   const api = await ApiStage.start(t, { controllers: [] });
   for (const [name, allowVolumeExpansion] of [
     ['fixed', false],

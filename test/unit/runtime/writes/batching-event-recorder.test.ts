@@ -27,7 +27,7 @@ async function aRecorder() {
   return { clock, all, recorder, written };
 }
 
-test('a repeat raises the count of the event that is there', async (t) => {
+test('a repeated event increments the count of the existing Event', async (t) => {
   const { clock, recorder, written } = await aRecorder();
   recorder.record(about('web', 'Back-off restarting failed container'));
   await clock.advance(1_000);
@@ -37,7 +37,7 @@ test('a repeat raises the count of the event that is there', async (t) => {
   t.deepEqual(await written(), [['Back-off restarting failed container', 5]]);
 });
 
-test('a flood about one object is cut to its allowance and does not silence another', async (t) => {
+test('a flood of events about one object is rate limited without affecting other objects', async (t) => {
   const { clock, all, recorder, written } = await aRecorder();
   for (let i = 0; i < 500; i++) recorder.record(about('noisy', `message ${i}`));
   recorder.record(about('quiet', 'one word'));
@@ -48,7 +48,7 @@ test('a flood about one object is cut to its allowance and does not silence anot
   t.is(all.dropped, 500 - limits.burstPerObject);
 });
 
-test('an Event is named so that its actor is near, where there is a choice', async (t) => {
+test('an Event is given a name that maps to a local shard where possible', async (t) => {
   const { clock, controlPlane } = await startStage();
   const isNear = (slot: number) => slot % 2 === 0;
   const recorder = new BatchingEventRecorder(clock, isNear).by(controlPlane.clientFor('test'));

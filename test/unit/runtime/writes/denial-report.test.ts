@@ -7,7 +7,7 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 
 const refused = (who: string) => ({ who, what: 'list pods', why: 'no role allows it' });
 
-test('however many refusals there are, a bounded number is kept and the rest is counted', (t) => {
+test('the number of denial rows is bounded, and the excess is counted', (t) => {
   const book = new DenialReport(new ManualClock(), async () => {});
   for (let i = 0; i < limits.rowsMax + 5; i++) book.record(refused(`user-${i}`));
   book.record(refused('user-0'));
@@ -16,7 +16,7 @@ test('however many refusals there are, a bounded number is kept and the rest is 
   t.is(book.report.refusals[0]!.count, 2);
 });
 
-test('a new row is published soon, and a mere repetition with others of its minute', async (t) => {
+test('a new row is published promptly, and a changed count only at the recount interval', async (t) => {
   const clock = new ManualClock();
   const published: AccessReport[] = [];
   const book = new DenialReport(clock, async (report) => void published.push(report));
@@ -42,6 +42,6 @@ const GISTS: readonly (readonly [string, string])[] = [
   ['pods "a" is forbidden: minimum cpu usage per Pod is 1', 'minimum cpu usage per Pod is 1'],
 ];
 
-test('what refuses is told without what differs from object to object', (t) => {
+test('a denial is summarized without its object-specific details', (t) => {
   for (const [message, gist] of GISTS) t.is(summarizeDenial(message), gist);
 });

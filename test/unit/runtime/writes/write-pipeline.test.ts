@@ -48,7 +48,7 @@ async function open(t: { teardown(end: () => void): void }, ...plugins: Admissio
   };
 }
 
-test('a patch is seen with what it leads to, in all stages under one id, and belongs to who sent it', async (t) => {
+test('plugins see the result of a patch and its sender, under one request ID in all stages', async (t) => {
   const { seen, plugIn, stages } = recorder();
   const { client } = await open(t, plugIn);
   await client.create('configmaps', aMap());
@@ -63,7 +63,7 @@ test('a patch is seen with what it leads to, in all stages under one id, and bel
   }
 });
 
-test('a plug-in changes what is written; what it adds belongs to nobody; a foreign one sends the write through the first stage again', async (t) => {
+test('fields added by a plugin have no manager, and an external mutation reruns the mutating stage', async (t) => {
   const { plugIn, stages } = recorder();
   const adding: AdmissionPlugin = {
     name: 'Adding',
@@ -86,14 +86,14 @@ test('a plug-in changes what is written; what it adds belongs to nobody; a forei
   t.notRegex(owned, /"f:by"/);
 });
 
-test('an invalid object is seen by those who may mend it, and by no check', async (t) => {
+test('an invalid object reaches mutating plugins but not validating plugins', async (t) => {
   const { plugIn, stages } = recorder();
   const { client } = await open(t, plugIn);
   await t.throwsAsync(client.create('configmaps', aMap({ 'no key': 'x' })), { instanceOf: InvalidError });
   t.deepEqual(stages(), ['change 1']);
 });
 
-test('a deletion is seen with what is deleted, and whoever refuses it keeps the object', async (t) => {
+test('plugins see the object being deleted, and a denial keeps it unless it has expired', async (t) => {
   const refusing = recorder({
     check: ({ operation, object, oldObject }) => {
       if (operation !== 'DELETE') return;
@@ -108,7 +108,7 @@ test('a deletion is seen with what is deleted, and whoever refuses it keeps the 
   t.is((await client.delete('configmaps', key, {}, { isExpiry: true })).result, 'deleted');
 });
 
-test('a subresource is seen in its own kind', async (t) => {
+test('plugins see a subresource write as the kind of the subresource', async (t) => {
   const { seen, plugIn } = recorder({ handles: ({ subresource }) => subresource === 'scale' });
   const { client } = await open(t, plugIn);
   const labels = { app: 'a' };
@@ -129,7 +129,7 @@ test('a subresource is seen in its own kind', async (t) => {
   );
 });
 
-test('what was seen in an old state is seen again in the new one, but for a client that names a version', async (t) => {
+test('admission reruns if it saw a stale object, unless the client specified a resourceVersion', async (t) => {
   const { seen, plugIn } = recorder();
   const { ports, controlPlane, client } = await open(t);
   const old = (await client.create('configmaps', aMap())).stored;
@@ -157,7 +157,7 @@ test('what was seen in an old state is seen again in the new one, but for a clie
   await t.throwsAsync(client.patch('configmaps', 'default/gone', patch({})), { instanceOf: NotFoundError });
 });
 
-test('what a write takes is taken after the checks, settled by what was written, and given back where nothing was', async (t) => {
+test('a reservation is acquired after validation, kept on success, and released if nothing is written', async (t) => {
   const told: string[] = [];
   const quota: AdmissionPlugin = {
     name: 'Quota',
@@ -184,7 +184,7 @@ test('what a write takes is taken after the checks, settled by what was written,
   t.deepEqual(told, ['check', 'take default/b']);
 });
 
-test('plug-ins are asked once which writes they look at, until they say that the answer may be another', async (t) => {
+test('whether a plugin handles a write is cached until the plugin signals a change', async (t) => {
   let asked = 0;
   let isOn = false;
   let again = () => {};
@@ -204,7 +204,7 @@ test('plug-ins are asked once which writes they look at, until they say that the
   t.deepEqual(stages(), ['change 1', 'check']);
 });
 
-test('a deletion that names an older version is refused, also where plug-ins look at it', async (t) => {
+test('a delete with a stale resourceVersion precondition is rejected, even when plugins handle it', async (t) => {
   const { client } = await open(t);
   const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'a', namespace: 'default' } };
   const { stored } = await client.create('services', { ...service, spec: { ports: [{ port: 80 }] } });
@@ -216,7 +216,7 @@ test('a deletion that names an older version is refused, also where plug-ins loo
   t.is((await client.delete('services', key, ofVersion(newer.stored))).result, 'deleted');
 });
 
-test('what plug-ins say reaches whoever has asked for a write, whatever becomes of that', async (t) => {
+test('plugin warnings reach the client, whether or not the write succeeds', async (t) => {
   const { plugIn } = recorder({
     check({ operation, warnings }) {
       warnings.push(operation);
@@ -232,7 +232,7 @@ test('what plug-ins say reaches whoever has asked for a write, whatever becomes 
   t.deepEqual(warnings, ['CREATE', 'UPDATE', 'DELETE']);
 });
 
-test('a new object that a plug-in lets pass is checked by the others alone', async (t) => {
+test('a new object that one plugin can skip is still validated by the others', async (t) => {
   const canSkip = ({ object }: AdmissionRequest) => object?.['data'].key === 'free';
   const [some, all] = [recorder({ canSkip }), recorder()];
   const { client } = await open(t, some.plugIn, all.plugIn);
@@ -242,7 +242,7 @@ test('a new object that a plug-in lets pass is checked by the others alone', asy
   t.deepEqual(all.stages(), ['change 1', 'check', 'change 1', 'check']);
 });
 
-test('plug-ins see what the client wishes beside the object', async (t) => {
+test('plugins see the options of the request', async (t) => {
   const { seen, plugIn } = recorder({ check: () => undefined });
   const { client } = await open(t, plugIn);
   await client.create('configmaps', aMap(), { fieldManager: 'anna', fieldValidation: 'Strict' });

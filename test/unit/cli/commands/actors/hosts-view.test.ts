@@ -38,20 +38,20 @@ const aHost = (host: string, shards: readonly ShardReport[], facts: Partial<Host
   ...facts,
 });
 
-test('types tell who has how many of their shards, and how many nobody has', (t) => {
+test('each type shows its shards per host and its unowned shards', (t) => {
   const reports = [aHost('h1', [aShard(0), aShard(1, { epoch: 3 })]), aHost('h2', [aShard(2)])];
   const text = hostLines({ reports, silent: [] }).join('\n');
   t.regex(text, /^h1 +held +90s +2 +4 +3 +2\.5 +100 +9 +1$/m);
   t.regex(text, /^pods +3\/4 \(1 without owner\) +h1:2 h2:1 +1–3 +6 +0 +0$/m);
 });
 
-test('a host that lives and does not answer is told, and what it may have is unknown', (t) => {
+test('a live host that does not respond is shown, and its possible shards count as unknown', (t) => {
   const text = hostLines({ reports: [aHost('h1', [aShard(0)])], silent: ['h2'] }).join('\n');
   t.regex(text, /^h2 +held, not responding +\?/m);
   t.regex(text, /^pods +1\/4 \(3 unknown\)/m);
 });
 
-test('what failed comes first, then what is busy, and a long list is cut with a word about it', (t) => {
+test('failed actors are listed first, then busy ones, and a long list is truncated with a note', (t) => {
   const links = Array.from({ length: 25 }, (_, i) => aLink(i + 10));
   const living = [...links, aLink(1, { waiting: 5 }), aLink(2, { restarts: 1, lastError: 'broken\nat line 1' })];
   const lines = hostLines({ reports: [aHost('h1', [aShard(0, { living })])], silent: [] });
@@ -61,14 +61,14 @@ test('what failed comes first, then what is busy, and a long list is cut with a 
   t.is(lines.at(-1), '… and 7 more; use -o json to see all');
 });
 
-test('each shard is told with its owner and epoch', (t) => {
+test('each shard is shown with its owner and epoch', (t) => {
   const reports = [aHost('h1', [aShard(10)]), aHost('h2', [aShard(2, { epoch: 7 })])];
   const lines = shardLines({ reports, silent: [] });
   t.regex(lines[1]!, /^pods#2 +h2 +0 +7 +2 +0 +0$/);
   t.regex(lines[2]!, /^pods#10 +h1 +0 +1 /);
 });
 
-test('one actor is told with its state, and one that keeps none without', (t) => {
+test('an actor is shown with its state, if it has any', (t) => {
   const actor = {
     address: 'pods/default/web',
     host: 'h1',

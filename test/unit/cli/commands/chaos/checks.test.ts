@@ -39,7 +39,7 @@ const aHost = (host: string, slots: Readonly<Record<number, number>>, facts: Par
   ...facts,
 });
 
-test('a shard that nobody has, or only a host that may not act, has no owner', (t) => {
+test('a shard counts as unowned if no host has it, or only a host that may not act', (t) => {
   const record = new ShardChecker();
   t.deepEqual(record.observe([aHost('h1', { 0: 1, 1: 1 }), aHost('h2', { 2: 1 })]), { shards: 3, withoutOwner: [] });
   t.deepEqual(record.observe([aHost('h1', { 0: 1, 1: 1 })]).withoutOwner, ['pods#2']);
@@ -57,7 +57,7 @@ test('a shard may move at a newer epoch, and never at the same one', (t) => {
   t.regex(record.violations[0]!, /^pods#0@0\.2 was held by both h2 and h1/);
 });
 
-test('leases count from where the run began, across restarts, and not where a fault struck', (t) => {
+test('lost leases count from the start of the run, across restarts, except on hosts hit by a fault', (t) => {
   const record = new ShardChecker();
   const sees = (host: string, leasesLost: number, pid = 1) => record.observe([aHost(host, {}, { leasesLost, pid })]);
   sees('h1', 3);
@@ -67,11 +67,11 @@ test('leases count from where the run began, across restarts, and not where a fa
   sees('h2', 5);
   t.deepEqual(record.leasesLost(new Set(['h2'])), [{ host: 'h1', count: 2 }]);
   t.is(leaseCheck(record, new Set(['h2']), 60_000).verdict, 'broken');
-  t.is(leaseCheck(record, new Set(['h2']), 30 * 60_000).verdict, 'held', 'one in ten minutes is let pass');
+  t.is(leaseCheck(record, new Set(['h2']), 30 * 60_000).verdict, 'held', 'one lost lease per ten minutes is tolerated');
   t.is(leaseCheck(record, new Set(['h1', 'h2']), 60_000).verdict, 'held');
 });
 
-test('an object must be what was acknowledged, or what an unknown outcome may have left', (t) => {
+test('an object must match the acknowledged write or a write with an unknown outcome', (t) => {
   t.deepEqual(checkObject('a', { confirmed: '2' }, '2'), []);
   t.deepEqual(checkObject('a', { confirmed: '2', indeterminate: { value: '3' } }, '3'), []);
   t.deepEqual(checkObject('a', { confirmed: '2', indeterminate: { value: undefined } }, undefined), []);
@@ -82,7 +82,7 @@ test('an object must be what was acknowledged, or what an unknown outcome may ha
   ]);
 });
 
-test('a watch must see each write once, in order, and is told nothing else', (t) => {
+test('a watch must see each write once, in order, and no errors', (t) => {
   const nobody = { open: () => Promise.reject(new Error('none')), get: () => Promise.reject(new Error('none')) };
   const watch = new WatchChecker(nobody, 'here');
   const event = (type: 'ADDED' | 'DELETED' | 'BOOKMARK', name: string, resourceVersion: string) =>
@@ -103,7 +103,7 @@ test('a watch must see each write once, in order, and is told nothing else', (t)
   t.deepEqual(watch.violations, ['c at 12 came after 12', 'the watch received error 410: too old']);
 });
 
-test('a selector with a star is one of those that match, by chance, and its other signs are themselves', (t) => {
+test('a wildcard selector picks a random match, and other characters match literally', (t) => {
   const last = { next: () => 0.99 };
   t.is(pick(['h1', 'h2', 'g1'], 'h*', 'host', last), 'h2');
   t.is(pick(['pods#1', 'pods#11', 'events#1'], 'pods#*', 'shard', { next: () => 0 }), 'pods#1');

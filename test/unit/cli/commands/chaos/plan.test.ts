@@ -21,7 +21,7 @@ rates:
     do: kill shard pods#*
 `;
 
-test('a plan says what happens in order, and what happens by chance', (t) => {
+test('a plan specifies ordered steps and random faults', (t) => {
   const plan = parsePlan(whole);
   t.deepEqual([plan.seed, plan.forMs, plan.recoveryMs, plan.writesPerSecond], [7, 120_000, 10_000, 5]);
   t.deepEqual(
@@ -37,18 +37,18 @@ test('a plan says what happens in order, and what happens by chance', (t) => {
   );
 });
 
-test('the example is a plan', (t) => {
+test('the example plan is valid', (t) => {
   const plan = parsePlan(readFileSync(path.join(root, 'deploy', 'examples', 'chaos.yaml'), 'utf8'));
   t.deepEqual([plan.forMs, plan.steps.length, plan.rates.length], [60_000, 5, 1]);
 });
 
-test('what happens when depends on the seed alone', (t) => {
+test('the schedule depends only on the seed', (t) => {
   const scheduled = (seed: number) => buildSchedule(parsePlan(whole), new SeededRandom(seed));
   t.deepEqual(scheduled(1), scheduled(1));
   t.notDeepEqual(scheduled(1), scheduled(2));
 });
 
-test('steps keep their times beside faults by chance, and nothing happens after the end', (t) => {
+test('steps keep their times among random faults, and nothing is scheduled after the run ends', (t) => {
   const schedule = buildSchedule(parsePlan(whole), new SeededRandom(3));
   const times = schedule.map(({ atMs }) => atMs);
   t.deepEqual(
@@ -61,10 +61,10 @@ test('steps keep their times beside faults by chance, and nothing happens after 
     steps.map(({ atMs }) => atMs),
     [5_000, 15_000],
   );
-  t.true(schedule.length > 4, 'a rate of 15 s in two minutes');
+  t.true(schedule.length > 4, 'one fault every 15 s for two minutes');
 });
 
-test('a rate can not fill a plan without bound', (t) => {
+test('the number of scheduled faults is capped', (t) => {
   const schedule = buildSchedule(
     parsePlan('for: 60m\nrates: [{ every: 100ms, do: kill actor x/y }]'),
     new SeededRandom(1),
@@ -94,7 +94,7 @@ const refusals: readonly [string, RegExp][] = [
 ];
 
 for (const [text, message] of refusals)
-  test(`a plan is refused in one line that says why: ${text}`, (t) => {
+  test(`an invalid plan is rejected with a one-line reason: ${text}`, (t) => {
     const error = t.throws(() => parsePlan(text), { name: 'ChaosError', message });
     t.false(error.message.includes('\n'));
   });

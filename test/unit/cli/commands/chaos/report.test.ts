@@ -23,7 +23,7 @@ const aReport = (facts: Partial<RunReport> = {}): RunReport => ({
   ...facts,
 });
 
-test('a report says what was done to whom, what held, and which recovery was the slowest', (t) => {
+test('a report lists faults and their targets, check results and the slowest recovery', (t) => {
   const text = reportLines(aReport()).join('\n');
   t.regex(text, /seed 7: 2 faults in 60\.0 s\n/);
   t.regex(text, /5\.0 s +kill host \* +host h2 +2\.3 s/);
@@ -38,7 +38,7 @@ test('a broken invariant fails a run, and one that could not be checked does not
   t.true(hasFailed(aReport({ checks: [held, { ...held, verdict: 'broken' }] })));
 });
 
-test('a fault that the cluster did not get over fails a run, one that was left out does not', (t) => {
+test('a fault without recovery fails a run, and a skipped fault does not', (t) => {
   const stuck: FaultRecord = { ...kill, recoveryMs: undefined };
   t.false(hasFailed(aReport()));
   t.true(hasFailed(aReport({ faults: [quick, stuck] })));

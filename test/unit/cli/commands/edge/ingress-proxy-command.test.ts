@@ -2,7 +2,7 @@ import test from 'ava';
 import { Command } from 'commander';
 import { addIngressProxy } from '../../../../../cli/commands/edge/ingress-proxy-command.js';
 
-test('a word that is no command of the edge is named as it was typed', async (t) => {
+test('an unknown subcommand of troupe edge is reported by name', async (t) => {
   const program = new Command('troupe').exitOverride().configureOutput({ writeErr: () => {} });
   addIngressProxy(program);
   for (const command of program.commands) command.exitOverride().configureOutput({ writeErr: () => {} });

@@ -47,7 +47,7 @@ for (const [url, outcome, remedy] of cases)
     else t.is(remedies, '');
   });
 
-test('one sees each rule once, who has a port, and a URL to open', (t) => {
+test('the status shows each rule once, port conflicts and a URL to open', (t) => {
   const lines = formatProxyStatus(told, Date.parse('2026-01-02T00:00:00Z'));
   t.deepEqual(lines, [
     'Node:         a, listening on 127.0.0.1:8080',

@@ -41,7 +41,7 @@ const pods = [
   { ...aPod('stranger', { nodeName: 'n3' }), metadata: { name: 'stranger', namespace: 'shop' } },
 ];
 
-test('a DaemonSet tells each node that it skips, and all that the node would need', (t) => {
+test('each node that a DaemonSet skips is listed with everything it would need', (t) => {
   const shown = daemonPlacement(aSet({ nodeSelector: { disk: 'ssd' } }), nodes, pods);
   t.deepEqual(shown, {
     daemonSet: 'shop/logs',

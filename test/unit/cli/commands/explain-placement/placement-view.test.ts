@@ -18,7 +18,7 @@ const shown = (more: any): any => ({
 
 const nothing = { nodes: 0, fitting: 0, best: [], reasons: [], obstacles: [], pools: [], silentNodes: 0 };
 
-test('amounts are written as people write them', (t) => {
+test('quantities are formatted with their usual units', (t) => {
   t.is(amountText('cpu', 500), '500m');
   t.is(amountText('cpu', 8000), '8');
   t.is(amountText('memory', 1.5 * 2 ** 30), '1.5Gi');
@@ -28,7 +28,7 @@ test('amounts are written as people write them', (t) => {
   t.is(requestsText({ cpu: 0 }), 'nothing');
 });
 
-test('a remedy names all that a node would need, with what is lacking on the nearest', (t) => {
+test('a remedy lists everything a node would need, with the shortfall on the closest node', (t) => {
   const hurdles = [
     { kind: 'taint', what: 'gpu=yes:NoSchedule' },
     { kind: 'label', what: 'disk=ssd' },
@@ -45,7 +45,7 @@ test('a remedy names all that a node would need, with what is lacking on the nea
   ]);
 });
 
-test('plug-ins that tell nodes apart are columns with their weights; the others one line', (t) => {
+test('plugins whose scores differ get a column with their weight, and the others share one line', (t) => {
   const best = [
     { node: 'n1', total: 390, parts: { TaintToleration: 300, NodeResourcesFit: 90 } },
     { node: 'n2', total: 350, parts: { TaintToleration: 300, NodeResourcesFit: 50 } },
@@ -63,7 +63,7 @@ test('plug-ins that tell nodes apart are columns with their weights; the others 
   t.regex(lines, /equal on all nodes: TaintToleration×3 300\.0/);
 });
 
-test('nodes that nobody speaks for are told apart from those that decline', (t) => {
+test('nodes whose bidder does not respond are distinguished from nodes that decline', (t) => {
   const pools = [
     { pool: 'pool-1', nodes: 3, said: 'declines', offers: 0, reasons: { 'Insufficient cpu': 3 } },
     { pool: 'pool-2', nodes: 2, said: 'silent', offers: 0 },
@@ -73,7 +73,7 @@ test('nodes that nobody speaks for are told apart from those that decline', (t) 
   t.regex(lines, /pool-2 +2 +\? +- +no response: the bidder of this pool is starting or has no host/);
 });
 
-test('where a pod is pinned to one node, as those of DaemonSets are, nothing is asked of the others', (t) => {
+test('for a pod pinned to one node, no remedy is suggested for other nodes', (t) => {
   const others = [{ kind: 'label', what: 'metadata.name In [n1]' }];
   const obstacles = [
     { hurdles: [{ kind: 'resource', what: 'cpu' }], nodes: 1, names: ['n1'], lacking: { cpu: 250 } },
@@ -84,7 +84,7 @@ test('where a pod is pinned to one node, as those of DaemonSets are, nothing is 
   t.regex(lines, /\n {2}1 +n1 +250m more cpu\nThe pod is pinned to one node: metadata\.name In \[n1\]\.$/);
 });
 
-test('a cluster without nodes, a gated pod and a foreign one get a plain word', (t) => {
+test('a cluster without nodes, a gated pod and an unknown scheduler each get a clear message', (t) => {
   t.true(placementLines(shown({ now: nothing })).includes('The cluster has no nodes.'));
   t.regex(
     placementLines(shown({ standing: 'gated' })).join('\n'),
@@ -96,7 +96,7 @@ test('a cluster without nodes, a gated pod and a foreign one get a plain word', 
   );
 });
 
-test('a pod that has won a node and isn’t bound yet waits for what it needs there, not for an auction', (t) => {
+test('an assigned but unbound pod is shown as waiting for its volumes or devices', (t) => {
   const held = { at: 'now', pods: 1, pools: 1, asked: [], awarded: 1, node: 'n1' };
   const standing = (more: object) => placementLines(shown(more)).find((line) => line.startsWith('Status:'));
   t.is(

@@ -49,7 +49,7 @@ const table: readonly [apiVersion: string, kind: string, spec: object, status: o
 ];
 
 for (const [apiVersion, kind, spec, status, lines] of table)
-  test(`a ${kind} of ${apiVersion} is summed up as kubectl does`, (t) => {
+  test(`a ${kind} in ${apiVersion} is summarized like in kubectl`, (t) => {
     const object = { apiVersion, kind, metadata: { name: 'web', uid: 'own' }, spec, status };
     t.deepEqual(
       workloadLines(object, pods).map((line) => line.replace(/: +/, ': ')),

@@ -14,7 +14,7 @@ function read(text: string) {
   return readManifests([file]);
 }
 
-test('dates, times and a point stay the texts that they are', (t) => {
+test('unquoted dates, times and a single dot stay strings', (t) => {
   const shop = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: shop\n  annotations: {built: 2024-05-01}\n';
   const [object] = read(`${shop}data:\n  opened: 2026-03-04\n  backup-at: 22:30\n  early: 03:30\n  folder: .\n`);
   t.deepEqual(object?.metadata.annotations, { built: '2024-05-01' });
@@ -24,7 +24,7 @@ test('dates, times and a point stay the texts that they are', (t) => {
   t.deepEqual(lister?.spec, { containers: [{ name: 'main', command: ['ls', '-la', '.'], workingDir: '.' }] });
 });
 
-test('the objects of any list are found, and those of a typed one have its kind', (t) => {
+test('lists are flattened, and the items of a typed list inherit its kind', (t) => {
   const names = (text: string) =>
     read(text).map(({ apiVersion, kind, metadata }) => `${apiVersion} ${kind} ${metadata.name}`);
   t.deepEqual(names('apiVersion: v1\nkind: ConfigMapList\nitems:\n- metadata: {name: a}\n- metadata: {name: b}\n'), [
@@ -38,7 +38,7 @@ test('the objects of any list are found, and those of a typed one have its kind'
   );
 });
 
-test('what is no object is refused with the name of its file', (t) => {
+test('a document that is not an object is rejected with the file name', (t) => {
   t.throws(() => read('a: 1\n'), { message: /^error: .*\.yaml: each object needs apiVersion and kind$/ });
   t.throws(() => read('just a text\n'), { message: /each object needs apiVersion and kind$/ });
   t.throws(() => read('a: [\n'), { message: /^error: error parsing .*\.yaml: yaml: line 2: / });

@@ -10,7 +10,7 @@ const deployment = (status: object, replicas = 3): ApiObject => ({
   status: { observedGeneration: 2, ...status },
 });
 
-test('a rollout is told in the words of kubectl, one reason at a time', (t) => {
+test('rollout status uses the kubectl messages, one reason at a time', (t) => {
   const message = (status: object) => rolloutStatusOf(deployment(status)).message;
   t.is(message({ observedGeneration: 1 }), 'Waiting for deployment spec update to be observed...');
   t.is(
@@ -77,7 +77,7 @@ const table: readonly [string, object, string, object?][] = [
 for (const [kind, status, message, spec] of table)
   test(`rollout of a ${kind}: ${message}`, (t) => t.is(rolloutStatusOf(aSet(kind, status, spec)).message, message));
 
-test('a rollout that is left to people has no status', (t) => {
+test('rollout status is not available for the OnDelete strategy', (t) => {
   t.throws(() => rolloutStatusOf(aSet('StatefulSet', {}, { updateStrategy: { type: 'OnDelete' } })), {
     message: 'error: rollout status is only available for RollingUpdate strategy type',
   });

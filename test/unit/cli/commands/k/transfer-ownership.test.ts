@@ -53,12 +53,12 @@ function after(given: Given, next: object): Record<string, string> | undefined {
   return entries && Object.fromEntries(entries.map(({ manager, fields }) => [manager, textOfSet(fields)]));
 }
 
-test('nothing changes hands where nothing leaves', (t) => {
+test('ownership is unchanged if no field is removed', (t) => {
   const owners = { 'kubectl-create': { 'f:replicas': {}, 'f:paused': {} } };
   t.is(after({ spec: { replicas: 1, paused: true }, last: { replicas: 1 }, owners }, { replicas: 2 }), undefined);
 });
 
-test('a field that the manifest no longer has goes to the applier, and what else somebody owns stays', (t) => {
+test('a field removed from the manifest is transferred to the applier, and other fields are not', (t) => {
   const owners = { 'kubectl-client-side-apply': { 'f:replicas': {}, 'f:paused': {} } };
   t.deepEqual(
     after({ spec: { replicas: 1, paused: true }, last: { replicas: 1, paused: true }, owners }, { replicas: 1 }),
@@ -69,12 +69,12 @@ test('a field that the manifest no longer has goes to the applier, and what else
   );
 });
 
-test('replicas that were set through the scale stay with whoever set them', (t) => {
+test('replicas set through the scale subresource keep their manager', (t) => {
   const owners = { 'autoscaler scale': { 'f:replicas': {} } };
   t.is(after({ spec: { replicas: 5 }, last: { replicas: 1 }, owners }, {}), undefined);
 });
 
-test('defaults that exclude the new strategy leave, though nobody owns them', (t) => {
+test('defaults that conflict with the new strategy are removed, although they have no manager', (t) => {
   const spec = { strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '25%', maxUnavailable: '25%' } } };
   t.deepEqual(after({ spec }, { strategy: { type: 'Recreate' } }), {
     kubectl: '{"f:spec":{"f:strategy":{"f:rollingUpdate":{}}}}',
@@ -82,7 +82,7 @@ test('defaults that exclude the new strategy leave, though nobody owns them', (t
   t.is(after({ spec }, { strategy: { type: 'RollingUpdate' } }), undefined);
 });
 
-test('a volume of another kind takes the place of the one with its name', (t) => {
+test('a volume of another type replaces the one with the same name', (t) => {
   const pod = (...volumes: readonly object[]) => ({ template: { spec: { volumes } } });
   const spec = pod({ name: 'a', emptyDir: {} }, { name: 'b', configMap: { name: 'x', defaultMode: 420 } });
   const next = pod({ name: 'a', configMap: { name: 'x' } }, { name: 'b', configMap: { name: 'x' } });

@@ -8,7 +8,7 @@ import { seededPick } from '../../../../harness/any-fields.js';
 import { aPolicyCluster, anAttempt } from '../../../../model/policy-cluster.js';
 import { mayConnect } from '../../../../model/policy-model.js';
 
-test('a trace lets pass what the documentation lets pass, in 1,000 clusters', (t) => {
+test('trace verdicts match the NetworkPolicy model in 1,000 generated clusters', (t) => {
   const [wrong, answers] = [new Array<string>(), new Set<boolean>()];
   for (let seed = 1; seed <= 1_000; seed++) {
     const below = seededPick(seed);

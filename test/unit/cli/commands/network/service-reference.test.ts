@@ -10,12 +10,12 @@ const cases: readonly (readonly [string, string])[] = [
 ];
 
 for (const [text, wanted] of cases)
-  test(`${text} is ${wanted} to a pod of the namespace shop`, (t) => {
+  test(`${text} resolves to ${wanted} from the namespace shop`, (t) => {
     const { namespace, name, port } = parseServiceReference(text, 'shop');
     t.is(`${namespace}/${name}${port === undefined ? '' : `:${port}`}`, wanted);
   });
 
 for (const text of ['', ':80', 'web:', 'www.example.com', '10.96.0.1', 'a/b', 'web shop'])
-  test(`${JSON.stringify(text)} is no Service`, (t) => {
+  test(`${JSON.stringify(text)} is not a valid Service reference`, (t) => {
     t.throws(() => parseServiceReference(text, 'shop'), { message: /is not a valid Service name: use NAME/ });
   });
