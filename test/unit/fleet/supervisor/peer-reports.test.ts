@@ -32,7 +32,7 @@ test('one that has just joined is not left behind by a machine that has not hear
   );
 });
 
-/** As that machine knows the fleet, where m2 is this one. */
+/** The fleet as `machine` sees it, with the given record for m2. */
 const withM2 = (machine: string, m2: { address: string; since?: string }): Fleet => {
   const fleet = aFleet(machine, all);
   return {

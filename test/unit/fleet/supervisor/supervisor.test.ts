@@ -2,7 +2,7 @@ import test from 'ava';
 import { type ProcessSpec, Supervisor } from '../../../../fleet/supervisor/supervisor.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-/** Programs that end when they are told to, or when the test says so. */
+/** Creates a supervisor with fake processes that exit on a signal or when the test crashes them. */
 function aStage() {
   const clock = new ManualClock();
   const done: string[] = [];

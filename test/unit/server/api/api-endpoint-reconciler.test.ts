@@ -12,7 +12,7 @@ async function aCluster(t: ExecutionContext) {
   const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
   const live = new Set<string>();
   const probe = async (host: string, port: number) => live.has(`${host}:${port}`);
-  /** Resolves with the function that kills it. */
+  /** Starts a gateway and returns a function that kills it. */
   const startGateway = async (apiHost: string, apiPort = 6443) => {
     const facts = {
       caCertificatePem: 'PEM',

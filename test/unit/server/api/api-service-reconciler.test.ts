@@ -15,7 +15,7 @@ const facts = {
   serviceAddress: '10.96.0.1',
 };
 
-/** Lets what began with a timer come to its end. */
+/** Lets asynchronous work that a timer started finish. Returns whether `isDone` became true. */
 async function settled(isDone: () => boolean): Promise<boolean> {
   for (let i = 0; i < 500 && !isDone(); i++) await settle();
   return isDone();

@@ -16,7 +16,7 @@ const podOn = (nodeName?: string) =>
     } as unknown as Pod,
   }) as unknown as CacheEntry;
 
-/** The auctioneer says `bound`; our cache hears where only when it is asked to be fresh. */
+/** The auctioneer returns `bound`, but the cache learns the node name only when `fresh` is called. */
 function awardsBoundTo(nodeName: string): PodAwards {
   let entry = podOn();
   const cache = {

@@ -14,7 +14,7 @@ import { memoryRecords } from '../../../harness/tls-files.js';
 const dayMs = 86_400_000;
 const endMs = (pem: string) => Date.parse(new X509Certificate(pem).validTo);
 
-/** As those of Redis are for a gateway, which has the method all the same. */
+/** Like the Redis records of a gateway: `putRecord` exists but fails. */
 const readOnly = (records: ReturnType<typeof memoryRecords>) => ({
   ...records,
   putRecord: () => Promise.reject(new StoreUnavailableError('this process only reads the store')),

@@ -31,7 +31,7 @@ function aHome(t: ExecutionContext) {
   t.teardown(() => rmSync(HOME, { recursive: true }));
   const file = path.join(HOME, '.kube', 'config');
   const read = () => parse(readFileSync(file, 'utf8')) as Config;
-  /** A cluster's own kubeconfig; `ca` tells it from others. */
+  /** Writes a cluster's own kubeconfig. `ca` identifies the cluster. */
   const aCluster = (name: string, ca: string, server = 'https://127.0.0.1:6443') => {
     const own = path.join(HOME, `${name}-${ca}`);
     writeFileSync(own, kubeconfig({ name, caPem: ca, server, user: { certificatePem: 'c', keyPem: 'k' } }));
