@@ -17,7 +17,7 @@ function moved(type: string, key: string, object: object) {
   return bytes && JSON.parse(Buffer.from(bytes).toString());
 }
 
-test('a cluster moves in only where its node, its secrets and its network stay what they are', (t) => {
+test('a cluster can be migrated only if its node name, encryption and network policies carry over', (t) => {
   t.deepEqual(findMigrationProblems(old, ['shed']), []);
   t.deepEqual(findMigrationProblems({ ...old, node: undefined }, ['m1']), []);
   t.regex(findMigrationProblems(old, ['m1']).join(), /on the node shed, .*omit --name/);
@@ -25,7 +25,7 @@ test('a cluster moves in only where its node, its secrets and its network stay w
   t.is(findMigrationProblems({ ...old, isEncrypted: true, hasIdlePolicies: true }, ['shed']).length, 2);
 });
 
-test('volumes of the provisioner follow their folders, and those of users stay where they are', (t) => {
+test('provisioned volumes follow their moved directories, and user-defined volumes keep their paths', (t) => {
   const annotations = { [PROVISIONED_BY]: DIRECTORY_PROVISIONER, [DIRECTORY_NODES]: 'shed' };
   const spec = { local: { path: '/old/claimed-volumes/shop_db_pvc-1' } };
   const volume = { metadata: { name: 'pvc-1', annotations }, spec };
@@ -35,7 +35,7 @@ test('volumes of the provisioner follow their folders, and those of users stay w
   t.deepEqual(moved('persistentvolumes', 'own', users), users);
 });
 
-test('only simulated nodes that no agent will have stay behind', (t) => {
+test('a migration drops only simulated nodes that no agent will run', (t) => {
   const simulated = { metadata: { labels: { 'node.troupe.dev/simulated': 'true' } } };
   t.is(moved('nodes', 'node-1', simulated), undefined);
   t.deepEqual(moved('nodes', 'm1-1', simulated), simulated);

@@ -12,7 +12,7 @@ const record: TokenRecord = {
 };
 const request: JoinRequest = { id: 'a1', secret: 'secret', machine: { name: 'm4', keys: {} } };
 
-test('a token lets in until it ends or is used up, and each refusal has its own sentence', (t) => {
+test('a token is valid until it expires or is used up, and each rejection has its own message', (t) => {
   t.is(findTokenProblem(record, request, nowMs), undefined);
   t.regex(findTokenProblem(undefined, request, nowMs)!, /unknown token/);
   t.regex(findTokenProblem(record, { ...request, secret: 'guess' }, nowMs)!, /unknown token/);
@@ -23,14 +23,14 @@ test('a token lets in until it ends or is used up, and each refusal has its own 
   );
 });
 
-test('a machine that got no answer may ask again by the same token', (t) => {
+test('a machine that got no response can retry with the same token', (t) => {
   const used = recordTokenUse(record, request.machine)!;
   t.like(used, { usesLeft: 0, usedBy: ['m4'] });
   t.is(findTokenProblem(used, request, nowMs), undefined);
-  t.is(recordTokenUse(used, request.machine), undefined, 'which is no further use');
+  t.is(recordTokenUse(used, request.machine), undefined, 'a retry does not count as another use');
 });
 
-test('another machine of the same name is another use, so that it can not take the place of the first by the same line', (t) => {
+test('a different machine with the same name counts as another use, so it cannot displace the first', (t) => {
   const namesake = { ...request, machine: { name: 'm4', keys: { agent: { bus: 'UOTHER' } } } };
   const once = recordTokenUse({ ...record, replaces: 'm4' }, request.machine)!;
   t.is(findTokenProblem(once, namesake, nowMs), 'the token was already used by m4');

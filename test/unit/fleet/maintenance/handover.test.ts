@@ -3,7 +3,7 @@ import { leaveOrRevert } from '../../../../fleet/maintenance/handover.js';
 
 const nobody = () => Promise.reject(new Error('nobody has taken over'));
 
-test('a machine is leaving once others have taken over, and not where nobody has', async (t) => {
+test('a machine stays marked as leaving only if another one takes over', async (t) => {
   let isLeaving = false;
   const setLeaving = async (value: boolean) => void (isLeaving = value);
   await leaveOrRevert('m1', { setLeaving, waitForTakeover: async () => {} });
@@ -14,7 +14,7 @@ test('a machine is leaving once others have taken over, and not where nobody has
   t.false(isLeaving);
 });
 
-test('where it can not be told to stay, the first trouble is said, and what to type', async (t) => {
+test('if the revert fails too, the error gives the original cause and the command to run', async (t) => {
   const setLeaving = (value: boolean) => (value ? Promise.resolve() : Promise.reject(new Error('no API')));
   await t.throwsAsync(leaveOrRevert('m1', { setLeaving, waitForTakeover: nobody }), {
     message: /^nobody has taken over\. .*machines uncordon m1/,

@@ -7,7 +7,7 @@ import { machineProblems } from '../../../../fleet/maintenance/machine-health.js
 import { readProcessStatus, STARTING, ProcessStatusFile } from '../../../../fleet/state/process-status.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 
-test('a process that is restarted is not ready until it says so again, and its error is reported', (t) => {
+test('a restarted process is not ready until it reports so again, and its error is reported', (t) => {
   const data = mkdtempSync(path.join(tmpdir(), 'troupe-health-'));
   t.teardown(() => rmSync(data, { recursive: true }));
   mkdirSync(path.join(data, 'machine'));

@@ -25,7 +25,7 @@ const kept = controlPlaneOf(aFleet('m1', shared));
 const unkept = controlPlaneOf(aFleet('m1'));
 const saidBy = (...fleets: readonly Fleet[]) => new Map(fleets.map((fleet) => [fleet.machine, fleet]));
 
-test('keepers can spare a machine while the two others answer, whether it does so itself or not', (t) => {
+test('with automatic failover, a node can be drained if the other two respond, even if it is down', (t) => {
   t.is(findDrainBlocker('m1', kept, ['m2', 'm3']), undefined);
   t.is(
     findDrainBlocker('m1', kept, ['m1', 'm2']),
@@ -34,7 +34,7 @@ test('keepers can spare a machine while the two others answer, whether it does s
   t.is(findDrainBlocker('m3', kept, ['m1', 'm2']), undefined);
 });
 
-test('without a shared address the first of three machines has the only master, and is neither replaced nor removed', (t) => {
+test('without a shared address, the first node runs the only primary and cannot be replaced or removed', (t) => {
   t.deepEqual(
     all.map((name) => isFixedPrimary(name, unkept)),
     [true, false, false],
@@ -48,14 +48,14 @@ test('without a shared address the first of three machines has the only master, 
   t.is(findRemoveBlocker('m3', unkept), undefined);
 });
 
-test('with keepers each of the three may be replaced, and none removed', (t) => {
+test('with automatic failover, each of the three nodes can be replaced but not removed', (t) => {
   for (const name of all) {
     t.is(findReplaceBlocker(name, kept), undefined);
     t.regex(findRemoveBlocker(name, kept)!, new RegExp(`machines replace ${name}`));
   }
 });
 
-test('without keepers a machine may go on alone where the master is lost, though the third answers', (t) => {
+test('without automatic failover, recovery is allowed if the primary is lost, even if a peer responds', (t) => {
   t.is(findRecoveryBlocker(aFleet('m2'), saidBy(aFleet('m3'))), undefined);
   t.regex(
     findRecoveryBlocker(aFleet('m2'), saidBy(aFleet('m3'), aFleet('m1')))!,
@@ -67,14 +67,14 @@ test('without keepers a machine may go on alone where the master is lost, though
   );
 });
 
-test('no second machine goes on alone after another one has', (t) => {
+test('a node cannot recover the store after another node already has', (t) => {
   t.regex(
     findRecoveryBlocker(aFleet('m3'), saidBy(aFleet('m2', { era: 1 })))!,
     /^m2 reports that m3 is no longer part/,
   );
 });
 
-test('with keepers a machine goes on alone only where both others are lost', (t) => {
+test('with automatic failover, recovery is allowed only if both other nodes are lost', (t) => {
   t.is(findRecoveryBlocker(aFleet('m2', shared), saidBy()), undefined);
   t.regex(
     findRecoveryBlocker(aFleet('m2', shared), saidBy(aFleet('m3', shared)))!,

@@ -28,7 +28,7 @@ const why = (fleet: Fleet, change: AddressChange, ...peers: readonly Fleet[]) =>
   findMoveProblem(fleet, change, new Map(peers.map((peer) => [peer.machine, peer])), subnetOf(change.address)) ??
   'moves';
 
-test('a node moves if it has the only Redis primary or another node answers', (t) => {
+test('a node can change its address if it has the only Redis primary or another node responds', (t) => {
   const change = { address: '192.0.2.12' };
   t.is(why(aFleet('m1', 1), change), 'moves');
   t.is(why(aFleet('m1', 2), change), 'moves');
@@ -38,7 +38,7 @@ test('a node moves if it has the only Redis primary or another node answers', (t
   t.regex(why(aFleet('m2', 3, shared), change, aFleet('m3', 3, { era: 1 })), /m3 reports that this node was replaced/);
 });
 
-test('addresses that cannot work are refused', (t) => {
+test('unusable addresses are rejected', (t) => {
   const [single, three] = [aFleet('m1', 1, shared), aFleet('m1', 3, shared)];
   t.regex(why(single, { address: '127.0.0.1' }), /loopback/);
   t.regex(why(three, { address: '192.0.2.2' }), /address of m2/);
@@ -48,7 +48,7 @@ test('addresses that cannot work are refused', (t) => {
   t.regex(why(single, { address: '198.51.100.1', apiAddress: '192.0.2.102' }), /192.0.2.102 is not on the subnet/);
 });
 
-test('after a move the operator is told what workers, kubeconfigs and shared addresses need', (t) => {
+test('an address change prints instructions for workers, kubeconfigs and shared addresses', (t) => {
   const address = '198.51.100.1';
   const moved = withOwnAddress(aFleet('m1', 1, shared), { address, apiAddress: '198.51.100.101' }, 'eth1');
   t.deepEqual(moved.apiAddress, { address: '198.51.100.101', interface: 'eth1' });
@@ -62,7 +62,7 @@ test('after a move the operator is told what workers, kubeconfigs and shared add
   );
 });
 
-test('a lost address is named with its fix, and commands reach a local Redis primary without it', (t) => {
+test('a lost address is reported with its fix, and commands reach a local Redis primary without it', (t) => {
   t.regex(describeLostAddress(aFleet('m1', 1))!, /^[^\n]*no longer has its IP address 192.0.2.1: .*change-address/);
   t.is(describeLostAddress(aFleet('w1', 1)), undefined);
   t.is(describeLostAddress(aFleet('m1', 1, { controlMachines: [{ name: 'm1', address: '127.0.0.1' }] })), undefined);

@@ -26,7 +26,7 @@ test('every flag of `up` is a setting of some process of a fleet, or is excluded
   );
 });
 
-test('no exclusion and no alias names a flag that is gone', (t) => {
+test('no exclusion or alias refers to a removed flag', (t) => {
   const flags = Object.values(processCommands()).flatMap(({ options }) => options.map(({ long }) => long));
   t.deepEqual(
     [...Object.keys(excludedFlags), ...Object.values(flagAliases)].filter((flag) => !flags.includes(flag)),
@@ -56,7 +56,7 @@ test('settings are collected as typed, with repetitions, switches and aliases', 
   t.is(optionsOf('init', '--name', 'm1')['settings'], undefined);
 });
 
-test('a flag that does not apply is refused with the reason, and a bad value as `up` refuses it', (t) => {
+test('an inapplicable flag is rejected with the reason, and an invalid value as in `up`', (t) => {
   t.throws(() => optionsOf('init', '--store', 'redis://x'), { message: /runs its own NATS and Redis/ });
   t.throws(() => optionsOf('join', '--api', ':7443'), { message: /chosen by `troupe init`/ });
   t.throws(() => optionsOf('join', '--edge-ports', '80'), { message: /--edge-ports.*invalid/ });

@@ -27,13 +27,13 @@ function cluster(state: (machine: string) => Partial<SettingsStatus>) {
   return { done, pushed, stored };
 }
 
-test('a process that the change does not affect does not hold it up', async (t) => {
+test('a process that the change does not affect does not block the rollout', async (t) => {
   const { done, pushed } = cluster(() => ({ pending: { node: 'no Docker' }, failed: { node: 'no Docker' } }));
   await done;
   t.deepEqual(pushed, ['m1 2', 'm2 2', 'm3 2']);
 });
 
-test('a process that exits stops the rollout, and the machines so far get the old values under a newer revision', async (t) => {
+test('a process that exits stops the rollout, and updated machines are reverted under a new revision', async (t) => {
   const { done, pushed, stored } = cluster((machine) => (machine === 'm2' ? { failed: { host: 'bad' } } : {}));
   await t.throwsAsync(done, { message: /restored, because the host on m2 did not start: bad/ });
   t.deepEqual(pushed, ['m1 2', 'm2 2', 'm2 3', 'm1 3']);
@@ -46,7 +46,7 @@ test('a process that is only slow is not rolled back, and no further machine is 
   t.deepEqual(pushed, ['m1 2']);
 });
 
-test('a change that lost against a simultaneous one is reported', async (t) => {
+test('a change that is overwritten by a concurrent one is reported', async (t) => {
   const { done } = cluster((machine) => (machine === 'm2' ? { settings: { ...next, changedOn: 'm3' } } : {}));
   await t.throwsAsync(done, { message: /changed concurrently on m3/ });
 });

@@ -22,7 +22,7 @@ const fleet: Fleet = {
   storeAddress: { address: '10.0.0.100', interface: 'eth0' },
 };
 
-test('a machine renews its own certificate, also after years without power, and is believed by who knew the authority', (t) => {
+test('a machine renews its certificate under the same CA key, even after years offline', (t) => {
   const folder = new FleetDirectory(path.join(mkdtempSync(path.join(tmpdir(), 'troupe-fleet-')), 'fleet.json'));
   t.teardown(() => rmSync(folder.directory, { recursive: true }));
   const ports = { clock: new ManualClock(), random: new SystemRandom() };
@@ -38,7 +38,7 @@ test('a machine renews its own certificate, also after years without power, and 
     t.true(keep());
     t.true(Date.parse(shown().validTo) - ports.clock.now() > 300 * dayMs);
     t.true(shown().verify(authority.publicKey) && shown().checkIssued(authority));
-    t.is(hashCaKey(folder.secret('ca')), hash, 'tokens know it by its key');
+    t.is(hashCaKey(folder.secret('ca')), hash, 'join tokens identify the CA by its key');
   }
   t.true(Date.parse(new X509Certificate(folder.secret('ca')).validTo) > ports.clock.now());
 });

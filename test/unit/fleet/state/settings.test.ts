@@ -55,7 +55,7 @@ test('each process gets the flags that its command defines, and only their files
   t.deepEqual([forWorker.flags, forWorker.files], [{ '--dns': ['external'] }, {}]);
 });
 
-test('stored settings need none of the files that were named, directly or by other files', async (t) => {
+test('stored settings embed the files that they reference, directly or through other files', async (t) => {
   const cluster = { server: 'https://127.0.0.1:9/review', 'certificate-authority': 'ca.crt' };
   const plugins = [{ name: 'ImagePolicyWebhook', path: 'images.yaml' }];
   const source = directoryWith(t, {
@@ -86,7 +86,7 @@ test('stored settings need none of the files that were named, directly or by oth
   t.deepEqual(readWebhookConnection(hook), expected);
 });
 
-test('settings with which a process would not start are refused, and the message names the file as typed', async (t) => {
+test('settings that would keep a process from starting are rejected, naming the file as typed', async (t) => {
   const other = path.join(root, 'package.json');
   const cases: readonly (readonly [SettingFlags, RegExp])[] = [
     [{ '--audit-log-path': ['audit.log'] }, /requires an audit policy/],
@@ -109,7 +109,7 @@ test('settings with which a process would not start are refused, and the message
   await t.notThrowsAsync(checkSettings(embedFiles({ '--node-labels': ['node-role.kubernetes.io/worker='] })));
 });
 
-test('audit settings stay in the files of earlier releases, and a cluster of those has them as settings', (t) => {
+test('audit settings are read from and written to the files that earlier releases use', (t) => {
   const directory = directoryWith(t, {
     'audit.flags': '--audit-policy=audit-policy.yaml\n',
     'audit-policy.yaml': 'old',
@@ -129,7 +129,7 @@ test('audit settings stay in the files of earlier releases, and a cluster of tho
 
 const edgeFlags = [...settingCatalog().keys()].filter((flag) => flag.startsWith('--edge'));
 
-test('a range cannot change, and a flag that its process remembers cannot be unset', (t) => {
+test('a CIDR cannot be changed, and a flag that its process persists cannot be unset', (t) => {
   const problems = (before: SettingFlags, after: SettingFlags) =>
     changeProblems(withoutFiles(before), withoutFiles(after), 1).join();
   t.regex(problems({}, { '--cluster-cidr': ['10.1.0.0/16'] }), /cannot be changed/);
@@ -138,7 +138,7 @@ test('a range cannot change, and a flag that its process remembers cannot be uns
   t.is(problems({ '--rebalance': [], '--edge': ['on'] }, { '--edge': ['off'] }), '');
 });
 
-test('a key may write only after all control-plane nodes can read with it', (t) => {
+test('an encryption key can be used for writes only after all control-plane nodes can read with it', (t) => {
   t.regex(changeProblems(withoutFiles(), encrypted('one', 'identity'), 3).join(), /could not read/);
   t.regex(changeProblems(encrypted('one'), encrypted('two', 'one'), 2).join(), /could not read/);
   t.deepEqual(changeProblems(withoutFiles(), encrypted('one', 'identity'), 1), []);
@@ -147,7 +147,7 @@ test('a key may write only after all control-plane nodes can read with it', (t) 
   t.regex(changeProblems(withoutFiles({ '--rebalance': [] }), encrypted('one'), 1).join(), /changed alone/);
 });
 
-test('a machine is refused if its version would ignore a setting, or if it expects another value', (t) => {
+test('a machine is rejected if its version would ignore a setting, or if it expects another value', (t) => {
   const settings = { ...encrypted('one'), revision: 1 };
   const old = { id: '', secret: '', machine: { name: 'm2', keys: {} } };
   const expecting = (values: SettingValues) => ({
@@ -165,7 +165,7 @@ test('a machine is refused if its version would ignore a setting, or if it expec
   t.regex(findSettingsMismatch(expecting(encrypted('two')), true, settings, fleet) ?? '', /a different value/);
 });
 
-test("a change of a machine's labels and taints leaves those of others alone", (t) => {
+test('changing the labels and taints of a machine preserves those set by others', (t) => {
   const foreign = { key: 'maintenance', effect: 'NoSchedule' };
   const node = { metadata: { resourceVersion: '7' }, spec: { taints: [foreign, { key: 'a', effect: 'NoSchedule' }] } };
   const before = { '--node-labels': ['x=1', 'y=1'], '--node-taints': ['a:NoSchedule'] };

@@ -21,7 +21,7 @@ const copy = (more: Partial<LocalStoreCopy>): LocalStoreCopy => ({
   ...more,
 });
 
-test('whoever decides hears whether the copy that is left has all, all but the last moments, or is old', (t) => {
+test('the data loss warning distinguishes a complete, a slightly lagging and an outdated copy', (t) => {
   const last = /replica of the last primary, m1, and its last write was at 1970-01-01T00:00:00.000Z: later writes/;
   t.regex(describeDataLoss(copy({})), last);
   t.regex(describeDataLoss(copy({ view: election })), last);

@@ -10,7 +10,7 @@ function aFolder(t: ExecutionContext): string {
   return folder;
 }
 
-test.serial('other users can read a kept version whatever the umask is, also one that was closed to them', (t) => {
+test.serial('an installed version is world-readable regardless of the umask, and wrong modes are repaired', (t) => {
   const umask = process.umask(0o077);
   t.teardown(() => void process.umask(umask));
   const [installed, data] = [aFolder(t), aFolder(t)];
@@ -35,7 +35,7 @@ test.serial('other users can read a kept version whatever the umask is, also one
   t.deepEqual(closed(), []);
 });
 
-test.serial('after a version that did not begin, the way back leads where it led before', (t) => {
+test.serial('after a version fails to start, the previous rollback target is restored', (t) => {
   const data = aFolder(t);
   mkdirSync(path.join(data, 'programs'));
   const programs = new InstalledVersions(data);

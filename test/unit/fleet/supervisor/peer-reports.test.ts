@@ -16,7 +16,7 @@ const aFleet = (machine: string, names: readonly string[], era?: number): Fleet 
 const all = ['m1', 'm2', 'm3'];
 const saidBy = (...fleets: readonly Fleet[]) => new Map(fleets.map((fleet) => [fleet.machine, fleet]));
 
-test('a control machine that comes back sees that others have gone on without it', (t) => {
+test('a returning control-plane node detects that it was excluded from the cluster', (t) => {
   const me = aFleet('m2', all);
   t.is(findExcludingPeer(me, saidBy(aFleet('m1', all), aFleet('m3', all))), undefined);
   t.is(findExcludingPeer(me, saidBy(aFleet('m3', ['m3'], 1))), 'm3', 'store recover');
@@ -24,7 +24,7 @@ test('a control machine that comes back sees that others have gone on without it
   t.is(findExcludingPeer(me, saidBy(aFleet('m1', without), aFleet('m3', without))), 'm3', 'machines replace');
 });
 
-test('one that has just joined is not left behind by a machine that has not heard of it, nor by who was left behind itself', (t) => {
+test('a node is not excluded by a peer that has not seen it join, or that was itself excluded', (t) => {
   t.is(findExcludingPeer(aFleet('m3', all), saidBy(aFleet('m1', all), aFleet('m2', ['m1', 'm2']))), undefined);
   t.is(
     findExcludingPeer(aFleet('m3', ['m3'], 1), saidBy(aFleet('m1', ['m1', 'm2']), aFleet('m2', ['m1', 'm2']))),
@@ -43,25 +43,25 @@ const withM2 = (machine: string, m2: { address: string; since?: string }): Fleet
 const first = { address: '10.0.0.2', since: '2027-01-01T00:00:00.000Z' };
 const second = { address: '10.0.0.4', since: '2027-02-01T00:00:00.000Z' };
 
-test('a machine whose name was given to another one is left behind, also where that one has its address', (t) => {
+test('a node whose name was given to a replacement is excluded, even if that has the same address', (t) => {
   const me = withM2('m2', first);
-  t.is(findExcludingPeer(me, saidBy(withM2('m1', second))), 'm1', 'one that knows the successor is enough');
+  t.is(findExcludingPeer(me, saidBy(withM2('m1', second))), 'm1', 'one peer that knows the replacement is enough');
   t.is(findExcludingPeer(me, saidBy(withM2('m3', { ...second, address: first.address }))), 'm3');
   const undated = { address: second.address };
   t.is(findExcludingPeer(me, saidBy(withM2('m1', undated), withM2('m3', undated))), 'm3');
 });
 
-test('the successor is not left behind by one that has not heard of it, nor is a machine by those that tell no dates', (t) => {
+test('a replacement is not excluded by an outdated peer, nor a node by peers that report no join times', (t) => {
   t.is(findExcludingPeer(withM2('m2', second), saidBy(withM2('m1', second), withM2('m3', first))), undefined);
   const undated = { address: first.address };
   t.is(findExcludingPeer(withM2('m2', first), saidBy(withM2('m1', undated), withM2('m3', undated))), undefined);
 });
 
-test('a later era leaves a machine behind, whatever its machines are called', (t) => {
+test('a peer from a later era excludes a node, whatever member names it lists', (t) => {
   t.is(findExcludingPeer(aFleet('m2', all), saidBy(aFleet('m3', all, 1))), 'm3');
 });
 
-test('a node whose address has changed is not left behind by nodes that still have the old one', (t) => {
+test('a node whose address has changed is not excluded by peers that still have the old one', (t) => {
   const moved = withM2('m2', { ...first, address: '10.0.0.12' });
   t.is(findExcludingPeer(moved, saidBy(withM2('m1', first), withM2('m3', first))), undefined);
 });

@@ -18,16 +18,17 @@ const passwords = { admin: 'a', replica: 'r' };
 const masterIn = (fleet: Fleet): string | undefined =>
   /^replicaof (.*)$/m.exec(redisConfig(fleet, { directory: '/f', data: '/d', memoryBytes: 1 }, passwords))?.[1];
 
-test('the first machine has the store’s master, until there are three and an address that keepers can move', (t) => {
+test('the first node is the Redis primary until there are three nodes and a shared store address', (t) => {
   t.is(masterIn(fleetOf(1, 1)), 'no one');
   t.is(masterIn(fleetOf(2, 2)), '10.0.0.1 16379');
   t.is(masterIn(fleetOf(3, 1)), 'no one');
   const storeAddress = { address: '10.0.0.100', interface: 'eth0' };
   t.is(masterIn(fleetOf(2, 1, { storeAddress })), 'no one');
-  for (const own of [1, 2, 3]) t.is(masterIn(fleetOf(3, own, { storeAddress })), '127.0.0.1 1', 'only a keeper knows');
+  for (const own of [1, 2, 3])
+    t.is(masterIn(fleetOf(3, own, { storeAddress })), '127.0.0.1 1', 'the failover manager chooses the primary');
 });
 
-test('who has a record may connect, by the rights of its role, and others may not', (t) => {
+test('only registered machines get Redis and NATS users, with the permissions of their role', (t) => {
   const bus = `U${'A'.repeat(55)}`;
   const since = '2026-12-23T00:00:00.000Z';
   const machines: MachineRecord[] = [

@@ -37,7 +37,7 @@ const program = (name: string, more: Partial<ProcessSpec> = {}): ProcessSpec => 
   ...more,
 });
 
-test('programs start in order and stop in reverse', async (t) => {
+test('processes start in order and stop in reverse order', async (t) => {
   const { supervisor, taken } = aStage();
   await supervisor.run([program('redis'), program('host')]);
   t.deepEqual(taken(), ['start redis', 'start host']);
@@ -45,7 +45,7 @@ test('programs start in order and stop in reverse', async (t) => {
   t.deepEqual(taken(), ['SIGTERM host', 'SIGTERM redis']);
 });
 
-test('one that ends is started again, ever later while it can’t live', async (t) => {
+test('a process that exits is restarted with increasing backoff', async (t) => {
   const { clock, supervisor, taken, crash } = aStage();
   await supervisor.run([program('host')]);
   const livesAgainAfter = async () => {
@@ -62,10 +62,10 @@ test('one that ends is started again, ever later while it can’t live', async (
   await supervisor.stop();
   taken();
   await clock.advance(60_000);
-  t.deepEqual(taken(), [], 'who was stopped stays so');
+  t.deepEqual(taken(), [], 'a stopped process is not restarted');
 });
 
-test('a change restarts only its program, and not if that can read its files anew', async (t) => {
+test('a change restarts only the affected process, or reloads it if it can reread its files', async (t) => {
   const { supervisor, taken } = aStage();
   const nats = program('nats', { reload: 'SIGHUP', files: { conf: 'a' } });
   await supervisor.run([nats, program('host')]);

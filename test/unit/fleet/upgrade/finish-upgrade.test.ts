@@ -3,7 +3,7 @@ import { findUpgradeBlocker } from '../../../../fleet/upgrade/finish-upgrade.js'
 
 const host = (name: string, format: number) => ({ role: 'host', name, format }) as const;
 
-test('an upgrade is finished only when every control machine has shown that it knows the format', (t) => {
+test('an upgrade can finish only when every control-plane node reports support for the format', (t) => {
   const machines = ['m1', 'm2'];
   t.is(findUpgradeBlocker(2, [host('m1', 2), host('m2', 3)], machines), undefined);
   t.regex(findUpgradeBlocker(2, [host('m1', 2), host('m2', 1)], machines)!, /format 2 is not supported by host m2:/);

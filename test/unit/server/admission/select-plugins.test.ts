@@ -1,7 +1,7 @@
 import test from 'ava';
 import { selectPlugins } from '../../../../server/admission/select-plugins.js';
 
-test('plug-ins of a kube-apiserver can be named as they are, and what nobody can switch off is no choice', (t) => {
+test('kube-apiserver plugin names are accepted, and mandatory plugins cannot be disabled', (t) => {
   t.notThrows(() =>
     selectPlugins({ enableAdmissionPlugins: 'NodeRestriction,CertificateApproval,CertificateSigning' }),
   );

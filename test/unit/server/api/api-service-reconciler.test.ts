@@ -21,7 +21,7 @@ async function settled(isDone: () => boolean): Promise<boolean> {
   return isDone();
 }
 
-test('the Service of the API is there again, at its address, after all Services were deleted', async (t) => {
+test('the kubernetes Service is recreated with the same cluster IP after its deletion', async (t) => {
   const { clock, controlPlane } = await startStage();
   const { caches } = controlPlane;
   await controlPlane.ensure(bootstrapObjects(facts));
@@ -42,10 +42,10 @@ test('the Service of the API is there again, at its address, after all Services 
   keeper.stop();
   await clear();
   await clock.advance(120_000);
-  t.deepEqual(find(), [undefined, undefined, undefined], 'what has ended makes nothing');
+  t.deepEqual(find(), [undefined, undefined, undefined], 'a stopped reconciler creates nothing');
 });
 
-test('what can’t be made yet is tried again, after longer and longer pauses', async (t) => {
+test('a failed recreation is retried with increasing backoff', async (t) => {
   const { clock, controlPlane } = await startStage();
   const { caches } = controlPlane;
   await controlPlane.ensure(bootstrapObjects(facts));

@@ -7,7 +7,7 @@ import { flowControlObjects } from '../../../../schemas/kinds/flow-control/flow-
 import { settle } from '../../../harness/manual-clock.js';
 import { startStage } from '../../../harness/stage.js';
 
-test('a default FlowSchema that was deleted is there again, and one that was changed is as before', async (t) => {
+test('a deleted default FlowSchema is recreated, and a modified one is restored', async (t) => {
   const { clock, controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
   const { caches } = controlPlane;

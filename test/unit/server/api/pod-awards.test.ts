@@ -32,11 +32,11 @@ function awardsBoundTo(nodeName: string): PodAwards {
   );
 }
 
-test('a bind of which our view has not heard yet is a bind all the same', async (t) => {
+test('a bind succeeds even if the cache has not seen it yet', async (t) => {
   await t.notThrowsAsync(awardsBoundTo('node-a').bind(podOn(), 'node-a', {}));
 });
 
-test('an award to another node that was under way is a conflict that names the node', async (t) => {
+test('a concurrent award to another node is a conflict that names the node', async (t) => {
   await t.throwsAsync(awardsBoundTo('node-b').bind(podOn(), 'node-a', {}), {
     message: /pod web is already assigned to node "node-b"/,
   });

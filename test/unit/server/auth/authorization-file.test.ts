@@ -13,7 +13,7 @@ const saying = (reason: string): Authorizer => ({
   rulesFor: () => ({ resourceRules: [], nonResourceRules: [], incomplete: false }),
 });
 
-test('the file is read anew, and can not take away what decided at the start', async (t) => {
+test('the authorization file is reloaded, but cannot remove an authorizer that was present at startup', async (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-authorizers-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const file = path.join(folder, 'authorization.json');
@@ -44,5 +44,5 @@ test('the file is read anew, and can not take away what decided at the start', a
   t.is(await reason(), 'a node');
   t.deepEqual(said, [{ file, error: 'missing required types: [RBAC]' }]);
   write('RBAC');
-  t.is(await reason(), 'a role', 'what came later may go');
+  t.is(await reason(), 'a role', 'an authorizer added after startup can be removed');
 });

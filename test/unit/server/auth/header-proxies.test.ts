@@ -8,7 +8,7 @@ import { silentLogger } from '../../../../runtime/process/logger.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { tlsFiles } from '../../../harness/tls-files.js';
 
-test('the flags say which authority and which headers, and a file of no use is refused with its name', async (t) => {
+test('the requestheader flags set the CA and headers, and an unusable CA file is rejected by name', async (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-proxies-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const [file, empty] = [path.join(folder, 'ca.crt'), path.join(folder, 'empty.crt')];

@@ -5,7 +5,7 @@ import { ServiceAccountTokens } from '../../../../gateway/access/service-account
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { startStage } from '../../../harness/stage.js';
 
-test('the token that a node gets for a pod says where the pod runs', async (t) => {
+test('a pod token issued to a node identifies the pod and the node', async (t) => {
   const { controlPlane, clock } = await startStage();
   const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace: 'default' } };
   await controlPlane.ensure([account, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'a' } }]);

@@ -5,7 +5,7 @@ import path from 'node:path';
 import test from 'ava';
 import { parseTokenRules } from '../../../../server/auth/token-keys.js';
 
-test('keys come from files of any kind, and what is of no use is refused with its flag', (t) => {
+test('token keys are read from private and public key files, and invalid values name their flag', (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-keys-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const file = (name: string, text: string) => {

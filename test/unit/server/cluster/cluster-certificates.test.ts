@@ -33,7 +33,7 @@ function aCluster() {
   return { clock, store, ports };
 }
 
-test('hosts and gateways that run for years always have certificates that are good for months', async (t) => {
+test('hosts and gateways that run for years always have certificates with months of validity left', async (t) => {
   const { clock, store, ports } = aCluster();
   await store.putRecordIfAbsent('keys/service-accounts', Buffer.from('{}'));
   followCertificates(await ensureHostCertificates(store, ports), ports);

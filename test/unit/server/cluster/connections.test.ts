@@ -7,7 +7,7 @@ import {
 } from '../../../../runtime/snapshots/snapshot-store.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('a start waits for a store that goes away meanwhile, and says so, but not for one that can never be it', async (t) => {
+test('startup waits and logs while the store is unavailable, but fails if the store is unusable', async (t) => {
   const clock = new ManualClock(0);
   const said: string[] = [];
   const ports = { clock, progress: { print: (text: string) => said.push(text) } } as never;

@@ -27,7 +27,7 @@ function aNode(t: ExecutionContext) {
   };
 }
 
-test('a new node waits for a host and says so once, and its next start needs none', async (t) => {
+test('a new node waits for a host and logs that once, and later starts need no host', async (t) => {
   const node = aNode(t);
   const starting = node.start();
   await node.clock.advance(20_000);
@@ -39,13 +39,13 @@ test('a new node waits for a host and says so once, and its next start needs non
   t.is(await node.start(), '172.28.0.0/16');
 });
 
-test('hosts of an earlier release mean the usual range', async (t) => {
+test('with hosts of an earlier release, the default Service CIDR is used', async (t) => {
   const node = aNode(t);
   node.host(() => Promise.reject(new BadRequestError('an agent may not ask serviceRange')));
   t.is(await node.start(), '10.96.0.0/12');
 });
 
-test('a node that an earlier release has run needs no host, and says where the cluster has another range', async (t) => {
+test('a node from an earlier release starts without a host, and warns if the Service CIDR differs', async (t) => {
   const node = aNode(t);
   writeFileSync(path.join(node.dataDirectory, 'agent.json'), '{}');
   t.is(await node.start(), '10.96.0.0/12');

@@ -16,7 +16,7 @@ function startOf(founded: boolean) {
   return { store, said, tell };
 }
 
-test('a new cluster serves Ingresses, and one of an earlier version names them until it was told to', async (t) => {
+test('a new cluster serves Ingresses, and an upgraded one warns about them until the proxy is enabled', async (t) => {
   const fresh = startOf(false);
   await persistIngressProxySwitch(fresh.store, undefined);
   await fresh.tell();

@@ -20,7 +20,7 @@ function startCluster(stored: readonly string[]) {
   };
 }
 
-test('policies that were only stored cut nothing until somebody has said so once', async (t) => {
+test('existing policies that were never enforced stay unenforced until enforcement is enabled once', async (t) => {
   const start = startCluster(['shop/closed']);
   t.deepEqual(
     [await start(), await start('off'), await start('on'), await start()],
@@ -33,7 +33,7 @@ test('policies that were only stored cut nothing until somebody has said so once
   );
 });
 
-test('where there are none, those of later days are in force', async (t) => {
+test('in a cluster without policies, policies created later are enforced', async (t) => {
   const stored: string[] = [];
   const start = startCluster(stored);
   t.deepEqual(await start(), [true, 0]);

@@ -14,7 +14,7 @@ const written = (name: string, text: string): string => {
   return file;
 };
 
-test('the example of a packing profile is read', (t) => {
+test('the example bin-packing profile is read', (t) => {
   const { profiles } = readSchedulerConfig(path.join(root, 'deploy', 'examples', 'scheduler.yaml'));
   t.deepEqual([...profiles.keys()], ['default-scheduler', 'packer']);
   t.is(profiles.get('packer')?.scoring.type, 'MostAllocated');
@@ -26,7 +26,7 @@ test('JSON is read too', (t) => {
   t.deepEqual([...readSchedulerConfig(file).profiles.keys()], ['default-scheduler']);
 });
 
-test('each problem is a line, and the first names the file', (t) => {
+test('each problem is on its own line, and the first line names the file', (t) => {
   const file = written(
     'b.yaml',
     'apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: [{schedulerName: a}, {schedulerName: a, plugin: {}}]',
@@ -36,7 +36,7 @@ test('each problem is a line, and the first names the file', (t) => {
   });
 });
 
-test('a file that is missing, or no YAML, is one line', (t) => {
+test('a missing file or invalid YAML gives a one-line error', (t) => {
   const missing = path.join(folder, 'none.yaml');
   t.throws(() => readSchedulerConfig(missing), {
     message: `--scheduler-config ${missing}: ENOENT: no such file or directory, open '${missing}'`,

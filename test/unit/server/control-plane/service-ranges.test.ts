@@ -11,7 +11,7 @@ function aStore(kept: Readonly<Record<string, string>>) {
   return (asked?: string) => ensureServiceRange({ store, requested: asked, progress: { print() {} } });
 }
 
-test('a cluster that an earlier version founded has the usual range, and no flag changes it', async (t) => {
+test('a cluster created by an earlier version has the default Service CIDR, and no flag can change it', async (t) => {
   const start = aStore({ 'certificates/ca': 'old' });
   await t.throwsAsync(start('172.28.0.0/16'), {
     message: /cannot be changed: this cluster already uses 10\.96\.0\.0\/12/,
@@ -19,6 +19,6 @@ test('a cluster that an earlier version founded has the usual range, and no flag
   t.deepEqual([await start(), await start('10.96.0.0/12')], ['10.96.0.0/12', '10.96.0.0/12']);
 });
 
-test('of hosts that found a cluster at once, the later takes what the first has chosen', async (t) => {
+test('when hosts create a cluster concurrently, the later one adopts the Service CIDR of the first', async (t) => {
   t.is(await aStore({ 'cluster/service-range': '172.28.0.0/16' })(), '172.28.0.0/16');
 });

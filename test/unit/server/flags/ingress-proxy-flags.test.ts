@@ -24,7 +24,7 @@ test('the flags of the ingress proxy become its settings', (t) => {
   });
 });
 
-test('an invalid value is refused with its flag and the fix', (t) => {
+test('an invalid value is rejected with its flag and the fix', (t) => {
   const invalid = [
     '--edge-trusted-proxies=',
     '--edge-trusted-proxies=lb.example',

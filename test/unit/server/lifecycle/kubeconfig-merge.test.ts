@@ -69,10 +69,10 @@ test('a user without a kubeconfig gets one that only they can read, with the clu
   t.deepEqual(await mergeKubeconfig(aCluster('troupe', 'a'), { HOME }), { file, context: 'troupe' });
   t.is(read()['current-context'], 'troupe');
   t.is(statSync(file).mode & 0o777, 0o600);
-  t.deepEqual(readdirSync(path.dirname(file)), ['config'], 'neither lock nor draft is left');
+  t.deepEqual(readdirSync(path.dirname(file)), ['config'], 'no lock file or temporary file is left');
 });
 
-test('every line of a file that somebody wrote stays, and so does its current context', async (t) => {
+test('a merge preserves every line of an existing kubeconfig and its current context', async (t) => {
   const { HOME, file, read, aCluster } = aHome(t);
   mkdirSync(path.dirname(file));
   writeFileSync(file, theirs, { mode: 0o640 });
@@ -90,7 +90,7 @@ test('every line of a file that somebody wrote stays, and so does its current co
   t.is(statSync(file).mode & 0o777, 0o640);
 });
 
-test('a file that PowerShell wrote, in UTF-16, gets the cluster, too, and loses it again', async (t) => {
+test('a cluster can be added to and removed from a UTF-16 kubeconfig written by PowerShell', async (t) => {
   const { HOME, file, read, aCluster } = aHome(t);
   mkdirSync(path.dirname(file));
   const one = aCluster('one', 'a');
@@ -106,7 +106,7 @@ test('a file that PowerShell wrote, in UTF-16, gets the cluster, too, and loses 
   await t.throwsAsync(mergeKubeconfig(one, { HOME }), { message: /^failed to read [^\n]*config: [^\n]*UTF-8[^\n]*$/ });
 });
 
-test('the same cluster is brought up to date, and keeps the namespace that the user chose', async (t) => {
+test('merging the same cluster again updates it and keeps the namespace that the user chose', async (t) => {
   const { HOME, file, read, aCluster } = aHome(t);
   await mergeKubeconfig(aCluster('troupe', 'a'), { HOME });
   writeFileSync(file, readFileSync(file, 'utf8').replace(/^( +)user: .*$/m, '$&\n$1namespace: shop'));
@@ -117,7 +117,7 @@ test('the same cluster is brought up to date, and keeps the namespace that the u
   t.deepEqual(contexts[0]!.context, { cluster: 'troupe', user: 'troupe-admin', namespace: 'shop' });
 });
 
-test('another cluster of the same name gets one of its own', async (t) => {
+test('a different cluster with the same name gets a suffixed context', async (t) => {
   const { HOME, read, aCluster } = aHome(t);
   await mergeKubeconfig(aCluster('troupe', 'a'), { HOME });
   t.is((await mergeKubeconfig(aCluster('troupe', 'b'), { HOME })).context, 'troupe-2');
@@ -131,7 +131,7 @@ test('another cluster of the same name gets one of its own', async (t) => {
   );
 });
 
-test('a link stays a link, and what is no kubeconfig stays as it is', async (t) => {
+test('a symlink is preserved, and an invalid kubeconfig is left unchanged', async (t) => {
   const { HOME, file, aCluster } = aHome(t);
   mkdirSync(path.dirname(file));
   const real = path.join(HOME, 'dotfiles');
@@ -152,14 +152,14 @@ test('a link stays a link, and what is no kubeconfig stays as it is', async (t) 
   t.false(existsSync(`${file}.lock`));
 });
 
-test("KUBECONFIG's first file is the user's own, unless that is a cluster's", (t) => {
+test('the first file in KUBECONFIG is used, unless it is the admin kubeconfig of a cluster', (t) => {
   const HOME = '/home/one';
   t.is(userFile({ HOME }), '/home/one/.kube/config');
   t.is(userFile({ HOME, KUBECONFIG: '/nowhere/a:/nowhere/b' }), '/nowhere/a');
   t.is(userFile({ HOME, KUBECONFIG: '.troupe/admin.kubeconfig' }), '/home/one/.kube/config');
 });
 
-test('contexts are named after folders: the one of ./.troupe is troupe', (t) => {
+test('a context is named after its data directory, so ./.troupe becomes troupe', (t) => {
   const names = ['/home/one/.troupe', '/tmp/hundred', '/srv/my cluster #2', '/srv/2026', '/', '/srv/...'];
   t.deepEqual(names.map(clusterNameOf), ['troupe', 'hundred', 'my-cluster-2', '2026', 'troupe', 'troupe']);
   for (const name of ['2026', 'no', '1e3', 'a.b', 'über']) {
@@ -170,7 +170,7 @@ test('contexts are named after folders: the one of ./.troupe is troupe', (t) => 
   }
 });
 
-test('a deleted cluster leaves the kubeconfig as it was before, whatever its context was renamed to', async (t) => {
+test('removing a cluster restores the previous kubeconfig, even if its entry was renamed', async (t) => {
   const { HOME, file, aCluster } = aHome(t);
   mkdirSync(path.dirname(file));
   writeFileSync(file, theirs);
@@ -188,7 +188,7 @@ test('a deleted cluster leaves the kubeconfig as it was before, whatever its con
   t.is(readFileSync(file, 'utf8'), before);
 });
 
-test('where the deleted cluster was the current one, none is, and the next that is added becomes it', async (t) => {
+test('removing the current cluster unsets current-context, and the next merged cluster becomes current', async (t) => {
   const { HOME, read, aCluster } = aHome(t);
   await mergeKubeconfig(aCluster('one', 'a'), { HOME });
   await removeFromKubeconfig(aCluster('one', 'a'), { HOME });

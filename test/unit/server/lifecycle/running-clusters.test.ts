@@ -5,7 +5,7 @@ import test from 'ava';
 import { writeRunFile } from '../../../../server/process/run-file.js';
 import { parseDataFlag, runningClusters } from '../../../../server/lifecycle/running-clusters.js';
 
-test('the data folder is read from a command line as `troupe up` reads it', (t) => {
+test('the data directory is parsed from a command line as `troupe up` parses it', (t) => {
   const line = (text: string) => ['/usr/bin/node', '--max-semi-space-size=16', ...text.split(' ')];
   t.is(parseDataFlag(line('/opt/troupe/build/bundle/main.js up')), './.troupe');
   t.is(parseDataFlag(line('/opt/troupe/build/bundle/main.js')), './.troupe');
@@ -18,7 +18,7 @@ test('the data folder is read from a command line as `troupe up` reads it', (t) 
   t.is(parseDataFlag([]), undefined);
 });
 
-test('a cluster is found by its process, as often as it is attached to, and others are passed over', (t) => {
+test('a running cluster is found once by its processes, and unrelated processes are skipped', (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-proc-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const data = path.join(folder, 'one');
