@@ -1,25 +1,26 @@
 /**
- * The workloads of Kubernetes' scheduler_perf (test/integration/scheduler_perf), by name and with its numbers of pods. Its floors are the least that it takes for
- * no regression of kube-scheduler at 5,000 nodes, on a bigger machine; pods of ours are committed durably, those of kube-scheduler by an etcd beside it.
+ * The workloads of Kubernetes' scheduler_perf (test/integration/scheduler_perf), with the same names and pod counts.
+ * The floors are its regression thresholds for kube-scheduler at 5,000 nodes, on a larger machine. Troupe commits its
+ * pods durably; kube-scheduler's are committed by a local etcd.
  */
 import type { PodTemplateName } from './templates.js';
 
 export interface Workload {
   readonly name: string;
-  /** Pods a second: kube-scheduler's published floor, where there is one. */
+  /** kube-scheduler's published threshold in pods per second, if there is one. */
   readonly floor?: string;
-  /** Pods a second: what we aim at on two cores. */
+  /** Our target on two cores, in pods per second. */
   readonly aim?: number;
   plan(nodes: number): Plan;
 }
 
 export interface Plan {
   readonly nodes: number;
-  /** Nodes take them by turns. */
+  /** Assigned to the nodes round-robin. */
   readonly zones?: readonly string[];
-  /** One more node, with this name and room for so many pods. */
+  /** Adds the node NAMED_NODE with this pod capacity. */
   readonly namedNodePods?: number;
-  /** One after the other; the next begins when the pods of the last are bound, unless it says otherwise. */
+  /** Setup steps, run in order. Each waits until its pods are bound, unless `unbound` is set. */
   readonly before: readonly Step[];
   readonly measured: PodsStep;
 }
@@ -29,11 +30,11 @@ export interface PodsStep {
   readonly template: PodTemplateName;
   readonly count: number;
   readonly namespace: string;
-  /** Pods that nobody waits for: they stay unbound. */
+  /** The pods are expected to stay pending, so the step does not wait for them. */
   readonly unbound?: boolean;
 }
 
-/** Goes on until all measured pods are bound. `recreate`: what was created last goes first. */
+/** Churn and delete steps run until all measured pods are bound. */
 export type Step =
   | PodsStep
   | {
@@ -59,7 +60,7 @@ const pods = (template: PodTemplateName, count: number, namespace = 'default'): 
   namespace,
 });
 
-/** The same template before and while it is measured. */
+/** A workload that uses the same template for its init pods and its measured pods. */
 function simple(name: string, template: PodTemplateName, sizes: Sizes, more: Partial<Workload & Plan> = {}): Workload {
   const { floor, aim, ...plan } = more;
   return {
@@ -78,7 +79,7 @@ function simple(name: string, template: PodTemplateName, sizes: Sizes, more: Par
   };
 }
 
-/** Plain pods first. */
+/** A topology spreading workload whose init pods have no constraints. */
 function spreading(name: string, template: PodTemplateName, floor: string, aim: number): Workload {
   return {
     name,
@@ -263,7 +264,7 @@ export const workloads: readonly Workload[] = [
   },
 ];
 
-/** A tenth of everything: whether it works, not how fast. */
+/** Scales a plan down to a tenth, as a smoke test. */
 export function shortened(plan: Plan): Plan {
   const tenth = <S extends Step>(step: S): S =>
     step.kind === 'pods' ? { ...step, count: Math.ceil(step.count / 10) } : step;

@@ -1,4 +1,4 @@
-/** cert-manager gets a certificate for an Ingress by HTTP-01 and renews it, while clients go on asking. */
+/** cert-manager obtains a certificate for an Ingress by HTTP-01 and renews it while a client keeps sending requests. */
 import { X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -28,7 +28,7 @@ const SOLVER = 'troupe/test-acmesolver:1';
 const MANAGER = 'cert-manager';
 const namespaced = (object: object) => ({ ...object, namespace: MANAGER });
 
-/** The programs are this machine's. */
+/** A pod that runs a binary from a hostPath volume. */
 const runs = (name: string, args: readonly string[], volumes: readonly object[] = [], mounts: readonly object[] = []) =>
   aPod(name, {
     image: TEST_IMAGE,
@@ -98,7 +98,7 @@ const service = {
   metadata: { name: 'web' },
   spec: { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 8_080 }] },
 };
-/** As users write it, and closed to all but this machine: that must not keep the challenge out. */
+/** A typical Ingress that allows only loopback clients. The allowlist must not block the ACME challenge. */
 const ingress = {
   apiVersion: 'networking.k8s.io/v1',
   kind: 'Ingress',
@@ -125,7 +125,7 @@ const ingress = {
 check(
   `cert-manager gets a certificate by HTTP-01, and renews it without a failed request${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
-    // Nobody outside knows the name.
+    // The upstream DNS server answers every query with NXDOMAIN.
     const outside = await DnsServer.start('127.0.0.1', 0, async (message) => {
       const query = readQuery(message);
       return query && 'question' in query ? codeOnly({ ...query, code: 3 }) : undefined;

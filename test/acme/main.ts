@@ -8,7 +8,9 @@ import path from 'node:path';
 import { onPath } from '../../server/node/docker-engine.js';
 
 const CERT_MANAGER = 'github.com/cert-manager/cert-manager@v1.11.5';
-/** By the names of the programs. Later versions of cert-manager can't be had as a module that builds its controller. */
+/**
+ * Go modules by binary name. Later versions of cert-manager are not available as a module that builds the controller.
+ */
 const MODULES = {
   pebble: 'github.com/letsencrypt/pebble/v2@v2.10.3',
   acmesolver: CERT_MANAGER,
@@ -34,7 +36,7 @@ for (const [program, module] of Object.entries(MODULES)) {
 const line = [path.join(buildFolder, 'tools', 'test-runner', 'run-tests.js'), '--timeout=10m', 'test/acme'];
 execFileSync(process.execPath, line, { stdio: 'inherit', env: { ...process.env, TROUPE_ACME_PROGRAMS: programs } });
 
-/** Throws with what it said. */
+/** Throws with the command's output on failure. */
 function go(cwd: string, ...args: readonly string[]): string {
   const env = { ...process.env, CGO_ENABLED: '0' };
   return execFileSync('go', args, { cwd, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });

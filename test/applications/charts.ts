@@ -1,4 +1,4 @@
-/** Charts that Helm installs with those values that take the network of Services. */
+/** Installs Helm charts with values that require Service networking. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
@@ -13,7 +13,7 @@ import { manifest, PATIENCE_S, patiently } from './manifests.js';
 
 const PATIENCE_MS = PATIENCE_S * 1_000;
 const PASSWORD = 'open-sesame';
-/** A DaemonSet names one path for all machines, but those of a lab have only `/run` for themselves. */
+/** A DaemonSet uses the same host path on every node, but only `/run` is private to each lab machine. */
 const OWN_FOLDER = '/run/machine';
 const [helm] = findHelms();
 
@@ -27,7 +27,10 @@ function install(k: KubectlSession, chart: string, values: Readonly<Record<strin
   return runHelm(helm!, k, [...line, '--wait', `--timeout=${PATIENCE_S}s`]);
 }
 
-/** Copies find the master again after an upgrade has replaced all pods, and a stranger gets in only with the label. */
+/**
+ * Checks that replicas reconnect to the primary after an upgrade replaces all pods, and that the NetworkPolicy admits
+ * only clients with the label.
+ */
 export async function replicatedRedis(k: KubectlSession): Promise<void> {
   const values = { replicas: 2, networkPolicy: true, 'auth.password': PASSWORD };
   await install(k, 'redis', values);
@@ -55,7 +58,7 @@ export async function replicatedRedis(k: KubectlSession): Promise<void> {
     await answers('bread\ncake\n', `replicas-${copy}.shop-redis-replicas-headless`, 'mget first second');
 }
 
-/** On each machine, a line that a pod prints is gathered with the labels that the API tells of that pod. */
+/** Checks on each node that a pod's log line is collected together with the pod's labels from the API. */
 export async function checkLogCollector(k: KubectlSession, { machines }: Lab): Promise<void> {
   for (const { docker, directory, pid } of machines) {
     await makeCurlImage(new Docker(docker));

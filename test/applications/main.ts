@@ -16,7 +16,7 @@ import { shop, shopPage } from './shop.js';
 
 interface Application {
   readonly use: (k: KubectlSession, lab: Lab) => Promise<void>;
-  /** What this machine lacks for it. */
+  /** The reason to skip the application on this machine, if any. */
   readonly whyNot?: string | undefined;
 }
 
@@ -28,7 +28,7 @@ async function inNamespace({ kubeconfig }: Lab, name: string): Promise<KubectlSe
   return new KubectlSession(kubeconfig, name);
 }
 
-/** Who signs at one page is read at the others. */
+/** Checks that an entry written through one frontend can be read through the others. */
 async function guestbook(k: KubectlSession): Promise<void> {
   await k.ok(`apply -f ${manifest('guestbook.yaml')}`);
   for (const name of ['redis-leader', 'redis-follower', 'frontend'])
@@ -52,7 +52,7 @@ async function tenServices(k: KubectlSession): Promise<void> {
   );
 }
 
-/** What is confirmed by three is read from any, also after one was replaced. */
+/** Checks that a write acknowledged by all three replicas can be read from each, even after one is replaced. */
 async function database(k: KubectlSession): Promise<void> {
   await k.ok(`apply -f ${manifest('database.yaml')}`);
   await patiently(k, 'rollout status statefulset/db');

@@ -1,4 +1,7 @@
-/** Kubernetes' own sample of an adapter, made of the library that those of Prometheus and KEDA are made of, runs as a pod and tells autoscalers its metrics. */
+/**
+ * Runs Kubernetes' sample metrics adapter as a pod that serves metrics to autoscalers. It is built on the same library
+ * as the Prometheus and KEDA adapters.
+ */
 import { readFileSync } from 'node:fs';
 import Docker from 'dockerode';
 import { onPath } from '../../server/node/docker-engine.js';
@@ -13,7 +16,7 @@ const API_SERVICES = 'apiservice/v1beta2.custom.metrics.k8s.io apiservice/v1beta
 
 export const whyNoAdapter = (): string | undefined => (onPath('go') ? undefined : 'Go is not installed');
 
-/** Each type of metric in turn asks for more pods than the one before. Building takes minutes the first time. */
+/** Each metric type in turn scales the Deployment up further. The first build takes minutes. */
 export async function metricsAdapter(k: KubectlSession, { machines }: Lab): Promise<void> {
   const content = readFileSync(goProgram('metrics-adapter', 'test/applications/adapter', SOURCE)!);
   const files = { '/usr/bin/adapter': { content, executable: true } };
@@ -23,7 +26,7 @@ export async function metricsAdapter(k: KubectlSession, { machines }: Lab): Prom
   await patiently(k, `wait --for=condition=Available ${API_SERVICES}`);
   await k.ok(`apply -f ${manifest('adapter/workers.yaml')}`);
 
-  // The adapter's external metric is always 42, and a worker is meant for 21.
+  // The adapter's external metric is always 42, and the target is 21 per worker.
   await growsTo(k, 2);
   await tell(k, 'services/workers/waiting', 30);
   await k.ok([

@@ -1,7 +1,10 @@
-/** An online shop of ten services, after the shape of a well-known one: each answers with its name and what those say that it calls by theirs. */
+/**
+ * An online shop of ten services, modeled on a well-known demo. Each service responds with its name and the responses
+ * of the services that it calls by DNS name.
+ */
 import { TEST_IMAGE } from '../harness/images.js';
 
-/** Service → whom it calls. */
+/** Maps each service to the services that it calls. */
 const calls: Readonly<Record<string, readonly string[]>> = {
   frontend: ['ads', 'recommendation', 'catalog', 'cart', 'checkout', 'shipping', 'currency'],
   recommendation: ['catalog'],
@@ -17,7 +20,7 @@ const calls: Readonly<Record<string, readonly string[]>> = {
 
 export const shopServices = Object.keys(calls);
 
-/** What the first page says when all of them work. */
+/** The expected front page when all services work. */
 export const shopPage = (name = 'frontend'): string => `${name}(${calls[name]!.map(shopPage).join('')})`;
 
 const page = `#!/bin/sh

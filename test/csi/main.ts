@@ -1,6 +1,6 @@
 /**
- * `npm run check:csi` builds the CSI driver of Kubernetes' own tests and the standard sidecars, and runs the tests that
- * use them.
+ * `npm run check:csi` builds the CSI driver from Kubernetes' own tests and the standard sidecars, and runs the tests
+ * that use them.
  */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
@@ -8,7 +8,7 @@ import path from 'node:path';
 import { onPath } from '../../server/node/docker-engine.js';
 
 const VENDORS = 'github.com/kubernetes-csi';
-/** By the names of the programs. */
+/** Go modules by binary name. */
 const SIDECARS = {
   'csi-provisioner': 'external-provisioner/v6@v6.4.1',
   'csi-attacher': 'external-attacher/v4@v4.13.1',
@@ -16,7 +16,7 @@ const SIDECARS = {
   'csi-node-driver-registrar': 'node-driver-registrar@v1.3.1-0.20261123145223-94d9281501c9',
   livenessprobe: 'livenessprobe@v1.1.1-0.20261123145223-11bc0d8e45f8',
 };
-/** Their containers have none. */
+/** Link statically: the sidecars' containers have no shared libraries. */
 const WITHOUT_LIBRARIES = ['-ldflags', '-linkmode external -extldflags -static'];
 const TESTS = ['test/csi', 'test/contract/csi-volumes.test.ts'];
 
@@ -39,12 +39,15 @@ const line = [
 ];
 execFileSync(process.execPath, line, { stdio: 'inherit', env: { ...process.env, TROUPE_CSI_PROGRAMS: programs } });
 
-/** Throws with what it said. The linker warns of users' names, which these programs never ask for. */
+/**
+ * Throws with the command's output on failure. The linker's warnings about user name lookups are harmless: these
+ * binaries do none.
+ */
 function go(cwd: string, ...args: readonly string[]): string {
   return execFileSync('go', args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
 }
 
-/** Beside it stands what its makers say that it may do. */
+/** Also copies the sidecar's upstream RBAC manifest next to the binary. */
 function buildSidecar(program: string, module: string): void {
   const made = path.join(programs, program);
   if (existsSync(made)) return;
@@ -54,7 +57,7 @@ function buildSidecar(program: string, module: string): void {
   if (existsSync(rights)) copyFileSync(rights, `${made}.yaml`);
 }
 
-/** With the versions that Kubernetes' own code takes elsewhere in the tests. */
+/** Uses the same module versions as the other tests that build Kubernetes code. */
 function buildDriver(): void {
   const versions = path.join(programs, 'driver.mod');
   copyFileSync(path.join(root, 'test', 'oracle', 'kubernetes', 'kubelet', 'go.mod'), versions);

@@ -1,4 +1,7 @@
-/** Kubernetes' own storage driver with the sidecars that vendors ship, on a real node: made, attached, mounted, grown and deleted by them, while Troupe is killed at every step. */
+/**
+ * Runs Kubernetes' test CSI driver with the standard sidecars on a real node. Volumes are provisioned, attached,
+ * mounted, expanded and deleted, and Troupe is killed at each step of mounting and unmounting.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -20,7 +23,7 @@ const check = why ? test.skip : test.serial;
 const KUBELET = '/var/lib/kubelet';
 const SOCKET = '/csi/csi.sock';
 
-/** A sidecar as in its makers' manifests, but for its image: the programs are this machine's. */
+/** A sidecar container as in its upstream manifest, except that the binary comes from a hostPath volume. */
 const sidecar = (name: string, args: readonly string[], more: object = {}) => ({
   name,
   image: TEST_IMAGE,
@@ -49,7 +52,7 @@ const podOf = (name: string, serviceAccountName: string, containers: readonly ob
   },
 });
 
-/** Longer than Troupe takes to start again: they would end otherwise, as their makers want it. */
+/** The leader lease outlasts a Troupe restart. Otherwise the sidecars would lose it and exit, as designed. */
 const elected = ['--leader-election', '--leader-election-lease-duration=60s', '--leader-election-renew-deadline=50s'];
 const pods = [
   podOf('node', 'default', [
@@ -158,7 +161,7 @@ check(
     );
     t.true(driver.calls.includes('expand'));
 
-    /** Troupe is killed when the driver comes to this point, and starts again. */
+    /** Kills and restarts Troupe when the driver reaches `point`. */
     const killedAt = async (point: string, act: () => Promise<unknown>) => {
       const reached = Promise.withResolvers<void>();
       const restarted = Promise.withResolvers<void>();

@@ -14,7 +14,7 @@ import { ensureTestImage, TEST_IMAGE } from '../harness/images.js';
 import { KubectlSession, until } from '../harness/kubectl-session.js';
 
 const PACKAGES = { wg: 'wireguard-tools', 'wireguard-go': 'wireguard-go' };
-/** Another program has this name among those of npm. */
+/** On the PATH that npm sets, `nft` is an unrelated tool. */
 const NFT = '/usr/sbin/nft';
 const DEADLINE_MS = 120_000;
 const labels = { app: 'web' };
@@ -36,7 +36,7 @@ const firewall = `table inet edge {
   chain in { type filter hook input priority -10; ${begun} }
   chain through { type filter hook forward priority -10; ${begun} }
 }`;
-/** Cables are named after their machines. */
+/** Bridge ports are named after their machines. */
 const wall = `table bridge wall {
   chain f {
     type filter hook forward priority 0
@@ -82,11 +82,11 @@ async function behindFirewalls(lab: Lab, progress: Progress): Promise<boolean> {
   return (await reach('these two cannot reach each other', 'wg wg')) && isPlain && isSealed;
 }
 
-/** Over which kind of interface each other machine's pods are reached. */
+/** Returns the interface type of the route to each other node's pods. */
 const waysOf = (routes: string): string =>
   [...routes.matchAll(/^\S+\/24 .*?dev ([a-z]+)/gm)].map(([, device]) => device).join(' ');
 
-/** In a machine's network. */
+/** Runs a command in a machine's namespaces. */
 function run(pid: string, words: readonly string[], input = ''): string {
   const { status, stdout, stderr } = spawnSync('nsenter', ['-a', '-t', pid, ...words], { input, encoding: 'utf8' });
   if (status !== 0) throw new Error(`${words.join(' ')}: ${stderr}`);

@@ -1,4 +1,4 @@
-/** The Gateway API's own conformance suite, on real pods: `npm run check:gateway`. */
+/** Runs the upstream Gateway API conformance suite with real pods: `npm run check:gateway`. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -18,14 +18,17 @@ const why = programs
   ? ((await findSkipReason({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined))
   : 'npm run check:gateway builds what it needs';
 
-/** Its pods name several versions of one server. */
+/** The suite's pods refer to several versions of the echo server. */
 const IMAGES = ['v1.5.1', 'v1.6.0-dev.2', 'v1.6.0-dev.3'].map((tag) => `registry.k8s.io/gateway-api/echo-basic:${tag}`);
-/** Its tests of UDP ask this one; they don't run here, but all others wait for its pod, too. */
+/** Used by the suite's UDP tests. They do not run here, but all other tests also wait for this pod. */
 const IDLE_IMAGE = 'registry.k8s.io/coredns/coredns:v1.12.2';
 const PROFILES = 'GATEWAY-HTTP,GATEWAY-GRPC,GATEWAY-TLS,GATEWAY-TCP';
 const implementation = { organization: 'troupe', project: 'troupe', url: 'https://troupe.dev', contact: 'none' };
 
-/** The extended features of HTTP that aren't demanded: HAProxy can't mirror, and repeats are of the experimental channel. */
+/**
+ * Extended HTTP features that are not required: HAProxy cannot mirror requests, and retries are in the experimental
+ * channel.
+ */
 const LEFT_OUT = [
   'HTTPRouteRequestMirror',
   'HTTPRouteRequestMultipleMirrors',
@@ -62,7 +65,7 @@ interface Report {
       /^troupe /m,
       'the types and the class are there when somebody asks for them',
     );
-    // The suite asks it once which features there are.
+    // The suite reads the supported features from the GatewayClass only once.
     await troupe.kubectl.ok('wait gatewayclass/troupe --for=condition=Accepted --timeout=60s');
     const [reportFile, logFile] = [path.join(programs!, 'report.yaml'), path.join(programs!, 'log.txt')];
     rmSync(reportFile, { force: true });
@@ -98,7 +101,7 @@ interface Report {
     t.log(`the suite's report is ${reportFile}`);
     t.is(code, 0, `the suite's log is ${logFile}`);
     if (asked.length > 0) return;
-    // The suite passes over what the class doesn't declare, and ends well all the same.
+    // The suite skips features that the GatewayClass does not declare, and still exits with 0.
     t.deepEqual(profiles.map(({ name }) => name).toSorted(), PROFILES.split(',').toSorted());
     const lacking = parts.filter(({ result, statistics }) => result !== 'success' || statistics.Passed === 0);
     t.deepEqual(

@@ -13,7 +13,7 @@ export interface Difference extends Exchange {
 /** These describe one connection or one exchange, not the request. */
 const UNCOMPARED = new Set(['connection', 'content-length', 'transfer-encoding', ID_HEADER]);
 
-/** If the requests went different ways, nothing else is compared. */
+/** If the two proxies routed the request differently, nothing else is compared. */
 export function compareOutcomes(exchange: Exchange): Difference[] {
   const [ofNginx, ofTroupe] = [describeOutcome(exchange.nginx), describeOutcome(exchange.troupe)];
   const aspects = ofNginx.get('route') === ofTroupe.get('route') ? [...ofNginx.keys(), ...ofTroupe.keys()] : ['route'];

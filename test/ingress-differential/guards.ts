@@ -54,7 +54,7 @@ function findSite(host: string, path: string, ignoresCase: boolean): Site | unde
   )[0];
 }
 
-/** Names the interpretation under which a backend would take the host and target for a path that is closed. */
+/** Returns the interpretation, if any, under which a backend would read the host and target as a restricted path. */
 export function findGuardedReading(request: Request, host: string, target: string): string | undefined {
   for (const [name, read] of Object.entries(READINGS))
     for (const ignoresCase of [false, true]) {
@@ -72,7 +72,7 @@ export function findBypass({ request, nginx, troupe: { status, forwarded } }: Ex
   const { site, headers, target } = forwarded;
   if (status === 413) return 'Troupe forwarded the whole of a body that it refused';
   if (isClosedTo(request, site)) return `Troupe forwarded to ${site.name}, which is closed`;
-  // The backend of this rewriting rule serves, below /admin, what the rule beside it guards.
+  // The backend of this rewrite rule serves, under /admin, the content that the adjacent rule restricts.
   const asked = site.name === 'rewrite-app' ? `/app${target}` : target;
   const reading = findGuardedReading(request, headerValues(headers, 'host')[0] ?? '', asked);
   return reading && `Troupe forwarded what is a path of ${reading}`;

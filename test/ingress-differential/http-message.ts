@@ -1,4 +1,6 @@
-/** Parses HTTP/1 messages leniently, so that whatever a proxy lets through is seen. Strings hold one byte per character. */
+/**
+ * Parses HTTP/1 messages leniently, so that whatever a proxy lets through is seen. Strings hold one byte per character.
+ */
 
 export type Header = readonly [name: string, value: string];
 

@@ -1,4 +1,6 @@
-/** Every way in which Troupe may differ from ingress-nginx. docs/guides/ingress-nginx.md lists the same classes. Pure. */
+/**
+ * Every way in which Troupe may differ from ingress-nginx. docs/guides/ingress-nginx.md lists the same classes. Pure.
+ */
 import type { Difference } from './compare.js';
 import { normalizePath, pathOf, percentDecode } from './guards.js';
 import { headerValues } from './http-message.js';
