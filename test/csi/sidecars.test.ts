@@ -140,7 +140,7 @@ async function isGone(k: KubectlSession, what: string): Promise<void> {
 }
 
 check(
-  `vendors' sidecars make, attach, grow and delete a volume that pods use, and no death of Troupe costs or leaves a mount${why ? ` (skipped: ${why})` : ''}`,
+  `CSI sidecars provision, attach, expand and delete volumes, and crashes lose or leak no mounts${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const troupe = await startTroupe(t, { runtime: 'docker' });
     const k = troupe.kubectl;
