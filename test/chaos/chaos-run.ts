@@ -15,7 +15,7 @@ export interface RunOptions {
   readonly seed: number;
   readonly size: ClusterSize;
   readonly traffic: TrafficSize;
-  /** A module that is loaded first in hosts. */
+  /** A module to preload in host processes. */
   readonly hostHook?: string;
   readonly say: (line: string) => void;
 }
@@ -23,7 +23,7 @@ export interface RunOptions {
 export interface RunScene extends FaultScene {
   readonly verdict: Verdict;
   readonly traffic: Traffic;
-  /** Of all hosts and all their lives. */
+  /** The log lines of all hosts, across restarts. */
   readonly hostLog: () => readonly LogLine[];
 }
 
@@ -35,7 +35,7 @@ export interface RunResult {
 
 const recoveryMs = 2_000;
 
-/** `story` does what is to be done while clients are at work. What it leaves broken is found at the end. */
+/** Runs `story` while the clients send traffic. Anything that it leaves broken is detected at the end. */
 export async function chaosRun(options: RunOptions, story: (scene: RunScene) => Promise<void>): Promise<RunResult> {
   const { seed, size, say } = options;
   const [verdict, diary] = [new Verdict(), new Diary(say)];

@@ -1,4 +1,7 @@
-/** Real processes, killed, frozen, cut off and rolled under load for about a minute; `npm run check:chaos` does it for half an hour. */
+/**
+ * Kills, freezes, partitions and restarts real processes under load for about a minute. `npm run check:chaos` does so
+ * for half an hour.
+ */
 import test, { type ExecutionContext } from 'ava';
 import { deadlineFor } from '../harness/deadlines.js';
 import { findServer } from '../harness/debian-binary.js';
@@ -49,7 +52,7 @@ real(
   `hosts that neither notice the loss of their shards nor pass the fence are found out by the same checks${reason}`,
   async (t) => {
     t.timeout(deadlineFor(300_000));
-    // On a busy machine two owners may happen to write nothing that tells them apart.
+    // On a busy machine, two owners may happen to make no conflicting writes, so this tries up to three times.
     let found = 0;
     for (let run = 0; run < 3 && found === 0; run++)
       found = (await runOfMutants('unfenced-host', testSeed + run, saysTo(t))).verdict.count;

@@ -1,8 +1,11 @@
-/** Whether what was committed kept Kubernetes' placement rules: each bind is judged against all binds before it. For simulations; see `placement.ts`. */
+/**
+ * Checks a history of commits against Kubernetes' scheduling rules: each binding is checked against all earlier ones.
+ * Used by simulations; see `placement.ts`.
+ */
 import type { Cluster, Namespace, Node, Pod } from './objects.js';
 import { whyNot } from './placement.js';
 
-/** One commit; no object: it is gone. */
+/** One commit. An undefined `object` means a deletion. */
 export type Change = { readonly atMs: number; readonly key: string } & (
   | { readonly type: 'pods'; readonly object: Pod | undefined }
   | { readonly type: 'nodes'; readonly object: Node | undefined }
@@ -12,20 +15,21 @@ export type Change = { readonly atMs: number; readonly key: string } & (
 export interface BrokenRule {
   readonly pod: string;
   readonly node: string;
-  /** What the model says of the node at the bind. Empty: there was no such node. */
+  /** Why the model rejects the node at the time of the binding. Empty if the node did not exist. */
   readonly reasons: readonly string[];
   readonly atMs: number;
 }
 
 export interface HistoryCheckOptions {
   /**
-   * How long a decision may be on its way to the store: binds that close together may have been decided in any order, and from labels, taints and pods that were
-   * as they had been at any moment of that time. 0: everything is as the commit before it left it.
+   * How long a decision may take to reach the store. Bindings within this window may have been decided in any order,
+   * based on the labels, taints and pods of any moment in it. With 0, each binding is checked against the state after
+   * the previous commit.
    */
   readonly windowMs?: number;
 }
 
-/** What was, without who is bound where. */
+/** A snapshot of past state. Current bindings are applied on top of it. */
 interface Facts {
   readonly untilMs: number;
   readonly nodes: readonly Node[];
@@ -40,21 +44,21 @@ interface Bind {
 
 export class HistoryCheck {
   readonly broken: BrokenRule[] = [];
-  /** Binds judged: a check that saw nothing must not pass for one that found nothing. */
+  /** The number of bindings checked, to tell a check that saw nothing from one that found no violation. */
   judged = 0;
   readonly #windowMs: number;
   readonly #nodes = new Map<string, Node>();
   readonly #namespaces = new Map<string, Namespace>();
   readonly #pods = new Map<string, Pod>();
   #past: Facts[] = [];
-  /** Committed, and not yet seen to be allowed. */
+  /** Committed bindings that have not yet been shown to be valid. */
   #doubtful: Bind[] = [];
 
   constructor({ windowMs = 0 }: HistoryCheckOptions = {}) {
     this.#windowMs = windowMs;
   }
 
-  /** In the order of the commits. */
+  /** Call this in commit order. */
   see(change: Change): void {
     this.#giveUp(change.atMs);
     if (this.#windowMs > 0) this.#past.push(this.#facts(change.atMs));
@@ -65,7 +69,7 @@ export class HistoryCheck {
     if (this.#windowMs === 0) this.#giveUp(Number.POSITIVE_INFINITY);
   }
 
-  /** Nothing follows. */
+  /** Finishes the history and returns the violations. */
   end(): readonly BrokenRule[] {
     this.#giveUp(Number.POSITIVE_INFINITY);
     return this.broken;
@@ -79,7 +83,7 @@ export class HistoryCheck {
     ];
     if (object) kept.set(key, object);
     else kept.delete(key);
-    if (change.type !== 'pods' || !before) return undefined; // A pod that is created with its node is nobody's decision.
+    if (change.type !== 'pods' || !before) return undefined; // A pod created with a nodeName was not scheduled.
     this.#doubtful = this.#doubtful.map((bind) =>
       bind.pod.metadata.uid === change.object?.metadata.uid ? { ...bind, pod: change.object! } : bind,
     );
@@ -99,7 +103,7 @@ export class HistoryCheck {
     };
   }
 
-  /** The binds that are allowed by now, one after the other: each counts for the next. */
+  /** Accepts the bindings that are now valid, one at a time, as each affects the next. */
   #judgeAll(): void {
     for (;;) {
       const allowed = this.#doubtful.find((bind) => this.#isAllowed(bind));
@@ -121,7 +125,7 @@ export class HistoryCheck {
     return node && whyNot(pod, node, this.#clusterAt(facts));
   }
 
-  /** What is bound now, as it was then; and what ran then. */
+  /** Combines the pods bound now, in their state at the snapshot, with the pods that were running then. */
   #clusterAt({ nodes, namespaces, pods }: Facts): Cluster {
     const doubtful = new Set(this.#doubtful.map(({ pod }) => pod.metadata.uid));
     const all = new Map<string | undefined, Pod>();
@@ -136,7 +140,7 @@ export class HistoryCheck {
     return { nodes, namespaces, pods: [...all.values()].filter(({ metadata }) => !doubtful.has(metadata.uid)) };
   }
 
-  /** What is doubtful for longer than the window was wrong. It runs all the same. */
+  /** Reports bindings that are still not valid after the window. Their pods still count as running. */
   #giveUp(nowMs: number): void {
     const late = this.#doubtful.filter(
       ({ atMs }) => atMs < nowMs - this.#windowMs || nowMs === Number.POSITIVE_INFINITY,
@@ -153,7 +157,7 @@ export class HistoryCheck {
 
 const keyOf = ({ metadata }: Pod): string => `${metadata.namespace ?? 'default'}/${metadata.name}`;
 
-/** All at once. Empty: every bind was allowed. */
+/** Checks a whole history. Returns an empty list if every binding was valid. */
 export function checkHistory(changes: Iterable<Change>, options: HistoryCheckOptions = {}): readonly BrokenRule[] {
   const check = new HistoryCheck(options);
   for (const change of changes) check.see(change);

@@ -1,4 +1,7 @@
-/** Which claims a pod mounts, and what they are tied to. https://kubernetes.io/docs/concepts/storage/persistent-volumes/ */
+/**
+ * Resolves a pod's claims, and their volumes and StorageClasses.
+ * https://kubernetes.io/docs/concepts/storage/persistent-volumes/
+ */
 import {
   type Claim,
   type Cluster,
@@ -11,7 +14,7 @@ import {
 
 export const mountsOf = ({ spec }: Pod): readonly Mount[] => spec.volumes ?? [];
 
-/** A claim that is made for the pod alone is called after the pod and its volume. */
+/** An ephemeral volume's claim is named after the pod and the volume. */
 export const claimNameOf = ({ name, persistentVolumeClaim, ephemeral }: Mount, pod: Pod): string | undefined =>
   persistentVolumeClaim?.claimName ?? (ephemeral ? `${pod.metadata.name}-${name}` : undefined);
 
@@ -20,11 +23,11 @@ export function claimOf(mount: Mount, pod: Pod, cluster: Cluster): Claim | undef
   return cluster.claims?.find((claim) => claim.metadata.name === name && namespaceOf(claim) === namespaceOf(pod));
 }
 
-/** In the order of the pod's volumes; one that doesn't exist is left out. */
+/** Returns the claims in the order of the pod's volumes, omitting those that do not exist. */
 export const claimsOf = (pod: Pod, cluster: Cluster): Claim[] =>
   mountsOf(pod).flatMap((mount) => claimOf(mount, pod, cluster) ?? []);
 
-/** The annotation is older than the field and wins. */
+/** The legacy annotation takes precedence over the field. */
 export const classNameOf = ({ metadata, spec }: Claim | Volume): string =>
   metadata.annotations?.['volume.beta.kubernetes.io/storage-class'] ?? spec.storageClassName ?? '';
 
@@ -34,6 +37,6 @@ export const classOf = (claim: Claim, cluster: Cluster): StorageClass | undefine
 export const volumeOf = ({ spec }: Claim, cluster: Cluster): Volume | undefined =>
   cluster.volumes?.find(({ metadata }) => metadata.name === spec.volumeName);
 
-/** A claim that only names a volume isn't bound yet: the controller says when it is. */
+/** Naming a volume is not enough: a claim is bound only once the controller has annotated it. */
 export const isBound = ({ metadata, spec }: Claim): boolean =>
   Boolean(spec.volumeName) && metadata.annotations?.['pv.kubernetes.io/bind-completed'] !== undefined;

@@ -1,6 +1,6 @@
 /**
- * What one node, and what runs on it, says to a pod: cordon, name, taints, node selector and affinity, host ports.
- * https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/ and …/taint-and-toleration/
+ * The rules that depend on a single node and its pods: cordon, node name, taints, node selector and affinity, and host
+ * ports. https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/ and …/taint-and-toleration/
  */
 import {
   type Cluster,
@@ -14,7 +14,10 @@ import {
 } from './objects.js';
 import { matchesNodeTerm } from './selectors.js';
 
-/** No key (then the operator is Exists) matches every key, no effect every effect; no operator is Equal. */
+/**
+ * An empty key (with operator Exists) matches every key, and an empty effect every effect. The default operator is
+ * Equal.
+ */
 function tolerates({ key, operator, value, effect }: Toleration, taint: Taint): boolean {
   if (effect && effect !== taint.effect) return false;
   if (key && key !== taint.key) return false;
@@ -24,7 +27,7 @@ function tolerates({ key, operator, value, effect }: Toleration, taint: Taint): 
 const isTolerated = (pod: Pod, taint: Taint): boolean =>
   (pod.spec.tolerations ?? []).some((toleration) => tolerates(toleration, taint));
 
-/** PreferNoSchedule is only a wish. */
+/** PreferNoSchedule is only a preference, so it is ignored. */
 export function repels(node: Node, pod: Pod): boolean {
   const taints = (node.spec?.taints ?? []).filter(({ effect }) => effect === 'NoSchedule' || effect === 'NoExecute');
   return taints.some((taint) => !isTolerated(pod, taint));
@@ -36,7 +39,7 @@ export function isCordonedAgainst(node: Node, pod: Pod): boolean {
   return node.spec?.unschedulable === true && !isTolerated(pod, CORDON);
 }
 
-/** nodeSelector and the required node affinity must both hold; of the affinity's terms one. */
+/** The node must match both the nodeSelector and at least one term of the required node affinity. */
 export function isSelectedBy(pod: Pod, node: Node): boolean {
   const { nodeSelector = {}, affinity } = pod.spec;
   const labels = labelsOf(node);
@@ -51,7 +54,7 @@ interface HostPort {
   readonly port: number;
 }
 
-/** Of what runs at the same time: containers and sidecars. */
+/** Returns the host ports of containers and sidecars, which run at the same time. */
 function hostPortsOf({ spec }: Pod): HostPort[] {
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   return [...spec.containers, ...sidecars]

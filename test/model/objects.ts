@@ -1,4 +1,7 @@
-/** Kubernetes' objects, as far as they decide where a pod may run: plain JSON, declared here so that the model shares nothing with what it checks. */
+/**
+ * The fields of Kubernetes objects that affect scheduling. They are declared here as plain JSON, so that the model
+ * shares nothing with the code under test.
+ */
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -100,7 +103,7 @@ interface Disk {
   readonly readOnly?: boolean;
 }
 
-/** One of a pod's `volumes`, as far as it ties the pod to a place: a claim, or a disk named in the pod itself. */
+/** The parts of a pod's `volumes` entry that constrain placement: a claim or an inline disk. */
 export interface Mount {
   readonly name: string;
   readonly persistentVolumeClaim?: Disk & { readonly claimName: string };
@@ -148,7 +151,7 @@ export interface Namespace {
   readonly metadata: Metadata;
 }
 
-/** What claims and volumes both say of themselves. */
+/** The fields that claims and volumes have in common. */
 interface Storage {
   readonly accessModes: readonly string[];
   readonly storageClassName?: string;
@@ -206,7 +209,7 @@ export interface StorageClass {
   readonly allowedTopologies?: readonly TopologyTerm[];
 }
 
-/** What storage drivers say of the node of the same name. */
+/** A CSINode: what storage drivers report about the node of the same name. */
 export interface CsiNode {
   readonly metadata: Metadata;
   readonly spec: {
@@ -218,7 +221,7 @@ export interface CsiNode {
   };
 }
 
-/** All that exists at one moment; pods also that wait or have finished. */
+/** The cluster's state at one moment, including pending and finished pods. */
 export interface Cluster {
   readonly nodes: readonly Node[];
   readonly pods: readonly Pod[];
@@ -233,14 +236,14 @@ export const labelsOf = ({ metadata }: { readonly metadata: Metadata }): Labels 
 
 export const namespaceOf = ({ metadata }: { readonly metadata: Metadata }): string => metadata.namespace ?? 'default';
 
-/** A label that the object really has: `constructor` is none unless it was set. */
+/** Reads own properties only, so `constructor` is not a label unless it was set. */
 export const labelOf = (labels: Labels, key: string): string | undefined =>
   Object.hasOwn(labels, key) ? labels[key] : undefined;
 
-/** A pod that ended takes nothing of its node and counts for no rule. One that is being deleted still does. */
+/** A finished pod uses no resources and counts for no rule. A terminating pod still does. */
 export const hasFinished = ({ status }: Pod): boolean => status?.phase === 'Succeeded' || status?.phase === 'Failed';
 
-/** What runs on the node, other than `except`. */
+/** Returns the unfinished pods on the node, other than `except`. */
 export function podsOn(node: Node, cluster: Cluster, except?: Pod): Pod[] {
   return cluster.pods.filter(
     (pod) => pod.spec.nodeName === node.metadata.name && !hasFinished(pod) && pod.metadata.uid !== except?.metadata.uid,

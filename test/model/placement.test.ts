@@ -1,4 +1,4 @@
-/** The model says what the documentation's own examples say. */
+/** Checks the scheduling model against the examples in the Kubernetes documentation. */
 import test from 'ava';
 import type { Cluster, Node, Pod, PodSpec } from './objects.js';
 import { NOT_SELECTED, PORT_TAKEN, TAINTED, tally, whyNot } from './placement.js';

@@ -1,6 +1,6 @@
 /**
- * Where a pod may run: Kubernetes' rules, written from its documentation, slow and plain, for checking the scheduler against.
- * It shares nothing with what it checks. What is refused before any node is looked at is in volume-rules.ts.
+ * A slow, simple reference model of Kubernetes' scheduling rules, written from the documentation. It shares no code
+ * with the scheduler that it checks. Rejections that precede node filtering are in volume-rules.ts.
  */
 import { isCordonedAgainst, isPortTaken, isSelectedBy, repels } from './node-rules.js';
 import type { Cluster, Node, Pod } from './objects.js';
@@ -16,8 +16,9 @@ export const NOT_SELECTED = "node(s) didn't match Pod's node affinity/selector";
 export const PORT_TAKEN = "node(s) didn't have free ports for the requested pod ports";
 
 /**
- * Empty where the pod may run on the node beside the cluster's other pods. Else what kube-scheduler says of the node: the reasons of the first rule, in
- * its order, that objects. A pod that is bound is asked about as if it were not there; of one with claims `refusal` must have had nothing to say.
+ * Returns an empty list if the pod can run on the node, given the cluster's other pods. Otherwise returns the reasons
+ * of the first rule that fails, in kube-scheduler's order and wording. A pod that is already bound is evaluated as if
+ * it were not there. A pod with claims must have passed `refusal` first.
  */
 export function whyNot(pod: Pod, node: Node, cluster: Cluster): readonly string[] {
   if (isCordonedAgainst(node, pod)) return [CORDONED];
@@ -35,10 +36,12 @@ export function whyNot(pod: Pod, node: Node, cluster: Cluster): readonly string[
   return company ? [company] : [];
 }
 
-/** A pod that no scheduler may touch yet. */
+/** Whether scheduling gates still block the pod. */
 export const isGated = ({ spec }: Pod): boolean => (spec.schedulingGates ?? []).length > 0;
 
-/** How many nodes say what: `0/3 nodes are available: 1 Insufficient cpu, …`. Empty where a node takes the pod. */
+/**
+ * Counts nodes per reason, as in `0/3 nodes are available: 1 Insufficient cpu, …`. Empty if any node accepts the pod.
+ */
 export function tally(pod: Pod, cluster: Cluster): ReadonlyMap<string, number> {
   const numbers = new Map<string, number>();
   for (const node of cluster.nodes) {

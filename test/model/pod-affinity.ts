@@ -1,6 +1,8 @@
 /**
- * Required pod affinity and anti-affinity. https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/#inter-pod-affinity-and-anti-affinity
- * Where the page leaves it open, it is as kube-scheduler does: a pod that is to be near counts only if it matches all the terms.
+ * Required pod affinity and anti-affinity.
+ * https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/#inter-pod-affinity-and-anti-affinity
+ * Where the page is not specific, this follows kube-scheduler: an existing pod satisfies affinity only if it matches
+ * all terms.
  */
 import {
   type Cluster,
@@ -18,7 +20,7 @@ export const NO_AFFINITY = "node(s) didn't match pod affinity rules";
 export const ANTI_AFFINITY = "node(s) didn't match pod anti-affinity rules";
 export const EXISTING_ANTI_AFFINITY = "node(s) didn't satisfy existing pods anti-affinity rules";
 
-/** A namespace that is named or selected; where the term speaks of neither, the owner's own. */
+/** Whether the term lists or selects the namespace. If it has neither field, only the owner's namespace matches. */
 function isInNamespacesOf(term: PodAffinityTerm, owner: Pod, namespace: string, cluster: Cluster): boolean {
   const { namespaces = [], namespaceSelector } = term;
   if (namespaces.length === 0 && !namespaceSelector) return namespace === namespaceOf(owner);
@@ -27,7 +29,7 @@ function isInNamespacesOf(term: PodAffinityTerm, owner: Pod, namespace: string, 
   return selects(namespaceSelector, found ? labelsOf(found) : {});
 }
 
-/** Whether `other` is one that the term of `owner` speaks of, wherever it runs. */
+/** Whether the term of `owner` matches `other`, regardless of topology. */
 function speaksOf(term: PodAffinityTerm, owner: Pod, other: Pod, cluster: Cluster): boolean {
   const { labelSelector, matchLabelKeys, mismatchLabelKeys } = term;
   const selector = withOwnLabels(labelSelector, labelsOf(owner), matchLabelKeys, mismatchLabelKeys);
@@ -39,7 +41,7 @@ const affinityOf = ({ spec }: Pod): readonly PodAffinityTerm[] =>
 const antiAffinityOf = ({ spec }: Pod): readonly PodAffinityTerm[] =>
   spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
 
-/** Nodes without the label are in no domain, not even in a common one. */
+/** Nodes without the label belong to no domain, so they do not share one. */
 function shareDomain(a: Node, b: Node, topologyKey: string): boolean {
   const value = labelOf(labelsOf(a), topologyKey);
   return value !== undefined && value === labelOf(labelsOf(b), topologyKey);
@@ -60,7 +62,7 @@ function lacksCompany(pod: Pod, node: Node, placed: readonly Placed[], cluster: 
   const company = placed.filter((other) => isMeant(other.pod));
   const isNear = (topologyKey: string) => company.some((other) => shareDomain(other.node, node, topologyKey));
   if (terms.every(({ topologyKey }) => isNear(topologyKey))) return false;
-  // The first of pods that want to be together may be anywhere: no other that is meant is in any domain, and it means itself.
+  // The first pod of a group may go anywhere, if it matches its own terms and no matching pod is in any domain.
   const isSomewhere = company.some((other) =>
     terms.some(({ topologyKey }) => labelOf(labelsOf(other.node), topologyKey) !== undefined),
   );

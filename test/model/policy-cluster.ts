@@ -1,4 +1,6 @@
-/** Small clusters with NetworkPolicies, made at random: everything is from few names, so that policies and pods often meet. */
+/**
+ * Generates small random clusters with NetworkPolicies. Names come from small sets, so that policies often select pods.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Protocol } from '../../schemas/messages/service-feeds.js';
 import type { NetworkPolicy } from '../../networking/policies/compile-policy.js';
@@ -19,14 +21,14 @@ const NAMESPACES = ['a', 'b', 'c'];
 const NODES = ['node-1', 'node-2'];
 const PORT_NAMES = ['http', 'admin'];
 
-/** What pods and policies are made of. */
+/** The values from which pods and policies are generated. */
 export interface PolicyWords {
-  /** Those of the pods. Where they are absent, chance says how many there are. */
+  /** The pods' addresses. If absent, the number of pods is random. */
   readonly addresses?: readonly string[];
   readonly ports: readonly number[];
   readonly protocols: readonly Protocol[];
   readonly cidrs: readonly string[];
-  /** What may be cut out of some of the `cidrs`. */
+  /** The possible `except` ranges of some of the `cidrs`. */
   readonly exceptions: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -96,7 +98,7 @@ function policyOf(below: Below, name: string, words: PolicyWords): NetworkPolicy
   return { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata, spec };
 }
 
-/** `below`: whole numbers below its argument. */
+/** `below(n)` returns a random integer less than `n`. */
 export function aPolicyCluster(below: Below, words = USUAL): PolicyCluster {
   const addresses = words.addresses ?? Array.from({ length: 3 + below(8) }, (_, i) => `10.1.0.${i + 1}`);
   const pods = addresses.map((address, i) => {

@@ -1,4 +1,7 @@
-/** A model of what may connect to what, read from NetworkPolicies as Kubernetes' documentation says it: slow, and sharing nothing with what makes rules of them. */
+/**
+ * A slow reference model of the connections that NetworkPolicies allow, written from the Kubernetes documentation. It
+ * shares no code with the policy compiler.
+ */
 import type { NetworkPolicy } from '../../networking/policies/compile-policy.js';
 
 export interface ModelPod {
@@ -14,7 +17,7 @@ export type ModelSide = ModelPod | { readonly address: string };
 
 export interface ModelCluster {
   readonly policies: readonly NetworkPolicy[];
-  /** Name → labels. */
+  /** The labels of each namespace, by name. */
   readonly namespaces: ReadonlyMap<string, Readonly<Record<string, string>>>;
 }
 
@@ -101,7 +104,7 @@ function matches(selector: Selector | undefined, labels: Readonly<Record<string,
   return true;
 }
 
-/** IPv4 alone. */
+/** IPv4 only. */
 function isIn(cidr: string, address: string): boolean {
   const [base = '', bits = '32'] = cidr.split('/');
   const binary = (text: string) =>

@@ -1,4 +1,4 @@
-/** Asks the rules of two nodes what their machines would do with a connection, without a machine. */
+/** Evaluates the compiled policy rules of two nodes for a connection, without real machines. */
 import { parseIp } from '../../schemas/go/ip-address.js';
 import type { Labels } from '../../schemas/meta/label-selector.js';
 import { membersOf, nodeRules, type NodeRules, type Policies } from '../../networking/policies/node-rules.js';
@@ -11,7 +11,10 @@ interface Facts {
   readonly namespaces: ReadonlyMap<string, Labels>;
 }
 
-/** True where the rules let it pass: those of the first pod's node as it leaves, and of the second's as it enters. */
+/**
+ * Returns a predicate that is true if both the egress rules on the source pod's node and the ingress rules on the
+ * destination pod's node allow a connection.
+ */
 export function rulesOfCluster({ policies, pods, namespaces }: PolicyCluster): (attempt: Attempt) => boolean {
   const compiled: Policies = new Map(
     policies.map((policy) => [`${policy.metadata.namespace}/${policy.metadata.name}`, compilePolicy(policy)]),

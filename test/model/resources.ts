@@ -1,6 +1,7 @@
 /**
- * What a pod takes of a node. https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/,
- * https://kubernetes.io/docs/concepts/workloads/pods/init-containers/#resource-sharing-within-containers, sidecars (KEP-753), pod overhead, pod-level resources (KEP-2837).
+ * Computes a pod's resource requests. https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/,
+ * https://kubernetes.io/docs/concepts/workloads/pods/init-containers/#resource-sharing-within-containers, sidecars
+ * (KEP-753), pod overhead, pod-level resources (KEP-2837).
  */
 import { type Cluster, type Container, type Node, type Pod, podsOn, type Quantities } from './objects.js';
 
@@ -17,7 +18,7 @@ const THOUSANDTHS: Readonly<Record<string, bigint>> = {
   Ti: 1_000n * 1024n ** 4n,
 };
 
-/** In thousandths of the unit, exactly; smaller parts count as one. */
+/** Converts a quantity to thousandths of its unit, with exact arithmetic, rounding up. */
 export function thousandthsOf(quantity: string | number): bigint {
   const match = SYNTAX.exec(String(quantity));
   if (!match) throw new Error(`not a quantity that the model knows: ${quantity}`);
@@ -48,7 +49,7 @@ const requestsOf = ({ resources }: Container): Amounts => amountsOf(resources?.r
 const ofThePod = (resource: string): boolean =>
   resource === 'cpu' || resource === 'memory' || resource.startsWith('hugepages-');
 
-/** The most that the pod needs at any moment of its life. */
+/** Returns the pod's peak requests over its lifetime. */
 export function podRequests({ spec }: Pod): Amounts {
   const { containers, initContainers = [], overhead, resources } = spec;
   const whileRunning = sumOf([...containers, ...initContainers.filter(isSidecar)].map(requestsOf));
@@ -61,7 +62,10 @@ export function podRequests({ spec }: Pod): Amounts {
   return sumOf([needs, amountsOf(overhead)]);
 }
 
-/** One reason for each resource that is short; `Too many pods` first. What a pod doesn't ask for can't be short. */
+/**
+ * Returns one reason per insufficient resource, with `Too many pods` first. Resources that the pod does not request are
+ * ignored.
+ */
 export function whyNoRoom(pod: Pod, node: Node, cluster: Cluster): string[] {
   const reasons: string[] = [];
   const allocatable = amountsOf(node.status?.allocatable ?? node.status?.capacity);

@@ -1,9 +1,12 @@
-/** What label selectors and node selector terms mean. https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/ */
+/**
+ * Evaluates label selectors and node selector terms.
+ * https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/
+ */
 import { type LabelSelector, labelOf, type Labels, type NodeSelectorTerm, type Requirement } from './objects.js';
 
 const WHOLE_NUMBER = /^[+-]?[0-9]+$/;
 
-/** Gt and Lt: both sides must be whole numbers, as Go's ParseInt reads them. */
+/** For Gt and Lt, both sides must be integers as parsed by Go's ParseInt. */
 function compares(operator: string, actual: string | undefined, bound: string | undefined): boolean {
   if (actual === undefined || bound === undefined) return false;
   if (!WHOLE_NUMBER.test(actual) || !WHOLE_NUMBER.test(bound)) return false;
@@ -28,7 +31,7 @@ function meets({ operator, values = [] }: Requirement, actual: string | undefine
   }
 }
 
-/** Every label and every expression must hold. No selector selects nothing; an empty one everything. */
+/** All labels and expressions must match. A missing selector selects nothing, and an empty one selects everything. */
 export function selects(selector: LabelSelector | undefined, labels: Labels): boolean {
   if (!selector) return false;
   const { matchLabels = {}, matchExpressions = [] } = selector;
@@ -38,7 +41,10 @@ export function selects(selector: LabelSelector | undefined, labels: Labels): bo
   );
 }
 
-/** `matchLabelKeys` adds `key in (the pod's own value)` and `mismatchLabelKeys` `key notin (…)`, for the keys that the pod has. */
+/**
+ * `matchLabelKeys` adds `key in (the pod's own value)` and `mismatchLabelKeys` `key notin (…)`, for the keys that the
+ * pod has.
+ */
 export function withOwnLabels(
   selector: LabelSelector | undefined,
   own: Labels,
@@ -55,7 +61,7 @@ export function withOwnLabels(
   return { ...selector, matchExpressions: [...(selector.matchExpressions ?? []), ...more] };
 }
 
-/** Expressions see labels, fields only the node's name. A term that says nothing matches no node. */
+/** Expressions match labels, and fields match only the node's name. An empty term matches no node. */
 export function matchesNodeTerm(term: NodeSelectorTerm, name: string, labels: Labels): boolean {
   const { matchExpressions = [], matchFields = [] } = term;
   if (matchExpressions.length === 0 && matchFields.length === 0) return false;

@@ -1,4 +1,7 @@
-/** Spread constraints that must hold. https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/ */
+/**
+ * Required (DoNotSchedule) topology spread constraints.
+ * https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/
+ */
 import { isSelectedBy, repels } from './node-rules.js';
 import {
   type Cluster,
@@ -18,7 +21,7 @@ export const NO_DOMAIN = "node(s) didn't match pod topology spread constraints (
 const domainOf = (node: Node, { topologyKey }: SpreadConstraint): string | undefined =>
   labelOf(labelsOf(node), topologyKey);
 
-/** Only nodes that have all the keys, and where the pod could go as far as the two policies care. */
+/** A node counts only if it has all topology keys and is eligible under nodeAffinityPolicy and nodeTaintsPolicy. */
 function countsFor(constraint: SpreadConstraint, all: readonly SpreadConstraint[], pod: Pod, node: Node): boolean {
   const { nodeAffinityPolicy = 'Honor', nodeTaintsPolicy = 'Ignore' } = constraint;
   if (all.some((other) => domainOf(node, other) === undefined)) return false;

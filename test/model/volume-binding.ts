@@ -1,7 +1,7 @@
 /**
- * Whether the node reaches the volumes that the pod's claims have, and can give one to each claim that waits for a pod.
- * https://kubernetes.io/docs/concepts/storage/storage-classes/#volume-binding-mode. Where the page leaves it open, it is as kube-scheduler does.
- * How much room a storage driver has left (CSIStorageCapacity) is not in it.
+ * Checks that a node can access the volumes of a pod's bound claims, and can provide one for each WaitForFirstConsumer
+ * claim. https://kubernetes.io/docs/concepts/storage/storage-classes/#volume-binding-mode
+ * Where the page is not specific, this follows kube-scheduler. CSIStorageCapacity is not modelled.
  */
 import { claimsOf, classNameOf, classOf, isBound, volumeOf } from './claims.js';
 import {
@@ -22,13 +22,13 @@ export const OUT_OF_REACH = "node(s) didn't match PersistentVolume's node affini
 export const NOTHING_TO_BIND = "node(s) didn't find available persistent volumes to bind";
 export const NO_SUCH_VOLUME = 'node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)';
 
-/** Only labels count: volumes don't know nodes by name. */
+/** A volume's node affinity matches only labels, not the node's name. */
 function isReachable(volume: Volume, node: Node): boolean {
   const terms = volume.spec.nodeAffinity?.required?.nodeSelectorTerms;
   return terms === undefined || terms.some((term) => matchesNodeTerm(term, '', labelsOf(node)));
 }
 
-/** What the first bound claim with a fault has to say. */
+/** Returns the reason of the first bound claim whose volume is missing or inaccessible. */
 function whyNotReached(claims: readonly Claim[], node: Node, cluster: Cluster): string | undefined {
   for (const claim of claims) {
     const volume = volumeOf(claim, cluster);
@@ -41,7 +41,7 @@ function whyNotReached(claims: readonly Claim[], node: Node, cluster: Cluster): 
 const sizeOf = ({ spec }: Volume): bigint => thousandthsOf(spec.capacity.storage);
 const requestOf = ({ spec }: Claim): bigint => thousandthsOf(spec.resources.requests.storage);
 
-/** What must be so even where the volume names the claim. */
+/** The conditions that apply even if the volume's claimRef names the claim. */
 const isOfItsKind = (volume: Volume, claim: Claim): boolean =>
   volume.metadata.deletionTimestamp === undefined &&
   sizeOf(volume) >= requestOf(claim) &&
@@ -49,7 +49,7 @@ const isOfItsKind = (volume: Volume, claim: Claim): boolean =>
   (volume.spec.volumeMode ?? 'Filesystem') === (claim.spec.volumeMode ?? 'Filesystem') &&
   (volume.spec.volumeAttributesClassName ?? '') === (claim.spec.volumeAttributesClassName ?? '');
 
-/** A reference without a uid was written by a person, and means whatever claim has the name. */
+/** A claimRef without a uid was written by a user, and matches any claim with that name. */
 function isReservedFor({ spec: { claimRef } }: Volume, claim: Claim): boolean {
   if (claimRef?.name !== claim.metadata.name || claimRef.namespace !== namespaceOf(claim)) return false;
   return !claimRef.uid || claimRef.uid === claim.metadata.uid;
@@ -61,7 +61,10 @@ const isFreeFor = (volume: Volume, claim: Claim): boolean =>
   claim.spec.accessModes.every((mode) => volume.spec.accessModes.includes(mode)) &&
   (claim.spec.selector === undefined || selects(claim.spec.selector, labelsOf(volume)));
 
-/** The volume that names the claim, and then no other; else the smallest that will do, of equals the first. */
+/**
+ * A volume reserved for the claim is the only candidate. Otherwise picks the smallest suitable volume, the first on a
+ * tie.
+ */
 function volumeFor(claim: Claim, node: Node, volumes: readonly Volume[]): Volume | undefined {
   const candidates = volumes.filter((volume) => isOfItsKind(volume, claim));
   const reserved = candidates.find((volume) => isReservedFor(volume, claim));
@@ -70,7 +73,7 @@ function volumeFor(claim: Claim, node: Node, volumes: readonly Volume[]): Volume
   return free.toSorted((a, b) => Number(sizeOf(a) - sizeOf(b)))[0];
 }
 
-/** Any value of each key; a term that says nothing allows no node. */
+/** Each key must have one of its values. An empty term allows no node. */
 function allows({ matchLabelExpressions = [] }: TopologyTerm, node: Node): boolean {
   const isMet = ({ key, values }: { key: string; values: readonly string[] }) =>
     values.some((value) => value === labelOf(labelsOf(node), key));
@@ -83,11 +86,11 @@ function canProvision(claim: Claim, node: Node, cluster: Cluster): boolean {
   return allowedTopologies.length === 0 || allowedTopologies.some((term) => allows(term, node));
 }
 
-/** The smallest claim chooses first, and what it takes the others can't have. */
+/** Claims are matched from smallest to largest, and each volume is used once. */
 function canServe(claims: readonly Claim[], node: Node, cluster: Cluster): boolean {
   const taken = new Set<Volume>();
   for (const claim of claims.toSorted((a, b) => Number(requestOf(a) - requestOf(b)))) {
-    // Where a node was chosen, a volume is being made for it there.
+    // If a node was already selected, a volume is being provisioned there.
     const chosen = claim.metadata.annotations?.['volume.kubernetes.io/selected-node'];
     if (chosen !== undefined && chosen !== node.metadata.name) return false;
     const left = (cluster.volumes ?? []).filter((volume) => !taken.has(volume));
@@ -98,7 +101,7 @@ function canServe(claims: readonly Claim[], node: Node, cluster: Cluster): boole
   return true;
 }
 
-/** All that is wrong with the node, in kube-scheduler's order. */
+/** Returns all volume binding reasons against the node, in kube-scheduler's order. */
 export function whyUnbound(pod: Pod, node: Node, cluster: Cluster): string[] {
   const claims = claimsOf(pod, cluster);
   const waiting = claims.filter((claim) => !isBound(claim));

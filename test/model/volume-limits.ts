@@ -1,6 +1,7 @@
 /**
- * How many volumes of a storage driver a node can have. https://kubernetes.io/docs/concepts/storage/storage-limits/
- * Not in it: VolumeAttachments that no pod of the node needs any more, and cloud disks of old kinds, which Kubernetes counts as those of a driver.
+ * Per-node limits on the volumes of a storage driver. https://kubernetes.io/docs/concepts/storage/storage-limits/
+ * Not modelled: VolumeAttachments that no pod on the node still needs, and in-tree cloud disks, which Kubernetes counts
+ * against a CSI driver.
  */
 import { claimsOf, classOf, volumeOf } from './claims.js';
 import { type Claim, type Cluster, namespaceOf, type Node, type Pod, podsOn } from './objects.js';
@@ -10,7 +11,7 @@ interface Attachment {
   readonly id: string;
 }
 
-/** A claim without a volume will get one of its class's driver. */
+/** A claim without a volume counts against the driver of its StorageClass. */
 function attachmentOf(claim: Claim, cluster: Cluster): Attachment | undefined {
   const volume = volumeOf(claim, cluster);
   if (volume)
@@ -19,7 +20,7 @@ function attachmentOf(claim: Claim, cluster: Cluster): Attachment | undefined {
   return driver ? { driver, id: `claim ${namespaceOf(claim)}/${claim.metadata.name}` } : undefined;
 }
 
-/** Each volume once, however many pods use it. */
+/** Each volume counts once, however many pods use it. */
 function idsOf(pods: readonly Pod[], driver: string, cluster: Cluster): ReadonlySet<string> {
   const attachments = pods
     .flatMap((pod) => claimsOf(pod, cluster))
@@ -27,7 +28,7 @@ function idsOf(pods: readonly Pod[], driver: string, cluster: Cluster): Readonly
   return new Set(attachments.filter((attachment) => attachment.driver === driver).map(({ id }) => id));
 }
 
-/** A pod that brings nothing new is welcome even where there is too much already. */
+/** A pod that adds no new volume is accepted even if the node is already over its limit. */
 export function hasTooMany(pod: Pod, node: Node, cluster: Cluster): boolean {
   const csiNode = cluster.csiNodes?.find(({ metadata }) => metadata.name === node.metadata.name);
   return (csiNode?.spec.drivers ?? []).some(({ name, allocatable }) => {

@@ -1,4 +1,4 @@
-/** The model says of volumes what the documentation says. */
+/** Checks the volume model against the Kubernetes documentation. */
 import test from 'ava';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
 import { randomNode } from './cases/node-cases.js';
@@ -238,7 +238,7 @@ test('a volume with zone labels is for nodes of these zones, and for nodes that 
   t.deepEqual(answer({ 'topology.kubernetes.io/region': 'r' }), [OTHER_ZONE, OTHER_ZONE, '']);
 });
 
-/** A small cluster with pods that mount what there is; every other claim is bound if there is a volume for it. */
+/** Generates a small cluster whose pods mount its claims. Every second claim is bound. */
 function randomStorage(random: SeededRandom): Cluster {
   const names = ['n1', 'n2', 'n3', 'n4'];
   const storageClasses = randomClasses(random);

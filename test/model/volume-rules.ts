@@ -1,6 +1,7 @@
 /**
- * What a pod's volumes say of where it may run. https://kubernetes.io/docs/concepts/storage/persistent-volumes/ and …/volumes/
- * Where the pages leave it open, it is as kube-scheduler does.
+ * The scheduling rules for a pod's volumes. https://kubernetes.io/docs/concepts/storage/persistent-volumes/ and
+ * …/volumes/
+ * Where the pages are not specific, this follows kube-scheduler.
  */
 import { claimNameOf, claimOf, claimsOf, classOf, isBound, mountsOf, volumeOf } from './claims.js';
 import {
@@ -25,7 +26,7 @@ export const TOO_MANY_VOLUMES = 'node(s) exceed max volume count';
 export const OTHER_ZONE = 'node(s) had no available volume zone';
 export const NOT_BOUND = 'pod has unbound immediate PersistentVolumeClaims';
 
-/** Mounts of claims that people made: some rules don't look at those that are made for one pod. */
+/** Returns the mounts of user-created claims. Some rules ignore the claims of ephemeral volumes. */
 const ownMountsOf = (pod: Pod): Mount[] => mountsOf(pod).filter((mount) => mount.persistentVolumeClaim !== undefined);
 
 const belongsTo = ({ metadata }: Claim, pod: Pod): boolean =>
@@ -45,11 +46,11 @@ function whyUnusable(mount: Mount, pod: Pod, cluster: Cluster): string | undefin
   return `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`;
 }
 
-/** Only a claim that names no volume yet can wait for its pod to have a node. */
+/** Only a claim without a volumeName can wait for its pod to be scheduled. */
 const waitsForNode = (claim: Claim, cluster: Cluster): boolean =>
   classOf(claim, cluster)?.volumeBindingMode === 'WaitForFirstConsumer' && !claim.spec.volumeName;
 
-/** Why no node is even looked at; undefined where the nodes decide. */
+/** Returns why the pod is rejected before any node is considered, or undefined if it is not. */
 export function refusal(pod: Pod, cluster: Cluster): string | undefined {
   const missing = ownMountsOf(pod).find((mount) => !claimOf(mount, pod, cluster));
   if (missing) return `persistentvolumeclaim "${claimNameOf(missing, pod)}" not found`;
@@ -62,7 +63,7 @@ export function refusal(pod: Pod, cluster: Cluster): string | undefined {
   return orphan && `persistentvolume "${orphan.spec.volumeName}" not found`;
 }
 
-/** Two pods on one node may share a disk if both only read it; one of Amazon's never. */
+/** Two pods on one node may share a disk if both mount it read-only, but never an AWS EBS volume. */
 function collide(a: Mount, b: Mount): boolean {
   const bothRead = (one: { readonly readOnly?: boolean }, other: { readonly readOnly?: boolean }) =>
     one.readOnly === true && other.readOnly === true;
@@ -81,7 +82,7 @@ function collide(a: Mount, b: Mount): boolean {
 
 type Image = NonNullable<Mount['rbd']>;
 
-/** One monitor in common makes it the same cluster. */
+/** Two RBD volumes are in the same Ceph cluster if they share a monitor. */
 const isSameImage = (a: Image, b: Image): boolean =>
   a.image === b.image && (a.pool ?? 'rbd') === (b.pool ?? 'rbd') && a.monitors.some((one) => b.monitors.includes(one));
 
@@ -90,7 +91,7 @@ function isDiskTaken(pod: Pod, node: Node, cluster: Cluster): boolean {
   return mountsOf(pod).some((mount) => others.some((other) => collide(mount, other)));
 }
 
-/** One pod at a time in the whole cluster, so that every node objects. */
+/** ReadWriteOncePod allows one pod in the whole cluster, so a conflict rejects every node. */
 function isClaimTaken(pod: Pod, cluster: Cluster): boolean {
   const others = cluster.nodes
     .flatMap((node) => podsOn(node, cluster, pod))
@@ -103,7 +104,7 @@ function isClaimTaken(pod: Pod, cluster: Cluster): boolean {
   );
 }
 
-/** Labels of volumes, and what a node may have in their stead. */
+/** The topology labels of volumes, each with the label that a node may have instead. */
 const PLACES = [
   ['topology.kubernetes.io/zone', 'topology.kubernetes.io/zone'],
   ['topology.kubernetes.io/region', 'topology.kubernetes.io/region'],
@@ -116,7 +117,7 @@ function isElsewhere(volume: Volume, node: Node): boolean {
   if (PLACES.every(([key]) => labelOf(labels, key) === undefined)) return false;
   return PLACES.some(([key, newer]) => {
     const places = labelOf(labelsOf(volume), key)?.split('__');
-    // A list with a gap in it is no list, and says nothing.
+    // A list with an empty element is invalid, and is ignored.
     if (!places || places.includes('')) return false;
     const place = labelOf(labels, key) ?? labelOf(labels, newer);
     return place === undefined || !places.includes(place);
@@ -129,9 +130,9 @@ function isInOtherZone(pod: Pod, node: Node, cluster: Cluster): boolean {
   return volumes.some((volume) => isElsewhere(volume, node));
 }
 
-/** The reasons of the first rule that objects, if `refusal` had none. */
+/** Returns the reasons of the first rule that fails. The pod must have passed `refusal`. */
 export function whyNoStorage(pod: Pod, node: Node, cluster: Cluster): string[] {
-  // Most pods mount nothing, and looking through the whole cluster for each of them takes long.
+  // Most pods mount nothing, and scanning the whole cluster for each is slow.
   if (mountsOf(pod).length === 0) return [];
   if (isDiskTaken(pod, node, cluster)) return [DISK_TAKEN];
   if (isClaimTaken(pod, cluster)) return [CLAIM_TAKEN];
