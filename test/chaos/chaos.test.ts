@@ -30,7 +30,7 @@ const bySeed = [
 ];
 
 real(
-  `under load, processes and servers that are killed, frozen, cut off and rolled lose nothing that was acknowledged, and every answer and watch fits one history${reason}`,
+  `crashes, freezes, partitions and restarts under load lose no acknowledged write, and all responses and watches match one history${reason}`,
   async (t) => {
     t.timeout(deadlineFor(240_000));
     const names = [...always, bySeed[testSeed % bySeed.length]!];
@@ -48,14 +48,11 @@ real(
   },
 );
 
-real(
-  `hosts that neither notice the loss of their shards nor pass the fence are found out by the same checks${reason}`,
-  async (t) => {
-    t.timeout(deadlineFor(300_000));
-    // On a busy machine, two owners may happen to make no conflicting writes, so this tries up to three times.
-    let found = 0;
-    for (let run = 0; run < 3 && found === 0; run++)
-      found = (await runOfMutants('unfenced-host', testSeed + run, saysTo(t))).verdict.count;
-    t.true(found > 0, 'nothing was found');
-  },
-);
+real(`the checks detect hosts that miss the loss of their shards and bypass fencing${reason}`, async (t) => {
+  t.timeout(deadlineFor(300_000));
+  // On a busy machine, two owners may happen to make no conflicting writes, so this tries up to three times.
+  let found = 0;
+  for (let run = 0; run < 3 && found === 0; run++)
+    found = (await runOfMutants('unfenced-host', testSeed + run, saysTo(t))).verdict.count;
+  t.true(found > 0, 'no violation was detected');
+});

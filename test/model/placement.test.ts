@@ -45,7 +45,7 @@ const spreads = (topologyKey: string, more: object = {}) => ({
 });
 const three = [on('node1', 'a', foo), on('node2', 'b', foo), on('node3', 'c', foo)];
 
-test("with one spread constraint the fourth pod goes to the zone that has one, as in the documentation's example", (t) => {
+test('topology spread sends the fourth pod to the zone with one pod, as in the documentation', (t) => {
   t.deepEqual(where(aPod('new', foo, spreads('zone')), aCluster(fourNodes, ...three)), {
     node1: UNEVEN,
     node2: UNEVEN,
@@ -62,7 +62,7 @@ test("with one spread constraint the fourth pod goes to the zone that has one, a
   });
 });
 
-test('too few domains count as an empty one, nodes without the key are in none, excluded nodes are not counted', (t) => {
+test('topology spread honors minDomains and nodeAffinityPolicy, and rejects nodes without the key', (t) => {
   const cluster = aCluster([...fourNodes, aNode('node5')], ...three);
   t.is(where(aPod('new', foo, spreads('zone', { minDomains: 3 })), cluster)['node3'], UNEVEN);
   t.is(where(aPod('new', foo, spreads('zone')), cluster)['node5'], NO_DOMAIN);
@@ -89,7 +89,7 @@ const required = (topologyKey: string, app: string, more: object = {}) => ({
   requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector: { matchLabels: { app } }, ...more }],
 });
 
-test('a web server goes beside a cache and away from its like; the first of a group goes anywhere', (t) => {
+test('pod affinity and anti-affinity select nodes, and the first pod of a group may go anywhere', (t) => {
   const web = aPod(
     'web',
     { app: 'web' },
@@ -105,7 +105,7 @@ test('a web server goes beside a cache and away from its like; the first of a gr
   t.deepEqual(new Set(Object.values(where(another, aCluster(fourNodes)))), new Set([NO_AFFINITY]));
 });
 
-test('what runs may mind what comes, in the namespaces that it names, selects, or is in', (t) => {
+test("an existing pod's anti-affinity applies in its own namespace, or in those it lists or selects", (t) => {
   const minds = (more: object) =>
     on('node1', 'loner', { app: 'loner' }, { affinity: { podAntiAffinity: required('zone', 'web', more) } });
   const web = aPod('web', { app: 'web' });
@@ -117,10 +117,10 @@ test('what runs may mind what comes, in the namespaces that it names, selects, o
   t.is(answer(web, { namespaces: ['other'] }), undefined);
   t.is(answer(elsewhere, { namespaceSelector: { matchLabels: { team: 'a' } } }), EXISTING_ANTI_AFFINITY);
   t.is(answer(web, { namespaceSelector: {} }), EXISTING_ANTI_AFFINITY);
-  t.is(answer(web, { matchLabelKeys: ['app'] }), undefined, 'the own value is loner');
+  t.is(answer(web, { matchLabelKeys: ['app'] }), undefined, "matchLabelKeys adds the existing pod's own value, loner");
 });
 
-test('a pod needs its most: containers and sidecars, or an init container with the sidecars before it; then overhead', (t) => {
+test("a pod's request is the peak of its containers, sidecars and init containers, plus overhead", (t) => {
   const asks = (cpu: string, restartPolicy?: string) => ({
     name: 'c',
     resources: { requests: { cpu } },
@@ -138,7 +138,7 @@ test('a pod needs its most: containers and sidecars, or an init container with t
   t.deepEqual([thousandthsOf('1.5Gi'), thousandthsOf('250m')], [1_610_612_736_000n, 250n]);
 });
 
-test('numbers in labels are whole or nothing; a key that objects inherit is no label', (t) => {
+test('Gt matches only decimal integers, and an inherited object property is not a label', (t) => {
   const more = (value: string) => selectsNode([{ key: 'size', operator: 'Gt', values: ['4'] }], { size: value });
   t.deepEqual(['5', '4', '1e3', '0x10', '', '5.5'].map(more), [true, false, false, false, false, false]);
   t.false(selects({ matchExpressions: [{ key: 'constructor', operator: 'Exists' }] }, {}));
@@ -152,7 +152,7 @@ function selectsNode(matchExpressions: { key: string; operator: string; values: 
   return whyNot(aPod('p', {}, { affinity: { nodeAffinity } }), node, aCluster([node])).length === 0;
 }
 
-test('the numbers of nodes per reason are those of the first rule that objects', (t) => {
+test('each node is counted under the reasons of the first rule that rejects it', (t) => {
   const tainted = aNode('n1', 'a', { spec: { taints: [{ key: 'k', effect: 'NoSchedule' }] } });
   const ports = [{ containerPort: 80, hostPort: 80 }];
   const taken = on('n2', 'p', {}, { containers: [{ name: 'c', ports }] });

@@ -80,14 +80,14 @@ const classes: StorageClass[] = [
 const aCluster = (more: Partial<Cluster>): Cluster => ({ nodes, pods: [], namespaces: [], classes, ...more });
 const where = (pod: Pod, cluster: Cluster): string[] => nodes.map((node) => whyNot(pod, node, cluster).join(', '));
 
-test('a local volume draws its pod to the node that has the disk', (t) => {
+test('a local volume restricts its pod to the node that has the disk', (t) => {
   const { claim, volume } = boundPair(aClaim('data'), aVolume('disk', at('n2')));
   const cluster = aCluster({ claims: [claim], volumes: [volume] });
   t.is(refusal(aPod('p', mounting('data')), cluster), undefined);
   t.deepEqual(where(aPod('p', mounting('data')), cluster), [OUT_OF_REACH, '', OUT_OF_REACH]);
 });
 
-test('a claim that waits for its first consumer lets the pod go where a volume can be had or made', (t) => {
+test('a WaitForFirstConsumer claim allows nodes where a volume is available or can be provisioned', (t) => {
   const of = (storageClassName: string, annotations = {}) =>
     aCluster({ claims: [aClaim('data', { storageClassName }, { annotations })], volumes: [aVolume('disk', at('n3'))] });
   const pod = aPod('p', mounting('data'));
@@ -98,7 +98,7 @@ test('a claim that waits for its first consumer lets the pod go where a volume c
   t.deepEqual(where(pod, of('made', chosen)), [NOTHING_TO_BIND, '', NOTHING_TO_BIND]);
 });
 
-test('a volume binds only if size, access modes, volume mode, class, labels and phase are what the claim asks for', (t) => {
+test('a volume binds only if its size, access modes, volume mode, class, labels and phase suit the claim', (t) => {
   const answer = (claim: Partial<Claim['spec']>, volume: Volume) => {
     const cluster = aCluster({ claims: [aClaim('data', claim)], volumes: [volume] });
     return whyNot(aPod('p', mounting('data')), nodes[0]!, cluster)[0];
@@ -116,7 +116,7 @@ test('a volume binds only if size, access modes, volume mode, class, labels and 
   t.is(answer({}, { ...aVolume('v'), status: { phase: 'Released' } }), NOTHING_TO_BIND);
 });
 
-test('the smallest claim chooses first, and takes the smallest volume that will do', (t) => {
+test('the smallest claim is matched first, and gets the smallest suitable volume', (t) => {
   const claims = [aClaim('large', asking('6Gi')), aClaim('small', asking('1Gi'))];
   const sized = (...sizes: string[]) => sizes.map((storage) => aVolume(storage, { capacity: { storage } }));
   const pod = aPod('p', mounting('large', 'small'));
@@ -127,7 +127,7 @@ test('the smallest claim chooses first, and takes the smallest volume that will 
   t.is(where(pod, aCluster({ claims: picky, volumes }))[0], NOTHING_TO_BIND, 'the small claim takes the only ssd');
 });
 
-test('a volume that is reserved for a claim is taken before all others, and by no other claim', (t) => {
+test('a volume reserved for a claim is the only candidate for it, and no other claim can use it', (t) => {
   const reservedFor = (name: string) =>
     aVolume('reserved', { ...at('n1'), capacity: { storage: '9Gi' }, claimRef: { namespace: 'default', name } });
   const cluster = (name: string) =>
@@ -138,7 +138,7 @@ test('a volume that is reserved for a claim is taken before all others, and by n
   t.is(where(pod, aCluster({ claims: [aClaim('data')], volumes: [reservedFor('other')] }))[0], NOTHING_TO_BIND);
 });
 
-test('a pod whose claims are missing, lost, going or not bound yet is refused before any node is looked at', (t) => {
+test('a pod with a missing, lost, terminating or unbound immediate claim is rejected before filtering', (t) => {
   const answer = (claim: Claim, ...volumes: Volume[]) =>
     refusal(aPod('p', mounting('data')), aCluster({ claims: [claim], volumes }));
   t.is(answer(aClaim('other')), 'persistentvolumeclaim "data" not found');
@@ -155,10 +155,14 @@ test('a pod whose claims are missing, lost, going or not bound yet is refused be
   t.is(answer(aClaim('data')), undefined);
   t.is(answer(aClaim('data', { storageClassName: 'at-once' })), NOT_BOUND);
   t.is(answer(aClaim('data', { storageClassName: '' })), NOT_BOUND);
-  t.is(answer(aClaim('data', { volumeName: 'disk' }), volume), NOT_BOUND, 'named by its maker, not bound yet');
+  t.is(
+    answer(aClaim('data', { volumeName: 'disk' }), volume),
+    NOT_BOUND,
+    'a claim that only names its volume is not bound yet',
+  );
 });
 
-test('an ephemeral volume waits for the claim that is made for its pod alone', (t) => {
+test('a pod with an ephemeral volume waits for a claim that it owns', (t) => {
   const { spec } = aClaim('template');
   const pod = aPod('p', [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec } } }]);
   const owned = aClaim('p-scratch', {}, { ownerReferences: [{ uid: 'p', controller: true }] });
@@ -176,18 +180,22 @@ test('an ephemeral volume waits for the claim that is made for its pod alone', (
   t.deepEqual(where(pod, orphan), [NO_SUCH_VOLUME, NO_SUCH_VOLUME, NO_SUCH_VOLUME]);
 });
 
-test('a second pod finds no node for a claim of mode ReadWriteOncePod, and any for one of mode ReadWriteOnce', (t) => {
+test('a claim in use blocks a second pod on all nodes if ReadWriteOncePod, and on none if ReadWriteOnce', (t) => {
   const cluster = (mode: string, nodeName?: string) => {
     const { claim, volume } = boundPair(aClaim('data', { accessModes: [mode] }), aVolume('disk'));
     return aCluster({ claims: [claim], volumes: [volume], pods: [aPod('first', mounting('data'), nodeName)] });
   };
   const pod = aPod('second', mounting('data'));
   t.deepEqual(where(pod, cluster('ReadWriteOncePod', 'n1')), [CLAIM_TAKEN, CLAIM_TAKEN, CLAIM_TAKEN]);
-  t.deepEqual(where(pod, cluster('ReadWriteOncePod')), ['', '', ''], 'the first has no node yet');
-  t.deepEqual(where(pod, cluster('ReadWriteOnce', 'n1')), ['', '', ''], 'attaching decides that, not scheduling');
+  t.deepEqual(where(pod, cluster('ReadWriteOncePod')), ['', '', ''], 'the first pod is not scheduled yet');
+  t.deepEqual(
+    where(pod, cluster('ReadWriteOnce', 'n1')),
+    ['', '', ''],
+    'ReadWriteOnce is enforced on attach, not by the scheduler',
+  );
 });
 
-test('pods on one node share a disk if all only read it, and one of AWS never', (t) => {
+test('pods on one node can share an inline disk only read-only, and never an AWS EBS volume', (t) => {
   const answer = (mine: Omit<Mount, 'name'>, theirs = mine) => {
     const pods = [aPod('first', [{ name: 'd', ...theirs }], 'n1')];
     return where(aPod('second', [{ name: 'd', ...mine }]), aCluster({ pods })).slice(0, 2);
@@ -204,7 +212,7 @@ test('pods on one node share a disk if all only read it, and one of AWS never', 
   t.deepEqual(answer(rbd('a'), rbd('b')), ['', '']);
 });
 
-test('a node takes as many volumes of a driver as it says, each counted once', (t) => {
+test("a node accepts a driver's volumes up to its CSINode limit, counting each volume once", (t) => {
   const csi = (volumeHandle: string) => ({ csi: { driver: 'csi.example.com', volumeHandle } });
   const pairs = ['a', 'b'].map((name) => boundPair(aClaim(name), aVolume(name, csi(name))));
   const claims = [...pairs.map(({ claim }) => claim), aClaim('new', { storageClassName: 'made' })];
@@ -222,12 +230,16 @@ test('a node takes as many volumes of a driver as it says, each counted once', (
     });
   t.deepEqual(where(aPod('p', mounting('b')), cluster(1, 'a')), [TOO_MANY_VOLUMES, '', '']);
   t.is(where(aPod('p', mounting('b')), cluster(2, 'a'))[0], '');
-  t.is(where(aPod('p', mounting('a')), cluster(1, 'a'))[0], '', 'it is there already');
-  t.is(where(aPod('p', mounting('a')), cluster(1, 'a', 'b'))[0], '', 'nothing is added');
-  t.is(where(aPod('p', mounting('new')), cluster(1, 'a'))[0], TOO_MANY_VOLUMES, 'its class says whose it will be');
+  t.is(where(aPod('p', mounting('a')), cluster(1, 'a'))[0], '', 'the volume is already attached');
+  t.is(where(aPod('p', mounting('a')), cluster(1, 'a', 'b'))[0], '', 'the pod adds no volume');
+  t.is(
+    where(aPod('p', mounting('new')), cluster(1, 'a'))[0],
+    TOO_MANY_VOLUMES,
+    'an unbound claim counts against the driver of its class',
+  );
 });
 
-test('a volume with zone labels is for nodes of these zones, and for nodes that know no zones', (t) => {
+test('a volume with zone labels fits nodes in those zones and nodes without topology labels', (t) => {
   const answer = (labels: Record<string, string>) => {
     const { claim, volume } = boundPair(aClaim('data'), aVolume('disk', {}, labels));
     return where(aPod('p', mounting('data')), aCluster({ claims: [claim], volumes: [volume] }));
@@ -264,7 +276,7 @@ function randomStorage(random: SeededRandom): Cluster {
   };
 }
 
-test('storage by chance is now refused, now taken, and reaches each rule', (t) => {
+test('random storage cases are both accepted and rejected, and exercise every rule', (t) => {
   const said = new Map<string, number>();
   for (let seed = 1; seed <= 1000; seed++) {
     const cluster = randomStorage(new SeededRandom(seed));
