@@ -9,7 +9,7 @@ const aMap = (name: string, labels = {}) => ({
   metadata: { name, namespace: 'default', uid: name, resourceVersion: '1', creationTimestamp: '', labels },
 });
 
-/** The store is away for the first `failures` loads. */
+/** Fake caches whose first `failures` loads fail as if the store were unavailable. */
 function aStore(failures = 0) {
   const cache = new FakeCache();
   let tries = 0;

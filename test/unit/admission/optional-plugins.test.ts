@@ -20,10 +20,10 @@ interface Written {
   readonly some?: object;
 }
 
-/** How often it was asked. */
+/** Number of calls to the image policy webhook. */
 let reviews = 0;
 
-/** Another server, which refuses images of strangers and is away for those of nobody. */
+/** A fake image policy webhook that denies `stranger/` images and is unavailable for `nobody/` images. */
 const judgeOfImages: PostReview = async (review) => {
   reviews++;
   const text = JSON.stringify(review);
@@ -32,7 +32,10 @@ const judgeOfImages: PostReview = async (review) => {
   return { status: isStrange ? { allowed: false, reason: 'who is that?' } : { allowed: true } };
 };
 
-/** One plug-in, which is asked as the chain asks it. Answers the spec that it leaves, or why it refuses. */
+/**
+ * Calls a single plugin the way the admission chain does. `write` returns the resulting spec, or the reason for the
+ * denial.
+ */
 function using(name: string, configuration?: unknown) {
   const clock = new ManualClock();
   const choice = plugInChoice({

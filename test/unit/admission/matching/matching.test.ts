@@ -9,7 +9,10 @@ import { startStage } from '../../../harness/stage.js';
 
 const catalog = new KindCatalog(kinds, hiddenKinds);
 
-/** The version in which one rule for all operations means a write to `resource`, such as `apps/v1/deployments/scale`. */
+/**
+ * The group and version in which a rule for all operations matches a write to `resource`, such as
+ * `apps/v1/deployments/scale`.
+ */
 function meant(rule: object, resource: string, operation: Operation = 'CREATE', name?: string, matchPolicy?: string) {
   const [group = '', version = '', plural = '', subresource = ''] = resource.split('/');
   const definition = catalog.byResource(group, version, plural)!;

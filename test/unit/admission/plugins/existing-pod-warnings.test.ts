@@ -6,7 +6,7 @@ import type { Clock } from '../../../../runtime/process/clock.js';
 import { pod as definition } from '../../../../schemas/kinds/pod/pod.js';
 import { aConfigMap, FakeCache } from '../../gateway/fakes.js';
 
-/** Each look at the clock takes `stepMs`, and nobody waits. */
+/** A clock that advances by `stepMs` on each reading, and whose timers fire immediately. */
 function stepping(stepMs: number): Clock {
   let nowMs = 0;
   const monotonic = () => (nowMs += stepMs);

@@ -14,7 +14,7 @@ const account = (metadata: object) =>
 const fromSecret = (name: string) => [{ name: 'X', valueFrom: { secretKeyRef: { name, key: 'k' } } }];
 const using = (name: string) => ({ containers: [{ name: 'c', image: 'i', env: fromSecret(name) }] });
 
-/** Why the pod is refused. */
+/** The reason why the pod is denied, or undefined if it is admitted. */
 function refusal(spec: object, as: ServiceAccount, annotations = {}): string | undefined {
   const pod = { metadata: { name: 'web', namespace: 'shop', annotations }, spec: { containers: [], ...spec } };
   try {

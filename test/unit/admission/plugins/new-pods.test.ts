@@ -13,14 +13,14 @@ const aPod = (name: string, spec: object = {}) => ({
 });
 const PODS = '/api/v1/namespaces/quick/pods';
 
-/** With a new namespace. */
+/** Starts an API server and creates a new namespace. */
 async function started(t: Parameters<typeof ApiStage.start>[0], controllers: readonly string[]): Promise<ApiStage> {
   const api = await ApiStage.start(t, { controllers });
   await api.ok('POST', '/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'quick' } });
   return api;
 }
 
-/** Asks, and says when there is an answer. */
+/** Sends a request without waiting. The returned object is filled in when the response arrives. */
 function asked(api: ApiStage, method: string, target: string, body: object) {
   const state: { status?: number; body?: any } = {};
   void api.request(method, target, body).then((answer) => Object.assign(state, answer));

@@ -47,11 +47,11 @@ function start() {
   });
 }
 
-/** `what`: a type with a subresource, then the key. */
+/** `what` is a type with an optional subresource, followed by a space and the key. */
 type Write = readonly [Operation, what: string, objects?: { object?: object; oldObject?: object }];
 type Case = readonly [title: string, write: Write, why: string | undefined];
 
-/** Undefined where node a may. */
+/** The reason why the write by node a is denied, or undefined if it is allowed. */
 async function whyNot(...[operation, what, objects = {}]: Write) {
   const [whole = '', key = ''] = what.split(' ');
   const [type = '', subresource = ''] = whole.split('/');

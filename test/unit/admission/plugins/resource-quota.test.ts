@@ -20,7 +20,7 @@ const aPod = (name: string, resources: object = {}, spec: object = {}) => ({
   spec: { automountServiceAccountToken: false, containers: [{ name: 'c', image: 'app:1', resources }], ...spec },
 });
 
-/** A cluster that enforces, whose quotas have been counted. */
+/** A cluster with admission enforcement enabled, whose quotas have their initial usage. */
 class Quotas {
   constructor(readonly api: ApiStage) {}
 
@@ -52,7 +52,7 @@ class Quotas {
     return (await this.read(name)).status.used;
   }
 
-  /** Status and message of the answer. */
+  /** Returns the status code and message of the response. */
   async post(plural: string, object: object, query = ''): Promise<[number, string | undefined]> {
     const { status, body } = await this.api.request('POST', `${CORE}/${plural}${query}`, object);
     return [status, body.message];
