@@ -27,7 +27,7 @@ function aStore(failures = 0) {
 
 const nextTurn = () => new Promise(setImmediate);
 
-test('objects are at hand once somebody has asked, and follow what changes', async (t) => {
+test('watchObjects loads on first access and then tracks changes', async (t) => {
   const { cache, caches } = aStore();
   cache.put(aMap('a'));
   const all = watchObjects(caches, 'configmaps');
@@ -40,7 +40,7 @@ test('objects are at hand once somebody has asked, and follow what changes', asy
   t.deepEqual([all.current?.length, told], [2, 2]);
 });
 
-test('presence changes with the first and the last object that is meant', async (t) => {
+test('watchPresence changes only with the first and the last matching object', async (t) => {
   const { cache, caches } = aStore();
   const some = watchPresence(caches, 'configmaps', (labels) => labels?.['a'] === 'b');
   await some.load();
@@ -56,7 +56,7 @@ test('presence changes with the first and the last object that is meant', async 
   t.deepEqual([some.current, told], [false, 2]);
 });
 
-test('who could not be answered is told to ask again', async (t) => {
+test('a failed load notifies listeners, so that they retry', async (t) => {
   const { caches } = aStore(1);
   const some = watchPresence(caches, 'configmaps');
   let told = 0;

@@ -21,7 +21,7 @@ async function start(enabled: readonly string[]) {
   return { system, user: system.as({ username: 'jane', groups: [], class: 'user' }), namespaceOf };
 }
 
-test('with NamespaceAutoProvision a user’s first objects bring their namespace along, however many come at once', async (t) => {
+test('NamespaceAutoProvision creates a missing namespace for a user, even with concurrent requests', async (t) => {
   const { user, system, namespaceOf } = await start(['NamespaceAutoProvision']);
   await Promise.all(['a', 'b', 'c'].map((name) => user.create('configmaps', aMap('shop', name))));
   t.deepEqual(await namespaceOf('shop'), { phase: 'Active' });
@@ -30,13 +30,13 @@ test('with NamespaceAutoProvision a user’s first objects bring their namespace
     message: 'namespaces "other" not found',
   });
   await t.throwsAsync(system.create('configmaps', aMap('other')), { message: 'namespaces "other" not found' });
-  t.is(await namespaceOf('other'), undefined, 'neither a dry run nor a controller makes one');
+  t.is(await namespaceOf('other'), undefined, 'neither a dry run nor a controller creates a namespace');
   await t.throwsAsync(user.create('configmaps', aMap('No_Name')), {
     message: /^configmaps "a" is forbidden: Namespace "No_Name" is invalid: metadata.name: /,
   });
 });
 
-test('without it nobody gets a namespace that he didn’t make', async (t) => {
+test('without NamespaceAutoProvision, a create in a missing namespace fails', async (t) => {
   const { user, namespaceOf } = await start([]);
   await t.throwsAsync(user.create('configmaps', aMap('shop')), { message: 'namespaces "shop" not found' });
   t.is(await namespaceOf('shop'), undefined);

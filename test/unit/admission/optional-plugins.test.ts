@@ -98,43 +98,43 @@ const TOLERATIONS = {
 
 const cases: readonly (readonly [string, string, Written, unknown, unknown?])[] = [
   [
-    'images are always pulled',
+    'AlwaysPullImages sets imagePullPolicy to Always',
     'AlwaysPullImages',
     { spec: one({ imagePullPolicy: 'Never' }) },
     one({ imagePullPolicy: 'Always' }),
   ],
   [
-    'an update without new images stays as it is',
+    'AlwaysPullImages ignores an update without new images',
     'AlwaysPullImages',
     { spec: one({ imagePullPolicy: 'Never' }), before: one({}) },
     one({ imagePullPolicy: 'Never' }),
   ],
   [
-    'a new external address is refused',
+    'DenyServiceExternalIPs denies a new external IP',
     'DenyServiceExternalIPs',
     { type: 'services', spec: { externalIPs: ['1.1.1.1', '2.2.2.2'] }, before: { externalIPs: ['1.1.1.1'] } },
     '403 services "web" is forbidden: Use of external IPs is denied by admission control',
   ],
   [
-    'external addresses that are there may stay',
+    'DenyServiceExternalIPs allows existing external IPs',
     'DenyServiceExternalIPs',
     { type: 'services', spec: { externalIPs: ['1.1.1.1'] }, before: { externalIPs: ['1.1.1.1', '2.2.2.2'] } },
     { externalIPs: ['1.1.1.1'] },
   ],
   [
-    'pods may not keep others out of a zone',
+    'LimitPodHardAntiAffinityTopology denies required anti-affinity by zone',
     'LimitPodHardAntiAffinityTopology',
     { spec: apart('zone') },
     '403 pods "web" is forbidden: affinity.PodAntiAffinity.RequiredDuringScheduling has TopologyKey zone but only key kubernetes.io/hostname is allowed',
   ],
   [
-    'pods may keep others off their node',
+    'LimitPodHardAntiAffinityTopology allows required anti-affinity by hostname',
     'LimitPodHardAntiAffinityTopology',
     { spec: apart('kubernetes.io/hostname') },
     apart('kubernetes.io/hostname'),
   ],
   [
-    'who asks for a device tolerates the taint of its name',
+    'ExtendedResourceToleration adds a toleration for each requested extended resource',
     'ExtendedResourceToleration',
     { spec: one({ resources: { requests: { cpu: '1', 'b.io/gpu': '1', 'a.io/tpu': '1' } } }) },
     {
@@ -143,42 +143,42 @@ const cases: readonly (readonly [string, string, Written, unknown, unknown?])[] 
     },
   ],
   [
-    'pods go where their namespace says',
+    'PodNodeSelector merges the node selector of the namespace into the pod',
     'PodNodeSelector',
     { spec: { nodeSelector: { disk: 'ssd' } }, annotations: ZONE_A },
     { nodeSelector: { zone: 'a', disk: 'ssd' } },
     NODES,
   ],
   [
-    'pods that want to be elsewhere than their namespace are refused',
+    'PodNodeSelector denies a node selector that conflicts with that of the namespace',
     'PodNodeSelector',
     { spec: { nodeSelector: { zone: 'b' } }, annotations: ZONE_A },
     '403 pods "web" is forbidden: pod node label selector conflicts with its namespace node label selector',
     NODES,
   ],
   [
-    'pods that ask for more than their namespace may are refused',
+    'PodNodeSelector denies a node selector outside the whitelist of the namespace',
     'PodNodeSelector',
     { spec: { nodeSelector: { cpu: 'fast' } }, annotations: ZONE_A },
     '403 pods "web" is forbidden: pod node label selector labels conflict with its namespace whitelist',
     NODES,
   ],
   [
-    'pods tolerate what the cluster says',
+    'PodTolerationRestriction adds the default tolerations of the cluster',
     'PodTolerationRestriction',
     { spec: one({}) },
     { ...one({}), tolerations: [MASTER] },
     TOLERATIONS,
   ],
   [
-    'a namespace says something else',
+    'PodTolerationRestriction lets a namespace override the default tolerations',
     'PodTolerationRestriction',
     { spec: one({}), annotations: { [`${PREFIX}/defaultTolerations`]: '' } },
     one({}),
     TOLERATIONS,
   ],
   [
-    'what is not allowed to be tolerated keeps a pod out',
+    'PodTolerationRestriction denies a toleration outside the whitelist',
     'PodTolerationRestriction',
     { spec: { ...one({}), tolerations: [{ key: 'gpu', ...EXISTS }] } },
     '500 pod tolerations (possibly merged with namespace default tolerations) conflict with its cluster whitelist',
@@ -189,7 +189,7 @@ const cases: readonly (readonly [string, string, Written, unknown, unknown?])[] 
 for (const [title, name, written, expected, configuration] of cases)
   test(title, async (t) => t.deepEqual(await using(name, configuration).write(written), expected));
 
-test('events beyond their rate are refused until time has gone by', async (t) => {
+test('EventRateLimit rejects events over the limit until its buckets refill', async (t) => {
   const limit = (type: string, burst: number) => ({ type, qps: 1, burst });
   const limits = [limit('Server', 3), limit('SourceAndObject', 1)];
   const form = { apiVersion: 'eventratelimit.admission.k8s.io/v1alpha1', kind: 'Configuration' };
@@ -204,7 +204,7 @@ test('events beyond their rate are refused until time has gone by', async (t) =>
   t.is(await write({ spec: {} }), 'not looked at');
 });
 
-test('another server says which images may run, and is not asked again for a while', async (t) => {
+test('ImagePolicyWebhook allows or denies images, caches approvals and honours defaultAllow', async (t) => {
   const configured = (defaultAllow: boolean) =>
     using('ImagePolicyWebhook', { imagePolicy: { kubeConfigFile: 'file', allowTTL: 60, defaultAllow } });
   const { write, clock } = configured(false);
@@ -225,7 +225,7 @@ test('another server says which images may run, and is not asked again for a whi
   t.throws(() => using('ImagePolicyWebhook'), { message: /^ImagePolicyWebhook: imagePolicy.kubeConfigFile: Required/ });
 });
 
-test('a configuration with mistakes names each', (t) => {
+test('every error in a plugin configuration is reported', (t) => {
   const open = (name: string, document: unknown) => () =>
     plugInChoice({
       enabled: [name],

@@ -6,12 +6,12 @@ import { root } from '../../harness/source-rules.js';
 
 const seventh = { version: '0.7.0', format: 7, formatOldest: 6 };
 
-test('this release has the version of its package, and works with every earlier format', (t) => {
+test('the release has the version in package.json and supports every earlier storage format', (t) => {
   t.is(release.version, JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')).version);
   for (let format = 1; format <= release.format; format++) t.is(findFormatMismatch(format), undefined);
 });
 
-test('hosts and gateways take part where they can keep to the format, and say the way where they cannot', (t) => {
+test('hosts and gateways accept supported storage formats, and explain how to upgrade otherwise', (t) => {
   for (const format of [6, 7]) t.is(findFormatMismatch(format, seventh), undefined);
   t.regex(findFormatMismatch(8, seventh)!, /^has storage format 8, .* up to 7: run the newer version/);
   t.regex(
@@ -26,7 +26,7 @@ test('an agent may be three formats behind its host and one ahead', (t) => {
   t.regex(findAgentVersionSkew(9, seventh)!, /upgrade the control-plane nodes first$/);
 });
 
-test('an agent that says no format has the first one', (t) => {
+test('an agent that reports no format is assumed to have format 1', (t) => {
   t.is(findAgentVersionSkew(undefined), undefined);
   t.regex(findAgentVersionSkew(undefined, seventh)!, /supports format 1,/);
 });

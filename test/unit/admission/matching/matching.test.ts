@@ -24,7 +24,7 @@ function meant(rule: object, resource: string, operation: Operation = 'CREATE', 
 
 const PODS = '/v1/pods';
 
-test('a rule means the resources and subresources that it names, and pods/* also pods', (t) => {
+test('a rule matches the resources and subresources that it names, and pods/* also matches pods', (t) => {
   const all = [PODS, '/v1/pods/status', 'apps/v1/deployments/status', 'apps/v1/deployments'];
   const means = (...resources: string[]) => all.filter((resource) => meant({ resources }, resource) !== undefined);
   t.deepEqual(means('pods'), [PODS]);
@@ -35,7 +35,7 @@ test('a rule means the resources and subresources that it names, and pods/* also
   t.deepEqual(means('*/*'), all);
 });
 
-test('a rule means its own operations, groups, scopes and names', (t) => {
+test('a rule matches only its operations, groups, scope and resource names', (t) => {
   t.is(meant({ operations: ['UPDATE'] }, PODS), undefined);
   t.is(meant({ operations: ['UPDATE'] }, PODS, 'UPDATE'), '/v1');
   t.is(meant({ apiGroups: ['apps'] }, PODS), undefined);
@@ -44,10 +44,10 @@ test('a rule means its own operations, groups, scopes and names', (t) => {
   t.is(meant({ scope: 'Namespaced' }, '/v1/namespaces'), undefined);
   t.is(meant({ resourceNames: ['a'] }, PODS, 'CREATE', 'b'), undefined);
   t.is(meant({ resourceNames: ['a'] }, PODS, 'CREATE', 'a'), '/v1');
-  t.is(meant({ resourceNames: ['a'] }, PODS), '/v1', 'a pod of some name');
+  t.is(meant({ resourceNames: ['a'] }, PODS), '/v1', 'the name is not known yet');
 });
 
-test('with the policy Equivalent a rule for another version of the same objects counts, and names that version', (t) => {
+test('matchPolicy Equivalent matches a rule for another version, and returns that version', (t) => {
   const scalers = 'autoscaling/v2/horizontalpodautoscalers';
   const rule = { apiGroups: ['autoscaling'], apiVersions: ['v1'], resources: ['horizontalpodautoscalers'] };
   t.is(meant(rule, scalers, 'CREATE', undefined, 'Equivalent'), 'autoscaling/v1');
@@ -55,7 +55,7 @@ test('with the policy Equivalent a rule for another version of the same objects 
   t.is(meant({ ...rule, apiVersions: ['*'] }, scalers, 'CREATE', undefined, 'Equivalent'), 'autoscaling/v2');
 });
 
-test('no rule reaches what configures the rules, nor what clients never see', (t) => {
+test('admission configuration and hidden kinds are exempt from rules', (t) => {
   const isBeyond = (type: string) => isExemptFromRules(catalog.byType(type)!, catalog.versionsOf(type));
   t.true(isBeyond('validatingwebhookconfigurations.admissionregistration.k8s.io'));
   t.true(isBeyond('nodeports.troupe.dev'));
@@ -81,7 +81,7 @@ const aRequest = (type: string, key: string, labels: Record<string, string>, mor
   ...more,
 });
 
-test('objects are selected by the labels of their namespace, and a namespace by those that it gets', async (t) => {
+test('namespaceSelector uses the labels of the namespace, or the new labels of a Namespace being written', async (t) => {
   const { controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'lab', labels: { stage: 'test' } } };
@@ -90,7 +90,7 @@ test('objects are selected by the labels of their namespace, and a namespace by 
   const isOfTests = (request: AdmissionRequest) => matchesSelectors(FOR_TESTS, request, known);
   t.true(await isOfTests(aRequest('pods', 'lab/a', {})));
   t.false(await isOfTests(aRequest('pods', 'default/a', { stage: 'test' })));
-  t.true(await isOfTests(aRequest('nodes', 'a', {})), 'what has no namespace is never held back');
+  t.true(await isOfTests(aRequest('nodes', 'a', {})), 'a cluster-scoped object always matches');
   t.true(await isOfTests(aRequest('namespaces', 'new', { stage: 'test' })));
   t.false(await isOfTests(aRequest('namespaces', 'lab', {}, { operation: 'UPDATE' })));
   t.true(await isOfTests(aRequest('namespaces', 'lab', {}, { operation: 'DELETE' })));
@@ -99,7 +99,7 @@ test('objects are selected by the labels of their namespace, and a namespace by 
   });
 });
 
-test('an object is selected by the labels that it has or had', async (t) => {
+test('objectSelector matches the labels of the new or the old object', async (t) => {
   const { controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
   const known = new ObjectLookup(controlPlane.caches);

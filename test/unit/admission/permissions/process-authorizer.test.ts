@@ -15,7 +15,7 @@ const QUESTION: AccessQuestion = {
 };
 const saying = (reason: string) => ({ authorize: () => ({ allowed: true, reason }) });
 
-test('a process without an API finds out who decides with the first question, and tries again if that fails', async (t) => {
+test('a process without an API server loads its authorizer on first use, and retries on failure', async (t) => {
   let tries = 0;
   const rights = new ProcessAuthorizer(async () => {
     if (++tries === 1) throw new Error('away');
@@ -28,7 +28,7 @@ test('a process without an API finds out who decides with the first question, an
   t.is(tries, 2);
 });
 
-test('where there is an API, its authorizer answers at once', (t) => {
+test('in a process with an API server, its authorizer answers synchronously', (t) => {
   const rights = new ProcessAuthorizer(() => Promise.reject(new Error('never')));
   rights.follow(saying('the API'));
   t.deepEqual(rights.authorize(QUESTION), { allowed: true, reason: 'the API' });

@@ -83,7 +83,7 @@ const open = (pod: any, ...budgets: any[]) => {
 
 const aConflict = () => new ConflictError({ group: '', resource: 'pods', name: 'web' });
 
-test('an eviction takes one from the budget before the pod goes', async (t) => {
+test('an eviction decrements disruptionsAllowed before the pod is deleted', async (t) => {
   const { evict, evictions, written } = open(aPod(), aBudget({}));
   const answer = await evict({ gracePeriodSeconds: 5, preconditions: { uid: 'u' } });
   t.is(answer.status, 201);
@@ -93,7 +93,7 @@ test('an eviction takes one from the budget before the pod goes', async (t) => {
   t.like(evictions[0], { gracePeriodSeconds: 5, preconditions: { uid: 'u' }, reason: 'EvictionByEvictionAPI' });
 });
 
-test('where the budget allows none, 429 says which and why, and nothing goes', async (t) => {
+test('an exhausted budget returns 429 with its name and the cause, and nothing is evicted', async (t) => {
   const { evict, evictions, written } = open(aPod(), aBudget({ disruptionsAllowed: 0, currentHealthy: 2 }));
   const { status, body: refused } = await evict();
   t.is(status, 429);
@@ -103,7 +103,7 @@ test('where the budget allows none, 429 says which and why, and nothing goes', a
   t.deepEqual([evictions, written], [[], []]);
 });
 
-test('a budget that its controller has not seen yet refuses, and asks to come again in ten seconds', async (t) => {
+test('a budget that its controller has not observed yet returns 429 with a retry after 10 seconds', async (t) => {
   const { evict } = open(aPod(), aBudget({ observedGeneration: 0 }));
   const { status, body: refused } = await evict();
   t.is(status, 429);
@@ -111,7 +111,7 @@ test('a budget that its controller has not seen yet refuses, and asks to come ag
   t.is(refused.details.causes[0].message, 'The disruption budget pdb is still being processed by the server.');
 });
 
-test('a dry run asks the budget and writes nothing', async (t) => {
+test('a dry run checks the budget and writes nothing', async (t) => {
   const { evict, evictions, written } = open(aPod(), aBudget({}));
   t.is((await evict({ dryRun: true })).status, 201);
   t.deepEqual(written, []);
@@ -120,14 +120,14 @@ test('a dry run asks the budget and writes nothing', async (t) => {
   t.is((await refusing.evict({ dryRun: true })).status, 429);
 });
 
-test('two budgets over one pod are an error of 500', async (t) => {
+test('a pod covered by two budgets returns 500', async (t) => {
   const { evict } = open(aPod(), aBudget({}), aBudget({}, {}, 'other'));
   const { status, body: refused } = await evict();
   t.is(status, 500);
   t.regex(refused.message, /^This pod has more than one PodDisruptionBudget/);
 });
 
-test('pending and finished pods need no budget; one that began to run meanwhile does', async (t) => {
+test('pending, finished and terminating pods bypass the budget, unless they start running meanwhile', async (t) => {
   for (const pod of [aPod({ status: { phase: 'Failed' } }), aPod({ metadata: { deletionTimestamp: 'x' } })]) {
     const { evict, evictions } = open(pod, aBudget({ disruptionsAllowed: 0 }));
     t.is((await evict()).status, 201);
@@ -140,18 +140,18 @@ test('pending and finished pods need no budget; one that began to run meanwhile 
   t.is(evictions[0].preconditions.resourceVersion, '7');
 });
 
-test('an unready pod goes without a budget only where enough others are healthy, or the policy says always', async (t) => {
+test('an unready pod bypasses the budget only if enough pods are healthy or the policy is AlwaysAllow', async (t) => {
   const none = { disruptionsAllowed: 0 };
   const enough = open(aPod({ unready: true }), aBudget(none));
   t.is((await enough.evict()).status, 201);
-  t.is(enough.evictions[0].preconditions.resourceVersion, '7', 'it must still be unready');
+  t.is(enough.evictions[0].preconditions.resourceVersion, '7', 'the eviction requires that the pod is still unready');
   const few = { ...none, currentHealthy: 1 };
   t.is((await open(aPod({ unready: true }), aBudget(few)).evict()).status, 429);
   const always = aBudget(few, { unhealthyPodEvictionPolicy: 'AlwaysAllow' });
   t.is((await open(aPod({ unready: true }), always).evict()).status, 201);
 });
 
-test('a budget that changes meanwhile is read again, and asked again', async (t) => {
+test('after a conflict, the budget is read and checked again', async (t) => {
   const { evict, written, refusals } = open(aPod(), aBudget({}));
   refusals.push(aConflict());
   t.is((await evict()).status, 201);

@@ -32,7 +32,7 @@ const warn = (entries: any[], stepMs = 0) =>
   );
 const head = 'existing pods in namespace "n" violate the new PodSecurity enforce level "baseline:latest"';
 
-test('of very many pods 3,000 are judged, each controller’s first one before all others', async (t) => {
+test('at most 3,000 existing pods are checked, starting with one pod of each controller', async (t) => {
   t.deepEqual(await warn([...pods(3100, 'web'), ...pods(2, 'db'), ...pods(1)]), [
     'new PodSecurity enforce level only checked against the first 3000 of 3103 existing pods',
     head,
@@ -41,7 +41,7 @@ test('of very many pods 3,000 are judged, each controller’s first one before a
   ]);
 });
 
-test('judging pods ends after a second', async (t) => {
+test('the check of existing pods stops after one second', async (t) => {
   t.deepEqual(await warn(pods(20, 'web'), 100), [
     'new PodSecurity enforce level only checked against the first 10 of 20 existing pods',
     head,
@@ -49,7 +49,7 @@ test('judging pods ends after a second', async (t) => {
   ]);
 });
 
-test('where no namespace is labelled, nobody looks at pods for it', (t) => {
+test('PodSecurity skips pods while no namespace has a pod-security label', (t) => {
   const cache = new FakeCache();
   const caches: any = { loaded: () => cache };
   const admission = new Admission([podSecurity(caches, stepping(0))]);

@@ -28,7 +28,7 @@ async function enforcing(t: Parameters<typeof ApiStage.start>[0], ...controllers
   return api;
 }
 
-test('pods follow the LimitRange of their namespace as it is now, also when they are resized', async (t) => {
+test('the current LimitRange of a namespace applies to pod creates and resizes', async (t) => {
   const api = await enforcing(t, 'service-account-controller');
   const pods = `${CORE}/pods`;
   const create = async (name: string, resources?: object) => api.request('POST', pods, aPod(name, resources));
@@ -50,7 +50,7 @@ test('pods follow the LimitRange of their namespace as it is now, also when they
   t.is((await create('big', { limits: { cpu: '3' } })).status, 201);
 });
 
-test('claims of storage are judged when they are made and when they grow', async (t) => {
+test('PersistentVolumeClaims are checked against a LimitRange on create and on update', async (t) => {
   const api = await enforcing(t);
   const claims = `${CORE}/persistentvolumeclaims`;
   const claim = (name: string, storage: string) => ({
@@ -68,7 +68,7 @@ test('claims of storage are judged when they are made and when they grow', async
   t.deepEqual([changed.status, changed.body.message], [403, `persistentvolumeclaims "old" ${why}`]);
 });
 
-test('where there are no LimitRanges, nobody looks at pods for them', async (t) => {
+test('LimitRanger skips pods while there are no LimitRanges', async (t) => {
   const cache = new FakeCache();
   let isLoaded = false;
   const load = async () => {
@@ -78,7 +78,7 @@ test('where there are no LimitRanges, nobody looks at pods for them', async (t) 
   const caches: any = { loaded: () => (isLoaded ? cache : undefined), of: load };
   const admission = new Admission([limitRanger(caches)]);
   const isSeen = () => admission.pluginsFor(definition, 'CREATE', '') !== undefined;
-  t.true(isSeen(), 'nobody knows yet');
+  t.true(isSeen(), 'the LimitRanges are not loaded yet');
   await new Promise(setImmediate);
   t.false(isSeen());
   const range: any = aRange();

@@ -25,7 +25,7 @@ function refusal(spec: object, as: ServiceAccount, annotations = {}): string | u
   }
 }
 
-test('pods of an account that is held to its Secrets get no others', (t) => {
+test('with enforce-mountable-secrets, a pod may use only the Secrets of its service account', (t) => {
   const why = 'is not allowed because service account ci does not reference that secret';
   const cases: readonly (readonly [object, string | undefined])[] = [
     [using('own'), undefined],
@@ -47,7 +47,7 @@ test('pods of an account that is held to its Secrets get no others', (t) => {
   }
 });
 
-test('a mirror pod names nothing that would open a Secret to its node', (t) => {
+test('a mirror pod cannot reference service accounts, Secrets or token projections', (t) => {
   const mirror = { 'kubernetes.io/config.mirror': 'x' };
   const token = { name: 'v', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } };
   const why = (spec: object) => refusal(spec, undefined as never, mirror);
@@ -57,7 +57,7 @@ test('a mirror pod names nothing that would open a Secret to its node', (t) => {
   t.is(why({ volumes: [token] }), 'a mirror pod may not use ServiceAccountToken volume projections');
 });
 
-test('debugging a pod shows no Secret that its account may not have', async (t) => {
+test('an ephemeral container cannot use a Secret that the service account does not list', async (t) => {
   const api = await ApiStage.start(t);
   const home = '/api/v1/namespaces/default';
   const metadata = { name: 'ci', ...held };

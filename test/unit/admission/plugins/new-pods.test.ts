@@ -27,7 +27,7 @@ function asked(api: ApiStage, method: string, target: string, body: object) {
   return state;
 }
 
-test('a pod that is created right after its namespace gets the default account, which comes a moment later', async (t) => {
+test('a pod created right after its namespace waits for the default service account', async (t) => {
   const api = await started(t, ['service-account-controller']);
   const pods = ['a', 'b'].map((name) => asked(api, 'POST', PODS, aPod(name)));
   const startedMs = api.stage.clock.monotonic();
@@ -39,10 +39,13 @@ test('a pod that is created right after its namespace gets the default account, 
       [201, 'default'],
     ],
   );
-  t.true(api.stage.clock.monotonic() - startedMs < limits.defaultAccountMs, 'the account itself ended the wait');
+  t.true(
+    api.stage.clock.monotonic() - startedMs < limits.defaultAccountMs,
+    'the wait ended when the service account appeared, not at the timeout',
+  );
 });
 
-test('a pod waits for its default account no longer than it may, and for another account not at all', async (t) => {
+test('a pod waits for the default service account until a timeout, and not at all for another one', async (t) => {
   const api = await started(t, []);
   const robot = await api.request('POST', PODS, aPod('r', { serviceAccountName: 'robot' }));
   const why = (name: string) =>
@@ -58,7 +61,7 @@ test('a pod waits for its default account no longer than it may, and for another
   t.deepEqual([pod.status, pod.body?.message], [403, `pods "p" is forbidden: ${why('default')}`]);
 });
 
-test('an update that takes the default tolerations away gets them again, and one that has them adds nothing', async (t) => {
+test('an update that removes the default tolerations gets them back, without duplicates otherwise', async (t) => {
   const api = await started(t, ['service-account-controller']);
   const created = asked(api, 'POST', PODS, aPod('p'));
   await api.until(() => created.status === 201);
@@ -79,7 +82,7 @@ test('an update that takes the default tolerations away gets them again, and one
   t.deepEqual(patched.spec.tolerations, [own, ...longer]);
 });
 
-test('a priority class that was made a moment ago counts, though this process has not heard of it yet', async (t) => {
+test('a just-created PriorityClass is found even if the cache does not have it yet', async (t) => {
   const cache = new FakeCache();
   const metadata = { name: 'high', uid: 'u', resourceVersion: '1', creationTimestamp: '' };
   cache.fresh = async () => {
@@ -92,7 +95,7 @@ test('a priority class that was made a moment ago counts, though this process ha
   t.is(object.spec.priority, 7);
 });
 
-test('a manifest that doesn’t name the priority leaves it as it is, and there is one default class', async (t) => {
+test('only one PriorityClass may be the default, and an update that omits the priority keeps it', async (t) => {
   const api = await started(t, ['service-account-controller']);
   const classes = '/apis/scheduling.k8s.io/v1/priorityclasses';
   const aClass = (name: string, globalDefault = true) => ({ metadata: { name }, value: 7, globalDefault });

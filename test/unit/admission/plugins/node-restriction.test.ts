@@ -106,34 +106,38 @@ const claim = (status: object, labels = {}) => ({ ...meta('data', { labels }), s
 const cases: readonly Case[] = [
   ['a mirror pod', ['CREATE', 'pods shop/m', { object: mirror() }], undefined],
   [
-    'a pod that mirrors nothing',
+    'a pod without the mirror annotation',
     ['CREATE', 'pods shop/x', { object: pod('x', 'a') }],
     'pod does not have "kubernetes.io/config.mirror" annotation, node "a" can only create mirror pods',
   ],
   [
-    'a mirror pod elsewhere',
+    'a mirror pod on another node',
     ['CREATE', 'pods shop/m', { object: mirror({ nodeName: 'b' }) }],
     'node "a" can only create pods with spec.nodeName set to itself',
   ],
-  ['a mirror pod of nobody', ['CREATE', 'pods shop/m', { object: mirror({}, []) }], SHOULD_OWN],
-  ['a mirror pod of b', ['CREATE', 'pods shop/m', { object: mirror({}, [{ ...owner, name: 'b' }]) }], SHOULD_OWN],
+  ['a mirror pod without an owner', ['CREATE', 'pods shop/m', { object: mirror({}, []) }], SHOULD_OWN],
   [
-    'a mirror pod of two',
+    'a mirror pod owned by node b',
+    ['CREATE', 'pods shop/m', { object: mirror({}, [{ ...owner, name: 'b' }]) }],
+    SHOULD_OWN,
+  ],
+  [
+    'a mirror pod with two owners',
     ['CREATE', 'pods shop/m', { object: mirror({}, [owner, owner]) }],
     'node "a" can only create pods with a single owner reference set to itself',
   ],
   [
-    'a mirror pod that is not controlled',
+    'a mirror pod whose owner is not its controller',
     ['CREATE', 'pods shop/m', { object: mirror({}, [{ ...owner, controller: false }]) }],
     'node "a" can only create pods with a controller owner reference set to itself',
   ],
   [
-    'a mirror pod that holds its node back',
+    'a mirror pod with blockOwnerDeletion',
     ['CREATE', 'pods shop/m', { object: mirror({}, [{ ...owner, blockOwnerDeletion: true }]) }],
     'node "a" must not set blockOwnerDeletion on an owner reference',
   ],
   [
-    'a mirror pod of a former node',
+    'a mirror pod owned by an old node UID',
     ['CREATE', 'pods shop/m', { object: mirror({}, [{ ...owner, uid: 'old' }]) }],
     'node a UID mismatch: expected old got a-uid',
   ],
@@ -152,20 +156,24 @@ const cases: readonly Case[] = [
     ] as const
   ).map(
     ([spec, what]): Case => [
-      `a mirror pod that needs ${what}`,
+      `a mirror pod that references ${what}`,
       ['CREATE', 'pods shop/m', { object: mirror(spec) }],
       `node "a" can not create pods that reference ${what}`,
     ],
   ),
-  ['an empty folder', ['CREATE', 'pods shop/m', { object: mirror(volumes({ emptyDir: {} })) }], undefined],
-  ['the end of its pod', ['DELETE', 'pods shop/near', { oldObject: pod('near', 'a') }], undefined],
   [
-    'the end of another pod',
+    'a mirror pod with an emptyDir',
+    ['CREATE', 'pods shop/m', { object: mirror(volumes({ emptyDir: {} })) }],
+    undefined,
+  ],
+  ['the deletion of its pod', ['DELETE', 'pods shop/near', { oldObject: pod('near', 'a') }], undefined],
+  [
+    'the deletion of a pod on another node',
     ['DELETE', 'pods shop/far', { oldObject: pod('far', 'b') }],
     'node "a" can only delete pods with spec.nodeName set to itself',
   ],
   [
-    'a change of its pod',
+    'an update of its pod',
     ['UPDATE', 'pods shop/near', { object: pod('near', 'a') }],
     'unexpected operation "UPDATE", node "a" can only create and delete mirror pods',
   ],
@@ -180,12 +188,12 @@ const cases: readonly Case[] = [
     undefined,
   ],
   [
-    'the status of another pod',
+    'the status of a pod on another node',
     ['UPDATE', 'pods/status shop/far', { object: pod('far', 'b'), oldObject: pod('far', 'b') }],
     'node "a" can only update pod status for pods with spec.nodeName set to itself',
   ],
   [
-    'labels through a status',
+    'labels through the pod status',
     [
       'UPDATE',
       'pods/status shop/near',
@@ -194,7 +202,7 @@ const cases: readonly Case[] = [
     'node "a" cannot update labels through pod status',
   ],
   [
-    'devices through a status',
+    'resourceClaimStatuses through the pod status',
     [
       'UPDATE',
       'pods/status shop/near',
@@ -207,14 +215,14 @@ const cases: readonly Case[] = [
   ],
   ['the eviction of its pod', ['CREATE', 'pods/eviction shop/near'], undefined],
   [
-    'the eviction of another pod',
+    'the eviction of a pod on another node',
     ['CREATE', 'pods/eviction shop/far'],
     'node a can only evict pods with spec.nodeName set to itself',
   ],
-  ['the eviction of no pod', ['CREATE', 'pods/eviction shop/gone'], 'pods "gone" not found'],
+  ['the eviction of a missing pod', ['CREATE', 'pods/eviction shop/gone'], 'pods "gone" not found'],
   ['another node', ['UPDATE', 'nodes b', { object: meta('b') }], 'node "a" is not allowed to modify node "b"'],
   [
-    'its own labels',
+    'labels that a kubelet may set',
     [
       'CREATE',
       'nodes a',
@@ -223,7 +231,7 @@ const cases: readonly Case[] = [
     undefined,
   ],
   [
-    'labels that draw pods',
+    'restricted node labels',
     [
       'CREATE',
       'nodes a',
@@ -232,7 +240,7 @@ const cases: readonly Case[] = [
     'node "a" is not allowed to set the following labels: node-role.kubernetes.io/control-plane, x.node-restriction.kubernetes.io/y',
   ],
   [
-    'the removal of such a label',
+    'the removal of a restricted node label',
     ['UPDATE', 'nodes a', { object: labelled({}), oldObject: labelled({ 'example.k8s.io/x': '' }) }],
     'is not allowed to modify labels: example.k8s.io/x',
   ],
@@ -242,84 +250,88 @@ const cases: readonly Case[] = [
     'node "a" is not allowed to modify taints',
   ],
   [
-    'its owners',
+    'its ownerReferences',
     ['UPDATE', 'nodes a', { object: meta('a', { ownerReferences: [owner] }), oldObject: meta('a') }],
     'node "a" is not allowed to modify ownerReferences',
   ],
   [
-    'how far its claim has grown',
+    'the capacity in a PVC status',
     ['UPDATE', CLAIM, { object: claim({ capacity: { storage: '1Gi' } }), oldObject: claim({}) }],
     undefined,
   ],
   [
-    'more of its claim',
+    'labels through a PVC status',
     ['UPDATE', CLAIM, { object: claim({}, { a: 'b' }), oldObject: claim({}) }],
     'node "a" is not allowed to update fields other than status.quantity and status.conditions',
   ],
-  ['a claim itself', ['UPDATE', 'persistentvolumeclaims shop/data'], 'may only update PVC status'],
+  ['a PVC outside its status', ['UPDATE', 'persistentvolumeclaims shop/data'], 'may only update PVC status'],
   ['a token for its pod', ['CREATE', TOKEN, ofPod('near')], undefined],
-  ['a token for whom the pod has one', ['CREATE', TOKEN, forAudience('vault')], undefined],
-  ['a token for the driver of its volume', ['CREATE', TOKEN, forAudience('disks')], undefined],
-  ['a token for whom a role allows it', ['CREATE', TOKEN, forAudience('granted')], undefined],
+  ['a token for an audience in a projected volume of the pod', ['CREATE', TOKEN, forAudience('vault')], undefined],
+  ['a token for the audience of a CSI driver that the pod uses', ['CREATE', TOKEN, forAudience('disks')], undefined],
+  ['a token for an audience that RBAC allows', ['CREATE', TOKEN, forAudience('granted')], undefined],
   [
-    'a token for somebody else',
+    'a token for any other audience',
     ['CREATE', TOKEN, forAudience('bank')],
     'audience "bank" not found in pod spec volume, system:node:a is not authorized to request tokens for this audience',
   ],
-  ['a token for two', ['CREATE', TOKEN, forAudience('vault', 'disks')], 'node may only request 0 or 1 audiences'],
-  ['a token for nobody', ['CREATE', TOKEN, token()], 'node requested token not bound to a pod'],
   [
-    'a token without a uid',
+    'a token for two audiences',
+    ['CREATE', TOKEN, forAudience('vault', 'disks')],
+    'node may only request 0 or 1 audiences',
+  ],
+  ['a token that is not bound to a pod', ['CREATE', TOKEN, token()], 'node requested token not bound to a pod'],
+  [
+    'a token bound to a pod without a UID',
     ['CREATE', TOKEN, ofPod('near', '')],
     'node requested token with a pod binding without a uid',
   ],
   [
-    'a token for a former pod',
+    'a token bound to an old pod UID',
     ['CREATE', TOKEN, ofPod('near', 'old')],
     'the UID in the bound object reference (old) does not match the UID in record. The object might have been deleted and then recreated',
   ],
   [
-    'a token for another pod',
+    'a token for a pod on another node',
     ['CREATE', TOKEN, ofPod('far')],
     'node requested token bound to a pod scheduled on a different node',
   ],
   ['its lease', ['CREATE', `${LEASE} kube-node-lease/a`], undefined],
   [
-    'another lease',
+    'the lease of another node',
     ['CREATE', `${LEASE} kube-node-lease/b`],
     'can only access node lease with the same name as the requesting node',
   ],
   [
-    'a lease elsewhere',
+    'a lease in another namespace',
     ['CREATE', `${LEASE} shop/a`],
     'can only access leases in the "kube-node-lease" system namespace',
   ],
   [
-    'another CSINode',
+    'the CSINode of another node',
     ['CREATE', 'csinodes.storage.k8s.io b'],
     'can only access CSINode with the same name as the requesting node',
   ],
-  ['its devices', ['CREATE', SLICE, { object: { spec: { nodeName: 'a' } } }], undefined],
+  ['its ResourceSlice', ['CREATE', SLICE, { object: { spec: { nodeName: 'a' } } }], undefined],
   [
-    'the end of other devices',
+    'the deletion of a ResourceSlice of another node',
     ['DELETE', SLICE, { oldObject: { spec: { nodeName: 'b' } } }],
     'can only delete ResourceSlice with the same NodeName as the requesting node',
   ],
-  ['its certificate', ['CREATE', CSR, certificate('system:node:a')], undefined],
+  ['a CSR for itself', ['CREATE', CSR, certificate('system:node:a')], undefined],
   [
-    'the certificate of another node',
+    'a CSR for another node',
     ['CREATE', CSR, certificate('system:node:b')],
     'can only create a node CSR with CN=system:node:a',
   ],
-  ['a ConfigMap, which is for authorization alone', ['CREATE', 'configmaps shop/x'], undefined],
+  ['a ConfigMap, which is left to authorization', ['CREATE', 'configmaps shop/x'], undefined],
 ];
 
 for (const [title, write, why] of cases)
-  test(`node a writes ${title}: ${why === undefined ? 'let in' : 'refused'}`, async (t) => {
+  test(`a write by node a (${title}) is ${why === undefined ? 'let in' : 'refused'}`, async (t) => {
     t.is(await whyNot(...write), why);
   });
 
-test('only users that are nodes are looked at', (t) => {
+test('NodeRestriction applies only to node users', (t) => {
   const plugIn = start();
   t.true(plugIn.isFor!(NODE_A));
   t.false(plugIn.isFor!({ ...NODE_A, class: 'system' }));

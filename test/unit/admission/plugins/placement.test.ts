@@ -20,7 +20,7 @@ async function started(t: Parameters<typeof ApiStage.start>[0], options: Paramet
   return api;
 }
 
-test('a pod gets the zone of its node as a label, whoever chooses the node', async (t) => {
+test('a pod gets the zone label of its node, whether it sets nodeName or is bound later', async (t) => {
   const binds: unknown[] = [];
   const podBinder = { bind: async (_: unknown, node: string, binding: unknown) => void binds.push([node, binding]) };
   const api = await started(t, { podBinder });
@@ -33,7 +33,7 @@ test('a pod gets the zone of its node as a label, whoever chooses the node', asy
   t.is((await api.ok('POST', PODS, aPod('c', { nodeName: 'unknown' }))).metadata.labels, undefined);
 });
 
-test('a node that joins through the API takes no pods before it is ready', async (t) => {
+test('a Node created through the API gets the not-ready taint, without duplicates', async (t) => {
   const api = await started(t);
   const taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
   t.deepEqual((await api.ok('GET', `${NODES}/far`)).spec.taints, [taint]);
@@ -42,7 +42,7 @@ test('a node that joins through the API takes no pods before it is ready', async
   t.deepEqual(tainted.spec.taints, [own, taint]);
 });
 
-test('an Ingress without a class gets the newest default one', async (t) => {
+test('an Ingress without a class gets the newest default IngressClass', async (t) => {
   const api = await started(t);
   const ingress = async (name: string, spec: object = {}, annotations = {}) => {
     const backend = { service: { name: 'web', port: { number: 80 } } };
@@ -63,7 +63,7 @@ test('an Ingress without a class gets the newest default one', async (t) => {
   t.is(await ingress('c', {}, { 'kubernetes.io/ingress.class': 'old' }), undefined);
 });
 
-test('a pod that has a node can be given no more than that has', async (t) => {
+test('a scheduled pod can be resized only on Linux and within the allocatable resources of its node', async (t) => {
   const api = await started(t);
   await api.ok('PATCH', `${NODES}/far/status`, { status: { allocatable: { cpu: '2', memory: '1Gi' } } }, MERGE);
   const sized = (cpu: string, memory = '1Mi') => [{ name: 'c', resources: { requests: { cpu, memory } } }];
@@ -83,7 +83,7 @@ test('a pod that has a node can be given no more than that has', async (t) => {
   });
 });
 
-test('a pod is resized as a whole only where its node has said that it can do that', async (t) => {
+test('a pod-level resize requires the node to declare the feature', async (t) => {
   const api = await started(t);
   const spec = { nodeName: 'far', resources: { limits: { cpu: '1' } }, containers: [{ name: 'c', image: 'app:1' }] };
   await api.ok('PATCH', `${NODES}/far/status`, { status: { allocatable: { cpu: '8' } } }, MERGE);

@@ -35,7 +35,7 @@ async function start(t: { teardown(end: () => void): void }) {
 const warningsOf = ({ headers }: Awaited<ReturnType<ApiStage['request']>>) =>
   [headers['warning'] ?? []].flat().map((line) => JSON.parse(line.slice('299 - '.length)) as string);
 
-test('a restricted namespace refuses a privileged pod in Kubernetes’ words, and warns of what would make one', async (t) => {
+test('a restricted namespace denies a privileged pod, and warns about workloads with such a template', async (t) => {
   const { api, namespace, pod } = await start(t);
   t.is((await namespace('safe', { enforce: 'restricted' })).status, 201);
   const refused = await pod('safe', 'root', PRIVILEGED);
@@ -63,7 +63,7 @@ test('a restricted namespace refuses a privileged pod in Kubernetes’ words, an
   t.deepEqual([planned.status, warningsOf(planned).length], [201, 1]);
 });
 
-test('a pod that is there may change unless it gets other images or containers', async (t) => {
+test('an existing pod is checked again only if an update changes its images or adds containers', async (t) => {
   const { api, namespace, label, pod } = await start(t);
   await namespace('old', {});
   t.is((await pod('old', 'a', PRIVILEGED)).status, 201);
@@ -78,7 +78,7 @@ test('a pod that is there may change unless it gets other images or containers',
   t.is((await api.request('PATCH', path, image, strategic)).status, 200);
 });
 
-test('labels that nobody understands are refused, but not those that were there; pods are then held to the strictest level', async (t) => {
+test('invalid pod-security labels are rejected unless already present, and then mean restricted', async (t) => {
   const { api, namespace, label, pod } = await start(t);
   const wrong =
     'Namespace "odd" is invalid: metadata.labels[pod-security.kubernetes.io/enforce]: Invalid value: "strict": must be one of privileged, baseline, restricted';
@@ -93,7 +93,7 @@ test('labels that nobody understands are refused, but not those that were there;
   t.regex((await pod('odd', 'a', {})).body.message, /violates PodSecurity "restricted:latest"/);
 });
 
-test('who makes a namespace stricter hears which of its pods would no longer be let in', async (t) => {
+test('tightening the enforce level of a namespace warns about existing pods that violate it', async (t) => {
   const { namespace, label, pod } = await start(t);
   await namespace('full', { enforce: 'privileged' });
   for (const name of ['c', 'b', 'a']) await pod('full', name, name === 'b' ? SAFE : PRIVILEGED);

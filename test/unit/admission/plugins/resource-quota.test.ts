@@ -59,7 +59,7 @@ class Quotas {
   }
 }
 
-test('of many creates at once only as many succeed as the quota has room for, while it is being counted', async (t) => {
+test('concurrent creates never exceed the quota, even while its usage is being recounted', async (t) => {
   const quotas = await Quotas.start(t, [aQuota('q', { 'count/configmaps': '25' })]);
   const answers: number[] = [];
   const creates = Array.from({ length: 400 }, async (_, i) => {
@@ -72,7 +72,7 @@ test('of many creates at once only as many succeed as the quota has room for, wh
   t.deepEqual(await quotas.used('q'), { 'count/configmaps': '25' });
   await quotas.api.ok('DELETE', `${CORE}/configmaps/${items[0].metadata.name}`);
   await quotas.api.until(async () => (await quotas.used('q'))['count/configmaps'] === '24');
-  t.is((await quotas.read('q')).metadata.annotations, undefined, 'nothing is left of the charges');
+  t.is((await quotas.read('q')).metadata.annotations, undefined, 'no pending charges remain');
   t.is((await quotas.post('configmaps', aConfig('new')))[0], 201);
 });
 
@@ -80,7 +80,7 @@ const small = { requests: { cpu: '1', memory: '1Gi' }, limits: { cpu: '2', memor
 
 for (const [title, hard, more, plural, object, why] of [
   [
-    'too much',
+    'a pod that exceeds the quota is denied',
     { cpu: '3', 'limits.memory': '1Gi', pods: '0' },
     {},
     'pods',
@@ -88,26 +88,38 @@ for (const [title, hard, more, plural, object, why] of [
     'pods "x" is forbidden: exceeded quota: q, requested: limits.memory=2Gi,pods=1, used: limits.memory=0,pods=0, limited: limits.memory=1Gi,pods=0',
   ],
   [
-    'nothing said',
+    'a pod without the required requests and limits is denied',
     { 'limits.cpu': '3', 'requests.memory': '1Gi' },
     {},
     'pods',
     aPod('x'),
     'pods "x" is forbidden: failed quota: q: must specify limits.cpu for: c; requests.memory for: c',
   ],
-  ['said by the pod as a whole', { 'limits.cpu': '3' }, {}, 'pods', aPod('x', {}, { resources: small })],
-  ['another scope', { pods: '0' }, { scopes: ['BestEffort'] }, 'pods', aPod('x', small)],
   [
-    'its scope',
+    'pod-level resources satisfy the required limits',
+    { 'limits.cpu': '3' },
+    {},
+    'pods',
+    aPod('x', {}, { resources: small }),
+  ],
+  ['a pod outside the scope is allowed', { pods: '0' }, { scopes: ['BestEffort'] }, 'pods', aPod('x', small)],
+  [
+    'a pod within the scope is denied',
     { pods: '0' },
     { scopes: ['BestEffort'] },
     'pods',
     aPod('x'),
     'pods "x" is forbidden: exceeded quota: q, requested: pods=1, used: pods=0, limited: pods=0',
   ],
-  ['another kind', { secrets: '0', 'requests.storage': '0' }, {}, 'configmaps', aConfig('x')],
   [
-    'node ports of a balancer',
+    'a kind that the quota does not limit is allowed',
+    { secrets: '0', 'requests.storage': '0' },
+    {},
+    'configmaps',
+    aConfig('x'),
+  ],
+  [
+    'the node ports of a LoadBalancer Service count',
     { 'services.nodeports': '1' },
     {},
     'services',
@@ -126,7 +138,7 @@ for (const [title, hard, more, plural, object, why] of [
     'services "x" is forbidden: exceeded quota: q, requested: services.nodeports=2, used: services.nodeports=0, limited: services.nodeports=1',
   ],
 ] as const) {
-  test(`a quota and a new object: ${title}`, async (t) => {
+  test(`quota on create: ${title}`, async (t) => {
     const quotas = await Quotas.start(t, [aQuota('q', hard, more)]);
     for (const query of ['?dryRun=All', '']) {
       t.deepEqual(await quotas.post(plural, object, query), [why ? 403 : 201, why]);
@@ -134,7 +146,7 @@ for (const [title, hard, more, plural, object, why] of [
   });
 }
 
-test('where one of several quotas refuses, the others get back what they gave; a dry run takes nothing', async (t) => {
+test('if one of several quotas denies a write the others are refunded, and a dry run charges nothing', async (t) => {
   const quotas = await Quotas.start(t, [aQuota('a', { configmaps: '5' }), aQuota('b', { 'count/configmaps': '1' })]);
   t.deepEqual(await quotas.post('configmaps', aConfig('x'), '?dryRun=All'), [201, undefined]);
   t.deepEqual(await quotas.used('a'), { configmaps: '0' });
@@ -144,14 +156,14 @@ test('where one of several quotas refuses, the others get back what they gave; a
   t.deepEqual([await quotas.used('a'), await quotas.used('b')], [{ configmaps: '1' }, { 'count/configmaps': '1' }]);
 });
 
-test('what isn’t written is given back at once', async (t) => {
+test('the charge of a failed write is refunded immediately', async (t) => {
   const quotas = await Quotas.start(t, [aQuota('q', { configmaps: '2' })]);
   t.is((await quotas.post('configmaps', aConfig('x')))[0], 201);
   t.is((await quotas.post('configmaps', aConfig('x')))[0], 409);
   t.deepEqual(await quotas.used('q'), { configmaps: '1' });
 });
 
-test('updates are charged for what they add; those that take no more are never refused', async (t) => {
+test('an update is charged for the usage that it adds, and is never denied if it adds none', async (t) => {
   const quotas = await Quotas.start(t, []);
   const { api } = quotas;
   const ports = [
@@ -179,7 +191,7 @@ test('updates are charged for what they add; those that take no more are never r
   t.deepEqual(await quotas.used('q'), { 'services.nodeports': '1' });
 });
 
-test('what is charged stays charged until its write is seen, or can’t happen any more', async (t) => {
+test('a pending charge stays until its write is observed or the charge expires', async (t) => {
   const ends: (() => void)[] = [];
   const slow: AdmissionPlugin = {
     name: 'Slow',
@@ -196,7 +208,7 @@ test('what is charged stays charged until its write is seen, or can’t happen a
   await api.until(() => ends.length === 2);
   await api.ok('POST', `${CORE}/secrets`, { ...aConfig('s'), kind: 'Secret' });
   await api.stage.clock.advance(limits.chargeMs / 2);
-  t.true(await isUsed('2'), 'it has been counted several times since');
+  t.true(await isUsed('2'), 'the charges survive several recounts');
   t.is((await quotas.post('configmaps', aConfig('c')))[0], 403);
   ends[0]!();
   t.is((await creates[0])![0], 201);
@@ -205,7 +217,7 @@ test('what is charged stays charged until its write is seen, or can’t happen a
   t.is((await quotas.read('q')).metadata.annotations, undefined);
 });
 
-test('storage that the status of a claim says it was given is charged, and refused beyond the quota', async (t) => {
+test('allocatedResources in a PVC status is charged, and denied if it exceeds the quota', async (t) => {
   const quotas = await Quotas.start(t, [aQuota('q', { 'requests.storage': '3Gi' })]);
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   await quotas.api.ok('POST', `${CORE}/persistentvolumeclaims`, { metadata: { name: 'c' }, spec });
@@ -221,5 +233,5 @@ test('storage that the status of a claim says it was given is charged, and refus
     `persistentvolumeclaims "c" is forbidden: exceeded quota: q, ${amounts}`,
   ]);
   await quotas.add(aQuota('exceeded', { 'requests.storage': '1Gi' }));
-  t.deepEqual(await report({ phase: 'Lost' }), [200, undefined], 'a status that takes nothing more passes');
+  t.deepEqual(await report({ phase: 'Lost' }), [200, undefined], 'a status update that adds no usage is allowed');
 });

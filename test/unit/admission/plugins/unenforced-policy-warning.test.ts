@@ -2,7 +2,7 @@ import test from 'ava';
 import { policyAnnotation } from '../../../../networking/policies/enforcement.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 
-test('whoever makes a network policy is warned once where it holds nothing back, and nobody is for what does act', async (t) => {
+test('creating a NetworkPolicy warns about nodes that do not enforce it, but other writes do not', async (t) => {
   const api = await ApiStage.start(t);
   const path = '/apis/networking.k8s.io/v1/namespaces/default/networkpolicies';
   const policy = {

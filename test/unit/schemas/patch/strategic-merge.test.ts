@@ -39,13 +39,13 @@ test('items with a known merge key are merged in place and others are added', (t
   t.deepEqual(object, withContainers('a', 'b'));
 });
 
-test('a patch that changes nothing gives back the same object', (t) => {
+test('a no-op patch returns the same object', (t) => {
   const object = { metadata: { finalizers: ['x'] }, ...withContainers('a', 'b') };
   const patch = { metadata: { finalizers: ['x'] }, spec: { containers: [{ name: 'b', image: 'b:1' }] } };
   t.is(applyStrategicMergePatch(object, patch, schema), object);
 });
 
-test('$patch: delete removes an item by its merge key, and fields set to null go', (t) => {
+test('$patch: delete removes an item by its merge key, and null removes a field', (t) => {
   const object = withContainers('a', 'b');
   t.deepEqual(names(patchContainers(object, { containers: [{ name: 'a', $patch: 'delete' }] })), ['b']);
   t.deepEqual(patchContainers(object, { containers: [{ name: 'a', image: null }] })[0] as unknown, { name: 'a' });
@@ -72,7 +72,7 @@ test('lists without a merging strategy are replaced as a whole', (t) => {
   t.deepEqual(result.spec.tolerations, [{ key: 'c' }]);
 });
 
-test('$setElementOrder orders the named items and keeps those of the server in their places', (t) => {
+test('$setElementOrder orders the named items and keeps server-only items in their positions', (t) => {
   const object = withContainers('s1', 'a', 's2', 'b');
   const order = (...list: string[]) => list.map((name) => ({ name }));
   const swapped = patchContainers(object, { '$setElementOrder/containers': order('b', 'a') });
@@ -84,7 +84,7 @@ test('$setElementOrder orders the named items and keeps those of the server in t
   t.deepEqual(names(added), ['new', 's1', 'a', 's2', 'b']);
 });
 
-test('a patch list that contradicts its $setElementOrder is refused', (t) => {
+test('a patch list that contradicts its $setElementOrder is rejected', (t) => {
   const patch = {
     '$setElementOrder/containers': [{ name: 'a' }, { name: 'b' }],
     containers: [
@@ -105,12 +105,12 @@ test('$retainKeys clears every field that it does not name', (t) => {
   t.throws(() => applyStrategicMergePatch(object, contradicting, schema), { name: 'UnprocessablePatchError' });
 });
 
-test('values of new fields lose their nulls and directives', (t) => {
+test('nulls and directives are stripped from the values of new fields', (t) => {
   const patch = { spec: { containers: [{ name: 'a', env: [{ name: 'X', $patch: 'delete' }], args: null }] } };
   t.deepEqual(applyStrategicMergePatch({}, patch, schema), { spec: { containers: [{ name: 'a', env: [] }] } });
 });
 
-test('an item without its merge key is refused and named', (t) => {
+test('an item without its merge key is rejected, and the error shows the item', (t) => {
   t.throws(() => patchContainers(withContainers('a'), { containers: [{ image: 'x' }] }), {
     message: 'map: {"image":"x"} does not contain declared merge key: name',
   });
