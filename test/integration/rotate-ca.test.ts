@@ -1,4 +1,4 @@
-/** The API's authority gets another key while a cluster of processes runs. */
+/** Rotates the API's CA key while a multi-process cluster is running. */
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { copyFileSync, readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** An API that runs for longer than its certificates are good. */
+/** An API server that runs for longer than its certificates are valid. */
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

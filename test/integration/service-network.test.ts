@@ -1,4 +1,4 @@
-/** Services on a real Docker Engine and a real kernel: where their addresses lead, asked from pods and from the machine. */
+/** Service routing on a real Docker Engine and a real kernel, tested from pods and from the host. */
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import net from 'node:net';
@@ -27,7 +27,7 @@ const aService = (name: string, spec: object = {}): object => ({
 const addressOf = async (k: KubectlSession, service: string): Promise<string> =>
   (await k.get(`service ${service}`)).spec.clusterIP;
 
-/** Who answers a pod, asked until all have; a refused connection answers nothing. */
+/** The names of the pods that respond to `pod`, collected until there are `count`. A refused connection adds none. */
 const answersTo = async (
   k: KubectlSession,
   pod: string,
@@ -47,7 +47,7 @@ const answersTo = async (
   return [...seen].sort();
 };
 
-/** How a connection of the machine's own ends. */
+/** Connects from the host, and returns the response or how the connection ended. */
 const dialled = (host: string, port: number): Promise<string> =>
   new Promise((resolve) => {
     const socket = net.connect({ host, port, timeout: deadlineFor(5_000) });

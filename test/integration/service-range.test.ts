@@ -1,4 +1,4 @@
-/** The range of Services where the usual one won't do, on a real Docker Engine and a real kernel. */
+/** The Service CIDR when the default one cannot be used, on a real Docker Engine and a real kernel. */
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -25,7 +25,7 @@ const aService = (spec: object = {}) => ({
 
 const addNetwork = (machine: IsolatedMachine) => machine.ip('address add 10.96.0.77/24 dev outside');
 
-/** `start`: the first three bytes of the range. */
+/** `start` is the first three bytes of the Service CIDR. */
 async function assertServed(t: ExecutionContext, k: KubectlSession, start: string): Promise<void> {
   await k.apply(aPod('web', server), aService());
   await k.ok('wait --for=condition=Ready pod/web --timeout=60s');

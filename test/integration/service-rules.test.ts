@@ -1,4 +1,7 @@
-/** The rules of generated clusters in a real kernel, asked by real connections, beside a slow model of Kubernetes. More by TROUPE_KERNEL_CLUSTERS=500. */
+/**
+ * Loads the rules of generated clusters into a real kernel, and compares real connections with a slow reference model
+ * of Kubernetes. Set TROUPE_KERNEL_CLUSTERS=500 to test more clusters.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
 import type { Frontend } from '../../networking/services/frontends.js';
@@ -14,14 +17,14 @@ import { SeededRandom } from '../simulation/world/seeded-random.js';
 
 const isIpvs = process.env['TROUPE_SERVICE_DRIVER'] === 'ipvs';
 const CLUSTERS = Number(process.env['TROUPE_KERNEL_CLUSTERS'] ?? 30);
-/** A packet that is dropped is waited for so long; who should answer gets more time. */
+/** How long to wait for a packet that should be dropped, and the longer wait for one that should be answered. */
 const [DROPPED_MS, ANSWER_MS] = [250, 10_000];
 
-/** A packet that is younger may have its answer on the way. */
+/** The response to a more recent packet may still be in flight. */
 const UNANSWERED_MS = 2_100;
 
 const why = whyNoKernel();
-/** Each has namespaces of its own, and most of its time goes in waiting for answers that must not come. */
+/** Each test has its own namespaces, and spends most of its time waiting for responses that must not arrive. */
 const withKernel = why ? test.skip : test;
 const title = (what: string) => (why ? `${what} (skipped: ${why})` : what);
 
@@ -51,7 +54,10 @@ withKernel(title(`connections go where Kubernetes leads them, in ${CLUSTERS} gen
   t.true(asked > 5 * CLUSTERS, `${asked} connections`);
 });
 
-/** The kernel picks the end, so a Service with forbidden ones may be silent, but none of these may answer. */
+/**
+ * The kernel picks the endpoint, so a Service with denied endpoints may stay silent, but no denied endpoint may
+ * respond.
+ */
 const isAsGuarded = (said: string, { open, closed }: Guarded): boolean =>
   said === 'dropped' ? closed.length > 0 : open.includes(said);
 
@@ -67,7 +73,7 @@ withKernel(title(`policies let pass what Kubernetes lets pass, in ${CLUSTERS} ge
     await Promise.all(
       guardedQuestions(cluster, policies).map(async ({ question, wanted, isOfService }) => {
         const { from, address, port } = question;
-        // On a slow machine, an answer that should not come would else be too late to be seen.
+        // Otherwise, on a slow machine, a response that should have been blocked would arrive too late to be noticed.
         const waitMs = slowness * (wanted.closed.length > 0 ? DROPPED_MS : ANSWER_MS);
         const said = await node.dial(from, inFamily(address), port, waitMs);
         if (said === 'dropped') counts[isOfService ? 'dropped behind a Service' : 'dropped']++;

@@ -1,4 +1,4 @@
-/** `npm run k -- apply` beside the real kubectl: on the same files, and on each other's objects. */
+/** Compares `npm run k -- apply` with the real kubectl, on the same files and on each other's objects. */
 import type { ExecutionContext } from 'ava';
 import { aConfigMap, aDeployment } from '../harness/a-workload.js';
 import { onCluster, type ClusterTestContext } from '../harness/on-cluster.js';

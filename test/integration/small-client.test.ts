@@ -1,4 +1,4 @@
-/** `npm run k` against a cluster with simulated nodes: what a machine without kubectl has. */
+/** The built-in client (`npm run k`), for machines without kubectl, against a cluster with simulated nodes. */
 import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,11 +1,11 @@
-/** `troupe user`: people get a certificate, a role, and are removed again. */
+/** `troupe user`: users get a certificate and a role, and can be removed. */
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { onCluster } from '../harness/on-cluster.js';
 import { rawApi } from '../harness/raw-api.js';
 import { runTroupe } from '../harness/troupe-process.js';
 
-/** What a command that must fail says. */
+/** Returns the stderr of a command that must fail. */
 async function complaint(running: Promise<{ stdout: string }>): Promise<string> {
   const said = await running.catch((error: { stderr: string }) => error.stderr);
   if (typeof said !== 'string') throw new Error(`it succeeded: ${said.stdout}`);

@@ -1,4 +1,4 @@
-/** `--authorization-config`: another server is asked first, and roles after it. */
+/** `--authorization-config`: a webhook authorizer is consulted first, and RBAC after it. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { once } from 'node:events';
 import { createServer } from 'node:https';
@@ -12,7 +12,10 @@ import { rawApi } from '../harness/raw-api.js';
 import { tlsFiles } from '../harness/tls-files.js';
 import { removeTroupe, startTroupe } from '../harness/troupe-process.js';
 
-/** Allows jane everything but secrets. Answers the folder with the files that name it. */
+/**
+ * Starts a webhook that allows jane everything except Secrets. Returns the directory with the configuration files that
+ * refer to it.
+ */
 async function companyRules(t: ExecutionContext): Promise<string> {
   const { certificatePem: cert, keyPem, caPem } = await tlsFiles();
   const server = createServer({ cert, key: keyPem }, (request, response) => {
@@ -63,7 +66,7 @@ test('a webhook allows and denies before RBAC does', async (t) => {
   t.regex(String(await as('jane', 'secrets')), /User "jane" cannot list resource "secrets" .*: company$/);
   t.regex(String(await as('joe', 'pods')), /User "joe" cannot list resource "pods"/);
 
-  // A policy hears the same.
+  // The `authorizer` of an admission policy gets the same decisions.
   const expression = "authorizer.group('').resource(object.data.what).check('get').allowed()";
   const rule = { operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'] };
   const spec = { matchConstraints: { resourceRules: [rule] }, validations: [{ expression, message: 'not for you' }] };

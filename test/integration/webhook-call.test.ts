@@ -37,7 +37,7 @@ async function aWebhook(t: { teardown(end: () => void): void }) {
   return { port, caPem: ca.certificatePem };
 }
 
-/** One that a server of this test had until now. */
+/** A port that a server of this test has just released. */
 async function closedPort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -1,4 +1,7 @@
-/** How calls reach a webhook: at its address and through a node's agent, over kept connections, and past endpoints that take none. */
+/**
+ * How calls reach a webhook: directly and through a node's agent, over keep-alive connections, and skipping endpoints
+ * that refuse connections.
+ */
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { connect, createServer } from 'node:net';
@@ -21,7 +24,7 @@ async function closedPort(): Promise<number> {
   return typeof address === 'object' && address ? address.port : 0;
 }
 
-/** Stands for the agent of the node `n1`, whose pods listen on this machine. */
+/** Simulates the agent of node `n1`, whose pods listen on this machine. */
 function busWithAgent(): MemoryBus {
   const bus = new MemoryBus();
   bus.serveStreams(nodeStreamSubject('n1'), (open: any, stream) => {
@@ -93,7 +96,7 @@ test('a write is admitted by whichever endpoint of the Service listens', async (
     const metadata = { name: `hook-${port}`, namespace: 'default', labels: { 'kubernetes.io/service-name': 'hook' } };
     const body = { addressType: 'IPv4', endpoints: [{ addresses: ['127.0.0.1'] }], ports: [{ name: '', port }] };
     const slice = { apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', metadata, ...body };
-    // Validation knows no endpoints on the machine itself.
+    // Skips validation, which rejects loopback endpoints.
     await client
       .by((asks) => ({ ask: (ask: any) => asks.ask({ ...ask, message: { ...ask.message, isJudged: true } }) }))
       .create('endpointslices.discovery.k8s.io', slice);

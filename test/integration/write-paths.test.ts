@@ -1,4 +1,7 @@
-/** Every way to write, in both settings, with a plug-in that records what it sees: each write passes the stages once, under one id. */
+/**
+ * Every write path, in the embedded and the multi-process setting, with an admission plugin that records what it sees.
+ * Each write must pass the admission stages once, under one ID.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -28,7 +31,7 @@ const home = '/api/v1/namespaces/default';
 const quiet = { print: () => {}, step: async <T>(_: string, work: () => Promise<T>) => work() } as never;
 const simulated = { runtime: 'simulated', nodes: 2 } as const;
 
-/** It changes the ConfigMaps that ask for it, as a webhook does: then every plug-in sees them once more. */
+/** Mutates the ConfigMaps that request it, like a webhook. Every plugin is then reinvoked for them. */
 const foreign: AdmissionPlugin = {
   name: 'Foreign',
   isExternal: true,
@@ -89,7 +92,7 @@ const aPod = (name: string, spec: object = {}, metadata: object = {}) => ({
   spec: { containers: [{ name: 'c', image: 'i', resources: { requests: { cpu: '10m' } } }], ...spec },
 });
 
-/** What people do to objects. */
+/** Writes that users make to objects. */
 async function writesOfUsers(t: ExecutionContext, send: Send, recorder: WriteRecorder): Promise<void> {
   const once = async (write: string, key: string, work: () => Promise<unknown>, stages = ONCE) => {
     recorder.sightings.length = 0;
@@ -140,7 +143,7 @@ async function writesOfUsers(t: ExecutionContext, send: Send, recorder: WriteRec
   };
   const scalers = '/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers';
   await once('CREATE horizontalpodautoscalers.autoscaling', 'default/h', () => send('POST', scalers, scaler));
-  // Its controller has said what it lacks, and writes nothing more for a while.
+  // Once the controller has set its conditions, it makes no further writes for a while.
   const said = `${scalers.replace('/v1/', '/v2/')}/h`;
   await waitFor(async () => (await send('GET', said)).status?.conditions !== undefined, 'conditions of the autoscaler');
   const grown = () => send('PATCH', `${scalers}/h`, { spec: { maxReplicas: 4 } }, MERGE);
@@ -153,7 +156,7 @@ async function writesOfUsers(t: ExecutionContext, send: Send, recorder: WriteRec
   await once('CREATE selfsubjectaccessreviews.authorization.k8s.io', '', () => send('POST', reviews, review));
 }
 
-/** What people do to pods, and what the cluster does for them. */
+/** Writes that users make to pods, and those that the cluster makes for them. */
 async function writesAroundPods(
   t: ExecutionContext,
   send: Send,
@@ -195,7 +198,7 @@ async function writesAroundPods(
     const about = { username: ADMIN, key: ofKey, ...(kind && { kind }) };
     const writes = recorder.stagesOf(write, about);
     t.is(writes.length, 1, write);
-    // Where a node's report was faster, the write begins anew with what is there now.
+    // If a node's status update wins the race, the write restarts from the current object.
     t.regex(writes[0]!.join(), /^(change 1,check,?)+$/, write);
   };
   const scale = () => send('PATCH', `${deployments}/d/scale`, { spec: { replicas: 2 } }, MERGE);
@@ -221,7 +224,7 @@ async function writesAroundPods(
     send('POST', `${target}/eviction`, { metadata: { name: pod.metadata.name } }),
   );
 
-  // Another scheduler's Binding is seen as its own, and not again as our scheduler's.
+  // Another scheduler's Binding is admitted once as that scheduler's write, and not again as a write of ours.
   await send('POST', `${home}/pods`, aPod('bound', { schedulerName: 'other' }));
   const binding = { metadata: { name: 'bound', annotations: { device: '3' } }, target: { name: pod.spec.nodeName } };
   await once(
@@ -234,7 +237,7 @@ async function writesAroundPods(
   t.deepEqual(recorder.stagesOf('UPDATE pods', { key: 'default/bound' }), []);
   t.like((await send('GET', `${home}/pods/bound`)).metadata.annotations, { device: '3' });
 
-  // Pods that must make way are deleted by whoever needs that.
+  // A preempted or evicted pod is deleted under the identity of the component that removes it.
   const { status } = await send('GET', `/api/v1/nodes/${pod.spec.nodeName}`);
   const cpu = String(Math.max(1, Math.floor(Number(status.allocatable.cpu) * 0.6)));
   const greedy = { containers: [{ name: 'c', image: 'i', resources: { requests: { cpu } } }], nodeName: undefined };
@@ -251,7 +254,10 @@ async function writesAroundPods(
   seen('DELETE pods', by('node-controller'), 'default/high');
 }
 
-/** A chart with a namespace of its own creates both at once: a controller makes the pod's account in between. */
+/**
+ * A chart with its own namespace creates it together with its pods. A controller must create the pods' service account
+ * in between.
+ */
 async function podsOfNewNamespaces(t: ExecutionContext, send: Send): Promise<void> {
   for (let i = 0; i < 10; i++) {
     await send('POST', '/api/v1/namespaces', { metadata: { name: `quick-${i}` } });
@@ -261,7 +267,10 @@ async function podsOfNewNamespaces(t: ExecutionContext, send: Send): Promise<voi
   }
 }
 
-/** Those that the cluster's own parts have no right to: `system:kube-scheduler: create pods/binding`. */
+/**
+ * The writes of system components that RBAC does not allow them, in the form `system:kube-scheduler: create
+ * pods/binding`.
+ */
 async function beyondRights(send: Send, { ofSystem }: WriteRecorder): Promise<string[]> {
   const beyond = Array.from(ofSystem.values(), async ({ user, groups, verbs, ...resource }) => {
     const answers = await Promise.all(
@@ -277,7 +286,7 @@ async function beyondRights(send: Send, { ofSystem }: WriteRecorder): Promise<st
   return (await Promise.all(beyond)).flat().toSorted();
 }
 
-/** Asks for a stream and gives it up once the answer has begun. */
+/** Requests a stream, and closes it as soon as the response starts. */
 function opener(kubeconfigPath: string): (target: string) => Promise<void> {
   const { clusters, users } = parse(readFileSync(kubeconfigPath, 'utf8'));
   const bytes = (data: string) => Buffer.from(data, 'base64');
