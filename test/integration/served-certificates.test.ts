@@ -24,7 +24,7 @@ async function shownBy(port: number): Promise<string> {
   return fingerprint256;
 }
 
-test('eight months later a running API shows another certificate, and the kubeconfig has another too', async (t) => {
+test('after eight months a running API server has renewed its own certificate and that of the kubeconfig', async (t) => {
   const dataDirectory = mkdtempSync(path.join(tmpdir(), 'troupe-certificates-'));
   const clock = new ManualClock();
   const names = serverNames('127.0.0.1', undefined);
@@ -44,7 +44,7 @@ test('eight months later a running API shows another certificate, and the kubeco
   const now = async () => [await shownBy(port), readFileSync(kubeconfig, 'utf8')];
   const first = await now();
   await clock.advance(244 * dayMs);
-  t.deepEqual(await now(), first, 'they are kept while they are good for four months');
+  t.deepEqual(await now(), first, 'certificates are kept while they are valid for four more months');
   await clock.advance(2 * dayMs);
   const [certificate, file] = await now();
   t.not(certificate, first[0]);

@@ -66,7 +66,7 @@ check('a Service routes another pod, the host and one of its own pods to both po
   );
   const address = await addressOf(k, 'web');
   t.deepEqual(await answersTo(k, 'client', address, 2), pods.sort());
-  t.deepEqual(await answersTo(k, pods[0], address, 2), pods, 'itself and the other');
+  t.deepEqual(await answersTo(k, pods[0], address, 2), pods, 'a pod reaches itself and the other pod');
   t.true(pods.includes(await dialled(address, 80)));
 });
 
@@ -106,7 +106,7 @@ check('pods reach the API at its Service, although it listens only locally', asy
   const seen = await k.run(['exec', 'client', '--', 'nc', '-w', '5', 'kubernetes.default', '443']);
   t.deepEqual([seen.code, seen.stderr], [0, '']);
   const answer = await requestApiFromPod(k, 'client', '/api/v1/namespaces/default/secrets');
-  t.is(answer, '403', 'with a certificate for this address, and by roles');
+  t.is(answer, '403', 'the certificate is valid for this address, and RBAC denies the request');
 });
 
 check('the endpoint of default/kubernetes is ready, and pods reach the API there', async (t, { k }) => {
@@ -163,7 +163,7 @@ check('an invalid hostIP is reported, and appears in no rule', async (t, { k }) 
   t.truthy(await eventsSay(k, 'odd', 'the hostIP "127.0.0.1 accept" is not a valid IP address'));
 });
 
-check('a new cluster takes IPVS where the kernel has it, and else nftables', async (t, { troupe }) => {
+check('a new cluster uses IPVS if the kernel supports it, and nftables otherwise', async (t, { troupe }) => {
   const { driver } = JSON.parse(readFileSync(path.join(troupe.dataDirectory, 'network.json'), 'utf8'));
   t.is(driver, existsSync('/proc/net/ip_vs') ? 'ipvs' : 'nftables');
 });

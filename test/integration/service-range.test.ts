@@ -37,7 +37,7 @@ async function assertServed(t: ExecutionContext, k: KubectlSession, start: strin
 }
 
 onIsolatedMachine(
-  'a new cluster takes a range that no network of its machine has, and keeps it',
+  'a new cluster picks a Service CIDR that overlaps no network of its machine, and keeps it',
   async (t, machine) => {
     await addNetwork(machine);
     const troupe = await machine.start();
@@ -49,7 +49,11 @@ onIsolatedMachine(
     const other = await machine.start();
     await troupe.stop();
     await runTroupe(['down', '--purge', '--data', troupe.dataDirectory], machine.owner);
-    t.deepEqual((await machine.ip('route show dev lo')).match(/^\S+/gm), ['10.96.0.0/12'], "the other cluster's stays");
+    t.deepEqual(
+      (await machine.ip('route show dev lo')).match(/^\S+/gm),
+      ['10.96.0.0/12'],
+      "the other cluster's route remains",
+    );
     await other.stop();
     const again = ['up', '--data', other.dataDirectory, '--api', '127.0.0.1:0', '--service-cidr', '172.28.0.0/16'];
     const refused = { message: /cannot be changed: this cluster already uses 10\.96\.0\.0\/12/ };
@@ -58,7 +62,7 @@ onIsolatedMachine(
 );
 
 onIsolatedMachine(
-  'an older cluster lists its node ports, and leaves a network with its addresses alone',
+  'an older cluster lists its node ports, and does not route a Service CIDR that overlaps a host network',
   async (t, machine) => {
     const older = await machine.start({ runtime: 'simulated' });
     await older.kubectl.apply(aService({ type: 'NodePort', ports: [{ port: 80, nodePort: 30_080 }] }));
@@ -79,7 +83,7 @@ onIsolatedMachine(
   },
 );
 
-const title = 'gateways and nodes learn the range that the first host has chosen';
+const title = 'gateways and nodes use the Service CIDR that the first host chose';
 
 (why ? test.serial.skip : test.serial)(why ? `${title} (skipped: ${why})` : title, async (t) => {
   const hostFlags = ['--service-cidr', '198.19.0.0/20'];
@@ -87,5 +91,5 @@ const title = 'gateways and nodes learn the range that the first host has chosen
   t.teardown(() => cluster.stop());
   await assertServed(t, cluster.kubectl, '198.19.0');
   const answer = await requestApiFromPod(cluster.kubectl, 'web', '/api/v1/namespaces/default/secrets', '198.19.0.1');
-  t.is(answer, '403', 'with a certificate for this address');
+  t.is(answer, '403', 'the certificate is valid for this address');
 });

@@ -31,7 +31,7 @@ const title = (what: string) => (why ? `${what} (skipped: ${why})` : what);
 const isAs = (said: string, wanted: Expected): boolean =>
   typeof wanted === 'string' ? said === wanted : wanted.includes(said);
 
-withKernel(title(`connections go where Kubernetes leads them, in ${CLUSTERS} generated clusters`), async (t) => {
+withKernel(title(`connections are routed as in Kubernetes, in ${CLUSTERS} generated clusters`), async (t) => {
   const node = await KernelNode.open();
   t.teardown(() => node.end());
   let asked = 0;
@@ -61,33 +61,36 @@ withKernel(title(`connections go where Kubernetes leads them, in ${CLUSTERS} gen
 const isAsGuarded = (said: string, { open, closed }: Guarded): boolean =>
   said === 'dropped' ? closed.length > 0 : open.includes(said);
 
-withKernel(title(`policies let pass what Kubernetes lets pass, in ${CLUSTERS} generated clusters`), async (t) => {
-  const node = await KernelNode.open();
-  t.teardown(() => node.end());
-  const counts = { 'answered by a Service': 0, 'dropped behind a Service': 0, answered: 0, dropped: 0 };
-  for (let seed = 1; seed <= CLUSTERS; seed++) {
-    const [cluster, policies] = [generatedCluster(new SeededRandom(seed)), generatedPolicies(seed)];
-    const inFamily = seed % 3 === 0 && !isIpvs ? withIpv6 : <Told>(told: Told) => told;
-    await node.load(inFamily(productFrontends(cluster)));
-    await node.guard({ ...policies, pods: inFamily(policies.pods), policies: inFamily(policies.policies) });
-    await Promise.all(
-      guardedQuestions(cluster, policies).map(async ({ question, wanted, isOfService }) => {
-        const { from, address, port } = question;
-        // Otherwise, on a slow machine, a response that should have been blocked would arrive too late to be noticed.
-        const waitMs = slowness * (wanted.closed.length > 0 ? DROPPED_MS : ANSWER_MS);
-        const said = await node.dial(from, inFamily(address), port, waitMs);
-        if (said === 'dropped') counts[isOfService ? 'dropped behind a Service' : 'dropped']++;
-        else counts[isOfService ? 'answered by a Service' : 'answered']++;
-        if (!isAsGuarded(said, inFamily(wanted)))
-          t.fail(`seed ${seed}: ${JSON.stringify({ question, wanted, said, cluster, policies })}`);
-      }),
-    );
-  }
-  t.log(counts);
-  for (const [what, count] of Object.entries(counts)) t.true(count > 0, `none was ${what}`);
-});
+withKernel(
+  title(`NetworkPolicies allow the same traffic as in Kubernetes, in ${CLUSTERS} generated clusters`),
+  async (t) => {
+    const node = await KernelNode.open();
+    t.teardown(() => node.end());
+    const counts = { 'answered by a Service': 0, 'dropped behind a Service': 0, answered: 0, dropped: 0 };
+    for (let seed = 1; seed <= CLUSTERS; seed++) {
+      const [cluster, policies] = [generatedCluster(new SeededRandom(seed)), generatedPolicies(seed)];
+      const inFamily = seed % 3 === 0 && !isIpvs ? withIpv6 : <Told>(told: Told) => told;
+      await node.load(inFamily(productFrontends(cluster)));
+      await node.guard({ ...policies, pods: inFamily(policies.pods), policies: inFamily(policies.policies) });
+      await Promise.all(
+        guardedQuestions(cluster, policies).map(async ({ question, wanted, isOfService }) => {
+          const { from, address, port } = question;
+          // Otherwise, on a slow machine, a response that should have been blocked would arrive too late to be noticed.
+          const waitMs = slowness * (wanted.closed.length > 0 ? DROPPED_MS : ANSWER_MS);
+          const said = await node.dial(from, inFamily(address), port, waitMs);
+          if (said === 'dropped') counts[isOfService ? 'dropped behind a Service' : 'dropped']++;
+          else counts[isOfService ? 'answered by a Service' : 'answered']++;
+          if (!isAsGuarded(said, inFamily(wanted)))
+            t.fail(`seed ${seed}: ${JSON.stringify({ question, wanted, said, cluster, policies })}`);
+        }),
+      );
+    }
+    t.log(counts);
+    for (const [what, count] of Object.entries(counts)) t.true(count > 0, `none was ${what}`);
+  },
+);
 
-withKernel(title('a UDP client whose pod has gone is led to the one that is there'), async (t) => {
+withKernel(title('a UDP client whose pod was removed is routed to the remaining pod'), async (t) => {
   const node = await KernelNode.open();
   t.teardown(() => node.end());
   const to = (end: string): Frontend => ({
@@ -102,17 +105,17 @@ withKernel(title('a UDP client whose pod has gone is led to the one that is ther
   await node.load([to('10.200.0.10')]);
   t.is(await ask(), '10.200.0.10:9001');
   await node.load([to('10.200.0.11')]);
-  if (isIpvs) t.is(await node.endFlows([to('10.200.0.11')]), 0, 'IPVS has ended them');
+  if (isIpvs) t.is(await node.endFlows([to('10.200.0.11')]), 0, 'IPVS has already removed the flows');
   else {
-    t.is(await ask(), '10.200.0.10:9001', 'the kernel leads a flow to where it began');
+    t.is(await ask(), '10.200.0.10:9001', 'conntrack keeps the flow on its original endpoint');
     t.is(await node.endFlows([to('10.200.0.11')]), 1);
   }
   t.is(await ask(), '10.200.0.11:9001');
-  t.is(await node.endFlows([to('10.200.0.11')]), 0, 'flows to ends that are there go on');
+  t.is(await node.endFlows([to('10.200.0.11')]), 0, 'flows to current endpoints are kept');
 });
 
 withKernel(
-  title('a client that got no answer from a pod that has gone is led to another from the same port'),
+  title('a TCP client that a removed pod never answered reaches another pod from the same source port'),
   async (t) => {
     const node = await KernelNode.open();
     t.teardown(() => node.end());
@@ -128,7 +131,7 @@ withKernel(
     await node.load([to(NOBODY)]);
     t.is(await ask(DROPPED_MS), 'dropped');
     await node.load([to('10.200.0.11')]);
-    if (!isIpvs) t.is(await ask(DROPPED_MS), 'dropped', 'the kernel leads it to where it began');
+    if (!isIpvs) t.is(await ask(DROPPED_MS), 'dropped', 'conntrack keeps the flow on its original endpoint');
     await pause(UNANSWERED_MS);
     const ended = await node.endFlows([], [`${NOBODY}:9001`]);
     if (!isIpvs) t.is(ended, 1);

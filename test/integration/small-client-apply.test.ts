@@ -62,21 +62,24 @@ check('lists keep the order of the manifest, as with kubectl', async (t, place) 
   }
 });
 
-check('a Deployment changes to Recreate and back, whoever made it, and a dry run says so', async (t, place) => {
-  const { small, kubectl } = appliersOf(t, place);
-  const recreate = (name: string) => aDeployment(name, { replicas: 0, spec: { strategy: { type: 'Recreate' } } });
-  for (const [name, make] of Object.entries({ small, kubectl })) {
-    await make(aDeployment(name, { replicas: 0 }));
-    const line = `apply -n ${place.namespace} --dry-run=server -f -`;
-    const tried = await runSmallClient(place.troupe.kubeconfig, line, JSON.stringify(recreate(name)));
-    t.deepEqual([tried.stdout, tried.stderr], [`deployment.apps/${name} configured (server dry run)\n`, '']);
-    t.is(await small(recreate(name)), `deployment.apps/${name} configured\n`);
-    t.deepEqual((await place.k.get(`deploy ${name}`)).spec.strategy, { type: 'Recreate' });
-    t.is(await small(recreate(name)), `deployment.apps/${name} unchanged\n`);
-    await small(aDeployment(name, { replicas: 0, spec: { strategy: { type: 'RollingUpdate' } } }));
-    t.is((await place.k.get(`deploy ${name}`)).spec.strategy.rollingUpdate.maxSurge, '25%');
-  }
-});
+check(
+  'a Deployment created by either client switches to Recreate and back, and a dry run reports the change',
+  async (t, place) => {
+    const { small, kubectl } = appliersOf(t, place);
+    const recreate = (name: string) => aDeployment(name, { replicas: 0, spec: { strategy: { type: 'Recreate' } } });
+    for (const [name, make] of Object.entries({ small, kubectl })) {
+      await make(aDeployment(name, { replicas: 0 }));
+      const line = `apply -n ${place.namespace} --dry-run=server -f -`;
+      const tried = await runSmallClient(place.troupe.kubeconfig, line, JSON.stringify(recreate(name)));
+      t.deepEqual([tried.stdout, tried.stderr], [`deployment.apps/${name} configured (server dry run)\n`, '']);
+      t.is(await small(recreate(name)), `deployment.apps/${name} configured\n`);
+      t.deepEqual((await place.k.get(`deploy ${name}`)).spec.strategy, { type: 'Recreate' });
+      t.is(await small(recreate(name)), `deployment.apps/${name} unchanged\n`);
+      await small(aDeployment(name, { replicas: 0, spec: { strategy: { type: 'RollingUpdate' } } }));
+      t.is((await place.k.get(`deploy ${name}`)).spec.strategy.rollingUpdate.maxSurge, '25%');
+    }
+  },
+);
 
 check('either client removes what the other applied, and neither warns', async (t, place) => {
   const { small, kubectl } = appliersOf(t, place);
@@ -94,7 +97,7 @@ check('either client removes what the other applied, and neither warns', async (
   t.deepEqual(await data(), { e: '5' });
 });
 
-check('what others added stays, also to an object that was not made by applying it', async (t, place) => {
+check('apply keeps fields that others added, even on an object that was not created by apply', async (t, place) => {
   const { small } = appliersOf(t, place);
   const { k } = place;
   const sidecar = (name: string) => ({ name, image: 'x:1' });
@@ -121,7 +124,7 @@ check('what others added stays, also to an object that was not made by applying 
   t.deepEqual(after.spec.template.spec.containers.map(({ name }: { name: string }) => name).sort(), ['extra', 'main']);
 });
 
-check('objects of a custom type lose what their manifest no longer has', async (t, place) => {
+check('apply removes list items that the manifest of a custom resource no longer has', async (t, place) => {
   const { small, kubectl } = appliersOf(t, place);
   const item = {
     type: 'object',
@@ -162,21 +165,21 @@ const configMap = 'apiVersion: v1\nkind: ConfigMap\n';
 const files: Readonly<Record<string, (name: string) => string>> = {
   'dates, times and points': (name) =>
     `${configMap}metadata:\n  name: ${name}\n  annotations: {built: 2024-05-01}\ndata:\n  opened: 2026-03-04\n  at: 03:30\n  folder: .\n`,
-  'a list of one type': (name) =>
+  'a typed list': (name) =>
     `apiVersion: v1\nkind: ConfigMapList\nitems:\n- metadata: {name: ${name}}\n  data: {x: "1"}\n`,
-  'line ends of old Macs': (name) =>
+  'CR line endings': (name) =>
     `${configMap}metadata:\n  name: ${name}\ndata:\n  german: Schöne Grüße\n  app.properties: |\n    color=blue\n    title=Café\n`.replaceAll(
       '\n',
       '\r',
     ),
   'a byte-order mark in the second document': (name) =>
     `${configMap}metadata: {name: first}\n---\n\ufeff${configMap}metadata: {name: ${name}}\ndata: {a: "1"}\n`,
-  'a key that is there twice': (name) =>
+  'a duplicate key': (name) =>
     `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"${name}"},"data":{"a":"1","a":"2"}}`,
 };
 
 for (const [what, fileOf] of Object.entries(files))
-  check(`a file with ${what} makes the same object with either client`, async (t, { k, troupe, namespace }) => {
+  check(`a file with ${what} produces the same object with either client`, async (t, { k, troupe, namespace }) => {
     await k.ok('apply -f -', { input: fileOf('theirs') });
     t.is((await runSmallClient(troupe.kubeconfig, `apply -n ${namespace} -f -`, fileOf('ours'))).code, 0);
     const kept = async (name: string) => {
@@ -186,14 +189,11 @@ for (const [what, fileOf] of Object.entries(files))
     t.deepEqual(await kept('ours'), await kept('theirs'));
   });
 
-check(
-  'an object of another namespace than the command names is refused, and the others are applied',
-  async (t, place) => {
-    const text = `${JSON.stringify({ ...aConfigMap('far'), metadata: { name: 'far', namespace: 'default' } })}\n${JSON.stringify(aConfigMap('near'))}`;
-    const run = (command: string) =>
-      runSmallClient(place.troupe.kubeconfig, `${command} -n ${place.namespace} -f -`, text);
-    const refused = `error: the namespace from the provided object "default" does not match the namespace "${place.namespace}". You must pass '--namespace=default' to perform this operation.\n`;
-    t.deepEqual(await run('apply'), { code: 1, stdout: 'configmap/near created\n', stderr: refused });
-    t.deepEqual(await run('delete'), { code: 1, stdout: '', stderr: refused });
-  },
-);
+check('an object whose namespace differs from -n is rejected, and the others are applied', async (t, place) => {
+  const text = `${JSON.stringify({ ...aConfigMap('far'), metadata: { name: 'far', namespace: 'default' } })}\n${JSON.stringify(aConfigMap('near'))}`;
+  const run = (command: string) =>
+    runSmallClient(place.troupe.kubeconfig, `${command} -n ${place.namespace} -f -`, text);
+  const refused = `error: the namespace from the provided object "default" does not match the namespace "${place.namespace}". You must pass '--namespace=default' to perform this operation.\n`;
+  t.deepEqual(await run('apply'), { code: 1, stdout: 'configmap/near created\n', stderr: refused });
+  t.deepEqual(await run('delete'), { code: 1, stdout: '', stderr: refused });
+});

@@ -74,7 +74,7 @@ spec:
     await k(`delete ${at}`);
   });
 
-test.serial('a Job is waited for until it is complete, and then until it is gone', async (t) => {
+test.serial("wait works for a Job's completion and for its deletion", async (t) => {
   const container = '{name: main, image: "example.test/app:1"}';
   const spec = `{template: {spec: {restartPolicy: Never, containers: [${container}]}}}`;
   await k('apply -f -', `apiVersion: batch/v1\nkind: Job\nmetadata: {name: checks}\nspec: ${spec}\n`);
@@ -105,7 +105,7 @@ test.serial('a CronJob is described with the containers of its Jobs', async (t) 
   t.is((await k('wait job/now --for=condition=Complete --timeout=20s')).code, 0);
 });
 
-test.serial('create makes a Job from an image, and objects whose names the cluster chooses', async (t) => {
+test.serial('create supports Jobs from an image, and manifests with generateName', async (t) => {
   t.is((await k('create job dated --image=example.test/app:1 -- date')).stdout, 'job.batch/dated created\n');
   const { spec } = JSON.parse((await k('get job dated -o json')).stdout);
   t.like(spec.template.spec, { restartPolicy: 'Never', containers: [{ name: 'dated', command: ['date'] }] });
@@ -116,22 +116,19 @@ test.serial('create makes a Job from an image, and objects whose names the clust
   t.regex((await k('create job now --from=cronjob/nightly')).stderr, /AlreadyExists/);
 });
 
-test.serial(
-  'apply changes what the file says, leaves the rest, and removes what the file no longer says',
-  async (t) => {
-    const file = (data: string, labels = '') =>
-      `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\n  labels: {${labels}}\ndata: {${data}}\n`;
-    t.is((await k('apply -f -', file('a: "1", b: "2"', 'x: z'))).stdout, 'configmap/settings created\n');
-    t.is((await k('apply -f -', file('a: "1", b: "2"', 'x: z'))).stdout, 'configmap/settings unchanged\n');
-    t.is((await k('apply -f -', file('a: "3"', 'x: z'))).stdout, 'configmap/settings configured\n');
-    const { data, metadata } = JSON.parse((await k('get configmap settings -o json')).stdout) as {
-      data: object;
-      metadata: { labels: object };
-    };
-    t.deepEqual(data, { a: '3' });
-    t.deepEqual(metadata.labels, { x: 'z' });
-  },
-);
+test.serial('apply updates changed fields, keeps unchanged ones, and removes omitted ones', async (t) => {
+  const file = (data: string, labels = '') =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\n  labels: {${labels}}\ndata: {${data}}\n`;
+  t.is((await k('apply -f -', file('a: "1", b: "2"', 'x: z'))).stdout, 'configmap/settings created\n');
+  t.is((await k('apply -f -', file('a: "1", b: "2"', 'x: z'))).stdout, 'configmap/settings unchanged\n');
+  t.is((await k('apply -f -', file('a: "3"', 'x: z'))).stdout, 'configmap/settings configured\n');
+  const { data, metadata } = JSON.parse((await k('get configmap settings -o json')).stdout) as {
+    data: object;
+    metadata: { labels: object };
+  };
+  t.deepEqual(data, { a: '3' });
+  t.deepEqual(metadata.labels, { x: 'z' });
+});
 
 test.serial('a watch shows existing objects and then changes', async (t) => {
   const env = { ...process.env, KUBECONFIG: troupe.kubeconfig };
@@ -147,13 +144,13 @@ test.serial('a watch shows existing objects and then changes', async (t) => {
   t.regex(await said, /^NAME +DATA +AGE\nlate +0 +\d+s\n/);
 });
 
-test.serial('a kubeconfig is read in the encoding in which PowerShell writes files', async (t) => {
+test.serial('a kubeconfig in UTF-16, as PowerShell writes it, can be read', async (t) => {
   const file = path.join(troupe.dataDirectory, 'wide.kubeconfig');
   writeFileSync(file, `\ufeff${readFileSync(troupe.kubeconfig, 'utf8')}`, 'utf16le');
   t.is((await k(`get nodes -o name --kubeconfig ${file}`)).stdout, 'node/node-1\nnode/node-2\n');
 });
 
-test.serial('what is deleted is gone when the command ends', async (t) => {
+test.serial('a deleted object is gone when delete returns', async (t) => {
   const { stdout } = await k(`delete -f ${hello}`);
   t.is(stdout, 'deployment.apps "hello" deleted\n');
   t.is((await k('get deployment hello')).stderr, 'Error from server (NotFound): deployments.apps "hello" not found\n');

@@ -14,7 +14,7 @@ const whyNot =
     : ' (skipped: needs root)';
 const asRoot = whyNot ? test.skip : test;
 
-asRoot(`the engine of the tests has a network of its own, and nothing is left of either${whyNot}`, async (t) => {
+asRoot(`the test engine has its own network namespace, and stopping it removes both${whyNot}`, async (t) => {
   const { engine, entering, stop } = await startTestEngine();
   if (engine.kind === 'absent') return t.fail(engine.reason);
   const folder = path.dirname(dockerHostOf(engine.docker).replace('unix://', ''));
@@ -25,7 +25,7 @@ asRoot(`the engine of the tests has a network of its own, and nothing is left of
   t.regex(inside('busybox', 'ip', 'link'), /docker0/);
   await stop();
   t.false(existsSync(folder));
-  t.is(inside('readlink', '/proc/self/ns/net'), '', 'nobody can enter the network any more');
+  t.is(inside('readlink', '/proc/self/ns/net'), '', 'the network namespace can no longer be entered');
 });
 
 asRoot(`with isolated mounts, the machine's kubelet directory is neither seen nor changed${whyNot}`, async (t) => {

@@ -47,7 +47,7 @@ async function closedPort(): Promise<number> {
   return port;
 }
 
-test('a webhook behind a Service is reached at its endpoint, and must prove the name of the Service', async (t) => {
+test("a webhook behind a Service is called at its endpoint, and needs a certificate for the Service's name", async (t) => {
   const { port, caPem } = await aWebhook(t);
   const to = {
     url: 'https://hook.team.svc:443/convert',

@@ -306,7 +306,7 @@ function opener(kubeconfigPath: string): (target: string) => Promise<void> {
 
 for (const [setting, start] of Object.entries({ embedded, cluster })) {
   const why = setting === 'cluster' ? whyNoCluster() : undefined;
-  const title = `every write passes the plug-ins once, under one id, whoever originates it (${setting})`;
+  const title = `every write passes the admission plugins once, under one ID, regardless of its origin (${setting})`;
   const run = why ? test.skip : test.serial;
   run(why ? `${title} (skipped: ${why})` : title, async (t) => {
     t.timeout(deadlineFor(240_000));
