@@ -22,7 +22,7 @@ function aProgram(): Command {
 
 const places = allCompletionContexts(aProgram());
 
-/** What bash offers for the last word. */
+/** Returns the bash completions for the last word. */
 function offered(...words: string[]): string[] {
   const line = words.map((word) => `'${word}'`).join(' ');
   const script = `${bashScript(places)}\nCOMP_WORDS=(troupe ${line}); COMP_CWORD=${words.length}; _troupe; printf '%s\\n' "\${COMPREPLY[@]}"`;

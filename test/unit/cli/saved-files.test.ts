@@ -1,4 +1,4 @@
-/** Files mean the same however an editor, a shell or another system saved them. */
+/** Files parse the same regardless of how an editor, a shell or another system saved them. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';

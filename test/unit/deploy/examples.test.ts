@@ -66,7 +66,7 @@ test('every flag in the examples is one of the command line', (t) => {
     texts.flatMap((text) => [...text.matchAll(/(?<=[ -] ?)--[a-z][-a-z]+/g)].map(([flag]) => flag)),
   );
   t.true(flags.size > 9);
-  const others = ['--config', '--build', '--wait', '--kubeconfig']; // Of nats-server, Docker Compose and kubectl.
+  const others = ['--config', '--build', '--wait', '--kubeconfig']; // Flags of nats-server, Docker Compose and kubectl.
   t.deepEqual(
     [...flags].filter(
       (flag) => !processFlags.includes(flag) && !otherCommands.includes(`'${flag} `) && !others.includes(flag),
@@ -94,7 +94,7 @@ test('whoever asks the kernel for its own addresses may do so', (t) => {
   const confined = units.filter((name) => /^RestrictAddressFamilies=/m.test(read(systemd, name)));
   const deaf = confined.filter((name) => !/^RestrictAddressFamilies=.*\bAF_NETLINK\b/m.test(read(systemd, name)));
   t.true(confined.length > 3);
-  t.deepEqual(deaf, ['troupe-redis.service']); // Hosts and gateways end without an answer; NATS complains.
+  t.deepEqual(deaf, ['troupe-redis.service']); // Without it, hosts and gateways exit and NATS logs an error.
 });
 
 test('the units start the troupe that is on the PATH, and that of a checkout in /opt/troupe where there is none', (t) => {
@@ -110,7 +110,7 @@ test('the units start the troupe that is on the PATH, and that of a checkout in 
   const commands = { troupe: 'up', 'troupe-host@': 'host', 'troupe-gateway@': 'gateway', 'troupe-node@': 'node' };
   for (const [unit, command] of Object.entries(commands)) {
     const [, line = ''] = /^ExecStart=(.*)$/m.exec(read(systemd, `${unit}.service`)) ?? [];
-    // As systemd reads it: quotes hold a word together, and two dollars are one.
+    // Parses the line like systemd: quotes group a word, and `$$` is a literal dollar sign.
     const [program, ...words] = [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted = word]) =>
       quoted.replaceAll('$$', '$').replace('/opt/', `${machine}/opt/`),
     );
@@ -129,7 +129,7 @@ const withSystemd = hasSystemd
 withSystemd('systemd finds nothing wrong with the units', (t) => {
   const files = units.map((name) => path.join(systemd, name));
   const { stdout, stderr } = spawnSync('systemd-analyze', ['verify', '--man=no', ...files], { encoding: 'utf8' });
-  // Servers that this machine lacks are no fault of the units.
+  // Servers that are not installed on this machine are not errors in the units.
   const complaints = `${stdout}${stderr}`
     .split('\n')
     .filter((line) => line && !/is not executable|Failed to prepare/.test(line));

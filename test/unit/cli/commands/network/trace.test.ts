@@ -42,7 +42,7 @@ const told = (one: Frontend | undefined, outcome: ProbedEndpoint['outcome'] = 'a
   tried: (one?.ends ?? []).map((end) => ({ ...end, outcome })),
 });
 
-/** All is well, but for what a case changes. */
+/** Traces a healthy setup with the changes of one case applied. */
 const traced = (changes: object) =>
   traceConnection({
     client: aPod('client', '10.200.0.9', { labels: { app: 'client' } }),
