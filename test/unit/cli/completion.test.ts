@@ -29,7 +29,7 @@ function offered(...words: string[]): string[] {
   return execFileSync('bash', ['-c', script], { encoding: 'utf8' }).split('\n').filter(Boolean);
 }
 
-test('bash offers the commands, then what belongs to the one that was typed', (t) => {
+test('bash completes commands, then the subcommands, flags and arguments of the typed command', (t) => {
   t.deepEqual(offered('c'), ['chaos', 'completion']);
   t.deepEqual(offered('up', ''), ['--data', '--demo']);
   t.deepEqual(offered('chaos', ''), ['kill']);
@@ -38,7 +38,7 @@ test('bash offers the commands, then what belongs to the one that was typed', (t
   t.deepEqual(offered('up', '--demo', '--da'), ['--data']);
 });
 
-test('the small client is completed under both of its names', (t) => {
+test('the built-in client is completed under both of its names', (t) => {
   for (const name of ['k', 'kubectl']) {
     t.true(offered(name, 'de').includes('describe'));
     t.true(offered(name, 'get', '--all').includes('--all-namespaces'));
@@ -49,7 +49,7 @@ test('after a flag that takes a value, file names are left to the shell', (t) =>
   t.deepEqual(offered('up', '--data', ''), []);
 });
 
-test('the scripts for zsh and fish are read by their shells, where those are installed', (t) => {
+test('the zsh and fish scripts pass the syntax check of their shells, if installed', (t) => {
   for (const [shell, script] of [
     ['zsh', zshScript(places)],
     ['fish', fishScript(places)],

@@ -72,7 +72,7 @@ test('`init` and `join` collect settings from the file, under any alias', (t) =>
   t.throws(() => parse('bus: nats://a', 'init'), { message: /line 1: "bus": does not apply here: a fleet runs/ });
 });
 
-test('an invalid entry is refused in one line, with the file and the line number', (t) => {
+test('an invalid entry is rejected in one line, with the file and the line number', (t) => {
   const problems = {
     'runtme: docker': 'unknown key; did you mean "runtime"?',
     '--runtime: docker': 'did you mean "runtime"?',
@@ -94,7 +94,7 @@ test('an invalid entry is refused in one line, with the file and the line number
   }
 });
 
-test('a file that is too large, is not a mapping or is not the only one is refused', (t) => {
+test('an oversized file, a file that is not a mapping and a second --config are rejected', (t) => {
   t.throws(() => parse('#'.repeat(70_000)), { message: /larger than 64 KiB/ });
   t.throws(() => parse('- nodes'), { message: /line 1: expected flag names/ });
   t.throws(() => parse('', 'up', '--config=other.yaml'), { message: /given twice/ });

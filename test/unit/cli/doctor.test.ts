@@ -28,26 +28,26 @@ const binding = (name: string, role: string, kind: string, subject: string): Bin
 const verdicts = (findings: readonly Finding[]) => findings.map(({ verdict }) => verdict);
 
 const admins: [what: string, binding: Binding, verdict: Verdict][] = [
-  ["the administrators' group", binding('cluster-admin', 'cluster-admin', 'Group', 'system:masters'), 'ok'],
-  ['a role that allows less', binding('jane', 'view', 'User', 'jane'), 'ok'],
+  ['system:masters', binding('cluster-admin', 'cluster-admin', 'Group', 'system:masters'), 'ok'],
+  ['a user with a read-only role', binding('jane', 'view', 'User', 'jane'), 'ok'],
   ['a person', binding('jane', 'cluster-admin', 'User', 'jane'), 'look'],
-  ['an account with a role that is as mighty', binding('ci', 'mighty', 'ServiceAccount', 'ci'), 'look'],
+  ['a service account with a role equal to cluster-admin', binding('ci', 'mighty', 'ServiceAccount', 'ci'), 'look'],
   ['everybody', binding('open', 'cluster-admin', 'Group', 'system:authenticated'), 'bad'],
 ];
 for (const [what, given, verdict] of admins) {
-  test(`a binding that lets ${what} do everything is ${verdict}`, (t) => {
+  test(`the cluster-admin check of a binding for ${what} reports "${verdict}"`, (t) => {
     const [finding] = adminFindings(roles, [given]);
     t.is(finding?.verdict, verdict);
     if (verdict !== 'ok') t.true(finding?.mend?.includes(`kubectl delete clusterrolebinding ${given.metadata.name}`));
   });
 }
 
-test('rights of the account that pods have by themselves are named', (t) => {
+test('permissions granted to the default service account are reported', (t) => {
   t.deepEqual(verdicts(defaultAccountFindings([binding('a', 'view', 'ServiceAccount', 'default')])), ['look']);
   t.deepEqual(verdicts(defaultAccountFindings([binding('a', 'view', 'ServiceAccount', 'web')])), ['ok']);
 });
 
-test('namespaces that let privileged pods in are named, but for those of the cluster itself', (t) => {
+test('namespaces that allow privileged pods are reported, except system namespaces', (t) => {
   const namespace = (name: string, level?: string): Namespace => ({
     metadata: { name, labels: level ? { 'pod-security.kubernetes.io/enforce': level } : {} },
   });
@@ -62,12 +62,12 @@ const servers: [bus: string, store: string, verdicts: string][] = [
   ['tls://a@10.0.0.1:4222,nats://a@10.0.0.2:4222', 'rediss://a@10.0.0.1:6379', 'ok bad ok ok'],
 ];
 for (const [bus, store, expected] of servers) {
-  test(`rights and TLS of ${bus} and ${store}: ${expected}`, (t) => {
+  test(`authentication and TLS findings for ${bus} and ${store}: ${expected}`, (t) => {
     t.is(verdicts(serverFindings(bus, store)).join(' '), expected);
   });
 }
 
-test('a file of keys that others may read is bad, and the mode that mends it is named', (t) => {
+test('a key file that others can read is reported with the chmod command that fixes it', (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-doctor-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const file = path.join(folder, 'keys');
@@ -78,7 +78,7 @@ test('a file of keys that others may read is bad, and the mode that mends it is 
   t.is(modeFinding('keys', `${file}2`)?.verdict, 'ok');
 });
 
-test('encryption counts only where Secrets are written by a key', (t) => {
+test('the encryption check passes only if Secrets are written with a key', (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-doctor-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const key = { aesgcm: { keys: [{ name: 'a', secret: btoa('x'.repeat(32)) }] } };

@@ -9,7 +9,7 @@ const up = new Command('up')
   .option('--yes');
 const start = { npm_lifecycle_event: 'start' };
 
-test('flags that npm kept are named with the line that works', (t) => {
+test('flags that npm consumed are reported with the corrected command', (t) => {
   const said = flagsTakenByNpm(up, { ...start, npm_config_data: 'true', npm_config_node_shapes: 'true' });
   t.is(
     said,
@@ -18,7 +18,7 @@ test('flags that npm kept are named with the line that works', (t) => {
   t.regex(flagsTakenByNpm(up, { ...start, npm_config_data_dir: 'true' })!, /^npm consumed --data-dir: /);
 });
 
-test('nothing is said of npm configuration, nor where npm has started nothing', (t) => {
+test('nothing is reported for npm settings, or if npm did not start the process', (t) => {
   t.is(flagsTakenByNpm(up, { ...start, npm_config_yes: 'true', npm_config_loglevel: 'silent' }), undefined);
   t.is(flagsTakenByNpm(up, { npm_config_data: 'true' }), undefined);
   t.is(flagsTakenByNpm(undefined, { ...start, npm_config_data: 'true' }), undefined);

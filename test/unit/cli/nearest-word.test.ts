@@ -4,7 +4,7 @@ import { describeUnknownCommand } from '../../../cli/commands/completion/unknown
 
 const commands = ['up', 'down', 'status', 'completion', 'host', 'gateway', 'explain-placement'];
 
-test('a swap of two letters is one change, as is a letter too many, too few or another', (t) => {
+test('a transposition, insertion, deletion or substitution each counts as one edit', (t) => {
   for (const [from, to, changes] of [
     ['status', 'status', 0],
     ['stauts', 'status', 1],
@@ -17,7 +17,7 @@ test('a swap of two letters is one change, as is a letter too many, too few or a
     t.is(editDistance(from, to), changes, `${from} → ${to}`);
 });
 
-test('the nearest command is found, and none for a word that is like none of them', (t) => {
+test('the closest command is found, and none for a dissimilar word', (t) => {
   t.is(nearestWord('stauts', commands), 'status');
   t.is(nearestWord('gatway', commands), 'gateway');
   t.is(nearestWord('explain-placment', commands), 'explain-placement');
@@ -25,7 +25,7 @@ test('the nearest command is found, and none for a word that is like none of the
   t.is(nearestWord('x', []), undefined);
 });
 
-test('an unknown command is one line that says what may have been meant', (t) => {
+test('an unknown command gets a one-line error with a suggestion', (t) => {
   t.regex(describeUnknownCommand('stauts', commands), /^unknown command "stauts"; did you mean .*status\?$/);
   t.regex(describeUnknownCommand('stop', commands), /did you mean .*down\?$/);
   t.regex(describeUnknownCommand('constructor', commands), /--help lists all commands$/);

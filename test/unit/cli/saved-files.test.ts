@@ -16,14 +16,14 @@ const utf16be = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16();
 
 const ways: Readonly<Record<string, (text: string) => Buffer>> = {
   'with a byte-order mark': (text) => Buffer.from(`\ufeff${text}`),
-  'as UTF-16 of Windows': (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
-  'as UTF-16, big end first': (text) => utf16be(`\ufeff${text}`),
-  'with line ends of Windows': (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
-  'with line ends of old Macs': (text) => Buffer.from(text.replaceAll('\n', '\r')),
-  'without a last line end': (text) => Buffer.from(text.trimEnd()),
-  'with blanks at line ends': (text) => Buffer.from(text.replaceAll('\n', ' \n')),
+  'as UTF-16LE': (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
+  'as UTF-16BE': (text) => utf16be(`\ufeff${text}`),
+  'with CRLF line endings': (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
+  'with CR line endings': (text) => Buffer.from(text.replaceAll('\n', '\r')),
+  'without a final newline': (text) => Buffer.from(text.trimEnd()),
+  'with trailing spaces': (text) => Buffer.from(text.replaceAll('\n', ' \n')),
   'with empty lines around it': (text) => Buffer.from(`\n\n${text}\n\n`),
-  'as a document of its own': (text) => Buffer.from(`---\n${text}`),
+  'with a document start marker': (text) => Buffer.from(`---\n${text}`),
 };
 
 const configMap =
@@ -43,7 +43,7 @@ const readers: Readonly<Record<string, readonly [text: string, read: (bytes: Uin
 };
 
 for (const [what, [text, read]] of Object.entries(readers))
-  test(`${what} means the same in every way of saving it`, (t) => {
+  test(`${what} parses the same in every encoding and line ending style`, (t) => {
     const expected = read(Buffer.from(text));
     for (const [way, save] of Object.entries(ways)) t.deepEqual(read(save(text)), expected, way);
   });

@@ -33,7 +33,7 @@ const fieldsOfServices = [
   'volumes',
 ];
 
-test('the compose file has only fields that Docker Compose knows, and mounts nothing but its own files, declared volumes and what `troupe rights` makes as it says', (t) => {
+test('the compose file uses only known fields, and mounts only its own, declared or generated sources', (t) => {
   const text = read(compose, 'compose.yaml');
   const { services, volumes, ...rest } = parse(text, { merge: true });
   t.deepEqual(Object.keys(rest), ['x-process', 'x-served']);
@@ -57,7 +57,7 @@ test('the compose file has only fields that Docker Compose knows, and mounts not
   t.deepEqual([...declared], []);
 });
 
-test('every flag in the examples is one of the command line', (t) => {
+test('every flag in the examples exists in the CLI', (t) => {
   const texts = [
     read(compose, 'compose.yaml'),
     ...units.filter((name) => name.includes('@')).map((name) => read(systemd, name)),
@@ -75,14 +75,14 @@ test('every flag in the examples is one of the command line', (t) => {
   );
 });
 
-test('examples that the package has, too, say nothing of npm, which starts only a checkout', (t) => {
+test('packaged examples do not mention npm, which works only in a source checkout', (t) => {
   const folder = path.join(root, 'deploy', 'examples');
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   t.true(files.length > 5);
   for (const { parentPath, name } of files) t.notRegex(read(parentPath, name), /\bnpm\b/, name);
 });
 
-test('NATS and Redis are set alike in both examples, but for the place of the data', (t) => {
+test('the NATS and Redis configurations match in both examples, except for the data directory', (t) => {
   t.is(read(systemd, 'etc', 'nats-server.conf'), read(compose, 'nats-server.conf'));
   const differs = read(systemd, 'etc', 'redis.conf')
     .split('\n')
@@ -90,14 +90,14 @@ test('NATS and Redis are set alike in both examples, but for the place of the da
   t.deepEqual(differs, ['dir /var/lib/troupe-redis']);
 });
 
-test('whoever asks the kernel for its own addresses may do so', (t) => {
+test('units that query their own network addresses are allowed AF_NETLINK', (t) => {
   const confined = units.filter((name) => /^RestrictAddressFamilies=/m.test(read(systemd, name)));
   const deaf = confined.filter((name) => !/^RestrictAddressFamilies=.*\bAF_NETLINK\b/m.test(read(systemd, name)));
   t.true(confined.length > 3);
   t.deepEqual(deaf, ['troupe-redis.service']); // Without it, hosts and gateways exit and NATS logs an error.
 });
 
-test('the units start the troupe that is on the PATH, and that of a checkout in /opt/troupe where there is none', (t) => {
+test('the units run troupe from the PATH, and fall back to a checkout in /opt/troupe', (t) => {
   const machine = mkdtempSync(path.join(tmpdir(), 'troupe-units-'));
   t.teardown(() => rmSync(machine, { recursive: true }));
   for (const [file, name] of [

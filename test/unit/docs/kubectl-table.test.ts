@@ -24,7 +24,7 @@ function rows(): Row[] {
   });
 }
 
-test('what the table of kubectl commands says works is in the test that it names', (t) => {
+test('each command that the kubectl table lists as working occurs in the test that it names', (t) => {
   const seen = rows().filter(({ file }) => file);
   t.true(seen.length > 25);
   for (const { commands, file } of seen) {
@@ -37,7 +37,7 @@ test('what the table of kubectl commands says works is in the test that it names
   }
 });
 
-test('what no test runs is said not to work', (t) => {
+test('a command without a test is listed as not working', (t) => {
   const unseen = rows().filter(({ file, works }) => !file && !works.startsWith('no:'));
   t.deepEqual(unseen, []);
 });

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { intervalOf, isNarrow, verdictOf } from '../../harness/ratio-interval.js';
 
-test('an interval holds the true ratio 19 times in 20, however many rounds there were', (t) => {
+test('the interval contains the true ratio 95% of the time, for any number of rounds', (t) => {
   let seed = 7;
   const random = () => (seed = (seed * 48_271) % 2_147_483_647) / 2_147_483_647;
   const noise = () => Array.from({ length: 12 }, random).reduce((sum, one) => sum + one, -6);
@@ -14,7 +14,7 @@ test('an interval holds the true ratio 19 times in 20, however many rounds there
   }
 });
 
-test('a limit is broken only where the whole interval lies beyond it, and a wide interval is no result', (t) => {
+test('a limit is broken only if the whole interval exceeds it, and a wide interval is inconclusive', (t) => {
   t.is(verdictOf({ ratio: 1.07, low: 1.06, high: 1.08 }, 1.05), 'broken');
   t.is(verdictOf({ ratio: 1.06, low: 1.04, high: 1.08 }, 1.05), 'held');
   t.is(verdictOf({ ratio: 1.5, low: 1.4, high: 1.6 }, 1.05), 'no result');

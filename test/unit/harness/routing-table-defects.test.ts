@@ -21,12 +21,12 @@ const aTable = (...listeners: ProxyListener[]): RoutingTable => ({
   certificates: {},
 });
 
-test('a whole table has no flaw', (t) => {
+test('a valid table has no defects', (t) => {
   const hosts = [aHost('a.example', aRule()), aHost('*.example'), aHost('')];
   t.deepEqual(findDefects(aTable(aListener(...hosts))), []);
 });
 
-test('a path or host that would be more than one word in a file is a flaw', (t) => {
+test('a path or host that is not a single safe token in a configuration file is a defect', (t) => {
   const isFound = (listener: ProxyListener) => findDefects(aTable(listener)).length > 0;
   for (const value of ['/a b', '/a\nb.example/ p1', '/a\r', '/a\u0000', '/ä', '#a', '', 'a']) {
     t.true(isFound(aListener(aHost('a.example', aRule({ path: { kind: 'prefix', value } })))), JSON.stringify(value));
@@ -36,14 +36,14 @@ test('a path or host that would be more than one word in a file is a flaw', (t) 
   }
 });
 
-test('a line break is found wherever it stands', (t) => {
+test('a line break is detected in a nested value', (t) => {
   const filters = { responseHeaders: { set: [{ name: 'x-a', value: 'b\nbind :81' }] } };
   t.deepEqual(findDefects(aTable(aListener(aHost('', aRule({ filters }))))), [
     String.raw`"b\nbind :81" has characters that no file may have`,
   ]);
 });
 
-test('what is mentioned must be there, and nothing twice', (t) => {
+test('dangling references and duplicates are defects', (t) => {
   const lost = aRule({ action: { kind: 'forward', targets: [{ weight: 1, pool: 'p2' }] } });
   t.deepEqual(findDefects(aTable(aListener(aHost('', lost), aHost('')), aListener())), [
     'http: * stands there twice',

@@ -11,7 +11,7 @@ const row = (name: string, ready: string): Table['rows'][number] => ({
   object: { metadata: { name, namespace: 'default' } },
 });
 
-test('columns are as wide as their widest cell, and those of low priority are shown only when asked for', (t) => {
+test('columns are as wide as their widest cell, and low-priority columns appear only in wide output', (t) => {
   const table = { columnDefinitions, rows: [row('a', '1/1'), row('longer-name', '0/1')] };
   t.deepEqual(new TablePrinter({ wide: false, namespaces: false }).lines(table), [
     'NAME          READY',
@@ -27,7 +27,7 @@ test('columns are as wide as their widest cell, and those of low priority are sh
   );
 });
 
-test('a watch prints the head once, and its columns stay where they are', (t) => {
+test('a watch prints the header once and keeps its column widths', (t) => {
   const printer = new TablePrinter({ wide: false, namespaces: false });
   printer.lines({ columnDefinitions, rows: [row('longer-name', '1/1')] });
   t.deepEqual(printer.lines({ columnDefinitions: null, rows: [row('a', '0/1')] }), ['a             0/1']);

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { countsOf } from '../../../../tools/test-runner/test-counts.js';
 
-test("the counts are those at the end of ava's report, and what crashed counts as failed", (t) => {
+test('counts come from the summary of the ava report, and uncaught exceptions count as failures', (t) => {
   t.deepEqual(
     countsOf(
       '  ✔ 5 tests passed is a title\n  ─\n\n  \u001B[31m1 test failed\u001B[39m\n  12 tests passed\n  3 tests skipped\n  1 uncaught exception\n',

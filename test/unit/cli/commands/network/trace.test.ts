@@ -79,23 +79,23 @@ interface Case {
 }
 
 const cases: readonly Case[] = [
-  { title: 'a pod that answers', changes: {}, outcome: 'connects', says: /every pod responds/ },
+  { title: 'a pod that responds', changes: {}, outcome: 'connects', says: /every pod responds/ },
   {
-    title: 'a Service of another namespace',
+    title: 'a Service in another namespace',
     changes: { service: undefined, otherNamespaces: ['store'] },
     outcome: 'name not found',
     says: /Service web not found in namespace shop \(the pod's namespace\)/,
     remedy: /use web\.store/,
   },
   {
-    title: 'a client that asks the DNS of its node',
+    title: 'a client that uses the DNS resolver of its node',
     changes: { client: { ...aPod('c', ''), spec: { nodeName: 'a', dnsPolicy: 'ClusterFirst', hostNetwork: true } } },
     outcome: 'name not found',
     says: /uses its node's DNS resolver/,
     remedy: /ClusterFirstWithHostNet/,
   },
   {
-    title: 'a port that the Service has not',
+    title: 'a port that the Service does not have',
     changes: { target: { name: 'web', namespace: 'shop', port: '81' } },
     outcome: 'refused',
     says: /no port 81/,
@@ -116,7 +116,7 @@ const cases: readonly Case[] = [
     remedy: /kubectl describe pod web-1 -n shop/,
   },
   {
-    title: 'a targetPort whose name no container has',
+    title: 'a named targetPort that no container declares',
     changes: {
       slices: [{ ...slice, ports: [] }],
       pods: [aPod('web-1', '10.200.0.2', { ports: [{ name: 'web', containerPort: 80 }] })],
@@ -127,14 +127,14 @@ const cases: readonly Case[] = [
     remedy: /ports are named web/,
   },
   {
-    title: 'a targetPort where nobody listens',
+    title: 'a targetPort that nothing listens on',
     changes: { node: told(front, 'refuses') },
     outcome: 'refused',
     says: /web-1 \(10\.200\.0\.2:8080\): nothing listens on that port/,
     remedy: /targetPort must be the port/,
   },
   {
-    title: 'a Service for pods of the same node',
+    title: 'a node-local Service without local endpoints',
     changes: { node: told({ ...front, ends: [], whenEmpty: 'drop' }) },
     outcome: 'no answer',
     says: /only to pods on the client's node, and node a has none/,
@@ -148,21 +148,21 @@ const cases: readonly Case[] = [
     remedy: /NetworkUnavailable/,
   },
   {
-    title: 'a rule that the machine refuses',
+    title: 'a rule that the node failed to load',
     changes: { node: { ...told(undefined), problem: 'nft: no' } },
     outcome: 'no answer',
     says: /has no rule for 10\.96\.0\.5:80: nft: no/,
     remedy: /retries within 30 seconds/,
   },
   {
-    title: 'a policy that drops it before a port where nobody listens',
+    title: 'a policy that drops traffic to a port that nothing listens on',
     changes: { ...withPolicies({ deny: ofWeb }), node: told(front, 'refuses') },
     outcome: 'no answer',
     says: /^to web-1 \(10\.200\.0\.2:8080\): not allowed by any rule$/,
     remedy: /an ingress rule from client for port 8080\/TCP/,
   },
   {
-    title: "a client that may send to the Service's address and port alone",
+    title: 'an egress policy that allows only the address and port of the Service',
     changes: withPolicies({
       out: { ...silentClient, egress: [{ to: [{ ipBlock: { cidr: '10.96.0.0/12' } }] }, { ports: [{ port: 80 }] }] },
     }),
@@ -171,19 +171,19 @@ const cases: readonly Case[] = [
     remedy: /an egress rule to the pods \(not to the Service's address\) for port 8080\/TCP/,
   },
   {
-    title: 'a policy at a node that holds nothing back',
+    title: 'a policy on a node that does not enforce policies',
     changes: withPolicies({ deny: ofWeb }, ['a']),
     outcome: 'connects',
     says: /every pod responds/,
   },
   {
-    title: 'a pod with policies that asks itself',
+    title: 'an isolated pod that connects to itself',
     changes: { ...withPolicies({ deny: ofWeb }), client: aPod('web-1', '10.200.0.2') },
     outcome: 'connects',
     says: /every pod responds/,
   },
   {
-    title: 'a client that may send nothing, and the API on its own machine',
+    title: 'a client with all egress denied that connects to the API on its own node',
     changes: {
       ...withPolicies({ silentclient: silentClient }),
       node: told({ ...front, ends: [{ address: '10.200.0.1', port: 6_443 }] }),
@@ -192,7 +192,7 @@ const cases: readonly Case[] = [
     says: /every pod responds/,
   },
   {
-    title: 'a pod of another node that lets the client in, but not its node',
+    title: 'a pod on another node that allows the client but not the node of the client',
     changes: {
       ...withPolicies({ web: { ...ofWeb, ingress: [{ from: [{ podSelector: {} }] }] } }),
       pods: [farWeb],
@@ -202,14 +202,14 @@ const cases: readonly Case[] = [
     says: /do not respond to this node's probe, which their policies may block/,
   },
   {
-    title: 'a headless Service whose pods hear nobody',
+    title: 'a headless Service whose pods deny all ingress',
     changes: { ...withPolicies({ deny: ofWeb }), ...headless },
     outcome: 'no answer',
     says: /web-1 \(10\.200\.0\.2:8080\): not allowed/,
     remedy: /ingress rule/,
   },
   {
-    title: 'another name for something outside',
+    title: 'an ExternalName Service',
     changes: withSpec({ type: 'ExternalName', externalName: 'db.example.com' }),
     outcome: 'leaves the cluster',
     says: /an alias for db\.example\.com/,
@@ -232,7 +232,7 @@ for (const { title, changes, outcome, says, remedy } of cases)
     else t.is(last.remedy, undefined);
   });
 
-test('each rule of each policy says why it lets the connection pass or not, and ends that are alike share a step', (t) => {
+test('each policy rule explains its verdict, and endpoints with the same result share a step', (t) => {
   const ends = ['10.200.0.2', '10.200.0.3', '10.200.0.4'].map((address) => ({ address, port: 8_080 }));
   const canary = { labels: { app: 'web', track: 'canary' }, ports: [{ name: 'http', containerPort: 8_080 }] };
   const trace = traced({

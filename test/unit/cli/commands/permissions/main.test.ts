@@ -16,7 +16,7 @@ function folder(t: ExecutionContext): {
   return { out, make, read: (file) => readFileSync(path.join(out, file), 'utf8') };
 }
 
-test('a second run keeps every secret, adds who is named, and takes from who is removed key, rights and password', (t) => {
+test('a second run keeps secrets, adds new members and revokes the credentials of removed ones', (t) => {
   const { out, make, read } = folder(t);
   make({ hosts: '2', gateways: '1', nodes: 'a,b' });
   const secrets = () =>
@@ -44,7 +44,7 @@ test('a second run keeps every secret, adds who is named, and takes from who is 
   }
 });
 
-test('only their owner may read secrets, no secret is in what the servers read, and agents have no password of Redis', (t) => {
+test('secrets are readable only by their owner, stay out of server configs, and agents get none for Redis', (t) => {
   const { out, make, read } = folder(t);
   make({ hosts: '1', nodes: 'a' });
   const secrets = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((name) =>
@@ -65,7 +65,7 @@ test('only their owner may read secrets, no secret is in what the servers read, 
   }
 });
 
-test('one folder serves several clusters, each in an account of its own, and allowed faults stay allowed until they are not', (t) => {
+test('one directory serves several clusters in separate accounts, and chaos stays allowed until revoked', (t) => {
   const { make, read } = folder(t);
   make({ hosts: '1', allowChaos: true });
   make({ cluster: 'test', hosts: '1' });
@@ -77,7 +77,7 @@ test('one folder serves several clusters, each in an account of its own, and all
   t.notRegex(read('nats.d/accounts.conf'), /allow: \[[^\]]*"prod\.chaos"/);
 });
 
-test('an invalid name, count or member is refused before anything is written', (t) => {
+test('an invalid name, count or member is rejected before anything is written', (t) => {
   const { out, make } = folder(t);
   const refused = (options: Partial<PermissionsOptions>, message: RegExp) => t.throws(() => make(options), { message });
   refused({ nodes: 'a,b c' }, /--nodes "b c" is not a valid name/);

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { isDynamic } from '../../../../../cli/commands/up/demo-image.js';
 
-test('a binary that needs a loader is not static, and neither is what is no binary', (t) => {
+test('a binary that needs a loader and a file that is not a binary both count as dynamic', (t) => {
   const elf = Buffer.alloc(64 + 56);
   elf.writeUInt32BE(0x7f454c46, 0);
   elf[4] = 2;
