@@ -18,7 +18,7 @@ async function contentOf(objects: Texts) {
   await content.load();
   const differences: FeedDifference[] = [];
   content.onDifference((difference) => differences.push(difference));
-  /** Undefined: deleted. */
+  /** An undefined value deletes the key. */
   const change = (changed: Texts) => {
     const events = Object.entries(changed).map(([key, text]) => {
       const kind = text === undefined ? 'deleted' : 'modified';

@@ -27,12 +27,12 @@ test('whatever an agent says, its node-link answers or refuses, and goes on for 
   };
   await fc.assert(
     fc.asyncProperty(spoiltMessages('node-a', metadata.uid), async ({ method, message }) => {
-      if (method === 'podGone') return; // That one is allowed to end the pod.
+      if (method === 'podGone') return; // This method may legitimately delete the pod.
       let wire: unknown;
       try {
         wire = decode(encode(message));
       } catch {
-        return; // Can't be said at all.
+        return; // The message cannot be encoded.
       }
       let error: unknown;
       const said = say(method, wire).catch((refusal: unknown) => (error = refusal));
@@ -58,5 +58,5 @@ test('whatever an agent says, its node-link answers or refuses, and goes on for 
   t.is(stage.pod('web')?.metadata.uid, metadata.uid);
 });
 
-/** False, after what is already due. */
+/** Resolves to false after pending callbacks have run. */
 const later = () => new Promise<boolean>((resolve) => setImmediate(() => resolve(false)));

@@ -1,4 +1,7 @@
-/** A control plane with node-links and a fleet of simulated nodes, in virtual time. Pods are bound by hand: no scheduler runs. */
+/**
+ * A control plane with node-links and a fleet of simulated nodes, in virtual time. No scheduler runs, so tests bind
+ * pods themselves.
+ */
 import { nodeLinkDefinitions } from '../../../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../../../actors/node-links/heartbeats.js';
 import type { TokenIssuer } from '../../../../actors/node-links/token-issuer.js';
@@ -23,9 +26,9 @@ export interface LinkStage {
   createPod(name: string, node: string, spec?: object, annotations?: Record<string, string>): Promise<Pod>;
   pod(name: string): Pod | undefined;
   node(name: string): Node | undefined;
-  /** `reason: message` of the events about a pod, sorted by first sight. */
+  /** Returns the events of a pod as `reason: message`, in order of first occurrence. */
   eventsOf(pod: string): string[];
-  /** Until the condition holds; moves time only when nothing else happens. */
+  /** Waits until the condition holds. Advances time only when nothing else is pending. */
   until(holds: () => boolean, withinMs?: number): Promise<void>;
 }
 

@@ -217,7 +217,10 @@ test('a new process takes up simulated pods as they were', async (t) => {
   await stage.until(() => stage.pod('web') === undefined);
 });
 
-/** An agent that runs `web` is told of generation 7, which has lost it; what it asks, and when it stops containers. */
+/**
+ * Sends store generation 7, which has lost the pod `web`, to the agent that runs it. Records the requests of the agent
+ * and when it stops containers.
+ */
 async function afterRaise(t: ExecutionContext, desiredThen: (pod: Pod) => Pod[]) {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a');
@@ -229,7 +232,7 @@ async function afterRaise(t: ExecutionContext, desiredThen: (pod: Pod) => Pod[])
   stage.bus.ask = (subject, message) => {
     if (subject !== nodeUpSubject('node-a')) return ask(subject, message);
     asked.push(message.method);
-    // The raise is only told: the store here is still of generation 0.
+    // The generation bump is only simulated: the store is still at generation 0.
     const told = message.message as object;
     if (message.method !== 'register') return ask(subject, { ...message, message: { ...told, storeGeneration: 0 } });
     return Promise.resolve({ desired: { storeGeneration: 7, revision: 2, pods: desiredThen(pod) } });

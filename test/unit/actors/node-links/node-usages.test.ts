@@ -14,7 +14,7 @@ async function running() {
   return { stage, uid, reader: new UsageReader(stage.controlPlane.directory) };
 }
 
-/** What it resolves to, and how long that took. */
+/** Returns the result of the promise and how long it took. */
 async function timed<T>(stage: LinkStage, promise: Promise<T>): Promise<[T, number]> {
   const { clock } = stage;
   const startedMs = clock.monotonic();

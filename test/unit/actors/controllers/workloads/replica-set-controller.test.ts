@@ -99,7 +99,7 @@ test('a refused create costs one call, and is shown as ReplicaFailure until it i
   const set = () => stage.get('replicasets.apps', 'default', 'web');
   await run();
   t.is(stage.errors[0], quota);
-  // The status that was written names the key once more; that is the second and last call.
+  // The status write enqueues the key once more, which causes the second and last create call.
   t.true(stage.client.calls.filter((call) => call.startsWith('create')).length <= 2);
   t.like(set().status.conditions[0], {
     type: 'ReplicaFailure',

@@ -14,7 +14,7 @@ const aSet = (spec: object, metadata: object = {}) =>
     spec: { template: { metadata: { labels } }, ...spec },
   }) as unknown as ReplicaSet;
 
-/** What it is to do, in short, and what the status says. */
+/** Returns a summary of the planned steps, the requeue time and the status. */
 function decided(owner: ReplicaSet, pods: readonly PodItem[]) {
   const { steps = [], status, requeueAtMs } = decideReplicas({ owner, pods, nowMs: NOW_MS, related: () => pods });
   const what = steps.map((step) => {

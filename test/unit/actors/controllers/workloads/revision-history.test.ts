@@ -11,7 +11,7 @@ import { encodeCanonical } from '../../../../../schemas/meta/canonical.js';
 import type { ControllerRevision, KubeObject } from '../../../../../schemas/meta/object.js';
 import { normalizeObject } from '../../../../../schemas/openapi/structural.js';
 
-/** As stored. */
+/** Returns a DaemonSet in its stored form, normalized and defaulted. */
 function aDaemonSet(image: string, more: object = {}, template: any = {}): any {
   const metadata = { labels: { app: 'web' }, ...template.metadata };
   const spec = { containers: [{ name: 'c', image }], ...template.spec };
@@ -26,7 +26,10 @@ function aDaemonSet(image: string, more: object = {}, template: any = {}): any {
   return stored;
 }
 
-/** Made by Go from the same DaemonSet: `json.Marshal` of `{"spec":{"template":…}}`, as Kubernetes' controller and conformance do it. */
+/**
+ * Go's `json.Marshal` output of `{"spec":{"template":…}}` for the same DaemonSet, as the Kubernetes controller and
+ * conformance tests produce it.
+ */
 const MADE_BY_GO = [
   String.raw`{"spec":{"template":{"$patch":"replace","metadata":{"annotations":{"z":"\u003ca\u003e \u0026 b\u2028"},"labels":{"app":"web"}},`,
   String.raw`"spec":{"containers":[{"command":["sh","-c","a \u0026\u0026 b \u003e c"],"env":[{"name":"CPU","valueFrom":{"resourceFieldRef":{"divisor":"0",`,
@@ -77,7 +80,7 @@ test('the data of a revision has the bytes that Go makes of its template', (t) =
   t.deepEqual(JSON.parse(stored).data, revision.data);
 });
 
-/** Writes what was planned. */
+/** Applies the planned writes and removals. */
 function written(known: readonly ControllerRevision[], history: ReturnType<typeof historyOf>): ControllerRevision[] {
   const all = new Map(known.map((one) => [one.metadata.name, one]));
   for (const write of [...history.writes, ...history.removals]) {

@@ -1,16 +1,19 @@
-/** For tables of decisions: pods, owners and plans as short texts. */
+/** Fixtures for decision tables: pods, owners and plans as short descriptions. */
 import type { Step } from '../../../../../actors/controllers/workloads/workload.js';
 import type { Pod } from '../../../../../schemas/meta/object.js';
 
 export const nowMs = Date.UTC(2026, 0, 1, 1);
 const LONG_AGO = '2026-01-01T00:00:00Z';
 
-/** For the metadata of a pod. */
+/** Returns the owner references for the metadata of a pod. */
 export const controlledBy = (kind: string) => ({
   ownerReferences: [{ apiVersion: 'v1', kind, name: 'owner', uid: 'uid-owner', controller: true }],
 });
 
-/** `words` say what the pod is: `ready`, `unready`, `late` (ready for 1 s), `Failed`, `Succeeded`, `Pending`, `unbound`, `ending`, `Crash`. */
+/**
+ * `words` describe the pod: `ready`, `unready`, `late` (ready for 1 s), `Failed`, `Succeeded`, `Pending`, `unbound`,
+ * `ending` (terminating) or `Crash` (CrashLoopBackOff).
+ */
 export function aPod(
   name: string,
   words: readonly string[],
@@ -49,7 +52,7 @@ export function aPod(
   } as Pod;
 }
 
-/** `create n1 n2; remove web-1`: what a plan does with pods, and the reasons of what it tells. */
+/** Summarizes the pod operations and event reasons of a plan, for example `create n1 n2; remove web-1`. */
 export function textOf(steps: readonly Step[] = []): string {
   const parts = steps.flatMap((step) => {
     if ('create' in step)

@@ -16,7 +16,7 @@ const aClaim = {
   metadata: { name: 'data-web-0', namespace: 'default' },
 };
 
-/** Keeps one pod with a name of its own, after its claim. */
+/** Starts a workload that maintains one pod with a fixed name, created after its PVC. */
 async function start(gather: Gather<KubeObject, object> = () => ({}), stored?: KubeObject) {
   const stage = new Stage();
   if (stored) stage.store.put('statefulsets.apps', stored);

@@ -31,7 +31,7 @@ const decide = (owner: StatefulSet, owned: readonly ControllerRevision[] = [], m
     ...more,
   });
 
-/** The revision that a set with such an image makes. */
+/** Returns the revision that a StatefulSet with this image creates. */
 function revisionFor(image: string, revision: number): ControllerRevision {
   const [step] = decide(aSet({}, image)).steps!;
   return { ...(step as any).write[0].create, revision };
@@ -39,7 +39,7 @@ function revisionFor(image: string, revision: number): ControllerRevision {
 
 const [old, current] = [revisionFor('old', 1), revisionFor('x', 2)];
 
-/** `0 old ready`: db-0 of the older revision. */
+/** Parses a pod such as `0 old ready`: db-0 at the older revision. */
 function aMember(text: string) {
   const [ordinal = '', age, ...words] = text.split(' ');
   const name = `db-${ordinal}`;

@@ -21,7 +21,7 @@ async function start() {
   const controller = new WorkloadController(statefulSetWorkload);
   await stage.start(controller);
   const run = () => stage.run(controller);
-  /** Runs the controller, and every pod that there is, until nothing changes. */
+  /** Runs the controller and makes every pod ready, until nothing changes. */
   const settle = async () => {
     for (let before = -1; before !== stage.store.revision; ) {
       before = stage.store.revision;
