@@ -30,7 +30,7 @@ async function contentOf(objects: Texts) {
   return { content, clock, change, position: () => content.snapshot([])[0]!.position };
 }
 
-test('hosts agree on the position of the same content, whatever they have seen on the way', async (t) => {
+test('hosts compute the same position for the same content, regardless of its history', async (t) => {
   const one = await contentOf({ a: '1', b: '2' });
   const other = await contentOf({ b: '9', c: '3' });
   t.not(one.position(), other.position());
@@ -39,7 +39,7 @@ test('hosts agree on the position of the same content, whatever they have seen o
   t.is(one.position(), other.position());
 });
 
-test('what agents do not need of an object is no difference', async (t) => {
+test('a change that leaves the projection the same produces no difference', async (t) => {
   const { change } = await contentOf({ a: '1' });
   t.deepEqual(change({ a: '1' }), []);
   t.like(change({ a: '2', b: '1' }), {
@@ -54,7 +54,7 @@ test('what agents do not need of an object is no difference', async (t) => {
   });
 });
 
-test('differences that are too large for one message follow each other', async (t) => {
+test('a difference that is too large for one message is split into a chain', async (t) => {
   const { change, position } = await contentOf({});
   const before = position();
   const large = Object.fromEntries(['a', 'b', 'c'].map((key) => [key, key.repeat(200_000)]));
@@ -67,7 +67,7 @@ test('differences that are too large for one message follow each other', async (
   t.is(differences.at(-1)!.position, position());
 });
 
-test('an agent that has not got a change yet has missed it only a second later', async (t) => {
+test('an agent counts as having missed a change only after one second', async (t) => {
   const { content, clock, change, position } = await contentOf({ a: '1' });
   const before = position();
   change({ a: '2' });
@@ -77,7 +77,7 @@ test('an agent that has not got a change yet has missed it only a second later',
   t.false(content.hasGapAt(position()));
 });
 
-test('the feed of a type that somebody may define is empty until then', async (t) => {
+test('the feed of a custom resource is empty until its CRD is served', async (t) => {
   let defined: ChangeListener = () => {};
   let [isServed, follow]: [boolean, ChangeListener] = [false, () => {}];
   const definitions = { get: () => undefined, subscribe: (one: ChangeListener) => (defined = one) };

@@ -6,7 +6,7 @@ import { fc } from '../../../harness/fast-check.js';
 import { goodMessages, spoiltMessages } from '../../schemas/messages/up-messages.js';
 import { startLinkStage } from './link-stage.js';
 
-test('whatever an agent says, its node-link answers or refuses, and goes on for the pods of its node', async (t) => {
+test('a node-link accepts or rejects any malformed agent message, and keeps serving its pods', async (t) => {
   const stage = await startLinkStage({ nodes: ['node-a', 'node-b'] });
   const { metadata } = await stage.createPod('web', 'node-a');
   await stage.until(() => stage.pod('web')?.status?.phase === 'Running');

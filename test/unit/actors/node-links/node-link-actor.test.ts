@@ -45,7 +45,7 @@ test('a pod bound to a simulated node is Running and Ready, with an address', as
   ]);
 });
 
-test('a deleted pod ends, leaves nothing on the machine, and only then leaves the API', async (t) => {
+test('a deleted pod is stopped and cleaned up on the node before it is removed from the API', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a');
   await stage.until(() => stage.pod('web')?.status?.phase === 'Running');
@@ -55,7 +55,7 @@ test('a deleted pod ends, leaves nothing on the machine, and only then leaves th
   t.deepEqual([sandboxes.length, containers.length], [0, 0]);
 });
 
-test('an extended resource that a client adds to a node’s capacity becomes allocatable, and stays until the client takes it away', async (t) => {
+test('an extended resource added to the capacity of a node is allocatable until it is removed', async (t) => {
   const stage = await startLinkStage();
   const client = stage.controlPlane.clientFor('test');
   const name = 'example.com/dongle';
@@ -75,7 +75,7 @@ test('an extended resource that a client adds to a node’s capacity becomes all
   await stage.until(() => allocatable()[name] === undefined, 15_000);
 });
 
-test('a machine that takes another’s name has none of the resources that clients added to the former one', (t) => {
+test('a different machine with the same node name does not inherit its extended resources', (t) => {
   const status = (machineID: string, capacity: object) =>
     ({ nodeInfo: { machineID }, capacity, allocatable: capacity }) as unknown as Node['status'];
   const node = { status: status('a', { cpu: '2', 'example.com/dongle': '4' }) } as Node;
@@ -84,7 +84,7 @@ test('a machine that takes another’s name has none of the resources that clien
   t.deepEqual(mergeNodeStatus(node, status('b', own))?.capacity, own as never);
 });
 
-test('labels and taints that users set on a node survive the next start of its agent', async (t) => {
+test('labels and taints that users set on a node survive an agent restart', async (t) => {
   const stage = await startLinkStage();
   const client = stage.controlPlane.clientFor('test');
   const patch = { metadata: { labels: { zone: 'z1' } }, spec: { unschedulable: true } };
@@ -96,7 +96,7 @@ test('labels and taints that users set on a node survive the next start of its a
   t.is(stage.node('node-a')!.spec?.unschedulable, true);
 });
 
-test('containers run on while their agent is away, and keep ids and start times', async (t) => {
+test('containers keep running through an agent restart, with the same IDs and start times', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a');
   await stage.until(() => stage.pod('web')?.status?.phase === 'Running');
@@ -109,7 +109,7 @@ test('containers run on while their agent is away, and keep ids and start times'
   t.deepEqual(stage.pod('web')!.status!.containerStatuses![0], before);
 });
 
-test('what no pod wants any more is removed once the control plane has answered', async (t) => {
+test('containers of a deleted pod are removed once the restarted agent reaches the control plane', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a');
   await stage.until(() => stage.pod('web')?.status?.phase === 'Running');
@@ -123,7 +123,7 @@ test('what no pod wants any more is removed once the control plane has answered'
   t.is((await machine.runtime.list()).containers.length, 0);
 });
 
-test('an agent reads only the config that its pods mention', async (t) => {
+test('an agent can read only the ConfigMaps that its pods reference', async (t) => {
   const stage = await startLinkStage({ nodes: ['node-a', 'node-b'] });
   const client = stage.controlPlane.clientFor('test');
   await client.create('configmaps', {
@@ -150,7 +150,7 @@ test('an agent reads only the config that its pods mention', async (t) => {
   await t.throwsAsync(ask('node-b'), { message: /no relationship found between node "node-b" and this object/ });
 });
 
-test('a container whose ConfigMap is missing waits with CreateContainerConfigError and starts when it comes', async (t) => {
+test('a container waits with CreateContainerConfigError until its ConfigMap exists', async (t) => {
   const stage = await startLinkStage();
   const env = [{ name: 'MODE', valueFrom: { configMapKeyRef: { name: 'settings', key: 'mode' } } }];
   await stage.createPod('web', 'node-a', { containers: [{ name: 'c', image: 'app:1', env }] });
@@ -173,7 +173,7 @@ test('heartbeats commit nothing while nothing changes', async (t) => {
   t.true(stage.clock.monotonic() - stage.heartbeats.lastSeen('node-a')! <= 5_000);
 });
 
-test('a node whose state was declared unknown speaks up with its next heartbeat', async (t) => {
+test('a node that was marked Unknown reports its status again with its next heartbeat', async (t) => {
   const stage = await startLinkStage();
   const client = stage.controlPlane.clientFor('test');
   const { uid } = stage.node('node-a')!.metadata;
@@ -189,7 +189,7 @@ test('a node whose state was declared unknown speaks up with its next heartbeat'
   t.is(stage.node('node-a')!.status?.conditions?.find(({ type }) => type === 'Ready')?.status, 'True');
 });
 
-test('a new process takes up simulated pods as they were', async (t) => {
+test('a new process adopts existing simulated pods unchanged', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a');
   await stage.until(() => stage.pod('web')?.status?.phase === 'Running');
@@ -254,7 +254,7 @@ async function afterRaise(t: ExecutionContext, desiredThen: (pod: Pod) => Pod[])
   return { asked, stops, pong, isKept: () => [...agent.pods].some(({ uid }) => uid === pod.metadata.uid) };
 }
 
-test('an agent told of a larger generation reports everything, then asks what is wanted, before it stops anything', async (t) => {
+test('after a generation bump, an agent reports all pods and registers again before it stops any', async (t) => {
   const { asked, stops, pong, isKept } = await afterRaise(t, () => []);
   t.deepEqual(asked.slice(0, 2), ['report', 'register']);
   t.deepEqual(stops, [2]);
@@ -262,14 +262,14 @@ test('an agent told of a larger generation reports everything, then asks what is
   t.deepEqual(await pong(), { storeGeneration: 7, revision: 2 });
 });
 
-test('a pod that its report brought back is not stopped', async (t) => {
+test('after a generation bump, a pod that the report of the agent restored is not stopped', async (t) => {
   const { stops, pong, isKept } = await afterRaise(t, (pod) => [pod]);
   t.deepEqual(stops, []);
   t.true(isKept());
   t.deepEqual(await pong(), { storeGeneration: 7, revision: 2 });
 });
 
-test('who has not heard of a raise can not say that a status is there, though its view shows just that', async (t) => {
+test('a report from a newer store generation is rejected, even if the cache has the same status', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a');
   await stage.until(() => stage.pod('web')?.status?.phase === 'Running');
@@ -287,7 +287,7 @@ test('who has not heard of a raise can not say that a status is there, though it
   await t.throwsAsync(report(7), { message: /the pod cache has not caught up with the current store generation/ });
 });
 
-test('whose end the store has forgotten is refused where others have its room by now, and that is told with all else', async (t) => {
+test('a finished pod that returns after a generation bump is rejected if it no longer fits the node', async (t) => {
   const stage = await startLinkStage();
   const resources = { requests: { cpu: '20' } };
   await stage.createPod('web', 'node-a', { containers: [{ name: 'c', image: 'app:1', resources }] });
@@ -311,7 +311,7 @@ test('whose end the store has forgotten is refused where others have its room by
   );
 });
 
-test('an agent is told of its own pods’ volumes alone what their driver needs, and says which drivers it has', async (t) => {
+test('an agent gets CSI driver data only for the volumes of its pods, and registers its drivers', async (t) => {
   const stage = await startLinkStage({ nodes: ['node-a', 'node-b'] });
   const client = stage.controlPlane.clientFor('test');
   const apiVersion = 'v1';
@@ -369,7 +369,7 @@ test('an agent is told of its own pods’ volumes alone what their driver needs,
   t.deepEqual((await csiNode()).spec.drivers, []);
 });
 
-test('an agent reads the certificate that an Ingress names, nothing else of its Secret, and hears of a new one', async (t) => {
+test('an agent reads only the TLS keys of a Secret that an Ingress names, and is notified of changes', async (t) => {
   const stage = await startLinkStage();
   const client = stage.controlPlane.clientFor('test');
   const secret = (name: string, more = {}) => ({
@@ -409,7 +409,7 @@ test('an agent reads the certificate that an Ingress names, nothing else of its 
   t.pass();
 });
 
-test('an agent says its format, and one that is too new for the host is told what to do and changes nothing', async (t) => {
+test('an agent reports its format, and one that is too new for the host is rejected with upgrade advice', async (t) => {
   const stage = await startLinkStage();
   const said: unknown[] = [];
   const ask = stage.bus.ask.bind(stage.bus);

@@ -24,7 +24,7 @@ async function timed<T>(stage: LinkStage, promise: Promise<T>): Promise<[T, numb
   return [result!.value, clock.monotonic() - startedMs];
 }
 
-test('what a pod uses is known a second after the first question, and from then on at once', async (t) => {
+test('the first usage query takes a second, and later ones return at once', async (t) => {
   const { stage, uid, reader } = await running();
   const [usage, tookMs] = await timed<NodeUsage | undefined>(stage, reader.of('node-a'));
   t.true(tookMs >= 1_000 && tookMs < 1_500, `${tookMs}`);
@@ -36,7 +36,7 @@ test('what a pod uses is known a second after the first question, and from then 
   t.deepEqual([again, laterMs], [usage, 0]);
 });
 
-test('a window reaches back to the question before, and after a minute without any begins anew', async (t) => {
+test('the usage window starts at the previous query, and is reset after a minute without queries', async (t) => {
   const { stage, reader } = await running();
   await timed(stage, reader.of('node-a'));
   await stage.clock.advance(15_000);
@@ -47,7 +47,7 @@ test('a window reaches back to the question before, and after a minute without a
   t.true(third!.windowMs < 1_500);
 });
 
-test('a node that is away, is unknown or answers nonsense is left out', async (t) => {
+test('a node that is unavailable, unknown or returns a malformed response is omitted', async (t) => {
   const { stage, reader } = await running();
   stage.bus.serve(nodeAskSubject('odd'), async () => ({ timeMs: 'now' }));
   const [found] = await timed(stage, reader.readAll(['node-a', 'odd', 'away']));

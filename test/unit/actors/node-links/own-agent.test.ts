@@ -4,7 +4,7 @@ import { validateUpMessage } from '../../../../schemas/messages/node-link-check.
 import { inProcessAgent } from '../../../../schemas/messages/in-process-agent.js';
 import { startLinkStage } from './link-stage.js';
 
-test('what an agent of this process says of its pods is what the check of a stranger would leave of it', async (t) => {
+test('messages from an in-process agent pass the validation for remote agents unchanged', async (t) => {
   const stage = await startLinkStage();
   const said: Ask[] = [];
   const ask = stage.bus.ask.bind(stage.bus);

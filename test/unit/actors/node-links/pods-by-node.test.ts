@@ -3,7 +3,7 @@ import { PodsByNode } from '../../../../actors/node-links/pods-by-node.js';
 import type { ChangeEvent } from '../../../../runtime/views/change.js';
 import type { ChangeListener, ResourceCache, ResourceCaches } from '../../../../runtime/views/resource-cache.js';
 
-test('pods that could not be loaded while the store was away are loaded for whoever asks next', async (t) => {
+test('a pod cache that failed to load while the store was unavailable is loaded by the next caller', async (t) => {
   let isAway = true;
   const cache = { list: () => [], subscribe: () => () => {} } as unknown as ResourceCache;
   const caches = {
@@ -18,7 +18,7 @@ test('pods that could not be loaded while the store was away are loaded for whoe
   t.is(await pods.cache(), cache);
 });
 
-test('who is told of changes of his node hears of a reload though no pod of the node is left, because its bind was lost', async (t) => {
+test('every listener is notified of a reload, even if its node has no pods after a lost binding', async (t) => {
   let tell: ChangeListener = () => {};
   const cache = {
     list: () => [],

@@ -35,7 +35,7 @@ const start = async () => {
   return { stage, run: () => stage.run(controller) };
 };
 
-test('a ReplicaSet of 3 gets 3 pods with its labels and itself as controller, and counts them', async (t) => {
+test('a ReplicaSet of 3 creates 3 pods with its labels and owner reference, and counts them', async (t) => {
   const { stage, run } = await start();
   stage.store.put('replicasets.apps', aReplicaSet(3));
   await run();
@@ -49,7 +49,7 @@ test('a ReplicaSet of 3 gets 3 pods with its labels and itself as controller, an
   t.is(stage.messages.filter((message) => message.startsWith('SuccessfulCreate: Created pod: web-')).length, 3);
 });
 
-test('a thousand pods are made once each, and the status tells of the first while others are still missing', async (t) => {
+test('1000 pods are each created once, and the status is updated before the last one is created', async (t) => {
   const { stage, run } = await start();
   stage.store.put('replicasets.apps', aReplicaSet(1000));
   await run();
@@ -60,7 +60,7 @@ test('a thousand pods are made once each, and the status tells of the first whil
   t.true(told > 0 && told < calls.findLastIndex((call) => call.startsWith('create')), `${told} of ${calls.length}`);
 });
 
-test('a pod that is deleted is replaced, also when the ReplicaSet has not changed since', async (t) => {
+test('a deleted pod is replaced even if the ReplicaSet has not changed', async (t) => {
   const { stage, run } = await start();
   stage.store.put('replicasets.apps', aReplicaSet(1));
   await run();
@@ -73,7 +73,7 @@ test('a pod that is deleted is replaced, also when the ReplicaSet has not change
   }
 });
 
-test('a run that goes on after another host has taken over makes no pods beside those that were made there', async (t) => {
+test('a reconcile that continues after another host has taken over creates no extra pods', async (t) => {
   const { stage, run } = await start();
   const former = new FakeClient(stage.store);
   const create = former.create.bind(former);
@@ -89,7 +89,7 @@ test('a run that goes on after another host has taken over makes no pods beside 
   t.is(stage.list('pods').length, 3);
 });
 
-test('a refused create costs one call, and is shown as ReplicaFailure until it is over', async (t) => {
+test('a rejected create stops the batch and sets ReplicaFailure until creates succeed', async (t) => {
   const { stage, run } = await start();
   stage.store.put('replicasets.apps', aReplicaSet(100));
   const quota = new ForbiddenError({ group: '', resource: 'pods', name: 'web-x' }, 'exceeded quota: q');
@@ -115,7 +115,7 @@ test('a refused create costs one call, and is shown as ReplicaFailure until it i
   t.is(set().status.conditions, undefined);
 });
 
-test('a template without labels makes no pod, and the status says why', async (t) => {
+test('a template without labels creates no pod and sets ReplicaFailure', async (t) => {
   const { stage, run } = await start();
   const selector = { matchExpressions: [{ key: 'app', operator: 'DoesNotExist' }] };
   stage.store.put('replicasets.apps', aReplicaSet(1, { selector, template: { spec: { containers: [] } } }));
@@ -138,7 +138,7 @@ test('a matching orphan is adopted, one that stopped matching is released', asyn
   t.true(stage.client.calls.includes('patch pods default/orphan'));
 });
 
-test('of too many pods the unassigned goes first, then the cheap, then the not ready', async (t) => {
+test('scale-down deletes unassigned pods first, then unready ones, then those with a low deletion cost', async (t) => {
   const { stage, run } = await start();
   const controlled = {
     ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: 'uid-web', controller: true }],
@@ -162,7 +162,7 @@ test('of too many pods the unassigned goes first, then the cheap, then the not r
   }
 });
 
-test('with minReadySeconds a ready pod becomes available by time, and the controller comes back for it', async (t) => {
+test('a ready pod becomes available after minReadySeconds, and the ReplicaSet is requeued for then', async (t) => {
   const { stage, run } = await start();
   const controlled = {
     ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: 'uid-web', controller: true }],
@@ -181,7 +181,7 @@ test('with minReadySeconds a ready pod becomes available by time, and the contro
   t.is(status().availableReplicas, 1);
 });
 
-test('pods that every node refuses are not made by the thousand', async (t) => {
+test('pods that every node rejects are not recreated without limit', async (t) => {
   const { stage, run } = await start();
   stage.store.put('replicasets.apps', aReplicaSet(1));
   const status = { phase: 'Failed', reason: 'SysctlForbidden' };
@@ -195,7 +195,7 @@ test('pods that every node refuses are not made by the thousand', async (t) => {
   t.is(stage.list('pods').length, 10);
 });
 
-test('what becomes of the pods of a large ReplicaSet is gathered, and a change of its spec acts at once', async (t) => {
+test('pod changes of a large ReplicaSet are batched, and a spec change is reconciled at once', async (t) => {
   const { stage, run } = await start();
   stage.store.put('replicasets.apps', aReplicaSet(200));
   await run();

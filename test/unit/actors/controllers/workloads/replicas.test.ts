@@ -30,19 +30,19 @@ const refused = Array.from({ length: 11 }, (_, i) =>
 );
 const many = (count: number) => Array.from({ length: count }, (_, i) => aPod(`p${i}`));
 const table: readonly [string, ReplicaSet, readonly PodItem[], string, number?][] = [
-  ['as many as wanted', aSet({ replicas: 1 }), [aPod('a')], ''],
-  ['one where none is said', aSet({}), [], 'create 1'],
-  ['a finished pod counts no more', aSet({ replicas: 1 }), [aPod('a', { phase: 'Failed' })], 'create 1'],
-  ['nor does one that is being deleted', aSet({ replicas: 1 }), [aPod('a', { terminating: true })], 'create 1'],
-  ['500 at once', aSet({ replicas: 2_000 }), [], 'create 500', NOW_MS + 100],
-  ['a large owner grows by half', aSet({ replicas: 9_000 }), many(3_000), 'create 1500', NOW_MS + 100],
-  ['and by 5,000 at most', aSet({ replicas: 50_000 }), many(12_000), 'create 5000', NOW_MS + 100],
-  ['the last of them need no further look', aSet({ replicas: 4_000 }), many(3_000), 'create 1000'],
-  ['the unready first', aSet({ replicas: 1 }), [aPod('a'), aPod('b', starting)], 'remove b'],
-  ['an owner that is deleted only counts', aSet({ replicas: 5 }, { deletionTimestamp: 'x' }), [], ''],
-  ['nodes that refuse are given time', aSet({ replicas: 1 }), refused, '', NOW_MS + 2_000],
+  ['nothing happens at the desired count', aSet({ replicas: 1 }), [aPod('a')], ''],
+  ['the default is one replica', aSet({}), [], 'create 1'],
+  ['a finished pod is replaced', aSet({ replicas: 1 }), [aPod('a', { phase: 'Failed' })], 'create 1'],
+  ['a terminating pod is replaced', aSet({ replicas: 1 }), [aPod('a', { terminating: true })], 'create 1'],
+  ['a burst creates 500 pods', aSet({ replicas: 2_000 }), [], 'create 500', NOW_MS + 100],
+  ['the burst of a large owner is half its size', aSet({ replicas: 9_000 }), many(3_000), 'create 1500', NOW_MS + 100],
+  ['a burst creates at most 5,000 pods', aSet({ replicas: 50_000 }), many(12_000), 'create 5000', NOW_MS + 100],
+  ['the last burst needs no requeue', aSet({ replicas: 4_000 }), many(3_000), 'create 1000'],
+  ['unready pods are deleted first', aSet({ replicas: 1 }), [aPod('a'), aPod('b', starting)], 'remove b'],
+  ['a terminating owner creates no pods', aSet({ replicas: 5 }, { deletionTimestamp: 'x' }), [], ''],
+  ['pods rejected by nodes cause a backoff', aSet({ replicas: 1 }), refused, '', NOW_MS + 2_000],
   [
-    'readiness takes time to count',
+    'minReadySeconds causes a requeue',
     aSet({ minReadySeconds: 5 }),
     [aPod('a', { readySinceMs: NOW_MS })],
     '',
@@ -55,7 +55,7 @@ for (const [title, owner, pods, what, requeueAtMs] of table)
     t.like(decided(owner, pods), { what, requeueAtMs });
   });
 
-test('the status is counted from what is seen, not from what is done', (t) => {
+test('the status reflects the observed pods, not the planned steps', (t) => {
   const pods = [aPod('a'), aPod('b', starting), aPod('c', { labels: {} }), aPod('d', { terminating: true })];
   t.deepEqual(decided(aSet({ replicas: 9 }), pods).status, {
     availableReplicas: 2,

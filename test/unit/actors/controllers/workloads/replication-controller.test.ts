@@ -31,7 +31,7 @@ const start = async () => {
   return { stage, status, run: () => stage.run(controller) };
 };
 
-test('its pods refer to a ReplicationController of v1, and its events come from replication-controller', async (t) => {
+test('pods are owned by a v1 ReplicationController, and events come from replication-controller', async (t) => {
   const { stage, status, run } = await start();
   stage.store.put('replicationcontrollers', aController(2));
   await run();
@@ -57,7 +57,7 @@ test('a pod whose labels match is adopted, and one whose labels no longer match 
   t.is(stage.client.calls[0], 'patch pods default/orphan');
 });
 
-test('what forbids its pods is in the condition ReplicaFailure until they can be made', async (t) => {
+test('a forbidden pod sets the ReplicaFailure condition until pods can be created', async (t) => {
   const { stage, status, run } = await start();
   const quota = new ForbiddenError({ group: '', resource: 'pods', name: 'web-x' }, 'exceeded quota: q');
   stage.client.refuse = (call) => {

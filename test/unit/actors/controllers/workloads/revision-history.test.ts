@@ -65,7 +65,7 @@ const everything = {
   },
 };
 
-test('the data of a revision has the bytes that Go makes of its template', (t) => {
+test('the data of a revision matches the Go encoding of its template byte for byte', (t) => {
   const { template } = aDaemonSet('httpd:2', {}, everything).spec;
   const metadata = { name: 'web-1', namespace: 'default' };
   const revision = {
@@ -108,7 +108,7 @@ function afterRollouts(images: readonly string[], more: object = {}, known?: Par
   return { revisions, shown: Object.fromEntries(shown) };
 }
 
-test('each template has a revision with a higher number; going back makes the old one the newest, under its name', (t) => {
+test('each template gets a higher revision number, and a rollback renumbers the existing revision', (t) => {
   const { revisions } = afterRollouts(['a']);
   t.like(revisions[0]!.metadata, { annotations: { 'kubernetes.io/change-cause': 'me' } });
   const { labels, ownerReferences, name } = revisions[0]!.metadata;
@@ -118,21 +118,21 @@ test('each template has a revision with a higher number; going back makes the ol
   t.deepEqual(afterRollouts(['a', 'b', 'a']).shown, { a: 3, b: 2 });
 });
 
-test('a killed controller goes on with the revision that it had made', (t) => {
+test('a restarted controller reuses the revision that it had created', (t) => {
   const { revisions } = afterRollouts(['a', 'b']);
   const { writes, current } = historyOf(aDaemonSet('b'), knownOf(revisions), daemonSetHistory);
   t.deepEqual(writes, []);
   t.is(current, revisions[1]!.metadata.name);
 });
 
-test('a default that came after the revision makes no new one', (t) => {
+test('a default introduced after the revision was stored creates no new revision', (t) => {
   const [revision] = afterRollouts(['a']).revisions;
   const { dnsPolicy: _, ...spec } = templateOf(revision!).spec!;
   const older = { ...revision!, data: revisionData({ ...templateOf(revision!), spec }) };
   t.deepEqual(historyOf(aDaemonSet('a'), knownOf([older]), daemonSetHistory).writes, []);
 });
 
-test('a name that is taken counts as a collision, and the next one is tried', (t) => {
+test('a name collision increments collisionCount, and another name is used', (t) => {
   const free = historyOf(aDaemonSet('a'), knownOf([]), daemonSetHistory);
   const isTaken = (name: string) => name === free.current;
   const other = historyOf(aDaemonSet('a'), knownOf([], { isTaken }), daemonSetHistory);
@@ -140,7 +140,7 @@ test('a name that is taken counts as a collision, and the next one is tried', (t
   t.deepEqual([free.collisionCount, other.collisionCount], [undefined, 1]);
 });
 
-test('the oldest revisions go beyond the limit, but never those that pods have', (t) => {
+test('the oldest revisions over revisionHistoryLimit are deleted, except those that pods use', (t) => {
   const images = ['a', 'b', 'c', 'd', 'e'];
   t.deepEqual(afterRollouts(images, { revisionHistoryLimit: 2 }).shown, { c: 3, d: 4, e: 5 });
   t.deepEqual(afterRollouts(images, { revisionHistoryLimit: 0 }).shown, { e: 5 });

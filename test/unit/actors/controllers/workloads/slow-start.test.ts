@@ -1,7 +1,7 @@
 import test from 'ava';
 import { slowStart } from '../../../../../actors/controllers/workloads/slow-start.js';
 
-test('a part of a call is not made, nor waited for', async (t) => {
+test('a fractional count is rounded down', async (t) => {
   const made: number[] = [];
   const make = async (ordinal: number) => void made.push(ordinal);
   t.deepEqual(await slowStart(0.5, make), { created: 0, error: undefined });
@@ -9,7 +9,7 @@ test('a part of a call is not made, nor waited for', async (t) => {
   t.deepEqual(made, [0, 1]);
 });
 
-test('batches double up to 128, so a refusal late in a long row costs no more calls than that', async (t) => {
+test('batches double up to 128, so a late rejection wastes at most 128 calls', async (t) => {
   let calls = 0;
   const { created } = await slowStart(5_000, async (ordinal) => {
     calls++;

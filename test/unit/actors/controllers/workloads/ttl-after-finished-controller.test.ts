@@ -14,7 +14,7 @@ async function onStage(text: string, ttlSecondsAfterFinished?: number) {
   return { stage, run: () => stage.run(controller), left: () => stage.list('jobs.batch').length };
 }
 
-test('a finished Job goes when its time is over, which may be at once', async (t) => {
+test('a finished Job is deleted when its TTL expires, and at once with a TTL of 0', async (t) => {
   const { stage, left, run } = await onStage('01:00 Failed', 100);
   t.deepEqual([left(), stage.outcomes], [1, [{ kind: 'again', afterMs: 70_000 }]]);
   await stage.clock.advance(70_000);
@@ -24,12 +24,12 @@ test('a finished Job goes when its time is over, which may be at once', async (t
   t.is((await onStage('01:00 Complete', 0)).left(), 0);
 });
 
-test('one that runs stays, and so does one without a time', async (t) => {
+test('a running Job and a Job without a TTL are kept', async (t) => {
   t.is((await onStage('01:00 running', 0)).left(), 1);
   t.is((await onStage('01:00 Complete')).left(), 1);
 });
 
-test('one that its CronJob has not noted yet stays so long, or it would be made again', async (t) => {
+test('a Job is kept until its CronJob has recorded it, so that it is not created again', async (t) => {
   const { stage, left, run } = await onStage('01:00 Complete', 300);
   await stage.clock.advance(300_000);
   for (const [last, jobs] of [

@@ -45,7 +45,7 @@ async function start(gather: Gather<KubeObject, object> = () => ({}), stored?: K
   return { stage, status, run: () => stage.run(controller) };
 }
 
-test('steps are taken in their order, and a pod may have a name of its own', async (t) => {
+test('steps run in order, and a pod can have a fixed name', async (t) => {
   const { stage, status, run } = await start();
   await run();
   const creations = stage.client.calls.filter((call) => call.startsWith('create'));
@@ -53,7 +53,7 @@ test('steps are taken in their order, and a pod may have a name of its own', asy
   t.deepEqual(status(), { replicas: 1 });
 });
 
-test('a step that fails ends the run: later ones wait, the status says why, and the error brings a retry', async (t) => {
+test('a failed step skips later steps, is reported in the status and causes a retry', async (t) => {
   const { stage, status, run } = await start();
   const refusal = new ForbiddenError({ group: '', resource: 'persistentvolumeclaims', name: 'data-web-0' }, 'no');
   stage.client.refuse = (call) => {
@@ -65,7 +65,7 @@ test('a step that fails ends the run: later ones wait, the status says why, and 
   t.deepEqual(status(), { replicas: 0, why: refusal.message });
 });
 
-test('what is gathered may need a write first: then the owner is looked at again, and decided by what is there then', async (t) => {
+test('if gathering needs a write first, the owner is reconciled again with the new state', async (t) => {
   let looks = 0;
   const { stage, run } = await start(() => (++looks === 1 ? undefined : {}));
   await run();
@@ -73,7 +73,7 @@ test('what is gathered may need a write first: then the owner is looked at again
   t.is(stage.list('pods').length, 1);
 });
 
-test('the log tells of owners that only an earlier version had stored', async (t) => {
+test('owners that an earlier version stored but never reconciled are logged', async (t) => {
   const { stage } = await start(undefined, { ...aSet, spec: { selector } } as never);
   t.deepEqual(
     stage.logged.map(({ count, first }) => [count, first]),

@@ -75,52 +75,72 @@ const news = ['0 new ready', '1 new ready', '2 new ready'];
 const olds = ['0 old ready', '1 old ready', '2 old ready'];
 
 const table: readonly [string, Given, string][] = [
-  ['the first pod comes alone', {}, 'create db-0'],
-  ['the next one when it is ready', { pods: ['0 new ready'] }, 'create db-1'],
-  ['and not before', { pods: ['0 new unready'] }, ''],
-  ['nor before minReadySeconds have passed', { pods: ['0 new late'], spec: { minReadySeconds: 5 } }, ''],
-  ['a hole is filled first', { pods: ['0 new ready', '2 new ready'] }, 'create db-1'],
-  ['a name is taken until its pod is gone', { pods: ['0 new ready ending'] }, ''],
-  ['a failed pod makes room for itself', { pods: ['0 new Failed'] }, 'remove db-0'],
-  ['but not before its time', { pods: ['0 new Failed'], waiting: ['db-0'] }, ''],
-  ['so does one that succeeded', { pods: ['0 new Succeeded'] }, 'remove db-0'],
-  ['with Parallel all come at once', { spec: parallel }, 'create db-0 db-1 db-2'],
+  ['only the first pod is created at first', {}, 'create db-0'],
+  ['the next pod is created once the previous one is ready', { pods: ['0 new ready'] }, 'create db-1'],
+  ['the next pod waits while the previous one is unready', { pods: ['0 new unready'] }, ''],
+  ['the next pod waits for minReadySeconds', { pods: ['0 new late'], spec: { minReadySeconds: 5 } }, ''],
+  ['a missing ordinal is filled first', { pods: ['0 new ready', '2 new ready'] }, 'create db-1'],
+  ['a terminating pod is not replaced until it is gone', { pods: ['0 new ready ending'] }, ''],
+  ['a failed pod is deleted so that it can be recreated', { pods: ['0 new Failed'] }, 'remove db-0'],
+  ['a failed pod is kept during its backoff', { pods: ['0 new Failed'], waiting: ['db-0'] }, ''],
+  ['a succeeded pod is deleted so that it can be recreated', { pods: ['0 new Succeeded'] }, 'remove db-0'],
+  ['with Parallel, all pods are created at once', { spec: parallel }, 'create db-0 db-1 db-2'],
   [
-    'and nobody waits for another',
+    'with Parallel, no pod waits for another',
     { pods: ['0 new unready', '2 new Failed'], spec: parallel },
     'create db-1; remove db-2',
   ],
-  ['ordinals may start elsewhere', { spec: { ordinals: { start: 5 }, replicas: 2 } }, 'create db-5'],
+  ['ordinals.start sets the first ordinal', { spec: { ordinals: { start: 5 }, replicas: 2 } }, 'create db-5'],
 
+  ['scale-down deletes the highest ordinal first', { pods: [...news, '3 new ready', '4 new ready'] }, 'remove db-4'],
+  ['scale-down deletes one pod at a time', { pods: [...news, '3 new ready', '4 new ready ending'] }, ''],
   [
-    'the highest pod goes first when there are too many',
-    { pods: [...news, '3 new ready', '4 new ready'] },
+    'scale-down does not delete an unready pod while a lower one is unready',
+    { pods: [...news, '3 new unready', '4 new unready'] },
+    '',
+  ],
+  [
+    'scale-down deletes a pod that cannot start even if a lower one is unready',
+    { pods: [...news, '3 new Crash', '4 new Crash'] },
     'remove db-4',
   ],
-  ['one at a time', { pods: [...news, '3 new ready', '4 new ready ending'] }, ''],
-  ['one that does not serve waits for a lower one', { pods: [...news, '3 new unready', '4 new unready'] }, ''],
-  ['but not one that cannot start', { pods: [...news, '3 new Crash', '4 new Crash'] }, 'remove db-4'],
-  ['unless it is the lowest', { pods: [...news, '3 new ready', '4 new unready'] }, 'remove db-4'],
-  ['none goes while a wanted one does not serve', { pods: ['0 new unready', ...news.slice(1), '3 new ready'] }, ''],
   [
-    'with Parallel all go at once',
+    'scale-down deletes an unready pod if it is the lowest unready one',
+    { pods: [...news, '3 new ready', '4 new unready'] },
+    'remove db-4',
+  ],
+  ['scale-down waits while a desired pod is unready', { pods: ['0 new unready', ...news.slice(1), '3 new ready'] }, ''],
+  [
+    'with Parallel, scale-down deletes all surplus pods at once',
     { pods: [...news, '3 new ready', '4 new unready'], spec: parallel },
     'remove db-4 db-3',
   ],
 
-  ['a rollout begins with the highest pod', { pods: olds }, 'remove db-2'],
-  ['goes on when the new one is ready', { pods: [...olds.slice(0, 2), '2 new ready'] }, 'remove db-1'],
-  ['and not before, with Parallel neither', { pods: [...olds.slice(0, 2), '2 new unready'], spec: parallel }, ''],
-  ['it ends at the partition', { pods: ['0 old ready', '1 old ready', '2 new ready'], spec: partition(2) }, ''],
-  ['OnDelete leaves it to people', { pods: olds, spec: { updateStrategy: { type: 'OnDelete' } } }, ''],
-  ['an old pod that only runs unready is left alone', { pods: [...olds.slice(0, 2), '2 old unready'] }, ''],
+  ['a rollout starts with the highest ordinal', { pods: olds }, 'remove db-2'],
+  ['a rollout continues once the new pod is ready', { pods: [...olds.slice(0, 2), '2 new ready'] }, 'remove db-1'],
   [
-    'one that cannot start makes room for the mended template',
+    'a rollout waits for an unready new pod, even with Parallel',
+    { pods: [...olds.slice(0, 2), '2 new unready'], spec: parallel },
+    '',
+  ],
+  ['a rollout stops at the partition', { pods: ['0 old ready', '1 old ready', '2 new ready'], spec: partition(2) }, ''],
+  ['with OnDelete, no pod is replaced', { pods: olds, spec: { updateStrategy: { type: 'OnDelete' } } }, ''],
+  ['an old pod that is running but unready is left alone', { pods: [...olds.slice(0, 2), '2 old unready'] }, ''],
+  [
+    'an old pod that cannot start is replaced when the template is fixed',
     { pods: [...olds.slice(0, 2), '2 old Crash'] },
     'ReplacingBrokenPod; remove db-2',
   ],
-  ['but not below the partition', { pods: ['0 old Crash', ...olds.slice(1)], spec: partition(1) }, ''],
-  ['nor where it is of the newest template itself', { pods: [...olds.slice(0, 2), '2 new Crash'] }, ''],
+  [
+    'a pod that cannot start is not replaced below the partition',
+    { pods: ['0 old Crash', ...olds.slice(1)], spec: partition(1) },
+    '',
+  ],
+  [
+    'a pod that cannot start is not replaced if it has the newest template',
+    { pods: [...olds.slice(0, 2), '2 new Crash'] },
+    '',
+  ],
 ];
 
 for (const [title, given, expected] of table)
@@ -131,7 +151,7 @@ const toldBy = ({ steps = [] }: ReturnType<typeof decide>) =>
 
 const createdBy = (given: Given) => decided(given).steps!.flatMap((step) => ('create' in step ? step.create : []));
 
-test('a pod below the partition comes back as it was, others as they shall be', (t) => {
+test('a pod below the partition is recreated at the current revision, others at the update revision', (t) => {
   const [low] = createdBy({ pods: olds.slice(1), spec: partition(1) });
   const [high] = createdBy({ pods: [olds[0]!, olds[2]!], spec: partition(1) });
   t.deepEqual([low!.template.spec!.containers[0]!.image, high!.template.spec!.containers[0]!.image], ['old', 'x']);
@@ -140,7 +160,7 @@ test('a pod below the partition comes back as it was, others as they shall be', 
   t.like(low, { name: 'db-0', distinguisher: '0', template: { spec: { hostname: 'db-0', subdomain: 'db' } } });
 });
 
-test('a lost label is written anew', (t) => {
+test('missing identity labels are restored', (t) => {
   const pod = { ...aMember('0 new ready'), labels: { app: 'db' } };
   const plan = decide(aSet({ replicas: 1 }), [current], { pods: [pod] });
   const writes = plan.steps!.flatMap((step) => ('write' in step ? step.write : []));
@@ -148,7 +168,7 @@ test('a lost label is written anew', (t) => {
   t.like(writes[0], { type: 'pods', by: { metadata: { labels } } });
 });
 
-test('the status moves to the new revision when all pods have it and have been ready for long enough', (t) => {
+test('currentRevision advances once all pods are updated and available', (t) => {
   const current1 = (given: Given) => (decided(given).status() as any).currentRevision;
   t.is(current1({ pods: [...olds.slice(0, 2), '2 new ready'] }), old.metadata.name);
   t.is(current1({ pods: news }), current.metadata.name);
@@ -156,7 +176,7 @@ test('the status moves to the new revision when all pods have it and have been r
   t.is(current1({ pods: news, spec: { updateStrategy: { type: 'OnDelete' } } }), current.metadata.name);
 });
 
-test('pods that end count as replicas, but not as those of a revision', (t) => {
+test('terminating pods count toward replicas, but not toward currentReplicas', (t) => {
   const status = decided({ pods: ['0 old ready', '1 old ready ending', '2 new unready'] }).status();
   t.deepEqual(status as any, {
     availableReplicas: 2,
@@ -189,7 +209,7 @@ const retention = (whenDeleted: string, whenScaled: string) => ({
   persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled },
 });
 
-test('a claim comes before its pod, and is used if it is there', (t) => {
+test('a PVC is created before its pod, and an existing one is reused', (t) => {
   const { writes, text } = writesOf({}, new Map());
   t.is(text, 'SuccessfulCreate; create db-0');
   t.like(writes[0].create, { metadata: { name: 'data-db-0', labels: { app: 'db' } } });
@@ -197,12 +217,12 @@ test('a claim comes before its pod, and is used if it is there', (t) => {
   t.deepEqual(writesOf({}, aClaim()), { writes: [], text: 'create db-0' });
 });
 
-test('a claim that is going holds up its pod', (t) => {
+test('a PVC that is being deleted blocks its pod', (t) => {
   t.is(writesOf({}, aClaim({ deletionTimestamp: '2026-01-01T00:00:00Z' })).text, 'FailedCreate');
   t.is(writesOf({}, aClaim({ ownerReferences: [{ ...podRef, uid: 'gone' }] })).text, 'FailedCreate');
 });
 
-test('claims belong to whoever takes them along', (t) => {
+test('the owner references of PVCs follow the retention policy', (t) => {
   const ofDeleted = writesOf(retention('Delete', 'Retain'), new Map()).writes[0].create;
   t.like(ofDeleted.metadata.ownerReferences[0], setRef);
   const references = (spec: object, known: Map<string, OwnershipInfo>) =>
@@ -221,7 +241,7 @@ test('claims belong to whoever takes them along', (t) => {
   t.deepEqual(references(retention('Delete', 'Delete'), aClaim({ ownerReferences: [stranger] })), []);
 });
 
-test('a claim is written before the pod goes that takes it along, and comes back if the pod is wanted again', (t) => {
+test('with whenScaled Delete, a pod owns its PVC before it is deleted, and scaling up reverts that', (t) => {
   const shrunk = decide(aSet({ replicas: 0, ...claims, ...retention('Retain', 'Delete') }), [current], {
     pods: [aMember('0 new ready')],
     claims: aClaim(),
@@ -234,7 +254,7 @@ test('a claim is written before the pod goes that takes it along, and comes back
   t.deepEqual(again.writes[0].by.metadata.ownerReferences, [{ $patch: 'delete', uid: 'uid-db-0' }]);
 });
 
-test('a pod that a silent node never ends is told of, with the ways out', (t) => {
+test('a pod that is stuck terminating emits an event with the cause and the remedies', (t) => {
   const { steps, requeueAtMs } = decided({ pods: ['0 new ready ending'] });
   t.is(textOf(steps), '');
   t.is(requeueAtMs, nowMs + 60_000);
@@ -246,7 +266,7 @@ test('a pod that a silent node never ends is told of, with the ways out', (t) =>
   t.is(toldBy(kept), 'Pod db-0 has terminated, but its deletion is blocked by finalizers: example.com/backup');
 });
 
-test('a claim that somebody else controls is told of when its pod is made, as the retention policy has no say', (t) => {
+test('a PVC with another controller emits ConflictingController if the retention policy would delete it', (t) => {
   const stranger = aClaim({ ownerReferences: [{ ...setRef, kind: 'Backup', name: 'b', uid: 'stranger' }] });
   t.is(writesOf(retention('Retain', 'Delete'), stranger).text, 'ConflictingController; create db-0');
   t.is(writesOf(retention('Retain', 'Retain'), stranger).text, 'create db-0');

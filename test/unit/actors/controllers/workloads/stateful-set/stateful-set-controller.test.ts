@@ -40,7 +40,7 @@ function makeReady(stage: Stage, pod: any): void {
 const namesOf = (objects: readonly any[]) =>
   objects.map(({ metadata }) => metadata.name as string).toSorted((a, b) => (a < b ? -1 : 1));
 
-test('pods come one after the other, each after its claim, with the words of Kubernetes', async (t) => {
+test('pods are created in order, each after its PVC, with the event messages of Kubernetes', async (t) => {
   const { stage, settle } = await start();
   stage.store.put('statefulsets.apps', aSet());
   await settle();
@@ -59,7 +59,7 @@ test('pods come one after the other, each after its claim, with the words of Kub
   });
 });
 
-test('a set that is made anew takes over pods, claims and revisions, and restarts nothing', async (t) => {
+test('a recreated StatefulSet adopts pods, PVCs and revisions, and restarts nothing', async (t) => {
   const { stage, settle } = await start();
   stage.store.put('statefulsets.apps', aSet());
   await settle();
@@ -82,7 +82,7 @@ test('a set that is made anew takes over pods, claims and revisions, and restart
   for (const { metadata } of stage.list('pods')) t.is(metadata.ownerReferences[0].uid, 'second');
 });
 
-test('a pod of another name is nobody’s, whatever its labels', async (t) => {
+test('a pod whose name has no ordinal is not adopted, even if its labels match', async (t) => {
   const { stage, settle } = await start();
   const stranger = {
     apiVersion: 'v1',
@@ -96,7 +96,7 @@ test('a pod of another name is nobody’s, whatever its labels', async (t) => {
   t.is(stage.get('pods', 'default', 'db-x').metadata.ownerReferences, undefined);
 });
 
-test('a claim that cannot be made shows as an event of the pod that waits for it', async (t) => {
+test('a PVC that cannot be created emits a FailedCreate event for its pod', async (t) => {
   const { stage, run } = await start();
   stage.client.refuse = (_, type) => {
     if (type === 'persistentvolumeclaims') throw new Error('no room');
@@ -106,7 +106,7 @@ test('a claim that cannot be made shows as an event of the pod that waits for it
   t.deepEqual([...new Set(stage.messages)], ['FailedCreate: Create Pod db-0 in StatefulSet db failed error: no room']);
 });
 
-test('a pod of somebody else that has the name of one of its own is told of', async (t) => {
+test('an unrelated pod with a conflicting name emits FailedCreate and is not adopted', async (t) => {
   const { stage, settle } = await start();
   stage.store.put('pods', { metadata: { name: 'db-0', namespace: 'default' }, spec: { containers: [] } });
   stage.store.put('statefulsets.apps', aSet());
