@@ -5,7 +5,7 @@ import { FeedSubscriptions } from '../../../../node-agent/feeds/feed-subscriptio
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { SeededRandom } from '../../../simulation/world/seeded-random.js';
 
-/** What a start says when its agent has been told these feeds. */
+/** Returns what is printed at startup after the agent receives these feeds. */
 async function saidOf(told: Readonly<Record<string, object>>, isMultiNode = false): Promise<readonly string[]> {
   const [clock, said] = [new ManualClock(), new Array<string>()];
   const feeds = new FeedSubscriptions({ bus: new MemoryBus(), clock, random: new SeededRandom(1) }, () => {});

@@ -30,7 +30,8 @@ for (const isBundled of [false, true])
     const folder = mkdtempSync(path.join(tmpdir(), 'troupe-log-'));
     t.teardown(() => rmSync(folder, { recursive: true }));
     if (!isBundled) return logs(t, compiled, folder);
-    // As tools/bundle.mjs: a dynamic import becomes a chunk, in which a CommonJS package has a default export and no other.
+    // Bundles like tools/bundle.mjs: a dynamic import becomes a chunk, in which a CommonJS package has only a default
+    // export.
     const banner = { js: "import{createRequire as r}from'node:module';const require=r(import.meta.url);" };
     const options = { bundle: true, splitting: true, format: 'esm', platform: 'node' } as const;
     await build({ ...options, banner, entryPoints: [compiled], outdir: folder, outExtension: { '.js': '.mjs' } });
@@ -43,7 +44,7 @@ for (const file of ['/dev/full', '/nowhere/at/all/troupe.log'])
     const log = fileLogger(file);
     for (let i = 0; i < 3; i++) {
       log.warn({}, 'the disk is full');
-      await pause(100); // An unhandled rejection would end this process, as it ended hosts.
+      await pause(100); // An unhandled rejection would terminate this process.
     }
     t.pass();
   });

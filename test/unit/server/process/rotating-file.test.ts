@@ -50,7 +50,7 @@ test('a line that is longer than a file is written whole', async (t) => {
 test('what could not be written is counted, and the file says so afterwards', async (t) => {
   const { log, clock, file, lost } = await aLog(t, { bytesMax: 10 });
   await log.write('first..\n');
-  // A folder with something in it stands where the full file is to go.
+  // A non-empty directory blocks the name of the rotated file.
   const inTheWay = rotatedFileName(file, clock.now());
   mkdirSync(inTheWay);
   writeFileSync(path.join(inTheWay, 'x'), '');

@@ -9,7 +9,7 @@ const secret = { group: '', resource: 'secrets', namespace: 'shop', name: 'login
 
 type Asked = Parameters<RbacStage['allows']>[1];
 
-/** A component, then what it may and what it may not. */
+/** A component, a request that it is allowed and a request that it is denied. */
 const cases: readonly (readonly [string, Asked, Asked])[] = [
   ['certificate-controller', { ...certificates, verb: 'sign' }, { ...certificates, verb: 'approve' }],
   ['clusterrole-aggregation-controller', { ...roles, verb: 'escalate' }, { ...secret, verb: 'get' }],
