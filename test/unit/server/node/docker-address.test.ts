@@ -16,7 +16,7 @@ function aFolder(t: ExecutionContext): string {
 const choice = (settings: Partial<DockerSettings>, kept?: DockerAddress): DockerAddress =>
   resolveDockerAddress(kept, { configDirectory: '/not/there', sockets: [], ...settings });
 
-test('DOCKER_HOST names a socket or a port, and TLS is what DOCKER_TLS_VERIFY asks for', (t) => {
+test('DOCKER_HOST specifies a socket or a TCP address, and DOCKER_TLS_VERIFY enables TLS', (t) => {
   t.deepEqual(choice({ host: 'unix:///run/x.sock' }), { socketPath: '/run/x.sock' });
   t.deepEqual(choice({ host: 'unix://' }), { socketPath: systemSocket });
   t.deepEqual(choice({ host: 'tcp://127.0.0.1:4000' }), { host: '127.0.0.1', port: 4000 });
@@ -34,7 +34,7 @@ test('DOCKER_HOST names a socket or a port, and TLS is what DOCKER_TLS_VERIFY as
     t.throws(() => choice({ host }), { message: /^unsupported Docker host .*: use unix:\/\/\/PATH or tcp:/ });
 });
 
-test('without DOCKER_HOST it is the engine that a cluster had, else that of the context in use, else the first socket that is there', (t) => {
+test('without DOCKER_HOST, the persisted engine wins, then the current context, then an existing socket', (t) => {
   const configDirectory = aFolder(t);
   const kept = { socketPath: '/kept.sock' };
   const id = createHash('sha256').update('rootless').digest('hex');
@@ -54,7 +54,7 @@ test('without DOCKER_HOST it is the engine that a cluster had, else that of the 
   t.throws(() => choice({ configDirectory, context: 'gone' }), { message: /context "gone" not found/ });
 });
 
-test('dockerode goes to the address that it is given, whatever the environment names', (t) => {
+test('dockerode uses the given address, regardless of DOCKER_HOST', (t) => {
   const before = process.env['DOCKER_HOST'];
   t.teardown(() => (before === undefined ? delete process.env['DOCKER_HOST'] : (process.env['DOCKER_HOST'] = before)));
   const reached = (address: DockerAddress) => {
@@ -71,7 +71,7 @@ test('dockerode goes to the address that it is given, whatever the environment n
   }
 });
 
-test('an address is written as DOCKER_HOST is', (t) => {
+test('an address is formatted in DOCKER_HOST syntax', (t) => {
   for (const host of ['unix:///run/x.sock', 'tcp://127.0.0.1:4000', 'tcp://[::1]:2375'])
     t.is(dockerHostOf(choice({ host })), host);
 });

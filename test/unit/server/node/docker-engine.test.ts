@@ -19,7 +19,7 @@ async function listening(t: ExecutionContext, server: Server): Promise<{ host: s
 
 const ping: RequestListener = ({ url }, response) => response.writeHead(url === '/_ping' ? 200 : 404).end('OK');
 
-test('an engine with TLS is asked with the certificates of its folder, and trusted only by them', async (t) => {
+test('a TLS engine is reachable only with the CA and client certificate from the certificate directory', async (t) => {
   const { certificatePem, keyPem, admin } = await tlsFiles();
   const options = { cert: certificatePem, key: keyPem, ca: admin.ca, requestCert: true, rejectUnauthorized: true };
   const address = await listening(t, createServer(options, ping));
@@ -36,7 +36,7 @@ test('an engine with TLS is asked with the certificates of its folder, and trust
   t.regex((await findEngineProblem(address)) ?? '', /^no Docker Engine is reachable/);
 });
 
-test('a server that is no engine, and a port where nobody listens, are told apart', async (t) => {
+test('a server that is not a Docker Engine is distinguished from a closed port', async (t) => {
   const other = await listening(
     t,
     createPlainServer((_, response) => response.writeHead(404).end()),
@@ -48,7 +48,7 @@ test('a server that is no engine, and a port where nobody listens, are told apar
   t.is(await findEngineProblem(address), `no Docker Engine is reachable at tcp://127.0.0.1:${address.port}`);
 });
 
-test('an engine that was named and is silent is neither installed nor started', async (t) => {
+test('an explicitly configured engine that is unreachable is neither installed nor started', async (t) => {
   const dataDirectory = mkdtempSync(path.join(tmpdir(), 'troupe-engine-'));
   t.teardown(() => rmSync(dataDirectory, { recursive: true }));
   const docker = { socketPath: path.join(dataDirectory, 'none.sock') };
@@ -56,7 +56,7 @@ test('an engine that was named and is silent is neither installed nor started', 
   t.deepEqual(engine, { kind: 'absent', reason: `no Docker Engine is reachable at unix://${docker.socketPath}` });
 });
 
-test('where nobody sits at a terminal, nothing is installed without --yes', async (t) => {
+test('without a terminal, Docker is not installed unless --yes is given', async (t) => {
   const onDebian = { progress: new Progress(), has: (program: string) => program === 'apt-get' };
   const why = await installEngine({ ...onDebian, assumeYes: false });
   t.is(why, "dockerd is not installed (pass --yes to install Debian's docker.io)");

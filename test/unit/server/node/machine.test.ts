@@ -23,7 +23,7 @@ const partsOn = (bus: Bus, clock: ManualClock): MachineDependencies => ({
   serviceRange: '10.96.0.0/12',
 });
 
-test("a machine's name is one that a node can have, whatever its host name is", (t) => {
+test('any hostname is converted to a valid node name', (t) => {
   t.is(machineName('web-1.example.com'), 'web-1.example.com');
   t.is(machineName('My_Laptop.local.'), 'my-laptop.local');
   for (const host of ['_a_._b_', 'a..b', '-', '', 'ü', `${'x'.repeat(62)}.example.com`]) {
@@ -32,7 +32,7 @@ test("a machine's name is one that a node can have, whatever its host name is", 
   }
 });
 
-test('a machine whose node is refused says so once, and holds up nothing else', async (t) => {
+test('a machine that cannot register its node logs that once and still finishes starting', async (t) => {
   const clock = new ManualClock();
   const said: string[] = [];
   const starting = startMachine(
@@ -48,9 +48,9 @@ test('a machine whose node is refused says so once, and holds up nothing else', 
 for (const [what, nodes, isControlPlane, role] of [
   ['the only node of a control plane', 1, true, 'control-plane'],
   ['one of several simulated nodes', 2, true, '<none>'],
-  ['a machine with an agent alone', 1, false, '<none>'],
+  ['a machine that runs only an agent', 1, false, '<none>'],
 ] as const) {
-  test(`${what} has the role ${role}, and nothing keeps pods or load balancers away from it`, async (t) => {
+  test(`${what} has the role ${role}, no taints and no load balancer exclusion label`, async (t) => {
     const { clock, controlPlane, bus } = await startLinkStage({ nodes: [] });
     const starting = startMachine({ runtime: 'simulated', nodes }, { ...partsOn(bus, clock), isControlPlane });
     for (let i = 0; i < 100; i++) await clock.advance(20);

@@ -25,7 +25,7 @@ async function saidOf(told: Readonly<Record<string, object>>, isMultiNode = fals
 const port = { name: '', protocol: 'TCP', port: 80 };
 const inner = { type: 'ClusterIP', ports: [port] };
 
-test('node ports, and ports of load balancers and of external addresses are listed, and no others', async (t) => {
+test('the preview lists only node ports and the ports of load balancers and external IPs', async (t) => {
   const services = {
     'shop/web': { type: 'LoadBalancer', ports: [{ ...port, nodePort: 30_080 }] },
     'shop/db': inner,
@@ -37,11 +37,12 @@ test('node ports, and ports of load balancers and of external addresses are list
   ]);
 });
 
-test('a node among others lists the policies of its pods, each once', async (t) => {
+test('in a multi-node cluster, the preview lists each policy of the local pods once', async (t) => {
   const policies = { on: true, 'pod 1': { in: ['in/shop/closed'] }, 'in/shop/closed': [], 'out/shop/closed': [] };
   t.deepEqual(await saidOf({ services: { 'shop/db': inner }, policies }, true), [
     '--network on would enforce these NetworkPolicies: shop/closed.',
   ]);
 });
 
-test('a start whose hosts tell nothing goes on without a word', async (t) => t.deepEqual(await saidOf({}, true), []));
+test('if the hosts send no feeds, startup continues without a preview', async (t) =>
+  t.deepEqual(await saidOf({}, true), []));

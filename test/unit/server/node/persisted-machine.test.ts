@@ -11,7 +11,7 @@ import {
 const choice = { yes: false };
 const docker = { socketPath: '/run/x.sock' };
 
-test('what ran the pods is kept, and simulated nodes that only stood in are not', (t) => {
+test('the runtime is persisted, unless simulated nodes were only a fallback', (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-kept-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   t.is(readPersistedMachine(folder), undefined);
@@ -23,13 +23,13 @@ test('what ran the pods is kept, and simulated nodes that only stood in are not'
   t.deepEqual(
     readPersistedMachine(folder),
     { runtime: 'simulated', nodes: 7, docker },
-    'down finds the containers yet',
+    'the Docker address is kept so that down can find the containers',
   );
   persistMachine(folder, { runtime: 'docker', docker }, { apiPort: 7443, authorizationMode: 'RBAC' });
   t.deepEqual(readPersistedMachine(folder), { runtime: 'docker', docker, apiPort: 7443, authorizationMode: 'RBAC' });
 });
 
-test('flags decide, and what they leave open stays as it was', (t) => {
+test('flags override persisted settings, which supply the defaults', (t) => {
   const simulated = { runtime: 'simulated', nodes: 7, isShaped: true } as const;
   const nodeShapes = '/data/node-shapes.yaml';
   const now = (flags: object, kept?: Parameters<typeof withPersistedDefaults>[1]) =>

@@ -5,7 +5,7 @@ import { parseThresholds } from '../../../../node-agent/housekeeping/thresholds.
 
 const Mi = 1024 ** 2;
 
-test('pods get what the machine has without what its thresholds keep free and what was asked for', (t) => {
+test('allocatable is capacity minus eviction thresholds and --system-reserved', (t) => {
   const thresholds = parseThresholds('memory.available<100Mi,nodefs.available<100Mi,imagefs.available<15%');
   const whole = { memoryBytes: 1_000 * Mi, diskBytes: 1_000 * Mi };
   const reserved = reservedOf(whole, thresholds, parseSystemReserved('cpu=500m, memory=100Mi'));
@@ -19,7 +19,7 @@ test('pods get what the machine has without what its thresholds keep free and wh
 });
 
 for (const text of ['memory', 'memory=', 'memory=lots', 'pods=3', 'cpu=-1', ''])
-  test(`--system-reserved ${JSON.stringify(text)} is refused`, (t) => {
+  test(`--system-reserved ${JSON.stringify(text)} is rejected`, (t) => {
     t.throws(() => parseSystemReserved(text), {
       message: /^--system-reserved: invalid value .* with one of cpu, memory, ephemeral-storage/,
     });

@@ -3,21 +3,21 @@ import path from 'node:path';
 import test from 'ava';
 import { commandLine, commandText, dataFlag, shellWord, displayPath } from '../../../../server/process/command-line.js';
 
-test('commands are written as npm takes them, with -- before what is theirs', (t) => {
+test('commands are formatted as npm scripts, with -- before their arguments', (t) => {
   t.is(commandLine('up'), 'npm start');
   t.is(commandLine('down', ['--purge']), 'npm run down -- --purge');
   t.is(commandLine('k', ['get', 'pods']), 'npm run k -- get pods');
   t.is(commandLine('actors', ['--shards']), 'npm run troupe -- actors --shards');
 });
 
-test('where the package is installed, every command is one of `troupe`', (t) => {
+test('with the installed package, every command is a `troupe` subcommand', (t) => {
   t.is(commandText('up', '', false), 'troupe up');
   t.is(commandText('down', '--purge', false), 'troupe down --purge');
   t.is(commandText('k', 'apply -f - < web.yaml', false), 'troupe k apply -f - < web.yaml');
   t.is(commandText('actors', '', false), 'troupe actors');
 });
 
-test('the folder is named in a command unless it is the one that is taken without a flag', (t) => {
+test('a command includes --data unless the directory is the default', (t) => {
   t.deepEqual(dataFlag(path.resolve('.troupe')), []);
   t.deepEqual(dataFlag('/tmp/hundred'), ['--data', '/tmp/hundred']);
   t.is(
@@ -26,7 +26,7 @@ test('the folder is named in a command unless it is the one that is taken withou
   );
 });
 
-test('a shell reads a quoted word as it was, whatever is in it', (t) => {
+test('a quoted word survives the shell unchanged, whatever it contains', (t) => {
   const words = ['plain/path-1.yaml', 'two words', "it's", '$HOME `id` "x" \\ !', '*', '~', '', 'a\nb'];
   const read = execFileSync('sh', [
     '-c',
@@ -35,7 +35,7 @@ test('a shell reads a quoted word as it was, whatever is in it', (t) => {
   t.is(read.toString(), words.map((word) => `${word}|`).join(''));
 });
 
-test('a path is relative below the folder of the shell, and whole elsewhere', (t) => {
+test('a path is shown relative if it is below the working directory of the shell, and absolute otherwise', (t) => {
   const before = process.env['INIT_CWD'];
   t.teardown(() => (before === undefined ? delete process.env['INIT_CWD'] : (process.env['INIT_CWD'] = before)));
   process.env['INIT_CWD'] = process.cwd();

@@ -26,7 +26,7 @@ async function logs(t: ExecutionContext, module: string, folder: string): Promis
 }
 
 for (const isBundled of [false, true])
-  test(`a line goes to the file, ${isBundled ? 'also from the bundle' : 'as compiled'}`, async (t) => {
+  test(`a log line is written to the file ${isBundled ? 'by the bundled module' : 'by the compiled module'}`, async (t) => {
     const folder = mkdtempSync(path.join(tmpdir(), 'troupe-log-'));
     t.teardown(() => rmSync(folder, { recursive: true }));
     if (!isBundled) return logs(t, compiled, folder);
@@ -39,7 +39,7 @@ for (const isBundled of [false, true])
   });
 
 for (const file of ['/dev/full', '/nowhere/at/all/troupe.log'])
-  test(`what can't be written to ${file} is lost, and nothing else`, async (t) => {
+  test(`lines that cannot be written to ${file} are dropped without crashing the process`, async (t) => {
     const { fileLogger } = (await import(compiled)) as { fileLogger: (file: string) => Logger };
     const log = fileLogger(file);
     for (let i = 0; i < 3; i++) {

@@ -38,7 +38,7 @@ test('a full log is renamed, and only the newest old files are kept', (t) => {
   t.deepEqual(contents(), { 'a.log': 'g\n', 'a.log.1': 'e\nf\n', 'a.log.2': 'c\nd\n' });
 });
 
-test('a process that holds its output open goes on at the start of the file, and the copy stays private', (t) => {
+test('a process with its output open continues at the start of the file, and the copy stays private', (t) => {
   const { file, contents } = aLog(t);
   const output = openSync(file, 'a', 0o600);
   for (const line of 'abc') {

@@ -26,7 +26,7 @@ function aDisk(t: ExecutionContext) {
 
 const mountLine = (point: string, options = 'rw') => `1 1 8:1 / ${point} ${options} - ext4 /dev/sda rw\n`;
 
-test('an empty file system or a link to one can be the data directory, and nothing with content', (t) => {
+test('the data directory must be empty or new, and may be a mount point or a symlink to one', (t) => {
   const { top, disk, data } = aDisk(t);
   const problem = (directory: string, table = mountLine('/')) => dataDirectoryProblem(directory, false, table) ?? '';
   t.deepEqual([problem(disk), problem(data), problem(path.join(top, 'new', 'data'))], ['', '', '']);
@@ -45,7 +45,7 @@ test("a control-plane node's users must be able to reach the data directory", (t
   t.regex(dataDirectoryProblem(disk, true, mountLine('/')) ?? '', new RegExp(`chmod o\\+x ${top}`));
 });
 
-test('emptying follows a link to the directory, but no link and no mount inside it', (t) => {
+test('emptying follows a symlink to the directory, but not symlinks or mounts inside it', (t) => {
   const { top, disk, data } = aDisk(t);
   for (const directory of ['disk/pods/share', 'other']) mkdirSync(path.join(top, directory), { recursive: true });
   for (const file of ['disk/ca.key', 'disk/pods/token', 'disk/pods/share/letter', 'other/file'])

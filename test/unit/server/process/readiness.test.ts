@@ -5,7 +5,7 @@ import test from 'ava';
 import { readProcessStatus, STARTING, ProcessStatusFile } from '../../../../fleet/state/process-status.js';
 import { isReadyNotification, READY_FD_VARIABLE, takeReadinessNotifier } from '../../../../server/process/readiness.js';
 
-test('a process reports readiness on the descriptor that its parent names, which its children do not learn', (t) => {
+test('a process reports readiness on the descriptor from its parent, and hides it from its children', (t) => {
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-ready-'));
   t.teardown(() => rmSync(directory, { recursive: true }));
   const file = path.join(directory, 'ready');

@@ -22,13 +22,13 @@ async function aLog(t: ExecutionContext, limits: Partial<FileLimits> = {}) {
   return { file, clock, log, lost, files: () => readdirSync(path.dirname(file)).sort() };
 }
 
-test('lines of one moment are written in their order, and waited for', async (t) => {
+test('concurrent writes keep their order, and resolve once the lines are in the file', async (t) => {
   const { log, file } = await aLog(t);
   await Promise.all(['a\n', 'b\n', 'c\n'].map((line) => log.write(line)));
   t.is(readFileSync(file, 'utf8'), 'a\nb\nc\n');
 });
 
-test('a full file gets the time into its name, and only so many are kept', async (t) => {
+test('a full file is renamed with a timestamp, and the number of old files is limited', async (t) => {
   const { log, clock, file, files } = await aLog(t, { bytesMax: 10, oldFilesMax: 1 });
   for (const line of ['first..\n', 'second.\n', 'third..\n']) {
     await log.write(line);
@@ -38,7 +38,7 @@ test('a full file gets the time into its name, and only so many are kept', async
   t.is(readFileSync(file, 'utf8'), 'third..\n');
 });
 
-test('a line that is longer than a file is written whole', async (t) => {
+test('a line that exceeds the file size limit is written whole', async (t) => {
   const { log, clock, file, files } = await aLog(t, { bytesMax: 10 });
   await log.write('short\n');
   await clock.advance(1);
@@ -47,7 +47,7 @@ test('a line that is longer than a file is written whole', async (t) => {
   t.is(readFileSync(file, 'utf8').length, 31);
 });
 
-test('what could not be written is counted, and the file says so afterwards', async (t) => {
+test('lines that could not be written are counted, and the loss is logged afterwards', async (t) => {
   const { log, clock, file, lost } = await aLog(t, { bytesMax: 10 });
   await log.write('first..\n');
   // A non-empty directory blocks the name of the rotated file.
@@ -61,7 +61,7 @@ test('what could not be written is counted, and the file says so afterwards', as
   t.is(readFileSync(file, 'utf8'), 'lost 2\nfourth.\n');
 });
 
-test('of the full files, too many and too old ones go, and no others', (t) => {
+test('only rotated files beyond the count or age limit expire', (t) => {
   const now = Date.UTC(2026, 0, 10);
   const at = (day: number) => path.basename(rotatedFileName('audit.log', Date.UTC(2026, 0, day)));
   const names = [at(1), at(5), at(9), 'audit.log', 'audit-notes.log', 'other-2026-01-01T00-00-00.000.log'];

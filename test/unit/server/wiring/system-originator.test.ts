@@ -30,7 +30,7 @@ const cases: readonly (readonly [string, Asked, Asked])[] = [
 ];
 
 for (const [component, may, mayNot] of cases)
-  test(`${component} has the rights of its role in Kubernetes, and no others`, async (t) => {
+  test(`${component} has only the permissions of its Kubernetes role`, async (t) => {
     const stage = await RbacStage.with(...(defaultRoles() as never[]));
     const { username: name, groups } = systemOriginator(component);
     t.false(groups.includes('system:masters'));
@@ -38,7 +38,7 @@ for (const [component, may, mayNot] of cases)
     t.false(stage.allows({ name, groups }, mayNot));
   });
 
-test('only the API server itself needs no role, as it makes the first ones', (t) => {
+test('the API server itself needs no role, since it creates the default roles', (t) => {
   for (const component of ['bootstrap', 'gateway'])
     t.like(systemOriginator(component), {
       username: 'system:apiserver',

@@ -13,7 +13,7 @@ import { sourceFiles } from '../../../harness/source-rules.js';
 
 const root = 'server/wiring/wiring.ts';
 
-test('what the composition root makes is made by no other file of server/', (t) => {
+test('no other file in server/ constructs what the composition root provides', (t) => {
   const files = sourceFiles().filter(({ name }) => name.startsWith('server/'));
   const { text } = files.find(({ name }) => name === root)!;
   const parts = [...text.matchAll(/provide\(\s*container,\s*(\w+),/g)].map(([, part]) => part!);
@@ -25,7 +25,7 @@ test('what the composition root makes is made by no other file of server/', (t) 
   t.deepEqual(again, []);
 });
 
-test('a process has one of each part, and one that is put in its place is what the others are made with', async (t) => {
+test('dependencies are singletons, and an override is injected into its dependents', async (t) => {
   const [clock, turn, incarnation] = [new ManualClock(), new SystemTurn(), 'a'];
   const store = new MemoryStore({ clock, turn, incarnation });
   const ports = { clock, turn, store, incarnation, bus: new MemoryBus(), random: new SystemRandom() };

@@ -49,7 +49,7 @@ test('a node gets the size, labels, taints and delays of its shape', (t) => {
   t.deepEqual(big?.node?.taints, [{ key: 'gpu', effect: 'NoSchedule' }]);
 });
 
-test('counted shapes have their count, weights share the rest, and shapes are mixed', (t) => {
+test('shapes with a count get that many nodes, weights share the rest, and shapes are interleaved', (t) => {
   const names = shapeNames(assignShapes(parseNodeShapes(whole), 10));
   t.deepEqual(
     ['small', 'big', 'odd'].map((shape) => names.filter((name) => name === shape).length),
@@ -58,12 +58,12 @@ test('counted shapes have their count, weights share the rest, and shapes are mi
   t.deepEqual(new Set(names.slice(0, 5)).size, 3, 'the first half has some of each');
 });
 
-test('what rounding leaves over is not lost', (t) => {
+test('nodes left over by rounding are still assigned a shape', (t) => {
   const thirds = parseNodeShapes('shapes: [{ name: a }, { name: b }, { name: c }]');
   t.deepEqual(shapeNames(assignShapes(thirds, 5)).sort(), ['a', 'a', 'b', 'b', 'c']);
 });
 
-test('zones are taken by turns', (t) => {
+test('zones are assigned round-robin', (t) => {
   const nodes = assignShapes(parseNodeShapes('shapes: [{ name: a, count: 5, zones: [x, y] }]'), undefined);
   t.deepEqual(
     nodes.map(({ node }) => node?.labels?.['topology.kubernetes.io/zone']),
@@ -71,13 +71,13 @@ test('zones are taken by turns', (t) => {
   );
 });
 
-test('the same file makes each node draw the same, and nodes draw differently', (t) => {
+test('random draws are reproducible for the same file and differ between nodes', (t) => {
   const draws = () => assignShapes(parseNodeShapes(whole), 10).map(({ machine }) => machine!.draw!());
   t.deepEqual(draws(), draws());
   t.is(new Set(draws()).size, 10);
 });
 
-test('the example is a file of shapes', (t) => {
+test('the example node shapes file is valid', (t) => {
   const file = path.join(root, 'deploy', 'examples', 'node-shapes.yaml');
   t.is(parseNodeShapes(readFileSync(file, 'utf8')).shapes.length, 3);
   t.is(loadShapedNodes(file, 1_000).length, 1_000);
@@ -109,12 +109,12 @@ const refusals: readonly [string, RegExp][] = [
 ];
 
 for (const [text, message] of refusals)
-  test(`a file is refused in one line that says why: ${text}`, (t) => {
+  test(`an invalid file is rejected with a one-line reason: ${text}`, (t) => {
     const error = t.throws(() => parseNodeShapes(text), { name: 'ShapesError', message });
     t.false(error.message.includes('\n'));
   });
 
-test('numbers that do not fit together are refused', (t) => {
+test('inconsistent node counts and a missing file are rejected', (t) => {
   const make = (text: string, nodes?: number) => () => assignShapes(parseNodeShapes(text), nodes);
   t.throws(make('shapes: [{ name: a }]'), { message: /--nodes is required/ });
   t.throws(make('shapes: [{ name: a, count: 3 }]', 2), { message: "--nodes is 2, but the shapes' counts add up to 3" });
