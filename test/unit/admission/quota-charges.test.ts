@@ -10,7 +10,10 @@ import { startStage } from '../../harness/stage.js';
 const HARD = { 'count/configmaps': 3, services: 2, 'services.nodeports': 4 };
 const QUOTA = 'default/q';
 
-/** What becomes of an originator at its ask number `at`: it dies before the ask or before it hears the answer, or it sleeps until it is woken. */
+/**
+ * The fault injected at the originator's ask number `at`: it crashes before sending the ask (`unsent`), crashes before
+ * receiving the reply (`unheard`), or pauses until it is woken (`asleep`).
+ */
 interface Fate {
   readonly kind: 'unsent' | 'unheard' | 'asleep';
   readonly at: number;
@@ -32,7 +35,7 @@ const steps = fc.record<Step>({
   fate: fc.option(
     fc.record({
       kind: fc.constantFrom<Fate['kind']>('unsent', 'unheard', 'asleep', 'asleep'),
-      // A ConfigMap needs one ask, a Service one more for each address and port.
+      // A ConfigMap needs one ask. A Service needs one more for each address and port.
       at: fc.constantFrom(1, 1, 1, 2, 3, 4, 5, 6),
     }),
     { nil: undefined, freq: 2 },
@@ -63,7 +66,7 @@ async function aQuotaStage() {
     };
   }
 
-  /** After every commit. */
+  /** Runs after every commit and records any usage above the quota. */
   function judge(): void {
     for (const [name, count] of Object.entries(stored()))
       if (count > HARD[name as keyof typeof HARD]) excesses.push(`${name}: ${count}`);
@@ -146,7 +149,7 @@ test('no write brings more than a quota allows, also when originators die or sle
         stage.wakeAll();
         await stage.pass(0);
         t.deepEqual(stage.excesses, []);
-        // The charges of those who died end by time, and the next count says so.
+        // The charges of crashed originators expire, and the next recount reflects that.
         await stage.pass(125_000);
         await stage.pass(2_000);
         const { status, metadata } = await stage.quota();

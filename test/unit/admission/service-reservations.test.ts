@@ -18,7 +18,7 @@ const fates = fc.record({
   at: fc.integer({ min: 1, max: 5 }),
 });
 
-/** Few names, addresses and ports, so that everybody meets everybody. */
+/** Few names, addresses and ports, so that writes often collide. */
 const steps = fc.record<Step>({
   verb: fc.constantFrom('create', 'create', 'retype', 'delete'),
   name: fc.constantFrom('a', 'b', 'c', 'd'),
@@ -55,7 +55,7 @@ test('no address and no port is ever given twice, also when originators die or s
           }
           await stage.pass(0);
         }
-        // Reservations of those who sleep are taken away, and then they go on.
+        // The reservations of paused originators are reclaimed, and then the originators resume.
         await stage.pass(61_000);
         stage.wakeAll();
         await stage.pass(0);

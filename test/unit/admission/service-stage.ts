@@ -1,4 +1,7 @@
-/** Originators of writes to Services who may die or sleep between two of their asks, and a look at who has which address and port. */
+/**
+ * Test stage for Service writes whose originators may crash or pause between two asks. It checks which Service holds
+ * each address and port.
+ */
 import { ReservationController } from '../../../actors/controllers/networking/reservation-controller.js';
 import { StoreNamespaceGuards } from '../../../server/wiring/cluster-controllers.js';
 import type { AskParameters } from '../../../runtime/actor/bus-directory.js';
@@ -12,7 +15,10 @@ import type { Service } from '../../../schemas/meta/object.js';
 import { settle } from '../../harness/manual-clock.js';
 import { startStage } from '../../harness/stage.js';
 
-/** What becomes of an originator at its ask number `at`: it dies before the ask or before it hears the answer, or it sleeps until it is woken. */
+/**
+ * The fault injected at the originator's ask number `at`: it crashes before sending the ask (`unsent`), crashes before
+ * receiving the reply (`unheard`), or pauses until it is woken (`asleep`).
+ */
 export interface Fate {
   readonly kind: 'unsent' | 'unheard' | 'asleep';
   readonly at: number;
@@ -28,7 +34,7 @@ export async function aServiceStage(cidrs: readonly string[]) {
   const services = await caches.of('services');
   const objectsOf = (type: string) => caches.loaded(type)!.list();
 
-  /** After every commit: whoever holds something holds it alone, and by a reservation. */
+  /** After every commit, checks that each address and port has only one holder and is reserved for that holder. */
   services.subscribe(() => {
     const holders = new Map<string, string>();
     for (const { key, object } of services.list()) {
@@ -60,7 +66,7 @@ export async function aServiceStage(cidrs: readonly string[]) {
     conflicts,
     client,
     originator,
-    /** Lets everything settle that can, and `ms` pass. */
+    /** Lets pending work settle and advances the clock by `ms`. */
     async pass(ms: number) {
       for (let i = 0; i < 30; i++) await settle();
       if (ms > 0) await clock.advance(ms);

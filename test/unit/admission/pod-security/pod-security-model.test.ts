@@ -18,7 +18,7 @@ const VERSIONS: (readonly [version: string, minor: number])[] = [
 ];
 const LEVELS = ['privileged', 'baseline', 'restricted'] as const;
 
-/** A field by its path, and the values that are tried there. Undefined takes it away. */
+/** A field path and the values to try there. `undefined` removes the field. */
 type Field = readonly [path: readonly string[], values: readonly unknown[]];
 type Setting = readonly [path: readonly string[], value: unknown];
 
@@ -72,7 +72,7 @@ const FIELDS: readonly Field[] = [
   ].map((key): Field => [['metadata', 'annotations', key], ANNOTATED]),
 ];
 
-/** It is restricted in every version, but for the settings. */
+/** A pod that meets the restricted level in every version, with the given settings applied on top. */
 function aPod(settings: readonly Setting[]): any {
   const container = (name: string) => ({
     name,
@@ -91,7 +91,7 @@ function aPod(settings: readonly Setting[]): any {
   return JSON.parse(JSON.stringify(pod));
 }
 
-/** What the product says, where the model says the same. Throws otherwise. */
+/** Returns the violations that the implementation reports. Throws if the reference model disagrees. */
 function agreed(pod: any, level: (typeof LEVELS)[number], [version, minor]: (typeof VERSIONS)[number]): string[] {
   const told = violationsOf(pod, { level, version }).map(({ reason }) => reason.replace(/profiles$/, 'profile'));
   const expected = modelReasons(pod, level, minor);
@@ -121,7 +121,7 @@ test('10,000 generated pods break the checks that a slow model says', (t) => {
       const [path, values] = FIELDS[pick(FIELDS.length)]!;
       return [path, values[pick(values.length)]];
     });
-    // These change what other fields mean, so they come often.
+    // These settings change the meaning of other fields, so they are generated often.
     if (pick(4) === 0) settings.push([['spec', 'hostUsers'], false]);
     if (pick(4) === 0) settings.push([['spec', 'os'], { name: 'windows' }]);
     const pod = aPod(settings);

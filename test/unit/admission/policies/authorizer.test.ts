@@ -1,11 +1,11 @@
-/** The `authorizer` of policies and conditions, answered by whoever authorizes requests. */
+/** Tests the `authorizer` variable of policies and match conditions, which is backed by the request authorizer. */
 import test, { type ExecutionContext } from 'ava';
 import { AllowAuthenticated, type Authorizer } from '../../../../gateway/access/authorizer.js';
 import { enforce } from '../../../harness/enforced.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 import { aMap, bindPolicy, MAPS } from './bound-policy.js';
 
-/** Only jane may use the verb `approve`. `isExceeded`: this takes a while. */
+/** Only jane may use the verb `approve`. With `isExceeded`, the authorizer answers asynchronously. */
 async function start(t: ExecutionContext, isExceeded: boolean) {
   const asked: string[] = [];
   const others = new AllowAuthenticated();

@@ -1,4 +1,4 @@
-/** Admission policies for ConfigMaps, through the API. */
+/** Helpers that create admission policies for ConfigMaps through the API. */
 import type { ApiStage } from '../../../harness/api-stage.js';
 
 export const MAPS = '/api/v1/namespaces/default/configmaps';
@@ -30,7 +30,7 @@ export const pathOf = (kind: Rules['kind']) =>
 export const bindingsOf = (kind: Rules['kind']) =>
   `/apis/admissionregistration.k8s.io/v1/${kind.toLowerCase()}bindings`;
 
-/** A policy, and a binding of the same name. */
+/** Creates a policy and a binding with the same name. */
 export async function bindPolicy(api: ApiStage, { kind, spec, binding, name = 'p' }: Rules): Promise<void> {
   const matchConstraints = { resourceRules: [aRule()] };
   const policy = { apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name } };

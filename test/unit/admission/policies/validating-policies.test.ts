@@ -5,11 +5,11 @@ import { aMap, aRule, bindPolicy, bindingsOf, MAPS, pathOf, type Rules } from '.
 
 const KIND = 'ValidatingAdmissionPolicy';
 
-/** Denies, unless the binding says something else. */
+/** Binds a policy with the Deny action, unless `binding` overrides it. */
 const bind = (api: ApiStage, { binding, ...rules }: Omit<Rules, 'kind'>) =>
   bindPolicy(api, { kind: KIND, ...rules, binding: { validationActions: ['Deny'], ...binding } });
 
-/** The status code, and what is said behind the binding's name. */
+/** Returns the status code. For a denial, also returns the reason and the message after "denied request:". */
 async function tried(api: ApiStage, object: { metadata: object }, method = 'POST', target = MAPS) {
   const { status, body } = await api.request(method, target, object);
   return status < 300 ? status : [status, body.reason, body.message.replace(/^.* denied request: /, '')];

@@ -7,7 +7,7 @@ import { SystemRandom } from '../../../../runtime/process/random.js';
 import type { PostJson } from '../../../../runtime/webhooks/post-json.js';
 import { aDefinition, aWidget } from '../../schemas/custom/a-definition.js';
 
-/** `size` of v1 is called `width` in v2. */
+/** A conversion webhook: `size` in v1 is `width` in v2. */
 const convert: PostJson = async (_, review: any) => {
   const { uid, desiredAPIVersion, objects } = review.request;
   const convertedObjects = objects.map(({ spec, ...object }: any) => ({

@@ -25,7 +25,9 @@ const aRequest = (more: Partial<AdmissionRequest> = {}): AdmissionRequest => ({
   ...more,
 });
 
-/** Calls a webhook that answers so; `posted` has where it was called, and for how long. */
+/**
+ * Sets up a caller for a fake webhook that replies with `answer`. `posted` records the URL and timeout of each call.
+ */
 function open(answer: (review: any) => unknown, more: object = {}) {
   const clock = new ManualClock();
   const posted: { url: string; timeoutMs: number }[] = [];
