@@ -115,7 +115,7 @@ async function aQuotaStage() {
   };
 }
 
-test('no write brings more than a quota allows, also when originators die or sleep between their steps, and the count is right in the end', async (t) => {
+test('usage never exceeds the quota and converges, even if writers crash or pause between steps', async (t) => {
   const stage = await aQuotaStage();
   t.teardown(stage.stop);
   const take = ({ verb, type, name, ports, fate }: Step): Promise<unknown> => {

@@ -9,7 +9,7 @@ const anIngress = (name: string, ingressClassName?: string) => ({
   spec: { ingressClassName, defaultBackend: { service: { name: 'web', port: { number: 80 } } } },
 });
 
-test('whoever writes an Ingress hears what of it is not served', async (t) => {
+test('creating an Ingress warns about a missing IngressClass or unsupported annotations', async (t) => {
   const { controlPlane } = await startStage();
   t.teardown(() => controlPlane.stop());
   const client = controlPlane.clientFor('test');

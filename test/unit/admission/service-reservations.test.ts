@@ -28,7 +28,7 @@ const steps = fc.record<Step>({
   fate: fc.option(fates, { nil: undefined, freq: 2 }),
 });
 
-test('no address and no port is ever given twice, also when originators die or sleep between their steps, and all come back in the end', async (t) => {
+test('IPs and node ports are never allocated twice or leaked, even if writers crash or pause', async (t) => {
   const stage = await aServiceStage(['10.0.0.0/29']);
   t.teardown(stage.stop);
   const take = ({ verb, name, type, clusterIP, nodePort, fate }: Step): Promise<unknown> => {

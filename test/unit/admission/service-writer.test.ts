@@ -21,7 +21,7 @@ const open = async (t: { teardown(fn: () => void): void }, cidrs = ['10.96.0.0/1
 
 const sorted = (names: readonly string[]) => names.toSorted();
 
-test('a Service gets an address above those that people choose, and an IPAddress says whose it is', async (t) => {
+test('a Service gets a cluster IP above the static band, and an IPAddress that refers to it', async (t) => {
   const { create, controlPlane } = await open(t);
   const { clusterIP, clusterIPs, ipFamilies, ipFamilyPolicy } = await create('web');
   t.deepEqual([clusterIPs, ipFamilies, ipFamilyPolicy], [[clusterIP], ['IPv4'], 'SingleStack']);
@@ -35,7 +35,7 @@ test('a Service gets an address above those that people choose, and an IPAddress
   t.deepEqual(object['spec'], { parentRef: { resource: 'services', namespace: 'default', name: 'web' } });
 });
 
-test('what is taken or out of range is refused as Kubernetes refuses it, and leaves nothing reserved', async (t) => {
+test('a taken or out-of-range IP or node port is rejected as in Kubernetes, and leaks no reservation', async (t) => {
   const { create, refusal, reserved } = await open(t);
   const nodePort = (port: number) => ({ type: 'NodePort', ports: [{ port: 80, nodePort: port }] });
   await create('web', { clusterIP: '10.96.0.10', ...nodePort(30_080) });
@@ -62,7 +62,7 @@ test('what is taken or out of range is refused as Kubernetes refuses it, and lea
   t.is(reserved().length, before);
 });
 
-test('a range that is full is noticed, and another one gives on', async (t) => {
+test('allocation fails when the range is full, and resumes when a ServiceCIDR is added', async (t) => {
   const { create, client, refusal } = await open(t, ['10.0.0.0/29']);
   const given = new Set<string>();
   for (let i = 0; i < 6; i++) given.add((await create(`s${i}`)).clusterIP);
@@ -80,7 +80,7 @@ test('a range that is full is noticed, and another one gives on', async (t) => {
   t.regex((await create('more')).clusterIP, /^10\.0\.1\.[1-6]$/);
 });
 
-test('two families are given where they are wanted and there, and the second one can be given back', async (t) => {
+test('a dual-stack Service gets both IP families, and can release the secondary one', async (t) => {
   const { create, patch, refusal, reserved } = await open(t, ['10.0.0.0/24', 'fd00::/112']);
   const both = await create('both', { ipFamilyPolicy: 'PreferDualStack' });
   t.deepEqual(both.ipFamilies, ['IPv4', 'IPv6']);
@@ -97,7 +97,7 @@ test('two families are given where they are wanted and there, and the second one
   t.is((await patch('both', { ipFamilyPolicy: 'RequireDualStack' })).clusterIPs.length, 2);
 });
 
-test('a change of type takes what it needs and gives back what it had', async (t) => {
+test('a change of Service type allocates what it needs and releases what it no longer uses', async (t) => {
   const { create, patch, client, reserved } = await open(t);
   const { clusterIP } = await create('web', {
     ports: [
@@ -123,7 +123,7 @@ test('a change of type takes what it needs and gives back what it had', async (t
   t.is(await client.read('endpoints', 'default/web'), undefined);
 });
 
-test('the manifest that made a Service can be sent again, and one port serves both protocols', async (t) => {
+test('resending the original manifest is a no-op, and TCP and UDP share one node port', async (t) => {
   const { create, client } = await open(t);
   const ports = [
     { name: 'a', port: 53 },
@@ -135,7 +135,7 @@ test('the manifest that made a Service can be sent again, and one port serves bo
   t.is(again.result, 'unchanged');
 });
 
-test('a dry run shows what there would be and takes nothing; an update that creates does the whole work', async (t) => {
+test('a dry run shows placeholders and reserves nothing, and create-on-update allocates', async (t) => {
   const { create, client, refusal, reserved } = await open(t);
   const shown = await create('web', { type: 'NodePort' }, { dryRun: true });
   t.deepEqual([shown.clusterIP, shown.ports[0].nodePort], ['10.96.0.0', 32_769]);
@@ -151,7 +151,7 @@ test('a dry run shows what there would be and takes nothing; an update that crea
   );
 });
 
-test('a Service whose IPAddress somebody deleted gets it back, and people keep the IPAddresses that they make', async (t) => {
+test('a deleted IPAddress of a Service is recreated, and user-created IPAddresses are kept', async (t) => {
   const { create, client, reserved, ...stage } = await open(t);
   const { clusterIP } = await create('web');
   const own = {

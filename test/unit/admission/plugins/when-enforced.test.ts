@@ -39,13 +39,13 @@ async function written(plugIn: AdmissionPlugin): Promise<void> {
   await hold.settle(undefined);
 }
 
-test('limits act in a cluster that was founded with them, at each stage', async (t) => {
+test('in a cluster created with enforcement, the plugin runs in every admission phase', async (t) => {
   const { acts, plugIn } = wrapped(founded);
   await written(plugIn);
   t.deepEqual(acts, ['change', 'check', 'take', 'settle']);
 });
 
-test('limits that an older version only stored do nothing, and nothing is given back that was never taken', async (t) => {
+test('in a cluster created without enforcement, the plugin neither runs nor settles a reservation', async (t) => {
   const { acts, plugIn } = wrapped(old);
   await written(plugIn);
   t.deepEqual(acts, []);

@@ -102,7 +102,7 @@ function agreed(pod: any, level: (typeof LEVELS)[number], [version, minor]: (typ
 
 const singles = FIELDS.flatMap(([path, values]) => values.map((value): Setting => [path, value]));
 
-test('each value of each restricted field is judged as a slow model says, in each version, and breaks each check there', (t) => {
+test('each value of each restricted field matches a reference model in every version, covering all checks', (t) => {
   const pods = singles.map((setting) => aPod([setting]));
   for (const version of VERSIONS) {
     for (const level of LEVELS) {
@@ -113,7 +113,7 @@ test('each value of each restricted field is judged as a slow model says, in eac
   }
 });
 
-test('10,000 generated pods break the checks that a slow model says', (t) => {
+test('10,000 random pods violate the same checks as in a reference model', (t) => {
   let allowed = 0;
   for (let seed = 1; seed <= 10_000; seed++) {
     const pick = seededPick(seed);

@@ -34,17 +34,17 @@ const APPROVED = "authorizer.requestResource.check('approve').allowed()";
 
 for (const isExceeded of [false, true]) {
   const how = isExceeded ? 'later' : 'at once';
-  test(`a validating policy asks what the writer may do, and is answered ${how}`, async (t) => {
+  test(`a validating policy checks permissions of the user with an authorizer that answers ${how}`, async (t) => {
     const { api, as, asked } = await start(t, isExceeded);
     const validations = [{ expression: 'variables.approved', message: 'not approved' }, { expression: APPROVED }];
     const spec = { variables: [{ name: 'approved', expression: APPROVED }], validations };
     await bindPolicy(api, { kind: 'ValidatingAdmissionPolicy', spec, binding: { validationActions: ['Deny'] } });
     t.deepEqual(await as('jane', 'a', { a: 'b' }), { a: 'b' });
     t.is(await as('joe', 'b'), '422 not approved');
-    t.deepEqual(asked, ['jane configmaps default/a', 'joe configmaps default/b'], 'once for each write');
+    t.deepEqual(asked, ['jane configmaps default/a', 'joe configmaps default/b'], 'one authorization check per write');
   });
 
-  test(`a mutating policy and its condition ask, and are answered ${how}`, async (t) => {
+  test(`a mutating policy and its match condition use an authorizer that answers ${how}`, async (t) => {
     const { api, as } = await start(t, isExceeded);
     const changed = `Object{data: {'approved': string(${APPROVED}), 'by': request.userInfo.username}}`;
     const spec = {

@@ -35,7 +35,7 @@ const aDeployment = {
   },
 };
 
-test('parts of an object are merged with what was sent, and nobody owns them', async (t) => {
+test('an ApplyConfiguration is merged into the object, and no manager owns the added fields', async (t) => {
   const api = await startEnforcing(t);
   const mutation = apply(`Object{
     metadata: Object.metadata{ annotations: {"seen": object.metadata.name} },
@@ -60,7 +60,7 @@ test('parts of an object are merged with what was sent, and nobody owns them', a
   t.false('f:annotations' in (fieldsV1['f:metadata'] ?? {}));
 });
 
-test('a JSON patch changes what its tests find, and mutations see what those before them made', async (t) => {
+test('a JSON patch applies only if its test passes, and each mutation sees the previous result', async (t) => {
   const api = await startEnforcing(t);
   await bind(api, [
     patch(
@@ -77,7 +77,7 @@ test('a JSON patch changes what its tests find, and mutations see what those bef
   t.deepEqual(await sizes('5'), ['5', '5']);
 });
 
-test('an update is changed as well, and an object that has everything already stays as it is', async (t) => {
+test('an update is mutated too, and a no-op update keeps the resourceVersion', async (t) => {
   const api = await startEnforcing(t);
   await api.ok('POST', MAPS, aMap('a', { size: '1' }));
   await bind(api, [apply('Object{data: Object.data{checked: "yes"}}')]);
@@ -88,7 +88,7 @@ test('an update is changed as well, and an object that has everything already st
   t.is(same.metadata.resourceVersion, changed.metadata.resourceVersion);
 });
 
-test('what a mutation may not do is refused, unless its policy ignores failures', async (t) => {
+test('a failing mutation denies the write, unless failurePolicy is Ignore', async (t) => {
   const api = await startEnforcing(t);
   const why = `policy 'p' with binding 'p' denied request:`;
   const cases = [
@@ -115,7 +115,7 @@ test('what a mutation may not do is refused, unless its policy ignores failures'
   t.is((await api.request('POST', MAPS, aMap('a'))).status, 201);
 });
 
-test('a list that has one owner can be set by a JSON patch only', async (t) => {
+test('an ApplyConfiguration cannot mutate an atomic list', async (t) => {
   const api = await startEnforcing(t);
   const matchConstraints = { resourceRules: [aRule({ apiGroups: ['apps'], resources: ['deployments'] })] };
   const containers = 'containers: [Object.spec.template.spec.containers{name: "a", args: ["x"]}]';
@@ -129,7 +129,7 @@ test('a list that has one owner can be set by a JSON patch only', async (t) => {
   );
 });
 
-test('a policy that wishes it is asked again after another has changed the object, and sees no identity of a new one', async (t) => {
+test('IfNeeded policies are reinvoked after a later mutation, and a new object has no UID yet', async (t) => {
   const api = await startEnforcing(t);
   const count = (name: string) =>
     apply(`Object{data: Object.data{${name}: has(object.data.${name}) ? object.data.${name} + "+" : "1"}}`);
@@ -143,7 +143,7 @@ test('a policy that wishes it is asked again after another has changed the objec
   t.truthy(metadata.uid);
 });
 
-test('the last policy to change an object is not asked again', async (t) => {
+test('the last policy to change an object is not reinvoked', async (t) => {
   const api = await startEnforcing(t);
   const expression = 'Object{data: Object.data{count: has(object.data.count) ? object.data.count + "+" : "1"}}';
   await bind(api, [apply(expression)], { spec: { reinvocationPolicy: 'IfNeeded' } });

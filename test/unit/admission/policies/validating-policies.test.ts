@@ -15,7 +15,7 @@ async function tried(api: ApiStage, object: { metadata: object }, method = 'POST
   return status < 300 ? status : [status, body.reason, body.message.replace(/^.* denied request: /, '')];
 }
 
-test('what a bound policy says no to is refused with its reason, for all to read', async (t) => {
+test('a write that violates a bound policy is denied with the failed expression', async (t) => {
   const api = await startEnforcing(t);
   await api.ok('POST', MAPS, aMap('before'));
   await bind(api, { spec: { validations: [{ expression: "has(object.data) && object.data.tier == 'gold'" }] } });
@@ -27,10 +27,10 @@ test('what a bound policy says no to is refused with its reason, for all to read
   t.is(await tried(api, aMap('a', { tier: 'gold' })), 201);
   t.like(await tried(api, aMap('before', { tier: 'tin' }), 'PUT', `${MAPS}/before`), [422]);
   await api.ok('DELETE', `${bindingsOf(KIND)}/p`);
-  t.is(await tried(api, aMap('b', { tier: 'tin' })), 201, 'without a binding it has no effect');
+  t.is(await tried(api, aMap('b', { tier: 'tin' })), 201, 'a policy without a binding has no effect');
 });
 
-test('a violation names its own reason and message, which may be made of what was sent', async (t) => {
+test('a violation reports its reason and message, or the result of its messageExpression', async (t) => {
   const api = await startEnforcing(t);
   const variables = [
     { name: 'size', expression: 'object.data.size' },
@@ -58,7 +58,7 @@ test('a violation names its own reason and message, which may be made of what wa
   ]);
 });
 
-test('a policy that fails refuses the write, unless it ignores failures', async (t) => {
+test('an evaluation error denies the write, unless failurePolicy is Ignore', async (t) => {
   const api = await startEnforcing(t);
   const validations = [{ expression: 'object.data.missing == 1' }];
   await bind(api, { name: 'lax', spec: { validations, failurePolicy: 'Ignore' } });
@@ -71,7 +71,7 @@ test('a policy that fails refuses the write, unless it ignores failures', async 
   t.is(message, `expression '${costly}' resulted in error: operation cancelled: actual cost limit exceeded`);
 });
 
-test('a policy that takes long lets others have their turn, and ends with its budget', async (t) => {
+test('an expensive policy yields to the event loop and stops at its cost budget', async (t) => {
   const api = await startEnforcing(t);
   const list = 'object.data.list.split(",")';
   const expression = `${list}.all(a, ${list}.all(b, a + b != "!"))`;
@@ -87,7 +87,7 @@ test('a policy that takes long lets others have their turn, and ends with its bu
   t.true(turns > 8, String(turns));
 });
 
-test('a policy looks only at writes that its rules, selectors and conditions mean, and its binding as well', async (t) => {
+test('a policy applies only to writes that match its rules, selectors, conditions and binding', async (t) => {
   const api = await startEnforcing(t);
   const matchConstraints = {
     resourceRules: [aRule()],
@@ -108,7 +108,7 @@ test('a policy looks only at writes that its rules, selectors and conditions mea
   t.is(await tried(api, aMap('a', { a: 'b' }, judged), 'POST', MAPS.replace('default', 'kube-system')), 201);
 });
 
-test('a policy is asked once for each of its parameters', async (t) => {
+test('a policy is evaluated once for each parameter object', async (t) => {
   const api = await startEnforcing(t);
   const spec = {
     paramKind: { apiVersion: 'v1', kind: 'Secret' },
@@ -132,7 +132,7 @@ test('a policy is asked once for each of its parameters', async (t) => {
   t.is(await tried(api, aMap('a', { size: '3' })), 201);
 });
 
-test('a binding that only warns lets the write in and tells why', async (t) => {
+test('a Warn binding admits the write and returns a warning', async (t) => {
   const api = await startEnforcing(t);
   await bind(api, {
     spec: { validations: [{ expression: 'false', message: 'no' }] },
@@ -143,7 +143,7 @@ test('a binding that only warns lets the write in and tells why', async (t) => {
   t.regex(String(headers?.['warning']), /Validation failed for ValidatingAdmissionPolicy 'p' with binding 'p': no/);
 });
 
-test('a policy with rules for another version of the same objects sees them in that version', async (t) => {
+test('a policy with rules for another API version sees the object converted to that version', async (t) => {
   const api = await startEnforcing(t);
   const rule = aRule({ apiGroups: ['autoscaling'], resources: ['horizontalpodautoscalers'] });
   const validations = [
@@ -165,7 +165,7 @@ test('a policy with rules for another version of the same objects sees them in t
   t.is(await tried(api, scaler(51), 'POST', target), 201);
 });
 
-test('a policy for everything can be mended, and sees no reviews', async (t) => {
+test('a policy that denies everything can still be deleted, and does not apply to reviews', async (t) => {
   const api = await startEnforcing(t);
   const everything = aRule({ operations: ['*'], apiGroups: ['*'], apiVersions: ['*'], resources: ['*/*'] });
   await bind(api, {
@@ -178,7 +178,7 @@ test('a policy for everything can be mended, and sees no reviews', async (t) => 
   t.is(await tried(api, aMap('a')), 201);
 });
 
-test('a policy sees who manages the fields of an object', async (t) => {
+test('a policy can read managedFields', async (t) => {
   const api = await startEnforcing(t);
   const expression = "object.metadata.managedFields.all(entry, entry.manager != 'kubectl-edit')";
   await bind(api, { spec: { validations: [{ expression, message: 'not by hand' }] } });

@@ -18,7 +18,7 @@ const convert: PostJson = async (_, review: any) => {
   return { ...review, request: undefined, response: { uid, convertedObjects, result: { status: 'Success' } } };
 };
 
-test('objects of a custom type are converted by its own webhook for a webhook that asks for another version', async (t) => {
+test('a custom resource goes through its conversion webhook for an admission webhook of another version', async (t) => {
   const definition = aDefinition({ type: 'object' });
   const [v1] = definition.spec.versions;
   const clientConfig = { url: 'https://convert.example.com' };

@@ -49,7 +49,7 @@ function open(answer: (review: any) => unknown, more: object = {}) {
 
 const allowed = ({ request, ...review }: any) => ({ ...review, response: { uid: request.uid, allowed: true } });
 
-test('a webhook with side effects is not called for a dry run, which then is refused', async (t) => {
+test('a dry run is rejected without calling a webhook that has side effects', async (t) => {
   const { ask, posted } = open(allowed, { sideEffects: 'Some' });
   await t.throwsAsync(ask(aRequest({ dryRun: true })), {
     message: 'admission webhook "hook.example.com" does not support dry run',
@@ -59,7 +59,7 @@ test('a webhook with side effects is not called for a dry run, which then is ref
   t.is(posted.length, 1);
 });
 
-test('the first known version of the webhook is spoken, and in v1beta1 an answer need not say what it answers', async (t) => {
+test('the first supported admissionReviewVersion is used, and a v1beta1 response may omit the uid', async (t) => {
   const seen: string[] = [];
   const terse = ({ apiVersion }: any) => {
     seen.push(apiVersion);
@@ -70,7 +70,7 @@ test('the first known version of the webhook is spoken, and in v1beta1 an answer
   t.deepEqual(seen, ['admission.k8s.io/v1beta1', 'admission.k8s.io/v1']);
 });
 
-test('the audit log is told of a webhook that was passed over, and of what one has changed if it has bodies', async (t) => {
+test('a failed-open webhook and a webhook patch are recorded as audit annotations', async (t) => {
   const told: unknown[][] = [];
   const annotate = (...what: unknown[]) => void told.push(what);
   const request = aRequest({ originator: { username: 'anna', groups: [], class: 'user', annotate } });
@@ -92,7 +92,7 @@ test('the audit log is told of a webhook that was passed over, and of what one h
   ]);
 });
 
-test('all webhooks of a write have 34 seconds together, and then it is of no use to ignore failures', async (t) => {
+test('the webhooks of a write share a 34-second deadline, which failurePolicy Ignore does not bypass', async (t) => {
   const { ask, posted, clock } = open(
     () => {
       throw new Error('too late');
@@ -105,7 +105,7 @@ test('all webhooks of a write have 34 seconds together, and then it is of no use
   t.is(await ask(request), undefined);
   await clock.advance(5_000);
   await t.throwsAsync(ask(request), { message: 'Timeout: request did not complete within requested timeout' });
-  t.is(await ask(), undefined, 'another write has its own time');
+  t.is(await ask(), undefined, 'another write has its own deadline');
   t.deepEqual(
     posted.map(({ timeoutMs }) => timeoutMs),
     [30_000, 4_000, 30_000],
@@ -113,7 +113,7 @@ test('all webhooks of a write have 34 seconds together, and then it is of no use
   t.true(posted[1]!.url.endsWith('?timeout=4s'));
 });
 
-test('what a webhook says to the client is passed on, and a refusal needs a code of an error', async (t) => {
+test('webhook warnings reach the client, and a denial with a non-error code becomes 400', async (t) => {
   const refusing = ({ request, ...review }: any) => ({
     ...review,
     response: { uid: request.uid, warnings: ['old'], status: { code: 200, reason: 'Forbidden' } },
