@@ -12,7 +12,7 @@ export interface Request {
   readonly body: string;
 }
 
-/** Connects what a backend received to the request that was sent. */
+/** Correlates what a backend received with the request that was sent. */
 export const ID_HEADER = 'x-case';
 
 export function serializeRequest({ method, target, version, headers, body }: Request, id: string): string {
@@ -123,7 +123,7 @@ const MUTATIONS: readonly ((random: SeededRandom, path: string) => string)[] = [
 function generatePath(random: SeededRandom, site: Site): string {
   let path = random.pick(site.examples);
   if (random.chance(0.1)) {
-    // It starts below another rule of the host and climbs out of it.
+    // Start under another rule of the same host, then traverse out of it.
     const other = random.pick(random.pick(SITES.filter(({ host }) => host === site.host)).examples).replace(/\/$/, '');
     const up = random.pick(['/..', '/%2e%2e', '%2f..', '/..;', '\\..']);
     path = other + up.repeat(other.split('/').length - 1) + path;

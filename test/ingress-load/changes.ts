@@ -1,4 +1,4 @@
-/** What the clients of the edge go through, and how each part of it is changed. */
+/** The objects that ingress traffic passes through, and how the test changes each of them. */
 import { X509Certificate } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -12,7 +12,7 @@ const PODS = '/api/v1/namespaces/default/pods';
 const SECRETS = '/api/v1/namespaces/default/secrets';
 const INGRESSES = '/apis/networking.k8s.io/v1/namespaces/default/ingresses';
 const NGINX = 'nginx.ingress.kubernetes.io';
-/** Both have the same pods. */
+/** Both Services select the same pods. */
 const SERVICES = ['web', 'web-too'];
 const READY_PODS_MIN = 2;
 
@@ -42,7 +42,9 @@ const service = (name: string) => ({
   },
 });
 
-/** Each round leads to the other Service. Two of five have a timeout of their own, which HAProxy takes only by a reload. */
+/**
+ * Each round routes to the other Service. Two rounds in five set a custom timeout, which requires an HAProxy reload.
+ */
 function ingress(name: keyof typeof HOSTS, round: number) {
   const backend = { service: { name: SERVICES[round % SERVICES.length], port: { name } } };
   const annotations = {
@@ -83,17 +85,17 @@ const isReady = ({ metadata, status }: Pod): boolean =>
 
 export class Changes {
   readonly counts = { pods: 0, routes: 0, certificates: 0 };
-  /** Each certificate that was written has one here, the oldest first. */
+  /** Fingerprints of the certificates written so far, oldest first. */
   readonly fingerprints: string[] = [];
 
   constructor(private readonly api: RawApi) {}
 
-  /** A pod, the routes and the certificate, all at once. */
+  /** Concurrently deletes a pod, changes the routes and replaces the certificate. */
   async make(): Promise<void> {
     await Promise.all([this.#pod(), this.#routes(), this.#certificate()]);
   }
 
-  /** Their names. */
+  /** Returns the names of the ready pods. */
   async readyPods(): Promise<string[]> {
     const { items }: { items: Pod[] } = await this.#ask('GET', PODS);
     return items.filter(isReady).map(({ metadata }) => metadata.name);
@@ -101,7 +103,7 @@ export class Changes {
 
   async #pod(): Promise<void> {
     const ready = await this.readyPods();
-    // On a busy machine new ones take their time, and nobody can serve without any.
+    // Replacement pods start slowly on a busy machine, and some pods must remain to serve requests.
     if (ready.length <= READY_PODS_MIN) return;
     await this.#ask('DELETE', `${PODS}/${ready[this.counts.pods++ % ready.length]}`);
   }

@@ -1,4 +1,4 @@
-/** Clients of the edge that ask without a pause, each in another protocol, and what came of it. */
+/** Clients that continuously send requests through the ingress proxy in several protocols, and record the results. */
 import http from 'node:http';
 import http2 from 'node:http2';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -9,12 +9,12 @@ export const HOSTS = { web: 'web.example', calls: 'calls.example' } as const;
 const DEADLINE_MS = 15_000;
 const FAILURES_MAX = 200;
 const PAUSE_MS = 5;
-/** The server has not looked at it, and any client sends it again (RFC 9113, 8.7). */
+/** The server did not process the stream, so any client retries it (RFC 9113, 8.7). */
 const REFUSED = 'NGHTTP2_REFUSED_STREAM';
 const ECHO_MS = 100;
 
 export class IngressClients {
-  /** `http/1.1 200` → how many. */
+  /** Response counts, by keys such as `http/1.1 200`. */
   readonly answers: Record<string, number> = {};
   readonly failures: string[] = [];
   #isOver = false;
@@ -62,7 +62,7 @@ export class IngressClients {
     return promise;
   }
 
-  /** A session that the server is about to end takes no new request, as in any client. */
+  /** Like any client, sends no new requests on a session after GOAWAY. */
   #overHttp2(url: string, headers: http2.OutgoingHttpHeaders, host: string): () => Promise<string> {
     let session: http2.ClientHttp2Session | undefined;
     return () => {
@@ -94,7 +94,7 @@ export class IngressClients {
     };
   }
 
-  /** Resolves when its pod has said goodbye, or the test is over. */
+  /** Resolves when the pod sends `goodbye`, or when the test is over. */
   async #webSocket(): Promise<string> {
     const headers = {
       host: HOSTS.web,
@@ -107,7 +107,7 @@ export class IngressClients {
     let heard = '';
     const socket = await new Promise<import('node:stream').Duplex>((resolve, reject) => {
       request.on('error', reject).on('upgrade', (_, upgraded, first) => {
-        heard += first; // It came with the answer.
+        heard += first; // Data that arrived with the upgrade response.
         resolve(upgraded);
       });
       request.on('response', ({ statusCode }) => reject(new Error(`no upgrade: ${statusCode}`)));

@@ -1,6 +1,7 @@
 /**
- * `npm run check:edge`: clients of four protocols, while each second a pod is deleted and their routes and certificate change, and the agent is killed whenever it is back. The
- * control plane has processes of its own, so the changes go on meanwhile. TROUPE_EDGE_SECONDS says for how long.
+ * `npm run check:edge` runs clients of four protocols. Every second a pod is deleted and the routes and the certificate
+ * change, and the agent is killed as soon as it has recovered. The control plane runs in separate processes, so the
+ * changes continue meanwhile. TROUPE_EDGE_SECONDS sets the duration.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -28,7 +29,7 @@ const check = why ? test.skip : test.serial;
 
 const BACK_DEADLINE_MS = 90_000;
 
-/** The edge's own lines say which pod was tried last, and how it ended. */
+/** Returns the failed requests in the ingress proxy's access log, which shows the last pod tried and the outcome. */
 function failuresIn(dataDirectory: string): string {
   const lines = readFileSync(path.join(dataDirectory, 'edge-access.log'), 'utf8').split('\n');
   return lines
@@ -52,7 +53,7 @@ check(
     await until(ask, (answer) => answer?.status === 200);
 
     const changes = new Changes(rawApi(cluster.kubeconfig));
-    /** Resolves once the edge shows that certificate or a later one. */
+    /** Resolves once the ingress proxy serves that certificate or a later one. */
     const shows = (index: number) =>
       until(ask, (answer) => changes.fingerprints.slice(index).includes(answer?.fingerprint ?? ''), BACK_DEADLINE_MS);
     const lives: string[] = [];
@@ -62,9 +63,10 @@ check(
       for (const endMs = Date.now() + seconds * 1_000; Date.now() < endMs && !isOver; )
         await Promise.all([changes.make(), pause(1_000)]);
       isOver = true;
-      await changes.make(); // An agent that has just been killed needs something new to show.
+      await changes.make(); // An agent that was just killed needs a new certificate to prove that it has recovered.
     };
-    // An agent is back once it has brought HAProxy a certificate that its predecessor can't have known, and has made a pod ready: else no pod would ever be replaced.
+    // An agent has recovered once it has given HAProxy a certificate created after the kill, and has made a pod ready.
+    // Without the second condition, no pod would ever be replaced.
     const kill = async () => {
       const [agent] = cluster.nodes;
       while (!isOver) {

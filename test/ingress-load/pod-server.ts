@@ -1,4 +1,7 @@
-/** What runs in each pod behind the edge: pages and WebSockets at port 8080, gRPC at 8081. It says goodbye to its WebSockets when it is told to stop, and ends once new clients go elsewhere. */
+/**
+ * The server in each backend pod: HTTP and WebSockets on port 8080, gRPC on 8081. On SIGTERM it sends `goodbye` on its
+ * WebSockets, and exits once new clients are routed elsewhere.
+ */
 import { hash } from 'node:crypto';
 import http from 'node:http';
 import http2 from 'node:http2';
@@ -15,7 +18,7 @@ const web = http.createServer((request, response) => {
   request.resume();
   response.end(hostname());
 });
-// A proxy keeps connections for longer than the five seconds that are Node's default.
+// Proxies keep idle connections for longer than the Node.js default of five seconds.
 web.keepAliveTimeout = 100_000;
 web.on('upgrade', ({ headers }, socket) => {
   sockets.add(socket);
@@ -23,7 +26,8 @@ web.on('upgrade', ({ headers }, socket) => {
   const accepted = hash('sha1', `${headers['sec-websocket-key']}${WEB_SOCKET}`, 'base64');
   const lines = ['HTTP/1.1 101 Switching Protocols', 'connection: upgrade', 'upgrade: websocket'];
   socket.write([...lines, `sec-websocket-accept: ${accepted}`, '', ''].join('\r\n'));
-  if (isLeaving) socket.write('goodbye'); // It came before its machine had heard that this pod leaves.
+  // The connection arrived before the node learned that this pod is terminating.
+  if (isLeaving) socket.write('goodbye');
   socket.pipe(socket);
 });
 web.listen(8_080, '0.0.0.0');

@@ -1,4 +1,7 @@
-/** A process that writes ConfigMaps through the API without a pause, and reads what others have told it of. Each request has a connection of its own, as those of kubectl. */
+/**
+ * A process that continuously creates ConfigMaps and reads those that other clients created. Like kubectl, it opens a
+ * new connection for each request.
+ */
 import { type RawOptions, rawApi } from '../harness/raw-api.js';
 import type { RequestRecord, ClientUpdate } from './lifecycle-clients.js';
 
@@ -8,7 +11,7 @@ const ANSWER_MAX_MS = 20_000;
 const WAITING_MAX = 200;
 
 const api = rawApi(kubeconfig);
-/** It may begin anew in a machine that was off. */
+/** Keeps names unique when the client restarts after its machine was powered off. */
 const life = Date.now().toString(36);
 let told: ClientUpdate = { step: 0 };
 let count = 0;
@@ -33,7 +36,7 @@ async function read(): Promise<void> {
   if (told.name !== undefined) await asked('read', told.name, () => ['GET', `${PATH}/${told.name}`]);
 }
 
-/** A request that waits keeps no other from being tried. */
+/** A pending request does not block other requests. */
 async function asked(
   kind: RequestRecord['kind'],
   name: string,

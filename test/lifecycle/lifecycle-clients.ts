@@ -1,23 +1,25 @@
-/** Clients of the API outside of the machines and on each of them, and whether the cluster keeps its word to them. */
+/** Runs API clients outside the cluster and on each machine, and checks the cluster's consistency guarantees. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterClient } from '../../client/cluster-client.js';
 
-/** What a client has asked, and the answer: a status, with the message of a server that could not do it, or the word for a connection that failed. */
+/**
+ * One request and its result: an HTTP status (with the message for a server error), or the code of a connection error.
+ */
 export interface RequestRecord {
   readonly kind: 'write' | 'read';
   readonly by: string;
   readonly step: number;
   readonly name: string;
   readonly answer: string;
-  /** By the machine's monotonic clock, which all clients share. */
+  /** Uses the host's monotonic clock, which all clients share. */
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** What clients are told: the step that has begun, and something that was acknowledged to somebody. */
+/** Sent to the clients: the current step, and the name of an object whose write was acknowledged to any client. */
 export interface ClientUpdate {
   readonly step: number;
   readonly name?: string;
@@ -25,21 +27,21 @@ export interface ClientUpdate {
 
 export interface ClientLocation {
   readonly name: string;
-  /** The command that leads there, as it is now; undefined while there is no way. */
+  /** Returns the current command prefix to enter the location, or undefined while it is down. */
   readonly way: () => readonly string[] | undefined;
 }
 
 export interface StepVerdict {
   readonly written: number;
-  /** Writes of all steps so far count, and each is named once. */
+  /** Lost writes from any step so far. Each is reported once. */
   readonly lost: readonly string[];
-  /** Reads that did not show what their reader had been told of. */
+  /** Number of reads that missed an acknowledged write. */
   readonly stale: number;
-  /** The longest time in which nothing was acknowledged outside. */
+  /** The longest time without an acknowledged write for the external client. */
   readonly pauseMs: number;
-  /** The longest that an acknowledged write outside has taken. */
+  /** The slowest acknowledged write of the external client. */
   readonly slowestMs: number;
-  /** What was refused or failed outside, by answer. */
+  /** Counts of the external client's failed writes, by result. */
   readonly failed: ReadonlyMap<string, number>;
 }
 
@@ -47,7 +49,7 @@ const OUTSIDE = 'outside';
 const OUTSIDE_EVERY_MS = 100;
 const INSIDE_EVERY_MS = 400;
 const PATIENCE_MS = 60_000;
-/** Nobody tells a client that waits for an answer that the address has gone to another machine. */
+/** A client that is waiting for a response is not notified when the virtual IP moves to another machine. */
 const SILENCE_MAX_MS = 15_000;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
@@ -55,12 +57,12 @@ export class LifecycleClients {
   readonly #living = new Map<string, ChildProcess>();
   #asked: RequestRecord[] = [];
   #told: ClientUpdate = { step: 0 };
-  /** All that was acknowledged, and has to be there. */
+  /** All acknowledged writes, which must exist. */
   #expected = new Set<string>();
   #lastMs: number | undefined;
   #isEnding = false;
 
-  /** `outside` is the way to the network that the machines share. */
+  /** `outside` enters the network that connects the machines. */
   constructor(
     private readonly kubeconfig: string,
     outside: ClientLocation['way'],
@@ -70,7 +72,7 @@ export class LifecycleClients {
     this.#revive();
   }
 
-  /** Those that went with their machine. */
+  /** Restarts clients that died with their machine. */
   #revive(): void {
     if (this.#isEnding) return;
     for (const place of this.inside) if (!this.#living.has(place.name)) this.#start(place, INSIDE_EVERY_MS);
@@ -100,7 +102,10 @@ export class LifecycleClients {
     return new Set(this.#expected);
   }
 
-  /** A restore loses what came after its backup. The time until the next write is no pause that anybody promised to keep short. */
+  /**
+   * A restore loses the writes made after its backup. The time until the next write does not count as a pause, because
+   * no limit is guaranteed for it.
+   */
   expectOnly(names: ReadonlySet<string>): void {
     this.#expected = new Set(names);
     this.#asked = [];
@@ -110,10 +115,11 @@ export class LifecycleClients {
 
   #tell(told: ClientUpdate): void {
     this.#told = told;
-    for (const child of this.#living.values()) if (child.connected) child.send(told, () => {}); // It may just have died.
+    // The client may have just died.
+    for (const child of this.#living.values()) if (child.connected) child.send(told, () => {});
   }
 
-  /** From here on writes belong to the next step. Resolves when one outside was acknowledged. */
+  /** Starts the next step. Resolves once a write of the external client is acknowledged. */
   async next(): Promise<void> {
     this.#tell({ ...this.#told, step: this.#told.step + 1 });
     await this.#acknowledged();
@@ -121,7 +127,7 @@ export class LifecycleClients {
     this.#asked = [];
   }
 
-  /** Of all since `next`; first waits for a write outside that begins now. */
+  /** Evaluates all requests since `next`, after waiting for a new write of the external client to be acknowledged. */
   async judge(client: ClusterClient): Promise<StepVerdict> {
     await this.#acknowledged();
     const asked = this.#asked;
@@ -171,7 +177,7 @@ export class LifecycleClients {
       const answer = await client.open('GET', CONFIG_MAPS, { query: { labelSelector: 'step' } }, SILENCE_MAX_MS);
       return JSON.parse(await text(answer)).items;
     };
-    // The last connection may have led to a machine that died, and the address may just be on its way.
+    // The last connection may point to a dead machine, and the virtual IP may still be moving.
     for (const endMs = Date.now() + PATIENCE_MS; ; await pause(500)) {
       const items = await list().catch((error: Error) => error);
       if (!(items instanceof Error)) return new Set(items.map(({ metadata }) => metadata.name));

@@ -6,25 +6,25 @@ import { LifecycleClients, type StepVerdict } from './lifecycle-clients.js';
 import { type Cluster, stepsOf } from './lifecycle-steps.js';
 import { wellAgain } from './machine-faults.js';
 
-/** What is promised. */
+/** The longest write pause that Troupe guarantees. */
 const PAUSE_MAX_MS = 5_000;
 
 export interface LifecycleOrders {
   readonly cluster: Cluster;
   readonly client: ClusterClient;
-  /** Names the address that the machines share. */
+  /** Points to the API's virtual IP. */
   readonly kubeconfig: string;
   readonly progress: Progress;
   readonly orders: number;
   readonly seed: number;
-  /** Steps are taken whose names it matches. */
+  /** Only steps whose names match are run. */
   readonly only: RegExp;
   readonly nodesReady: () => Promise<void>;
-  /** Is told of a pause that somebody should look into. */
+  /** Called for a write pause that needs investigation. */
   readonly onLongPause: (verdict: StepVerdict) => void;
 }
 
-/** Answers whether every promise was kept. */
+/** Returns true if no write was lost and no read was stale. */
 export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
   const { cluster, client, kubeconfig, progress, orders, seed, only, nodesReady, onLongPause } = story;
   const outside = () => ['nsenter', `--net=/proc/${cluster.lab.network.pid}/ns/net`];

@@ -1,4 +1,7 @@
-/** What happens to a cluster of three control machines and one that runs pods. Each step leaves it with these four, so that they can come in any order. */
+/**
+ * Lifecycle steps for a cluster of three control-plane nodes and one worker. Each step ends with the same four nodes,
+ * so the steps can run in any order.
+ */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { rmSync } from 'node:fs';
@@ -18,9 +21,9 @@ export interface Cluster {
   readonly lab: BareLab;
   readonly control: readonly LabMachine[];
   readonly agent: LabMachine;
-  /** Flags of `join` and `restore`. */
+  /** Flags for `join` and `restore`. */
   readonly runtime: readonly string[];
-  /** The folder of a later version. */
+  /** The directory of a newer version. */
   readonly next: string;
 }
 
@@ -29,14 +32,14 @@ export interface LifecycleStep {
   take(clients: LifecycleClients): Promise<void>;
 }
 
-/** Long enough for all to change hands, and shorter than a node may be silent. */
+/** Long enough for everything to fail over, and shorter than the node grace period. */
 const FAULT_MIN_MS = 6_000;
 const FAULT_MAX_MS = 12_000;
 const BACK_WITHIN_MS = 120_000;
 const DAY_MS = 86_400_000;
 const BACKUP = 'var/lib/life.backup';
 
-/** The seed decides their order, whom they meet, and for how long. */
+/** The seed determines the order of the steps, the affected machines and the fault durations. */
 export function stepsOf(cluster: Cluster, random: SeededRandom): readonly LifecycleStep[] {
   const some = () => shuffled(cluster.control, random);
   const faults = shuffled(machineFaults, random);
@@ -47,7 +50,7 @@ export function stepsOf(cluster: Cluster, random: SeededRandom): readonly Lifecy
   };
   const steps = [
     ...some().map((machine, i) => struck(machine.plan.name, async () => machine, faults[i % faults.length]!)),
-    // A master that wakes, or has clients on its side, is what may lose writes.
+    // Writes are most at risk when the primary resumes after a freeze, or is partitioned together with some clients.
     ...faults
       .filter(({ name }) => name !== 'killed')
       .map((one) => struck('the master', () => wellAgain(cluster.control), one)),
@@ -75,7 +78,9 @@ function upgradeAndBack({ agent, next }: Cluster, order: readonly LabMachine[]):
   };
 }
 
-/** Clocks can't be set ahead for NATS and etcd, so the machine's certificate is made older while the machine is off. */
+/**
+ * The clocks of NATS and etcd cannot be advanced, so the machine's certificate is backdated while the machine is off.
+ */
 function agedCertificate({ lab }: Cluster, machine: LabMachine, days: number): LifecycleStep {
   return {
     name: `${machine.plan.name} starts with a certificate of ${days} days ago`,
@@ -93,7 +98,7 @@ function agedCertificate({ lab }: Cluster, machine: LabMachine, days: number): L
       });
       assert.ok(Date.parse(new X509Certificate(folder.secret('certificate')).validTo) < Date.now() + 31 * DAY_MS);
       lab.powerOn();
-      // It looks at what all servers show, and fails where one ends within 30 days.
+      // `troupe certs` checks the certificates of all servers, and fails if one expires within 30 days.
       await until(
         () => runOn(machine, 'certs'),
         ({ code }) => code === 0,
@@ -103,7 +108,7 @@ function agedCertificate({ lab }: Cluster, machine: LabMachine, days: number): L
   };
 }
 
-/** The machine that runs pods alone has to come back by itself. */
+/** The worker must reconnect on its own. */
 function restored({ runtime }: Cluster, machines: readonly LabMachine[]): LifecycleStep {
   const [first, ...others] = machines as [LabMachine, ...LabMachine[]];
   return {
@@ -114,7 +119,7 @@ function restored({ runtime }: Cluster, machines: readonly LabMachine[]): Lifecy
       for (const machine of machines) await mustRunOn(machine, 'reset', '--yes');
       await mustRunOn(first, 'restore', `/${BACKUP}`, ...runtime);
       rmSync(first.fileIn(BACKUP));
-      // Clients know only the shared address, which nobody has before the third machine.
+      // Clients know only the virtual IP, which is unassigned until the third control-plane node joins.
       clients.expectOnly(saved);
       const token = parseJoinToken(await mustRunOn(first, 'machines', 'token', '--control', '--uses', '2'));
       for (const machine of others) await mustRunOn(machine, 'join', token, ...runtime);

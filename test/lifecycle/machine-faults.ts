@@ -1,4 +1,4 @@
-/** What may happen to a whole machine of a lab, and how one sees that all three are well again. */
+/** Faults that affect a whole lab machine, and a check that all three control-plane nodes have recovered. */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -8,7 +8,7 @@ import { freeze } from '../harness/freeze.js';
 
 export interface MachineFault {
   readonly name: string;
-  /** Resolves when it is over, and the machine goes on or begins anew. */
+  /** Resolves when the fault is over and the machine resumes or reboots. */
   strike(lab: BareLab, machine: LabMachine, ms: number): Promise<void>;
 }
 
@@ -40,7 +40,7 @@ export const machineFaults: readonly MachineFault[] = [
   },
 ];
 
-/** Some programs live for a moment only. */
+/** Ignores processes that have already exited. */
 function ifThere(signal: () => void): void {
   try {
     signal();
@@ -49,7 +49,7 @@ function ifThere(signal: () => void): void {
   }
 }
 
-/** All that descend from a machine's first process. */
+/** Returns all descendants of a machine's init process. */
 function programsOf(first: number): readonly number[] {
   const parents = new Map(
     readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? [[Number(name), parentOf(name)]] : [])),
@@ -59,7 +59,7 @@ function programsOf(first: number): readonly number[] {
   return [...parents.keys()].filter((pid) => pid !== first && isWithin(pid));
 }
 
-/** 0 for a process that has just ended. */
+/** Returns 0 if the process has just exited. */
 function parentOf(pid: string): number {
   try {
     return Number(/.*\) \S+ (\d+)/s.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1]);
@@ -68,7 +68,7 @@ function parentOf(pid: string): number {
   }
 }
 
-/** At the switch: the machine itself sees nothing of it. */
+/** Changes the link on the bridge side, so that the machine itself does not notice. */
 function cable({ network }: BareLab, { plan }: LabMachine, ...to: readonly string[]): void {
   const line = [`--net=/proc/${network.pid}/ns/net`, 'ip', 'link', 'set', plan.name, ...to];
   const { status, stderr } = spawnSync('nsenter', line, { encoding: 'utf8' });
@@ -76,13 +76,16 @@ function cable({ network }: BareLab, { plan }: LabMachine, ...to: readonly strin
 }
 
 const WELL_WITHIN_MS = 120_000;
-/** Prints what the machine's Redis says of its copies. */
+/** Prints the replication status of the machine's Redis. */
 const COPIES = `
 own=/var/lib/troupe-machine/redis
 REDISCLI_AUTH=$(cat /etc/troupe/redis-admin.password) redis-cli --no-auth-warning --user troupe.admin \
   --tls --cacert $own/ca.crt -p 16379 info replication`;
 
-/** Until the store's master is copied by both others: whoever loses a machine before has lost two. Answers the machine that has it. */
+/**
+ * Waits until both replicas are in sync with the Redis primary, and returns the primary's machine. A fault before then
+ * would amount to losing two machines.
+ */
 export async function wellAgain(machines: readonly LabMachine[]): Promise<LabMachine> {
   for (const endMs = Date.now() + WELL_WITHIN_MS; Date.now() < endMs; await pause(500)) {
     const reports = machines.map(({ pid }) => {

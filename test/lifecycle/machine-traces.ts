@@ -1,4 +1,7 @@
-/** What `troupe reset` must leave as it was before `init` or `join`. check:packages looks at a whole Debian. */
+/**
+ * The state that `troupe reset` must restore to what it was before `init` or `join`. check:packages checks a complete
+ * Debian system.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';

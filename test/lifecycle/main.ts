@@ -62,7 +62,7 @@ async function main(): Promise<boolean> {
 
 async function live(lab: BareLab): Promise<boolean> {
   const [m1, m2, m3, m4] = lab.machines as [LabMachine, LabMachine, LabMachine, LabMachine];
-  // The bridge that an engine makes at its start is no trace of Troupe.
+  // Wait for the bridge that Docker creates at startup, so that it does not count as left behind by Troupe.
   for (const machine of simulated ? [] : lab.machines)
     await until(
       async () => tracesOn(machine),
@@ -103,7 +103,7 @@ async function live(lab: BareLab): Promise<boolean> {
   client.close();
   for (const machine of [m4, m2, m3, m1]) {
     await progress.step(`reset on ${machine.plan.name}`, () => mustRunOn(machine, 'reset', '--yes'));
-    // Shared addresses end by themselves, a moment after their keeper.
+    // Virtual IPs expire on their own shortly after the failover manager exits.
     await until(
       async () => tracesOn(machine),
       (traces) => traces === before.get(machine),
@@ -112,7 +112,7 @@ async function live(lab: BareLab): Promise<boolean> {
   return results.every(Boolean);
 }
 
-/** What all programs have said, for whoever asks why a pause was long. */
+/** Saves the logs of all processes, to help diagnose a long pause. */
 function keepLogs({ machines }: BareLab): void {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-life-'));
   for (const machine of machines)
@@ -125,7 +125,7 @@ function keepLogs({ machines }: BareLab): void {
   progress.print(`  the logs are saved in ${folder}`);
 }
 
-/** The kubeconfig of the first machine, as it leads there from outside of the lab. */
+/** Returns the first machine's kubeconfig, rewritten to work from outside the lab. */
 function outside({ directory, network }: BareLab, m1: LabMachine): string {
   const text = readFileSync(m1.fileIn('etc/troupe/admin.kubeconfig'), 'utf8');
   const file = path.join(directory, 'admin.kubeconfig');
@@ -133,7 +133,7 @@ function outside({ directory, network }: BareLab, m1: LabMachine): string {
   return file;
 }
 
-/** From the third control machine on the file names the address that they share. */
+/** Waits until the kubeconfig points to the virtual IP, which happens once the third control-plane node has joined. */
 async function namingShared(kubeconfig: string): Promise<string> {
   for (const endMs = Date.now() + READY_MS; Date.now() < endMs; await pause(200))
     if (readFileSync(kubeconfig, 'utf8').includes(sharedApiAddress)) return kubeconfig;

@@ -1,4 +1,4 @@
-/** An order that a seed gives. */
+/** A seeded shuffle. */
 import type { SeededRandom } from '../simulation/world/seeded-random.js';
 
 export function shuffled<T>(all: readonly T[], random: SeededRandom): readonly T[] {

@@ -1,10 +1,10 @@
-/** Somebody who writes to the API without a pause, and remembers what was acknowledged. */
+/** Continuously writes to the API and records which writes were acknowledged. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterClient } from '../../client/cluster-client.js';
 
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const EVERY_MS = 50;
-/** A machine without power says nothing any more, and another one may answer by then. */
+/** A powered-off machine never responds, and another one may have taken over by then. */
 const ANSWER_MAX_MS = 2_000;
 const PATIENCE_MS = 60_000;
 
@@ -29,13 +29,16 @@ export class Writer {
         this.#longestMs = Math.max(this.#longestMs, Date.now() - this.#lastMs);
         this.#lastMs = Date.now();
       } catch {
-        // Whether it was written is not known.
+        // The outcome of the write is unknown.
       }
       await pause(EVERY_MS);
     }
   }
 
-  /** After the next one is acknowledged: how many were, those of them that are gone, and the longest time without an acknowledgement since the last look. */
+  /**
+   * Waits for the next acknowledged write. Returns the number of acknowledged writes, those that are lost, and the
+   * longest time without an acknowledgement since the last call.
+   */
   async look(): Promise<{ written: number; lost: readonly string[]; pauseMs: number }> {
     const before = this.#acknowledged.size;
     for (const endMs = Date.now() + PATIENCE_MS; this.#acknowledged.size === before; await pause(EVERY_MS))

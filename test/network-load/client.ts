@@ -1,17 +1,20 @@
-/** Connects to a Service so many times a second, from the network where it is started, and prints each second what came of it as a line of JSON. */
+/**
+ * Connects to a Service at a fixed rate from the current network namespace, and prints the results every second as a
+ * line of JSON.
+ */
 import net from 'node:net';
 
 export interface Failure {
   readonly at: number;
   readonly why: string;
-  /** The client's own. */
+  /** The client's source port. */
   readonly port: number | undefined;
 }
 
-/** Of one second. Times are those of the machine's clock when the connection began. */
+/** The results of one second. Timestamps are the wall-clock time at which the connection started. */
 export interface Second {
   readonly answered: number;
-  /** Pods that had been told to stop and answered → how long ago that was, in ms. */
+  /** Maps each terminating pod that responded to the ms since it received SIGTERM. */
   readonly late: Readonly<Record<string, number>>;
   readonly failed: readonly Failure[];
 }
@@ -45,7 +48,7 @@ function connect(): void {
   });
 }
 
-/** However late a timer comes, as many are begun as should have been. */
+/** Catches up if a timer fires late, to keep the rate constant. */
 const startMs = performance.now();
 let begun = 0;
 setInterval(() => {

@@ -1,4 +1,4 @@
-/** Clients in the networks of pods, and what came of their connections. */
+/** Runs clients in the network namespaces of pods and collects their results. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -11,7 +11,7 @@ const program = fileURLToPath(new URL('client.js', import.meta.url));
 export interface Seen {
   answered: number;
   readonly failed: Failure[];
-  /** Pod → how long after it had been told to stop its last connection came. */
+  /** Maps each pod to the time from its SIGTERM to its last connection. */
   readonly lateMs: Map<string, number>;
 }
 
@@ -21,7 +21,7 @@ export class Clients {
   readonly #processes: ChildProcess[] = [];
   #seen = nothingSeen();
 
-  /** In the network of the pod `name` on this machine. */
+  /** Starts a client in the network namespace of the pod `name` on `machine`. */
   async start(machine: LabMachine, name: string, address: string, perSecond: number): Promise<void> {
     const docker = new Docker(machine.docker);
     const [container] = await docker.listContainers({ filters: { label: [`io.kubernetes.pod.name=${name}`] } });
@@ -33,7 +33,7 @@ export class Clients {
     this.#processes.push(client);
   }
 
-  /** Since the last call. */
+  /** Returns the results since the last call. */
   take(): Seen {
     const seen = this.#seen;
     this.#seen = nothingSeen();

@@ -1,15 +1,15 @@
-/** What happens to a lab while clients are at work. */
+/** Faults that are injected into a lab while clients are running. */
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import type { Lab } from '../../tools/lab/lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 
-/** The machine's agent ends at once, and its first shell starts another. What it had begun for the network goes on. */
+/** Kills the machine's agent, which the machine's init shell restarts. Its networking child processes keep running. */
 export function killAgent(machine: LabMachine): void {
   for (const pid of agentsOf(machine)) process.kill(pid, 'SIGKILL');
 }
 
-/** The `nft` that the machine's agent keeps for its changes ends at once. False where it has none just now. */
+/** Kills the long-running `nft` process of the machine's agent. Returns false if there is none. */
 export function killDriver(machine: LabMachine): boolean {
   const agents = agentsOf(machine);
   const drivers = processesWith(([program = '', flag]) => program.endsWith('nft') && flag === '-i');
@@ -32,18 +32,18 @@ function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {
-    return ''; // It has ended meanwhile.
+    return ''; // The process has already exited.
   }
 }
 
-/** Nothing gets to the machine or from it until it is plugged in again. */
+/** Sets the machine's network link up or down. */
 export function plug({ network }: Lab, { plan }: LabMachine, way: 'up' | 'down'): void {
   const line = ['-n', '-t', String(network.pid), 'busybox', 'ip', 'link', 'set', plan.name, way];
   const { status, stderr } = spawnSync('nsenter', line, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`failed to change the network link of ${plan.name}: ${stderr}`);
 }
 
-/** What the kernels of the lab's machines know of connections that a client began at this port. */
+/** Returns the conntrack entries with this source port from all lab machines. */
 export function connectionsFrom({ machines }: Lab, port: number): string {
   const seen = machines.flatMap(({ plan, pid = '' }) => {
     const line = ['-n', '-t', pid, 'grep', '-F', ` sport=${port} `, '/proc/net/nf_conntrack'];

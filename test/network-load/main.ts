@@ -20,11 +20,11 @@ import { CUT_OFF_MS, type Terms, verdictOn } from './verdict.js';
 
 const PER_SECOND = Number(process.env['TROUPE_LOAD_PER_SECOND'] ?? 1_000);
 const PART_MS = Number(process.env['TROUPE_LOAD_SECONDS'] ?? 45) * 1_000;
-/** How long pods may get connections after they were told to stop. */
+/** How long a pod may receive connections after SIGTERM. */
 const LATE_MS = 200;
-/** How long the address of a load balancer may be away with the machine that had it. */
+/** How long a load balancer address may be unavailable after its node is partitioned. */
 const MOVED_MS = 35_000;
-/** Of connections that failed. */
+/** Maximum number of failed connections to print. */
 const SHOWN_MAX = 3;
 
 await checkInLab(3, async (lab, progress) => {
@@ -48,7 +48,7 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
   for (const machine of askers)
     await clients.start(machine, `client-of-${machine.plan.name}`, clusterIP, PER_SECOND / askers.length);
   await pause(3_000);
-  clients.take(); // Programs are slow at first.
+  clients.take(); // Discard the warm-up results.
 
   const deletePods = async () => {
     const { items } = await k.get('pods -l app=web --field-selector=status.phase=Running');
@@ -77,7 +77,7 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
     return tell(what, { lateMax });
   }
 
-  /** Only a change needs the driver, so pods come and go meanwhile. */
+  /** The driver is used only when rules change, so pods are replaced at the same time. */
   async function killDrivers(): Promise<boolean> {
     let kills = 0;
     const act = async () => {

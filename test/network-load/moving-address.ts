@@ -1,21 +1,21 @@
-/** The address of a load balancer, asked from outside of the cluster while the machine that has it is cut off. */
+/** Probes a load balancer address from outside the cluster while the node that holds it is partitioned. */
 import { spawnSync } from 'node:child_process';
 import type { Lab } from '../../tools/lab/lab.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { plug } from './faults.js';
 
 export interface Move {
-  /** How long nobody answered. */
+  /** How long the address was unavailable. */
   readonly awayMs: number;
-  /** Of one machine, while another one answered. */
+  /** True if the partitioned node still held the address while another node answered. */
   readonly hadTwo: boolean;
-  /** Who answers now, as the Service says. */
+  /** The node that holds the address now, according to the Service's status. */
   readonly now: string;
 }
 
 const DEADLINE_MS = 90_000;
 
-/** The Service `web` gets an address first. */
+/** First changes the Service `web` to type LoadBalancer. */
 export async function movingAddress(lab: Lab, k: KubectlSession): Promise<Move> {
   await k.ok(['patch', 'service', 'web', '-p', '{"spec":{"type":"LoadBalancer"}}']);
   const { loadBalancer, conditions } = await until(
@@ -26,7 +26,7 @@ export async function movingAddress(lab: Lab, k: KubectlSession): Promise<Move> 
   const owner = lab.machines.find(({ plan }) => plan.name === conditions[0].message)!;
   const inside = (pid: string, ...line: readonly string[]) =>
     spawnSync('nsenter', ['-n', '-t', pid, ...line], { encoding: 'utf8' }).stdout;
-  // No node: it has no rules that lead there.
+  // Probe from the control-plane machine, which is not a node and has no Service rules.
   const answers = async () => inside(lab.controlPlane.pid!, 'busybox', 'nc', '-w', '1', ip, '80').startsWith('web-');
   const toAnswer = () => until(answers, Boolean, DEADLINE_MS);
   await toAnswer();

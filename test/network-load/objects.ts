@@ -1,4 +1,7 @@
-/** What runs in the lab: pods whose programs are this machine's own, since the lab's engines have but a busybox. */
+/**
+ * The objects that run in the lab. Pods run executables from the host, because the lab's Docker Engines have only a
+ * BusyBox image.
+ */
 import { fileURLToPath } from 'node:url';
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
@@ -36,6 +39,6 @@ export const service = {
   spec: { selector: labels, ports: [{ port: 80, targetPort: 8_080 }] },
 };
 
-/** Clients connect from its network. */
+/** A pod whose network namespace the clients connect from. */
 export const clientAt = (node: string): object =>
   aPod(`client-of-${node}`, { image: TEST_IMAGE, command: ['sleep', '100000'], pod: { nodeName: node } });

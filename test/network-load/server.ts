@@ -1,6 +1,6 @@
 /**
- * What runs in each pod behind the Service: answers a connection with its pod's name, and with how long ago it was told to stop (-1: not yet). Goes on serving for as long as Services
- * may lead to it.
+ * The server in each backend pod. Responds to a connection with the pod's name and the ms since SIGTERM (-1 before
+ * that). Keeps serving for as long as Services may still route to it.
  */
 import net from 'node:net';
 import { hostname } from 'node:os';

@@ -1,16 +1,16 @@
-/** Whether clients have seen what they should. Pure. */
+/** Decides whether the clients' results are acceptable. Pure. */
 import type { Failure } from './client.js';
 import type { Seen } from './clients.js';
 
-/** How long pods may get connections after their machine was cut off. */
+/** How long pods may receive connections after their node is partitioned. */
 export const CUT_OFF_MS = 25_000;
-/** A connection that began so long before may not have got through. */
+/** Connections that started up to this long before the partition may also fail. */
 const BEFORE_MS = 1_000;
 
 export interface Terms {
-  /** How long pods may get connections after they were told to stop; for ever where absent. */
+  /** How long a pod may receive connections after SIGTERM. Unlimited by default. */
   readonly lateMax?: number | undefined;
-  /** When a machine was cut off. */
+  /** The time at which a machine was partitioned. */
   readonly cutAt?: number;
 }
 

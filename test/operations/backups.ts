@@ -1,4 +1,4 @@
-/** A cluster whose only control machine is lost goes on elsewhere, from a backup that was made while it ran. */
+/** After its only control-plane node is lost, a cluster is restored on another machine from an online backup. */
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, statSync, truncateSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';

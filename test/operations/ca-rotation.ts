@@ -1,4 +1,7 @@
-/** On a control machine the steps of `troupe certs rotate-ca` need no flags, and its kubeconfig works after each of them. */
+/**
+ * On a control-plane node, the steps of `troupe certs rotate-ca` need no flags, and the node's kubeconfig works after
+ * each step.
+ */
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { mustRunOn, runOn } from '../harness/machine-commands.js';

@@ -1,4 +1,7 @@
-/** A cluster that was off for months and years starts, is reached by whoever knew it, and `troupe certs` says so. The clocks of its processes are set ahead by Debian's libfaketime. */
+/**
+ * A cluster that was off for months or years starts, existing clients and nodes can connect, and `troupe certs` reports
+ * valid certificates. Debian's libfaketime advances the clocks of its processes.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,10 +22,13 @@ const dayMs = 86_400_000;
 const folder = path.join(tmpdir(), `troupe-clock-${process.pid}`);
 const clockFile = path.join(folder, 'clock');
 
-/** Running programs see the change within ten seconds. */
+/** Running processes see the change within ten seconds. */
 export const setAhead = (days: number): void => writeFileSync(clockFile, `${days < 0 ? '' : '+'}${days * 86_400}\n`);
 
-/** What each program of the machines gets. NATS is a Go program, which asks the kernel itself: it shows its certificate and looks at none. */
+/**
+ * Returns the environment for every process on the machines. NATS is written in Go and bypasses libfaketime, but it
+ * only presents its certificate and verifies none.
+ */
 export async function clocksSetAhead(): Promise<Readonly<Record<string, string>>> {
   const suite = machineSuite();
   if (suite === undefined) throw new Error("this takes Debian's libfaketime");
@@ -32,7 +38,7 @@ export async function clocksSetAhead(): Promise<Readonly<Record<string, string>>
   setAhead(0);
   const library = `usr/lib/${process.arch === 'x64' ? 'x86_64' : 'aarch64'}-linux-gnu/faketime/libfaketime.so.1`;
   return {
-    // With the C library's malloc in front, since that of Redis asks for the time while libfaketime asks it for memory.
+    // Preload libc's malloc too: the Redis allocator reads the clock, which recurses when libfaketime allocates memory.
     LD_PRELOAD: `${path.join(folder, library)}:libc.so.6`,
     FAKETIME_TIMESTAMP_FILE: clockFile,
     FAKETIME_DONT_FAKE_MONOTONIC: '1',
@@ -63,7 +69,9 @@ export const clocks: Scenario = async (lab, progress) => {
   }
 };
 
-/** A node still counts as ready for a while after a start, whether its agent gets through or not. */
+/**
+ * Proves that the agent is connected. A node stays Ready for a while after a restart even if its agent cannot connect.
+ */
 export async function runsPod(control: LabMachine, nodeName: string, name: string): Promise<void> {
   const spec = { nodeName, containers: [{ name: 'pause', image: 'troupe/pause:1' }] };
   await create(control, { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });

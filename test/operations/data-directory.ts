@@ -1,4 +1,4 @@
-/** The data directory is a mount point or a link to another disk, and `reset` leaves no key there. */
+/** The data directory is a mount point or a symlink to another disk, and `reset` leaves no keys there. */
 import assert from 'node:assert/strict';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { mustRunOn, parseJoinToken } from '../harness/machine-commands.js';
@@ -21,7 +21,7 @@ export const dataDirectory: Scenario = async (lab) => {
   await sees(m1, ['m1 control', 'm2 pods']);
   await mustRunOn(m1, 'backup', '/var/lib/data/backup');
 
-  // Somebody else's files are mounted inside: they stay, and the keys go all the same.
+  // Unrelated files are mounted inside the data directory. They are kept, but the keys are still deleted.
   const inside = '/var/lib/data/node/share';
   shell(m2, `mkdir /var/lib/share ${inside}; touch /var/lib/share/letter; mount --bind /var/lib/share ${inside}`);
   await assertRefused(m2, /reset is incomplete.*share is still mounted/s, 'reset', '--yes');

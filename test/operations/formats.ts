@@ -1,4 +1,7 @@
-/** A version with a newer format: the way back is open until the upgrade is finished, and what can't work is refused before anything is touched. */
+/**
+ * Upgrade to a version with a newer storage format: rollback is possible until the upgrade is finished, and unsupported
+ * operations are rejected before any change is made.
+ */
 import assert from 'node:assert/strict';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { release } from '../../schemas/release.js';
