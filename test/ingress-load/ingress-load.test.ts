@@ -39,7 +39,7 @@ function failuresIn(dataDirectory: string): string {
 }
 
 check(
-  `no request fails and no WebSocket is cut while everything around them changes${why ? ` (skipped: ${why})` : ''}`,
+  `no request fails and no WebSocket drops during pod, route and certificate changes and agent kills${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     t.timeout((seconds + 300) * 1_000);
     const ports = { address: machineAddress() ?? '127.0.0.1', http: await freePort(), https: await freePort() };
@@ -97,6 +97,6 @@ check(
     for (const kind of ['http/1.1 200', 'http/2 200', 'grpc 200', 'websocket ended by its pod'])
       t.true((clients.answers[kind] ?? 0) > 0, kind);
     const { replicas } = (await cluster.kubectl.get('deployment web')).spec;
-    t.true(changes.counts.pods > replicas, 'agents have lived long enough to replace pods');
+    t.true(changes.counts.pods > replicas, 'the agents ran long enough to replace pods');
   },
 );
