@@ -18,7 +18,7 @@ import { upgrade } from './scenarios/upgrade.js';
 import { runOfMutants } from './without-fence.js';
 
 const [name = 'by-chance', ...names] = process.argv.slice(2);
-/** The last version that people have. */
+/** The latest released version. */
 const released = '531b6ce';
 const setting = (variable: string, otherwise: number) => Number(process.env[variable] ?? otherwise);
 const count = (otherwise: number) => setting('TROUPE_CHAOS_COUNT', otherwise);
@@ -36,7 +36,8 @@ const scenarios: Readonly<Record<string, () => Scenario>> = {
   upgrade: () => upgrade(names[0] ?? released, say),
 };
 
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130)); // Processes of the cluster end with this one.
+// The cluster's processes exit with this one.
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
 process.exit((await (name === 'fence' ? fence() : runScenario())) ? 0 : 1);
 
 async function runScenario(): Promise<boolean> {

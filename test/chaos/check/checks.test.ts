@@ -1,4 +1,4 @@
-/** The checks of chaos runs find what they are there to find. */
+/** Tests that the checks of chaos runs detect the violations that they are meant to. */
 import test from 'ava';
 import { TypeHistory } from '../model/history.js';
 import type { Answer, Json } from '../traffic/api-client.js';
@@ -18,7 +18,7 @@ const put = (revision: number, op: string, tier = 'a') => ({
   labels: { tier },
 });
 
-/** Created, updated, deleted: revisions 1 to 3. */
+/** A history in which one object is created, updated and deleted, at revisions 1 to 3. */
 function aHistory(): TypeHistory {
   const history = new TypeHistory('configmaps');
   history.append(put(1, 'one'));

@@ -1,4 +1,7 @@
-/** Every resourceVersion of a type that any client was told stands for one state of one object, also over losses of the store's tail. */
+/**
+ * Checks that each resourceVersion that clients receive for a type identifies one state of one object, even after the
+ * store loses its latest writes.
+ */
 import type { Json } from '../traffic/api-client.js';
 import type { Verdict } from './verdict.js';
 
@@ -8,7 +11,7 @@ export class IssuedOnce {
 
   constructor(private readonly verdict: Verdict) {}
 
-  /** The highest of all that were told. */
+  /** The highest resourceVersion received. */
   get highest(): bigint {
     return this.#highest;
   }

@@ -1,7 +1,8 @@
 /**
- * Each answer against the history (docs/concepts/protocol.md, Guarantees): an acknowledged write is in it, once, at its revision; a refused one is not; each read, and each refusal that speaks
- * of the object's state, was true at a revision between the newest that anybody had been told of before it was sent and the newest when it had ended. Searched are only
- * writes whose outcome is unknown: they may be there, at most once.
+ * Checks each response against the history (docs/concepts/protocol.md, Guarantees). An acknowledged write is in it
+ * once, at its revision, and a rejected write is not. Each read, and each rejection that depends on the object's state,
+ * was true at some revision between the newest that any client had seen before the request and the newest when it
+ * finished. A write whose outcome is unknown may be in the history at most once.
  */
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 import type { Commit, TypeHistory } from '../model/history.js';
@@ -12,7 +13,7 @@ import type { Verdict } from './verdict.js';
 const writes = new Set(['create', 'update', 'patch']);
 
 export class OperationCheck {
-  /** Operations that may still commit, or did without a word. */
+  /** The number of deletes with an unknown outcome, by key. They may have committed or may still commit. */
   readonly #unknownDeletes = new Map<string, number>();
   readonly #claimedDeletes = new Set<number>();
   readonly #known = new Set<string>();
@@ -23,13 +24,13 @@ export class OperationCheck {
     private readonly verdict: Verdict,
   ) {}
 
-  /** To be called before it is sent. */
+  /** Call this before sending the request. */
   began(id: string, key: string): void {
     this.#known.add(id);
     this.#keys.add(key);
   }
 
-  /** The history must hold everything that existed when it ended. */
+  /** The history must already contain every commit made before the operation finished. */
   ended(operation: Operation): void {
     const { answer, id, verb, key } = operation;
     if (this.history.byOp(id).length > 1)
@@ -119,7 +120,7 @@ export class OperationCheck {
       );
   }
 
-  /** `name resourceVersion` of each object of the namespace at that revision, sorted. */
+  /** Lists the namespace's objects at a revision, as sorted `name resourceVersion` strings. */
   listAt(namespace: string, revision: number): string[] {
     return [...this.history.keys()]
       .filter((key) => key.startsWith(`${namespace}/`))
@@ -164,7 +165,7 @@ export class OperationCheck {
       this.#broken('who may retry is told when', operation, body?.message);
   }
 
-  /** It was told that nothing happened. */
+  /** Checks that a rejected write had no effect. */
   #didNothing(operation: Operation): void {
     if (!writes.has(operation.verb)) return;
     this.verdict.saw('refused writes');
@@ -172,7 +173,7 @@ export class OperationCheck {
     if (commits.length > 0) this.#broken('what was refused did not happen', operation, `it is at ${list(commits)}`);
   }
 
-  /** Once all have ended: what is there was asked for. */
+  /** Checks that every commit was requested by a client. Call this after all operations have finished. */
   complete(): void {
     for (const op of this.history.ops())
       if (op !== '' && !this.#known.has(op)) this.verdict.broken('what was committed was asked for', `op ${op}`);

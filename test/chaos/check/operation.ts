@@ -1,17 +1,17 @@
-/** One request of a client and what became of it. */
+/** A client request and its outcome. */
 import type { Answer } from '../traffic/api-client.js';
 
 export type Verb = 'create' | 'update' | 'patch' | 'delete' | 'get' | 'cached-get' | 'list' | 'cached-list';
 
 export interface Operation {
   readonly verb: Verb;
-  /** Unique; what a write leaves in the object's `data.op`. */
+  /** A unique id, which a write stores in the object's `data.op`. */
   readonly id: string;
-  /** `namespace/name`; of a list the namespace. */
+  /** `namespace/name`, or just the namespace for a list. */
   readonly key: string;
-  /** An update that names what it saw, a delete that names a uid. */
+  /** The precondition: a resourceVersion for an update, or a uid for a delete. */
   readonly seen?: { readonly resourceVersion?: string; readonly uid?: string };
-  /** The newest revision that any client had been told of when it was sent. */
+  /** The newest revision that any client had seen when the request was sent. */
   readonly floor: number;
   readonly sentMs: number;
   readonly finishedMs: number;

@@ -1,4 +1,4 @@
-/** What was checked and what did not hold. */
+/** Records the checks of a run and their violations. */
 export interface Violation {
   readonly invariant: string;
   readonly detail: string;
@@ -12,7 +12,7 @@ export class Verdict {
   readonly checked = new Map<string, number>();
   #count = 0;
 
-  /** All of them; only the first are kept. */
+  /** The total number of violations, of which only the first are stored. */
   get count(): number {
     return this.#count;
   }
@@ -22,7 +22,7 @@ export class Verdict {
     if (this.violations.length < violationsKept) this.violations.push({ invariant, detail, atMs: Date.now() });
   };
 
-  /** Counts what was looked at, so that a run that checked nothing can't pass unnoticed. */
+  /** Counts a check, so that a run that checked nothing cannot pass unnoticed. */
   readonly saw = (what: string): void => {
     this.checked.set(what, (this.checked.get(what) ?? 0) + 1);
   };

@@ -1,4 +1,7 @@
-/** What one watcher is told, over all its connections, against the history after its start: no gap, no duplicate, no step back, nothing else. */
+/**
+ * Checks one watcher's events, across all its connections, against the history since its start: no gaps, duplicates,
+ * reordering or extra events.
+ */
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 import type { Commit, TypeHistory } from '../model/history.js';
 import type { Json } from '../traffic/api-client.js';
@@ -18,7 +21,7 @@ interface Told {
 }
 
 export class WatchCheck {
-  /** Told, and not yet in the history that we hold. */
+  /** Received events that the history has not reached yet. */
   readonly #waiting: Told[] = [];
   #seen = 0;
 
@@ -32,7 +35,7 @@ export class WatchCheck {
     return this.watched.name;
   }
 
-  /** From a list on. */
+  /** Starts the watch from a list's resourceVersion. */
   startsAfter(resourceVersion: string): void {
     this.#waiting.push({ type: 'START', ...versionOf(resourceVersion), uid: '' });
   }
@@ -42,13 +45,13 @@ export class WatchCheck {
     this.#waiting.push({ type, ...versionOf(resourceVersion), uid });
   }
 
-  /** Compares as far as the history goes. */
+  /** Checks the received events as far as the history goes. */
   advance(): void {
     while (this.#waiting.length > 0 && this.#waiting[0]!.revision <= this.history.newest)
       this.#compare(this.#waiting.shift()!);
   }
 
-  /** What was committed and should have been told, but wasn't. */
+  /** Counts the events that are still unchecked, and the commits that the watch should have received but has not. */
   missing(): number {
     return this.#waiting.length + this.#due(this.#seen, this.history.newest).length;
   }

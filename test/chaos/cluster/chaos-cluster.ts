@@ -1,4 +1,7 @@
-/** A whole cluster of real processes: nats-server, redis-server (flushed before each answer), hosts, gateways and agents with simulated nodes. */
+/**
+ * A cluster of real processes: nats-server, redis-server (with fsync before each response), hosts, gateways, and agents
+ * with simulated nodes.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -14,9 +17,12 @@ export interface ClusterSize {
   readonly gateways: number;
   readonly agents: number;
   readonly nodesPerAgent: number;
-  /** 1; more of them form one NATS cluster. */
+  /** Defaults to 1. Several servers form one NATS cluster. */
   readonly natsServers?: number;
-  /** A checkout of another version, with which all processes begin. They keep the rights and the units' commands that it gives them. */
+  /**
+   * A checkout of another version, on which all processes start. They keep the permissions and systemd unit commands of
+   * that version.
+   */
   readonly olderRoot?: string;
 }
 
@@ -36,23 +42,23 @@ export class ChaosCluster {
   readonly hosts: Member[] = [];
   readonly gateways: GatewayMember[] = [];
   readonly agents: Member[] = [];
-  /** Killed for good. */
+  /** Members that were killed permanently. */
   readonly retired: Member[] = [];
 
-  /** Servers that another has taken over from. */
+  /** Redis servers that were replaced in a failover. */
   readonly #former: RedisServer[] = [];
 
   private constructor(
     readonly natsServers: readonly NatsServer[],
     private store: RedisServer,
-    /** The tests' own way to the store. */
+    /** The tests' own proxy to the store. */
     private readonly way: TcpProxy,
     readonly folder: string,
     private readonly hostHook: string | undefined,
     private readonly older: OlderInstallation | undefined,
   ) {}
 
-  /** Resolves when everything is ready. `hostHook`: a module that is loaded first in hosts. */
+  /** Resolves when all processes are ready. `hostHook` is a module to preload in host processes. */
   static async start(size: ClusterSize, hostHook?: string): Promise<ChaosCluster> {
     const { olderRoot } = size;
     const folder = mkdtempSync(path.join(tmpdir(), 'troupe-chaos-'));
@@ -77,17 +83,17 @@ export class ChaosCluster {
     return this.natsServers[0]!;
   }
 
-  /** The server that is the store now. */
+  /** The current Redis server. */
   get redis(): RedisServer {
     return this.store;
   }
 
-  /** Leads to the server that is the store at the time. */
+  /** A URL that always routes to the current Redis server. */
   get storeUrl(): string {
     return this.way.url;
   }
 
-  /** From now on that server is the store, for everybody. */
+  /** Switches all clients to another Redis server. */
   failOver(to: RedisServer): void {
     this.#former.push(this.store);
     this.store = to;
@@ -107,7 +113,7 @@ export class ChaosCluster {
     await Promise.all(this.members.map(({ process }) => process.ready()));
   }
 
-  /** A host beside the present ones; whoever starts it adds it to `hosts`. */
+  /** Starts an additional host. The caller must add it to `hosts`. */
   async startHost(name: string): Promise<Member> {
     return this.#member('host', name, [], this.hostHook);
   }
@@ -142,9 +148,9 @@ export class ChaosCluster {
     return { process, links };
   }
 
-  /** Kills what is left and removes the folders. Repeatable. */
+  /** Kills the remaining processes and removes their directories. Idempotent. */
   async end(): Promise<void> {
-    // The released launcher has the server as its child, and can't hand SIGKILL on.
+    // The released launcher runs the server as a child process, and cannot forward SIGKILL.
     if (this.older) await Promise.allSettled(this.members.map(({ process }) => process.leave()));
     await Promise.all(this.members.map(({ process }) => process.kill()));
     await Promise.all(this.members.map(({ links }) => links.end()));
@@ -155,7 +161,10 @@ export class ChaosCluster {
   }
 }
 
-/** Lame ducks send their clients away within half a minute, which is as fast as it goes. Clients know all servers, so that none is told of a way around its proxy. */
+/**
+ * Lame duck mode disconnects clients within 30 s, the minimum that NATS allows. Clients are configured with all servers
+ * and none is advertised, so no client can bypass its proxy.
+ */
 async function startNats(count: number, users = ''): Promise<NatsServer[]> {
   const routes = await Promise.all(Array.from({ length: count }, () => freePort()));
   const all = routes.map((port) => `"nats://127.0.0.1:${port}"`).join(', ');

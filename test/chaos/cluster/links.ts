@@ -1,4 +1,4 @@
-/** A process's ways to NATS and Redis, each through a connection in the middle that can go silent. */
+/** A process's connections to NATS and Redis, each through a proxy that can drop traffic. */
 import { TcpProxy } from '../../harness/tcp-proxy.js';
 
 interface Way {
@@ -25,19 +25,19 @@ export class Links {
     return `redis://127.0.0.1:${this.redis.proxy.port}`;
   }
 
-  /** From now on everything is swallowed, without a word to either side. */
+  /** Silently drops all traffic, without closing the connections. */
   cut(...which: readonly ('nats' | 'redis')[]): void {
     const ways = [...(which.includes('nats') ? this.nats : []), ...(which.includes('redis') ? [this.redis] : [])];
     for (const { proxy } of ways) proxy.hold();
   }
 
-  /** Redis is another server from now on. */
+  /** Routes the Redis connection to another server. */
   leadStoreTo(port: number): void {
     this.redis = { ...this.redis, port };
     this.redis.proxy.leadTo(port);
   }
 
-  /** What was cut is connected anew: a stream with a hole in it can't go on. */
+  /** Restores the cut links with new connections, because a stream that lost data cannot continue. */
   mend(): void {
     for (const { proxy, port } of [...this.nats, this.redis]) if (proxy.isHeld) proxy.leadTo(port);
   }

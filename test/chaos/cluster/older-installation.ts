@@ -1,4 +1,7 @@
-/** A cluster as another version's manual sets it up: the users of NATS and Redis that its `troupe rights` makes, and the commands of its systemd units. */
+/**
+ * A cluster installed as another version's documentation describes: with the NATS and Redis users that its `troupe
+ * rights` creates, and the commands of its systemd units.
+ */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -7,13 +10,13 @@ import type { ClusterSize } from './chaos-cluster.js';
 import type { Links } from './links.js';
 import type { Role } from './role-process.js';
 
-/** What the released units start in a checkout. */
+/** The entry point that the released systemd units run in a checkout. */
 export const unitEntryPointIn = (root: string): string => path.join(root, 'cli', 'bootstrap.cjs');
 
 export class OlderInstallation {
   readonly program: string;
 
-  /** `root` is a checkout of that version, and `folder` gets its rights. */
+  /** `root` is a checkout of that version. Its credentials and ACLs are written to `folder`. */
   constructor(
     private readonly root: string,
     private readonly cluster: string,
@@ -31,13 +34,13 @@ export class OlderInstallation {
     return `accounts {\n${textOf(this.folder, 'nats.d/accounts.conf')}\n}`;
   }
 
-  /** Whoever has no name is the test itself, which looks at everything. */
+  /** The default user is the test itself, which needs full access. */
   get redisUsers(): readonly string[] {
     const users = textOf(this.folder, 'redis.d/users.acl').match(/^user (?!default ).*/gm) ?? [];
     return ['user default on nopass allkeys allchannels +@all', ...users];
   }
 
-  /** What the unit of that role has behind the role's name, as systemd fills it in. */
+  /** Returns the flags after the role name in the role's systemd unit, with variables expanded as systemd would. */
   flagsOf(role: Role, name: string, data: string, links: Links): readonly string[] {
     const units = path.join(this.root, 'deploy', 'systemd');
     const values: Readonly<Record<string, string | undefined>> = {

@@ -1,4 +1,7 @@
-/** One process of the cluster (`troupe host`, `gateway` or `node`), started as operators do, and ended in every way that a process can end. */
+/**
+ * One cluster process (`troupe host`, `gateway` or `node`). It is started as an operator would start it, and can be
+ * stopped, killed or frozen.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,7 +11,7 @@ import { deadlineFor } from '../../harness/deadlines.js';
 
 export type Role = 'host' | 'gateway' | 'node';
 
-/** Today's. */
+/** The current version's entry point. */
 const ownProgram = fileURLToPath(new URL('../../../cli/main.js', import.meta.url));
 const readyDeadlineMs = deadlineFor(60_000);
 const leaveDeadlineMs = deadlineFor(60_000);
@@ -19,22 +22,22 @@ export interface RoleOptions {
   readonly name: string;
   readonly folder: string;
   readonly args: readonly string[];
-  /** A module that node loads first: how the fence is taken out. */
+  /** A module for Node.js to preload, used to remove fencing. */
   readonly hook?: string;
-  /** Another version's; today's where it is absent. */
+  /** Another version's entry point. Defaults to the current version's. */
   readonly program?: string | undefined;
 }
 
-/** A test that was ended leaves nothing behind. */
+/** Tracked so that an interrupted test leaves no process behind. */
 const processes = new Set<RoleProcess>();
 
 export class RoleProcess {
   #child: ChildProcess | undefined;
   #ended: Promise<void> = Promise.resolve();
   #output = '';
-  /** It was started and neither killed nor stopped since. */
+  /** Whether the process was started and has not been killed or stopped since. */
   isMeantToRun = false;
-  /** What its next start runs. */
+  /** The entry point for the next start. */
   program: string;
 
   constructor(readonly options: RoleOptions) {
@@ -52,7 +55,7 @@ export class RoleProcess {
     return this.#output;
   }
 
-  /** It was meant to run and has ended by itself. */
+  /** Whether the process exited unexpectedly. */
   get hasCrashed(): boolean {
     const child = this.#child;
     return this.isMeantToRun && child !== undefined && (child.exitCode !== null || child.signalCode !== null);
@@ -71,7 +74,7 @@ export class RoleProcess {
     this.#ended = new Promise((resolve) => child.once('close', () => resolve()));
   }
 
-  /** Resolves once it has said so. */
+  /** Resolves once the process prints its ready line. */
   async ready(): Promise<void> {
     for (const end = Date.now() + readyDeadlineMs; !/ ready after /.test(this.#output); await pause(20))
       if (this.hasCrashed || Date.now() > end) throw new Error(`${this.name} did not become ready: ${this.#output}`);
@@ -83,7 +86,7 @@ export class RoleProcess {
     await this.#ended;
   }
 
-  /** SIGTERM, and until it has left. */
+  /** Sends SIGTERM and waits for the process to exit. */
   async leave(): Promise<void> {
     this.isMeantToRun = false;
     this.#child?.kill('SIGTERM');
@@ -102,18 +105,18 @@ export class RoleProcess {
     this.#child?.kill('SIGCONT');
   }
 
-  /** The lines that it logged, over all its lives. */
+  /** Returns the process's log lines, across restarts. */
   logLines(): LogLine[] {
     try {
       const text = readFileSync(path.join(this.options.folder, `${this.options.role}.log`), 'utf8');
       return text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as LogLine]));
     } catch {
-      return []; // Nothing was logged yet, or it ended within a line.
+      return []; // Nothing was logged yet, or the last line is truncated.
     }
   }
 }
 
-/** As pino writes them. */
+/** A log line in pino's format. */
 export interface LogLine {
   readonly level: number;
   readonly time: number;

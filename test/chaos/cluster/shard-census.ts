@@ -1,4 +1,6 @@
-/** Who owns which shard, as Redis records it, and whose leases live. Looked up without the code that is under test, but for the names of keys. */
+/**
+ * Reads shard ownership and live leases directly from Redis. It uses none of the code under test, except for key names.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { clusterPattern, clusterTag, leaseKey } from '../../../runtime/snapshots/redis/redis-keys.js';
 import { deadlineFor } from '../../harness/deadlines.js';
@@ -7,7 +9,7 @@ import { hostOf } from '../../../runtime/snapshots/incarnation.js';
 import { clusterName } from './chaos-cluster.js';
 
 export interface Census {
-  /** Shard → the incarnation that owns it. */
+  /** Maps each shard to the incarnation that owns it. */
   readonly owners: ReadonlyMap<string, string>;
   readonly living: ReadonlySet<string>;
 }
@@ -16,7 +18,7 @@ const everyMs = 25;
 
 export class ShardCensus {
   #claimKeys: string[] = [];
-  /** Every shard that was ever owned: what must be owned again. */
+  /** Every shard that has ever had an owner, and so must have one again. */
   readonly #known = new Set<string>();
 
   constructor(private readonly cluster: { readonly redis: RedisServer }) {}
@@ -41,25 +43,28 @@ export class ShardCensus {
     return { owners, living };
   }
 
-  /** Shards whose owner's lease has ended, or who have none. */
+  /** Lists the shards that have no owner, or whose owner's lease has expired. */
   async orphans(): Promise<string[]> {
     const { owners, living } = await this.take();
     return [...this.#known].filter((shard) => !living.has(owners.get(shard) ?? ''));
   }
 
-  /** Looks anew for types: more of them come while a cluster starts. */
+  /** Scans for types again, because more appear while a cluster starts. */
   async learn(): Promise<void> {
     this.#claimKeys = [];
     await this.take();
   }
 
-  /** The incarnation of a host that lives now, if Redis answers. */
+  /** Returns a host's live incarnation, or undefined if it has none or Redis does not respond. */
   async incarnationOf(host: string): Promise<string | undefined> {
     const census = await this.take().catch(() => undefined);
     return [...(census?.living ?? [])].find((incarnation) => hostOf(incarnation) === host);
   }
 
-  /** How long until every shard has an owner that lives and is not one of these. Rejects at the deadline. */
+  /**
+   * Waits until every shard has a live owner that is not in `except`, and returns the time taken. Rejects at the
+   * deadline.
+   */
   async untilOwned(except: readonly string[] = [], deadlineMs = deadlineFor(60_000)): Promise<number> {
     for (const began = performance.now(); ; await pause(everyMs)) {
       const missing = await this.#unowned(except).catch(() => undefined);
@@ -72,7 +77,7 @@ export class ShardCensus {
     }
   }
 
-  /** Until each living host owns a fair part: shards have stopped moving. */
+  /** Waits until every live host owns shards and the shards have stopped moving. */
   async untilSettled(hosts: number, deadlineMs = deadlineFor(60_000)): Promise<void> {
     let last = '';
     let sinceMs = Date.now();

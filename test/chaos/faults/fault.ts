@@ -1,4 +1,4 @@
-/** What a fault may touch. Each one heals what it broke before it ends, and says how long the cluster took. */
+/** What a fault can act on. Each fault undoes itself before it returns, and reports the recovery time. */
 import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import type { ChaosCluster } from '../cluster/chaos-cluster.js';
 import type { ShardCensus } from '../cluster/shard-census.js';
@@ -15,9 +15,9 @@ export interface FaultScene {
 
 export interface Fault {
   readonly name: string;
-  /** How often, beside the others. */
+  /** The relative frequency of this fault. */
   readonly weight: number;
-  /** What it takes in hand: two faults at once don't share it. */
+  /** The component that the fault affects. Concurrent faults never affect the same one. */
   readonly touches: 'hosts' | 'gateways' | 'agents' | 'nats' | 'redis';
   readonly act: (scene: FaultScene) => Promise<void>;
 }

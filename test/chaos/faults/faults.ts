@@ -7,7 +7,7 @@ const frozenMs = 10_000;
 const awayMs = 30_000;
 const cutMs = 10_000;
 
-/** Every shard is owned by a living host, and writes to each of the beacons succeed. */
+/** Waits until every shard has a live owner and a write to each beacon succeeds. Returns the time taken. */
 async function recovery({ census, beacons, diary }: FaultScene, except: readonly string[] = []): Promise<number> {
   const [ownedMs, servedMs] = await Promise.all([census.untilOwned(except), beacons.touch()]);
   diary.tell(
@@ -64,7 +64,7 @@ async function killOther(scene: FaultScene, members: readonly Member[], what: st
   });
 }
 
-/** Longer than its lease, so that others own its shards when it wakes. */
+/** Freezes a host for longer than its lease, so that other hosts own its shards when it resumes. */
 async function freezeHost(scene: FaultScene): Promise<void> {
   const { cluster, census, diary, random } = scene;
   const { process } = random.pick(cluster.hosts);
@@ -108,7 +108,7 @@ async function cutLink(
   });
 }
 
-/** Redis renews its lease as ever, so only the host itself can see to it that others take its shards: while the link is still cut. */
+/** The host can still renew its lease in Redis, so it must give up its shards itself while the link is still cut. */
 async function cutHostFromNats(scene: FaultScene): Promise<void> {
   const { census, cluster, diary, random } = scene;
   const { process, links } = random.pick(cluster.hosts);
@@ -209,7 +209,7 @@ export function faultNamed(name: string): Fault {
   return fault;
 }
 
-/** By chance, heavier ones more often; none that takes the same in hand as another one. */
+/** Picks a fault at random by weight, excluding those that affect the same component as `beside`. */
 export function pickFault(random: FaultScene['random'], beside?: Fault): Fault {
   const possible = faults.filter(({ touches }) => touches !== beside?.touches);
   let point = random.next() * possible.reduce((sum, { weight }) => sum + weight, 0);

@@ -1,7 +1,10 @@
-/** What was committed, per type in revision order, as the store's log tells it: the one order that everything clients were told is compared with. */
+/**
+ * The commits of each type in revision order, read from the store's log. All client responses are checked against this
+ * order.
+ */
 export interface Commit {
   readonly revision: number;
-  /** As clients are told it. */
+  /** As clients see it. */
   readonly resourceVersion: string;
   readonly kind: 'put' | 'delete' | 'marker';
   /** `namespace/name`; empty for markers. */
@@ -10,7 +13,7 @@ export interface Commit {
   /** The operation that wrote it: `data.op` of the workload's objects. */
   readonly op: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** The key's commit before this one, unless that was its end. */
+  /** The key's previous commit, unless that was a deletion. */
   readonly before: Commit | undefined;
 }
 
@@ -38,7 +41,7 @@ export class TypeHistory {
     return this.#commits[revision - 1];
   }
 
-  /** Those after the first revision, up to the second one. */
+  /** Returns the commits after revision `after`, up to and including `to`. */
   between(after: number, to: number): readonly Commit[] {
     return this.#commits.slice(after, Math.max(after, to));
   }
@@ -59,14 +62,14 @@ export class TypeHistory {
     return this.#byKey.keys();
   }
 
-  /** The key's state at a revision: the commit that made it, or nothing. */
+  /** Returns the commit that holds the key's state at a revision, or undefined if the key did not exist. */
   stateAt(key: string, revision: number): Commit | undefined {
     const commits = this.of(key);
     const commit = commits[countUpTo(commits, revision) - 1];
     return commit?.kind === 'put' ? commit : undefined;
   }
 
-  /** Each state that the key had between two revisions, both included, in order. */
+  /** Returns the key's states between two revisions, inclusive and in order. */
   statesBetween(key: string, from: number, to: number): (Commit | undefined)[] {
     const commits = this.of(key);
     const changes = commits.slice(countUpTo(commits, from), countUpTo(commits, to));
@@ -74,7 +77,7 @@ export class TypeHistory {
   }
 }
 
-/** How many of them have at most this revision; by halving, since keys have thousands of commits in a long run. */
+/** Counts the commits up to a revision. Uses binary search, because a key has thousands of commits in a long run. */
 function countUpTo(commits: readonly Commit[], revision: number): number {
   let [low, high] = [0, commits.length];
   while (low < high) {

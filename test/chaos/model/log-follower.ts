@@ -1,4 +1,4 @@
-/** Reads the store's log as it grows, on a connection of its own, and sees to it that a revision is used once. */
+/** Follows the store's log on a separate connection, and checks that revisions have no gaps or duplicates. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
@@ -20,7 +20,7 @@ export class LogFollower {
   #isEnded = false;
   #running: Promise<void> = Promise.resolve();
 
-  /** `onGrown` is told after each look that reached the end, whether anything was new or not. */
+  /** `onGrown` is called after each poll that reaches the end of the log, even if nothing was new. */
   constructor(
     private readonly url: string,
     private readonly cluster: string,
@@ -41,14 +41,17 @@ export class LogFollower {
     await this.#store?.close();
   }
 
-  /** Resolves when a look that began after this call has reached the end. */
+  /** Resolves when a poll that started after this call has reached the end of the log. */
   async caughtUp(deadlineMs = deadlineFor(30_000)): Promise<void> {
     const until = this.#round + 2;
     for (const end = Date.now() + deadlineMs; this.#round < until; await pause(50))
       if (Date.now() > end) throw new Error('the log of the store could not be read');
   }
 
-  /** Looks begun so far: what ended before look n began is covered once look n has reached the end. */
+  /**
+   * The number of polls started. Once poll n reaches the end of the log, the history covers all operations that
+   * finished before it started.
+   */
   get round(): number {
     return this.#round;
   }

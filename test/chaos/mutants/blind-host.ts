@@ -1,4 +1,7 @@
-/** A host that never notices that its lease has ended or that others own its shards: nothing but the fence keeps it from doing harm. */
+/**
+ * A host that never notices that its lease has expired or that other hosts own its shards. Only fencing prevents it
+ * from doing harm.
+ */
 import { replaceInModule } from './replaced-line.js';
 
 replaceInModule(

@@ -1,4 +1,7 @@
-/** Takes a rule out of a compiled module as it is loaded: only in a process that loads a mutant first (`node --import`). */
+/**
+ * Removes a rule from a compiled module as it is loaded. This affects only processes that preload a mutant (`node
+ * --import`).
+ */
 import { registerHooks } from 'node:module';
 
 const build = new URL('../../../', import.meta.url).href;

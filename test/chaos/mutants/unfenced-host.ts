@@ -1,4 +1,4 @@
-/** A blind host whose commits carry no fence either: the store takes them from whoever once owned the shard. */
+/** A host as in blind-host.ts that also has no fencing: the store accepts commits from any former owner of a shard. */
 import './blind-host.js';
 import { replaceInModule } from './replaced-line.js';
 

@@ -1,14 +1,17 @@
 /**
- * A virtual machine that is paused, or copied while it runs, goes on with a clock that has jumped: leases end by it, as after any fault. It is told as one that nobody
- * here has made.
+ * The clock of a virtual machine jumps when it is paused or copied while running, which expires leases like any other
+ * fault. Such a jump is recorded as a fault that the test did not inject.
  */
 import type { Diary } from './diary.js';
 
 const lookEveryMs = 250;
-/** Clocks that are corrected little by little, and a busy machine, stay far below. */
+/** Gradual clock corrections and delays on a busy machine stay far below this. */
 const jumpMinMs = 500;
 
-/** Looks until what it returns is called. `lead`: how far the time of day is ahead of the time that has passed. */
+/**
+ * Watches for clock jumps until the returned function is called. `lead` returns how far the wall clock is ahead of the
+ * monotonic clock.
+ */
 export function noteClockJumps(diary: Diary, lead = () => Date.now() - performance.now()): () => void {
   let former = lead();
   const timer = setInterval(() => {

@@ -1,10 +1,10 @@
-/** What was done to the cluster and what came of it, as it happens. */
+/** Records the injected faults and their effects as they happen. */
 import type { Operation } from '../check/operation.js';
 
 export interface ChaosAction {
   readonly what: string;
   readonly beganMs: number;
-  /** When it was over and healed. */
+  /** When the fault was undone and the cluster had recovered. */
   finishedMs: number;
 }
 
@@ -13,7 +13,7 @@ export class Diary {
   readonly recoveries = new Map<string, number[]>();
   readonly answers = new Map<string, number>();
   readonly latenciesMs: number[] = [];
-  /** The slowest request: what it was, when it was sent, and how it ended. */
+  /** The slowest request: its verb, when it was sent, and its outcome. */
   slowest = '';
   #slowestMs = 0;
   readonly #begunMs = Date.now();
@@ -28,7 +28,7 @@ export class Diary {
     this.say(`${(this.elapsedMs / 1_000).toFixed(1).padStart(7)} s  ${line}`);
   }
 
-  /** Runs a fault to its end, healing included. */
+  /** Runs and records a fault, including the recovery from it. */
   async during(what: string, act: () => Promise<void>): Promise<void> {
     const deed: ChaosAction = { what, beganMs: Date.now(), finishedMs: Number.POSITIVE_INFINITY };
     this.deeds.push(deed);
@@ -57,7 +57,7 @@ export class Diary {
     this.slowest = `${verb}, sent after ${((sentMs - this.#begunMs) / 1_000).toFixed(1)} s: ${what}`;
   }
 
-  /** Whether something had been done to the cluster at that time, or up to so long before. */
+  /** Whether a fault was active at `atMs`, or up to `beforeMs` earlier. */
   isExcused(atMs: number, beforeMs: number): boolean {
     return this.deeds.some(({ beganMs, finishedMs }) => atMs >= beganMs && atMs <= finishedMs + beforeMs);
   }

@@ -1,4 +1,4 @@
-/** Distributions, as the report prints them. */
+/** Formats distributions for the report. */
 export function percentile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.ceil(sorted.length * share) - 1)] ?? Number.NaN;

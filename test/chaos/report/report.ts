@@ -3,11 +3,11 @@ import type { RunResult } from '../chaos-run.js';
 import type { LogLine } from '../cluster/role-process.js';
 import { counted, distribution, percentile } from './figures.js';
 
-/** How long after a fault's end its consequences may still show in a host's log. */
+/** How long after a fault its effects may still appear in a host's log. */
 const aftermathMs = 10_000;
 const violationsShown = 20;
 
-/** Leases that ended although nothing was done to the cluster at the time; more than one in ten minutes fails a run. */
+/** Returns the leases that were lost while no fault was active. More than one in ten minutes fails a run. */
 export function unexcusedLeases({ diary, scene }: RunResult): LogLine[] {
   const lines = scene.hostLog();
   return lines.filter(

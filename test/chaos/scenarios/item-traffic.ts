@@ -1,4 +1,7 @@
-/** Clients that only create, so that what a loss took is told by what is there; and some who watch through everything. */
+/**
+ * Clients that only create objects, so that the remaining objects show which writes were lost, and clients that watch
+ * throughout.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { aConfigMap } from '../../harness/a-workload.js';
 import type { IssuedOnce } from '../check/issued-once.js';
@@ -19,7 +22,7 @@ export interface Written {
 
 export class ItemTraffic {
   written: readonly Written[] = [];
-  /** Watches that were told that what they had seen is gone. */
+  /** The number of watches that got 410 Gone. */
   expired = 0;
   #count = 0;
   #isOver = false;
@@ -43,7 +46,7 @@ export class ItemTraffic {
     await this.#work;
   }
 
-  /** One more, asked for until it is there. */
+  /** Creates one more item, retrying until it succeeds. */
   async one(client: ApiClient): Promise<Written> {
     for (;;) {
       const written = await this.#create(client);
@@ -52,7 +55,7 @@ export class ItemTraffic {
     }
   }
 
-  /** What a loss took: it is looked for no more. */
+  /** Stops tracking the items that the store lost. */
   forget(isGone: (written: Written) => boolean): void {
     this.written = this.written.filter((written) => !isGone(written));
   }
@@ -72,7 +75,10 @@ export class ItemTraffic {
     return written;
   }
 
-  /** As client-go's reflector: it lists, watches from there, goes on from what it saw last, and lists anew after a 410. */
+  /**
+   * Works like client-go's reflector: lists, watches from there, resumes from the last version seen, and lists again
+   * after a 410.
+   */
   async #watch(client: ApiClient): Promise<void> {
     for (let from = ''; !this.#isOver; await pause(thinkMs)) {
       if (from === '') from = (await succeeded(() => client.request('GET', itemsPath))).body.metadata.resourceVersion;

@@ -16,7 +16,8 @@ export function kills(count: number): Scenario {
       const kill = faultNamed('kill-host');
       for (let i = 0; i < count; i++) {
         await kill.act(scene);
-        await pause(scene.random.between(recoveryMs.min, recoveryMs.max)); // Not in step with the renewals of leases.
+        // Random, so that kills are not synchronized with lease renewals.
+        await pause(scene.random.between(recoveryMs.min, recoveryMs.max));
       }
       const times = [...scene.diary.recoveries.values()].flat();
       if (percentile(times, 0.99) > servedMaxMs)

@@ -1,4 +1,7 @@
-/** Redis comes back without what it did last: exactly that is lost, and whoever had seen it is told. `npm run check:chaos-lost-tail`. */
+/**
+ * Redis restarts without its latest writes. Exactly those must be lost, and watches that saw them must get an error.
+ * `npm run check:chaos-lost-tail`.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { IssuedOnce } from '../check/issued-once.js';
 import type { RunScene } from '../chaos-run.js';
@@ -36,14 +39,14 @@ export const lostTail: Scenario = {
   },
 };
 
-/** What was so at the moment to which the store goes back. */
+/** The state at the point to which the store is rolled back. */
 interface Moment {
   readonly atMs: number;
   readonly kept: readonly Written[];
   readonly deployed: Record<string, unknown>;
-  /** Who was bound since. */
+  /** The pods bound since that point. */
   readonly ran: Record<string, unknown>;
-  /** Deleted since. */
+  /** The pods deleted since that point. */
   readonly deleted: Set<string>;
 }
 
@@ -51,7 +54,7 @@ interface Clients {
   readonly items: ItemTraffic;
   readonly pods: TailPods;
   readonly issued: IssuedOnce;
-  /** From before everything. */
+  /** The resourceVersion from before the first item was written. */
   readonly start: string;
 }
 
@@ -95,7 +98,10 @@ async function goBack(
   await pods.judge(moment);
 }
 
-/** Everything before the tail is there as it was acknowledged, nothing of the tail is, and of what was under way in between nothing after something that is gone. */
+/**
+ * Checks that every write before the tail is present as acknowledged, that none of the tail is, and that no write in
+ * between survives after a lost one.
+ */
 async function isPrefix(
   { traffic, verdict }: RunScene,
   { kept }: Moment,
@@ -130,7 +136,10 @@ async function isAbove({ traffic, verdict }: RunScene, { items, issued }: Client
     verdict.broken('resourceVersions only increase', `${fresh.resourceVersion} after ${highest}`);
 }
 
-/** Who had seen what is lost gets 410; others go on, and see all that is there and nothing that is gone. */
+/**
+ * A watch that saw lost writes must get 410. Other watches must continue, and show every surviving item and no lost
+ * one.
+ */
 async function watchesAreTold(
   { traffic, verdict }: RunScene,
   start: string,

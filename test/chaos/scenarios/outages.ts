@@ -1,4 +1,7 @@
-/** NATS and Redis are away, each for half a minute: what runs is not touched, and everything resumes by itself. `npm run check:chaos-away`. */
+/**
+ * NATS and Redis are each down for 30 s. Running pods must not be affected, and everything must resume by itself. `npm
+ * run check:chaos-away`.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { setTimeout as pause } from 'node:timers/promises';
 import { aDeployment } from '../../harness/a-workload.js';
@@ -11,7 +14,10 @@ import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
 const pods = 60;
 const askEveryMs = 1_000;
-/** What was under way when the server went may take its time; after that a caller is told at once or within this. */
+/**
+ * Requests in flight when the server went down may be slow. After this time, callers get a response immediately or
+ * within the same time.
+ */
 const afterMs = 12_000;
 
 export function outages(awayMs: number): Scenario {
@@ -55,7 +61,7 @@ async function without(scene: RunScene, server: 'NATS' | 'Redis', awayMs: number
   });
 }
 
-/** An old read, and what can't be done now. */
+/** Sends a cached read and, unless `isEarly`, a consistent read during the outage. */
 async function ask({ traffic, verdict }: RunScene, server: string, isEarly: boolean): Promise<void> {
   const old = await traffic.own.request('GET', `${podsPath}?resourceVersion=0`);
   verdict.saw(`cached reads without ${server}`);
@@ -71,7 +77,7 @@ async function ask({ traffic, verdict }: RunScene, server: string, isEarly: bool
     return;
   }
   verdict.saw('reads rejected without Redis');
-  // It may have come back while we asked.
+  // Redis may have come back during the request.
   if (now.kind !== 'answered' || (now.code !== 200 && (now.code !== 503 || !now.retryAfter)))
     verdict.broken('without Redis, responses are 503 with Retry-After', told(now));
 }

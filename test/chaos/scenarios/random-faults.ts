@@ -1,4 +1,4 @@
-/** Faults by chance, one after the other, for TROUPE_CHAOS_MINUTES (30): `npm run check:chaos`. */
+/** Injects random faults one after another for TROUPE_CHAOS_MINUTES (default 30): `npm run check:chaos`. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RunScene } from '../chaos-run.js';
 import { faultNamed, pickFault } from '../faults/faults.js';
@@ -7,7 +7,10 @@ import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 const recoveryMs = { min: 2_000, max: 8_000 };
 const violationsMax = 100;
 
-/** `names`: only these, each once in turn. `pairShare`: how often two things happen at once. */
+/**
+ * If `names` is not empty, injects only those faults, once each and in order. `pairShare` is the probability of two
+ * faults at once.
+ */
 export function randomFaults(minutes: number, names: readonly string[], pairShare: number): Scenario {
   const about = names.length > 0 ? names.join(', ') : `random faults for ${minutes} minutes`;
   return {

@@ -1,4 +1,4 @@
-/** What would show that a pod was replaced, moved or restarted. */
+/** Captures the fields that show whether a pod was replaced, moved or restarted. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ApiClient, Json } from '../traffic/api-client.js';
 import { succeeded } from '../traffic/traffic.js';
@@ -6,7 +6,7 @@ import { succeeded } from '../traffic/traffic.js';
 export const podsPath = '/api/v1/namespaces/default/pods';
 const deadlineMs = 120_000;
 
-/** Pod → uid, node, container and restarts, once all of them, and no others, are there and ready. */
+/** Waits until exactly `count` pods exist and are ready, and returns their identities by name. */
 export async function readyPods(client: ApiClient, count: number): Promise<Record<string, unknown>> {
   for (const end = Date.now() + deadlineMs; ; await pause(500)) {
     const { body } = await succeeded(() => client.request('GET', podsPath));
@@ -16,7 +16,7 @@ export async function readyPods(client: ApiClient, count: number): Promise<Recor
   }
 }
 
-/** Name → uid, node, container and restarts. */
+/** Returns the pod's name, with its uid, node, container id and restart count. */
 export function identityOf({ metadata, spec, status }: Json): [string, unknown] {
   const [{ containerID, restartCount }] = status.containerStatuses;
   return [metadata.name, [metadata.uid, spec.nodeName, containerID, restartCount]];

@@ -1,4 +1,7 @@
-/** Two of three hosts are killed, then three more started, while a Deployment grows to 2,000 pods: `npm run check:chaos-rollout`. */
+/**
+ * Two of three hosts are killed, then three more started, while a Deployment grows to 2,000 pods: `npm run
+ * check:chaos-rollout`.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { aDeployment } from '../../harness/a-workload.js';
 import type { RunScene } from '../chaos-run.js';
@@ -38,7 +41,8 @@ async function killWithin(scene: RunScene, pods: number): Promise<void> {
 async function untilRunning({ traffic, diary }: RunScene, count: number): Promise<void> {
   const client = traffic.client(1);
   for (const end = Date.now() + deadlineMs; ; await pause(1_000)) {
-    // The pods themselves: a Deployment tells of them when its controller has a moment, which can be when all are there.
+    // Lists the pods directly, because a busy controller may not update the Deployment's status until all of them
+    // exist.
     const answer = await client.request(
       'GET',
       '/api/v1/namespaces/default/pods?labelSelector=app%3Dweb&resourceVersion=0',
