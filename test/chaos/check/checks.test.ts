@@ -49,30 +49,30 @@ function found(some: Partial<Operation>, history = aHistory()): string[] {
   return verdict.violations.map(({ invariant }) => invariant);
 }
 
-test('answers that fit the history are not complained about', (t) => {
+test('responses that match the history are accepted', (t) => {
   t.deepEqual(found({ verb: 'create', id: 'one', answer: answered(201, object(1, 'one')) }), []);
   const seen = { resourceVersion: '1' };
   t.deepEqual(found({ verb: 'update', id: 'two', seen, floor: 1, answer: answered(200, object(2, 'two')) }), []);
   t.deepEqual(found({ verb: 'delete', floor: 2, answer: answered(200, { details: { uid: 'u1' } }) }), []);
   t.deepEqual(found({ floor: 1, answer: answered(200, object(1, 'one')) }), []);
   t.deepEqual(found({ floor: 2, answer: answered(404) }), []);
-  t.deepEqual(found({ verb: 'create', id: 'two' }), [], 'a lost answer says nothing');
+  t.deepEqual(found({ verb: 'create', id: 'two' }), [], 'a request without a response is not a violation');
 });
 
-test('a write that was acknowledged and is not in the history is found', (t) => {
+test('an acknowledged write that is missing from the history is reported', (t) => {
   const lost = ['nothing acknowledged is lost'];
   t.deepEqual(found({ verb: 'create', id: 'three', answer: answered(201, object(4, 'three')) }), lost);
   t.deepEqual(found({ verb: 'patch', id: 'three', answer: answered(200, object(2, 'three')) }), lost);
   t.deepEqual(found({ verb: 'delete', floor: 3, answer: answered(200, { details: { uid: 'u1' } }) }), lost);
 });
 
-test('a write that was refused and is in the history is found', (t) => {
+test('a rejected write that is in the history is reported', (t) => {
   const done = ['what was refused did not happen'];
   t.deepEqual(found({ verb: 'patch', id: 'two', answer: { kind: 'refused', why: '' } }), done);
   t.deepEqual(found({ verb: 'create', id: 'one', floor: 1, answer: answered(409) }), done);
 });
 
-test('a write that happened twice, and one that does not follow what it saw, are found', (t) => {
+test('a duplicate write and a conditional update that ignores its resourceVersion are reported', (t) => {
   const twice = aHistory();
   twice.append({ ...put(4, 'one'), uid: 'u2' });
   t.deepEqual(found({ verb: 'patch', id: 'one' }, twice), ['a write happens at most once']);
@@ -81,7 +81,7 @@ test('a write that happened twice, and one that does not follow what it saw, are
   t.deepEqual(update, ['a conditional write follows what it saw']);
 });
 
-test('reads of what was replaced before they were sent, and refusals that were never true, are found', (t) => {
+test('stale or wrong reads, a false 404, a 500, and a 503 without Retry-After are reported', (t) => {
   t.deepEqual(found({ floor: 2, answer: answered(200, object(1, 'one')) }), ['reads are not stale']);
   t.deepEqual(found({ verb: 'cached-get', floor: 2, answer: answered(200, object(1, 'one')) }), []);
   t.deepEqual(found({ answer: answered(200, object(1, 'two')) }), ['reads show what was committed']);
@@ -92,7 +92,7 @@ test('reads of what was replaced before they were sent, and refusals that were n
   t.deepEqual(found({ answer: answered(503) }), ['who may retry is told when']);
 });
 
-test('a list that is not the state at its revision is found', (t) => {
+test('a list that is stale or differs from the state at its revision is reported', (t) => {
   const listAt = (revision: number, items: Json[]) =>
     answered(200, { metadata: { resourceVersion: String(revision) }, items });
   t.deepEqual(found({ verb: 'list', key: 'load', floor: 2, answer: listAt(2, [object(2, 'two')]) }), []);
@@ -104,7 +104,7 @@ test('a list that is not the state at its revision is found', (t) => {
   ]);
 });
 
-test('what nobody asked for is found in the end', (t) => {
+test('commits that no client requested are reported at the end', (t) => {
   const verdict = new Verdict();
   const check = new OperationCheck(aHistory(), verdict);
   check.began('one', key);
@@ -126,7 +126,7 @@ function watched(events: readonly [string, number][], label?: readonly [string, 
   return verdict.violations.map(({ invariant }) => invariant);
 }
 
-test('gaps, repeats and wrong events of a watch are found, and none in a right one', (t) => {
+test('gaps, duplicates and wrong events in a watch are reported, and a correct watch passes', (t) => {
   t.deepEqual(
     watched([
       ['ADDED', 1],
@@ -145,7 +145,7 @@ test('gaps, repeats and wrong events of a watch are found, and none in a right o
       ['tier', 'a'],
     ),
     [],
-    'it left the selector',
+    'the object no longer matches the selector',
   );
   t.deepEqual(
     watched([

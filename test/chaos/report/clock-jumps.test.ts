@@ -3,7 +3,7 @@ import test from 'ava';
 import { noteClockJumps } from './clock-jumps.js';
 import { Diary } from './diary.js';
 
-test('a clock that jumps excuses what ended by it, and one that drifts nothing', async (t) => {
+test('a clock jump is recorded as a fault for the time it skipped, and clock drift is not', async (t) => {
   const lines: string[] = [];
   const diary = new Diary((line) => lines.push(line));
   let leadMs = 0;
