@@ -1,10 +1,10 @@
-/** What every HostLeases promises. */
+/** The HostLeases contract. */
 import type { TestFn } from 'ava';
 import type { HostLeases } from '../../runtime/shards/host-leases.js';
 
 export interface LeaseStage {
   readonly leases: HostLeases;
-  /** Lets time pass for the leases. */
+  /** Advances time for the leases. */
   readonly pass: (ms: number) => Promise<void>;
   readonly end: () => Promise<void>;
 }

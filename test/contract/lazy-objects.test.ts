@@ -1,4 +1,7 @@
-/** Objects that a start leaves in the store's file, beside a model that keeps them all: under writes, trimming of the log, and further starts. */
+/**
+ * Compares objects that are loaded lazily from the store's file with an in-memory model, across writes, log trimming
+ * and restarts.
+ */
 import test from 'ava';
 import type { OwnerToken, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
@@ -35,9 +38,9 @@ function configMap(i: number, text: string): KubeObject {
   return { kind: 'ConfigMap', apiVersion: 'v1', metadata: { ...metadata, resourceVersion: '' }, data: { text } };
 }
 
-/** Writes as resource actors do: after a look at what there is. */
+/** One run of the process. Like a resource actor, it reads an object before writing it. */
 class Life {
-  /** Objects that were fetched from the file, in all lives. */
+  /** The number of fetches from the file, across all runs. */
   static fetched = 0;
 
   private constructor(
@@ -77,14 +80,14 @@ class Life {
     this.cache.applyCommits(commits);
   }
 
-  /** Nobody has looked, and nobody is told. */
+  /** Commits without first loading the object, and without updating the cache. */
   async commitBlindly(i: number, text: string): Promise<void> {
     const write = { kind: 'put', bytes: encodeCanonical(configMap(i, text)) } as const;
     const expected = this.cache.get(keyOf(i))!.revision;
     await this.store.commit(TYPE, [{ slot: 0, token: this.token, key: keyOf(i), expected, write }]);
   }
 
-  /** As whoever asks the API sees it. */
+  /** Returns the object's text as an API client would see it. */
   seen(i: number): string | undefined {
     const entry = this.cache.get(keyOf(i));
     if (!entry) return undefined;

@@ -24,7 +24,7 @@ test('the first load of a file that somebody writes to meanwhile has each object
   let stage = first;
   const revisions: number[] = [];
   for (let i = 0; i < names.length; i += 5) revisions.push(...(await put(stage, names.slice(i, i + 5), [], ORIGINAL)));
-  await put(stage, ['a/00'], [revisions[0]!], 'changed'); // In the log, over what the snapshots say.
+  await put(stage, ['a/00'], [revisions[0]!], 'changed'); // This log entry supersedes the snapshot.
   for (const writeAfter of [0, 1, 3, 99]) {
     stage = await stage.reopen();
     const seen = new Map<string, string>();
@@ -36,7 +36,8 @@ test('the first load of a file that somebody writes to meanwhile has each object
       }
       if (pages++ === writeAfter) await put(stage, [`new/${writeAfter}`], [], 'new');
     }
-    for (const key of seen.keys()) if (key.startsWith('new/')) seen.delete(key); // One may come too late for the load; the log has it.
+    // The load may miss a new object, which is then in the log.
+    for (const key of seen.keys()) if (key.startsWith('new/')) seen.delete(key);
     t.deepEqual([...seen.keys()].sort(), names);
     t.deepEqual([...new Set(seen.values())].sort(), ['changed', ORIGINAL]);
     t.is(seen.get('a/00'), 'changed');
@@ -51,7 +52,7 @@ test('a survey shows each object once, as it is, wherever it lies, and ends what
   for (let i = 0; i < names.length; i += 5) revisions.push(...(await put(stage, names.slice(i, i + 5), [], ORIGINAL)));
   await put(stage, ['a/00', 'a/29'], [revisions[0]!, revisions[29]!], 'changed');
   const { store } = await stage.reopen();
-  t.throws(() => store.scan!(TYPE, () => assert.fail('ended early'))); // Who ends early has learnt nothing.
+  t.throws(() => store.scan!(TYPE, () => assert.fail('ended early'))); // An aborted scan does not count as the first.
   const seen: string[] = [];
   const isRead = store.scan!(TYPE, ({ key, bytes }) => seen.push(`${key} ${textOf(bytes)}`));
   t.true(isRead);

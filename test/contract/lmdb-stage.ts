@@ -1,4 +1,7 @@
-/** An LMDB store in a folder of its own for contract tests; a new life opens a copy of the file, as it is on disk without a word to the store that has it. */
+/**
+ * An LMDB store in a temporary directory, for contract tests. `reopen` opens a copy of the file as it is on disk,
+ * without closing the previous store.
+ */
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

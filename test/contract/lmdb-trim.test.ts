@@ -36,7 +36,7 @@ test('a newest row of several commits that is too old is left alone, not trimmed
     write: { kind: 'put', bytes: Buffer.from('{}') } as const,
   });
   await store.commit('pods', [put('default/a'), put('default/b')]);
-  await clock.advance(60_000); // Sweeps have run, and the row is older than it may be.
+  await clock.advance(60_000); // Sweeps have run, and the row is past its maximum age.
   await disk(100);
   const before = clock.readings;
   await disk(200);
@@ -69,7 +69,7 @@ test('a full log is trimmed ahead of its limits, so that not every commit is fol
   );
 });
 
-/** Real time, since a real disk is what a loop would keep busy. */
+/** Waits in real time, because a trim loop would be driven by real disk I/O. */
 function disk(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }

@@ -6,7 +6,7 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { busContract } from './bus.js';
 import { alone } from './bus-stages.js';
 
-// The clock's timers keep no process alive, and nothing else does here.
+// The clock's timers do not keep the process alive, and nothing else here does.
 const stay = setInterval(() => {}, 60_000);
 test.after.always(() => clearInterval(stay));
 
@@ -35,7 +35,7 @@ test('what would not survive the wire does not survive the bus that encodes and 
   t.throws(() => bus.publish('event.pods', { call: () => 1 }));
 });
 
-/** Each breaks one promise; the suite must notice. */
+/** Each violates one guarantee, which the suite must detect. */
 const broken: Readonly<Record<string, (bus: MemoryBus) => Partial<Bus>>> = {
   'answers asks that nobody serves': () => ({ ask: () => Promise.resolve(undefined) }),
   'answers with what it was asked': (bus) => ({
@@ -166,7 +166,7 @@ function both(one: { unsubscribe(): void }, other: { unsubscribe(): void }) {
   };
 }
 
-/** A check that waits for what never comes has failed too. */
+/** A check that hangs counts as failed. */
 function withinReason(check: Promise<void>): Promise<void> {
   return new Promise((resolve, reject) => {
     const late = setTimeout(() => reject(new Error('it hangs')), 3_000);

@@ -1,4 +1,4 @@
-/** A memory store for contract tests; a new life is a crash and a reopening. */
+/** A memory store for contract tests. `reopen` simulates a crash and reopens it. */
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
 import { ManualClock } from '../harness/manual-clock.js';

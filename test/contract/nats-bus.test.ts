@@ -29,7 +29,7 @@ const connect = (cluster: string, identity: BusIdentity): Promise<NatsBus> =>
     turn: new SystemTurn(),
   });
 
-/** Each check has a cluster of its own, so that they can share a server. */
+/** Each check uses its own cluster name, so that all can share one server. */
 async function processes(...identities: readonly BusIdentity[]): Promise<readonly NatsBus[]> {
   const cluster = `c${++clusters}`;
   return Promise.all(identities.map((identity) => connect(cluster, identity)));
@@ -46,7 +46,8 @@ for (const [promise, check] of Object.entries(busContract)) {
   test(`three processes on NATS: ${promise}`, async (t) => {
     const buses = await processes(a!, b!, c!);
     const [caller, serving, other] = buses;
-    // A message is answered to behind those before it, and what is answered has been sent to all; a second round tells that they have it.
+    // The server answers a round trip only after it has forwarded all earlier messages. The second round ensures that
+    // the receivers have them.
     const settled = async () => {
       for (let round = 0; round < 2; round++) {
         await new Promise((resolve) => setImmediate(resolve));

@@ -1,7 +1,8 @@
 /**
- * What a killed process, and a machine without power, leave behind. The images are copies of the data file made while commits are in flight, opened as
- * a new life: with safeRestore LMDB goes back to the state whose meta page says that it was flushed, so a commit that was acknowledged before the
- * copy began and is missing there was acknowledged before its flush.
+ * Checks what survives a killed process or a power cut. The images are copies of the data file, taken while commits are
+ * in flight and opened by a new store. With safeRestore, LMDB reverts to the last state whose meta page is marked as
+ * flushed. So if an image lacks a commit that was acknowledged before the copy started, that commit was acknowledged
+ * before its flush.
  */
 import { fork } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -12,7 +13,7 @@ import test from 'ava';
 import { loadAll, logAfter, TYPE } from './store-entries.js';
 import { load, open } from './store-load.js';
 
-/** The image's newest revision; throws if revisions are missing below it. */
+/** Returns the image's newest revision. Throws if earlier revisions are missing. */
 async function newestIn(image: string): Promise<number> {
   const store = await open(image, 'after');
   const newest = (await store.newest([TYPE])).get(TYPE)?.revision ?? 0;

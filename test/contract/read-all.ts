@@ -1,7 +1,7 @@
-/** What comes out of a stream, for suites that look at it as a whole. */
+/** Collects a stream's output, for tests that check it as a whole. */
 import type { BusStream } from '../../bus/stream.js';
 
-/** Everything that arrives until the end of the stream, per channel, as text. */
+/** Returns the text of each channel once the stream has ended. */
 export async function readAll(stream: BusStream): Promise<Map<number, string>> {
   const parts = new Map<number, Buffer[]>();
   for await (const { channel, data } of stream.frames) {

@@ -17,7 +17,7 @@ async function open(
   return {
     server,
     leases,
-    /** Redis' time can't be moved, so the leases are shortened. */
+    /** Redis' clock cannot be advanced, so this shortens the leases instead. */
     async pass(ms) {
       for (const key of [...(await server.control.keys('*:lease:*')), ...(await server.control.keys('*:deaf:*'))]) {
         await server.control.pexpire(key, (await server.control.pttl(key)) - ms);
@@ -50,7 +50,7 @@ if (why === undefined) {
     await leases.acquire('b~1', 60_000);
     await server.control.pexpire('{test/}:lease:dead~1', 300 * 86_400_000);
     await leases.listLive();
-    await leases.listDisconnected(); // The same connection answers in order.
+    await leases.listDisconnected(); // Responses on one connection arrive in order.
     t.true((await server.control.pttl('{test/}:lease:dead~1')) <= 120_000);
     t.true((await server.control.pttl('{test/}:lease:b~1')) <= 60_000);
   });

@@ -1,4 +1,7 @@
-/** A Redis store for contract tests, on a server of its own; a new life is kill -9, a restart from the append-only file, and a raise by the first who comes. */
+/**
+ * A Redis store with its own server, for contract tests. `reopen` kills the server with SIGKILL and restarts it from
+ * the append-only file. The first client then bumps the generation.
+ */
 import type { ExecutionContext } from 'ava';
 import type { Redis } from 'ioredis';
 import { silentLogger } from '../../runtime/process/logger.js';
@@ -23,14 +26,14 @@ export function openRedisStore(server: { url: string }, options: Partial<RedisSt
   });
 }
 
-/** A server that ends with the test. */
+/** The server stops with the test. */
 export async function startRedis(t: ExecutionContext, options?: RedisServerOptions): Promise<RedisServer> {
   const server = await RedisServer.start(options);
   t.teardown(() => server.end());
   return server;
 }
 
-/** A store that is closed with the test. */
+/** The store is closed with the test. */
 export async function openStore(
   t: ExecutionContext,
   server: { url: string },
@@ -61,7 +64,7 @@ export const openRedis: OpenStage = async (limits) => {
   const reopen = async (life: number, raised: boolean) => {
     await server.restart();
     const next = await stage(life, raised);
-    // The stores of earlier lives are read from too.
+    // Tests also read from the stores opened before the restart.
     await Promise.all(opened.map((store) => waitFor(() => store.connected)));
     return next;
   };
@@ -72,7 +75,7 @@ export const openRedis: OpenStage = async (limits) => {
   return { stage: await stage(1, true), end };
 };
 
-/** Redis' time can't be moved, so everything that it has recorded becomes older. */
+/** Redis' clock cannot be advanced, so this backdates all recorded timestamps instead. */
 export async function age(redis: Redis, ms: number): Promise<void> {
   for (const key of await redis.keys('*:batches')) {
     const rows = await redis.xrange(key, '-', '+');
@@ -91,7 +94,7 @@ export async function age(redis: Redis, ms: number): Promise<void> {
   }
 }
 
-/** The last of what stands beside an object is when it was committed. */
+/** The last field of an object's header is its commit time. */
 async function ageHeads(redis: Redis, key: string, ms: number): Promise<void> {
   for (const [field, head] of Object.entries(await redis.hgetallBuffer(key))) {
     if (!field.startsWith(HEAD_MARK)) continue;

@@ -1,4 +1,7 @@
-/** The same random operations on LMDB, in memory and on Redis: outcomes, reads, logs, asks and counters must be the same, over several lives and a log that is trimmed. */
+/**
+ * Runs the same random operations on the LMDB, memory and Redis stores. Outcomes, reads, logs, asks and counters must
+ * match, across restarts and log trimming.
+ */
 import test, { type ExecutionContext } from 'ava';
 import type { CommitEntry, OwnerToken, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { fc } from '../harness/fast-check.js';
@@ -18,7 +21,7 @@ const entry = fc.record({
   key: fc.integer({ min: 0, max: 9 }),
   kind: fc.constantFrom('put', 'put', 'put', 'delete', 'check', 'marker'),
   slot: fc.constantFrom(0, 0, 0, 1),
-  /** Added to the revision that the object has. */
+  /** Added to the object's actual revision. */
   wrongBy: fc.constantFrom(0, 0, 0, 0, 0, 1),
   token: fc.constantFrom('right', 'right', 'right', 'right', 'right', 'newer', 'former', 'stranger'),
   size: fc.constantFrom(0, 1, 50, 5_000),
@@ -56,7 +59,10 @@ const operation = fc.oneof(
 type Operation = typeof operation extends fc.Arbitrary<infer T> ? T : never;
 type EntrySpec = typeof entry extends fc.Arbitrary<infer T> ? T : never;
 
-/** One store with what a host would know of it. Generations differ from store to store, since their clocks do; their order does not. */
+/**
+ * One store, with the state that a host would keep about it. Generations depend on each store's clock, so only their
+ * order is comparable.
+ */
 class Subject {
   readonly #tokens = new Map<number, OwnerToken>();
   readonly #former = new Map<number, OwnerToken>();
@@ -146,7 +152,7 @@ class Subject {
     });
   }
 
-  /** With bytes as text, and each generation by its place. */
+  /** Converts bytes to text, and each generation to its index. */
   #plain(value: unknown): unknown {
     if (value instanceof Uint8Array) return Buffer.from(value).toString();
     if (Array.isArray(value)) return value.map((part) => this.#plain(part));

@@ -1,4 +1,4 @@
-/** Promises about one commit: what lets it pass, what it writes, in which order it is answered. */
+/** The contract for commits: their preconditions, what they write, and the order of their acknowledgements. */
 import assert from 'node:assert/strict';
 import type { StorePromise } from './snapshot-store.js';
 import {

@@ -1,4 +1,4 @@
-/** Promises about the log, its end, and the record of asks. */
+/** The contract for the log, its trimming, and ask records. */
 import assert from 'node:assert/strict';
 import type { StorePromise } from './snapshot-store.js';
 import {

@@ -1,4 +1,4 @@
-/** Promises about tokens, claims, generations, and what outlives a process. */
+/** The contract for tokens, claims, generations, and what survives a restart. */
 import assert from 'node:assert/strict';
 import type { StorePromise } from './snapshot-store.js';
 import {
@@ -173,7 +173,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
       const token = await owned(stage.store, stage.incarnation);
       await revisionOf(stage.store, put(token, 'a', 0));
       const next = await stage.reopenUnraised?.();
-      if (!next) return; // Opening has raised: nobody can come before it.
+      if (!next) return; // An embedded store bumps the generation when it opens, so no client can come earlier.
       const { store, incarnation } = next;
       const head = async () => (await store.newest([TYPE])).get(TYPE);
       assert.equal((await head())?.raiseDue, true);

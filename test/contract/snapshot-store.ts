@@ -1,6 +1,6 @@
 /**
- * What every SnapshotStore promises, as plain functions, so that ava runs them over each adapter and another test can see that each promise
- * catches the store that breaks it.
+ * The SnapshotStore contract. The checks are plain functions, so that ava can run them against each adapter, and
+ * another test can verify that each one catches a broken store.
  */
 import type { TestFn } from 'ava';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
@@ -10,27 +10,30 @@ import { LOG_PROMISES } from './snapshot-store-log.js';
 import { OWNERSHIP_PROMISES } from './snapshot-store-ownership.js';
 
 export interface StoreStage {
-  /** Opened by the process life `incarnation`. */
+  /** Opened by the process identified by `incarnation`. */
   readonly store: SnapshotStore;
   readonly incarnation: string;
-  /** What `newest` tells of the server process that answers. */
+  /** The server process's ID, as `newest` reports it. */
   readonly runId: string;
-  /** Ends the process without a word to the store and opens what is durable in the next life, generation raised. */
+  /** Simulates a crash, reopens the durable data as a new incarnation, and bumps the generation. */
   reopen(): Promise<StoreStage>;
-  /** The same without the raise, as clients of a server find it. Absent where opening raises: an embedded store. */
+  /**
+   * Like `reopen`, but without the generation bump, as clients find a restarted server. Absent for an embedded store,
+   * which bumps when it opens.
+   */
   reopenUnraised?(): Promise<StoreStage>;
-  /** Makes everything recorded so far that much older. */
+  /** Ages everything recorded so far by `ms`. */
   readonly advance: (ms: number) => void | Promise<void>;
 }
 
 export interface StorePromise {
-  /** As a sentence after the store's name. */
+  /** A sentence that follows the store's name in the test title. */
   readonly title: string;
   readonly limits?: Partial<StoreLimits>;
   holds(stage: StoreStage): Promise<void>;
 }
 
-/** A stage with an empty store. `end` frees what it took. */
+/** Opens a stage with an empty store. `end` releases its resources. */
 export type OpenStage = (limits: Partial<StoreLimits>) => Promise<{ stage: StoreStage; end: () => Promise<void> }>;
 
 export const STORE_PROMISES: readonly StorePromise[] = [...COMMIT_PROMISES, ...OWNERSHIP_PROMISES, ...LOG_PROMISES];
@@ -44,7 +47,7 @@ export async function check(promise: StorePromise, open: OpenStage): Promise<voi
   }
 }
 
-/** `except`: titles of promises that don't hold there, each with the reason. */
+/** `except` maps the titles of checks to skip to the reasons. */
 export function snapshotStoreContract(
   test: TestFn,
   name: string,

@@ -1,4 +1,4 @@
-/** Short ways to say what a contract test commits and reads. */
+/** Helpers for the commits and reads of contract tests. */
 import type {
   CommitEntry,
   CommitOutcome,
@@ -49,14 +49,14 @@ export const marker = (token: OwnerToken): CommitEntry => ({
   write: { kind: 'marker' },
 });
 
-/** The outcome of one entry. */
+/** Commits one entry and returns its outcome. */
 export async function commitOne(store: SnapshotStore, entry: CommitEntry, type = TYPE): Promise<CommitOutcome> {
   const [outcome] = await store.commit(type, [entry]);
   if (!outcome) throw new Error('no outcome');
   return outcome;
 }
 
-/** The revision of one entry that must pass. */
+/** Commits one entry that must succeed, and returns its revision. */
 export async function revisionOf(store: SnapshotStore, entry: CommitEntry, type = TYPE): Promise<number> {
   const outcome = await commitOne(store, entry, type);
   if (outcome.kind !== 'committed') throw new Error(`expected a commit, got ${JSON.stringify(outcome)}`);
@@ -75,7 +75,10 @@ export async function logAfter(store: SnapshotStore, from: number, type = TYPE):
   return read.entries;
 }
 
-/** What has changed since a revision, as `revision body` of then, read in pieces; undefined where the store no longer knows. */
+/**
+ * Returns the objects changed since revision `at`, each as its `revision body` at that time. Reads in pages. Returns
+ * undefined if the store no longer has that history.
+ */
 export async function pastAt(
   store: SnapshotStore,
   at: number,

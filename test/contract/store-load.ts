@@ -1,4 +1,7 @@
-/** Load for the tests that cut a store off; run as a process of its own with `child DIRECTORY`, it tells its parent each acknowledged revision. */
+/**
+ * Generates load for the tests that crash a store. When run as a process with `child DIRECTORY`, it reports each
+ * acknowledged revision to its parent.
+ */
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import { ManualClock } from '../harness/manual-clock.js';
@@ -15,7 +18,9 @@ export const open = (directory: string, incarnation: string) =>
     limits: { logEntriesMax: 200 },
   });
 
-/** Updates one object per writer, each as soon as its last commit is acknowledged, until `acknowledged` returns false. */
+/**
+ * Updates one object per writer, each as soon as its last commit is acknowledged, until `acknowledged` returns false.
+ */
 export async function load(
   store: LmdbStore,
   incarnation: string,
