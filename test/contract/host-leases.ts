@@ -19,7 +19,7 @@ export function hostLeasesContract(test: TestFn, name: string, open: () => Promi
       await holds(stage, t);
     });
 
-  promise('only leases that were begun live, each on its own', async ({ leases }, t) => {
+  promise('only acquired leases are live, each independently of the others', async ({ leases }, t) => {
     t.deepEqual(await leases.listLive(), []);
     await leases.acquire('a~1', TTL_MS);
     await leases.acquire('b~1', TTL_MS);
@@ -28,7 +28,7 @@ export function hostLeasesContract(test: TestFn, name: string, open: () => Promi
     t.deepEqual(await leases.listLive(), ['b~1']);
   });
 
-  promise('a lease that is not renewed ends, and never comes back', async ({ leases, pass }, t) => {
+  promise('a lease that is not renewed expires, and cannot be renewed afterwards', async ({ leases, pass }, t) => {
     await leases.acquire('a~1', TTL_MS);
     await pass(TTL_MS - 10_000);
     t.deepEqual(await leases.listLive(), ['a~1']);
@@ -38,7 +38,7 @@ export function hostLeasesContract(test: TestFn, name: string, open: () => Promi
     t.deepEqual(await leases.listLive(), []);
   });
 
-  promise('a renewal begins the time anew', async ({ leases, pass }, t) => {
+  promise('a renewal resets the TTL', async ({ leases, pass }, t) => {
     await leases.acquire('a~1', TTL_MS);
     for (let i = 0; i < 3; i++) {
       await pass(TTL_MS - 10_000);
@@ -47,12 +47,12 @@ export function hostLeasesContract(test: TestFn, name: string, open: () => Promi
     t.deepEqual(await leases.listLive(), ['a~1']);
   });
 
-  promise('what was never begun is not renewed into being', async ({ leases }, t) => {
+  promise('renewing a lease that was never acquired does not create it', async ({ leases }, t) => {
     t.false(await leases.renew('a~1', TTL_MS));
     t.deepEqual(await leases.listLive(), []);
   });
 
-  promise('an incarnation begins once, also after its lease has ended', async ({ leases, pass }, t) => {
+  promise('an incarnation can acquire a lease only once, even after it has expired', async ({ leases, pass }, t) => {
     await leases.acquire('a~1', TTL_MS);
     await t.throwsAsync(leases.acquire('a~1', TTL_MS), { message: /a~1 has already been used/ });
     await pass(TTL_MS + 10_000);
@@ -61,7 +61,7 @@ export function hostLeasesContract(test: TestFn, name: string, open: () => Promi
     t.deepEqual(await leases.listLive(), ['a~2']);
   });
 
-  promise('an end is at once, final and repeatable', async ({ leases }, t) => {
+  promise('a release is immediate, final and idempotent', async ({ leases }, t) => {
     await leases.acquire('a~1', TTL_MS);
     await leases.release('a~1');
     await leases.release('a~1');
@@ -71,7 +71,7 @@ export function hostLeasesContract(test: TestFn, name: string, open: () => Promi
   });
 
   promise(
-    'who is deaf is known for as long as it was noted, whether its lease lives or not',
+    'a disconnected mark lasts for its own TTL, whether or not the lease is live',
     async ({ leases, pass }, t) => {
       await leases.acquire('a~1', TTL_MS);
       await leases.acquire('b~1', 3 * TTL_MS);

@@ -6,7 +6,7 @@ import { keyServiceServer, silentSocket } from '../harness/key-service-server.js
 
 const ports = { clock: new SystemClock(), random: new SystemRandom() };
 
-test('a key service is asked over its socket, and what it refuses is said', async (t) => {
+test('a KMS plugin encrypts and decrypts over its socket, and its errors are reported', async (t) => {
   const socket = await keyServiceServer(t);
   const service = new GrpcKeyService({ name: 'cloud', socket, timeoutMs: 3_000 }, ports);
   t.is(await service.currentKeyId(), 'key-1');

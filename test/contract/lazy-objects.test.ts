@@ -98,7 +98,7 @@ class Life {
   }
 }
 
-test('whatever is written, trimmed and started again, each object is as it was written last', async (t) => {
+test('each object reads as last written after any sequence of writes, log trims and restarts', async (t) => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 40 }), async (steps: Step[]) => {
       const opened = await openLmdb({ logEntriesMax: 12, pageEntriesMax: 4 });
@@ -125,7 +125,7 @@ test('whatever is written, trimmed and started again, each object is as it was w
   t.true(Life.fetched > 100, `${Life.fetched} objects were fetched`);
 });
 
-test('an object that was changed before anybody looked at it is told as neither its old nor its new state', async (t) => {
+test('reading an object that changed in the store before it was loaded fails with ServiceUnavailable', async (t) => {
   const { stage, end } = await openLmdb({});
   t.teardown(end);
   await (await Life.begin(stage)).commit([0, 1], 'first');
@@ -135,7 +135,7 @@ test('an object that was changed before anybody looked at it is told as neither 
   t.is(life.seen(1), 'first');
 });
 
-test('what is left in a store that was closed is refused', async (t) => {
+test('loading an object from a closed store fails with ServiceUnavailable', async (t) => {
   const { stage, end } = await openLmdb({});
   t.teardown(end);
   await (await Life.begin(stage)).commit([0, 1], 'first');

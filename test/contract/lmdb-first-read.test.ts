@@ -17,7 +17,7 @@ async function put(stage: StoreStage, names: readonly string[], expected: number
   return outcomes.map((outcome) => (outcome.kind === 'committed' ? outcome.revision : 0));
 }
 
-test('the first load of a file that somebody writes to meanwhile has each object once, wherever it lies', async (t) => {
+test('the first load returns each object once, from log or snapshots, despite concurrent writes', async (t) => {
   const names = Array.from({ length: 30 }, (_, i) => `a/${String(i).padStart(2, '0')}`);
   const { stage: first, end } = await openLmdb({ pageEntriesMax: 4, logEntriesMax: 10 });
   t.teardown(end);
@@ -44,7 +44,7 @@ test('the first load of a file that somebody writes to meanwhile has each object
   }
 });
 
-test('a survey shows each object once, as it is, wherever it lies, and ends what was not known', async (t) => {
+test('the first complete scan visits each current object once, and later scans are declined', async (t) => {
   const names = Array.from({ length: 30 }, (_, i) => `a/${String(i).padStart(2, '0')}`);
   const { stage, end } = await openLmdb({ logEntriesMax: 10 });
   t.teardown(end);
@@ -61,7 +61,7 @@ test('a survey shows each object once, as it is, wherever it lies, and ends what
   t.false(store.scan!(TYPE, () => t.fail()));
 });
 
-test('an object is read again with those beside it in the log, and alone once it was moved out', async (t) => {
+test('readWithNeighbours returns the neighbors in the log, or only the object once it is trimmed from there', async (t) => {
   const { stage, end } = await openLmdb({ logEntriesMax: 10 });
   t.teardown(end);
   const near = (key: string) =>

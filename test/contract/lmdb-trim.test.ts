@@ -15,7 +15,7 @@ class CountingClock extends ManualClock {
   }
 }
 
-test('a newest row of several commits that is too old is left alone, not trimmed at over and over', async (t) => {
+test('an expired newest log row with several commits does not cause an endless trim loop', async (t) => {
   const directory = await mkdtemp(path.join(tmpdir(), 'troupe-trim-'));
   t.teardown(() => rm(directory, { recursive: true }));
   const clock = new CountingClock();
@@ -40,13 +40,10 @@ test('a newest row of several commits that is too old is left alone, not trimmed
   await disk(100);
   const before = clock.readings;
   await disk(200);
-  t.true(
-    clock.readings - before < 5,
-    `the clock was read ${clock.readings - before} times by a store that has nothing to do`,
-  );
+  t.true(clock.readings - before < 5, `an idle store read the clock ${clock.readings - before} times`);
 });
 
-test('a full log is trimmed ahead of its limits, so that not every commit is followed by a transaction that trims', async (t) => {
+test('a full log is trimmed below its limit, so that not every commit triggers a trim', async (t) => {
   const directory = await mkdtemp(path.join(tmpdir(), 'troupe-trim-'));
   t.teardown(() => rm(directory, { recursive: true }));
   const limits = { logEntriesMax: 256 };

@@ -18,13 +18,13 @@ for (const [promise, check] of Object.entries(busContract)) {
     t.pass();
   });
 
-  test(`memory bus that encodes and decodes everything: ${promise}`, async (t) => {
+  test(`serializing memory bus: ${promise}`, async (t) => {
     await check(alone(new SerializingBus(aBus())));
     t.pass();
   });
 }
 
-test('what would not survive the wire does not survive the bus that encodes and decodes everything', async (t) => {
+test('the serializing bus copies messages, drops undefined fields and rejects functions', async (t) => {
   const bus = new SerializingBus(aBus());
   const message = { list: [1], absent: undefined };
   bus.serve('ask.pods.1', (ask) => Promise.resolve(ask.message));
@@ -37,45 +37,45 @@ test('what would not survive the wire does not survive the bus that encodes and 
 
 /** Each violates one guarantee, which the suite must detect. */
 const broken: Readonly<Record<string, (bus: MemoryBus) => Partial<Bus>>> = {
-  'answers asks that nobody serves': () => ({ ask: () => Promise.resolve(undefined) }),
-  'answers with what it was asked': (bus) => ({
+  'replies to asks that have no handler': () => ({ ask: () => Promise.resolve(undefined) }),
+  'replies with the request': (bus) => ({
     ask: (subject, ask, options) => bus.ask(subject, ask, options).then((answer) => (answer ? ask.message : answer)),
   }),
-  'turns refusals into plain errors': (bus) => ({
+  'turns Status errors into plain errors': (bus) => ({
     ask: (subject, ask, options) =>
       bus.ask(subject, ask, options).catch((error: Error) => Promise.reject(new Error(error.message))),
   }),
-  'loses the name of the method': (bus) => ({
+  'drops the method name': (bus) => ({
     ask: (subject, ask, options) => bus.ask(subject, { ...ask, method: '' }, options),
   }),
   'gives a handler more time than the caller has': (bus) => ({
     ask: (subject, ask, options) => bus.ask(subject, { ...ask, budgetMs: ask.budgetMs + 1 }, options),
   }),
-  'waits without end': (bus) => {
+  'never times out': (bus) => {
     const patient = new MemoryBus();
     return {
       ask: (s, a) => (bus.serves(s) ? patient.ask(s, a) : bus.ask(s, a)),
       serve: (s, h) => both(bus.serve(s, h), patient.serve(s, h)),
     };
   },
-  'is not patient as it was told': (bus) => ({ ask: (subject, ask) => bus.ask(subject, ask) }),
-  'never stops serving': (bus) => ({
+  'ignores waitMs': (bus) => ({ ask: (subject, ask) => bus.ask(subject, ask) }),
+  'never unsubscribes a handler': (bus) => ({
     serve: (subject, handler) => ({ ...bus.serve(subject, handler), unsubscribe() {} }),
   }),
-  'refuses large messages': (bus) => ({
+  'rejects large messages': (bus) => ({
     ask: (subject, ask, options) =>
       ((ask.message as { bytes?: Uint8Array })?.bytes?.length ?? 0) > 1_400_000
         ? Promise.reject(new Error('too large'))
         : bus.ask(subject, ask, options),
   }),
-  'asks all members of a queue': (bus) => ({
+  'delivers an ask to a queue group twice': (bus) => ({
     serveQueue: (subject, handler) => bus.serve(subject, async (ask) => [await handler(ask), await handler(ask)]),
   }),
-  'forgets refusals in a gathering': (bus) => ({
+  'drops rejections from a gather': (bus) => ({
     gather: async (subject, ask, expect) =>
       (await bus.gather(subject, ask, expect)).filter(({ kind }: GatherReply) => kind === 'answer'),
   }),
-  'gathers for as long as the budget': (bus) => ({
+  'hangs in a gather that has no handlers': (bus) => ({
     gather: (subject, ask, expect) =>
       bus.gather(subject, ask, expect).then((said) => (said.length ? said : new Promise(() => {}))),
   }),
@@ -89,7 +89,7 @@ const broken: Readonly<Record<string, (bus: MemoryBus) => Partial<Bus>>> = {
       bus.publish(subject, message);
     },
   }),
-  'turns the order of messages': (bus) => {
+  'reorders messages': (bus) => {
     let held: (() => void) | undefined;
     return {
       publish: (subject, message) => {
@@ -106,17 +106,17 @@ const broken: Readonly<Record<string, (bus: MemoryBus) => Partial<Bus>>> = {
         }),
     };
   },
-  'takes a star for any number of tokens': (bus) => ({
+  'matches * against any number of tokens': (bus) => ({
     subscribe: (subject, handler: EventHandler) =>
       subject.includes('*')
         ? bus.subscribe('up.>', (message, at) => at.endsWith('.hello') && handler(message, at))
         : bus.subscribe(subject, handler),
   }),
-  'never ends a subscription': (bus) => ({
+  'never cancels a subscription': (bus) => ({
     subscribe: (subject, handler) => ({ ...bus.subscribe(subject, handler), unsubscribe() {} }),
   }),
-  'is away': () => ({ isConnected: () => false }),
-  'takes frames without end': (bus) => ({
+  'reports that it is disconnected': () => ({ isConnected: () => false }),
+  'applies no backpressure to stream writes': (bus) => ({
     openStream: async (subject, message) => {
       const stream = await bus.openStream(subject, message);
       const write = stream.write.bind(stream);
@@ -125,7 +125,7 @@ const broken: Readonly<Record<string, (bus: MemoryBus) => Partial<Bus>>> = {
       });
     },
   }),
-  'forgets why a stream ended': (bus) => ({
+  'drops the error that closed a stream': (bus) => ({
     openStream: async (subject, message) => {
       const stream = await bus.openStream(subject, message);
       return Object.assign(stream, { closed: stream.closed.then(() => undefined) });
@@ -145,7 +145,7 @@ for (const [fault, breakOne] of Object.entries(broken)) {
   });
 }
 
-test('a bus whose methods are only handed on passes', async (t) => {
+test('a bus that only delegates its methods passes the contract', async (t) => {
   for (const check of Object.values(busContract)) await check(alone(bound(aBus()) as Bus));
   t.pass();
 });

@@ -39,7 +39,7 @@ const [a, b, c] = ['a', 'b', 'c'].map((name): BusIdentity => ({ role: 'host', na
 
 for (const [promise, check] of Object.entries(busContract)) {
   if (found.binary === undefined) {
-    test.skip(`NATS, because ${found.why}: ${promise}`, () => {});
+    test.skip(`NATS (skipped: ${found.why}): ${promise}`, () => {});
     continue;
   }
 

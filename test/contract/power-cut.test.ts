@@ -29,7 +29,7 @@ async function newestIn(image: string): Promise<number> {
   return newest;
 }
 
-test('every commit acknowledged before an image of the file was taken is in the image, without holes', async (t) => {
+test('a copy of the data file contains every commit acknowledged before it was taken, without gaps', async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'troupe-cut-'));
   t.teardown(() => rmSync(root, { recursive: true, force: true }));
   const directory = join(root, 'data');
@@ -52,7 +52,7 @@ test('every commit acknowledged before an image of the file was taken is in the 
   }
 });
 
-test('a process killed under load has lost nothing that it acknowledged', async (t) => {
+test('a process killed under load loses no acknowledged commit', async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'troupe-kill-'));
   t.teardown(() => rmSync(root, { recursive: true, force: true }));
   const directory = join(root, 'data');

@@ -18,7 +18,7 @@ async function listening(server: {
 const get = (port: number, path: string, timeoutMs = 2_000) =>
   transport.http({ scheme: 'http', host, port, path, headers: [['X-Probe', 'yes']], timeoutMs });
 
-test('an http probe sends its headers, follows redirects on its host, and takes others as answers', async (t) => {
+test('an HTTP probe sends its headers and follows only same-host redirects', async (t) => {
   const server = createHttp((request, response) => {
     if (request.url === '/here') response.writeHead(302, { location: '/there' }).end();
     else if (request.url === '/away') response.writeHead(302, { location: 'http://example.com/' }).end();
@@ -30,7 +30,7 @@ test('an http probe sends its headers, follows redirects on its host, and takes 
   server.close();
 });
 
-test('refused and slow servers are told as Go tells them', async (t) => {
+test('refused connections and timeouts are reported with the error messages of Go', async (t) => {
   const server: Server = createTcp(() => undefined);
   const port = await listening(server);
   await t.throwsAsync(get(port, '/', 100), {
@@ -43,7 +43,7 @@ test('refused and slow servers are told as Go tells them', async (t) => {
   await t.throwsAsync(transport.tcp(host, 1, 1_000), { message: refused });
 });
 
-test('a grpc probe asks the health service by name', async (t) => {
+test('a gRPC probe queries the health service with the given service name', async (t) => {
   const server = createHttp2();
   server.on('stream', (stream, headers) => {
     const chunks: Buffer[] = [];

@@ -33,7 +33,7 @@ async function open(
 if (why === undefined) {
   hostLeasesContract(test, 'RedisHostLeases', () => open());
 
-  test('above maxmemory leases begin and are renewed all the same', async (t) => {
+  test('leases are still acquired and renewed when Redis exceeds maxmemory', async (t) => {
     const { leases, server, end } = await open({ appendFsync: 'none', settings: { maxmemory: '100kb' } });
     t.teardown(end);
     await t.throwsAsync(server.control.set('more', 'x'), { message: /OOM/ });
@@ -55,7 +55,7 @@ if (why === undefined) {
     t.true((await server.control.pttl('{test/}:lease:b~1')) <= 60_000);
   });
 
-  test('a lease outlives a restart of its server, by the time that it had left', async (t) => {
+  test('a lease survives a Redis restart with its remaining TTL', async (t) => {
     const { leases, server, end } = await open({ appendFsync: 'always' });
     t.teardown(end);
     await leases.acquire('a~1', 60_000);
@@ -65,4 +65,4 @@ if (why === undefined) {
     t.true(left > 0 && left <= 60_000, String(left));
     t.is(await server.control.exists('{test/}:lease:b~1'), 0);
   });
-} else test.skip(`RedisHostLeases keeps the contract (${why})`, () => {});
+} else test.skip(`RedisHostLeases satisfies the contract (${why})`, () => {});

@@ -8,7 +8,7 @@ const why = whyNoRedis();
 if (why === undefined) {
   snapshotStoreContract(test, 'RedisStore', openRedis);
 
-  test('the record of asks in Redis is cut by time and never by count, and holds one entry per batch', async (t) => {
+  test('ask records in Redis are trimmed by age, never by count, and take one entry per batch', async (t) => {
     const server = await RedisServer.start({ appendFsync: 'none' });
     const store = await openRedisStore(server, { durability: { level: 'memory' }, limits: { logEntriesMax: 2 } });
     t.teardown(() => store.close().then(() => server.end()));
@@ -24,4 +24,4 @@ if (why === undefined) {
     t.is(await recorded(), 1);
     t.is((await store.asks(TYPE, [0])).length, 3);
   });
-} else test.skip(`RedisStore keeps the contract (${why})`, () => {});
+} else test.skip(`RedisStore satisfies the contract (${why})`, () => {});

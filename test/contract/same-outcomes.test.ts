@@ -185,7 +185,7 @@ async function compare(
       if (operation.do === 'commit')
         note(revisions, operation.entries, outcome as { kind: string; revision: number }[]);
     }
-    await all((subject) => subject.read(), 'the end');
+    await all((subject) => subject.read(), 'final read');
   } finally {
     await Promise.all(opened.map(({ end }) => end()));
   }
@@ -208,7 +208,7 @@ function note(
 const withRedis = whyNoRedis() === undefined;
 
 for (const seed of [1, 2, 3]) {
-  test(`LMDB, memory${withRedis ? ' and Redis' : ''} answer alike to the random operations of seed ${seed}`, async (t) => {
+  test(`LMDB, memory${withRedis ? ' and Redis' : ''} return the same results for random operations with seed ${seed}`, async (t) => {
     const opens = withRedis ? [openMemory, openLmdb, openRedis] : [openMemory, openLmdb];
     const operations = fc.array(operation, { minLength: 40, maxLength: 60, size: 'max' });
     const property = fc.asyncProperty(operations, (list) => compare(t, opens, list));

@@ -19,7 +19,7 @@ import {
 
 export const COMMIT_PROMISES: readonly StorePromise[] = [
   {
-    title: 'a new type begins with a marker as revision 1, and commits continue it without holes',
+    title: 'a new type starts with a marker at revision 1, and commits continue without gaps',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       assert.equal(await newestRevision(store), 1);
@@ -38,7 +38,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a second claim of the type makes no second marker',
+    title: 'a second claim of the type writes no second marker',
     async holds({ store, incarnation }) {
       await owned(store, incarnation);
       await owned(store, incarnation, 1);
@@ -46,7 +46,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a write with another expected revision than the present one is a conflict and writes nothing',
+    title: 'a write that expects the wrong revision is a conflict and writes nothing',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       const revision = await revisionOf(store, put(token, 'a', 0, 'first'));
@@ -62,7 +62,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a deleted object must be expected absent',
+    title: 'recreating a deleted object must expect revision 0',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       const created = await revisionOf(store, put(token, 'a', 0));
@@ -74,7 +74,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a guard must have its value, or be absent where absence is asked',
+    title: 'a guarded commit requires the guard to have the expected value, or to be absent',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       await store.setGuards(TYPE, new Map([['node/n1', 'bidder-1']]));
@@ -98,7 +98,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'guards are swapped only where all of them are as they were seen, and then at once',
+    title: 'guards are swapped atomically, and only if all have their expected values',
     async holds({ store, incarnation }) {
       await owned(store, incarnation);
       const [none, one] = [new Map([['node/a', null]]), new Map([['node/a', 'x']])];
@@ -119,7 +119,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a guard that was set later than it was read is seen by the very next commit',
+    title: 'a guard applies to the very next commit, even before setting it is acknowledged',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       const closing = store.setGuards(TYPE, new Map([['closed/u1', 'yes']]));
@@ -130,7 +130,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a check takes no revision, tells the newest, and fails like a write',
+    title: 'a check entry uses no revision, returns the newest one, and fails like a write',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       const revision = await revisionOf(store, put(token, 'a', 0));
@@ -146,8 +146,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title:
-      'in a batch each entry is judged alone, outcomes keep the order, and those that pass take neighbouring revisions',
+    title: 'batch entries succeed or fail independently, in order, and successful ones get consecutive revisions',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       const outcomes = await store.commit(TYPE, [
@@ -176,7 +175,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'two writes of one object in one batch do not both pass',
+    title: 'only the first of two conflicting writes in one batch succeeds',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       const outcomes = await store.commit(TYPE, [put(token, 'a', 0, 'one'), put(token, 'a', 0, 'two')]);
@@ -188,7 +187,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'several types commit in one call, each with revisions of its own',
+    title: 'several types commit in one call, each with its own revisions',
     async holds({ store, incarnation }) {
       const pods = await owned(store, incarnation);
       const nodes = await owned(store, incarnation, 0, 'nodes');
@@ -206,7 +205,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a batch that breaks a limit fails alone, not the other types of its turn',
+    title: 'a batch that exceeds a limit does not fail the other types in the same commitAll',
     limits: { batchEntriesMax: 2 },
     async holds({ store, incarnation }) {
       const pods = await owned(store, incarnation);
@@ -223,7 +222,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'commits in flight together are answered in revision order, and newest never runs ahead of an answer',
+    title: 'concurrent commits are acknowledged in revision order',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       const answered: number[] = [];
@@ -253,7 +252,7 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'bodies come back byte for byte, empty and large ones too',
+    title: 'bodies are returned byte for byte, including empty and large ones',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       const bodies = [

@@ -17,7 +17,7 @@ import {
 
 export const LOG_PROMISES: readonly StorePromise[] = [
   {
-    title: 'the log replayed gives the snapshots',
+    title: 'replaying the log reproduces the snapshots',
     async holds(stage) {
       const { store, incarnation } = stage;
       const token = await owned(store, incarnation);
@@ -46,7 +46,7 @@ export const LOG_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a log entry tells the bytes, what selectors saw before and after, and the revision that it replaced',
+    title: 'a log entry has the body, the labels and fields before and after, and the previous revision',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       const before = { labels: { app: 'web' }, fields: { 'spec.nodeName': '' } };
@@ -91,7 +91,7 @@ export const LOG_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'the log is read from any revision, in pieces of any size, and ends at the newest',
+    title: 'the log can be read in pages from any revision up to the newest',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       for (let i = 0; i < 5; i++) {
@@ -111,7 +111,7 @@ export const LOG_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a log over its count is cut at its tail, says so, and the snapshots stay whole',
+    title: 'a log over its entry limit is trimmed and reports that, and the snapshots stay intact',
     limits: { logEntriesMax: 10 },
     async holds(stage) {
       const { store, incarnation } = stage;
@@ -138,7 +138,7 @@ export const LOG_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a log over its bytes is cut too, and holds no more than they allow',
+    title: 'a log over its byte limit is trimmed to fit',
     limits: { logBytesMax: 20_000 },
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
@@ -148,12 +148,12 @@ export const LOG_PROMISES: readonly StorePromise[] = [
       assert.ok(read.kind === 'behind' && read.oldest >= 41 - 10, JSON.stringify(read));
       const entries = await logAfter(store, read.oldest - 1);
       assert.equal(entries.at(-1)?.revision, 41);
-      assert.ok(entries.length >= 5, 'what fits is kept');
+      assert.ok(entries.length >= 5, 'entries that fit are retained');
       assert.equal((await loadAll(store)).length, 1);
     },
   },
   {
-    title: 'a log over its age is cut too, but never its newest entry',
+    title: 'log entries past the maximum age are trimmed, but never the newest',
     async holds({ store, incarnation, advance }) {
       const token = await owned(store, incarnation);
       for (let i = 0; i < 5; i++) await revisionOf(store, put(token, `k${i}`, 0));
@@ -167,7 +167,7 @@ export const LOG_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'what has changed since a revision is told as it was then, also in the next life',
+    title: 'objects changed since a revision can be read as of that revision, also after a restart',
     async holds(stage) {
       const { store, incarnation } = stage;
       const token = await owned(store, incarnation);
@@ -186,7 +186,7 @@ export const LOG_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'what an object was is known for five minutes after its change, though the log has forgotten that revision',
+    title: "an object's previous state is readable for five minutes after a change, even if the log was trimmed",
     async holds(stage) {
       const { store, incarnation, advance } = stage;
       const token = await owned(store, incarnation);
@@ -198,17 +198,17 @@ export const LOG_PROMISES: readonly StorePromise[] = [
       await advance(295_000);
       for (const key of ['x', 'y', 'z']) await revisionOf(store, put(token, key, 0));
       for (const reader of [store, (await stage.reopen()).store]) {
-        assert.equal((await reader.readLog(TYPE, 3, 1)).kind, 'behind', 'the log has forgotten the first commits');
+        assert.equal((await reader.readLog(TYPE, 3, 1)).kind, 'behind', 'the first commits were trimmed from the log');
         const past = { old: '2 old', gone: '3 gone', hot: '5 hot still', x: 'absent', y: 'absent', z: 'absent' };
         assert.deepEqual(await pastAt(reader, 5), past);
         assert.equal(text((await reader.get(TYPE, 'old'))?.bytes), 'new');
         assert.equal(await reader.get(TYPE, 'gone'), undefined);
       }
-      assert.equal(await pastAt(store, 1), undefined, 'a log that does not reach back says so');
+      assert.equal(await pastAt(store, 1), undefined, 'a revision that is too old is reported as such');
     },
   },
   {
-    title: 'asks are recorded with slot, key and revision, and outlive the process and the log',
+    title: 'asks are recorded with slot, key and revision, and survive restarts and log trimming',
     limits: { logEntriesMax: 3 },
     async holds(stage) {
       const { store, incarnation } = stage;
@@ -229,7 +229,7 @@ export const LOG_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'asks are forgotten after a minute, and refused ones are never recorded',
+    title: 'ask records expire after a minute, and rejected asks are never recorded',
     async holds({ store, incarnation, advance }) {
       const token = await owned(store, incarnation);
       await store.commit(TYPE, [
@@ -246,7 +246,7 @@ export const LOG_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a load in pages gives each object once, also while others are written',
+    title: 'a paged load returns each object once, despite concurrent writes',
     limits: { pageEntriesMax: 10 },
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);

@@ -18,7 +18,7 @@ import {
 
 export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
   {
-    title: 'a commit needs exactly the recorded token: no older or newer epoch, no other life, no other generation',
+    title: "a commit's token must match the recorded epoch, incarnation and generation exactly",
     async holds({ store, incarnation }) {
       const first = await owned(store, incarnation);
       const token = await owned(store, incarnation);
@@ -36,7 +36,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a claim is granted only if the recorded token is still the one that was seen',
+    title: 'a claim is granted only if the recorded token is still the one that the claimant observed',
     async holds({ store, incarnation }) {
       const mine = await owned(store, incarnation);
       const stale = await store.claim(
@@ -56,7 +56,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a released shard has no owner, its token is dead, and its epochs go on',
+    title: 'a released shard has no owner, its token is invalid, and its epoch keeps increasing',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       await store.release(TYPE, [0], 'somebody-else');
@@ -68,7 +68,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a type that nobody has claimed has no owner, and takes no commit',
+    title: 'an unclaimed type has no owner and accepts no commit',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);
       assert.equal((await store.owner('widgets', 0)).token, undefined);
@@ -77,7 +77,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'hundreds of shards are claimed at once, each with a token of its own',
+    title: 'hundreds of shards are claimed at once, each with its own token',
     async holds({ store, incarnation }) {
       const slots = Array.from({ length: 256 }, (_, slot) => slot);
       const tokens = await store.claim(TYPE, slots, incarnation);
@@ -92,7 +92,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'what was acknowledged is there in the next life: objects, log, guards, records',
+    title: 'acknowledged objects, log entries and records survive a restart',
     async holds(stage) {
       const { store, incarnation } = stage;
       const token = await owned(store, incarnation);
@@ -111,7 +111,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'the next life begins a generation: larger, listed with where it began, and revisions go on',
+    title: 'a restart starts a higher generation, records its first revision, and continues the revisions',
     async holds(stage) {
       const token = await owned(stage.store, stage.incarnation);
       await revisionOf(stage.store, put(token, 'a', 0));
@@ -133,7 +133,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'generations only grow, over many lives, also without a clock that moves',
+    title: 'generations increase with every restart, even if the clock stands still',
     async holds(stage) {
       await owned(stage.store, stage.incarnation);
       let current = stage;
@@ -150,7 +150,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'the next life voids claims and the guards of bidders and auctioneers, and keeps closed namespaces closed',
+    title: 'a restart clears claims and bidder and auctioneer guards, but keeps closed namespaces closed',
     async holds(stage) {
       const token = await owned(stage.store, stage.incarnation);
       const guards = { 'node/n1': 'b', 'auctioneer/a': 'c', 'closed/u1': 'yes' };
@@ -168,7 +168,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a new server process grants and writes nothing before a raise, which goes above all that was seen',
+    title: 'a restarted server rejects claims and writes until a generation bump, which exceeds the observed one',
     async holds(stage) {
       const token = await owned(stage.store, stage.incarnation);
       await revisionOf(stage.store, put(token, 'a', 0));
@@ -192,7 +192,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a raise in a life that has raised already changes nothing',
+    title: 'a second generation bump after the same restart changes nothing',
     async holds(stage) {
       await owned(stage.store, stage.incarnation);
       const { store, incarnation } = await stage.reopen();
@@ -204,7 +204,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'a record is replaced as a whole, and is kept apart from the types',
+    title: 'a record is replaced as a whole, and is not listed as a type',
     async holds({ store }) {
       await store.putRecord('chosen', bytes('one'));
       await store.putRecord('chosen', bytes('two'));
@@ -213,7 +213,7 @@ export const OWNERSHIP_PROMISES: readonly StorePromise[] = [
     },
   },
   {
-    title: 'of those that keep a record at once all get the same one, which stays until it is replaced',
+    title: 'concurrent putRecordIfAbsent calls all get the same record, which stays until it is replaced',
     async holds({ store }) {
       const kept = await Promise.all(
         ['one', 'two', 'three'].map((value) => store.putRecordIfAbsent('key', bytes(value))),
