@@ -1,4 +1,6 @@
-/** What agents are told of network policies: real node-links and agents, and a bus whose messages are counted and dropped. */
+/**
+ * Tests how network policies reach agents, with real node-links and agents and a bus that can count and drop messages.
+ */
 import test from 'ava';
 import { nodeDownSubject } from '../../../../bus/subjects.js';
 import type { FeedDifference, FeedSnapshot } from '../../../../schemas/messages/node-link-feeds.js';
@@ -7,7 +9,7 @@ import { startLinkStage } from './link-stage.js';
 
 const POLICIES = 'networkpolicies.networking.k8s.io';
 
-/** `node-a`, whose agent follows policies, and `node-b`, whose doesn't. */
+/** Starts two nodes. The agent of `node-a` subscribes to policies, and the agent of `node-b` does not. */
 async function startPolicyStage() {
   const stage = await startLinkStage({ nodes: ['node-a', 'node-b'] });
   const { bus, clock, controlPlane, fleet } = stage;

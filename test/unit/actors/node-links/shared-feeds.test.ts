@@ -1,4 +1,7 @@
-/** One change of the cluster, and a hundred agents that must know it: real node-links, real agents, and a bus whose messages are counted and dropped. */
+/**
+ * Tests how one cluster change reaches 100 agents, with real node-links and agents and a bus that can count and drop
+ * messages.
+ */
 import test from 'ava';
 import type { EventHandler } from '../../../../bus/bus.js';
 import { nodesSubject } from '../../../../bus/subjects.js';
@@ -10,19 +13,19 @@ const names = Array.from({ length: 100 }, (_, i) => `node-${i + 1}`);
 const subject = nodesSubject(runtimeHandlers.name);
 
 interface FeedStage extends LinkStage {
-  /** What was published about feeds since the last look: subjects, each with the kind of message. */
+  /** Returns the subject and kind of each feed message published since the last call. */
   published(): string[];
-  /** Nodes whose agents hear nothing on the shared subject. */
+  /** Nodes whose agents receive nothing on the shared subject. */
   readonly deaf: Set<string>;
-  /** Nodes that the bus refuses the shared subject, and tells so. */
+  /** Nodes whose subscription to the shared subject the bus denies with an error. */
   readonly refused: Set<string>;
   createClass(name: string, handler: string): Promise<void>;
   handlerAt(node: string, name: string): string | undefined;
-  /** How many agents know the class by this handler. */
+  /** Returns how many agents have this handler for the RuntimeClass. */
   count(name: string, handler: string | undefined): number;
 }
 
-/** `node-1` to `node-100`, all of which use the feed and are up to date. */
+/** Starts `node-1` to `node-100`, all subscribed to the feed and up to date. */
 async function startFeedStage(): Promise<FeedStage> {
   const stage = await startLinkStage({ nodes: names });
   const { bus, clock, controlPlane, fleet } = stage;

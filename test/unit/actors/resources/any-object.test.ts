@@ -18,7 +18,7 @@ function decoded(kind: KindDefinition, fields: object, name = 'x'): KubeObject {
   return normalizeObject({ ...fields, ...head, metadata }, kind.schema, 'Ignore').object as KubeObject;
 }
 
-/** Undefined if it is refused as a client's error; any other error is ours. */
+/** Returns undefined if the object is rejected with a StatusError. Any other error is a bug. */
 function unlessRefused(object: KubeObject, act: (object: KubeObject) => KubeObject): KubeObject | undefined {
   const text = JSON.stringify(object);
   try {
@@ -46,7 +46,7 @@ test('whatever a client may send of a stored kind, it is stored or refused, and 
         if (object) unlessRefused(object, () => (kind.cells(object, 0), object));
       }
     });
-    // The suite tries the same ones each time; more are found by other seeds.
+    // The suite uses a fixed seed. Set SEED to try other inputs.
     const [seed, numRuns] = [Number(process.env['SEED'] ?? 1), Number(process.env['RUNS'] ?? 40)];
     fc.assert(property, { seed, numRuns, endOnFailure: true, includeErrorInReport: true });
   }

@@ -59,7 +59,7 @@ test('no node is ever given more than it has, and the pod that is left over says
     '0/3 nodes are available: 1 node(s) had untolerated taint(s), 2 Insufficient cpu. no new claims to deallocate, preemption: 0/3 nodes are available: 1 Preemption is not helpful for scheduling, 2 No preemption victims found for incoming pod.';
   t.like(scheduled(left), { status: 'False', reason: 'Unschedulable', message });
   t.is(hall.events.filter(({ reason }) => reason === 'FailedScheduling').length, 1);
-  // Room wakes it.
+  // Freed capacity requeues the pod.
   hall.store.remove('pods', [...hall.store.of('pods')].find(([, pod]) => pod['spec'].nodeName === 'n2')![0]);
   await hall.settle();
   t.deepEqual(hall.perNode(), { n1: 2, n2: 2 });
@@ -229,7 +229,7 @@ test('a place that another scheduler chose is awarded once, where there is room,
   t.deepEqual(await bind('more', 'a'), { kind: 'refused', why: 'a: Insufficient cpu' });
   t.deepEqual(await bind('more', 'c'), { kind: 'refused', why: 'node "c" not found' });
   t.is(hall.pod('more').spec.nodeName, undefined);
-  // A bidder that has started anew knows no nodes, and no call for bids may ever show that.
+  // A restarted bidder has no nodes, and there may never be a call for bids that reveals this.
   for (const bidder of hall.bidders.values()) bidder.stop();
   hall.bidders.clear();
   t.deepEqual(await bind('more', 'b'), { kind: 'bound' });

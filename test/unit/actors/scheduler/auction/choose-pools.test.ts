@@ -3,7 +3,7 @@ import { choosePools } from '../../../../../actors/scheduler/auction/choose-pool
 import { defaultProfile } from '../../../../../actors/scheduler/profiles/default-profile.js';
 
 const GIB = 2 ** 30;
-/** Pool i has i tenths of its cpu and memory taken. */
+/** Pool i has i tenths of its CPU and memory allocated. */
 const pools: any[] = Array.from({ length: 10 }, (_, i) => ({
   name: `pool-${i}`,
   nodes: new Set([`n${i}`]),

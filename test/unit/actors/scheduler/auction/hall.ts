@@ -1,4 +1,4 @@
-/** An auction hall for tests: one auctioneer, its bidders, a fake store; turns are taken by hand. */
+/** Test harness for auctions: one auctioneer, its bidders and a fake store. The test runs the event loop turns. */
 import { ManualClock } from '../../../../harness/manual-clock.js';
 import { AuctioneerActor } from '../../../../../actors/scheduler/auction/auctioneer-actor.js';
 import { BidderActor } from '../../../../../actors/scheduler/bidding/bidder-actor.js';
@@ -31,13 +31,13 @@ export class Hall {
   readonly client = new FakeClient(this.store);
   readonly clock = new ManualClock(Date.UTC(2026, 5, 1));
   readonly events: Recorded[] = [];
-  /** Told of each event when it is recorded. */
+  /** Called for each recorded event. */
   heard: (event: Recorded) => void = () => {};
-  /** Told of each award before its bidder is. */
+  /** Called for each award before the bidder receives it. */
   awarded: (award: Award) => void = () => {};
-  /** Asks of a bidder wait for it, and fail with it. */
+  /** Awaited before each ask to a bidder. If it rejects, the ask fails. */
   reaching: ((bidder: string, method: keyof BidderProtocol) => Promise<void>) | undefined;
-  /** Told when a bidder has its answer, which the auctioneer hasn't yet. */
+  /** Called after a bidder has computed its response and before the auctioneer receives it. */
   answering: (bidder: string, method: keyof BidderProtocol) => void = () => {};
   readonly guards = new Map<string, string | null>();
   readonly bidders = new Map<string, BidderActor>();
@@ -101,7 +101,7 @@ export class Hall {
     for (const object of objects) this.store.put(type, object);
   }
 
-  /** The pod goes after the next bid of the first pool, and before the auctioneer hears that. */
+  /** Removes the pod after the next bid of the first pool, before the auctioneer receives that bid. */
   removeAfterBid(pod: string): void {
     this.answering = (bidder, method) => {
       if (bidder !== 'pool-1' || method !== 'bid') return;
@@ -110,7 +110,7 @@ export class Hall {
     };
   }
 
-  /** Lets everything happen that needs no time. */
+  /** Runs all pending work without advancing the clock. */
   async settle(turns = 300): Promise<void> {
     for (let i = 0; i < turns; i++) {
       for (const fn of this.#turn.splice(0)) fn();

@@ -2,7 +2,7 @@ import test from 'ava';
 import { ConflictError } from '../../../../../schemas/errors.js';
 import { aNode, aPod, Hall } from './hall.js';
 
-/** Binds take a while, and the store holds guards as they are when the bind arrives. */
+/** Delays each binding, then checks its guards against their values at that moment, as the store does. */
 function withGuards(hall: Hall, turns: () => number): void {
   const bind = hall.client.bind.bind(hall.client);
   hall.client.bind = async (key, message: any) => {

@@ -8,7 +8,9 @@ import { ServiceUnavailableError } from '../../../../../schemas/errors.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
 import { aNode } from './hall.js';
 
-/** Nodes and the generation that their agents know; undefined: an agent that isn't there. */
+/**
+ * `agents` maps each node to the store generation that its agent knows, or to undefined if the agent is unavailable.
+ */
 function held(generation: number, agents: Record<string, number | undefined>) {
   const clock = new ManualClock();
   const bus = new MemoryBus();

@@ -11,7 +11,10 @@ import { compiledDefault } from '../../../../../actors/scheduler/profiles/compil
 import { defaultProfile } from '../../../../../actors/scheduler/profiles/default-profile.js';
 import { aNode, aPod } from './hall.js';
 
-/** 10,000 equal pods over 1,000 equal nodes, without actors: what the auctioneer and the bidders decide, call by call. */
+/**
+ * Simulates the decisions of the auctioneer and the bidders, without actors, for 10,000 identical pods on 1,000
+ * identical nodes. Returns the pod count of each node.
+ */
 function spreadOver(nodesMax: number, seed: number, perCall = 1024): number[] {
   const random = { next: () => (seed = (seed * 48271) % 2147483647) / 2147483647 };
   const pools = new Pools(nodesMax);

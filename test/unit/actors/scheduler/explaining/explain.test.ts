@@ -75,7 +75,7 @@ test('a pod that runs is thought away: its node would take it again, with the sc
     total,
   );
   t.is(held!.asked[0]!.best, total);
-  // The dry auction left no trace.
+  // The dry run changed no state.
   hall.put('pods', aPod('other', { cpu: '500m' }));
   await hall.settle();
   t.is(hall.pod('other').spec.nodeName, undefined);
