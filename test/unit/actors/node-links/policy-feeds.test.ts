@@ -45,7 +45,7 @@ async function startPolicyStage() {
   };
 }
 
-test('without policies agents are told nothing, whatever pods do', async (t) => {
+test('without policies, pod changes send nothing to agents', async (t) => {
   const stage = await startPolicyStage();
   t.deepEqual(stage.seen(), ['snapshot of 0']);
   await stage.createPod('web', 'node-a');
@@ -54,7 +54,7 @@ test('without policies agents are told nothing, whatever pods do', async (t) => 
   t.deepEqual(stage.seen(), []);
 });
 
-test('a node hears that there is a first policy before its rules are computed', async (t) => {
+test('a node is notified of the first policy before its rules are computed', async (t) => {
   const stage = await startPolicyStage();
   stage.seen();
   await stage.createPod('web', 'node-a');
@@ -63,7 +63,7 @@ test('a node hears that there is a first policy before its rules are computed', 
   t.deepEqual(stage.seen(), ['on', `pod ${stage.pod('web')!.metadata.uid},in/default/one`]);
 });
 
-test('of two policies that are deleted at once none is left', async (t) => {
+test('no items remain after two policies are deleted in quick succession', async (t) => {
   const stage = await startPolicyStage();
   await stage.createPod('web', 'node-a');
   await stage.until(() => stage.pod('web')?.status?.phase === 'Running');
@@ -80,7 +80,7 @@ test('of two policies that are deleted at once none is left', async (t) => {
   }
 });
 
-test('a pod that a policy lets in is one more item at the node that needs it, and nothing anywhere else', async (t) => {
+test('a new pod that a policy allows adds one item, only on the node that needs it', async (t) => {
   const stage = await startPolicyStage();
   await stage.createPod('web', 'node-a');
   await stage.apply('one', { podSelector: {}, ingress: [{ from: [{ podSelector: {} }] }] });
@@ -95,7 +95,7 @@ test('a pod that a policy lets in is one more item at the node that needs it, an
   t.deepEqual([seen.length, seen[0]?.endsWith(` ${address}`)], [1, true], seen.join('; '));
 });
 
-test('an agent that has missed something is found by its heartbeat', async (t) => {
+test('an agent that missed an update is resynced after its heartbeat', async (t) => {
   const stage = await startPolicyStage();
   await stage.createPod('web', 'node-a');
   stage.setDeaf(true);

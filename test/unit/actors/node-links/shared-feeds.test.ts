@@ -69,7 +69,7 @@ async function startFeedStage(): Promise<FeedStage> {
   };
 }
 
-test('a change that a hundred agents must know is one message, and each of them has it', async (t) => {
+test('one message delivers a change to 100 agents', async (t) => {
   const stage = await startFeedStage();
   stage.published();
   await stage.createClass('sandboxed', 'runsc');
@@ -80,10 +80,10 @@ test('a change that a hundred agents must know is one message, and each of them 
   await stage.clock.advance(100);
   t.is(stage.count('sandboxed', undefined), 100);
   await stage.clock.advance(20_000);
-  t.deepEqual(stage.published(), [`${subject} difference`], 'heartbeats find nobody behind');
+  t.deepEqual(stage.published(), [`${subject} difference`], 'heartbeats find no agent out of date');
 });
 
-test('an agent that has missed a change is found by its heartbeat and gets a snapshot of its own', async (t) => {
+test('an agent that missed a change gets its own snapshot after its heartbeat', async (t) => {
   const stage = await startFeedStage();
   stage.published();
   stage.deaf.add('node-7');
@@ -96,7 +96,7 @@ test('an agent that has missed a change is found by its heartbeat and gets a sna
   t.deepEqual(stage.published(), [`${subject} difference`, 'down.node-7.told snapshot']);
 });
 
-test('an agent that has missed a change finds it by the next one, before its heartbeat is due', async (t) => {
+test('an agent that missed a change detects the gap at the next change, before its heartbeat', async (t) => {
   const stage = await startFeedStage();
   stage.deaf.add('node-7');
   await stage.createClass('one', 'a');
@@ -107,7 +107,7 @@ test('an agent that has missed a change finds it by the next one, before its hea
   t.deepEqual([stage.handlerAt('node-7', 'one'), stage.handlerAt('node-7', 'two')], ['a', 'b']);
 });
 
-test('a hundred agents that have missed a change cost a few snapshots, not a hundred', async (t) => {
+test('100 agents that missed a change are resynced with at most 10 snapshots', async (t) => {
   const stage = await startFeedStage();
   stage.published();
   for (const name of names) stage.deaf.add(name);
@@ -120,7 +120,7 @@ test('a hundred agents that have missed a change cost a few snapshots, not a hun
   t.true(snapshots.length <= 10, `${snapshots.length}`);
 });
 
-test('agents that may not hear the shared subject learn of a change all the same, a few a second', async (t) => {
+test('agents that receive nothing on the shared subject still get a change, at a limited rate', async (t) => {
   const stage = await startFeedStage();
   const old = names.slice(0, 20);
   for (const name of old) stage.deaf.add(name);
@@ -132,7 +132,7 @@ test('agents that may not hear the shared subject learn of a change all the same
   t.is(stage.count('sandboxed', 'runsc'), 100);
 });
 
-test('agents with older rights get each change at once on their own subjects, until the rights are made anew', async (t) => {
+test('agents whose ACL denies the shared subject get changes on their own subjects until it is updated', async (t) => {
   const stage = await startFeedStage();
   const old = names.slice(0, 20);
   for (const name of old) stage.refused.add(name);
@@ -152,7 +152,7 @@ test('agents with older rights get each change at once on their own subjects, un
   t.deepEqual(stage.published(), [`${subject} difference`]);
 });
 
-test('an agent asks its node-link for a handler only where it has not heard of it', async (t) => {
+test('an agent requests a runtime handler from its node-link only if the feed has not delivered it', async (t) => {
   const stage = await startLinkStage();
   const { bus, controlPlane } = stage;
   const asked: string[] = [];
@@ -181,7 +181,7 @@ test('an agent asks its node-link for a handler only where it has not heard of i
   t.deepEqual(asked, ['runtimeHandler']);
 });
 
-test('with hosts of a release that knows no feeds an agent runs its pods, and asks for each handler', async (t) => {
+test('with hosts of a release without feeds, an agent requests the runtime handler for each pod', async (t) => {
   const stage = await startLinkStage();
   const { bus, controlPlane } = stage;
   const asked: string[] = [];

@@ -16,7 +16,7 @@ function twoHosts(t: { teardown(fn: () => void): void }) {
   return { clock, bus, hosts };
 }
 
-test('what one host hears every host knows a second later, however many nodes there are', async (t) => {
+test('heartbeats that one host receives reach every host within a second, in batches', async (t) => {
   const { clock, bus, hosts } = twoHosts(t);
   const sizes: number[] = [];
   bus.subscribe(heartbeatsSubject, (message) => sizes.push((message as { nodes: string[] }).nodes.length));
@@ -27,7 +27,7 @@ test('what one host hears every host knows a second later, however many nodes th
   t.deepEqual(sizes, [1_000, 1_000, 500]);
 });
 
-test('of nodes that are asked whether they are there, those that answer are heard; the others stay silent', async (t) => {
+test('a probe records a heartbeat for nodes that respond validly, and confirms the others as silent', async (t) => {
   const { bus, hosts, clock } = twoHosts(t);
   bus.serve(nodeAskSubject('there'), async () => ({ storeGeneration: 0, revision: 3 }));
   bus.serve(nodeAskSubject('odd'), async () => ({ storeGeneration: 'x' }));
@@ -35,7 +35,7 @@ test('of nodes that are asked whether they are there, those that answer are hear
   t.is(hosts[0].lastSeen('there'), clock.monotonic());
 });
 
-test('a host that does not hear its own echo finds nobody silent, and gives all nodes their grace again', async (t) => {
+test('a host that cannot reach the bus reports no node as silent and restarts the grace period', async (t) => {
   const { clock, bus, hosts } = twoHosts(t);
   await clock.advance(60_000);
   bus.roundTrip = () => Promise.reject(new NoResponderError('NATS is away'));

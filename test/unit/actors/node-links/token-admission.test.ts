@@ -4,7 +4,7 @@ import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugi
 import { StatusError } from '../../../../schemas/errors.js';
 import { startLinkStage } from './link-stage.js';
 
-test('a token for a pod passes admission as a request of its node, which may shorten or refuse it', async (t) => {
+test('a token request for a pod goes through admission as its node, and can be shortened or denied', async (t) => {
   const seen: unknown[] = [];
   const plugIn: AdmissionPlugin = {
     name: 'Tokens',

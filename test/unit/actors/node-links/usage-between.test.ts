@@ -28,7 +28,7 @@ test('CPU is averaged over the time between two samples', (t) => {
   ]);
 });
 
-test('a container that has begun since then is averaged since its start, also one that was started again', (t) => {
+test('a container that started or restarted after the first sample is averaged since its start', (t) => {
   const usage = usageBetween(
     before,
     sample(110_000, 55, [

@@ -29,7 +29,7 @@ function unlessRefused(object: KubeObject, act: (object: KubeObject) => KubeObje
   }
 }
 
-test('whatever a client may send of a stored kind, it is stored or refused, and can be shown', (t) => {
+test('any object of a stored kind is either rejected, or stored and printable as a table row', (t) => {
   for (const kind of storedKinds.filter((one) => !hiddenKinds.includes(one))) {
     const minimal = structuredClone(minimalObjects[kind.type] ?? {});
     const stored = newObject(decoded(kind, minimal, minimal.metadata?.name), kind, rules).object;

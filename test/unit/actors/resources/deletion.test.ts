@@ -17,14 +17,14 @@ function finalizersAfter(kind: KindDefinition, propagationPolicy?: PropagationPo
   return deletion.kind === 'later' ? deletion.object.metadata.finalizers : deletion.kind;
 }
 
-test('a Job that is deleted without a word about its pods leaves them, unlike a ReplicaSet', (t) => {
+test('a Job orphans its pods by default when deleted, unlike a ReplicaSet', (t) => {
   t.deepEqual(finalizersAfter(job), ['orphan']);
   t.is(finalizersAfter(job, 'Background'), 'now');
   t.deepEqual(finalizersAfter(job, undefined, ['foregroundDeletion']), ['foregroundDeletion']);
   t.is(finalizersAfter(replicaSet), 'now');
 });
 
-test('a delete without a grace period leaves the one that an earlier delete has set', (t) => {
+test('a delete without a grace period keeps the one that an earlier delete set', (t) => {
   const metadata = { name: 'x', uid: 'u', resourceVersion: '1', creationTimestamp: '' };
   const spec = { nodeName: 'n', terminationGracePeriodSeconds: 30 };
   const first = deletionOf(
@@ -39,7 +39,7 @@ test('a delete without a grace period leaves the one that an earlier delete has 
   t.is(deletionOf(first.object, { preconditions: {}, gracePeriodSeconds: 20 }, pod, 1_000).kind, 'later');
 });
 
-test('a grace period that no clock can count ends in a date all the same', (t) => {
+test('the largest int64 grace period still gives a valid deletionTimestamp', (t) => {
   const metadata = { name: 'x', uid: 'u', resourceVersion: '1', creationTimestamp: '' };
   const spec = { nodeName: 'n', terminationGracePeriodSeconds: new ExactNumber('9223372036854775807') };
   const deletion = deletionOf({ apiVersion: 'v1', kind: 'Pod', metadata, spec }, { preconditions: {} }, pod, 0);
@@ -58,7 +58,7 @@ test('a custom kind that is named Namespace is deleted like any other', (t) => {
   t.false(completesDeletion(deleted, namespace));
 });
 
-test('a namespace that is going has the time of that, and no grace period', (t) => {
+test('a terminating namespace has a deletionTimestamp but no grace period', (t) => {
   const metadata = { name: 'x', uid: 'u', resourceVersion: '1', creationTimestamp: '' };
   const stored = { apiVersion: 'v1', kind: 'Namespace', metadata, spec: { finalizers: ['kubernetes'] } };
   const deletion = deletionOf(stored, { preconditions: {} }, namespace, 0);

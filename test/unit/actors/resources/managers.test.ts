@@ -26,7 +26,7 @@ async function start() {
 const change = (client: ActorResourceClient, patchType: Patch['patchType'], patch: unknown, fieldManager: string) =>
   client.patch('configmaps', KEY, { patchType, patch, fieldManager, target: '' });
 
-test('an apply creates what is not there, and one that changes nothing makes no revision, however late', async (t) => {
+test('an apply creates a missing object, and a later identical apply creates no revision', async (t) => {
   const { client, clock } = await start();
   const created = await change(client, 'apply', aConfigMap({ x: '1' }), 'me');
   t.is(created.result, 'created');
@@ -36,15 +36,19 @@ test('an apply creates what is not there, and one that changes nothing makes no 
   t.is(again.result, 'unchanged');
   t.is(again.stored.resourceVersion, created.stored.resourceVersion);
   t.deepEqual(managersOf(again), managersOf(created));
-  t.is((await change(client, 'apply', aConfigMap({ x: '1' }), 'other')).result, 'updated', 'now two own it');
+  t.is(
+    (await change(client, 'apply', aConfigMap({ x: '1' }), 'other')).result,
+    'updated',
+    'a second manager now owns the field',
+  );
 });
 
-test('an object that names a uid is not created by an apply', async (t) => {
+test('an apply that specifies a UID does not create an object', async (t) => {
   const { client } = await start();
   await t.throwsAsync(change(client, 'apply', aConfigMap({}, { uid: 'gone' }), 'me'), { message: /uid mismatch/ });
 });
 
-test('clients can change the list, or take it away until the next apply', async (t) => {
+test('clients can change managedFields, or clear them until the next apply', async (t) => {
   const { client } = await start();
   const created = await client.create('configmaps', aConfigMap({ x: '1' }), { fieldManager: 'maker' });
   const renamed = [{ ...managersOf(created)[0], manager: 'heir' }];
@@ -58,18 +62,18 @@ test('clients can change the list, or take it away until the next apply', async 
   t.deepEqual(namesOf(applied), ['me', 'before-first-apply']);
 });
 
-test('a replaced object keeps its list, whether its sender knows of it or not', async (t) => {
+test('an update keeps managedFields whether or not the client sends them', async (t) => {
   const { client } = await start();
   const created = await client.create('configmaps', aConfigMap({ x: '1', y: '1' }), { fieldManager: 'maker' });
   const sent = (data: Record<string, string>, managedFields?: unknown) =>
     client.replace('configmaps', aConfigMap(data, { managedFields }), { fieldManager: 'editor' });
   t.deepEqual(namesOf(await sent({ x: '2', y: '1' })), ['editor', 'maker']);
   const after = await sent({ x: '2' }, managersOf(created));
-  t.deepEqual(namesOf(after), ['maker'], 'what was sent counts, and its fields are gone or unchanged');
-  t.is(after.stored.object.metadata['managedFields'], undefined, 'our own code never sees the list');
+  t.deepEqual(namesOf(after), ['maker'], 'the sent managedFields are used, and the editor changed no remaining field');
+  t.is(after.stored.object.metadata['managedFields'], undefined, 'the decoded object has no managedFields');
 });
 
-test('a pod’s creator does not own what admission has added, and a bind changes no list', async (t) => {
+test('the creator of a pod does not own fields added by admission, and binding keeps managedFields', async (t) => {
   const { client, controlPlane } = await start();
   await controlPlane.ensure([
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace: 'default' } },

@@ -9,7 +9,7 @@ const KEY = 'default/web';
 const sizeTo = (client: ActorResourceClient, replicas: number, target: WriteTarget = '', more: object = {}) =>
   client.patch(type, KEY, { patchType: 'merge', patch: { spec: { replicas } }, target, fieldManager: 'me', ...more });
 
-test('who changes a size that an autoscaler has set is warned, until the autoscaler has given it up', async (t) => {
+test('changing replicas returns a warning while an autoscaler manages the field', async (t) => {
   const { controlPlane } = await startStage();
   const user = controlPlane.clientFor('gateway').as({ username: 'u', groups: [], class: 'user' });
   const autoscaler = controlPlane.clientFor('horizontal-pod-autoscaler');
@@ -26,5 +26,5 @@ test('who changes a size that an autoscaler has set is warned, until the autosca
     t.regex(warning, warned);
   }
   await sizeTo(user, 3);
-  t.deepEqual((await sizeTo(user, 2)).warnings, [], 'the field is ours by now');
+  t.deepEqual((await sizeTo(user, 2)).warnings, [], 'the user now manages the field');
 });

@@ -19,7 +19,7 @@ async function refusal(work: Promise<unknown>): Promise<StatusError> {
   throw new Error('it was not refused');
 }
 
-test('a created object comes back with uid, creationTimestamp and a resourceVersion, and the cache has the very bytes', async (t) => {
+test('a created object gets a uid, creationTimestamp and resourceVersion, and is cached byte for byte', async (t) => {
   const { controlPlane } = await startStage();
   const { stored, result } = await controlPlane.clientFor('test').create('configmaps', aConfigMap('one', { a: '1' }));
   t.is(result, 'created');
@@ -32,7 +32,7 @@ test('a created object comes back with uid, creationTimestamp and a resourceVers
   t.is(cache.resourceVersion, '2');
 });
 
-test('a second create of a name is AlreadyExists and takes no revision', async (t) => {
+test('a second create of a name fails with AlreadyExists and uses no revision', async (t) => {
   const { controlPlane } = await startStage();
   const client = controlPlane.clientFor('test');
   await client.create('configmaps', aConfigMap('one', {}));
@@ -51,7 +51,7 @@ test('a create in a missing namespace is NotFound', async (t) => {
   t.is(error.message, 'namespaces "nowhere" not found');
 });
 
-test('a replace with an old resourceVersion conflicts, and one that changes nothing makes no revision', async (t) => {
+test('an update with a stale resourceVersion conflicts, and a no-op update creates no revision', async (t) => {
   const { controlPlane } = await startStage();
   const client = controlPlane.clientFor('test');
   const first = (await client.create('configmaps', aConfigMap('one', { a: '1' }))).stored.object;
@@ -68,7 +68,7 @@ test('a replace with an old resourceVersion conflicts, and one that changes noth
   t.is((await controlPlane.caches.of('configmaps')).revision, 3);
 });
 
-test('patches of one object, sent at once, all take effect, one after the other', async (t) => {
+test('concurrent patches of one object are all applied, one at a time', async (t) => {
   const { controlPlane } = await startStage();
   const client = controlPlane.clientFor('test');
   await client.create('configmaps', aConfigMap('one', {}));
@@ -105,7 +105,7 @@ test('a finalizer holds a deleted object until it is removed', async (t) => {
   t.is(await client.read('configmaps', 'default/one'), undefined);
 });
 
-test('a page at an earlier revision shows the type as it was, while writes go on', async (t) => {
+test('a page at an earlier revision is unaffected by later writes', async (t) => {
   const { controlPlane } = await startStage();
   const client = controlPlane.clientFor('test');
   for (const name of ['a', 'b', 'c']) await client.create('configmaps', aConfigMap(name, { v: '1' }));
@@ -133,7 +133,7 @@ test('a page at an earlier revision shows the type as it was, while writes go on
   );
 });
 
-test('an unbound pod goes at once, a bound one with its grace, which a repeat may shorten', async (t) => {
+test('an unbound pod is deleted at once, and a bound one after a grace period that can only be shortened', async (t) => {
   const { controlPlane } = await startStage();
   const client = controlPlane.clientFor('test');
   const aPod = (name: string) => ({
@@ -169,7 +169,7 @@ test('an unbound pod goes at once, a bound one with its grace, which a repeat ma
   );
 });
 
-test('a patch that names another object is a bad request, and a delete with a precondition that has passed says which', async (t) => {
+test('a patch that changes the name is a bad request, and a failed delete precondition is named', async (t) => {
   const { controlPlane } = await startStage();
   const client = controlPlane.clientFor('test');
   await client.create('configmaps', aConfigMap('one', {}));
@@ -192,7 +192,7 @@ test('a patch that names another object is a bad request, and a delete with a pr
   );
 });
 
-test('a patch that makes another type of an object is refused and stores nothing; a strategic one keeps the type', async (t) => {
+test('a merge or JSON patch that changes the kind is rejected, and a strategic patch keeps the kind', async (t) => {
   const { controlPlane } = await startStage();
   const client = controlPlane.clientFor('test');
   await client.create('configmaps', aConfigMap('one', {}));

@@ -14,7 +14,7 @@ const open = async (...nodes: any[]) => {
 
 const scheduled = (pod: any) => pod.status.conditions?.find(({ type }: any) => type === 'PodScheduled');
 
-test('pods are bound under the guards of bidder and auctioneer, and an event says where', async (t) => {
+test('a binding carries the guards of the bidder and the auctioneer, and emits a Scheduled event', async (t) => {
   const hall = await open(aNode('n1'));
   const bound: any[] = [];
   const bind = hall.client.bind.bind(hall.client);
@@ -39,7 +39,7 @@ test('pods are bound under the guards of bidder and auctioneer, and an event say
   );
 });
 
-test('equal pods spread evenly over equal nodes', async (t) => {
+test('identical pods spread evenly over identical nodes', async (t) => {
   const hall = await open(...Array.from({ length: 10 }, (_, i) => aNode(`n${i}`)));
   hall.put('pods', ...Array.from({ length: 100 }, (_, i) => aPod(`p${i}`, { cpu: '100m' })));
   await hall.settle();
@@ -49,7 +49,7 @@ test('equal pods spread evenly over equal nodes', async (t) => {
   );
 });
 
-test('no node is ever given more than it has, and the pod that is left over says why', async (t) => {
+test('no node is overcommitted, and the pod that does not fit reports why', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'), aNode('n3', { taints: [{ key: 'a', effect: 'NoSchedule' }] }));
   hall.put('pods', ...Array.from({ length: 5 }, (_, i) => aPod(`p${i}`, { cpu: '2' })));
   await hall.settle();
@@ -65,7 +65,7 @@ test('no node is ever given more than it has, and the pod that is left over says
   t.deepEqual(hall.perNode(), { n1: 2, n2: 2 });
 });
 
-test('without nodes a pod waits and says so, until one joins', async (t) => {
+test('without nodes, a pod is unschedulable until one joins', async (t) => {
   const hall = await open();
   hall.put('pods', aPod('web'));
   await hall.settle();
@@ -75,7 +75,7 @@ test('without nodes a pod waits and says so, until one joins', async (t) => {
   t.is(hall.pod('web').spec.nodeName, 'n1');
 });
 
-test('a node that is uncordoned or relabelled wakes the pods that it refused', async (t) => {
+test('uncordoning or relabelling a node requeues the pods that it rejected', async (t) => {
   const hall = await open(aNode('n1', { unschedulable: true }));
   hall.put('pods', aPod('web', {}, { nodeSelector: { disk: 'ssd' } }));
   await hall.settle();
@@ -85,13 +85,13 @@ test('a node that is uncordoned or relabelled wakes the pods that it refused', a
   t.regex(scheduled(hall.pod('web')).message, /1 node\(s\) didn't match Pod's node affinity\/selector\. /);
   hall.put('nodes', aNode('n1', { labels: { disk: 'ssd' } }));
   await hall.settle();
-  t.is(hall.pod('web').spec.nodeName, undefined, 'it rests after its second failure');
+  t.is(hall.pod('web').spec.nodeName, undefined, 'the pod is in backoff after its second failure');
   hall.clock.jump(2_000);
   await hall.settle();
   t.is(hall.pod('web').spec.nodeName, 'n1');
 });
 
-test('the higher priority gets the last place', async (t) => {
+test('the pod with the higher priority gets the remaining capacity', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', aPod('low', { cpu: '3' }), aPod('high', { cpu: '3' }, { priority: 100 }));
   await hall.settle();
@@ -99,7 +99,7 @@ test('the higher priority gets the last place', async (t) => {
   t.is(hall.pod('low').spec.nodeName, undefined);
 });
 
-test("a gated pod is not auctioned before its gates are gone; another scheduler's never", async (t) => {
+test('a gated pod is scheduled only once its gates are removed, and a pod of another scheduler never', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put(
     'pods',
@@ -114,7 +114,7 @@ test("a gated pod is not auctioned before its gates are gone; another scheduler'
   t.is(hall.pod('foreign').spec.nodeName, undefined);
 });
 
-test('two pods that want one host port go to two nodes, and a third waits', async (t) => {
+test('pods with the same host port go to different nodes, and a third stays pending', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'));
   const ports = {
     containers: [{ name: 'c', image: 'x', ports: [{ containerPort: 80, hostPort: 80, protocol: 'TCP' }] }],
@@ -126,7 +126,7 @@ test('two pods that want one host port go to two nodes, and a third waits', asyn
   t.regex(scheduled(left).message, /2 node\(s\) didn't have free ports for the requested pod ports\./);
 });
 
-test('while a bind is unknown its room stays taken; the same ask is repeated until it is known', async (t) => {
+test('a binding with an unknown outcome keeps its reservation and is retried with the same ask ID', async (t) => {
   const hall = await open(aNode('n1'));
   const asks: (string | undefined)[] = [];
   const bind = hall.client.bind.bind(hall.client);
@@ -149,7 +149,7 @@ test('while a bind is unknown its room stays taken; the same ask is repeated unt
   t.true(asks.length >= 2 && asks.every((ask) => ask === asks[0]));
 });
 
-test('a refused bind gives its room back, and the pod is auctioned again', async (t) => {
+test('a rejected binding releases its reservation, and the pod is auctioned again', async (t) => {
   const hall = await open(aNode('n1'));
   const bind = hall.client.bind.bind(hall.client);
   let refusals = 1;
@@ -165,7 +165,7 @@ test('a refused bind gives its room back, and the pod is auctioned again', async
   t.is(hall.pod('web').spec.nodeName, 'n1');
 });
 
-test('a bidder that was restarted is told its nodes again, and knows what runs on them', async (t) => {
+test('a restarted bidder is assigned its nodes again and accounts for the pods on them', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', aPod('first', { cpu: '3' }));
   await hall.settle();
@@ -180,7 +180,7 @@ test('a bidder that was restarted is told its nodes again, and knows what runs o
   t.is(hall.pod('big').spec.nodeName, undefined);
 });
 
-test('three hundred nodes make two pools, and pods spread over both', async (t) => {
+test('300 nodes form two pools, and pods spread over both', async (t) => {
   const hall = await open(...Array.from({ length: 300 }, (_, i) => aNode(`n${i}`)));
   t.deepEqual([...hall.bidders.keys()].sort(), ['pool-1', 'pool-2']);
   hall.put('pods', ...Array.from({ length: 300 }, (_, i) => aPod(`p${i}`)));
@@ -188,7 +188,7 @@ test('three hundred nodes make two pools, and pods spread over both', async (t) 
   t.is(Math.max(...Object.values(hall.perNode())), 1);
 });
 
-test('where few of many pools are asked, equal pods deviate by at most three per node all the same', async (t) => {
+test('when pools are sampled, identical pods deviate by at most three per node', async (t) => {
   const hall = new Hall(undefined, 10);
   hall.put('nodes', ...Array.from({ length: 100 }, (_, i) => aNode(`n${i}`)));
   await hall.auctioneer.start();
@@ -199,7 +199,7 @@ test('where few of many pools are asked, equal pods deviate by at most three per
   t.deepEqual([counts.length, Math.max(...counts) <= 13, Math.min(...counts) >= 7], [100, true, true]);
 });
 
-test('a place that another scheduler chose is awarded once, where there is room, under the same guards', async (t) => {
+test('a binding from another scheduler succeeds only if the node exists and has capacity', async (t) => {
   const hall = new Hall();
   hall.put('nodes', aNode('a'), aNode('b'));
   await hall.auctioneer.start();
@@ -210,7 +210,7 @@ test('a place that another scheduler chose is awarded once, where there is room,
     aPod('more', { cpu: '3' }, { schedulerName: 'mine' }),
   );
   await hall.settle();
-  t.deepEqual(hall.perNode(), { '': 2 }, 'pods of others are left alone');
+  t.deepEqual(hall.perNode(), { '': 2 }, 'pods of other schedulers are left alone');
   const bind = (name: string, node: string) => {
     const pod = hall.pod(name);
     const [request, identity] = [podRequestOf(pod), podIdentityOf(pod)];
@@ -225,7 +225,7 @@ test('a place that another scheduler chose is awarded once, where there is room,
   };
   t.deepEqual(await bind('mine', 'a'), { kind: 'bound' });
   t.is(hall.pod('mine').spec.nodeName, 'a');
-  t.deepEqual(hall.events, [], 'the other scheduler records its own');
+  t.deepEqual(hall.events, [], 'the other scheduler records its own events');
   t.deepEqual(await bind('more', 'a'), { kind: 'refused', why: 'a: Insufficient cpu' });
   t.deepEqual(await bind('more', 'c'), { kind: 'refused', why: 'node "c" not found' });
   t.is(hall.pod('more').spec.nodeName, undefined);
@@ -235,7 +235,7 @@ test('a place that another scheduler chose is awarded once, where there is room,
   t.deepEqual(await bind('more', 'b'), { kind: 'bound' });
 });
 
-test('what runs on a node already needs room there, and is not asked whether it is welcome', async (t) => {
+test('a pod that already runs on a node needs capacity there, but is accepted even if it is cordoned', async (t) => {
   const hall = new Hall();
   hall.put('nodes', aNode('a', { unschedulable: true }));
   await hall.auctioneer.start();
@@ -259,7 +259,7 @@ test('what runs on a node already needs room there, and is not asked whether it 
   t.deepEqual(await award('more', true), { kind: 'refused', why: 'a: Insufficient cpu' });
 });
 
-test('room that comes free while a pod is declined for the lack of it is found when the pod has rested', async (t) => {
+test('capacity that is freed while a bid is being declined is found after the backoff', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', ...['a', 'b'].map((name) => aPod(name, { cpu: '2' }, { nodeName: 'n1' })));
   hall.put('pods', aPod('big', { cpu: '4' }));
@@ -272,7 +272,7 @@ test('room that comes free while a pod is declined for the lack of it is found w
   t.is(hall.pod('big').spec.nodeName, 'n1');
 });
 
-test('what a running pod gives back when it is made smaller goes to who waits for it', async (t) => {
+test('capacity freed by resizing a running pod goes to a pending pod', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', aPod('a', { cpu: '4' }, { nodeName: 'n1' }));
   hall.put('pods', aPod('b', { cpu: '2' }));
@@ -283,7 +283,7 @@ test('what a running pod gives back when it is made smaller goes to who waits fo
   const containerStatuses = [{ name: 'c', allocatedResources: { cpu: '4' } }];
   hall.put('pods', { ...aPod('a', { cpu: '4' }, { nodeName: 'n1' }), status: { phase: 'Running', containerStatuses } });
   await hall.settle();
-  t.is(bids, 0, 'a change of status alone wakes nobody');
+  t.is(bids, 0, 'a status change alone triggers no bid');
   hall.put('pods', aPod('a', { cpu: '1' }, { nodeName: 'n1' }));
   await hall.settle();
   t.is(hall.pod('b').spec.nodeName, 'n1');

@@ -30,13 +30,13 @@ const asked = (profile: any): string[] => {
   return first.map(({ name }) => name);
 };
 
-test('the emptiest four pools are asked first, or the part of all that the profile says', (t) => {
+test('the four emptiest pools bid first, or the share set by percentageOfNodesToScore', (t) => {
   t.deepEqual(asked({}), ['pool-0', 'pool-1', 'pool-2', 'pool-3']);
   t.deepEqual(asked({ percentageOfNodesToScore: 15 }), ['pool-0', 'pool-1']);
   t.is(asked({ percentageOfNodesToScore: 100 }).length, 10);
 });
 
-test('a profile that packs asks the fullest first, of those with room', (t) => {
+test('with MostAllocated, the fullest pools that have capacity bid first', (t) => {
   const scoring = { ...defaultProfile.scoring, type: 'MostAllocated' };
   t.deepEqual(asked({ scoring }), ['pool-8', 'pool-7', 'pool-6', 'pool-5']);
 });

@@ -50,7 +50,7 @@ const perZone = (hall: Hall) => {
 };
 const many = (number: number, make: (i: number) => any) => Array.from({ length: number }, (_, i) => make(i));
 
-test('of pods that repel each other every node gets one, and the one too many says so', async (t) => {
+test('pods with anti-affinity to each other get one node each, and the extra pod reports why', async (t) => {
   const pods = many(4, (i) =>
     labelled(`p${i}`, { app: 'x' }, { affinity: { podAntiAffinity: required(near({ app: 'x' }, HOST)) } }),
   );
@@ -67,7 +67,7 @@ test('of pods that repel each other every node gets one, and the one too many sa
   t.is(bound(hall).length, 3);
 });
 
-test('a pod that is there keeps out whom its anti-affinity names, though these say nothing themselves', async (t) => {
+test('the anti-affinity of an existing pod blocks matching pods that have no rules of their own', async (t) => {
   const hall = await open([inZone('a0', 'a'), inZone('a1', 'a')], {
     ...labelled('lone', { app: 'lone' }, { affinity: { podAntiAffinity: required(near({ app: 'x' })) } }),
   });
@@ -79,7 +79,7 @@ test('a pod that is there keeps out whom its anti-affinity names, though these s
   t.regex(why(hall, 'x'), /2 node\(s\) didn't satisfy existing pods anti-affinity rules\./);
 });
 
-test('the first of pods that want each other goes anywhere, the others to its zone; who wants others that are not there waits for them', async (t) => {
+test('pods with affinity to each other join the zone of the first, and unmet affinity stays pending', async (t) => {
   const group = many(6, (i) =>
     labelled(`p${i}`, { app: 'x' }, { affinity: { podAffinity: required(near({ app: 'x' })) } }),
   );
@@ -97,7 +97,7 @@ test('the first of pods that want each other goes anywhere, the others to its zo
   t.regex(hall.pod('fan').spec.nodeName, /^b/);
 });
 
-test('spread pods differ by the skew at most, and a zone that is full stops the others', async (t) => {
+test('topology spread respects maxSkew, and a full zone limits the other zones', async (t) => {
   const tiny = inZone('c0', 'c', { allocatable: { pods: '2' } });
   const nodes = [...threeZones(2).filter(({ metadata }) => !metadata.name.startsWith('c')), tiny];
   const hall = await open(nodes, ...many(12, (i) => labelled(`p${i}`, { app: 'x' }, spread({ app: 'x' }))));
@@ -109,7 +109,7 @@ test('spread pods differ by the skew at most, and a zone that is full stops the 
   );
 });
 
-test('nodes without the label are told apart; too few domains count as an empty one', async (t) => {
+test('nodes without the topology label are reported separately, and minDomains is enforced', async (t) => {
   const nodes = [inZone('a0', 'a'), aNode('plain')];
   const hall = await open(
     nodes,
@@ -123,7 +123,7 @@ test('nodes without the label are told apart; too few domains count as an empty 
   );
 });
 
-test('nodes that the pod may not use leave a domain out of the spread, if the policy says so', async (t) => {
+test('nodeTaintsPolicy Honor excludes tainted nodes from the spread domains', async (t) => {
   const nodes = [inZone('a0', 'a'), inZone('b0', 'b', { taints: [{ key: 't', effect: 'NoSchedule' }] })];
   const pods = (policy: string) =>
     many(3, (i) =>
@@ -138,7 +138,7 @@ test('nodes that the pod may not use leave a domain out of the spread, if the po
   t.deepEqual([placed('Honor'), placed('Ignore')], [3, 1]);
 });
 
-test('preferred company is sought, preferred distance kept, and soft spread evens out, without refusing anybody', async (t) => {
+test('preferred affinity, preferred anti-affinity and ScheduleAnyway guide placement but block no pod', async (t) => {
   const hall = await open(threeZones(3), labelled('star', { app: 'star' }, { nodeSelector: { [ZONE]: 'b' } }));
   hall.put(
     'pods',
@@ -172,7 +172,7 @@ test('preferred company is sought, preferred distance kept, and soft spread even
   t.deepEqual(zones.sort().join(''), 'aaabbbccc');
 });
 
-test('terms mean pods of their own namespace, of those they name, or of those that a selector of namespaces finds', async (t) => {
+test('an affinity term matches its own namespace, the listed namespaces or its namespaceSelector', async (t) => {
   const hall = new Hall();
   hall.put('nodes', ...threeZones(1));
   hall.store.put('namespaces', {
@@ -206,7 +206,7 @@ test('terms mean pods of their own namespace, of those they name, or of those th
   t.is(hall.pod('blue').spec.nodeName, 'b0');
 });
 
-test('a pod that is relabelled, or being deleted, counts as it is now', async (t) => {
+test('topology spread counts follow relabelled and terminating pods', async (t) => {
   const hall = await open(threeZones(1), ...many(3, (i) => labelled(`p${i}`, { app: 'x' }, spread({ app: 'x' }))));
   t.deepEqual(perZone(hall), { a: 1, b: 1, c: 1 });
   const inA = bound(hall).find(({ spec }: any) => spec.nodeName === 'a0')!;
@@ -221,7 +221,7 @@ test('a pod that is relabelled, or being deleted, counts as it is now', async (t
   t.is(hall.pod('after').spec.nodeName, 'b0', 'terminating pods do not count for spreading');
 });
 
-test('over several pools constraints hold all the same, and nothing is left that could be placed', async (t) => {
+test('constraints hold across several pools, and every pod that fits is scheduled', async (t) => {
   const nodes = many(300, (i) => inZone(`n${i}`, 'abc'[i % 3]!));
   const hall = await open(
     nodes,

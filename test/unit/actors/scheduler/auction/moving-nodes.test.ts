@@ -14,7 +14,7 @@ function withGuards(hall: Hall, turns: () => number): void {
   };
 }
 
-test('nodes move between pools while their binds are under way: every pod gets a place, and no node more than it has', async (t) => {
+test('every pod is scheduled and no node is overcommitted when nodes change pools during bindings', async (t) => {
   const hall = new Hall(undefined, 4);
   let seed = 3;
   const random = (bound: number) => (seed = (seed * 48271) % 2147483647) % bound;

@@ -4,14 +4,14 @@ import { Pools } from '../../../../../actors/scheduler/auction/pools.js';
 const names = (number: number, prefix = 'n') => Array.from({ length: number }, (_, i) => `${prefix}${i}`);
 const sizes = (pools: Pools) => pools.all.map(({ nodes }) => nodes.size).filter((size) => size > 0);
 
-test('the nodes that are there at the start are shared out evenly', (t) => {
+test('the initial nodes are distributed evenly over the pools', (t) => {
   const pools = new Pools(256);
   pools.fill(names(1000));
   t.deepEqual(sizes(pools), [250, 250, 250, 250]);
   t.is(pools.of('n999')!.name, 'pool-4');
 });
 
-test('a full pool is split in halves, and no pool is ever bigger than the bound', (t) => {
+test('a full pool is split in half, and no pool ever exceeds the limit', (t) => {
   const pools = new Pools(8);
   for (const name of names(9)) pools.add(name);
   t.deepEqual(sizes(pools), [4, 5]);
@@ -26,7 +26,7 @@ test('a full pool is split in halves, and no pool is ever bigger than the bound'
   for (const { nodes } of pools.all) for (const node of nodes) t.true(pools.of(node)!.nodes.has(node));
 });
 
-test('pools that have become small are merged, those that changed are told, and names are used again', (t) => {
+test('small pools are merged, changed pools get a new version, and pool names are reused', (t) => {
   const pools = new Pools(8);
   pools.fill(names(16));
   const [one, two] = pools.all;
@@ -46,7 +46,7 @@ test('pools that have become small are merged, those that changed are told, and 
   );
 });
 
-test('nodes that come and go in turn move no others', (t) => {
+test('repeatedly adding and removing a node moves no other node', (t) => {
   const pools = new Pools(8);
   pools.fill(names(16));
   pools.add('extra');

@@ -27,14 +27,14 @@ function held(generation: number, agents: Record<string, number | undefined>) {
 
 const minuteNow = () => Math.floor((new ManualClock().now() - Date.UTC(2026, 0, 1)) / 60_000);
 
-test('a store that was never raised holds nothing, and nobody takes pods back', async (t) => {
+test('without a generation bump there is no hold, and no pods are taken back', async (t) => {
   const { clock, hold, isOver } = held(0, { a: undefined });
   await clock.advance(1);
   t.true(isOver());
   t.deepEqual([hold.isActive, await hold.allowsTakeBack(0)], [false, false]);
 });
 
-test('after a raise nothing is awarded until the agents that are behind have told what they run', async (t) => {
+test('after a generation bump, nothing is awarded until outdated agents have reported their pods', async (t) => {
   const { clock, hold, known, isOver } = held(7, { a: 7, b: 0 });
   await clock.advance(3_000);
   t.deepEqual([isOver(), hold.isActive, await hold.allowsTakeBack(7)], [false, true, true]);
@@ -45,13 +45,13 @@ test('after a raise nothing is awarded until the agents that are behind have tol
   t.false(await hold.allowsTakeBack(7));
 });
 
-test('an auctioneer of before the loss refuses nobody for good', async (t) => {
+test('an auctioneer from before the generation bump fails a take-back with a retryable error', async (t) => {
   const { clock, hold } = held(0, { a: undefined });
   await clock.advance(1);
   await t.throwsAsync(hold.allowsTakeBack(7), { instanceOf: ServiceUnavailableError });
 });
 
-test('while the store does not tell its generation nobody is refused to take his pods back, and nothing is awarded', async (t) => {
+test('while the store generation is unknown, take-backs wait and nothing is awarded', async (t) => {
   const clock = new ManualClock();
   let isAway = true;
   const podsGeneration = async () => {
@@ -69,7 +69,7 @@ test('while the store does not tell its generation nobody is refused to take his
   t.deepEqual([takesBack, hold.isActive], [true, false]);
 });
 
-test('an agent that stays behind is waited for ten seconds, no longer', async (t) => {
+test('the hold waits at most ten seconds for an outdated agent', async (t) => {
   const { clock, isOver } = held(7, { a: 7, b: 0 });
   await clock.advance(9_500);
   t.false(isOver());
@@ -77,7 +77,7 @@ test('an agent that stays behind is waited for ten seconds, no longer', async (t
   t.true(isOver());
 });
 
-test('long after a raise an auctioneer that only moved does not wait for a dead node; right after one it does', async (t) => {
+test('the hold waits for an unavailable node only if the generation bump is recent', async (t) => {
   const long = held(7, { a: 7, b: undefined });
   await long.clock.advance(10);
   t.true(long.isOver());

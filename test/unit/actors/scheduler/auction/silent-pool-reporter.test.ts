@@ -21,7 +21,7 @@ async function pass(hall: Hall, ms: number): Promise<void> {
   }
 }
 
-test('a pod that the others decline says within a second which nodes are in a pool without an owner, and gets its place there when that is back', async (t) => {
+test('a pending pod reports a pool without an owner within a second, and is bound there once it is back', async (t) => {
   const hall = await open();
   hall.put('pods', ...Array.from({ length: 4 }, (_, i) => aPod(`first-${i}`, { cpu: '3' })));
   await hall.settle();
@@ -34,7 +34,7 @@ test('a pod that the others decline says within a second which nodes are in a po
   };
   hall.put('pods', aPod('late', { cpu: '3' }));
   await hall.settle();
-  t.is(scheduled(hall.pod('late')), undefined, 'it is not told at once: a bidder may only be moving');
+  t.is(scheduled(hall.pod('late')), undefined, 'it is not reported at once, because the bidder may only be moving');
   await pass(hall, 900);
   const message =
     '0/4 nodes are available: 2 Insufficient cpu, 2 node(s) were in a pool that has no owner at the moment.';
@@ -45,7 +45,7 @@ test('a pod that the others decline says within a second which nodes are in a po
   t.is(hall.pod('late').spec.nodeName, 'n3');
 });
 
-test('a bidder that hangs is told of within a second, too, and a later answer of it counts', async (t) => {
+test('a bidder that hangs is reported within a second, and its late response still counts', async (t) => {
   const hall = await open();
   let answer = () => {};
   hall.reaching = async (bidder, method) => {
@@ -62,7 +62,7 @@ test('a bidder that hangs is told of within a second, too, and a later answer of
   t.is(hall.pod('web').spec.nodeName, 'n4');
 });
 
-test('nobody waits for a bidder that hangs while others have room', async (t) => {
+test('a pod does not wait for a bidder that hangs if other pools have capacity', async (t) => {
   const hall = await open();
   hall.reaching = (bidder, method) => (bidder === 'pool-2' && method === 'bid' ? never() : Promise.resolve());
   hall.put('pods', aPod('web', { cpu: '1' }));

@@ -53,7 +53,7 @@ function spreadOver(nodesMax: number, seed: number, perCall = 1024): number[] {
   return [...perNode.values()];
 }
 
-test('10,000 equal pods deviate by at most one per node where all pools are asked, and by three where pools are sampled', (t) => {
+test('10,000 identical pods spread evenly if all pools bid, and within three per node if sampled', (t) => {
   const [all, sampled, manySmall, fewAtOnce] = [
     spreadOver(256, 7),
     spreadOver(100, 7),

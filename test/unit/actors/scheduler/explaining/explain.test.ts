@@ -13,7 +13,7 @@ const open = async (...nodes: any[]) => {
 const explain = async (hall: Hall, name: string) =>
   (await hall.auctioneer.explain({ key: `default/${name}` as never })) as PlacementExplanation;
 
-test('for a pod that waits, all that stands in the way is told, of each node once, with what would have to change', async (t) => {
+test('the explanation of a pending pod lists each node once, with all obstacles and what is lacking', async (t) => {
   const hall = await open(
     aNode('full'),
     aNode('small', { allocatable: { cpu: '2' } }),
@@ -60,7 +60,7 @@ test('for a pod that waits, all that stands in the way is told, of each node onc
   t.is(held!.asked.length, 2);
 });
 
-test('a pod that runs is thought away: its node would take it again, with the scores that add up to the total', async (t) => {
+test('the explanation of a running pod excludes its own usage, and its scores add up to the total', async (t) => {
   const hall = await open(aNode('n1', { allocatable: { cpu: '1' } }));
   hall.put('pods', aPod('web', { cpu: '1' }));
   await hall.settle();
@@ -81,7 +81,7 @@ test('a pod that runs is thought away: its node would take it again, with the sc
   t.is(hall.pod('other').spec.nodeName, undefined);
 });
 
-test('a pod that others keep away is told of them, though its own anti-affinity means itself', async (t) => {
+test('the explanation reports anti-affinity conflicts with other pods, but not with the pod itself', async (t) => {
   const antiAffinity = {
     affinity: {
       podAntiAffinity: {
@@ -113,7 +113,7 @@ test('a pod that others keep away is told of them, though its own anti-affinity 
   );
 });
 
-test("another scheduler's pod, a gated one and one that isn't there are told as such", async (t) => {
+test('a pod of another scheduler, a gated pod and a missing pod are reported as such', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put(
     'pods',
@@ -128,7 +128,7 @@ test("another scheduler's pod, a gated one and one that isn't there are told as 
   t.deepEqual(await hall.auctioneer.explain({ key: 'default/nobody' as never }), { kind: 'absent' });
 });
 
-test('nodes of a pool that does not answer are counted apart', async (t) => {
+test('nodes of a pool that does not respond are counted separately', async (t) => {
   const hall = await open(...['n1', 'n2', 'n3', 'n4'].map((name) => aNode(name)));
   hall.put('pods', aPod('web', { cpu: '100' }));
   await hall.settle();
