@@ -10,7 +10,7 @@ const frozenMs = 4_000;
 const togetherMs = 8_000;
 const mutant = (name: string) => fileURLToPath(new URL(`./mutants/${name}.js`, import.meta.url));
 
-/** Frozen until others own its shards, and then one of two owners. */
+/** Freezes a host until others own its shards, then resumes it, so that those shards have two owners. */
 async function twoOwners({ cluster, diary }: RunScene): Promise<void> {
   const [first] = cluster.hosts;
   await diary.during(`SIGSTOP of ${first!.process.name} for ${frozenMs / 1_000} s`, async () => {
@@ -21,7 +21,7 @@ async function twoOwners({ cluster, diary }: RunScene): Promise<void> {
   });
 }
 
-/** Of hosts without the fence, or of blind ones that have it. */
+/** Runs hosts that miss the loss of their shards, without fencing (`unfenced-host`) or with it (`blind-host`). */
 export function runOfMutants(
   name: 'unfenced-host' | 'blind-host',
   seed: number,

@@ -1,4 +1,4 @@
-/** Graceful rolls of hosts, gateways and NATS under load, in which no request may fail: `npm run check:chaos-rolls`. */
+/** Restarts hosts, gateways and NATS gracefully under load. No request may fail. `npm run check:chaos-rolls`. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RunScene } from '../chaos-run.js';
 import type { ApiClient } from '../traffic/api-client.js';
@@ -31,7 +31,7 @@ export function rolls(count: number): Scenario {
   };
 }
 
-/** It sends its clients to the other server, and comes again. */
+/** Drains a NATS server's clients to the other server, then restarts it. */
 async function rollNats({ cluster, diary }: RunScene, i: number): Promise<void> {
   const server = cluster.natsServers[i % cluster.natsServers.length]!;
   await diary.during('graceful restart of a NATS server (lame duck mode)', async () => {
@@ -44,7 +44,7 @@ async function rollNats({ cluster, diary }: RunScene, i: number): Promise<void> 
 const uploadMs = 4_000;
 const startsMs = 500;
 
-/** Requests that take longer than most, at each gateway: a roll waits for them. */
+/** Sends slow requests to each gateway. A graceful restart must wait for them. */
 class SlowUploads {
   #isOver = false;
   #count = 0;
@@ -73,7 +73,7 @@ class SlowUploads {
     }
   }
 
-  /** A gateway that is away takes none. */
+  /** A gateway that is down refuses the request, which is not a failure. */
   async #upload(client: ApiClient, name: string): Promise<void> {
     const { verdict } = this.scene;
     const answer = await client.request('POST', place, aConfigMap(name), 'application/json', uploadMs);

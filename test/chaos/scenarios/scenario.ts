@@ -1,4 +1,4 @@
-/** One of the long checks: which cluster and clients it wants, what it does, and when it is good. */
+/** A long-running scenario: its cluster size, traffic, actions and pass criteria. */
 import type { RunScene } from '../chaos-run.js';
 import type { ClusterSize } from '../cluster/chaos-cluster.js';
 import type { TrafficSize } from '../traffic/traffic.js';
@@ -7,7 +7,7 @@ export interface Scenario {
   readonly about: string;
   readonly size: ClusterSize;
   readonly traffic: TrafficSize;
-  /** What does not hold is told to the scene's verdict. */
+  /** Runs the scenario, and reports violations to the scene's verdict. */
   readonly act: (scene: RunScene) => Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-/** A third of twelve agents is cut off for a while: only their nodes are tainted. `npm run check:chaos-silence`. */
+/** Partitions four of twelve agents temporarily. Only their nodes may be tainted. `npm run check:chaos-silence`. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RunScene } from '../chaos-run.js';
 import type { Json } from '../traffic/api-client.js';
@@ -43,7 +43,7 @@ async function silent(scene: RunScene, silentMs: number): Promise<void> {
   verdict.saw('nodes checked for taints');
 }
 
-/** Nodes that the control plane took for lost. */
+/** Returns the nodes that are tainted as unreachable or not ready. */
 export async function tainted({ traffic }: RunScene): Promise<Set<string>> {
   const { body } = await succeeded(() => traffic.own.request('GET', '/api/v1/nodes'));
   const isLost = ({ spec }: Json) => spec?.taints?.some(({ key }: Json) => /unreachable|not-ready/.test(key));

@@ -1,23 +1,23 @@
-/** The ways in which a store comes back without what it did last. */
+/** The ways in which a store can lose its latest writes. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { RedisServer } from '../../harness/redis-server.js';
 import { TcpProxy } from '../../harness/tcp-proxy.js';
 import type { ChaosCluster } from '../cluster/chaos-cluster.js';
 
-/** The server that is down, or another one, comes up with what was there when this was made. */
+/** Brings up the same or another server with the data from the time of `mark`. */
 export type ComeBack = () => Promise<void>;
 
 export interface TailLoss {
   readonly name: string;
-  /** How often the store comes back so, with writes in between. */
+  /** How many times the store is rolled back, with writes in between. */
   readonly times: number;
-  /** From when this resolves until `ComeBack` is called, everything will be lost. */
+  /** All writes from when this resolves until `ComeBack` is called will be lost. */
   readonly mark: (cluster: ChaosCluster) => Promise<ComeBack>;
 }
 
 const attachMaxMs = 20_000;
 
-/** The machine lost power: the file ends where it did a while ago. */
+/** A power failure truncates the append-only file to an earlier length. */
 export const cutAppendFile: TailLoss = {
   name: 'the append-only file is truncated',
   times: 1,
@@ -31,7 +31,7 @@ export const cutAppendFile: TailLoss = {
   },
 };
 
-/** An operator restores a backup, finds nothing better, and restores the same once more. */
+/** An operator restores the same backup twice. */
 export const sameBackup: TailLoss = {
   name: 'a backup is restored',
   times: 2,
@@ -45,13 +45,13 @@ export const sameBackup: TailLoss = {
   },
 };
 
-/** A replica that got nothing for a while takes over. */
+/** A replica that received nothing for a while is promoted. */
 export const frozenReplica: TailLoss = {
   name: 'failover to a replica that was frozen',
   times: 1,
   mark: async (cluster) => {
     const { redis } = cluster;
-    // What the network still holds for a frozen process would reach it when it wakes.
+    // Without this proxy, data buffered in the network would reach the frozen replica when it resumes.
     const link = await TcpProxy.start(redis.port);
     const replica = await RedisServer.start({ appendFsync: 'always', replicaOf: link });
     await inStep(redis, replica);
@@ -67,7 +67,7 @@ export const frozenReplica: TailLoss = {
   },
 };
 
-/** It has got everything that was written before this began. */
+/** Waits until the replica has everything that was written before this call. */
 async function inStep(master: RedisServer, replica: RedisServer): Promise<void> {
   const offset = (info: string, name: string) => Number(new RegExp(`${name}:(\\d+)`).exec(info)?.[1] ?? -1);
   const wanted = offset(await master.control.info('replication'), 'master_repl_offset');

@@ -1,4 +1,7 @@
-/** Pods through a loss: those whose bind is lost run on where they are, and what a controller did is done again. */
+/**
+ * Checks pods across a data loss: those whose binding was lost keep running on their nodes, and controllers redo their
+ * lost work.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { aDeployment, aPod } from '../../harness/a-workload.js';
@@ -19,7 +22,7 @@ export interface PodsAtMoment {
   readonly deleted: ReadonlySet<string>;
 }
 
-/** Pods that nobody binds but us, so that it is known when. */
+/** Manages pods that only the test binds, so that the time of each binding is known. */
 export class TailPods {
   #losses = 0;
 
@@ -36,7 +39,7 @@ export class TailPods {
     await readyPods(client, replicas);
   }
 
-  /** Some that wait; they are there before the moment to which the store goes back. */
+  /** Creates pending pods, before the point to which the store is rolled back. */
   async wait(): Promise<string[]> {
     const client = this.scene.traffic.own;
     const loss = ++this.#losses;
@@ -49,7 +52,7 @@ export class TailPods {
     return names;
   }
 
-  /** Binds them, each to another node, and resolves with who they are once they run. */
+  /** Binds the pods to different nodes, and returns their identities once they are running. */
   async run(names: readonly string[]): Promise<Record<string, unknown>> {
     const client = this.scene.traffic.own;
     const { body } = await succeeded(() => client.request('GET', '/api/v1/nodes'));
@@ -65,7 +68,7 @@ export class TailPods {
     return this.#running(names);
   }
 
-  /** One of the Deployment's: its controller makes another. */
+  /** Deletes one of the Deployment's pods, so that its controller replaces it. */
   async deleteOne(): Promise<string> {
     const client = this.scene.traffic.own;
     const [name] = Object.keys(await readyPods(client, replicas));
@@ -73,7 +76,10 @@ export class TailPods {
     return name!;
   }
 
-  /** After the loss. `deployed`: the Deployment's pods at the moment; `ran`: those that were bound after it. */
+  /**
+   * Checks the pods after the loss. `deployed` holds the Deployment's pods at the rollback point, and `ran` the pods
+   * bound after it.
+   */
   async judge({ deployed, ran, deleted }: PodsAtMoment): Promise<void> {
     const { traffic, verdict } = this.scene;
     const again = await this.#running(Object.keys(ran));

@@ -1,4 +1,7 @@
-/** A released version's cluster is upgraded, taken back and upgraded again under load, in which no request may fail: `npm run check:chaos-upgrade`. */
+/**
+ * Upgrades a cluster from a released version, rolls it back and upgrades it again under load. No request may fail. `npm
+ * run check:chaos-upgrade`.
+ */
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { buildOf } from '../../harness/checkout.js';
@@ -9,7 +12,7 @@ import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 const recoveryMs = 2_000;
 const ownProgram = unitEntryPointIn(path.resolve(import.meta.dirname, '../../../..'));
 
-/** `from` is a commit, or a folder with a build of one. */
+/** `from` is a commit, or a directory that contains a build. */
 export function upgrade(from: string, say: (text: string) => void): Scenario {
   const root = buildOf(from, say);
   return {
@@ -26,7 +29,7 @@ export function upgrade(from: string, say: (text: string) => void): Scenario {
   };
 }
 
-/** Hosts first, then gateways, then agents; back in reverse. */
+/** Upgrades hosts, then gateways, then agents. A rollback uses the reverse order. */
 async function roll({ cluster, census, diary }: RunScene, what: string, program: string): Promise<void> {
   const members = [...cluster.hosts, ...cluster.gateways, ...cluster.agents];
   for (const { process } of program === ownProgram ? members : members.reverse()) {

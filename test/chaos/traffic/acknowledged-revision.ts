@@ -1,4 +1,4 @@
-/** The newest revision that any client has been told of: what a read that is sent afterwards must at least show. */
+/** The newest revision that any client has seen. Any later consistent read must be at least this new. */
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 
 export class AcknowledgedRevision {

@@ -1,4 +1,7 @@
-/** A client as client-go is one: HTTP/2 to one gateway at a time, another one when that can't be reached; it never repeats what may have been done. */
+/**
+ * A client that behaves like client-go: it uses HTTP/2 to one gateway at a time, switches if that is unreachable, and
+ * never retries a request that may have taken effect.
+ */
 import { readFileSync } from 'node:fs';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -14,13 +17,16 @@ export interface Endpoint {
 // biome-ignore lint/suspicious/noExplicitAny: whatever was answered, which the checks look into
 export type Json = any;
 
-/** refused: nothing was sent or the server said that it did not begin. lost: the connection ended before the answer. */
+/**
+ * refused: nothing was sent, or the server reported that it did not process the request. lost: the connection closed
+ * before the response.
+ */
 export type Answer =
   | { readonly kind: 'answered'; readonly code: number; readonly body: Json; readonly retryAfter: string | undefined }
   | { readonly kind: 'refused'; readonly why: string }
   | { readonly kind: 'lost'; readonly why: string };
 
-/** Longer than the server takes for any answer. */
+/** Longer than the server takes for any response. */
 const patienceMs = 75_000;
 const watchPatienceMs = 400_000;
 
@@ -37,7 +43,7 @@ export class ApiClient {
 
   constructor(readonly endpoint: Endpoint) {}
 
-  /** `bodyAfterMs`: how long the server waits for the body after it has the headers. */
+  /** `bodyAfterMs` is the delay between sending the headers and the body. */
   async request(
     method: string,
     path: string,
@@ -53,7 +59,7 @@ export class ApiClient {
     return answer;
   }
 
-  /** Lines as they come; resolves at the end with why, an error answer included. */
+  /** Delivers events as they arrive. Resolves with how the stream ended, which may be an error response. */
   async watch(
     path: string,
     onEvent: (event: { type: string; object: Json }) => void,
@@ -80,7 +86,7 @@ export class ApiClient {
     try {
       return this.#live().request({ accept: 'application/json', ...headers }, { endStream: false });
     } catch {
-      this.#session = undefined; // It ended between our look and our request.
+      this.#session = undefined; // The session closed between the check and the request.
       return undefined;
     }
   }

@@ -1,4 +1,4 @@
-/** One object in each shard of two types: written to at once, they tell when all of these shards are served. */
+/** One probe object in each shard of two types. Writing to all of them at once shows when these shards are served. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { slotOf, slotsOf } from '../../../runtime/snapshots/slots.js';
 import type { ApiClient } from './api-client.js';
@@ -39,7 +39,7 @@ export class Beacons {
     }
   }
 
-  /** Writes to each of them now; how long the last took. Errors that may be retried are. */
+  /** Writes to every beacon, retrying on errors, and returns how long the slowest took. */
   async touch(): Promise<number> {
     const began = performance.now();
     const touched = String(++this.#touched);

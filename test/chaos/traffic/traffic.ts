@@ -1,4 +1,4 @@
-/** All clients of a run, and their checks as the history grows. */
+/** Runs all clients, and checks their responses as the history grows. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../simulation/world/seeded-random.js';
 import type { ChaosCluster } from '../cluster/chaos-cluster.js';
@@ -17,7 +17,7 @@ export interface TrafficSize {
   readonly writers: number;
   readonly names: number;
   readonly thinkMs: number;
-  /** How long watches may take to catch up in the end. */
+  /** How long watches may take to catch up at the end. */
   readonly recoveryMs?: number;
 }
 
@@ -36,7 +36,7 @@ export class Traffic {
   #writing: Promise<unknown> = Promise.resolve();
   #watching: Promise<unknown> = Promise.resolve();
 
-  /** `onEnded` is told of each operation, for the report. */
+  /** `onEnded` is called with each finished operation, for the report. */
   constructor(
     private readonly cluster: ChaosCluster,
     private readonly verdict: Verdict,
@@ -59,12 +59,12 @@ export class Traffic {
     this.#watching = Promise.all(this.#watchers.map((watcher) => watcher.run()));
   }
 
-  /** A story's own. */
+  /** The client for the scenario's own requests. */
   get own(): ApiClient {
     return (this.#own ??= this.client(0));
   }
 
-  /** A client of its own that begins at that gateway. */
+  /** Creates a separate client for the given gateway. */
   client(gateway: number): ApiClient {
     const { gateways } = this.cluster;
     const client = new ApiClient(endpointOf(gateways[gateway % gateways.length]!.kubeconfig));
@@ -72,7 +72,7 @@ export class Traffic {
     return client;
   }
 
-  /** Of all gateways, beginning with that one. */
+  /** Creates a client for each gateway, starting with the given one. */
   #clientsFrom(gateway: number): ApiClient[] {
     return this.cluster.gateways.map((_, i) => this.client(gateway + i));
   }
@@ -119,7 +119,7 @@ export class Traffic {
     return this.#follower.history.newest;
   }
 
-  /** Ends the writers, waits until the watches have caught up, and looks at the whole. */
+  /** Stops the writers, waits until the watches have caught up, and runs the final checks. */
   async finish(): Promise<void> {
     for (const writer of this.#writers) writer.stop();
     await this.#writing;
@@ -171,7 +171,7 @@ export class Traffic {
 
 const aNamespace = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
 
-/** Asks until it succeeds. */
+/** Retries the request until it succeeds. */
 export async function succeeded(send: () => Promise<Answer>): Promise<{ readonly body: Json }> {
   for (const end = Date.now() + calmDeadlineMs; ; await pause(200)) {
     const answer = await send();

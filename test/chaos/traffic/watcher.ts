@@ -1,4 +1,7 @@
-/** A client that lists once and then watches for ever: after each end it goes on from what it saw last, at whichever gateway answers. */
+/**
+ * A client that lists once and then watches indefinitely. After each disconnect it resumes from the last version seen,
+ * at any gateway that responds.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import type { Watched, WatchCheck } from '../check/watch-check.js';
@@ -67,7 +70,7 @@ export class Watcher {
     this.#next();
   }
 
-  /** Nothing was lost and ten minutes are kept, so there is no reason for it. */
+  /** No writes were lost and the log covers ten minutes, so a watch must not expire. */
   #expired(status: Json): void {
     const { watched, broken } = this.parts;
     if (status.code === 504 || status.code === 503) return;

@@ -1,4 +1,6 @@
-/** A client that creates, updates, deletes, reads and lists config maps, one request after the other, and records what it was told. */
+/**
+ * A client that creates, updates, deletes, gets and lists ConfigMaps, one request at a time, and records the responses.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SeededRandom } from '../../simulation/world/seeded-random.js';
 import type { Operation, Verb } from '../check/operation.js';
@@ -12,13 +14,13 @@ export interface Recorder {
 
 export interface WriterDependencies {
   readonly name: string;
-  /** Asked in this order, from one that can't be reached to the next. */
+  /** Tried in this order, moving to the next when one is unreachable. */
   readonly clients: readonly ApiClient[];
   readonly random: SeededRandom;
   readonly told: AcknowledgedRevision;
   readonly recorder: Recorder;
   readonly namespace: string;
-  /** Objects that all writers share. */
+  /** The number of objects, which all writers share. */
   readonly names: number;
   readonly thinkMs: number;
 }
@@ -114,7 +116,7 @@ export class Writer {
     return { tier: this.parts.random.pick(['a', 'b']) };
   }
 
-  /** The body, where it was a success. */
+  /** Sends and records a request. Returns the response body on success. */
   async #record(
     verb: Verb,
     key: string,
@@ -130,12 +132,12 @@ export class Writer {
     const answer = await this.#send(method, path, bodyOf?.(id));
     recorder.ended({ verb, id, key, floor, sentMs, finishedMs: Date.now(), answer, ...(seen && { seen }) });
     const isSuccess = answer.kind === 'answered' && answer.code < 300;
-    // What a list of a cache or an old read tells is told as well: nobody may be shown less afterwards.
+    // Cached lists and reads also count as seen: no later consistent read may be older.
     if (isSuccess) told.hears(answer.body.metadata?.resourceVersion);
     return isSuccess ? answer.body : undefined;
   }
 
-  /** As clients behind a balancer do: what surely did not arrive is sent to the next gateway. */
+  /** Like a client behind a load balancer, retries at the next gateway if the request definitely did not arrive. */
   async #send(method: string, path: string, body: object | undefined): Promise<Answer> {
     const { clients } = this.parts;
     const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
