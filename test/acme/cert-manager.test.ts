@@ -202,7 +202,7 @@ check(
     );
     isOver = true;
     await client;
-    t.deepEqual([...shown], [first, second].map(fingerprintOf), 'the client saw only the old and the new certificate');
+    t.deepEqual([...shown], [first, second].map(fingerprintOf), 'clients saw the old one, the new one and no other');
     t.deepEqual(Object.keys(answers), ['200']);
     t.log(answers);
   },

@@ -47,11 +47,7 @@ export async function replicatedRedis(k: KubectlSession): Promise<void> {
       PATIENCE_MS,
     );
   for (const service of ['master', 'replicas'])
-    assert.equal(
-      (await redis(service, 'ping')).stdout,
-      '',
-      `a pod without the client label reached the ${service} Service`,
-    );
+    assert.equal((await redis(service, 'ping')).stdout, '', `a pod without the label has reached the ${service}`);
   await k.ok('label pod client shop-redis-client=true');
   await answers('OK\n2\n', 'master', 'set first bread', 'wait 2 1000');
   await answers('bread\n', 'replicas', 'get first');

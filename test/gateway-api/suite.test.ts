@@ -63,7 +63,7 @@ interface Report {
     t.regex(
       await troupe.kubectl.ok('get gatewayclasses'),
       /^troupe /m,
-      'the Gateway API CRDs and the GatewayClass are available on first use',
+      'the types and the class are there when somebody asks for them',
     );
     // The suite reads the supported features from the GatewayClass only once.
     await troupe.kubectl.ok('wait gatewayclass/troupe --for=condition=Accepted --timeout=60s');

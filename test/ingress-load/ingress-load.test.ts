@@ -97,6 +97,6 @@ check(
     for (const kind of ['http/1.1 200', 'http/2 200', 'grpc 200', 'websocket ended by its pod'])
       t.true((clients.answers[kind] ?? 0) > 0, kind);
     const { replicas } = (await cluster.kubectl.get('deployment web')).spec;
-    t.true(changes.counts.pods > replicas, 'the agents ran long enough to replace pods');
+    t.true(changes.counts.pods > replicas, 'agents have lived long enough to replace pods');
   },
 );

@@ -60,10 +60,10 @@ export const clocks: Scenario = async (lab, progress) => {
     for (const { what, ends = '', daysLeft = 0, problem } of lines) {
       progress.print(`  ${what}: ${ends.slice(0, 10)}, ${daysLeft} days`);
       assert.equal(problem, undefined);
-      assert.ok(daysLeft >= 120, `${what} expires soon`);
+      assert.ok(daysLeft >= 120, `${what} ends soon`);
       assert.ok(
         Math.abs(Date.parse(ends) - Date.now() - (days + daysLeft) * dayMs) < 2 * dayMs,
-        `${what} has an expiry date that does not match its days left`,
+        `${what} has other dates`,
       );
     }
   }
