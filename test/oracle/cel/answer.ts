@@ -6,9 +6,9 @@ import { typeText } from '../../../schemas/cel/types/type.js';
 import { celText } from '../../harness/cel-text.js';
 import { type GeneratedCase, schema } from './generated-expression.js';
 
-/** Everything that cel-go and we must agree on. */
+/** Everything that cel-go and Troupe must agree on. */
 export interface Answer {
-  /** Errors of the definition; the rest is empty then. */
+  /** Compile errors. If set, the other fields are empty. */
   readonly compile?: string;
   readonly type?: string;
   /** The estimated cost. */
@@ -32,14 +32,17 @@ export function answerOf({ expression, self }: GeneratedCase): Answer {
   return { type: typeText(ready.type), max: ready.costMax, ...found };
 }
 
-/** Beyond 2^53 the estimates' digits differ. An error of a program that could not be made has no type and no cost with us. */
+/**
+ * Cost estimates above 2^53 differ in their digits. If a program cannot be built, Troupe reports the error without a
+ * type or cost.
+ */
 export function answerText({ compile, type, max = 0, result, error }: Answer): string {
   if (compile) return compile;
   if (error?.startsWith('program: ')) return error;
   return [type, max > Number.MAX_SAFE_INTEGER ? 'huge' : max, result ?? `error: ${error}`].join('\n');
 }
 
-/** Two characters are enough to tell a wrong answer from the right one in all but one of 4,096 cases. */
+/** Two characters detect a wrong answer in all but one of 4,096 cases. */
 export function fingerprint(answer: string): string {
   return createHash('sha256').update(answer).digest('base64url').slice(0, 2);
 }

@@ -1,4 +1,7 @@
-/** Expressions by chance, mostly well typed, over objects of one schema. The same number gives the same expression for ever: recorded answers depend on it. */
+/**
+ * Generates random, mostly well-typed expressions over objects of one schema. A number must always yield the same
+ * expression, because the recorded answers depend on it.
+ */
 
 const text = { type: 'string' };
 const whole = { type: 'integer' };
@@ -40,7 +43,7 @@ export const schema = {
   },
 };
 
-/** Maps have one entry at most, because Go goes through them in any order. */
+/** Maps have at most one entry, because Go iterates over them in random order. */
 const objects: readonly Readonly<Record<string, unknown>>[] = [
   {
     name: 'web',
@@ -82,7 +85,10 @@ const objects: readonly Readonly<Record<string, unknown>>[] = [
   },
 ];
 
-/** `<int>` stands for any expression of that type, `@` for a variable's name. The first of each pair end an expression. */
+/**
+ * `<int>` stands for any expression of that type, and `@` for a variable name. The first list of each pair holds the
+ * terminals.
+ */
 const grammar: Readonly<Record<string, readonly [leaves: readonly string[], others: readonly string[]]>> = {
   int: [
     ['0', '1', '2', '-1', '5', 'self.count', 'self.max', 'self.spec.replicas', '9223372036854775807'],

@@ -1,6 +1,7 @@
 /**
- * Asks Kubernetes' own CEL, and either records its answers for the suite or tells where ours differ:
- * `node build/test/oracle/cel/query-cel-go.js record`, `… compare FROM COUNT`. Needs Node 24, Go ≥ 1.24 and, at the first run, its module proxy.
+ * Queries Kubernetes' own CEL implementation, and records its answers for the suite or reports where Troupe's differ:
+ * `node build/test/oracle/cel/query-cel-go.js record`, `… compare FROM COUNT`. Requires Node 24, Go ≥ 1.24 and, on the
+ * first run, the Go module proxy.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -29,7 +30,7 @@ function ask(numbers: readonly number[]): Answer[] {
   }
 }
 
-/** cel-go itself fails on a few: what it says then is no answer. */
+/** cel-go has internal errors on a few expressions. Those results are ignored. */
 const isBroken = ({ error = '' }: Answer) => error.startsWith('internal error');
 
 const [task, from = '0', count = '10000'] = process.argv.slice(2);

@@ -6,7 +6,10 @@ import { formatTime } from '../../../schemas/meta/time.js';
 import { root } from '../../harness/source-rules.js';
 import { lineOf, question, type Question } from './questions.js';
 
-/** Recorded by query-robfig.ts from github.com/robfig/cron v3.0.1 (MIT, © 2012 Rob Figueiredo), by which Kubernetes runs CronJobs. */
+/**
+ * Recorded by query-robfig.ts from github.com/robfig/cron v3.0.1 (MIT, © 2012 Rob Figueiredo), which Kubernetes uses
+ * for CronJobs.
+ */
 const recorded = readFileSync(path.join(root, 'test/oracle/cron/answers.txt'), 'utf8').trim().split('\n');
 const RUNS = 4;
 

@@ -1,6 +1,6 @@
 /**
- * Asks github.com/robfig/cron when schedules run, and records its answers for the suite: `node build/test/oracle/cron/query-robfig.js`. Needs Node 24, Go ≥ 1.24 and, at the first
- * run, its module proxy.
+ * Queries github.com/robfig/cron for the run times of schedules, and records its answers for the suite: `node
+ * build/test/oracle/cron/query-robfig.js`. Requires Node 24, Go ≥ 1.24 and, on the first run, the Go module proxy.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,15 +1,15 @@
-/** Schedules, zones and times from a seed, many of them near a change of the clocks. */
+/** Generates schedules, time zones and times from a seed. Many times are near a DST change. */
 import { SeededRandom } from '../../../server/process/seeded-random.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 
-/** As a line for the Go program: `Europe/Berlin 2026-03-28T23:10:05Z 30 2 * * *`. */
+/** Sent to the Go program as a line: `Europe/Berlin 2026-03-28T23:10:05Z 30 2 * * *`. */
 export interface Question {
   readonly zone: string;
   readonly afterMs: number;
   readonly schedule: string;
 }
 
-/** Some change their clocks at midnight, one by half an hour. */
+/** Some have their DST change at midnight, and one shifts by half an hour. */
 const zones: readonly string[] = [
   'UTC',
   'Europe/Berlin',
@@ -44,7 +44,7 @@ const broken = [
 
 const DAY_MS = 86_400_000;
 const FIRST_MS = Date.UTC(2024, 0, 1);
-/** Clocks change on Sundays of these months, most of them. */
+/** Most DST changes are on Sundays of these zero-based months. */
 const changes = [2, 3, 8, 9, 10];
 
 export function question(seed: number): Question {

@@ -1,31 +1,31 @@
-/** What both we and Kubernetes' own code can be asked. */
+/** A behavior that can be queried in both Troupe and Kubernetes' own code. */
 import { seededPick } from '../../harness/any-fields.js';
 
-/** A whole number below its argument. */
+/** Returns an integer below its argument. */
 export type Pick = (below: number) => number;
 
 export interface Mechanism<Question = unknown> {
-  /** Also of the file with the recorded answers. */
+  /** Also names the file of recorded answers. */
   readonly name: string;
-  /** The folder of the Go program that is asked; `go` where absent. */
+  /** The directory of the Go program to query. Defaults to `go`. */
   readonly program?: 'go' | 'kubelet' | 'syntax';
-  /** So many are recorded. */
+  /** The number of recorded cases. */
   readonly cases: number;
-  /** The same question for the same number for ever: recorded answers depend on it. */
+  /** A number must always yield the same question, because the recorded answers depend on it. */
   ask(number: number): Question;
-  /** As `go/` words it. */
+  /** Returns Troupe's answer in the format of the Go program. */
   answer(question: Question): string | Promise<string>;
 }
 
 export const oneOf = <T>(pick: Pick, choices: readonly T[]): T => choices[pick(choices.length)]!;
 
-/** Some of them, in any order. */
+/** Returns a random subset in random order. */
 export function someOf<T>(pick: Pick, choices: readonly T[]): T[] {
   const left = [...choices];
   return Array.from({ length: pick(choices.length + 1) }, () => left.splice(pick(left.length), 1)[0]!);
 }
 
-/** Differs between mechanisms, and between neighbours. */
+/** The seed differs between mechanisms, and between consecutive numbers. */
 export const picksFor = (number: number, name: string): Pick =>
   seededPick(Math.imul(number + 1, 0x9e3779b1) ^ name.length);
 
@@ -37,7 +37,7 @@ export function sortedJson(value: unknown): string {
   return `{${keys.map((key) => `${JSON.stringify(key)}:${sortedJson((value as Record<string, unknown>)[key])}`).join(',')}}`;
 }
 
-/** An error's words instead of an answer. Anything but an error for clients is thrown on. */
+/** Returns the answer, or the message of a client error. Other errors are rethrown. */
 export function orRefusal(answer: () => string, isRefusal: (error: unknown) => error is Error, said?: string): string {
   try {
     return answer();

@@ -1,6 +1,7 @@
 /**
- * Asks Kubernetes' own code, and either records its answers for the suite or tells where ours differ:
- * `node build/test/oracle/kubernetes/query-kubernetes.js record`, `… compare MECHANISM FROM COUNT`. Needs Node 24, Go ≥ 1.26 and, at the first run, its module proxy.
+ * Queries Kubernetes' own code, and records its answers for the suite or reports where Troupe's differ: `node
+ * build/test/oracle/kubernetes/query-kubernetes.js record`, `… compare MECHANISM FROM COUNT`. Requires Node 24, Go ≥
+ * 1.26 and, on the first run, the Go module proxy.
  */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -12,7 +13,7 @@ import { fingerprintsOf, home } from './recorded.js';
 
 const built = new Set<string>();
 
-/** Answers where the program is. `mod`: the sums of the modules aren't kept, as nothing but this needs them. */
+/** Returns the executable's path. It uses `-mod=mod` because go.sum is not committed: only this script needs it. */
 function build(folder: string): string {
   const program = path.join(root, 'build', `${folder}-answers`);
   if (built.has(folder)) return program;

@@ -12,7 +12,7 @@ interface AccessQuestion {
   readonly requests: readonly ModelRequest[];
 }
 
-/** What a cluster's roles and bindings allow. */
+/** Which requests a cluster's roles and bindings allow. */
 export const accesses: Mechanism<AccessQuestion> = {
   name: 'accesses',
   cases: 1_000,
@@ -34,7 +34,7 @@ export const accesses: Mechanism<AccessQuestion> = {
   },
 };
 
-/** Whether somebody may give these rules to others, who has those. */
+/** Whether a user who holds some rules may grant other rules. */
 export const grantedRules: Mechanism<{ readonly held: readonly ModelRule[]; readonly wanted: readonly ModelRule[] }> = {
   name: 'granted-rules',
   cases: 5_000,

@@ -6,12 +6,12 @@ import { anyFields } from '../../../harness/any-fields.js';
 import { type Mechanism, oneOf, picksFor, sortedJson } from '../mechanism.js';
 
 const OTHER_SCHEMES = ['apiextensions.k8s.io', 'apiregistration.k8s.io'];
-/** Whose code is in the program that is asked. */
+/** The kinds whose code is linked into the Go program. */
 export const builtInKinds = storedKinds
   .filter((kind) => !hiddenKinds.includes(kind) && !OTHER_SCHEMES.includes(kind.group))
   .sort((a, b) => (a.schema < b.schema ? -1 : 1));
 
-/** The clock's and chance's, and what 1.36 doesn't store. */
+/** Fields that depend on time or randomness, and those that 1.36 does not store. */
 const COMES_LATER = [
   'creationTimestamp',
   'uid',
@@ -21,7 +21,7 @@ const COMES_LATER = [
   'deprecated.daemonset.template.generation',
 ];
 
-/** Without what says nothing: Go writes some empty fields always. */
+/** Removes empty values, because Go always serializes some of them. */
 function bare(value: unknown): unknown {
   if (typeof value !== 'object') return value === '0' ? null : value || null;
   if (value === null) return null;
@@ -35,7 +35,7 @@ function bare(value: unknown): unknown {
 
 export const canonicalJson = (object: unknown): string => sortedJson(bare(object));
 
-/** What decoding and defaulting make of objects of every kind. */
+/** The result of decoding and defaulting objects of every kind. */
 export const builtInObjects: Mechanism<KubeObject> = {
   name: 'built-in-objects',
   cases: 10_000,
@@ -44,7 +44,8 @@ export const builtInObjects: Mechanism<KubeObject> = {
     const kind = oneOf(pick, builtInKinds);
     const head = { apiVersion: apiVersionOf(kind), kind: kind.kind, metadata: { name: 'x' } };
     const object = { ...anyFields(kind.schema, pick), ...head } as any;
-    if (object.status?.allocatable) object.status.allocatable = { cpu: '1' }; // An empty one would be none with us.
+    // Troupe would treat an empty map as absent.
+    if (object.status?.allocatable) object.status.allocatable = { cpu: '1' };
     return object;
   },
   answer(object) {

@@ -10,7 +10,10 @@ import { builtInKinds, canonicalJson } from './built-in-objects.js';
 
 type Json = Record<string, unknown>;
 
-/** In which a few errors still have other words, or show values another way, or whose objects depend on who asks and when. */
+/**
+ * Excluded kinds: a few of their errors still differ in wording or in how values are shown, or their objects depend on
+ * the user and the time.
+ */
 const OTHERS = [
   'CertificateSigningRequest',
   'DeviceClass',
@@ -60,14 +63,17 @@ function comparableField(name: string, value: any): unknown {
   return value?.successPolicy && value.completions === undefined ? { ...value, completions: 3 } : value;
 }
 
-/** With us an empty list or map is none, and a pod can't choose its own class. Kubernetes panics at a success policy without completions. */
+/**
+ * Troupe treats an empty list or map as absent, and a pod cannot set its own QoS class. Kubernetes panics on a success
+ * policy without completions.
+ */
 const comparable = (object: Json): Json => JSON.parse(JSON.stringify(object, comparableField));
 
-/** What is stored of a new object of every kind, or all that is wrong with it. */
+/** The stored form of a new object of every kind, or all of its validation errors. */
 export const createdObjects: Mechanism<KubeObject> = {
   name: 'created-objects',
   cases: 10_000,
-  /** Most would be good if it weren't for a few fields. */
+  /** Most objects are valid except for a few fields. */
   ask(number) {
     const pick = picksFor(number, this.name);
     const kind = oneOf(pick, kinds);

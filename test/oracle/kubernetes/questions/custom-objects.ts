@@ -14,7 +14,7 @@ const NAMES = ['a', 'b', 'c', 'metadata', 'kind'];
 const OBJECTS_PER_SCHEMA = 20;
 const DEPTH_MAX = 4;
 
-/** Each keyword is there once in so many times. */
+/** Includes each keyword with a probability of 1 in `times`. */
 const perhaps = (pick: Pick, keywords: Readonly<Record<string, () => unknown>>, times = 4): Json =>
   Object.fromEntries(Object.entries(keywords).flatMap(([name, make]) => (pick(times) === 0 ? [[name, make()]] : [])));
 
@@ -84,7 +84,7 @@ function listOf(pick: Pick, inner: () => Json): Json {
 
 const OTHERS: readonly unknown[] = [null, null, 'x', 1, 2.5, true, [], {}, { a: 1, z: {} }, ['a'], [null]];
 
-/** Most are as the schema wants them. */
+/** Most values conform to the schema. */
 function valueFor(pick: Pick, schema: JsonSchema): unknown {
   if (pick(15) === 0) return oneOf(pick, OTHERS);
   const { type, enum: values, properties, additionalProperties: additional, items } = schema;
@@ -104,7 +104,7 @@ function valueFor(pick: Pick, schema: JsonSchema): unknown {
 
 let latest: readonly [schema: JsonSchema, node: SchemaNode] | undefined;
 
-/** Objects of one schema come one after the other. */
+/** Caches one node, since objects of the same schema are consecutive. */
 function nodeOf(schema: JsonSchema): SchemaNode {
   if (latest?.[0] !== schema) latest = [schema, new SchemaNode(schema)];
   return latest[1];

@@ -1,4 +1,7 @@
-/** What a storage driver is asked for a pod's volume: handles, places, access modes, mount options, contexts and secrets, and who gives the volume to the pod's group. */
+/**
+ * The requests that a CSI driver receives for a pod's volume: handles, paths, access modes, mount options, contexts and
+ * secrets, and whether the driver or the node applies the fsGroup.
+ */
 import { nodeCapabilities } from '../../../../node-agent/volumes/csi/csi-messages.js';
 import { type Mounting, publishRequest, stageRequest } from '../../../../node-agent/volumes/csi/csi-requests.js';
 import {
@@ -36,7 +39,7 @@ const records = new MountRecords('/');
 const textsOf = (pick: Pick) =>
   Object.fromEntries(someOf(pick, ['a', 'tier', 'ä b']).map((key) => [key, oneOf(pick, ['', 'x', 'fast'])]));
 
-/** As the API has it: with its defaults. */
+/** As stored by the API, with defaults applied. */
 const driverOf = (pick: Pick): CsiDriverSpec => ({
   attachRequired: pick(3) > 0,
   podInfoOnMount: pick(2) === 0,
@@ -92,7 +95,7 @@ function ask(pick: Pick): Question {
   };
 }
 
-/** As the node-link tells them. */
+/** The volume info as the node-link sends it. */
 function factsOf({ persistent, volume, driver, metadata, secrets }: Question): CsiVolumeInfo {
   const stage = persistent?.spec.csi?.nodeStageSecretRef;
   const publish = (persistent?.spec.csi ?? volume.csi)?.nodePublishSecretRef;
@@ -111,14 +114,14 @@ const token = async (audience: string, seconds: number) => ({
 
 type Publish = ReturnType<typeof publishRequest>;
 type Heard = Partial<Omit<Publish, 'capability'>> & {
-  /** Block devices have other places here. */
+  /** Block devices use different paths here. */
   readonly capability: {
     readonly mount?: { fsType: string; flags: readonly string[]; group?: string };
     readonly access: { mode: number };
   };
 };
 
-/** A request in the words of `kubelet/volumes.go`. */
+/** Converts a request to the format of `kubelet/volumes.go`. */
 function heard({ stagingPath = '', capability, ...request }: Heard) {
   const { mount, access } = capability;
   return {

@@ -1,4 +1,4 @@
-/** Inputs on the border of each syntax: valid samples, changed by a few random edits. */
+/** Edge cases for each syntax: valid samples with a few random edits. */
 import { oneOf, type Pick } from '../mechanism.js';
 
 export interface Inputs {
@@ -7,7 +7,7 @@ export interface Inputs {
   readonly pieces: readonly string[];
 }
 
-/** A space separates the entries, and `␠` is a space within one. */
+/** Spaces separate the entries. `␠` stands for a space within an entry. */
 const list = (...lines: string[]) => lines.flatMap((line) => line.split(' ').map((one) => one.replaceAll('␠', ' ')));
 
 const SPACES = list('␠ \t \n \v \u0085 \u00a0 \ufeff \u2003');

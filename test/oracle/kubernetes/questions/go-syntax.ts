@@ -1,4 +1,4 @@
-/** Values whose syntax Kubernetes leaves to Go's standard library. `../syntax/main.go` gives Go's answers. */
+/** Values that Kubernetes parses with Go's standard library. `../syntax/main.go` provides Go's answers. */
 import { compileExpression } from '../../../../schemas/cel/compile-expression.js';
 import { declare } from '../../../../schemas/cel/types/declared.js';
 import { formatRuleOf } from '../../../../schemas/formats/formats.js';
@@ -111,7 +111,7 @@ const offsetsInZone = ['2022-01-15T12:00:00Z', '2022-07-15T12:00:00Z'].map((time
 });
 const zoneNames = [...inputs.oddZones, ...timeZoneNames()];
 
-/** Every name as it is, and then in lower case. */
+/** Tests each name unchanged, and then in lower case. */
 const zones: Mechanism<string> = {
   name: 'go-zones',
   program: 'syntax',

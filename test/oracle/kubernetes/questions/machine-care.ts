@@ -1,4 +1,7 @@
-/** What a machine does when it runs out of something: which pods go, with which words, and which images. */
+/**
+ * Node-pressure eviction and image garbage collection: which pods are evicted, with which messages, and which images
+ * are removed.
+ */
 import { findPressureRejection } from '../../../../node-agent/node/pressure.js';
 import { evictionMessage, evictionOrder } from '../../../../node-agent/housekeeping/eviction-order.js';
 import type { PodFootprintUsage, UsingPod } from '../../../../node-agent/housekeeping/pod-use.js';
@@ -10,7 +13,7 @@ import { type Mechanism, oneOf, type Pick, picksFor, someOf } from '../mechanism
 
 const Mi = 1024 ** 2;
 
-/** What is left of it, by the names that a kubelet's summary has. */
+/** Free and total capacity, with the field names of the kubelet's stats summary. */
 interface Disk {
   readonly availableBytes: number;
   readonly capacityBytes: number;
@@ -51,7 +54,7 @@ interface Crisis {
 const PRIORITIES = [undefined, 0, 0, 10, -5, 2_000_000_000];
 const DISK = 'ephemeral-storage';
 
-/** No two the same, as the kubelet leaves their order to chance. */
+/** All sizes differ, because the kubelet breaks ties arbitrarily. */
 const sized = (pick: Pick, index: number, unit: number): number => (pick(200) * 16 + index + 1) * unit + pick(3) * 512;
 
 function quantities(pick: Pick): object {
@@ -122,7 +125,7 @@ const useOf = (stats: PodStats): PodFootprintUsage => ({
   volumes: stats.volume.map(({ name, usedBytes, inodesUsed }) => ({ name, bytes: usedBytes, inodes: inodesUsed })),
 });
 
-/** At most one disk is short of one thing: of several the kubelet picks any. */
+/** At most one disk is short of one resource, because the kubelet picks arbitrarily among several. */
 export const evictions: Mechanism<Crisis> = {
   name: 'evictions',
   program: 'kubelet',
@@ -205,7 +208,7 @@ interface FullDisk {
     readonly id: string;
     readonly bytes: number;
     readonly ageSeconds: number;
-    /** 0: never used. */
+    /** 0 if the image was never used. */
     readonly idleSeconds: number;
     readonly inUse: boolean;
   }[];

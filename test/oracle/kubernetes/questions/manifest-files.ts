@@ -1,4 +1,4 @@
-/** Files of several documents between lines of `---`, or of JSON values one after the other, with either usual line end. */
+/** Multi-document files, with `---` separators or consecutive JSON values, and with LF or CRLF line endings. */
 import { readDocuments } from '../../../../schemas/encoding/yaml/read-documents.js';
 import { type Mechanism, oneOf, orRefusal, type Pick, picksFor } from '../mechanism.js';
 import { isYamlError, yamlJson } from './yaml-bodies.js';

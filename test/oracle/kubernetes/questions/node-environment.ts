@@ -1,4 +1,4 @@
-/** The environment of a container, and which change of it lets one that has failed start at once. */
+/** A container's environment, and which changes let a failed container restart without backoff. */
 import { ContainerConfigError, environmentOf } from '../../../../node-agent/pod/environment.js';
 import { fieldOf } from '../../../../node-agent/pod/pod-fields.js';
 import { isCorrected } from '../../../../node-agent/pod/restart-back-off.js';

@@ -1,4 +1,4 @@
-/** What a pod is told of names: its own, and by whom it finds others. */
+/** A pod's hostname and DNS configuration. */
 import { kernelNameOf, nameAndDomainOf } from '../../../../node-agent/pod/pod-hostname.js';
 import { dnsOf } from '../../../../node-agent/network/resolv-conf.js';
 import { parseResolvConf } from '../../../../node-agent/volumes/resolv-conf.js';
@@ -10,7 +10,7 @@ const many = <T>(pick: Pick, most: number, one: (index: number) => T): T[] =>
 
 interface Resolver {
   readonly pod: Pod;
-  /** The machine's file. */
+  /** The host's resolv.conf. */
   readonly host: string;
   readonly cluster: readonly string[];
 }

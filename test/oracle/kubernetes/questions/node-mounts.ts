@@ -1,4 +1,4 @@
-/** What a container gets mounted, where and how. */
+/** A container's mounts: their sources, paths and options. */
 import { posix } from 'node:path';
 import { buildMounts } from '../../../../node-agent/pod/container-mounts.js';
 import type { StartRequest } from '../../../../node-agent/pod/container-starter.js';
@@ -11,7 +11,7 @@ interface Mounting {
   readonly pod: Pod;
   readonly env: readonly { readonly name: string; readonly value: string }[];
   readonly ips: readonly string[];
-  /** Whether the runtime can make read-only what is mounted below a folder. */
+  /** Whether the runtime supports recursive read-only mounts. */
   readonly canRecurse: boolean;
 }
 
@@ -29,12 +29,12 @@ const PLACES = ['/data', '/var/lib/db/', '/a//b', 'cache', './logs', 'x/../y/', 
 const SUB_PATHS = ['a', 'a/b', './a/', '..data', '$(A)'];
 const PIECES = ['$(A)', '$(A)', '$(B)', '$(B)', '$(C)', '$$(A)', '$(A', '$', '$()', 'logs', 'x/', '.'];
 const VALUES = ['web-0', 'web-0', 'a/b', 'a/b', '$(B)', '.', '..x', '', '..', 'a/../b', '/etc'];
-/** By the numbers that the kubelet tells its runtime. */
+/** Indexed by the values that the kubelet sends to its runtime. */
 const PROPAGATIONS = ['None', 'HostToContainer', 'Bidirectional'];
-/** The kubelet leaves this one to its runtime. */
+/** The kubelet leaves this mount to its runtime. */
 const RESOLVER = '/etc/resolv.conf';
 
-/** Only what the API lets through. */
+/** Generates only mounts that pass API validation. */
 function mountAt(pick: Pick, mountPath: string) {
   const readOnly = pick(2) === 0;
   const mountPropagation = oneOf(pick, [undefined, undefined, ...PROPAGATIONS]);

@@ -1,4 +1,4 @@
-/** How a pod learns of others without asking DNS. */
+/** Discovery without DNS: Service environment variables and /etc/hosts. */
 import { linkVariables } from '../../../../node-agent/pod/service-variables.js';
 import { etcHosts } from '../../../../node-agent/network/etc-hosts.js';
 import type { ServiceItem } from '../../../../schemas/messages/service-feeds.js';

@@ -1,4 +1,4 @@
-/** What a node makes of a pod: its share of the machine, and what is told of it. */
+/** What a node computes for a pod: its cgroup resources and its status. */
 import { conditionsOf } from '../../../../node-agent/pod/pod-conditions.js';
 import { phaseOf } from '../../../../node-agent/pod/pod-phase.js';
 import { cpuQuotaOf, cpuSharesOf } from '../../../../node-agent/cgroups/cgroup-parent.js';

@@ -1,4 +1,4 @@
-/** Whom a machine ends for a pod that it can't do without, and whom its kernel ends for want of memory. */
+/** Which pods a node preempts for a critical pod, and the OOM scores of containers. */
 import { oomScoreOf } from '../../../../node-agent/pod/oom-score.js';
 import { type Shortfall, podsToPreempt } from '../../../../node-agent/node/preemption.js';
 import type { Pod } from '../../../../schemas/meta/object.js';

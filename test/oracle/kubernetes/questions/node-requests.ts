@@ -1,4 +1,4 @@
-/** What probes ask of a pod. */
+/** The HTTP requests and commands of probes. */
 import { httpRequest } from '../../../../node-agent/probes/http-request.js';
 import { expandedCommand } from '../../../../node-agent/probes/run-probe.js';
 import type { Container } from '../../../../schemas/meta/object.js';
@@ -24,7 +24,7 @@ export const probeRequests: Mechanism<Probe> = {
   ask(number) {
     const pick = picksFor(number, this.name);
     const httpHeaders = many(pick, 3, () => ({ name: oneOf(pick, HEADERS), value: oneOf(pick, VALUES) }));
-    // A host in a path, and spaces in a query, are nothing that anybody means.
+    // Avoids a host in the path and spaces in the query, which nobody writes on purpose.
     const [folder = '', ...query] = many(pick, 6, () => oneOf(pick, [...PATHS, ' ']))
       .join('')
       .split('?');
