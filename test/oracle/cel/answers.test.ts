@@ -9,13 +9,13 @@ const recorded = readFileSync(path.join(root, 'test/oracle/cel/answers.txt'), 'u
   .replaceAll('\n', '')
   .match(/../g)!;
 
-test('generated expressions have the types, estimates, results and errors that cel-go gave them in Kubernetes 1.36', (t) => {
-  t.true(recorded.length >= 5000, 'the answers were found');
+test('generated expressions match cel-go in Kubernetes 1.36 in type, estimated cost, result and error', (t) => {
+  t.true(recorded.length >= 5000, 'the recorded answers are present');
   const different = recorded.flatMap((answer, number) => {
     if (answer === '??') return [];
     const generated = generatedCase(number);
     const ours = answerText(answerOf(generated));
     return fingerprint(ours) === answer ? [] : [`${number}: ${generated.expression}\n${ours}`];
   });
-  t.deepEqual(different.slice(0, 5), [], '`query-cel-go.ts compare NUMBER 1` shows what cel-go says');
+  t.deepEqual(different.slice(0, 5), [], "`query-cel-go.ts compare NUMBER 1` shows cel-go's answer");
 });

@@ -24,8 +24,8 @@ function answerTo({ zone, afterMs, schedule: text }: Question): string {
   return times.join(' ') || 'never';
 }
 
-test('schedules in zones with changes of the clocks run when robfig/cron runs them, and are refused in its words', (t) => {
-  t.true(recorded.length >= 600, 'the answers were found');
+test('schedules match robfig/cron in run times, also across DST changes, and in error messages', (t) => {
+  t.true(recorded.length >= 600, 'the recorded answers are present');
   const ours = recorded.map((_, seed) => `${lineOf(question(seed))} → ${answerTo(question(seed))}`);
   t.deepEqual(
     ours.filter((line, seed) => line !== recorded[seed]),

@@ -6,7 +6,7 @@ import { BATCH, fingerprint, recordedFingerprints } from './recorded.js';
 for (const mechanism of mechanisms) {
   const { name, cases } = mechanism;
   const batches = Math.ceil(cases / BATCH / sized({ short: 5, long: 1 }));
-  test(`${batches * BATCH} generated ${name.replaceAll('-', ' ')} are answered as Kubernetes 1.36's own code answers them`, async (t) => {
+  test(`${batches * BATCH} generated ${name.replaceAll('-', ' ')} give the same results as in Kubernetes 1.36`, async (t) => {
     const recorded = recordedFingerprints(name);
     t.is(recorded.length * BATCH, cases);
     const different: number[] = [];
@@ -18,7 +18,7 @@ for (const mechanism of mechanisms) {
     t.deepEqual(
       different.slice(0, 5).map((batch) => `query-kubernetes.js compare ${name} ${batch * BATCH} ${BATCH}`),
       [],
-      'these show what Kubernetes says',
+      "run these commands to see Kubernetes' answers",
     );
   });
 }
