@@ -1,4 +1,4 @@
-/** What stories do on a lab machine besides running `troupe` successfully. */
+/** Helpers for scenarios: shell scripts on a lab machine, commands that must fail, and retries. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';

@@ -1,4 +1,7 @@
-/** A control machine is drained and switched off, and another one is lost and replaced by one of the same name, while somebody writes. */
+/**
+ * Under continuous writes, one control-plane node is drained and powered off, and another is lost and replaced by a
+ * machine with the same name.
+ */
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
@@ -28,7 +31,7 @@ export const machines: Scenario = async (lab, progress) => {
   copyFileSync(m1.fileIn('etc/troupe/admin.kubeconfig'), m4.fileIn('var/lib/admin.kubeconfig'));
   const fromOutside = await runOn(m4, 'machines', 'drain', 'm1', '--kubeconfig', '/var/lib/admin.kubeconfig');
   assert.match(fromOutside.stderr, /must run on a control-plane node: use one of m1, m2, m3/);
-  // One of them has the master, which is no copy.
+  // One of these nodes runs the Redis primary rather than a replica.
   for (const name of ['m1', 'm2', 'm3']) await mustRunOn(m2, 'machines', 'uncordon', name);
 
   await mustRunOn(m2, 'machine', 'drain', 'm1');

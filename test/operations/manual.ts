@@ -23,7 +23,7 @@ export const manual: Scenario = async (lab, progress) => {
     for (const machine of lab.machines)
       for (const name of ['etc/troupe', 'var/lib/troupe-machine']) assert.ok(!existsSync(machine.fileIn(name)), name);
   };
-  // Only /etc and /var/lib of a lab machine are its own.
+  // Only /etc and /var/lib are private to a lab machine.
   shell(m1, 'mount -t tmpfs tmpfs /var/backups');
 
   await follow('install/multi-node.md', 'Create the cluster');
@@ -51,7 +51,8 @@ class Terminals {
   #token = 'TOKEN';
 
   constructor(private readonly lab: BareLab) {
-    // Another lab that starts would delete a directory beside the machines, as the remains of a dead machine.
+    // Install inside a machine's directory. Another lab would delete a sibling directory at startup, mistaking it for
+    // the remains of a dead machine.
     this.#bin = installCommand(lab.machines[0]!.directory);
   }
 

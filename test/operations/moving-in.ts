@@ -1,4 +1,7 @@
-/** A cluster of `troupe up` moves into a fleet, which another machine then joins. Whoever had a kubeconfig or a token notices nothing. */
+/**
+ * A `troupe up` cluster is migrated to a fleet, which another machine then joins. Existing kubeconfigs and tokens keep
+ * working.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
@@ -41,7 +44,7 @@ export const movingIn: Scenario = async (lab, progress) => {
   assert.deepEqual([after.metadata.uid, after.data], [before.metadata.uid, before.data]);
   assert.ok(BigInt(after.metadata.resourceVersion) > BigInt(before.metadata.resourceVersion));
   assert.equal(await asAdmin('get', 'nodes', '-o', 'name'), 'node/m1-1\nnode/m2-1\n');
-  // A refusal that names the account shows that its token is believed, and that roles still count.
+  // A denial that names the service account shows that its token is still valid and that RBAC is still enforced.
   const { stderr } = await runOn(m1, 'k', '--kubeconfig', '/var/lib/robot.kubeconfig', 'get', 'secrets');
   assert.match(stderr, /"system:serviceaccount:default:robot" cannot list/);
 };

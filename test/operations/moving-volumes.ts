@@ -1,4 +1,4 @@
-/** A real pod of `troupe up` goes on in the fleet, with what it has written to its volume. */
+/** A real pod from a `troupe up` cluster runs again after migration to a fleet, and keeps the data in its volume. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import Docker from 'dockerode';
@@ -40,7 +40,7 @@ export const movingVolumes: Scenario = async ({ machines }, progress) => {
         readFileSync(m1.fileIn(`${folder}/claimed-volumes/${volumesIn(folder)[0]}/starts`), 'utf8').match(/\S+/g) ?? []
       );
     } catch {
-      return []; // The pod has not begun yet.
+      return []; // The pod has not started yet.
     }
   };
   const docker = new Docker(m1.docker);

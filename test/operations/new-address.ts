@@ -58,7 +58,7 @@ export const newAddress: Scenario = async (lab, progress) => {
   await eventually(() => assert.match(logOf(m2), /address is now 10.250.0.12[^]*ready after/));
   await progress.step('the worker has a new address', () => runsPod(m1, 'm2-1', 'after-worker-move'));
 
-  // While the old address still works, a second control-plane node and the worker follow by themselves.
+  // If the old address still works during the change, a second control-plane node and the worker switch automatically.
   await mustRunOn(m3, 'join', parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control')), ...simulated);
   ipIn(m1, `address add ${machineAddress(21)}/32 dev eth0`);
   await progress.step('a planned move', () => mustRunOn(m1, 'change-address', machineAddress(21)));

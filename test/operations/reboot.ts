@@ -1,4 +1,4 @@
-/** Power cycles in the lab, and waiting for what follows them. */
+/** Helpers to power-cycle lab machines and wait for recovery. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { cutPower } from './scenario.js';

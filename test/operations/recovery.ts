@@ -1,4 +1,7 @@
-/** Two of three control machines are lost: the third goes on alone, and they can't come back as they were. */
+/**
+ * Two of three control-plane nodes are lost. The third recovers alone, and the others must be reset before they can
+ * rejoin.
+ */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';

@@ -1,4 +1,4 @@
-/** `troupe restore` of today starts the cluster that a released version backed up. */
+/** The current `troupe restore` restores a backup made by a released version. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { mustRunOn } from '../harness/machine-commands.js';

@@ -1,4 +1,4 @@
-/** What the stories have in common: three bare machines, and what somebody types there. */
+/** Shared helpers for the scenarios, which run operator commands on bare lab machines. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,13 +10,16 @@ import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import type { Progress } from '../../server/process/progress.js';
 import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 
-/** Rejects where something isn't as it was promised. */
+/** Rejects if a check fails. */
 export type Scenario = (lab: BareLab, progress: Progress) => Promise<void>;
 
 export const simulated = ['--runtime', 'simulated'];
 const readyMs = 90_000;
 
-/** Waits until the cluster has these machines and no others, and all of their nodes are ready: `m1 control`, `m2 pods`. */
+/**
+ * Waits until the cluster has exactly these machines and all their nodes are ready. Entries look like `m1 control` or
+ * `m2 pods`.
+ */
 export async function sees(machine: LabMachine, wanted: readonly string[]): Promise<void> {
   let seen: readonly string[] = [];
   for (const endMs = Date.now() + readyMs; Date.now() < endMs; await pause(500)) {
@@ -28,7 +31,7 @@ export async function sees(machine: LabMachine, wanted: readonly string[]): Prom
   assert.deepEqual(seen, wanted);
 }
 
-/** Three control machines with shared addresses. */
+/** Creates three control-plane nodes with virtual IPs. */
 export async function createThreeControlPlaneNodes({ machines }: BareLab, progress: Progress): Promise<void> {
   const [m1, m2, m3] = machines as [LabMachine, LabMachine, LabMachine];
   const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
@@ -40,7 +43,7 @@ export async function createThreeControlPlaneNodes({ machines }: BareLab, progre
   });
 }
 
-/** Somebody outside of the lab, who finds the API wherever it is. */
+/** Returns a client outside the lab that reaches the API on whichever machine serves it. */
 export async function clientOf({ directory, network, machines }: BareLab): Promise<ClusterClient> {
   const text = readFileSync(machines[0]!.fileIn('etc/troupe/admin.kubeconfig'), 'utf8');
   const kubeconfig = path.join(directory, 'admin.kubeconfig');
@@ -49,18 +52,18 @@ export async function clientOf({ directory, network, machines }: BareLab): Promi
   return ClusterClient.connect({ kubeconfig });
 }
 
-/** Waits until the machine's programs have said it since it was switched on. */
+/** Waits until the machine's log since power-on matches `words`. */
 export async function waitForLog(machine: LabMachine, words: RegExp): Promise<void> {
   for (const endMs = Date.now() + readyMs; Date.now() < endMs; await pause(500))
     if (words.test(readFileSync(path.join(machine.directory, 'log'), 'utf8'))) return;
   throw new Error(`${machine.plan.name} never said ${words}`);
 }
 
-/** `troupe k` as the administrator, on a control machine. */
+/** Runs `troupe k` as the administrator on a control-plane node. */
 export const runClient = (machine: LabMachine, ...words: readonly string[]): Promise<string> =>
   mustRunOn(machine, 'k', '--kubeconfig', '/etc/troupe/admin.kubeconfig', ...words);
 
-/** A ConfigMap of that name. */
+/** Creates a ConfigMap with the given name. */
 export const write = (machine: LabMachine, name: string): Promise<void> =>
   create(machine, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
 

@@ -1,4 +1,7 @@
-/** Settings given to `init` and `join` reach the machines that need them, can be changed, and survive upgrade and restore. */
+/**
+ * Settings given to `init` and `join` reach the machines that need them, can be changed, and survive upgrade and
+ * restore.
+ */
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
@@ -26,7 +29,7 @@ const agentArgs = (machine: LabMachine): string =>
     `tr '\\0' ' ' < /proc/${JSON.parse(readFileSync(machine.fileIn(`${data}/node/run.json`), 'utf8')).pid}/cmdline`,
   );
 
-/** Asserts that the machine's own gateway takes the token for that user, whom no role allows anything. */
+/** Asserts that the machine's gateway authenticates the token as `user`, who has no RBAC permissions. */
 async function assertKnows(machine: LabMachine, token: string, user: string): Promise<void> {
   const admin = readFileSync(machine.fileIn(`${data}/gateway/admin.kubeconfig`), 'utf8');
   const text = admin.replace(/client-certificate-data: \S+\s+client-key-data: \S+/, `token: ${token}`);

@@ -1,4 +1,4 @@
-/** Shared addresses that cannot work are refused, and a control plane without them is not taken for highly available. */
+/** Unusable virtual IPs are rejected, and a control plane without virtual IPs is reported as not highly available. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { machineAddress, sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
@@ -21,7 +21,7 @@ export const sharedAddresses: Scenario = async (lab) => {
   const join = await runOn(m2, 'join', parseJoinToken(token.stdout), '--dry-run', ...simulated);
   assert.match(join.stderr, /Warning: the cluster is not highly available.*--store-address/);
 
-  // The warning's remedy works, and an address that was taken since is noticed when a control-plane node joins.
+  // The fix that the warning suggests works, and a later address conflict is detected when a control-plane node joins.
   await mustRunOn(m1, 'backup', '/var/lib/backup');
   await mustRunOn(m1, 'reset', '--yes');
   const restore = ['restore', '/var/lib/backup', '--store-address', sharedStoreAddress, ...simulated];

@@ -1,4 +1,6 @@
-/** `status` and `doctor` see a fleet, on control-plane nodes and on workers, and Nodes show their role. */
+/**
+ * `status` and `doctor` report on the fleet from control-plane nodes and from workers, and Nodes have their role label.
+ */
 import assert from 'node:assert/strict';
 import type { Finding } from '../../cli/commands/doctor/finding.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';

@@ -1,4 +1,4 @@
-/** Three control machines go over to another version and one of them back, while somebody writes. */
+/** Under continuous writes, three control-plane nodes are upgraded and one is rolled back. */
 import assert from 'node:assert/strict';
 import { anotherVersion } from '../harness/another-version.js';
 import { mustRunOn, runVersionOn } from '../harness/machine-commands.js';
@@ -16,7 +16,7 @@ export const upgrades: Scenario = async (lab, progress) => {
     progress.print(`  ${title}: ${written} writes acknowledged, the longest pause was ${pauseMs} ms`);
     assert.deepEqual(lost, []);
   };
-  // Root's umask is that on hardened machines, and the commands inherit it.
+  // Use root's umask on hardened machines. The commands inherit it.
   const umask = process.umask(0o077);
   for (const machine of lab.machines.slice(0, 3)) {
     const { name } = machine.plan;

@@ -37,7 +37,7 @@ export const wrongClock: Scenario = async (lab, progress) => {
   setAhead(0);
   await progress.step('the clock was eight years behind and is set without a reboot', () => works('after-behind'));
 
-  // The first node seems to have joined in the future, and must keep the Redis primary all the same.
+  // The first node appears to have joined in the future, but must still keep the Redis primary.
   await mustRunOn(m3, 'join', parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control')), ...simulated);
   await sees(m1, ['m1 control', 'm3 control', 'm2 pods']);
   assert.match(await runClient(m3, 'get', 'configmaps', '-o', 'name'), /configmap\/first/);

@@ -1,4 +1,7 @@
-/** A Debian 12 as its buyer gets it, with systemd, but without a network, npm and compilers: made by debootstrap once, and started in namespaces of its own. */
+/**
+ * A fresh Debian 12 with systemd but no network, npm or compilers. It is built once with debootstrap and booted in its
+ * own namespaces.
+ */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,7 +14,7 @@ const run = promisify(execFile);
 const SUITE = 'bookworm';
 const outputMax = 64 * 1_048_576;
 
-/** Repeatable: what is there is taken. */
+/** Idempotent: reuses an existing, complete root filesystem. */
 export async function makeDebian(root: string): Promise<void> {
   const isWhole = path.join(root, 'is-whole');
   if (existsSync(isWhole)) return;
@@ -21,7 +24,7 @@ export async function makeDebian(root: string): Promise<void> {
   writeFileSync(isWhole, '');
 }
 
-/** Undefined where the machine ends before it names one. */
+/** Returns the PID of the machine's init process, or undefined if the machine exits before reporting it. */
 async function firstProcess(supply: ChildProcess): Promise<string | undefined> {
   for await (const line of createInterface(supply.stdout!)) {
     const [, pid] = /^on ([1-9]\d*)$/.exec(line) ?? [];
@@ -32,13 +35,13 @@ async function firstProcess(supply: ChildProcess): Promise<string | undefined> {
 
 export class BareDebian {
   private constructor(
-    /** Its first process. */
+    /** The PID of its init process. */
     private readonly pid: string,
     private readonly ended: Promise<unknown>,
     private readonly disk: string,
   ) {}
 
-  /** Resolves when systemd has started all that it starts. `root` stays as it is. */
+  /** Resolves when systemd has finished booting. `root` is not modified. */
   static async start(root: string): Promise<BareDebian> {
     const disk = mkdtempSync(`${root}-`);
     const script = path.resolve(import.meta.dirname, '../../../test/packages/bare-debian.sh');
@@ -61,7 +64,7 @@ export class BareDebian {
     }
   }
 
-  /** A place in it, as this machine sees it. */
+  /** Returns the host path of a file in the machine. */
   fileIn(name: string): string {
     return path.join('/proc', this.pid, 'root', name);
   }
@@ -70,7 +73,7 @@ export class BareDebian {
     cpSync(file, this.fileIn(name), { recursive: true });
   }
 
-  /** Debian's packages, which are fetched outside and brought in. */
+  /** Installs Debian packages, which are downloaded on the host and copied in. */
   async installs(names: readonly string[]): Promise<void> {
     const has = readFileSync(this.fileIn('var/lib/dpkg/status'), 'utf8');
     await withPackages(this.disk, { names, suite: SUITE, has }, async (archives) => {
@@ -81,7 +84,7 @@ export class BareDebian {
     );
   }
 
-  /** What root gets to read who types this there. Rejects with all of it where a line fails. */
+  /** Runs a shell script as root and returns its output. Rejects with the output if a command fails. */
   async types(script: string): Promise<string> {
     const shell = [
       'env',
@@ -100,13 +103,13 @@ export class BareDebian {
     }
   }
 
-  /** A script of this folder, with its arguments. */
+  /** Runs a script from this directory with the given arguments. */
   does(script: string, ...words: readonly string[]): Promise<string> {
     const text = readFileSync(path.resolve(import.meta.dirname, '../../../test/packages', script), 'utf8');
     return this.types(`set -- ${words.join(' ')}\n${text}`);
   }
 
-  /** Nothing is left of it. */
+  /** Stops the machine and deletes its disk. */
   async end(): Promise<void> {
     process.kill(Number(this.pid), 'SIGKILL');
     await this.ended;

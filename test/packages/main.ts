@@ -16,11 +16,11 @@ const progress = new Progress();
 
 interface Way {
   readonly install: (machine: BareDebian) => Promise<unknown>;
-  /** Scripts of this folder, and their arguments. */
+  /** Scripts from this directory, with their arguments. */
   readonly steps: readonly (readonly string[])[];
 }
 
-/** How each package comes onto a machine, and what is tried there. */
+/** How each package is installed, and which scripts test it. */
 const ways: Readonly<Record<string, Way>> = {
   file: {
     install: (machine) => installAsDocumented(machine, 'troupe-*[0-9]', 'Single file'),
@@ -28,7 +28,7 @@ const ways: Readonly<Record<string, Way>> = {
   },
   deb: {
     async install(machine) {
-      await machine.installs(['iproute2', 'nftables']); // What it depends on.
+      await machine.installs(['iproute2', 'nftables']); // The package's dependencies.
       // The machine has no network from which to fetch recommended packages.
       await machine.types('echo \'APT::Install-Recommends "false";\' > /etc/apt/apt.conf.d/no-recommends');
       await installAsDocumented(machine, '*.deb', 'Debian package');
@@ -47,7 +47,7 @@ const ways: Readonly<Record<string, Way>> = {
   offline: {
     async install(machine) {
       await installAsDocumented(machine, '*-offline', 'Air-gapped installation');
-      // What Docker makes at its first start is no trace of Troupe.
+      // Start Docker now, so that what it creates on first start does not count as left behind by Troupe.
       await machine.types('systemctl start docker');
     },
     steps: [['lifecycle.sh', 'docker'], ['units.sh']],
@@ -84,7 +84,7 @@ async function onMachine(name: string, { install, steps }: Way): Promise<void> {
     for (const [script, ...words] of steps) {
       const before = await machine.does('traces.sh');
       await progress.step(`${name}: ${script} ${words.join(' ')}`, () => machine.does(script!, ...words));
-      if (script !== 'lifecycle.sh') continue; // It alone ends with a reset.
+      if (script !== 'lifecycle.sh') continue; // Only this script ends with a reset.
       const left = differences(before, await machine.does('traces.sh'));
       if (left.length > 0) throw new Error(`troupe reset did not restore the machine:\n${left.join('\n')}`);
     }

@@ -12,11 +12,11 @@ import { dayAfterRecording, whyNoFixedTime } from './fixed-time.js';
 import { objectsOf, releases, type Setting, unpack } from './release.js';
 import { startOn } from './running.js';
 
-/** Long enough for what controllers find out at their start, and for what follows from that. */
+/** Long enough for the controllers' initial sync and the changes that follow from it. */
 const settleMs = 8_000;
 const restartMs = 2_000;
 
-/** By release, what acts today and did not then. */
+/** By release, the objects that controllers act on now but that the release only stored. */
 const BEGUN: Readonly<Record<string, readonly string[]>> = {
   '531b6ce': [
     'cronjobs.batch: shop/nightly, 1 in all',
@@ -56,7 +56,7 @@ async function changesOnlyWhatItMay(t: ExecutionContext, release: string, settin
   t.deepEqual(begun(troupe.log()), expected, 'the next start has nothing to tell');
 }
 
-/** What the log says of objects that an earlier version only stored, by type. */
+/** Returns, by resource type, the log's reports of objects that an earlier version stored but did not act on. */
 function begun(log: string): string[] {
   const lines = log.split('\n').filter((line) => line.includes('were inactive until now'));
   const told = lines.map((line) => JSON.parse(line) as { msg: string; count: number; first: string[] });

@@ -1,4 +1,4 @@
-/** Every object that an API lists, but events, which come and go. */
+/** Lists every object in the API except Events, which are short-lived. */
 import type { StoredObject } from './release.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: whatever was answered
@@ -8,7 +8,7 @@ interface ResourceList {
   readonly resources: readonly { readonly name: string; readonly kind: string; readonly verbs: readonly string[] }[];
 }
 
-/** By `apiVersion kind namespace/name`. Rejects where a list is refused. */
+/** Keys are `apiVersion kind namespace/name`. Rejects if a list request fails. */
 export async function allObjects(ask: SendRequest): Promise<Map<string, StoredObject>> {
   const get = async (target: string) => {
     const { status, body } = await ask('GET', target);
@@ -21,7 +21,7 @@ export async function allObjects(ask: SendRequest): Promise<Map<string, StoredOb
   const objects = new Map<string, StoredObject>();
   for (const root of roots) {
     const { resources } = (await get(root)) as ResourceList;
-    // What can't be created is stored nowhere, such as metrics.
+    // Resources that cannot be created, such as metrics, are not stored.
     const isStored = ({ name, verbs }: ResourceList['resources'][number]) =>
       ['list', 'create'].every((verb) => verbs.includes(verb)) && name !== 'events';
     for (const { name } of resources.filter(isStored)) {

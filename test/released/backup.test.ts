@@ -1,4 +1,4 @@
-/** A file that `troupe backup` of a released version wrote is still accepted, and holds every object. */
+/** A backup written by a released version is still accepted and contains every object. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

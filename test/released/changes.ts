@@ -1,4 +1,7 @@
-/** What became of a release's objects, one line for each difference: `Lease kube-node-lease/node-1 spec.renewTime`, `Pod shop/db-0 created`. */
+/**
+ * Describes how a release's objects changed, one line per difference: `Lease kube-node-lease/node-1 spec.renewTime`,
+ * `Pod shop/db-0 created`.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { nameOf } from './all-objects.js';
 import type { StoredObject } from './release.js';
@@ -9,8 +12,8 @@ const nightRun = {
 };
 
 /**
- * What controllers and agents of today may change in what a release stored. Whoever writes a controller that acts on such objects adds its line here, as exact as it can be; everything
- * else is a fault.
+ * The changes that current controllers and agents may make to a release's stored objects. When you add a controller
+ * that acts on such objects, add the narrowest possible entry here. Any other change is a bug.
  */
 const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[] = [
   { by: 'the agent of a node renews its lease', change: /^Lease kube-node-lease\/\S+ spec\.renewTime$/ },
@@ -86,12 +89,15 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
   },
 ];
 
-/** 531b6ce only stored CronJobs, so none of its missed runs is made up. A later release's last missed run is. */
+/**
+ * 531b6ce stored CronJobs without running them, so no missed run is started. For later releases, the most recent missed
+ * run is started.
+ */
 export const allowedChangesOf = (release: string) =>
   release === '531b6ce' ? allowedChanges : [...allowedChanges, nightRun];
 
 export function changesOf(before: readonly StoredObject[], now: ReadonlyMap<string, StoredObject>): string[] {
-  // By uid, since one object may be listed in several versions of its API. What has none is not stored.
+  // Match by UID, because one object may be listed in several API versions. Objects without a UID are not stored.
   const known = new Set([undefined, ...before.map(({ metadata }) => metadata.uid)]);
   const created = [...now.values()].filter(({ metadata }) => !known.has(metadata.uid));
   const changed = before.flatMap((object) => {
@@ -102,7 +108,7 @@ export function changesOf(before: readonly StoredObject[], now: ReadonlyMap<stri
   return [...created.map((object) => `${titleOf(object)} created`), ...changed];
 }
 
-/** As kubectl prints it, but for the revision. */
+/** The object as kubectl prints it, without its resourceVersion. */
 function asListed(object: StoredObject): StoredObject {
   const { resourceVersion: _, managedFields: __, ...metadata } = object['metadata'];
   return { ...object, metadata };

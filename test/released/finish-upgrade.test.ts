@@ -1,4 +1,4 @@
-/** The store of the first release keeps its format under today's processes, until somebody finishes the upgrade. */
+/** Current processes keep the first release's storage format until an operator finishes the upgrade. */
 import test from 'ava';
 import { Redis } from 'ioredis';
 import { release } from '../../schemas/release.js';
@@ -21,7 +21,8 @@ check(
     const host = await openRedisStore(server, { incarnation: 'new~1', cluster: 'troupe' });
     t.teardown(() => host.close());
     await host.bumpGeneration(await host.types(), 0);
-    // This is what a gateway of that release calls its connection. The one in another database is of another cluster.
+    // Gateways of that release name their connections like this. The connection to the other database belongs to
+    // another cluster.
     const connect = (name: string, db: number) => new Redis(server.url, { connectionName: name, db, protocol: 2 });
     const [old, stranger] = [connect('troupe-troupe-reads-old', 0), connect('troupe-troupe-reads-stranger', 1)];
     t.teardown(() => [old, stranger].forEach((one) => one.disconnect()));

@@ -11,7 +11,10 @@ const library = process.env['TROUPE_TEST_FAKETIME'];
 /** The reason to skip tests that need a fixed time. */
 export const whyNoFixedTime = library ? undefined : (process.env['TROUPE_TEST_FAKETIME_ABSENT'] ?? 'needs npm test');
 
-/** The clock of such a process runs on from noon (UTC) of the day after the release's data was recorded. */
+/**
+ * Returns an environment in which a process's clock starts at noon (UTC) on the day after the release's data was
+ * recorded.
+ */
 export function dayAfterRecording(release: string): ProcessOwner {
   const createdMs = objectsOf(release, 'embedded').map(({ metadata }) => Date.parse(metadata.creationTimestamp));
   const noonMs = (Math.floor(Math.max(...createdMs) / DAY_MS) + 1.5) * DAY_MS;

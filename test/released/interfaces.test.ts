@@ -18,7 +18,7 @@ import {
 } from './promises.js';
 import { directoryOf, releases } from './release.js';
 
-/** Writes the lists of the code that runs into this release's folder: for the commit that is to be released. */
+/** If set, records the current interfaces in that release's directory. Use it on the commit that is being released. */
 const recorded = process.env['TROUPE_RECORD_RELEASE'];
 const why = whyNoCluster();
 const title =

@@ -1,4 +1,4 @@
-/** What the first release stored under `npm start`, as a fleet's Redis has it after the move. */
+/** Migrates the data that the first release stored under `npm start` into a fleet's Redis. */
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';

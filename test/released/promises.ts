@@ -1,4 +1,4 @@
-/** What programs rely on, as sorted lines, so that those of a release can be looked for in today's. */
+/** The public interfaces as sorted lines, so that those of a release can be compared with the current ones. */
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -48,7 +48,7 @@ export function commandLines(command: readonly string[] = []): string[] {
   const help = execFileSync(process.execPath, [troupeEntryPoint, ...command, '--help'], { encoding: 'utf8' });
   const section = (title: string) =>
     Array.from(help.matchAll(new RegExp(`^${title}:\\n((?: .*\\n)+)`, 'gm')), ([, lines]) => lines).join('');
-  // A description that is too long goes on further to the right.
+  // Long descriptions wrap onto further-indented lines.
   const entries = (title: string) =>
     section(title)
       .replace(/\n {3,}/g, '  ')
@@ -58,11 +58,11 @@ export function commandLines(command: readonly string[] = []): string[] {
   const options = entries('(?:Options|.* options|.* settings)').map((entry) => {
     const [, flags = ''] = /^ {2}(\S.*?)(?: {2}|$)/.exec(entry) ?? [];
     const notes = entry.replace(/\s+/g, ' ').match(NOTES) ?? [];
-    // `--data-dir, --data <dir>` has a second name.
+    // Drops the alias in `--data-dir, --data <dir>`.
     return [name, flags.replace(/^--[\w-]+, /, ''), ...notes].filter(Boolean).join(' ');
   });
   const commands = entries('(?:Commands|.* commands)').flatMap((entry) => {
-    // `k|kubectl [args...]` has a second name.
+    // Drops the alias in `k|kubectl [args...]`.
     const [usage = '', word = ''] = /^ {2}(\S+).*?(?= {2}|$)/.exec(entry.replace(/^( {2}[\w-]+)\|[\w-]+/, '$1')) ?? [];
     if (word === 'help') return [];
     return [[name, usage.trim()].filter(Boolean).join(' '), ...commandLines([...command, word])];
@@ -70,12 +70,12 @@ export function commandLines(command: readonly string[] = []): string[] {
   return [...options, ...commands];
 }
 
-/** Those that users run; what a check does is its own matter. */
+/** Only the names of the scripts are a public interface, not what they do. */
 export function npmScripts(): string[] {
   return Object.keys((JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as StoredObject)['scripts']);
 }
 
-/** Variables that the programs and the files of deploy/ read. */
+/** Environment variables that the product and the files in deploy/ read. */
 export function environmentVariables(): string[] {
   const product = sourceFiles().filter(({ name }) => !/^(test|bench)\//.test(name));
   const names = product.flatMap(({ text }) => [...text.matchAll(/'(TROUPE_[A-Z_]+)'|process\.env\['([A-Z_]+)'\]/g)]);

@@ -1,4 +1,4 @@
-/** What released versions stored: one folder beside this file for each, named after the commit that wrote it. */
+/** Data stored by released versions. Each has a directory next to this file, named after the commit that wrote it. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,15 +25,15 @@ export const releasesWithBackup: readonly string[] = releases.filter((release) =
 
 export const backupOf = (release: string): Buffer => gunzipSync(readFileSync(backupFile(release)));
 
-/** Every listable object as the release's own API told it before it stopped. */
+/** Returns every listable object, as the release's own API served it before shutdown. */
 export function objectsOf(release: string, setting: Setting | 'backup'): StoredObject[] {
   const json = gunzipSync(readFileSync(path.join(folder, release, `${setting}.json.gz`)));
   const { items } = JSON.parse(json.toString()) as { items: StoredObject[] };
-  // Components have no identity: they are asked how they are, not stored.
+  // ComponentStatuses have no UID: they are computed on request, not stored.
   return items.filter(({ metadata }) => metadata.uid !== undefined);
 }
 
-/** Unpacks what the release stored into a new folder below the temporary one. */
+/** Unpacks the release's stored data into a new temporary directory. */
 export function unpack(release: string, setting: Setting): string {
   const target = mkdtempSync(path.join(tmpdir(), 'troupe-released-'));
   execFileSync('tar', ['-xzf', path.join(folder, release, `${setting}.tar.gz`), '-C', target, '--no-same-owner']);

@@ -1,4 +1,4 @@
-/** A whole Troupe of today, as a user starts it, on what a released version stored. */
+/** Starts the current Troupe, as a user would, on data stored by a released version. */
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { NatsServer } from '../harness/nats-server.js';
@@ -7,7 +7,7 @@ import { dayAfterRecording } from './fixed-time.js';
 import { type Setting, unpack } from './release.js';
 import { releasedRedis } from './stores.js';
 
-/** Nothing is left of it after the test. */
+/** Everything is cleaned up when the test ends. */
 export async function startOn(t: ExecutionContext, release: string, setting: Setting): Promise<TroupeProcess> {
   const as = dayAfterRecording(release);
   if (setting === 'embedded')

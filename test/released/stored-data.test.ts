@@ -23,7 +23,8 @@ async function isWhole(t: Parameters<typeof withoutControllers>[0], release: str
   const before = objectsOf(release, setting);
   t.true(before.length > 100);
   t.deepEqual(changesOf(before, found), []);
-  // Clients compare for equality only, but what they keep for a watch must not come again for another state.
+  // Clients compare resourceVersions only for equality, but one that a client saved for a watch must never be reused
+  // for a different state.
   const written = await ask('POST', '/api/v1/namespaces', { metadata: { name: 'written-later' } });
   t.is(written.status, 201, written.body.message);
   const newest = Math.max(...before.map(({ metadata }) => Number(metadata.resourceVersion)));

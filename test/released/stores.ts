@@ -1,4 +1,4 @@
-/** The stores of released versions, opened by today's code. Each is a copy, which is gone with the test. */
+/** Opens the stores of released versions with the current code. Each is a copy that is deleted when the test ends. */
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
@@ -16,7 +16,7 @@ import { openRedisStore } from '../contract/redis-stage.js';
 import { RedisServer } from '../harness/redis-server.js';
 import { type Setting, unpack } from './release.js';
 
-/** The API of a control plane stands on the store; no controller runs. */
+/** Starts a control plane on the store that serves the API but runs no controllers. */
 export async function withoutControllers(
   t: ExecutionContext,
   release: string,
@@ -60,17 +60,17 @@ async function openLmdb(t: ExecutionContext, release: string, ports: Ports): Pro
   return store;
 }
 
-/** The server is stopped with the test. */
+/** The server is stopped when the test ends. */
 export async function controlPlaneOnRedis(t: ExecutionContext, server: RedisServer, cluster: string) {
   t.teardown(() => server.end());
   const ports = newPorts();
   const store = await openRedisStore(server, { incarnation: ports.incarnation, cluster });
   t.teardown(() => store.close());
-  await store.bumpGeneration(await store.types(), 0); // As the first host does after Redis was restarted.
+  await store.bumpGeneration(await store.types(), 0); // As the first host does after a Redis restart.
   return controlPlaneOn(t, store, ports);
 }
 
-/** A Redis that has loaded what the release stored in one. */
+/** Starts a Redis server with the release's stored data. */
 export async function releasedRedis(release: string): Promise<RedisServer> {
   const folder = unpack(release, 'redis');
   const server = await loadedRedis(path.join(folder, 'appendonlydir'));
@@ -83,6 +83,6 @@ export async function loadedRedis(appendOnlyDirectory: string): Promise<RedisSer
   await server.kill();
   server.restore(appendOnlyDirectory);
   await server.start();
-  await server.control.ping(); // Answered once everything is loaded.
+  await server.control.ping(); // Returns once all data is loaded.
   return server;
 }

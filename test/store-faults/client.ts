@@ -1,4 +1,7 @@
-/** A process that writes to the store's address, waits for one copy, and reads what all have written. It tells its parent what was acknowledged and seen, and when. */
+/**
+ * A process that writes to the store's virtual IP, waits for one replica, and reads the writes of all clients. It
+ * reports acknowledged writes and observed values, with timestamps, to its parent.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { counterKey, type Done, readersMs, setKey, WRITERS } from './history.js';
@@ -19,14 +22,14 @@ setInterval(() => {
   done = [];
 }, 100);
 
-/** A write that arrives late, since its connection was given up, must not take back a newer one. */
+/** A delayed write from an abandoned connection must not overwrite a newer one. */
 const COUNT_UP = `
 if tonumber(redis.call('GET', KEYS[1]) or 0) < tonumber(ARGV[1]) then redis.call('SET', KEYS[1], ARGV[1]) end
 return 1`;
 
 const nowMs = () => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 
-/** A new connection whenever something fails, as Troupe's. */
+/** Reconnects after every failure, as Troupe does. */
 async function forEver(work: (redis: Redis) => Promise<void>): Promise<never> {
   for (;;) {
     const redis = new Redis({
