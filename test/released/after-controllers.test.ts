@@ -66,7 +66,7 @@ function begun(log: string): string[] {
 const atFixedTime = whyNoFixedTime ? test.skip : test;
 const skipped = whyNoFixedTime ? ` (skipped: ${whyNoFixedTime})` : '';
 
-atFixedTime(`a kubeconfig of a release's time opens the API of today on its data${skipped}`, async (t) => {
+atFixedTime(`a kubeconfig from a released version still works after an upgrade${skipped}`, async (t) => {
   for (const release of releases) {
     const data = path.join(unpack(release, 'embedded'), 'data');
     const kept = readFileSync(path.join(data, 'admin.kubeconfig'), 'utf8');

@@ -18,7 +18,7 @@ const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, (
 test('there is a released backup', (t) => t.true(releasesWithBackup.includes('cc81587')));
 
 for (const release of releasesWithBackup)
-  check(`the backup of ${release} has its keys and every object as it was`, async (t) => {
+  check(`the backup of ${release} contains its keys and every object unchanged`, async (t) => {
     const folder = mkdtempSync(path.join(tmpdir(), 'troupe-released-'));
     t.teardown(() => rmSync(folder, { recursive: true, force: true }));
     const file = path.join(folder, 'cluster.backup');

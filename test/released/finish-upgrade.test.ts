@@ -11,47 +11,44 @@ import { releasedRedis } from './stores.js';
 const why = whyNoRedis();
 const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;
 
-check(
-  'a format changes at `upgrade finish` alone, and not while a process of the first release is there',
-  async (t) => {
-    const server = await releasedRedis('531b6ce');
-    t.teardown(() => server.end());
-    const upgrade = (...words: string[]) => runTroupe(['upgrade', ...words, '--store', server.url]);
-    const format = () => server.control.hget('{troupe/}:cluster', 'format');
-    const host = await openRedisStore(server, { incarnation: 'new~1', cluster: 'troupe' });
-    t.teardown(() => host.close());
-    await host.bumpGeneration(await host.types(), 0);
-    // Gateways of that release name their connections like this. The connection to the other database belongs to
-    // another cluster.
-    const connect = (name: string, db: number) => new Redis(server.url, { connectionName: name, db, protocol: 2 });
-    const [old, stranger] = [connect('troupe-troupe-reads-old', 0), connect('troupe-troupe-reads-stranger', 1)];
-    t.teardown(() => [old, stranger].forEach((one) => one.disconnect()));
-    await Promise.all([old.ping(), stranger.ping()]);
+check('only `upgrade finish` changes the storage format, and not while an old process is connected', async (t) => {
+  const server = await releasedRedis('531b6ce');
+  t.teardown(() => server.end());
+  const upgrade = (...words: string[]) => runTroupe(['upgrade', ...words, '--store', server.url]);
+  const format = () => server.control.hget('{troupe/}:cluster', 'format');
+  const host = await openRedisStore(server, { incarnation: 'new~1', cluster: 'troupe' });
+  t.teardown(() => host.close());
+  await host.bumpGeneration(await host.types(), 0);
+  // Gateways of that release name their connections like this. The connection to the other database belongs to
+  // another cluster.
+  const connect = (name: string, db: number) => new Redis(server.url, { connectionName: name, db, protocol: 2 });
+  const [old, stranger] = [connect('troupe-troupe-reads-old', 0), connect('troupe-troupe-reads-stranger', 1)];
+  t.teardown(() => [old, stranger].forEach((one) => one.disconnect()));
+  await Promise.all([old.ping(), stranger.ping()]);
 
-    const { stdout } = await upgrade('status');
-    t.deepEqual(
-      stdout
-        .split('\n', 4)
-        .slice(1)
-        .map((line) => line.replaceAll(/ +/g, ' ').trim()),
-      [`host new ${release.version} ${release.format}`, 'gateway old <unsaid> 1', ''],
-    );
-    t.regex(stdout, /uses storage format 1\. You can roll back/);
-    await t.throwsAsync(upgrade('finish'), {
-      message: /troupe: cannot finish the upgrade from storage format 1: .* gateway old: .*\n$/,
-    });
-    t.is(await format(), '1');
+  const { stdout } = await upgrade('status');
+  t.deepEqual(
+    stdout
+      .split('\n', 4)
+      .slice(1)
+      .map((line) => line.replaceAll(/ +/g, ' ').trim()),
+    [`host new ${release.version} ${release.format}`, 'gateway old <unsaid> 1', ''],
+  );
+  t.regex(stdout, /uses storage format 1\. You can roll back/);
+  await t.throwsAsync(upgrade('finish'), {
+    message: /troupe: cannot finish the upgrade from storage format 1: .* gateway old: .*\n$/,
+  });
+  t.is(await format(), '1');
 
-    await old.quit();
-    await until(
-      async () => String(await server.control.client('LIST')),
-      (list) => !list.includes('reads-old'),
-    );
-    t.regex((await upgrade('finish')).stdout, /you must restore a backup/);
-    t.is(await format(), String(release.format));
-    await t.throwsAsync(upgrade('finish', '--cluster', 'other'), {
-      message: /has no cluster named other: check --cluster/,
-    });
-    t.deepEqual(await server.control.keys('{other/*'), []);
-  },
-);
+  await old.quit();
+  await until(
+    async () => String(await server.control.client('LIST')),
+    (list) => !list.includes('reads-old'),
+  );
+  t.regex((await upgrade('finish')).stdout, /you must restore a backup/);
+  t.is(await format(), String(release.format));
+  await t.throwsAsync(upgrade('finish', '--cluster', 'other'), {
+    message: /has no cluster named other: check --cluster/,
+  });
+  t.deepEqual(await server.control.keys('{other/*'), []);
+});

@@ -29,7 +29,7 @@ async function contentsOf(store: SnapshotStore) {
 }
 
 check(
-  'every object and key moves in byte for byte, with later versions, and the old folder stays as it is',
+  'migration copies every object and key exactly, bumps versions and leaves the old directory intact',
   async (t) => {
     const unpacked = unpack('531b6ce', 'embedded');
     t.teardown(() => rmSync(unpacked, { recursive: true }));
