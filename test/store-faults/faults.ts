@@ -1,11 +1,11 @@
-/** What may happen to the machine that has the store's master. Each comes back, with what it had on its disk. */
+/** Faults for the machine that runs the Redis primary. After each, the machine comes back with the data on its disk. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { giveVoice, plug, silence, unplug } from './network.js';
 import type { StoreMachine } from './store-machine.js';
 
 export interface Fault {
   readonly name: string;
-  /** `ms`: how long it lasts. */
+  /** `ms` is the duration of the fault. */
   strike(machine: StoreMachine, ms: number): Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-/** What clients did, and whether the store kept its word. */
+/** The history of client operations, and consistency checks on it. */
 
 export const WRITERS = 2;
 export const readersMs = 20;
@@ -8,18 +8,18 @@ export const counterKey = (name: string): string => `newest:${name}`;
 export interface Done {
   readonly kind: 'write' | 'read';
   readonly round: number;
-  /** Of the client that did it. */
+  /** The client that performed the operation. */
   readonly by: string;
-  /** Whose writes: a writer's. */
+  /** The writer whose value was written or read. */
   readonly name: string;
-  /** Of the write, or the newest that was read. Writers count up. */
+  /** The sequence number written, or the latest one read. Each writer's numbers increase. */
   readonly number: number;
-  /** By the machine's monotonic clock, which all clients share. */
+  /** Uses the host's monotonic clock, which all clients share. */
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** Reads that show less than had been acknowledged before they began. */
+/** Returns the reads that missed a write acknowledged before they started. */
 export function staleReads(done: readonly Done[]): Done[] {
   const writes = Map.groupBy(
     done.filter(({ kind }) => kind === 'write').toSorted((a, b) => a.toMs - b.toMs),

@@ -12,7 +12,10 @@ import { faultsOfStore } from './scenario.js';
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const progress = new Progress();
 const INSIDE = 'TROUPE_STORE_FAULTS';
-/** A Redis that wakes just after it was given up serves old data while it still has the address. About one of five freezes ends in that moment. */
+/**
+ * Arguments for a mutation run. A Redis that resumes just after it was deposed serves stale data while it still holds
+ * the virtual IP. About one freeze in five ends in that window.
+ */
 const WITHOUT_A_RULE = ['40', '--without', 'gives up keeps its address', '--only', 'Redis is frozen'];
 
 export interface StoreFaultsOptions {
@@ -31,7 +34,7 @@ const command = new Command('npm run check:store --')
   .option('--keep', 'Keep logs and data after the run')
   .parse();
 
-// What still runs inside ends with its namespace.
+// Any remaining processes are killed with the PID namespace.
 process.exit(process.env[INSIDE] ? await inside(process.env[INSIDE]) : await outside());
 
 async function inside(binaries: string): Promise<number> {
@@ -55,7 +58,7 @@ async function outside(): Promise<number> {
   ].join(' ');
   const code = await inNamespaces(binaries, process.argv.slice(2));
   const { without, only } = command.opts<StoreFaultsOptions>();
-  // A check that notices nothing would pass, too.
+  // Also run a mutation, because a check that detects nothing would pass too.
   return code === 0 && without === undefined && only === '' ? inNamespaces(binaries, WITHOUT_A_RULE) : code;
 }
 

@@ -1,4 +1,4 @@
-/** A bridge in this process' own network, and machines that are namespaces on it. */
+/** A bridge in this process's network namespace, and machines that are network namespaces attached to it. */
 import { spawnSync } from 'node:child_process';
 
 export const outsideAddress = '10.77.0.254';
@@ -20,11 +20,15 @@ export function addMachine(name: string, address: string): void {
   run(`ip -n ${name} address add ${address}/24 dev eth0`);
   run(`ip -n ${name} link set eth0 up`);
   run(`ip -n ${name} link set lo up`);
-  // Else it passes on what is sent to an address that it has no more, and hides that nobody was told.
+  // Otherwise the machine forwards packets for an address that it no longer holds, which hides a missing ARP
+  // announcement.
   run(`ip netns exec ${name} sh -c echo\t0>/proc/sys/net/ipv4/ip_forward`);
 }
 
-/** More exact than the route to all machines, so nothing leaves any more, and what others send still arrives. */
+/**
+ * More specific than the subnet route, so blackholing them drops all outbound packets while inbound packets still
+ * arrive.
+ */
 const ranges = ['10.77.0.0/25', '10.77.0.128/25'];
 
 export const unplug = (name: string): void => run(`ip link set ${name} nomaster`);

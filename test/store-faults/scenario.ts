@@ -21,7 +21,7 @@ export interface StoreFaults extends MachineSetup {
   readonly only: string;
   readonly without?: string;
   readonly keep?: true;
-  /** Hosts and a gateway are clients, too. */
+  /** Also runs hosts and a gateway as clients of the store. */
   readonly troupe?: true;
   readonly nats: string;
 }
@@ -30,14 +30,14 @@ const NAMES = ['m1', 'm2', 'm3'];
 const OUTSIDE = 'outside';
 const PORTS = { redis: 6379, nats: 4222, natsRoutes: 6222, api: 6443, join: 6444, keeper: 2379 };
 const WELL_WITHIN_MS = 60_000;
-/** From what nobody notices to what makes another machine the master; the dangerous ones wake in between. */
+/** Fault durations range from too short to notice to long enough for a failover. The dangerous ones end in between. */
 const FAULT_MIN_MS = 200;
 const FAULT_MAX_MS = 5_000;
 const BEFORE_MS = 300;
-/** Clients report late. */
+/** Clients report their operations with a delay. */
 const AFTER_MS = 250;
 
-/** Answers whether nothing was lost; without a rule, whether that was noticed. */
+/** Returns true if there were no lost writes or stale reads or, with a mutation, if the mutation was detected. */
 export async function faultsOfStore(options: StoreFaults): Promise<boolean> {
   const folder = mkdtempSync('/var/tmp/troupe-store-');
   try {
@@ -99,7 +99,7 @@ class FaultScenario {
     return !isKept();
   }
 
-  /** The next fault, whose end is waited for. */
+  /** Injects the next fault and waits for recovery. */
   async #strike(round: number, faults: readonly Fault[]): Promise<void> {
     for (const client of this.#clients) client.send(round);
     await this.#written();
@@ -134,7 +134,7 @@ class FaultScenario {
     }
   }
 
-  /** Until all machines have the same data again, and one serves it. */
+  /** Waits until there is a primary and both replicas are in sync. */
   async #well(): Promise<void> {
     const untilMs = performance.now() + WELL_WITHIN_MS;
     for (let why = ''; ; await pause(100)) {
@@ -144,7 +144,7 @@ class FaultScenario {
     }
   }
 
-  /** Until the client outside has had an acknowledgement after this. */
+  /** Waits for the next acknowledged write of the external client. */
   async #written(): Promise<void> {
     const sinceMs = Number(process.hrtime.bigint()) / 1e6;
     const isNew = ({ kind, by, toMs }: Done) => kind === 'write' && by === OUTSIDE && toMs > sinceMs;
@@ -186,7 +186,7 @@ class FaultScenario {
   }
 }
 
-/** The address may just be on its way. */
+/** Retries, because the virtual IP may still be moving. */
 async function patiently<T>(host: string, ask: (redis: Redis) => Promise<T>): Promise<T> {
   for (const untilMs = performance.now() + WELL_WITHIN_MS; ; await pause(200))
     try {

@@ -1,4 +1,4 @@
-/** One machine: Redis, the voter and a keeper in a network of their own. */
+/** One machine: Redis, an etcd member and a failover manager in their own network namespace. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ export const allComponents: readonly Component[] = ['redis', 'voter', 'keeper'];
 export interface MachineSetup {
   readonly redis: string;
   readonly etcd: string;
-  /** The name of a mutation that keepers have. */
+  /** The name of a mutation to apply to the failover manager. */
   readonly mutation?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** What the faults have cost so far. */
+/** Totals of lost writes, stale reads and write pauses over all faults so far. */
 
 export interface Verdict {
   readonly written: number;

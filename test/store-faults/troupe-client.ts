@@ -1,4 +1,7 @@
-/** Troupe as a client of the store: hosts and a gateway outside of the three machines, through which ConfigMaps are written all the time. */
+/**
+ * Troupe as a client of the store: hosts and a gateway outside the three machines, through which ConfigMaps are written
+ * continuously.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -18,7 +21,7 @@ export class TroupeClient {
   #waiting = 0;
   #count = 0;
 
-  /** Resolves when the API takes writes. */
+  /** Resolves when the API accepts writes. */
   static async start(folder: string, nats: string, store: string): Promise<TroupeClient> {
     const bus = spawn(nats, ['-a', '127.0.0.1', '-p', '4222'], { stdio: 'ignore' });
     const common = ['--bus', 'nats://127.0.0.1:4222', '--store', store];
@@ -41,7 +44,7 @@ export class TroupeClient {
     process.once('exit', () => this.#nats.kill('SIGKILL'));
   }
 
-  /** A client that waits keeps no other from trying. */
+  /** A pending write does not block other writes. */
   async #write(): Promise<void> {
     if (this.#waiting >= WAITING_MAX) return;
     this.#waiting++;
@@ -52,7 +55,7 @@ export class TroupeClient {
     if (status === 201) this.#acknowledged.push({ name, atMs: performance.now() });
   }
 
-  /** Since the last time: how many were acknowledged, how many of these are gone, and the longest time without any. */
+  /** Returns the number of acknowledged writes, the number lost, and the longest pause since the last call. */
   async judge(): Promise<Verdict> {
     const since = performance.now();
     while ((this.#acknowledged.at(-1)?.atMs ?? 0) < since) await pause(100);

@@ -1,4 +1,4 @@
-/** Debian's kernel, and the few of its modules without which it finds no disk. */
+/** Debian's kernel, and the few modules that it needs to mount the root filesystem. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -9,11 +9,11 @@ const MODULES = ['virtio_pci', '9pnet_virtio', '9p', 'overlay'];
 
 export interface Kernel {
   readonly image: string;
-  /** What it has in memory when it starts. */
+  /** Path of the initramfs. */
   readonly firstDisk: string;
 }
 
-/** Repeatable: what was fetched into the folder once is found there again. */
+/** Idempotent: reuses a kernel that was already downloaded to the directory. */
 export async function debianKernel(folder: string, firstSteps: string, progress: Progress): Promise<Kernel> {
   const suite = machineSuite();
   if (suite === undefined)
@@ -42,7 +42,7 @@ function firstDisk(folder: string, version: string, firstSteps: string): string 
   return `${disk}.cpio`;
 }
 
-/** Each after those that it needs, which stand behind it from the last to the first. */
+/** Sorts modules so that each follows its dependencies, which modules.dep lists in reverse load order. */
 function inOrder(dependencies: string): readonly string[] {
   const lines = dependencies.split('\n').map((line) => line.replace(':', '').trim().split(' '));
   const needed = MODULES.flatMap((name) => lines.find(([file]) => file!.endsWith(`/${name}.ko`)) ?? []);

@@ -13,7 +13,7 @@ import { type Purpose, purposes } from './purposes.js';
 const PACKAGES = { 'qemu-system-x86_64': 'qemu-system-x86', depmod: 'kmod', busybox: 'busybox-static' };
 const DEADLINE_MS = 120 * 60_000;
 const MEMORY_MB = 6_144;
-/** QEMU translates each instruction. */
+/** QEMU emulates every instruction. */
 const SLOWNESS = 10;
 
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
@@ -45,14 +45,14 @@ async function main([name = '', ...asked]: readonly string[]): Promise<number> {
   if (missing.length > 0) await installDebianPackages(missing, progress);
   const kernel = await debianKernel(folder, path.join(sources, 'first-steps.sh'), progress);
   await fetchInside(purpose);
-  // Inside there is no way to Debian's packages.
+  // The virtual machine cannot reach Debian's package mirrors.
   await installEngine({ assumeYes: true, progress });
   await ensureKubectl(path.join(buildFolder, 'kubectl'), progress);
   writeFileSync(path.join(folder, 'command.sh'), commandFor(purpose, asked.length > 0 ? asked : purpose.tests));
   return run(kernel);
 }
 
-/** boot.sh puts it in its place. */
+/** Downloads the package that only the virtual machine gets. boot.sh installs it. */
 async function fetchInside({ inside }: Purpose): Promise<void> {
   const programs = path.join(folder, 'inside');
   if (inside && existsSync(path.join(programs, inside.program))) return;
@@ -63,7 +63,7 @@ async function fetchInside({ inside }: Purpose): Promise<void> {
   );
 }
 
-/** `asked`: what `npm test` takes, or a command after `--run`. */
+/** `asked` is the arguments for `npm test`, or `--run` followed by a command. */
 function commandFor({ environment }: Purpose, asked: readonly string[]): string {
   const tests = [process.execPath, path.join(buildFolder, 'tools', 'test-runner', 'run-tests.js'), '--timeout=2h'];
   const line = asked[0] === '--run' ? asked.slice(1) : [...tests, ...asked];
@@ -80,7 +80,7 @@ function quoted(word: string): string {
   return `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-/** Answers the exit code of the command within. */
+/** Returns the exit code of the command in the virtual machine. */
 function run({ image, firstDisk }: Kernel): Promise<number> {
   const line = `console=ttyS0 quiet panic=-1 boot=${path.join(sources, 'boot.sh')} folder=${folder}`;
   const disk = 'local,path=/,mount_tag=machine,security_model=none,readonly=on,multidevs=remap';

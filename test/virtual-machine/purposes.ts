@@ -1,9 +1,12 @@
-/** What the virtual machine is started for: tests of what this machine's own kernel may lack. */
+/** The checks that run in the virtual machine: tests of features that the host's kernel may lack. */
 
 export interface Purpose {
-  /** Programs of this machine that the tests need within → the Debian packages that have them. */
+  /** Maps the host executables that the tests need to the Debian packages that provide them. */
   readonly programs: Readonly<Record<string, string>>;
-  /** A Debian package, and a program of it, that is put into the virtual machine alone: here its servers would start. */
+  /**
+   * A Debian package, and one of its executables, to install only in the virtual machine. On the host, installing it
+   * would start its servers.
+   */
   readonly inside?: { readonly name: string; readonly program: string };
   readonly tests: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
