@@ -16,18 +16,18 @@ const direct = [...Object.keys(dependencies), ...Object.keys(devDependencies)];
 const page = readFileSync(path.join(root, 'docs', 'development', 'dependencies.md'), 'utf8');
 const namedIn = (text: string): string[] => [...text.matchAll(/^\| `([^`]+)` \|/gm)].map(([, name]) => name!);
 
-test('nobody imports against the arrows, and what one place keeps is imported only there', (t) => {
+test('imports follow the allowed directions, and restricted packages are imported only where allowed', (t) => {
   t.true(files.length > 100, 'the sources were found');
   t.deepEqual(files.flatMap(brokenArrows), []);
 });
 
-test('no files and no directories import each other at run time', (t) => {
+test('there are no runtime import cycles between files or directories', (t) => {
   const product = files.filter(({ name }) => !/^(test|bench)\//.test(name));
   t.deepEqual(fileCycles(product), []);
   t.deepEqual(directoryCycles(product), []);
 });
 
-test('a cycle is found through several files, but not through an import of types', (t) => {
+test('import cycles are detected across several files, but not through type-only imports', (t) => {
   const cycle = (last: string) => [
     { name: 'server/a/one.ts', text: "import { x } from '../b/two.js';" },
     { name: 'server/b/two.ts', text: "await import('../c/three.js');" },
@@ -41,11 +41,11 @@ test('a cycle is found through several files, but not through an import of types
   t.deepEqual(directoryCycles(cycle("import type { X } from '../a/one.js';")), []);
 });
 
-test('time, chance and the environment come through ports', (t) => {
+test('time, randomness and the environment are accessed only through ports', (t) => {
   t.deepEqual(files.flatMap(unportedUses), []);
 });
 
-test('a broken arrow, a kept package and a use beside the ports are found', (t) => {
+test('forbidden imports, restricted packages and uses that bypass the ports are detected', (t) => {
   const file = (name: string, text: string) => ({ name, text });
   t.is(brokenArrows(file('schemas/a.ts', "import { x } from '../bus/bus.js';")).length, 1);
   t.is(brokenArrows(file('actors/controllers/a.ts', "import type {\n  X,\n} from '../scheduler/x.js';")).length, 1);
@@ -62,7 +62,7 @@ test('a broken arrow, a kept package and a use beside the ports are found', (t) 
   t.deepEqual(unportedUses(file('runtime/process/clock.ts', 'setTimeout(f)')), []);
 });
 
-test('every package that is imported is a direct dependency', (t) => {
+test('every imported package is a direct dependency', (t) => {
   const imported = new Set(
     files
       .flatMap(({ text }) => importsOf(text))
@@ -79,7 +79,7 @@ test('the package depends on nothing but native code, because the rest is in its
   t.deepEqual(Object.keys(dependencies), ['lmdb']);
 });
 
-test('what runs outside of build and tests is among the dependencies at run time', (t) => {
+test('every package that production code imports is documented as a runtime dependency', (t) => {
   const [, atRunTime] = page.split(/^## /m);
   const atBuildTime = /^(test|bench|tools)\//;
   const imported = files
