@@ -1,4 +1,7 @@
-/** Schedulers that lack one rule each: the product sees objects without the fields that the rule is about. The model must notice every one. */
+/**
+ * Simulates schedulers that each lack one rule, by hiding from the scheduler the fields that the rule depends on. The
+ * model must detect every one.
+ */
 import {
   less,
   type Container,
@@ -56,7 +59,7 @@ const onSpread = (change: (constraint: Constraint) => Constraint): Blindfold =>
 
 const onNode = (change: (node: Node) => Node): Blindfold => ({ node: change });
 
-/** What each takes away. */
+/** Keyed by what each blindfold hides. */
 export const blindfolds: Readonly<Record<string, Blindfold>> = {
   'the cordon': onNode((node) => ({ ...node, spec: { ...node.spec, unschedulable: false } })),
   taints: onNode((node) => ({ ...node, spec: { ...node.spec, taints: [] } })),
@@ -89,7 +92,7 @@ export const blindfolds: Readonly<Record<string, Blindfold>> = {
 
 const isBoundBefore = ({ spec }: Pod): boolean => spec.nodeName !== undefined;
 
-/** Of rules between pods. */
+/** Blindfolds for inter-pod rules. */
 export const companyBlindfolds: Readonly<Record<string, Blindfold>> = {
   'pod affinity': onSpec(withoutAffinity('podAffinity')),
   'pod anti-affinity': onSpec(withoutAffinity('podAntiAffinity')),
@@ -111,7 +114,7 @@ export const companyBlindfolds: Readonly<Record<string, Blindfold>> = {
   },
 };
 
-/** Of what pods mount. */
+/** Blindfolds for volume rules. */
 export const storageBlindfolds: Readonly<Record<string, Blindfold>> = {
   volumes: without('volumes'),
   'volumes of pods that run': {

@@ -1,4 +1,7 @@
-/** The scheduler against the model: see `trial.ts` and test/model/placement.ts. A failure names its seed: `new Story(seed).tell()` repeats it. */
+/**
+ * Checks the scheduler against the model: see `trial.ts` and test/model/placement.ts. A failure reports its seed, and
+ * `new Scenario(seed).tell()` reproduces it.
+ */
 import test from 'ava';
 import { sized } from '../../../../harness/test-size.js';
 import { blindfolds, companyBlindfolds, storageBlindfolds } from './blindfolds.js';
@@ -17,7 +20,7 @@ const VOLUME_REASONS = [
   'persistentvolumeclaim … not found',
 ];
 const SHOWN_MAX = 5;
-/** Each rule's absence shows in far fewer: about 25 cases a seed. */
+/** Each missing rule is detected in far fewer seeds. One seed yields about 25 cases. */
 const SEEDS_TO_NOTICE_MAX = 400;
 
 test(`in ${CASES} cases no pod is bound, left waiting or refused in words other than by the model`, async (t) => {

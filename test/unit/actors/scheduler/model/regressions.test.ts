@@ -1,4 +1,4 @@
-/** What the model's cases found, one line each: kept apart, so that another generator doesn't lose them. */
+/** Bugs that the model tests found, one test each, so that they stay covered if the generator changes. */
 import test from 'ava';
 import { aNode, aPod, Hall } from '../auction/hall.js';
 

@@ -1,4 +1,7 @@
-/** A random story of a cluster in a trial: nodes and what runs there, then waves of new pods, and between them what changes the answers. */
+/**
+ * A random cluster scenario for a trial: nodes and running pods, then waves of new pods, with changes that affect
+ * scheduling between the waves.
+ */
 import { SeededRandom } from '../../../../simulation/world/seeded-random.js';
 import { TIERS } from '../../../../model/cases/constraint-cases.js';
 import { randomAllocatable, randomLabels, randomNode, randomRefusals } from '../../../../model/cases/node-cases.js';
@@ -13,11 +16,11 @@ import { type Family, member, namespaces, randomFamily } from '../../../../model
 import { type Labels, less, type Namespace, type Node, type Pod, type PodSpec } from '../../../../model/objects.js';
 import { type Blindfold, Trial } from './trial.js';
 
-/** What pods do beside finding a place. */
+/** Optional pod behaviors. */
 export interface ScenarioOptions {
-  /** Evict others. */
+  /** Pods preempt others. */
   readonly preempts?: boolean;
-  /** Ask for volumes. */
+  /** Pods use volumes. */
   readonly stores?: boolean;
 }
 
@@ -39,7 +42,7 @@ export class Scenario {
     const random = new SeededRandom(seed, 'placement');
     this.#random = random;
     const poolNodesMax = random.pick([2, 4, 256]);
-    // In half of the stories all is decided before anything is bound, or some of it.
+    // In half of the scenarios bindings are slow, so that decisions are made while some are still in flight.
     const bindTurns = random.chance(0.5) ? () => random.between(0, 60) : undefined;
     this.trial = new Trial({ blindfold, poolNodesMax, preempts, ...(bindTurns ? { bindTurns } : {}) });
   }
@@ -79,7 +82,7 @@ export class Scenario {
     this.trial.storage.put('volumes', randomVolume(this.#random, name, this.#nodeNames()));
   }
 
-  /** Half of those that are bound at once have their volume already. */
+  /** Many claims with immediate binding start out bound to a volume. */
   #addClaim(namespace: string): string {
     const { storage } = this.trial;
     const random = this.#random;
@@ -91,7 +94,7 @@ export class Scenario {
     return claim.metadata.name;
   }
 
-  /** Claims of its own, or that others may have too. */
+  /** Adds volumes to the pod, with a claim of its own or with claims that other pods may share. */
   #mounting(pod: Pod): Pod {
     const random = this.#random;
     if (!this.options.stores || random.chance(0.3)) return pod;
@@ -105,7 +108,7 @@ export class Scenario {
   #family(): Family {
     const random = this.#random;
     const family = randomFamily(random, this.#nodeNames());
-    // A place that is kept while volumes are bound is kept from pods of no higher priority.
+    // Drop priorities: a reservation made while volumes bind holds only against pods of equal or lower priority.
     if (this.options.stores) return { ...family, spec: less(family.spec, 'priority', 'preemptionPolicy') as PodSpec };
     if (!this.options.preempts) return family;
     const spec = less(family.spec, 'preemptionPolicy');
@@ -120,7 +123,7 @@ export class Scenario {
     this.trial.putNode(randomNode(this.#random, `n${++this.#serial}`));
   }
 
-  /** As a DaemonSet's pods, or another scheduler's: whether the rules allow it or not. */
+  /** Adds a running pod regardless of the scheduling rules, as a DaemonSet or another scheduler might. */
   #runAnywhere(): void {
     const random = this.#random;
     const pod = member(random.pick(this.#families), `old${++this.#serial}`);
@@ -176,7 +179,7 @@ export class Scenario {
     this.trial.putPod({ ...pod, spec });
   }
 
-  /** Gone, finished, asked to go, or only called something else. */
+  /** Removes, completes, terminates or relabels the pod. */
   #end(pod: Pod): void {
     const { trial } = this;
     const random = this.#random;

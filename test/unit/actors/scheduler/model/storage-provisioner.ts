@@ -1,4 +1,6 @@
-/** Storage in a trial: what there is, and whoever binds volumes and makes them, once the scheduler has said where. */
+/**
+ * The storage objects of a trial, and a fake that provisions and binds volumes once the scheduler has selected a node.
+ */
 import { HOSTNAME } from '../../../../model/cases/node-cases.js';
 import { boundPair } from '../../../../model/cases/volume-cases.js';
 import { isBound } from '../../../../model/claims.js';
@@ -38,7 +40,7 @@ export class StorageProvisioner {
     return { claims, volumes, classes: this.all('classes'), csiNodes: this.all('csiNodes') };
   }
 
-  /** Answers whether anything was to be done. */
+  /** Returns whether any claim was bound. */
   work(): boolean {
     const open = this.all('claims').filter((claim) => !isBound(claim));
     return open.filter((claim) => this.#serve(claim)).length > 0;
@@ -59,7 +61,7 @@ export class StorageProvisioner {
     this.put('claims', pair.claim);
   }
 
-  /** Reachable from the chosen node alone, where that has a label to say so. */
+  /** Creates a volume that only the selected node can reach, if that node has a hostname label. */
   #make({ spec }: Claim, node: string): Volume {
     const name = `made-${++this.#made}`;
     const host = this.store.of('nodes').get(node)?.metadata.labels?.[HOSTNAME];

@@ -1,6 +1,7 @@
 /**
- * The real auctioneer and bidders beside the truth: the product sees objects through a `Blindfold`, the model judges what it does by the objects themselves.
- * Every bind is judged as it is made, every decline as it is told, and what waits when nothing moves any more.
+ * Runs the real auctioneer and bidders against the model. The scheduler sees objects through a `Blindfold`, and the
+ * model judges its decisions by the unmodified objects. Bindings and declines are checked as they happen, and pending
+ * pods once the cluster has settled.
  */
 import { applyMatchLabelKeys } from '../../../../../schemas/kinds/pod/pod-match-label-keys.js';
 import { type Cluster, hasFinished, less, type Namespace, type Node, type Pod } from '../../../../model/objects.js';
@@ -13,13 +14,17 @@ import { StorageProvisioner } from './storage-provisioner.js';
 export interface TrialOptions {
   readonly blindfold?: Blindfold;
   readonly poolNodesMax?: number;
-  /** Places are kept for pods that others make room for: declines speak of that, and the model doesn't know. */
+  /**
+   * Enables preemption. Failure messages are then not checked, because the model does not know about nominated nodes.
+   */
   readonly preempts?: boolean;
-  /** How many turns of the event loop's microtasks a bind takes. */
+  /** How many microtask turns a binding takes. */
   readonly bindTurns?: () => number;
 }
 
-/** What the product is shown instead: with a rule's fields taken out it is a scheduler without that rule. */
+/**
+ * Changes the objects that the scheduler sees. Removing the fields of a rule simulates a scheduler without that rule.
+ */
 export interface Blindfold {
   readonly node?: (node: Node) => Node;
   readonly pod?: (pod: Pod) => Pod;
@@ -30,14 +35,14 @@ const MESSAGE = /^0\/(\d+) nodes are available: (.*?)\.(?: (?:no new claims to d
 
 const keyOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
 
-/** Wherever it is kept a place. */
+/** Returns the pod without the node that is reserved for it. */
 const free = (pod: Pod): Pod => ({ ...pod, spec: less(pod.spec, 'nodeName') as Pod['spec'] });
 
 export class Trial {
   readonly violations: string[] = [];
   /** How many declines gave each reason. */
   readonly declines = new Map<string, number>();
-  /** Decisions that were judged. */
+  /** The number of decisions that were checked. */
   cases = 0;
   bound = 0;
   evictions = 0;
@@ -49,9 +54,9 @@ export class Trial {
   readonly #pods = new Map<string, Pod>();
   readonly #namespaces = new Map<string, Namespace>();
   readonly #leaving = new Set<string>();
-  /** Given a place, and not bound yet. */
+  /** Keys of pods that were awarded a node but are not yet bound. */
   readonly #unbound = new Set<string>();
-  /** Decided, by uid, and not judged yet. */
+  /** Awards that are not yet checked, by pod UID. */
   readonly #awarded = new Map<string, { readonly key: string; readonly node: string }>();
 
   constructor({ blindfold = {}, poolNodesMax, preempts = false, bindTurns }: TrialOptions = {}) {
@@ -85,7 +90,10 @@ export class Trial {
     await this.settle();
   }
 
-  /** Until nothing moves: as long as back-off lasts, far less than until everything is looked at again anyway. */
+  /**
+   * Runs until the cluster has settled: long enough for backoff to expire, but far shorter than the periodic retry of
+   * all pods.
+   */
   async settle(): Promise<void> {
     await this.#settleStorage();
     for (let waitedMs = 0; waitedMs < 2 * BACK_OFF_MAX_MS && this.waiting.length > 0; waitedMs += BACK_OFF_MAX_MS / 4) {
@@ -103,7 +111,7 @@ export class Trial {
     while (this.storage.work());
   }
 
-  // The truth.
+  // The true state of the cluster, without the blindfold.
 
   get cluster(): Cluster {
     return {
@@ -133,12 +141,12 @@ export class Trial {
     this.#show('namespaces', namespace);
   }
 
-  /** New, or changed. */
+  /** Creates or updates a pod. */
   putPod(pod: Pod): void {
     const key = keyOf(pod);
     this.#pods.set(key, pod);
     const shown = structuredClone(this.#blindfold.pod?.(pod) ?? pod);
-    applyMatchLabelKeys(shown); // As at its creation.
+    applyMatchLabelKeys(shown); // As on pod creation.
     const known = (this.#hall.store.of('pods').get(key)?.['status'] ?? {}) as object;
     this.#show('pods', { ...shown, status: { ...known, ...shown.status } });
   }
@@ -152,7 +160,7 @@ export class Trial {
     this.#hall.store.put(type, object);
   }
 
-  // What the product does.
+  // Observes the writes of the scheduler.
 
   #podChanged(key: string, before: any, after: any): void {
     const node = after?.status?.nominatedNodeName;
@@ -166,7 +174,7 @@ export class Trial {
     this.#unbound.delete(key);
   }
 
-  /** While its volumes are bound there, a pod counts as if it ran there. */
+  /** While its volumes are being bound, a pod counts as running on its nominated node. */
   #kept(key: string, node: string | undefined): void {
     this.#judgeAwards();
     const pod = this.#pods.get(key)!;
@@ -184,7 +192,7 @@ export class Trial {
     return this.#hall.store.of('pods').get(keyOf(pod))!['status'];
   }
 
-  /** By the product, or by the story, for which it is no news. */
+  /** Checks an eviction by the scheduler. Pods that the scenario deleted are already terminating and are skipped. */
   #evicted(key: string): void {
     const pod = this.#pods.get(key)!;
     if (pod.metadata.deletionTimestamp) return;
@@ -197,17 +205,20 @@ export class Trial {
     this.#leaving.add(key);
   }
 
-  /** What an agent does with pods that are asked to go. */
+  /** Removes evicted pods, as a node agent would. */
   #endEvicted(): void {
     for (const key of this.#leaving) this.removePod(this.#pods.get(key)!);
     this.#leaving.clear();
   }
 
-  /** Awards go to each pool's bidder together, so their order is not told: there must be one in which each is allowed after those before it. */
+  /**
+   * Awards go to the bidders of all pools at once, so their order is unknown. There must be an order in which each
+   * award is valid after the earlier ones.
+   */
   #judgeAwards(): void {
     const left = new Map(this.#awarded);
     this.#awarded.clear();
-    // Of equal pods one may get the place that was kept for the other.
+    // One of two identical pods may get the node that was reserved for the other.
     for (const { key } of left.values()) this.#pods.set(key, free(this.#pods.get(key)!));
     for (;;) {
       const allowed = [...left].find(([, award]) => this.#whyNot(award).length === 0);
@@ -258,7 +269,7 @@ export class Trial {
     }
   }
 
-  /** When all is quiet: nothing waits for which there is a node, and what waits was told why. */
+  /** Checks a settled cluster: no pending pod fits a node, and every pending pod is marked Unschedulable. */
   judgeWaiting(): void {
     this.#judgeAwards();
     const { cluster } = this;

@@ -123,7 +123,10 @@ interface Size {
   readonly memory: number;
 }
 
-/** Best fit, the largest first: the bin that has the least left afterwards. Answers what is placed. */
+/**
+ * Best-fit decreasing: puts each item, largest first, into the bin that has the least space left afterwards. Returns
+ * the items that were placed.
+ */
 function bestFitDecreasing(items: readonly Size[], bins: number, bin: Size): Size[] {
   const left = Array.from({ length: bins }, () => ({ ...bin }));
   const share = ({ cpu, memory }: Size) => cpu / bin.cpu + memory / bin.memory;
@@ -149,7 +152,7 @@ for (const seed of [1, 2, 3]) {
     const bin = { cpu: 4000, memory: 8192 };
     const sizes = Array.from({ length: 400 }, () => ({ cpu: between(1, 20) * 100, memory: between(1, 20) * 200 }));
     const hall = await open(PACKER, ...Array.from({ length: 40 }, (_, i) => aNode(`n${i}`)));
-    // In waves: who comes later finds what the earlier left.
+    // Pods arrive in waves, so later ones get only the capacity that earlier ones left.
     for (let i = 0; i < sizes.length; i += 50) {
       const wave = sizes
         .slice(i, i + 50)

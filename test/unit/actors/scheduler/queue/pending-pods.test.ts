@@ -77,7 +77,7 @@ test('a pod rests 1 s after its first failure, 2 s after the second, and never m
   const { pending, fail, pass } = start();
   const pod = waiting('pod');
   pending.add(pod);
-  pending.add(waiting('other', { size: 7 })); // There is something else to do.
+  pending.add(waiting('other', { size: 7 })); // Keeps the queue from being idle.
   for (const restMs of [1, 2, 4, 8, 10, 10].map((seconds) => seconds * 1000)) {
     fail(pod);
     pending.wake(cause.podRemoved);
