@@ -11,7 +11,7 @@ const aPod = (requests: any, held: any, conditions: any[] = []): any => ({
 const cpuOf = (pod: any) => podRequestOf(withEffectiveRequests(pod)).cpuMillis;
 const infeasible = [{ type: 'PodResizePending', status: 'True', reason: 'Infeasible' }];
 
-test('a pod that is not being resized stays the same object', (t) => {
+test('a pod that is not being resized is returned unchanged', (t) => {
   const same = { allocatedResources: { cpu: '1' }, resources: { requests: { cpu: '1' } } };
   for (const pod of [
     aPod({ cpu: '1' }, same),
@@ -21,7 +21,7 @@ test('a pod that is not being resized stays the same object', (t) => {
     t.is(withEffectiveRequests(pod), pod);
 });
 
-test('while it shrinks a pod counts with what it still has, while it grows with what it asks for', (t) => {
+test('during a resize, a pod counts with the larger of its requested and its current resources', (t) => {
   t.is(cpuOf(aPod({ cpu: '500m' }, { allocatedResources: { cpu: '1' } })), 1000);
   t.is(
     cpuOf(aPod({ cpu: '500m' }, { allocatedResources: { cpu: '500m' }, resources: { requests: { cpu: '2' } } })),
@@ -30,7 +30,7 @@ test('while it shrinks a pod counts with what it still has, while it grows with 
   t.is(cpuOf(aPod({ cpu: '3' }, { allocatedResources: { cpu: '1' }, resources: { requests: { cpu: '1' } } })), 3000);
 });
 
-test('a resize that the node can never grant counts with what the pod has', (t) => {
+test('during an infeasible resize, a pod counts with its current resources', (t) => {
   const held = { allocatedResources: { cpu: '1' }, resources: { requests: { cpu: '1500m' } } };
   t.is(cpuOf(aPod({ cpu: '64' }, held, infeasible)), 1500);
 });

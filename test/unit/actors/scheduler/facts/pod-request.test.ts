@@ -11,7 +11,7 @@ const repelling = (more?: any) => ({
   affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term(more)] } },
 });
 
-test('labels matter to a pod that selects by them, and no others', (t) => {
+test('labels affect the class of a pod only if the pod selects by them', (t) => {
   const classOf = (labels: any, spec?: any, namespace?: string) =>
     podRequestOf(labelled(labels, spec, namespace)).class;
   t.is(classOf({ app: 'x' }), classOf({ app: 'y' }, {}, 'other'));
@@ -20,14 +20,14 @@ test('labels matter to a pod that selects by them, and no others', (t) => {
   t.not(classOf({ app: 'x' }, repelling()), classOf({ app: 'x' }, repelling(), 'other'));
 });
 
-test('a pod that is relabelled has the request of its new labels', (t) => {
+test('the request of a relabelled pod has the new labels', (t) => {
   const pod = labelled({ app: 'x' }, repelling());
   t.deepEqual(podRequestOf(pod).self, { namespace: 'default', labels: { app: 'x' } });
   const relabelled = { ...pod, metadata: { ...pod.metadata, labels: { app: 'y' } } };
   t.deepEqual(podRequestOf(relabelled).self?.labels, { app: 'y' });
 });
 
-test('a term that names no namespaces means the own one; with a selector of namespaces only what it selects', (t) => {
+test('a term defaults to the namespace of its pod only without namespaces and namespaceSelector', (t) => {
   const namespaces = (more?: any) =>
     podRequestOf(labelled({}, repelling(more))).podAntiAffinity!.required[0]!.namespaces;
   t.deepEqual(namespaces(), ['default']);
@@ -36,7 +36,7 @@ test('a term that names no namespaces means the own one; with a selector of name
   t.deepEqual(namespaces({ namespaces: ['a'], namespaceSelector: {} }), ['a']);
 });
 
-test('claims are named by the pod, ephemeral ones after it', (t) => {
+test('a request lists the PVCs of the pod, with ephemeral ones named after the pod', (t) => {
   const volumes = [
     { name: 'data', persistentVolumeClaim: { claimName: 'mine' } },
     { name: 'scratch', ephemeral: {} },

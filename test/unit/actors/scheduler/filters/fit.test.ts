@@ -10,7 +10,7 @@ const withContainers = (containers: any[], initContainers: any[] = [], more: any
 });
 const asks = (cpu: string, more: any = {}) => ({ name: 'c', resources: { requests: { cpu } }, ...more });
 
-test('init containers need their maximum, sidecars are added to everything after them, overhead on top', (t) => {
+test('init containers count by their maximum, sidecars add to later containers, and overhead is added', (t) => {
   const cpu = (pod: any) => podRequestOf(pod).cpuMillis;
   const sidecar = (amount: string) => asks(amount, { restartPolicy: 'Always' });
   t.is(cpu(withContainers([asks('1'), asks('500m')])), 1500);
@@ -20,7 +20,7 @@ test('init containers need their maximum, sidecars are added to everything after
   t.is(cpu(withContainers([asks('1')], [], { overhead: { cpu: '250m' } })), 1250);
 });
 
-test('equal pods share one request', (t) => {
+test('identical pods share one request object', (t) => {
   const [a, b] = [withContainers([asks('1')]), withContainers([asks('1')])];
   t.is(podRequestOf(a), podRequestOf(b));
 });
@@ -34,7 +34,7 @@ test('tolerations match by key, value, effect and operator', (t) => {
   t.false(isTolerated(taint, [{ key: 'gpu', operator: 'Exists', effect: 'NoExecute' }]));
 });
 
-test('affinity terms: all expressions of a term, an empty term nothing', (t) => {
+test('a node selector term requires all its expressions, and an empty term matches nothing', (t) => {
   const node = nodeFacts(aNode('n1', { labels: { zone: 'a', cores: '8' } }) as never);
   const term = (...matchExpressions: any[]) => matchesTerm({ matchExpressions }, node);
   t.true(term({ key: 'zone', operator: 'In', values: ['a', 'b'] }, { key: 'cores', operator: 'Gt', values: ['4'] }));

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { aNode, aPod, Hall } from '../auction/hall.js';
 
-test('a pod that needs what only some agents can do waits for a node that declares it', async (t) => {
+test('a pod that needs an optional node feature waits for a node that declares it', async (t) => {
   const hall = new Hall();
   hall.put('nodes', aNode('n1'));
   await hall.auctioneer.start();

@@ -23,7 +23,7 @@ const SHOWN_MAX = 5;
 /** Each missing rule is detected in far fewer seeds. One seed yields about 25 cases. */
 const SEEDS_TO_NOTICE_MAX = 400;
 
-test(`in ${CASES} cases no pod is bound, left waiting or refused in words other than by the model`, async (t) => {
+test(`in ${CASES} cases, every binding, pending pod and failure message agrees with the model`, async (t) => {
   const violations: string[] = [];
   const declines = new Map<string, number>();
   let [cases, bound] = [0, 0];
@@ -38,7 +38,7 @@ test(`in ${CASES} cases no pod is bound, left waiting or refused in words other 
   t.deepEqual(violations.slice(0, SHOWN_MAX), []);
   t.true(
     bound > cases * 0.3 && bound < cases * 0.7,
-    `${bound} of ${cases} cases were bound: both answers must be common`,
+    `${bound} of ${cases} cases were bound: both outcomes must be common`,
   );
   t.deepEqual(
     [...declines].filter(([, pods]) => pods < CASES / sized({ short: 200, long: 100 })),
@@ -47,7 +47,7 @@ test(`in ${CASES} cases no pod is bound, left waiting or refused in words other 
   t.log(`${cases} cases, ${bound} bound; ${[...declines].map(([reason, pods]) => `${pods} × ${reason}`).join(', ')}`);
 });
 
-test('where pods make room for others, none is evicted for nobody, none bound where it may not be, and none waits beside its place', async (t) => {
+test('with preemption, no eviction lacks a preemptor, no binding is invalid, and no pod that fits waits', async (t) => {
   const violations: string[] = [];
   let [bound, evictions] = [0, 0];
   for (let seed = 1; bound < BOUND_WITH_EVICTIONS; seed++) {
@@ -61,7 +61,7 @@ test('where pods make room for others, none is evicted for nobody, none bound wh
   t.true(evictions > bound / 50, `${evictions} evictions for ${bound} pods`);
 });
 
-test('where pods ask for volumes, each goes where these can be, and is told why it waits', async (t) => {
+test('pods with volumes are bound where the volumes are usable, or report why they are pending', async (t) => {
   const violations: string[] = [];
   const declines = new Set<string>();
   let bound = 0;
@@ -82,13 +82,13 @@ const blind = [
   ...Object.entries(storageBlindfolds).map((entry) => [...entry, { stores: true }] as const),
 ];
 for (const [what, blindfold, options] of blind) {
-  test(`a scheduler that doesn't see ${what} is noticed`, async (t) => {
+  test(`the model detects a scheduler that ignores ${what}`, async (t) => {
     for (let seed = 1; seed <= SEEDS_TO_NOTICE_MAX; seed++) {
       const { violations } = await new Scenario(seed, blindfold, options).tell();
       if (violations.length === 0) continue;
       t.log(`seed ${seed}: ${violations[0]!.split('\n')[0]}`);
       return t.pass();
     }
-    t.fail(`nothing showed in ${SEEDS_TO_NOTICE_MAX} seeds`);
+    t.fail(`no violation in ${SEEDS_TO_NOTICE_MAX} seeds`);
   });
 }

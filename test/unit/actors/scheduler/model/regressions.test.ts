@@ -12,7 +12,7 @@ const open = async (...nodes: any[]) => {
   return hall;
 };
 
-test("a label's name that every object inherits is a label of those nodes only that were given it", async (t) => {
+test('a label key that is a property of Object.prototype matches only nodes that have the label', async (t) => {
   const hall = await open(aNode('n1'));
   const wants = (operator: string) => ({
     affinity: {
@@ -28,7 +28,7 @@ test("a label's name that every object inherits is a label of those nodes only t
   t.deepEqual([hall.pod('has').spec.nodeName, hall.pod('lacks').spec.nodeName], [undefined, 'n1']);
 });
 
-test('a pod that waits for an even spread is woken when one that counted is asked to go', async (t) => {
+test('a pod blocked by topology spread is requeued when a counted pod starts terminating', async (t) => {
   const hall = await open(zoned('n1', 'z1'), aNode('n2', { labels: { [ZONE]: 'z2' }, allocatable: { cpu: '0' } }));
   const spread = {
     topologySpreadConstraints: [

@@ -23,7 +23,7 @@ const going = (hall: Hall) =>
     .filter(({ metadata }) => metadata.deletionTimestamp)
     .map(({ metadata }) => metadata.name);
 
-test('the place is written down before its victim goes, the victim is told why, and the pod gets the place', async (t) => {
+test('the node is nominated before the victim is evicted with an event, and the preemptor is then bound', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', running('low', 'n1', '3'));
   hall.put('pods', urgent('high', '2'));
@@ -41,13 +41,13 @@ test('the place is written down before its victim goes, the victim is told why, 
       return reason === 'Preempted' && involved.name === 'low' && message === 'Preempted by pod uid-high on node n1';
     }),
   );
-  t.is(hall.pod('high').spec.nodeName, undefined, 'it waits for the end of its victim');
+  t.is(hall.pod('high').spec.nodeName, undefined, 'the preemptor waits for its victim to terminate');
   hall.store.remove('pods', 'default/low');
   await hall.settle();
   t.is(hall.pod('high').spec.nodeName, 'n1');
 });
 
-test('what is kept for a pod is not given to another of no higher priority', async (t) => {
+test('capacity reserved for a nominated pod is not given to a pod of equal or lower priority', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', running('low', 'n1', '3'));
   hall.put('pods', urgent('high', '3'));
@@ -55,7 +55,7 @@ test('what is kept for a pod is not given to another of no higher priority', asy
   t.is(hall.pod('high').status.nominatedNodeName, 'n1');
   hall.put('pods', aPod('small', { cpu: '1' }), urgent('equal', '1'));
   await hall.settle();
-  t.deepEqual(hall.perNode(), { n1: 1, '': 3 }, 'a core is free, but only until the place is taken');
+  t.deepEqual(hall.perNode(), { n1: 1, '': 3 }, 'the free core is reserved for the nominated pod');
   hall.store.remove('pods', 'default/low');
   await hall.settle();
   t.deepEqual(hall.perNode(), { n1: 2, '': 1 });
@@ -63,7 +63,7 @@ test('what is kept for a pod is not given to another of no higher priority', asy
   t.is(hall.pod('equal').spec.nodeName, 'n1');
 });
 
-test('nobody is preempted by a pod of equal priority, by one that never preempts, or where it would not help', async (t) => {
+test('there is no preemption at equal priority, with preemptionPolicy Never, or if it would not help', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2', { taints: [{ key: 'a', effect: 'NoSchedule' }] }));
   hall.put('pods', running('low', 'n1', '3', { priority: 5 }));
   hall.put(
@@ -84,7 +84,7 @@ test('nobody is preempted by a pod of equal priority, by one that never preempts
   t.regex(scheduled(hall.pod('equal')).message, none);
 });
 
-test('the least important victims are chosen, then the fewest, then the youngest', async (t) => {
+test('preemption prefers the lowest-priority victims, then the fewest, then the most recently started', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'), aNode('n3'));
   hall.put(
     'pods',
@@ -107,7 +107,7 @@ test('the least important victims are chosen, then the fewest, then the youngest
   t.deepEqual(going(youngest), ['new']);
 });
 
-test('no more go than must, and the more important ones stay', async (t) => {
+test('only as many pods as necessary are preempted, lowest priority first', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put(
     'pods',
@@ -121,7 +121,7 @@ test('no more go than must, and the more important ones stay', async (t) => {
   t.deepEqual(going(hall).sort(), ['b', 'c']);
 });
 
-test('pods that a disruption budget keeps are spared where others could go, and go where none could', async (t) => {
+test('pods protected by a PodDisruptionBudget are preempted only if there are no other victims', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'));
   const budget = {
     apiVersion: 'policy/v1',
@@ -135,13 +135,13 @@ test('pods that a disruption budget keeps are spared where others could go, and 
   hall.put('pods', running('kept', 'n1', '4', { labels }), running('free', 'n2', '4', { priority: 9 }));
   hall.put('pods', urgent('first', '4'));
   await hall.settle();
-  t.deepEqual(going(hall), ['free'], 'though it is the more important one');
+  t.deepEqual(going(hall), ['free'], 'the unprotected pod is preempted despite its higher priority');
   hall.put('pods', urgent('second', '4'));
   await hall.settle();
   t.deepEqual(going(hall).sort(), ['free', 'kept']);
 });
 
-test('many pods at once each get a place of their own, and only as many victims go as are needed', async (t) => {
+test('concurrent preemptors each get their own capacity, with no more victims than needed', async (t) => {
   const nodes = Array.from({ length: 5 }, (_, i) => aNode(`n${i}`));
   const hall = await open(...nodes);
   for (let i = 0; i < 5; i++) for (let k = 0; k < 4; k++) hall.put('pods', running(`low-${i}-${k}`, `n${i}`, '1'));
@@ -160,7 +160,7 @@ test('many pods at once each get a place of their own, and only as many victims 
   }
 });
 
-test('while its victims go a pod asks for no others, however often room is freed elsewhere', async (t) => {
+test('a pod preempts no further pods while its victims terminate, even if capacity is freed elsewhere', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'));
   hall.put('pods', running('a', 'n1', '4'), running('b', 'n2', '3'), running('c', 'n2', '1'));
   hall.put('pods', urgent('high', '4'));
@@ -177,7 +177,7 @@ test('while its victims go a pod asks for no others, however often room is freed
   t.is(hall.pod('high').status.nominatedNodeName, 'n1');
 });
 
-test('a place that is lost is given up: the pod preempts elsewhere, or its nomination is cleared', async (t) => {
+test('a pod that loses its nominated node preempts elsewhere, or its nomination is cleared', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'));
   hall.put('pods', running('a', 'n1', '4'), running('b', 'n2', '4', { priority: 5 }));
   hall.put('pods', urgent('high', '4'));
@@ -196,7 +196,7 @@ test('a place that is lost is given up: the pod preempts elsewhere, or its nomin
   t.is(hall.pod('high').status.nominatedNodeName, undefined);
 });
 
-test('nobody else has to go when the last victim leaves while the pod is declined because of it', async (t) => {
+test('no further pod is preempted if the last victim is removed while a bid is being declined', async (t) => {
   const hall = await openWith(new Hall(undefined, 1), aNode('n1'));
   hall.put('pods', running('a', 'n1', '2'), running('b', 'n1', '2'));
   hall.put('pods', urgent('high', '4'));
@@ -215,7 +215,7 @@ test('nobody else has to go when the last victim leaves while the pod is decline
   t.is(hall.pod('high').spec.nodeName, 'n1');
 });
 
-test('a victim that cannot end, because its node is dead, keeps nobody from preempting elsewhere', async (t) => {
+test('a victim stuck terminating on an unreachable node does not block preemption elsewhere', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'));
   hall.put('pods', running('a', 'n1', '4'), running('b', 'n2', '4', { priority: 5 }));
   hall.put('pods', urgent('high', '4'));
@@ -228,7 +228,7 @@ test('a victim that cannot end, because its node is dead, keeps nobody from pree
   t.deepEqual(going(hall), ['a', 'b']);
 });
 
-test('a higher priority takes a place that was kept for a lower one, whose nomination is cleared', async (t) => {
+test('a higher-priority pod takes over the nominated node of a lower one, whose nomination is cleared', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', running('low', 'n1', '4'));
   hall.put('pods', aPod('middle', { cpu: '4' }, { priority: 10 }));
@@ -243,7 +243,7 @@ test('a higher priority takes a place that was kept for a lower one, whose nomin
   t.is(hall.pod('high').spec.nodeName, 'n1');
 });
 
-test("a pod that another's anti-affinity keeps away preempts it, and only it", async (t) => {
+test('a pod preempts only the pod that conflicts with its anti-affinity', async (t) => {
   const term = { labelSelector: { matchLabels: { app: 'web' } }, topologyKey: 'kubernetes.io/hostname' };
   const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
   const hall = await open(aNode('n1'));

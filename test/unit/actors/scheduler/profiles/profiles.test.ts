@@ -30,7 +30,7 @@ const nodesOf = (hall: Hall, prefix: string) =>
   );
 const message = (pod: any) => pod.status.conditions?.[0]?.message;
 
-test("each profile scores its own pods: one spreads them, the other fills a node first, and each one's events are its own", async (t) => {
+test('each profile scores its own pods and emits events under its own scheduler name', async (t) => {
   const nodes = Array.from({ length: 4 }, (_, i) => aNode(`n${i}`));
   const hall = await open(`{schedulerName: default-scheduler}, ${PACKER}`, ...nodes);
   hall.put('pods', ...Array.from({ length: 4 }, (_, i) => aPod(`wide-${i}`, { cpu: '100m' })));
@@ -42,7 +42,7 @@ test("each profile scores its own pods: one spreads them, the other fills a node
   t.deepEqual([...new Set(hall.events.map(({ component }) => component))], ['default-scheduler', 'packer']);
 });
 
-test('pods of a scheduler that no profile serves are left alone, without a word', async (t) => {
+test('pods whose schedulerName matches no profile get no binding, condition or event', async (t) => {
   const hall = await open(PACKER, aNode('n1'));
   hall.put('pods', aPod('a', {}, by('default-scheduler')), aPod('b', {}, by('foreign')), aPod('c', {}, by('packer')));
   await hall.settle();
@@ -54,7 +54,7 @@ test('pods of a scheduler that no profile serves are left alone, without a word'
   t.is(hall.events.length, 1);
 });
 
-test('a filter that a profile has off refuses none of its pods, and all of the others', async (t) => {
+test('a filter that one profile disables still applies to the other profiles', async (t) => {
   const tainted = aNode('n1', { taints: [{ key: 'a', effect: 'NoSchedule' }] });
   const off = '{schedulerName: bold, plugins: {filter: {disabled: [{name: TaintToleration}]}}}';
   const hall = await open(`{schedulerName: default-scheduler}, ${off}`, tainted);
@@ -64,7 +64,7 @@ test('a filter that a profile has off refuses none of its pods, and all of the o
   t.true(message(hall.pod('shy')).startsWith('0/1 nodes are available: 1 node(s) had untolerated taint(s).'));
 });
 
-test("a profile's own affinity keeps its pods to some nodes, and says so where there are none", async (t) => {
+test('addedAffinity restricts the pods of a profile to matching nodes, and is reported if none match', async (t) => {
   const only = (pool: string) => `{schedulerName: ${pool}, pluginConfig: [{name: NodeAffinity, args: {addedAffinity:
     {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms:
       [{matchExpressions: [{key: pool, operator: In, values: [${pool}]}]}]}}}}]}`;
@@ -79,7 +79,7 @@ test("a profile's own affinity keeps its pods to some nodes, and says so where t
   );
 });
 
-test('an extended resource that a profile overlooks may be asked for beyond what nodes have', async (t) => {
+test('an extended resource that a profile ignores is not checked against node capacity', async (t) => {
   const profile = (name: string, args: string) =>
     `{schedulerName: ${name}, pluginConfig: [{name: NodeResourcesFit, args: ${args}}]}`;
   const hall = await open(
@@ -100,7 +100,7 @@ test('an extended resource that a profile overlooks may be asked for beyond what
   );
 });
 
-test('a pod goes where its large image already is, and elsewhere where it is not', async (t) => {
+test('ImageLocality prefers the node that already has the large image of a pod', async (t) => {
   const having = (name: string, image: string) => {
     const node: any = aNode(name);
     node.status.images = [{ names: [image], sizeBytes: 900 * 2 ** 20 }];
@@ -146,7 +146,7 @@ const sum = (sizes: readonly Size[]) =>
   sizes.reduce((a, b) => ({ cpu: a.cpu + b.cpu, memory: a.memory + b.memory }), { cpu: 0, memory: 0 });
 
 for (const seed of [1, 2, 3]) {
-  test(`packing by MostAllocated fills at least 95 % of what an offline packer fills (seed ${seed})`, async (t) => {
+  test(`MostAllocated packs at least 95% of what an offline packer does (seed ${seed})`, async (t) => {
     const random = new SeededRandom(seed);
     const between = (low: number, high: number) => low + Math.floor(random.next() * (high - low + 1));
     const bin = { cpu: 4000, memory: 8192 };
@@ -165,7 +165,7 @@ for (const seed of [1, 2, 3]) {
     const offline = sum(bestFitDecreasing(sizes, 40, bin));
     const filled = (placed.cpu / offline.cpu + placed.memory / offline.memory) / 2;
     t.log(`${(filled * 100).toFixed(1)} %`);
-    t.true(offline.cpu / (40 * bin.cpu) > 0.9, 'the pods must be more than the nodes take');
+    t.true(offline.cpu / (40 * bin.cpu) > 0.9, 'the pods must request more than the nodes can hold');
     t.true(filled >= 0.95, `${filled}`);
   });
 }
@@ -191,7 +191,7 @@ const inZone = (hall: Hall, app: string, zone: string): number =>
   ).length;
 const many = (count: number, make: (i: number) => any) => Array.from({ length: count }, (_, i) => make(i));
 
-test('pods of a ReplicaSet or a Service without constraints of their own are spread over zones, others are not', async (t) => {
+test('default topology spread applies only to pods of a ReplicaSet or a Service', async (t) => {
   const hall = await open('{schedulerName: default-scheduler}', ...zoned('a', 'b', 'b', 'b', 'b', 'b'));
   hall.store.put(
     'replicasets.apps' as never,
@@ -215,10 +215,10 @@ test('pods of a ReplicaSet or a Service without constraints of their own are spr
   await hall.settle();
   t.is(inZone(hall, 'web', 'a'), 6);
   t.is(inZone(hall, 'db', 'a'), 6);
-  t.is(inZone(hall, 'own', 'a'), 0, 'by room alone: the node of zone a has more than the others');
+  t.is(inZone(hall, 'own', 'a'), 0, 'scored by free capacity alone, and the node in zone a already has the most pods');
 });
 
-test('default constraints of a profile hold where they are hard', async (t) => {
+test('DoNotSchedule default constraints of a profile are enforced', async (t) => {
   const spread = `{schedulerName: default-scheduler, pluginConfig: [{name: PodTopologySpread, args: {defaultingType: List,
     defaultConstraints: [{maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule}]}}]}`;
   const [inA, inB] = zoned('a', 'b');
@@ -236,7 +236,7 @@ test('default constraints of a profile hold where they are hard', async (t) => {
   t.is(hall.pod('free').spec.nodeName, 'n0');
 });
 
-test('pods of a profile without preemption drive out nobody', async (t) => {
+test('pods of a profile without DefaultPreemption preempt no pods', async (t) => {
   const peaceful = '{schedulerName: peaceful, plugins: {postFilter: {disabled: [{name: DefaultPreemption}]}}}';
   const hall = await open(`{schedulerName: default-scheduler}, ${peaceful}`, aNode('n1'));
   const asking = (name: string, schedulerName: string, priority: number) =>

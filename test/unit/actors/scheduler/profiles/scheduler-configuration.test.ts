@@ -21,7 +21,7 @@ const problems = (yaml: string, head = HEAD): readonly string[] => {
 const args = (name: string, yaml: string) => `profiles: [{pluginConfig: [{name: ${name}, args: ${yaml}}]}]`;
 const ARGS = 'profiles[0].pluginConfig[0].args';
 
-test('an empty configuration is the default one: the plug-ins, weights and back-off of Kubernetes', (t) => {
+test('an empty configuration gives the default plugins, weights and backoff of Kubernetes', (t) => {
   t.deepEqual(read(''), defaultConfiguration);
   t.deepEqual(only('profiles: [{schedulerName: mine}]'), { ...defaultProfile, schedulerName: 'mine' });
   t.deepEqual(defaultProfile.scores, {
@@ -35,7 +35,7 @@ test('an empty configuration is the default one: the plug-ins, weights and back-
   });
 });
 
-test('a real configuration of two profiles says what each changes', (t) => {
+test('a realistic configuration with two profiles is parsed into their overrides', (t) => {
   const { profiles, podInitialBackoffMs, podMaxBackoffMs } = read(`
 leaderElection: {leaderElect: true}
 clientConnection: {kubeconfig: /etc/kubernetes/scheduler.conf}
@@ -83,7 +83,7 @@ profiles:
   });
 });
 
-test('a star disables all the defaults of a point, and what is enabled beside it stays', (t) => {
+test('a wildcard disables all default plugins of an extension point, but not explicitly enabled ones', (t) => {
   const { scores, filters } = only(
     'profiles: [{plugins: {score: {disabled: [{name: "*"}], enabled: [{name: ImageLocality, weight: 4}]}}}]',
   );
@@ -96,7 +96,7 @@ test('a star disables all the defaults of a point, and what is enabled beside it
   t.false(all.preempts);
 });
 
-test('arguments of every plug-in that has some come out', (t) => {
+test('the arguments of every configurable plugin are parsed', (t) => {
   const profile = only(`profiles:
 - pluginConfig:
   - {name: NodeResourcesBalancedAllocation, args: {resources: [{name: cpu, weight: 1}, {name: memory, weight: 1}, {name: gpu}]}}
@@ -150,43 +150,43 @@ test('arguments of every plug-in that has some come out', (t) => {
 const refusals: readonly (readonly [what: string, yaml: string, ...lines: string[]])[] = [
   ['an unknown field', 'profile: []', 'strict decoding error: unknown field "profile"'],
   [
-    'an unknown field far down',
+    'an unknown nested field',
     args('NodeResourcesFit', '{scoringStrategy: {type: LeastAllocated, resource: []}}'),
     `strict decoding error: unknown field "${ARGS}.scoringStrategy.resource"`,
   ],
   ['a wrong type', 'profiles: {}', 'profiles: Invalid value: {}: must be a list'],
   [
-    'an unknown plug-in',
+    'an unknown plugin',
     'profiles: [{plugins: {score: {enabled: [{name: Nodeaffinity}]}}}]',
     'profiles[0].plugins.score.enabled[0]: ScorePlugin "Nodeaffinity" does not exist',
   ],
   [
-    'an unknown plug-in among the disabled',
+    'an unknown disabled plugin',
     'profiles: [{plugins: {multiPoint: {disabled: [{name: ImageLocal}]}}}]',
     'profiles[0].plugins.multiPoint.disabled[0]: plugin "ImageLocal" does not exist',
   ],
   [
-    'arguments of an unknown plug-in',
+    'arguments of an unknown plugin',
     args('Coscheduling', '{}'),
     'profiles[0].pluginConfig[0]: plugin "Coscheduling" does not exist',
   ],
   [
-    'a plug-in where it has no say',
+    'a plugin at an extension point that it does not implement',
     'profiles: [{plugins: {score: {enabled: [{name: NodeName}]}}}]',
     'profiles[0].plugins.score.enabled[0]: plugin "NodeName" does not extend ScorePlugin plugin',
   ],
   [
-    'a plug-in twice',
+    'a duplicate plugin',
     'profiles: [{plugins: {score: {enabled: [{name: ImageLocality}, {name: ImageLocality}]}}}]',
     'profiles[0].plugins.score.enabled[1]: plugin "ImageLocality" already registered as "ScorePlugin"',
   ],
   [
-    'a plug-in that Kubernetes has removed',
+    'a plugin that Kubernetes has removed',
     'profiles: [{plugins: {filter: {enabled: [{name: EBSLimits}]}}}]',
     'profiles[0].plugins.filter.enabled[0]: Invalid value: "EBSLimits": was invalid in version "kubescheduler.config.k8s.io/v1" (KubeSchedulerConfiguration is version "kubescheduler.config.k8s.io/v1")',
   ],
   [
-    'a plug-in that Troupe lacks',
+    'a plugin that Troupe does not support',
     'profiles: [{plugins: {multiPoint: {enabled: [{name: DynamicResources}]}}}]',
     'profiles[0].plugins.multiPoint.enabled[0]: plugin "DynamicResources" is not supported',
   ],
@@ -196,12 +196,12 @@ const refusals: readonly (readonly [what: string, yaml: string, ...lines: string
     'profiles[0].plugins.score.enabled[0].weight: Invalid value: -1: not in valid range [1, 2147483647]',
   ],
   [
-    'a weight that is no whole number',
+    'a fractional weight',
     'profiles: [{plugins: {score: {enabled: [{name: ImageLocality, weight: 1.5}]}}}]',
     'profiles[0].plugins.score.enabled[0].weight: Invalid value: 1.5: must be a whole number',
   ],
   [
-    'two profiles of one name',
+    'two profiles with the same name',
     'profiles: [{schedulerName: a}, {schedulerName: a}]',
     'profiles[1].schedulerName: Duplicate value: "a"',
   ],
@@ -212,28 +212,32 @@ const refusals: readonly (readonly [what: string, yaml: string, ...lines: string
   ],
   ['extenders', 'extenders: [{urlPrefix: "http://x"}]', 'extenders: Forbidden: extenders are not supported'],
   [
-    'a percentage above a hundred',
+    'a percentage above 100',
     'percentageOfNodesToScore: 101',
     'percentageOfNodesToScore: Invalid value: 101: not in valid range [0-100]',
   ],
-  ['no back-off', 'podInitialBackoffSeconds: 0', 'podInitialBackoffSeconds: Invalid value: 0: must be greater than 0'],
   [
-    'a greatest back-off below the first',
+    'an initial backoff of 0',
+    'podInitialBackoffSeconds: 0',
+    'podInitialBackoffSeconds: Invalid value: 0: must be greater than 0',
+  ],
+  [
+    'a maximum backoff below the initial backoff',
     'podInitialBackoffSeconds: 20',
     'podMaxBackoffSeconds: Invalid value: 10: must be greater than or equal to PodInitialBackoffSeconds',
   ],
   [
-    'no order of the queue',
+    'no queue sort plugin',
     'profiles: [{schedulerName: x, plugins: {queueSort: {disabled: [{name: "*"}]}}}]',
     'profiles[0].plugins: only one queue sort plugin required for profile with scheduler name "x", but got 0',
   ],
   [
-    'no binder',
+    'no bind plugin',
     'profiles: [{schedulerName: x, plugins: {bind: {disabled: [{name: DefaultBinder}]}}}]',
     'profiles[0].plugins: at least one bind plugin is needed for profile with scheduler name "x"',
   ],
   [
-    'filters that nodes hold to anyway',
+    'disabling filters that nodes enforce anyway',
     'profiles: [{plugins: {filter: {disabled: [{name: NodeResourcesFit}, {name: NodePorts}]}}}]',
     'profiles[0].plugins.filter: NodePorts, NodeResourcesFit cannot be disabled: nodes reject pods that fail these filters',
   ],
@@ -243,22 +247,22 @@ const refusals: readonly (readonly [what: string, yaml: string, ...lines: string
     `${ARGS}.scoringStrategy.type: Unsupported value: "Best": supported values: "LeastAllocated", "MostAllocated", "RequestedToCapacityRatio"`,
   ],
   [
-    'a resource that weighs too much',
+    'a resource weight above 100',
     args('NodeResourcesFit', '{scoringStrategy: {type: LeastAllocated, resources: [{name: cpu, weight: 101}]}}'),
     `${ARGS}.scoringStrategy.resources[0].weight: Invalid value: 101: resource weight of cpu not in valid range (0, 100]`,
   ],
   [
-    'a ratio without its shape',
+    'RequestedToCapacityRatio without a shape',
     args('NodeResourcesFit', '{scoringStrategy: {type: RequestedToCapacityRatio}}'),
     `${ARGS}.scoringStrategy.requestedToCapacityRatio: Required value: must be specified when type is RequestedToCapacityRatio`,
   ],
   [
-    'a shape of another strategy',
+    'a shape with another strategy',
     args('NodeResourcesFit', '{scoringStrategy: {type: MostAllocated, requestedToCapacityRatio: {shape: []}}}'),
     `${ARGS}.scoringStrategy.requestedToCapacityRatio: Forbidden: must be nil when type is not RequestedToCapacityRatio`,
   ],
   [
-    'a shape that is out of order and range',
+    'an unsorted shape with a score out of range',
     args(
       'NodeResourcesFit',
       '{scoringStrategy: {type: RequestedToCapacityRatio, requestedToCapacityRatio: {shape: [{utilization: 50, score: 11}, {utilization: 50, score: 1}]}}}',
@@ -272,18 +276,18 @@ const refusals: readonly (readonly [what: string, yaml: string, ...lines: string
     `${ARGS}.ignoredResourceGroups[0]: Invalid value: "a/b": resource group name can't contain '/'`,
   ],
   [
-    'a balance that weighs',
+    'a weighted or duplicate resource in NodeResourcesBalancedAllocation',
     args('NodeResourcesBalancedAllocation', '{resources: [{name: cpu, weight: 2}, {name: cpu}]}'),
     `${ARGS}.resources[0].weight: Invalid value: 2: must be 1`,
     `${ARGS}.resources[1].name: Duplicate value: "cpu"`,
   ],
   [
-    'too hard an affinity',
+    'a hardPodAffinityWeight above 100',
     args('InterPodAffinity', '{hardPodAffinityWeight: 101}'),
     `${ARGS}.hardPodAffinityWeight: Invalid value: 101: not in valid range [0, 100]`,
   ],
   [
-    'constraints of their own with the system defaults',
+    'invalid defaultConstraints with defaultingType System',
     args(
       'PodTopologySpread',
       '{defaultConstraints: [{maxSkew: 0, topologyKey: rack, whenUnsatisfiable: Never, labelSelector: {matchLabels: {a: b}}}]}',
@@ -302,30 +306,30 @@ const refusals: readonly (readonly [what: string, yaml: string, ...lines: string
     `${ARGS}.addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].operator: Invalid value: "Like": not a valid selector operator`,
   ],
   [
-    'preemption of nobody',
+    'zero preemption candidates',
     args('DefaultPreemption', '{minCandidateNodesPercentage: 0, minCandidateNodesAbsolute: 0}'),
     `${ARGS}.minCandidateNodesPercentage: Invalid value: 0: cannot be zero at the same time as minCandidateNodesAbsolute`,
     `${ARGS}.minCandidateNodesAbsolute: Invalid value: 0: cannot be zero at the same time as minCandidateNodesPercentage`,
   ],
   [
-    "another plug-in's arguments",
+    'arguments of another plugin',
     args('InterPodAffinity', '{kind: NodeAffinityArgs}'),
     `${ARGS}: Invalid value: "NodeAffinityArgs": has to match plugin args`,
   ],
   [
-    'arguments twice',
+    'duplicate plugin arguments',
     'profiles: [{pluginConfig: [{name: NodeAffinity}, {name: NodeAffinity}]}]',
     'profiles[0].pluginConfig[1]: Duplicate value: "NodeAffinity"',
   ],
 ];
 
 for (const [what, yaml, ...lines] of refusals) {
-  test(`${what}: refused with ${lines.length === 1 ? 'one line' : `${lines.length} lines`}`, (t) => {
+  test(`${what}: rejected with ${lines.length === 1 ? 'one error' : `${lines.length} errors`}`, (t) => {
     t.deepEqual(problems(yaml), lines);
   });
 }
 
-test('another kind, another version, or nothing at all is refused by name', (t) => {
+test('a missing apiVersion or kind, or an unsupported version, is rejected with a specific error', (t) => {
   t.deepEqual(problems('', 'kind: KubeSchedulerConfiguration'), ["Object 'apiVersion' is missing"]);
   t.deepEqual(problems('', ''), ["Object 'Kind' is missing"]);
   t.deepEqual(problems('', HEAD.replace('/v1', '/v1beta3')), [

@@ -28,7 +28,7 @@ const start = () => {
   return { pending, batches, fail, pass: (ms: number) => (nowMs += ms) };
 };
 
-test('the most important go first, then the oldest, then the biggest; equal ones together', (t) => {
+test('pods are ordered by priority, then age, then size, and identical pods are batched', (t) => {
   const { pending, batches } = start();
   pending.add(waiting('new-big', { createdMs: 2000, size: 900 }));
   pending.add(waiting('old-small', { createdMs: 1000, size: 1 }));
@@ -38,7 +38,7 @@ test('the most important go first, then the oldest, then the biggest; equal ones
   t.deepEqual(batches(), ['urgent', 'old-big', 'old-small new-like-old', 'new-big']);
 });
 
-test('a big pod that waits longer is asked for before the stream of smaller ones that came since', (t) => {
+test('an older large pod is auctioned before a stream of newer small ones', (t) => {
   const { pending, batches, fail, pass } = start();
   const big = waiting('big', { createdMs: 1000, size: 4000 });
   pending.add(big);
@@ -58,7 +58,7 @@ test('a big pod that waits longer is asked for before the stream of smaller ones
   t.is(pending.ready, 0);
 });
 
-test('a round ends early for what is more urgent, not for what is newer', (t) => {
+test('a round ends early for a higher-priority pod, but not for a newer one', (t) => {
   const { pending } = start();
   pending.add(waiting('a', { size: 1 }));
   pending.add(waiting('b', { size: 2 }));
@@ -73,7 +73,7 @@ test('a round ends early for what is more urgent, not for what is newer', (t) =>
   t.true(again.next().done);
 });
 
-test('a pod rests 1 s after its first failure, 2 s after the second, and never more than 10 s', (t) => {
+test('the backoff is 1 s after the first failure, 2 s after the second, and at most 10 s', (t) => {
   const { pending, fail, pass } = start();
   const pod = waiting('pod');
   pending.add(pod);
@@ -91,7 +91,7 @@ test('a pod rests 1 s after its first failure, 2 s after the second, and never m
   }
 });
 
-test('while there is nothing else to do the first failure delays nobody', (t) => {
+test('the first failure causes no backoff while the queue is idle', (t) => {
   const { pending, fail } = start();
   const pod = waiting('pod');
   pending.add(pod);
@@ -103,7 +103,7 @@ test('while there is nothing else to do the first failure delays nobody', (t) =>
   t.false(pending.isReady('pod'));
 });
 
-test('what happens while an answer is awaited is not missed', (t) => {
+test('an event that occurs while a bid is in flight is not missed', (t) => {
   const { pending, batches, fail } = start();
   const [first, second] = [waiting('a', { size: 1 }), waiting('b', { size: 2 })];
   for (const pod of [first, second]) pending.add(pod);
@@ -111,17 +111,17 @@ test('what happens while an answer is awaited is not missed', (t) => {
   pending.wake(cause.podRemoved);
   pending.retry('b');
   fail(first, cause.nodeAdded);
-  t.deepEqual(batches(), ['b'], 'nothing came that helps the other one');
+  t.deepEqual(batches(), ['b'], 'no event could help the other pod');
   pending.retry('b');
   fail(second, cause.nodeAdded);
   t.deepEqual(batches(), ['b']);
   pending.wake(cause.podRemoved);
   fail(second, cause.podRemoved);
-  t.deepEqual(batches(), [], 'it has to rest by now');
+  t.deepEqual(batches(), [], 'the pod is in backoff now');
   t.is(pending.flushBackoff(), 2_000);
 });
 
-test('only what may help wakes', (t) => {
+test('only an event that may help a pod requeues it', (t) => {
   const { pending, fail, pass } = start();
   const [lacksCpu, dislikesNode] = [waiting('a', { size: 1 }), waiting('b', { size: 2 })];
   for (const pod of [lacksCpu, dislikesNode]) pending.add(pod);
@@ -136,7 +136,7 @@ test('only what may help wakes', (t) => {
   t.true(pending.isReady('b'));
 });
 
-test('each reason of a filter is woken by its own events', (t) => {
+test('each filter failure reason maps to the events that can resolve it', (t) => {
   const wakes = (reason: string, event: number) => (wakeCausesOf({ [reason]: 1 }) & event) !== 0;
   t.true(wakes('Too many pods', cause.podRemoved));
   t.false(wakes('Insufficient memory', cause.nodeLabels));
@@ -152,7 +152,7 @@ test('each reason of a filter is woken by its own events', (t) => {
   t.is(wakeCausesOf({}), cause.nodeAdded);
 });
 
-test('of a node, what it grants and not what it takes away is news', (t) => {
+test('node changes map to wake causes, and reduced allocatable resources wake nothing', (t) => {
   const facts = (more: any = {}) => nodeFacts({ ...aNode('n1', more) } as never);
   t.is(causesOfNode(undefined, facts()), cause.nodeAdded);
   t.is(causesOfNode(facts(), undefined), cause.nodeRemoved);
@@ -162,7 +162,7 @@ test('of a node, what it grants and not what it takes away is news', (t) => {
   t.is(causesOfNode(facts(), facts({ labels: { a: 'b' } })), cause.nodeLabels);
 });
 
-test('those for whom a node is kept are ready when something leaves it, without a rest', (t) => {
+test('a nominated pod becomes ready without backoff when a pod leaves its node', (t) => {
   const { pending, fail } = start();
   const pod = waiting('pod', { nominatedNode: undefined });
   pending.add(pod);
@@ -177,7 +177,7 @@ test('those for whom a node is kept are ready when something leaves it, without 
   t.is(pending.ready, 0);
 });
 
-test('a group comes whole: who wakes one wakes all, and a newcomer too', (t) => {
+test('a pod group is queued as a whole when one member is woken or added', (t) => {
   const { pending, batches, fail, pass } = start();
   const group = { key: 'default/g', min: 3 };
   const members = [waiting('a', { group, size: 1 }), waiting('b', { group, size: 2, priority: 7 })];
@@ -197,7 +197,7 @@ test('a group comes whole: who wakes one wakes all, and a newcomer too', (t) => 
   t.is(pending.ready, 3);
 });
 
-test('awarded pods are nobody else’s until they are given back', (t) => {
+test('an awarded pod is not queued again until the award is cancelled', (t) => {
   const { pending, fail, batches } = start();
   const pod = waiting('pod');
   pending.add(pod);
