@@ -1,4 +1,7 @@
-/** A database from its installation until its disk is free again, on a Docker Engine of its own, which is restarted under it. */
+/**
+ * Follows a database from installation until its disk space is freed. It runs on a dedicated Docker Engine, which the
+ * test restarts.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
@@ -16,7 +19,7 @@ import { inPod, postgresql } from './charts/shop.js';
 const deadlineMs = 180_000;
 const why = process.getuid?.() === 0 ? ((await findSkipReason({ runtime: 'docker' })) ?? whyNoServers()) : 'needs root';
 const check = why ? test.skip : test;
-/** A Helm where there is one. */
+/** Prefers Helm if it is installed. */
 const installer = installers.at(-1)!;
 
 check(
@@ -37,7 +40,9 @@ check(
     t.true(first.ready, 'the installation has waited for it');
 
     let orders = '';
-    /** Answers the container that has all orders afterwards. */
+    /**
+     * Places an order, injects the fault, and checks that all orders survive. Returns the container's ID afterwards.
+     */
     const through = async (order: string, fault: () => Promise<void>): Promise<string> => {
       await postgresql.order(k, order);
       orders += `${order}\n`;
@@ -46,7 +51,7 @@ check(
       t.is(await until(listed, Boolean, deadlineMs), orders);
       return (await until(status, ({ ready }) => ready, deadlineMs)).containerID;
     };
-    /** Right after a restart of Docker the API still shows the container that was there. */
+    /** Right after a Docker restart, the API still shows the old container. */
     const isReplaced = (id: string) => until(status, (now) => now.ready && now.containerID !== id, deadlineMs);
 
     t.is(await through('bread', () => troupe.crash()), first.containerID);
@@ -72,7 +77,7 @@ check(
       deadlineMs,
     );
     t.deepEqual(readdirSync(path.dirname(folders[0]!)), [], 'nothing is left under another name');
-    // What is deleted takes its room for as long as it is mounted somewhere.
+    // A deleted directory uses disk space for as long as it is mounted somewhere.
     const mounts = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
     t.deepEqual(
       mounts.filter((line) => folders.some((folder) => line.includes(path.basename(folder)))),

@@ -1,4 +1,4 @@
-/** Charts as people install them, on real containers: with kubectl, and with each Helm that is here. */
+/** Installs charts as users do, on real containers: with kubectl, and with each installed Helm version. */
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -23,7 +23,7 @@ const check = (title: string, body: (t: ExecutionContext) => Promise<void>) =>
 if (!why) test.before(() => makeServerImages(docker));
 if (helms.length === 0) test.skip('Charts with Helm itself (skipped: no helm is on the PATH)', () => undefined);
 
-/** Resolves when it has these orders and no others, and this setting. */
+/** Waits until the shop has exactly these orders and this setting. */
 async function has(k: KubectlSession, shop: Shop, orders: readonly string[], setting: string): Promise<void> {
   const found = async () => [await inPod(k, shop, shop.listsOrders), await inPod(k, shop, shop.tellsSetting)];
   const expected = orders.map((order) => `${order}\n`).join('');
@@ -96,7 +96,8 @@ for (const helm of helms) {
       const pod = async () => (await k.run('get pods shop-postgresql-0 -o jsonpath={.metadata.uid}')).stdout;
       const before = await pod();
       const upgrading = change('upgrade', '--wait', '--set=configuration.work_mem=1022kB');
-      await until(pod, (found) => found !== '' && found !== before, deadlineMs); // Helm 4 gives up if its first look fails.
+      // Helm 4 gives up if its first status check fails.
+      await until(pod, (found) => found !== '' && found !== before, deadlineMs);
       await troupe.crash();
       await upgrading;
       t.is(await ask('SELECT revision FROM visits'), '1\n1\n4\n', 'the hooks of the manifests that came to be');

@@ -6,7 +6,7 @@ test('the command reference matches the help of every command', async (t) => {
   t.is(readFileSync(cliPageFile, 'utf8'), await cliPage(), 'the page is stale: run npm run docs:cli');
 });
 
-// The test above ties the page to the piped output of every command.
+// The test above ensures that the page equals the piped help output of every command.
 test('all help fits in 100 columns', (t) => {
   const lines = readFileSync(cliPageFile, 'utf8').split('\n');
   t.deepEqual(

@@ -1,10 +1,10 @@
-/** The page that compares what is served with what Kubernetes v1.36 has. Pure. */
+/** Renders the page that compares the served API with Kubernetes v1.36. It has no side effects. */
 import { type ApiRow, verbNames } from './stable-api.js';
 
 const verbs = Object.values(verbNames);
 const keyOf = ({ groupVersion, resource }: ApiRow) => `${groupVersion} ${resource}`;
 
-/** What of a row is not as in Kubernetes, in words; '' where all is. */
+/** Describes how a row differs from Kubernetes, or returns '' if it does not. */
 function difference(wanted: ApiRow, served: ApiRow | undefined): string {
   if (!served) return 'not served yet';
   const differing = (['kind', 'namespaced', 'shortNames', 'categories'] as const).filter(
@@ -40,7 +40,7 @@ function compared(stable: readonly ApiRow[], served: readonly ApiRow[]): Compari
   ];
 }
 
-/** Each stable row that is missing, or differs, as a line. */
+/** Returns a line for each row that is missing or differs from Kubernetes. */
 export function shortcomings(stable: readonly ApiRow[], served: readonly ApiRow[]): string[] {
   return compared(stable, served)
     .filter(({ cells, note }) => cells.includes('**no**') || cells.includes('more') || note !== '')

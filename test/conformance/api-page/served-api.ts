@@ -1,4 +1,4 @@
-/** What a gateway serves: what its discovery says, less what it doesn't answer when asked. */
+/** Lists what a gateway serves: the verbs in its discovery that it actually responds to. */
 import { bootstrapObjects } from '../../../schemas/kinds/core/bootstrap-objects.js';
 import { NotFoundError } from '../../../schemas/errors.js';
 import { startStage } from '../../harness/stage.js';
@@ -20,11 +20,11 @@ const absent = async () => {
   throw new NotFoundError({ group: '', resource: 'pods', name: 'none' });
 };
 
-/** A gateway with all that it can have, before a control plane in memory. */
+/** A gateway with all features, in front of an in-memory control plane. */
 export async function wholeGateway(): Promise<SendRequest> {
   const { controlPlane } = await startStage();
   const address = { apiHost: '10.0.0.1', apiPort: 6443, serviceAddress: '10.96.0.1' };
-  // Pods wait for their account, which a controller makes elsewhere.
+  // Pods need their service account, which a controller normally creates.
   const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace: 'default', name: 'default' } };
   await controlPlane.ensure([...bootstrapObjects({ caCertificatePem: '', ...address }), account]);
   return aGateway(controlPlane, {
@@ -65,7 +65,7 @@ async function rowOf(ask: SendRequest, groupVersion: string, listed: Listed): Pr
   return { groupVersion, resource, kind: own + kind, namespaced, verbs, shortNames, categories };
 }
 
-/** By verb: method, query, body and its type. Nothing of it changes anything. */
+/** The method, query, body and content type for each verb. None of these requests changes anything. */
 const REQUESTS: Readonly<Record<string, readonly [string, string, string?, string?]>> = {
   create: ['POST', '?dryRun=All', '{}'],
   delete: ['DELETE', '?dryRun=All'],
@@ -74,7 +74,7 @@ const REQUESTS: Readonly<Record<string, readonly [string, string, string?, strin
   list: ['GET', ''],
   patch: ['PATCH', '?dryRun=All', '{}', 'application/merge-patch+json'],
   update: ['PUT', '?dryRun=All', '{}'],
-  watch: ['GET', '?watch=1&resourceVersionMatch=Exact'], // Refused, by who would serve it.
+  watch: ['GET', '?watch=1&resourceVersionMatch=Exact'], // Invalid, so the watch handler rejects it if there is one.
 };
 
 async function isAnswered(
@@ -91,6 +91,6 @@ async function isAnswered(
   return !isRefused(await ask(method, path + query, body, { 'content-type': type }));
 }
 
-/** Not served at all, which is another 404 than that of an object. */
+/** Whether the route is not served at all. That 404 differs from the one for a missing object. */
 export const isRefused = ({ status, body }: Answer): boolean =>
   status === 405 || status === 501 || (status === 404 && body.details?.kind === undefined);

@@ -1,10 +1,13 @@
-/** The stable resources of Kubernetes v1.36 and those of metrics-server, as their discovery tells of them: names, kinds, scope, verbs by their letters, short names, categories, subresources. */
+/**
+ * The stable resources of Kubernetes v1.36 and of metrics-server, as their discovery lists them: names, kinds, scope,
+ * verbs (as letters), short names, categories and subresources.
+ */
 export interface ApiRow {
   /** `apps/v1`. */
   readonly groupVersion: string;
   /** `deployments`, `deployments/scale`. */
   readonly resource: string;
-  /** With its group and version where they are not the resource's own: `autoscaling/v1.Scale`. */
+  /** Includes the group and version if they differ from the resource's: `autoscaling/v1.Scale`. */
   readonly kind: string;
   readonly namespaced: boolean;
   readonly verbs: readonly string[];

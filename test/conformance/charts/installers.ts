@@ -1,4 +1,4 @@
-/** The ways in which people install a chart: each Helm that is here, and kubectl with what the chart renders to. */
+/** The ways to install a chart: each installed Helm version, and kubectl with the rendered manifests. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,10 @@ const folder = path.join(root, 'test', 'conformance', 'charts');
 const deadline = '--timeout=180s';
 const patient = { timeoutMs: 200_000 };
 
-/** A value of a chart, as it usually is and as it is here. The usual text stands in the manifests for this value alone. */
+/**
+ * A chart value with its default (`usual`) and its override. The default's text must not occur elsewhere in the
+ * manifests.
+ */
 export interface Setting {
   readonly name: string;
   readonly usual: string;
@@ -26,13 +29,13 @@ export interface Chart {
 
 export interface Installer {
   readonly title: string;
-  /** Resolves when everything is ready. The namespace is made, too. */
+  /** Also creates the namespace. Resolves when everything is ready. */
   install(k: KubectlSession, chart: Chart): Promise<void>;
-  /** Resolves as soon as the new objects are stored: the rollout has just begun. */
+  /** Resolves as soon as the new objects are stored, when the rollout has just started. */
   beginUpgrade(k: KubectlSession, chart: Chart, change: Setting): Promise<void>;
-  /** Back to what was installed first. Resolves when everything is ready. */
+  /** Returns to the first installed revision. Resolves when everything is ready. */
   rollBack(k: KubectlSession, chart: Chart): Promise<void>;
-  /** The claims of StatefulSets stay. */
+  /** The PVCs of StatefulSets remain. */
   uninstall(k: KubectlSession, chart: Chart): Promise<void>;
 }
 
@@ -63,7 +66,7 @@ const withKubectl: Installer = {
   },
 };
 
-/** What the chart would render to with these settings. */
+/** Returns the manifests that the chart would render with these settings. */
 function manifestsOf(chart: Chart, settings: readonly Setting[]): string {
   const usual = readFileSync(renderedFile(chart), 'utf8');
   const text = settings.reduce((text, { usual, value }) => text.replaceAll(usual, value), usual);

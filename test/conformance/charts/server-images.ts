@@ -1,4 +1,4 @@
-/** Images of real servers, made of the programs that Debian's packages have put on this machine: no registry answers the tests. */
+/** Builds images of real servers from this machine's Debian packages, because the tests have no registry. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ const postgresLibraries = '{plpgsql,dict_snowball}.so';
 const redisPrograms = ['/usr/bin/redis-server', '/usr/bin/redis-cli'];
 const users = 'root:x:0:0:root:/root:/bin/sh\npostgres:x:999:999::/var/lib/postgresql:/bin/sh\n';
 
-/** Undefined where both servers are installed. On CI they always are. */
+/** Returns undefined if both servers are installed. On CI they must be. */
 export function whyNoServers(): string | undefined {
   const missing = [
     ...(postgresFolder() ? [] : ['postgresql']),
@@ -24,10 +24,10 @@ export function whyNoServers(): string | undefined {
   return why;
 }
 
-/** `/usr/lib/postgresql/15`, the newest. */
+/** The newest version's directory, such as `/usr/lib/postgresql/15`. */
 const postgresFolder = (): string | undefined => globSync('/usr/lib/postgresql/*').sort().at(-1);
 
-/** Repeatable, as the images of the same content stay. */
+/** Idempotent: images with the same content are reused. */
 export async function makeServerImages(docker: Docker): Promise<void> {
   const folder = postgresFolder()!;
   const programs = postgresPrograms.map((name) => path.join(folder, 'bin', name));
@@ -47,12 +47,12 @@ export async function makeServerImages(docker: Docker): Promise<void> {
 
 export const CURL_IMAGE = 'troupe/test-curl:1';
 
-/** The wget of busybox checks no certificates, so it can't tell whether a pod may trust the API. */
+/** Busybox's wget does not verify certificates, so it cannot show whether a pod trusts the API server. */
 export async function makeCurlImage(docker: Docker): Promise<void> {
   await buildBusyboxImage(docker, CURL_IMAGE, { files: contentOf(withLibraries(['/usr/bin/curl'])) });
 }
 
-/** The shared libraries that programs are linked with come along. */
+/** Adds the shared libraries that the executables are linked against. */
 function withLibraries(programs: readonly string[]): string[] {
   const told = execFileSync('ldd', [...programs], { encoding: 'utf8' });
   return [...new Set([...programs, ...[...told.matchAll(/(\/\S+) \(0x/g)].map(([, library]) => library!)])];

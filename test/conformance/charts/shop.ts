@@ -1,10 +1,10 @@
-/** A shop that keeps its orders in what a chart installed: how one is written, and how all are read. */
+/** A shop that stores its orders in a chart's workload: how to write one order and read them all. */
 import type { KubectlSession } from '../../harness/kubectl-session.js';
 import { TEST_IMAGE } from '../../harness/images.js';
 import type { Chart, Setting } from './installers.js';
 
 export interface Shop extends Chart {
-  /** What an upgrade changes, and the command that tells it in the pod. */
+  /** The setting that an upgrade changes. `tellsSetting` prints it in the pod. */
   readonly change: Setting;
   readonly tellsSetting: readonly string[];
   /** Resolves when the order is acknowledged. */
@@ -44,7 +44,10 @@ export const redis: Shop = {
   listsOrders: [...redisCli, 'LRANGE', 'orders', '0', '-1'],
 };
 
-/** Orders are what containers print. The folders are the engine's, where other tests' orders may be, too, and the test's own. */
+/**
+ * Here orders are container log lines. `logDirectory` is the engine's and may also hold other tests' orders.
+ * `stateFolder` is the test's own.
+ */
 export const logCollector = (logDirectory: string, stateFolder: string): Shop => ({
   name: 'log-collector',
   workload: 'ds/shop-log-collector',

@@ -1,4 +1,4 @@
-/** Answers as the suite keeps them: two characters for ten. */
+/** The recorded answers: a two-character fingerprint per batch of ten. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -8,7 +8,7 @@ export const home = path.join(root, 'test', 'oracle', 'kubernetes');
 export const BATCH = 10;
 const LINE = /.{160}/g;
 
-/** Tells ten answers with a wrong one from the right ones in all but one of 4,096 cases. */
+/** Detects a wrong answer in a batch in all but one of 4,096 cases. */
 export const fingerprint = (answers: readonly string[]): string =>
   createHash('sha256').update(answers.join('\0')).digest('base64url').slice(0, 2);
 

@@ -1,7 +1,8 @@
 /**
- * Compares our `/openapi/v2` with Kubernetes' own: `node build/test/oracle/openapi/compare-openapi.js compare SWAGGER` tells where they differ, `… record SWAGGER` keeps the
- * outline of theirs for the suite. SWAGGER is api/openapi-spec/swagger.json of github.com/kubernetes/kubernetes (Copyright The Kubernetes Authors, Apache-2.0) at the version that
- * we serve; only names and digests are taken from it.
+ * Compares Troupe's `/openapi/v2` with that of Kubernetes. `node build/test/oracle/openapi/compare-openapi.js compare
+ * SWAGGER` prints the differences, and `… record SWAGGER` records an outline of Kubernetes' document for the suite.
+ * SWAGGER is api/openapi-spec/swagger.json of github.com/kubernetes/kubernetes (Copyright The Kubernetes Authors,
+ * Apache-2.0) at the version that Troupe serves. Only names and digests are taken from it.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';

@@ -4,7 +4,7 @@ import test from 'ava';
 import { openApiDocument } from '../../../schemas/openapi/documents.js';
 import { outlineOf, recorded } from './outline.js';
 
-/** In other clusters metrics-server adds it to the document. */
+/** In other clusters, metrics-server adds these to the document. */
 const isAddOn = (line: string) => /\/metrics\.k8s\.io\/|^io\.k8s\.metrics\./.test(line);
 
 test("every operation and definition of /openapi/v2 is that of Kubernetes 1.36's own document, so that clients generated from it have the same methods and classes", (t) => {

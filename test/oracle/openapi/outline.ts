@@ -1,4 +1,4 @@
-/** What of a Swagger document decides about the clients that are generated from it, in short lines that can be compared. */
+/** Reduces a Swagger document to what affects generated clients, as short comparable lines. */
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import { root } from '../../harness/source-rules.js';
@@ -11,7 +11,10 @@ export const recorded = path.join(root, 'test', 'oracle', 'openapi', 'kubernetes
 const methods = ['get', 'put', 'post', 'delete', 'options', 'head', 'patch'] as const;
 const nameIn = (reference: string) => reference.slice(reference.lastIndexOf('/') + 1);
 
-/** By `get /api/v1/pods listCoreV1PodForAllNamespaces` or the name of a definition: all that is said of it, but for texts that people read. */
+/**
+ * Returns the details of each operation and definition, without descriptions. The key is `get /api/v1/pods
+ * listCoreV1PodForAllNamespaces` or a definition's name.
+ */
 export function detailsOf(document: Json): Map<string, string> {
   const details = new Map<string, string>();
   for (const [url, item] of Object.entries<Json>(document['paths']))
@@ -43,11 +46,11 @@ function operationDetails(document: Json, item: Json, operation: Json): Json {
   };
 }
 
-/** Troupe writes neither protobuf nor CBOR, and YAML only of objects. */
+/** Troupe serves neither protobuf nor CBOR, and YAML only for objects. */
 const spoken = (types: readonly string[] = [], isAboutObjects = true) =>
   types.filter((type) => !/protobuf|cbor/.test(type) && (isAboutObjects || !type.endsWith('yaml')));
 
-/** Without what differs on purpose (see docs/reference/api.md), too. Properties may have any name. */
+/** Also removes the intentional differences (see docs/reference/api.md). Property names are never filtered. */
 function withoutTexts(value: unknown, isNames = false): any {
   if (Array.isArray(value)) return value.map((item) => withoutTexts(item));
   if (typeof value !== 'object' || value === null) return value;
@@ -67,7 +70,7 @@ export function outlineOf(document: Json): string[] {
   return [...detailsOf(document)].map(([name, details]) => `${name} ${digest(details)}`).sort();
 }
 
-/** Without versions that are not served unless somebody asks for them, and without the files of the server's machine. */
+/** Removes the API versions that are disabled by default, and `/logs/`, which serves the host's files. */
 export function stableSubset(document: Json): Json {
   const paths = Object.entries<Json>(document['paths']).filter(
     ([url]) => !/\/v\d+(alpha|beta)\d+\/|^\/logs\//.test(url) && hasStable(url, Object.keys(document['paths'])),
@@ -83,7 +86,7 @@ export function stableSubset(document: Json): Json {
   return { ...document, paths: Object.fromEntries(paths), definitions };
 }
 
-/** Of a group with versions in the making only, not even its name is served. */
+/** A group with only alpha or beta versions is not served at all. */
 const hasStable = (url: string, urls: readonly string[]): boolean =>
   !/^\/apis\/[^/]+\/$/.test(url) || urls.some((other) => other.startsWith(url) && /\/v\d+\/$/.test(other));
 

@@ -1,4 +1,4 @@
-/** Deployments and patches for them, with every directive of strategic merge patch, in all the ways in which they can meet. */
+/** Generates Deployments and patches for them, with all strategic merge patch directives in all combinations. */
 import { StatusError } from '../../../../schemas/errors.js';
 import { applyPatch } from '../../../../schemas/patch/apply-patch.js';
 import { type Mechanism, oneOf, orRefusal, type Pick, picksFor, someOf, sortedJson } from '../mechanism.js';
@@ -11,7 +11,7 @@ export interface PatchCase {
   readonly patch: unknown;
 }
 
-/** Makes a value, for an object or for a patch. */
+/** Generates a value for an object or for a patch. */
 type Make = (pick: Pick, isPatch: boolean) => unknown;
 
 const one =
@@ -19,7 +19,7 @@ const one =
   (pick) =>
     oneOf(pick, choices);
 
-/** Each field may be missing; in a patch it may be null too, and the object may be replaced. */
+/** Each field may be missing. In a patch it may also be null, and the object may be replaced. */
 const fields =
   (some: Readonly<Record<string, Make>>): Make =>
   (pick, isPatch) => {
@@ -42,7 +42,9 @@ const ITEM_DIRECTIVES: readonly Json[] = [
   { $patch: 'replace' },
 ];
 
-/** Items with different keys, but for a few; those of a patch may ask for their own deletion, or that only they stay. */
+/**
+ * Generates items whose keys are nearly always distinct. Those in a patch may have a `delete` or `replace` directive.
+ */
 const items =
   (key: string, keys: readonly unknown[], item: Make): Make =>
   (pick, isPatch) =>
@@ -52,7 +54,7 @@ const items =
       ...(pick(150) === 0 ? {} : { [key]: pick(80) === 0 ? keys[0] : value }),
     }));
 
-/** A patch may tell the order of a list's items, of which it may know more than it changes. */
+/** A patch may specify the order of a list's items, including items that it does not change. */
 const ordered =
   (name: string, key: string | undefined, keys: readonly unknown[], make: Make): Make =>
   (pick, isPatch) => {
@@ -73,7 +75,7 @@ const retaining =
     return { ...given, $retainKeys: Object.keys(given).slice(pick(40) === 0 ? 1 : 0) };
   };
 
-/** Never what the patch adds: Go would do either first. */
+/** Never deletes a value that the patch adds, because Go applies the two in random order. */
 const without =
   (name: string, values: readonly unknown[], make: Make): Make =>
   (pick, isPatch) => {
@@ -150,7 +152,7 @@ function operation(pick: Pick, object: Json): Json {
   return { op, path, value };
 }
 
-/** Of a Deployment that has a name, which stays. */
+/** The Deployment has a name, which the patch does not change. */
 export function generatedPatch(number: number): PatchCase {
   const pick = picksFor(number, 'patches');
   const type = oneOf(pick, ['strategic', 'strategic', 'strategic', 'merge', 'json'] as const);

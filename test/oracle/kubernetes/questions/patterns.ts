@@ -1,7 +1,7 @@
 import { Pattern, findPatternError } from '../../../../schemas/cel/regex/pattern.js';
 import { type Mechanism, oneOf, type Pick, picksFor } from '../mechanism.js';
 
-/** Of which patterns are made, good and bad ones; a space parts them, and `␠` is one. */
+/** Fragments of valid and invalid patterns. Spaces separate them, and `␠` stands for a literal space. */
 const PIECES = [
   'a b k K s 1 _ - ␠ é ß ſ µ σ 😀 . ^ $ | ( ( ( ) ) ) [ ] { } : , \\',
   '* + ? *? {2} {1,3} {0} {,2} {01} {3,1} {1001} {2,}? {0,1000} {40} {999999999}',
@@ -20,7 +20,7 @@ export const somePattern = (pick: Pick): string =>
 export const someTexts = (pick: Pick): string[] =>
   Array.from({ length: 6 }, () => Array.from({ length: pick(6) }, () => oneOf(pick, CHARACTERS)).join(''));
 
-/** As a definition's `pattern` and rules in CEL take them. */
+/** Regular expressions, as used in a CRD's `pattern` and in CEL rules. */
 export const patterns: Mechanism<{ pattern: string; texts: readonly string[] }> = {
   name: 'patterns',
   cases: 20_000,

@@ -41,7 +41,7 @@ const OF_CONTAINER: Fields = {
     { add: ['SYS_TIME', 'NET_RAW', 'SYS_TIME', 'NET_BIND_SERVICE'] },
   ],
 };
-/** Restricted in every version. */
+/** Satisfies the restricted level in every version. */
 const GOOD = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
 
 const HANDLERS = [
@@ -63,7 +63,7 @@ const ANNOTATIONS = [
 ];
 const PROFILES = ['runtime/default', 'docker/default', 'localhost/x', 'unconfined', '', 'a"b\n'];
 
-/** Each of them one time in `rarity`. */
+/** Includes each field with a probability of 1 in `rarity`. */
 const chosen = (pick: Pick, fields: Fields, rarity: number) =>
   Object.fromEntries(
     Object.entries(fields).flatMap(([name, values]) => (pick(rarity) === 0 ? [[name, oneOf(pick, values)]] : [])),
@@ -101,7 +101,7 @@ interface Question {
   readonly pod: { readonly metadata: { readonly annotations: Record<string, string> }; readonly spec: PodSpec };
 }
 
-/** Versions of which this program knows nothing yet are among them. */
+/** Includes versions newer than any that the implementation knows. */
 const VERSIONS = 38;
 
 export const judgedPods: Mechanism<Question> = {

@@ -1,4 +1,4 @@
-/** What is started, killed and begun anew in a pod's life, whatever happens to it. */
+/** Which containers are started, killed and restarted for any sequence of events in a pod. */
 import { killForFailedProbe, type ObservedContainer } from '../../../../node-agent/pod/pod-observation.js';
 import { type PodAction, planPod } from '../../../../node-agent/pod/pod-plan.js';
 import { isRestartingAll, roundOf } from '../../../../node-agent/pod/restart-rounds.js';
@@ -22,7 +22,7 @@ const identity = { namespace: 'n', name: 'p', uid: 'u' };
 const ROUNDS_MAX = 60;
 const ERROR = 137;
 
-/** A pod of which each container that is started runs until something happens to it. */
+/** A simulated pod. Each started container runs until an event affects it. */
 class Life {
   readonly log: string[] = [];
   #pod: Pod;
@@ -31,7 +31,7 @@ class Life {
   #isToldAnew = false;
   readonly #containers = new Map<string, ObservedContainer>();
   readonly #doomed = new Map<string, ReturnType<typeof killForFailedProbe>>();
-  /** Ids of those whose startup probe has passed. */
+  /** IDs of the containers whose startup probe has passed. */
   readonly #begun = new Set<string>();
 
   constructor({ pod, events }: Question) {
@@ -54,7 +54,7 @@ class Life {
     }
   }
 
-  /** The kubelet says of the last containers that they stop, and we why. */
+  /** Drops the final kills: the kubelet reports only that these containers are stopping, while Troupe reports why. */
   #finish(start: number): void {
     while (this.log.length > start && this.log.at(-1)?.startsWith('kill ')) this.log.pop();
     this.log.push('finished');
@@ -113,7 +113,7 @@ class Life {
     this.#containers.set(name, { current: { ...current, ...what } });
   }
 
-  /** False for what can't. */
+  /** Returns false if the event is impossible in the current state. */
   #happens({ kind, name, code }: Happening): boolean {
     if (kind === 'lost') this.#sandbox = { ...this.#sandbox!, running: false };
     if (kind === 'debug') this.#add(name);
@@ -129,7 +129,7 @@ class Life {
     return true;
   }
 
-  /** Startup is probed first, and liveness after it. */
+  /** Liveness probes start only after the startup probe has passed. */
   #isPossible(kind: Happening['kind'], { name, id }: ContainerState): boolean {
     const { startupProbe, livenessProbe } = this.#named(name);
     const begins = startupProbe !== undefined && !this.#begun.has(id);
@@ -155,8 +155,9 @@ class Life {
 }
 
 /**
- * What a kubelet answers by accident: for a container that itself says `Never` it depends on whether there are init containers, or others that run; and a lost sandbox is an exit code
- * for rules.
+ * Cases in which the kubelet's behavior is accidental. For a container with its own restart policy `Never`, it depends
+ * on whether there are init containers or other running containers. And restart rules see a lost sandbox as an exit
+ * code.
  */
 const isArbitrary = ({ containers }: Pod['spec'], { kind, name }: Happening): boolean =>
   containers.some(
@@ -171,7 +172,7 @@ const many = <T>(pick: Pick, least: number, most: number, one: (index: number) =
 const probe = { exec: { command: ['true'] } };
 const EXITS = ['exit', 'exit', 'exit', 'exit', 'started', 'started', 'unstarted', 'dead', 'image'] as const;
 
-/** `own`: restart policies that it may have itself. */
+/** `own` lists the container-level restart policies to choose from. */
 function container(pick: Pick, name: string, own: readonly (string | undefined)[]): object {
   const restartPolicy = oneOf(pick, own);
   const exitCodes = { operator: oneOf(pick, ['In', 'NotIn']), values: [oneOf(pick, [1, 3])] };

@@ -54,7 +54,7 @@ const ODD = [
   '.m',
 ];
 
-/** None is so large that a sum would have no suffix. */
+/** Values are small enough that each sum still has a suffix. */
 function quantity(pick: Pick): string {
   if (pick(20) === 0) return oneOf(pick, ODD);
   const digits = (most: number) => String(pick(10 ** pick(most)));
@@ -64,7 +64,7 @@ function quantity(pick: Pick): string {
   return `${oneOf(pick, SIGNS)}${oneOf(pick, ['', '0', '00'])}${digits(size)}${fraction}${suffix}`;
 }
 
-/** Go's own numbers are wrong beyond, and for some below 0. */
+/** Go's integer values are wrong above this range, and for some negative quantities. */
 const isWhole = (text: string) => compareQuantities(text, '0') >= 0 && compareQuantities(text, '9T') < 0;
 const isRangeError = (error: unknown): error is RangeError => error instanceof RangeError;
 

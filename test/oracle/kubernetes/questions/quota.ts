@@ -1,4 +1,4 @@
-/** What a namespace's objects take of a quota. */
+/** The quota usage of a namespace's objects. */
 import { usageOf } from '../../../../schemas/kinds/quota/object-usage.js';
 import { usedOf } from '../../../../schemas/kinds/quota/quota-usage.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
@@ -56,7 +56,7 @@ function aPod(pick: Pick): object {
   };
   const deletionTimestamp = oneOf(pick, ['2025-12-31T23:59:00Z', '2025-12-31T23:59:50Z']);
   const deletion = pick(5) === 0 ? { deletionTimestamp, deletionGracePeriodSeconds: oneOf(pick, [1, 30]) } : {};
-  // A node may still give what a pod no longer asks for.
+  // A node may still have resources allocated that the pod no longer requests.
   const given = ({ name }: { readonly name: string }) =>
     pick(4) === 0 ? [{ name, resources: resources(pick, 2), allocatedResources: amounts(pick, 2) }] : [];
   const type = 'PodResizePending';
@@ -87,7 +87,7 @@ function aClaim(pick: Pick): object {
   return { kind: 'PersistentVolumeClaim', metadata: {}, spec, status };
 }
 
-/** Each kind has scopes of its own. */
+/** Each kind has its own scopes. */
 function scopes(pick: Pick, isOfPods: boolean): object {
   if (!isOfPods) {
     const requirement = oneOf(pick, [

@@ -32,7 +32,7 @@ function requirement(pick: Pick): string {
   return oneOf(pick, all)();
 }
 
-/** One in five has a character too many or too few. */
+/** Inserts, replaces or deletes a character in one of five texts. */
 function damaged(pick: Pick, text: string): string {
   if (pick(5) > 0) return text;
   const at = pick(text.length + 1);
@@ -62,7 +62,7 @@ export const selectorObjects: Mechanism<{ selector: LabelSelector; labels: Texts
   cases: 10_000,
   ask(number) {
     const pick = picksFor(number, this.name);
-    // Go tells the errors of several labels in any order.
+    // Go reports the errors of several labels in random order.
     const matchLabels =
       pick(5) === 0 ? { [key(pick)]: value(pick) } : Object.fromEntries(someOf(pick, KEYS).map((name) => [name, 'x']));
     const matchExpressions = Array.from({ length: pick(3) }, () => {

@@ -1,4 +1,4 @@
-/** Texts in every style that YAML has, some of them with a character too many or too few. */
+/** YAML documents in every style, some with a character added or removed. */
 import { parseYaml } from '../../../../schemas/encoding/yaml/parse-yaml.js';
 import { YamlSyntaxError } from '../../../../schemas/encoding/yaml/yaml-error.js';
 import { type Mechanism, oneOf, orRefusal, type Pick, picksFor, sortedJson } from '../mechanism.js';
@@ -41,13 +41,13 @@ const LINES = ['one', 'two three', '  more', '', '', '- x', 'k: v', '# no commen
 interface Shape {
   readonly pick: Pick;
   readonly depth: number;
-  /** Of the collection outside; -1 for none. */
+  /** The indentation of the enclosing collection, or -1 if there is none. */
   readonly indent: number;
 }
 
 const spaces = (count: number): string => ' '.repeat(Math.max(count, 0));
 
-/** What stands behind `key:` or `-`, with the blank before it and the line end behind it. */
+/** Generates what follows `key:` or `-`, including the leading space and the trailing newline. */
 function value({ pick, depth, indent }: Shape): string {
   const properties = pick(12) === 0 ? oneOf(pick, [' &n', ' &m', ' !!str', ' !x', ' &n !!map']) : '';
   const kind = depth > 3 ? pick(5) : pick(11);
@@ -134,15 +134,15 @@ const CHANGES = [
   '\u2028',
 ];
 
-/** A text of generated structure; one of three has a small change somewhere. */
+/** Generates a document. One in three has a small random edit. */
 export function yamlText(pick: Pick): string {
   const whole = `a:${value({ pick, depth: 0, indent: 0 })}${mapping({ pick, depth: 0, indent: 0 })}`;
   if (pick(3) > 0) return whole;
-  const at = 3 + pick(whole.length - 3); // Without its first colon, all else would be another document.
+  const at = 3 + pick(whole.length - 3); // Keeps the first colon. Without it, the rest would be a separate document.
   return `${whole.slice(0, at)}${pick(3) === 0 ? '' : oneOf(pick, CHANGES)}${whole.slice(at + pick(3))}`;
 }
 
-/** Go escapes line ends that JSON allows. */
+/** Go escapes these line separators, although JSON allows them. */
 export const yamlJson = (value: unknown): string =>
   sortedJson(value).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');
 

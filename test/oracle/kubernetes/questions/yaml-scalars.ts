@@ -1,4 +1,4 @@
-/** Values as people write them, with and without quotes and tags, also as keys. */
+/** Scalars as people write them, with and without quotes and tags, and also as keys. */
 import { type Mechanism, oneOf, type Pick, picksFor } from '../mechanism.js';
 import { yamlBodyAnswer } from './yaml-bodies.js';
 
