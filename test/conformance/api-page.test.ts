@@ -6,14 +6,14 @@ import { apiPage, shortcomings } from './api-page/api-page.js';
 import { servedApi } from './api-page/served-api.js';
 import { stableApi } from './api-page/stable-api.js';
 
-test('every stable resource of Kubernetes is served as Kubernetes serves it, and the page says so', async (t) => {
+test('every stable Kubernetes resource is served with the same verbs and names, and the API page is current', async (t) => {
   const served = await servedApi();
   t.deepEqual(shortcomings(stableApi, served), ["v1 pods/placement: Troupe's own"]);
   const page = readFileSync(path.join(root, 'docs', 'reference', 'api.md'), 'utf8');
-  t.is(page, apiPage(stableApi, served), 'docs/reference/api.md is old: npm run docs:api');
+  t.is(page, apiPage(stableApi, served), 'docs/reference/api.md is stale: run npm run docs:api');
 });
 
-test('the page tells what is missing, what differs and what is more', (t) => {
+test('the API page reports missing, differing and additional resources', (t) => {
   const row = {
     groupVersion: 'v1',
     resource: 'a',

@@ -23,7 +23,7 @@ const check = why ? test.skip : test;
 const installer = installers.at(-1)!;
 
 check(
-  `PostgreSQL's chart installed with ${installer.title} keeps its data through kill -9 and restarts of Troupe and Docker, and deleting its claims frees the disk${why ? ` (skipped: ${why})` : ''}`,
+  `a PostgreSQL chart installed with ${installer.title} keeps its data through kill -9 and restarts of Troupe and Docker, and deleting its PVCs frees the disk${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     t.timeout(deadlineFor(10 * deadlineMs));
     const { engine, entering, restart, stop } = await startTestEngine();
@@ -37,7 +37,7 @@ check(
 
     await installer.install(k, postgresql);
     const first = await status();
-    t.true(first.ready, 'the installation has waited for it');
+    t.true(first.ready, 'the installation waited until the pod was ready');
 
     let orders = '';
     /**
@@ -69,14 +69,14 @@ check(
     const hasDatabase = () => folders.some((folder) => existsSync(path.join(folder, 'data', 'pgdata', 'PG_VERSION')));
     await installer.uninstall(k, postgresql);
     await k.ok('wait --for=delete pod/shop-postgresql-0 --timeout=180s', { timeoutMs: deadlineMs });
-    t.true(hasDatabase(), 'claims of StatefulSets outlive their release');
+    t.true(hasDatabase(), "a StatefulSet's PVCs outlive the release");
     await k.ok('delete pvc --all', { timeoutMs: deadlineMs });
     await until(
       () => k.ok('get pv -o name'),
       (names) => names === '',
       deadlineMs,
     );
-    t.deepEqual(readdirSync(path.dirname(folders[0]!)), [], 'nothing is left under another name');
+    t.deepEqual(readdirSync(path.dirname(folders[0]!)), [], 'no renamed directory is left behind');
     // A deleted directory uses disk space for as long as it is mounted somewhere.
     const mounts = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
     t.deepEqual(

@@ -21,7 +21,7 @@ const check = (title: string, body: (t: ExecutionContext) => Promise<void>) =>
   why ? test.skip(`${title} (skipped: ${why})`, body) : test.serial(title, body);
 
 if (!why) test.before(() => makeServerImages(docker));
-if (helms.length === 0) test.skip('Charts with Helm itself (skipped: no helm is on the PATH)', () => undefined);
+if (helms.length === 0) test.skip('charts install with Helm (skipped: no helm is on the PATH)', () => undefined);
 
 /** Waits until the shop has exactly these orders and this setting. */
 async function has(k: KubectlSession, shop: Shop, orders: readonly string[], setting: string): Promise<void> {
@@ -42,7 +42,7 @@ async function collectorIn(dataDirectory: string): Promise<Shop> {
 
 for (const installer of installers)
   check(
-    `charts installed with ${installer.title} keep their data through kill -9, an upgrade that is cut off, and a rollback`,
+    `charts installed with ${installer.title} keep their data through kill -9, an interrupted upgrade and a rollback`,
     async (t) => {
       const troupe = await startTroupe(t, { runtime: 'docker' });
       const shops = [postgresql, redis, await collectorIn(troupe.dataDirectory)];
@@ -78,7 +78,7 @@ for (const installer of installers)
 
 for (const helm of helms) {
   check(
-    `${helm.title} runs a chart's hooks and tests, waits through kill -9, and takes back an upgrade that fails`,
+    `${helm.title} runs a chart's hooks and tests, waits through kill -9, and rolls back a failed upgrade`,
     async (t) => {
       const troupe = await startTroupe(t, { runtime: 'docker' });
       const k = troupe.kubectl.in(postgresql.name);
@@ -100,14 +100,18 @@ for (const helm of helms) {
       await until(pod, (found) => found !== '' && found !== before, deadlineMs);
       await troupe.crash();
       await upgrading;
-      t.is(await ask('SELECT revision FROM visits'), '1\n1\n4\n', 'the hooks of the manifests that came to be');
+      t.is(
+        await ask('SELECT revision FROM visits'),
+        '1\n1\n4\n',
+        'hooks ran only for the manifests that were rolled out',
+      );
       t.is(await password(), first);
       await runHelm(helm, k, ['test', 'shop']);
       t.is(await k.ok('logs shop-postgresql-test'), '1\n');
       await runHelm(helm, k, ['uninstall', 'shop', '--wait']);
       t.is(await k.ok('get sts,deploy,ds,cj,svc,secret,pdb,netpol -o name'), '');
       await change('install', '--wait');
-      t.is(await ask('SELECT note FROM orders'), 'bread\n', 'claims of StatefulSets outlive their release');
+      t.is(await ask('SELECT note FROM orders'), 'bread\n', "a StatefulSet's PVCs outlive the release");
     },
   );
 

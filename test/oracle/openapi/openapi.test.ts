@@ -7,13 +7,13 @@ import { outlineOf, recorded } from './outline.js';
 /** In other clusters, metrics-server adds these to the document. */
 const isAddOn = (line: string) => /\/metrics\.k8s\.io\/|^io\.k8s\.metrics\./.test(line);
 
-test("every operation and definition of /openapi/v2 is that of Kubernetes 1.36's own document, so that clients generated from it have the same methods and classes", (t) => {
+test('all operations and definitions of /openapi/v2 match Kubernetes 1.36, so generated clients do too', (t) => {
   const theirs = new Set(readFileSync(recorded, 'utf8').trim().split('\n'));
   const ours = new Set(outlineOf(JSON.parse(gunzipSync(openApiDocument('v2')!.gzipped).toString())));
   t.deepEqual(
     [...theirs].filter((line) => !ours.has(line)),
     [],
-    'missing, or compare-openapi.js says how they differ',
+    'missing or different: compare-openapi.js shows the details',
   );
   t.deepEqual(
     [...ours].filter((line) => !theirs.has(line) && !isAddOn(line)),
