@@ -8,7 +8,10 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 
 const binding = { key: 'default/web', uid: 'u', node: 'n1', guards: [] };
 
-/** `answers` come one after the other from a host that remembers what it refused; then the pod is bound, or evicted. */
+/**
+ * A host that fails asks with `answers`, in order, and remembers its rejections by ask ID. After that, the binding or
+ * eviction succeeds.
+ */
 function aHost(answers: Error[]) {
   const clock = new ManualClock();
   const refused = new RejectedAsks(clock);

@@ -37,7 +37,7 @@ const request = (cpuMillis: number, memoryBytes: number, more: any = {}): any =>
 const cpuAndMemory = ['cpu', 'memory'].map((name) => ({ name, weight: 1 }));
 
 test('least and most allocated are each the mean over cpu and memory with the pod there', (t) => {
-  // 4 cores, 8 GiB: a quarter of the cpu and a half of the memory are taken with the pod.
+  // Of 4 cores and 8 GiB, a quarter of the CPU and half of the memory are allocated, including the pod.
   const pod = request(500, 2 * GIB);
   t.is(allocationScore(leastAllocated, cpuAndMemory)(node(), use(500, 2 * GIB), pod), 62.5);
   t.is(allocationScore(mostAllocated, cpuAndMemory)(node(), use(500, 2 * GIB), pod), 37.5);
@@ -75,7 +75,7 @@ test('requested to capacity ratio follows its broken line, and a resource that s
 test('balance counts what the pod changes: 75 where it changes nothing, more where it evens out', (t) => {
   const score = balancedAllocation(['cpu', 'memory']);
   t.is(score(node(), use(), request(2000, 4 * GIB)), 75);
-  // From 0.5 apart to even: the deviation falls by 0.25.
+  // The two fractions go from 0.5 apart to equal, so the standard deviation falls by 0.25.
   t.is(score(node(), use(2000, 0), request(0, 4 * GIB)), 87.5);
   t.is(score(node(), use(), request(4000, 0)), 50);
   t.is(score(node(), use(4000, 0), request(0, 8 * GIB)), 100);
@@ -86,7 +86,7 @@ test('balance over three resources is by their standard deviation, over two the 
   const gpus = node({ allocatable: { 'example.com/gpu': '4' } });
   const pod = request(2000, 0, { others: { 'example.com/gpu': 2 } });
   const three = balancedAllocation(['cpu', 'memory', 'example.com/gpu'])(gpus, use(), pod);
-  // Of 0.5, 0, 0.5.
+  // The standard deviation of 0.5, 0 and 0.5.
   t.is(three.toFixed(6), (75 - 50 * Math.sqrt(2) * (1 / 6)).toFixed(6));
   const [short, long] = [
     balancedAllocation(['cpu', 'memory']),

@@ -1,4 +1,7 @@
-/** Claims, volumes and classes for the scheduler's tests, and what binds them: as little of Kubernetes' volume controller as the scheduler sees. */
+/**
+ * Fixtures for scheduler tests: claims, volumes, StorageClasses, and the minimum of the Kubernetes volume controller
+ * that the scheduler depends on.
+ */
 import { aPod, type Hall } from '../auction/hall.js';
 
 export const ZONE = 'topology.kubernetes.io/zone';
@@ -25,7 +28,7 @@ const reachedFrom = (key: string, ...values: string[]) => ({
   nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key, operator: 'In', values }] }] } },
 });
 
-/** On a disk of that node. */
+/** Returns a volume with node affinity to that node. */
 export const aLocalVolume = (name: string, storageClassName: string, node: string, storage = '1Gi') =>
   aVolume(name, storageClassName, storage, reachedFrom('kubernetes.io/hostname', node));
 
@@ -40,7 +43,7 @@ export const aVolume = (name: string, storageClassName: string, storage = '1Gi',
 export const aPodWith = (name: string, ...claims: string[]) =>
   aPod(name, {}, { volumes: claims.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })) });
 
-/** Claim and volume know each other, and nothing is left to be done. */
+/** Completes the binding between a claim and a volume. */
 export function bindTogether({ store }: Hall, claimName: string, volumeName: string): void {
   const claim = store.of('persistentvolumeclaims').get(`default/${claimName}`) as any;
   const volume = store.of('persistentvolumes').get(volumeName) as any;

@@ -1,4 +1,4 @@
-/** Where pods go that ask for volumes: through the real auctioneer and bidders. */
+/** Tests the scheduling of pods with volumes, using the real auctioneer and bidders. */
 import test from 'ava';
 import { aNode, aPod, Hall } from '../auction/hall.js';
 import { aClaim, aClass, aLocalVolume, aPodWith, aVolume, bindTogether, ZONE } from './storage-objects.js';
@@ -85,7 +85,7 @@ test('a provisioner is told the node, in a zone where it can make volumes; what 
   await put(hall, 'pods', aPodWith('db', 'data'));
   const first = claimOf(hall, 'data').metadata.annotations[SELECTED_NODE];
   t.true(['n2', 'n3'].includes(first), first);
-  // It has no room there: the node leaves, and the annotation is taken back.
+  // The provisioner has no capacity there: the node is removed, and the annotation is cleared.
   hall.store.remove('nodes', first);
   const { metadata, ...rest } = claimOf(hall, 'data');
   await put(hall, CLAIMS, { ...rest, metadata: { ...metadata, annotations: {} } });
