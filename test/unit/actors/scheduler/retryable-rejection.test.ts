@@ -33,21 +33,21 @@ function start(answers: Error[]) {
   return { clock, ids, fate };
 }
 
-test('a pod is bound soon after the store is back, though its host remembers what it refused', async (t) => {
+test('a pod is bound soon after the store recovers, although the host remembers the rejected ask', async (t) => {
   const { clock, fate, ids } = start([new ServiceUnavailableError('the store is away')]);
   await clock.advance(1_000);
   t.is(ids.length, 2);
   t.like(await fate, { kind: 'bound' });
 });
 
-test('an ask of which nobody knows what became of it is repeated as the same', async (t) => {
+test('an ask with an unknown outcome is retried with the same ID', async (t) => {
   const { clock, fate, ids } = start([new TimeoutError('no answer in time')]);
   await clock.advance(1_000);
   t.like(await fate, { kind: 'bound' });
   t.deepEqual(ids, ['1', '1']);
 });
 
-test('a victim is asked to go soon after the store is back', async (t) => {
+test('a victim is evicted soon after the store recovers', async (t) => {
   const { clock, ids, client } = aHost([new ServiceUnavailableError('the store is away')]);
   const told = Promise.withResolvers<void>();
   const self = { client, clock, random: { next: () => ids.length }, events: { record: () => told.resolve() } };

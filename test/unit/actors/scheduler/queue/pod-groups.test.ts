@@ -20,7 +20,7 @@ const member = (name: string, min: number, cpu: string, spec: any = {}) => {
 
 const message = (pod: any) => pod.status.conditions?.find(({ type }: any) => type === 'PodScheduled')?.message;
 
-test('a group waits until it is complete, and says so', async (t) => {
+test('a pod group waits until it has its minimum number of pods, and reports that', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', member('a', 3, '1'), member('b', 3, '1'));
   await hall.settle();
@@ -31,7 +31,7 @@ test('a group waits until it is complete, and says so', async (t) => {
   t.deepEqual(hall.perNode(), { n1: 3 });
 });
 
-test('nothing is bound while one of the least number has no place, and others get the room meanwhile', async (t) => {
+test('no member is bound until the minimum number fits, and other pods can use the capacity meanwhile', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'));
   hall.put('pods', member('a', 3, '3'), member('b', 3, '3'), member('c', 3, '3'));
   await hall.settle();
@@ -49,18 +49,18 @@ test('nothing is bound while one of the least number has no place, and others ge
   t.is(hall.perNode()[''], undefined);
 });
 
-test('pods of a group may differ, and each counts on the places of the others', async (t) => {
+test('members of a group can differ in size, and must all fit together', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', member('leader', 3, '2'), member('worker-1', 3, '1500m'), member('worker-2', 3, '1500m'));
   await hall.settle();
-  t.deepEqual(hall.perNode(), { '': 3 }, 'five cores are not four');
+  t.deepEqual(hall.perNode(), { '': 3 }, 'five cores do not fit on a node with four');
   hall.put('nodes', aNode('n2'));
   hall.clock.jump(20_000);
   await hall.settle();
   t.is(hall.perNode()[''], undefined);
 });
 
-test('more than the least number are placed as far as there is room, and those that run count', async (t) => {
+test('members beyond the minimum are bound as capacity allows, and running members count toward it', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', ...['a', 'b', 'c', 'd', 'e'].map((name) => member(name, 3, '1')));
   await hall.settle();
@@ -69,17 +69,17 @@ test('more than the least number are placed as far as there is room, and those t
   const [key] = [...hall.store.of('pods')].find(([, pod]) => pod['spec'].nodeName)!;
   hall.store.remove('pods', key);
   await hall.settle();
-  t.is(hall.pod(left!.metadata.name).spec.nodeName, 'n1', 'three of its group run already');
+  t.is(hall.pod(left!.metadata.name).spec.nodeName, 'n1', 'three members of its group are already running');
 });
 
-test('pods of a group that needs no number are pods on their own: one that has no place holds up no other', async (t) => {
+test('with a minimum of 1, a member that does not fit blocks no other member', async (t) => {
   const hall = await open(aNode('n1'));
   hall.put('pods', member('a', 1, '8'), member('b', 1, '1'));
   await hall.settle();
   t.deepEqual([hall.pod('a').spec.nodeName, hall.pod('b').spec.nodeName], [undefined, 'n1']);
 });
 
-test('a pod of a group that needs no number keeps to its own rules, whoever comes first', async (t) => {
+test('with a minimum of 1, each member is scheduled by its own constraints', async (t) => {
   const hall = await open(aNode('n1'));
   const resident = aPod('resident');
   hall.put('pods', { ...resident, metadata: { ...resident.metadata, labels: { app: 'web' } } });
@@ -91,7 +91,7 @@ test('a pod of a group that needs no number keeps to its own rules, whoever come
   t.deepEqual([hall.pod('plain').spec.nodeName, hall.pod('shy').spec.nodeName], ['n1', undefined]);
 });
 
-test('pods that come while others are auctioned are counted with their group', async (t) => {
+test('members that arrive while other pods are auctioned are counted with their group', async (t) => {
   const hall = await open(aNode('n1'));
   hall.reaching = async (_, method) => {
     if (method !== 'bid') return;
@@ -103,7 +103,7 @@ test('pods that come while others are auctioned are counted with their group', a
   t.deepEqual(hall.perNode(), { n1: 3, '': 1 });
 });
 
-test('a pod that comes while its group is declined is tried with it', async (t) => {
+test('a member that arrives while its group is being declined is retried with the group', async (t) => {
   const hall = await open(aNode('n1'));
   hall.reaching = async (_, method) => {
     if (method !== 'bid') return;
@@ -115,7 +115,7 @@ test('a pod that comes while its group is declined is tried with it', async (t) 
   t.deepEqual(hall.perNode(), { n1: 2, '': 1 });
 });
 
-test('a pod that takes the place of another while its group is auctioned is counted in its stead', async (t) => {
+test('a member that replaces another during the auction of its group is counted instead', async (t) => {
   const hall = await open(aNode('n1'));
   hall.reaching = async (_, method) => {
     if (method !== 'bid') return;

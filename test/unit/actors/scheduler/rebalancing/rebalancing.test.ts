@@ -35,7 +35,7 @@ async function look(hall: Hall): Promise<void> {
 
 const tainted = (name: string) => aNode(name, { taints: [{ key: 'gpu', effect: 'NoSchedule' }] });
 
-test('a pod on a node that was tainted since goes where a place is free, and is told why', async (t) => {
+test('a pod on a newly tainted node is evicted with an event if it fits elsewhere', async (t) => {
   const hall = await open(true, tainted('n1'), aNode('n2'));
   hall.put('pods', owned('web', 'n1'));
   await hall.settle();
@@ -47,7 +47,7 @@ test('a pod on a node that was tainted since goes where a place is free, and is 
   );
 });
 
-test('nobody is moved where that is not switched on, or where no better place is free', async (t) => {
+test('no pod is evicted if rebalancing is disabled or the pod fits on no other node', async (t) => {
   const off = await open(false, tainted('n1'), aNode('n2'));
   off.put('pods', owned('web', 'n1'));
   await off.settle();
@@ -60,7 +60,7 @@ test('nobody is moved where that is not switched on, or where no better place is
   t.deepEqual(evicted(full), []);
 });
 
-test("bare pods, a DaemonSet's, critical ones and those on a cordoned node stay", async (t) => {
+test('bare, DaemonSet, critical and mirror pods, and pods on a cordoned node, are not evicted', async (t) => {
   const hall = await open(true, tainted('n1'), aNode('n2'), aNode('n3', { unschedulable: true }));
   hall.put(
     'pods',
@@ -75,7 +75,7 @@ test("bare pods, a DaemonSet's, critical ones and those on a cordoned node stay"
   t.deepEqual(evicted(hall), []);
 });
 
-test('a disruption budget that allows none keeps its pods, and one that allows one lets one go', async (t) => {
+test('rebalancing evicts only as many pods as a PodDisruptionBudget allows', async (t) => {
   const hall = await open(true, tainted('n1'), aNode('n2'));
   const budget = (disruptionsAllowed: number) => ({
     apiVersion: 'policy/v1',
@@ -102,7 +102,7 @@ test('a disruption budget that allows none keeps its pods, and one that allows o
   t.is((hall.store.of('poddisruptionbudgets.policy').get('default/web') as any).status.disruptionsAllowed, 0);
 });
 
-test('of an overfull node one pod at a time goes to an empty one, the least important first, until it is overfull no more', async (t) => {
+test('an overutilized node loses one pod at a time, lowest priority first, until it is below the limit', async (t) => {
   const hall = await open(true, aNode('n1'), aNode('n2'));
   hall.put(
     'pods',
@@ -118,7 +118,7 @@ test('of an overfull node one pod at a time goes to an empty one, the least impo
   t.deepEqual(evicted(hall), ['p1']);
 });
 
-test('pods that break their own spread or anti-affinity are moved apart; the others stay', async (t) => {
+test('of the pods that violate their topology spread constraint, one is evicted at a time', async (t) => {
   const spread = {
     topologySpreadConstraints: [
       {
@@ -138,10 +138,10 @@ test('pods that break their own spread or anti-affinity are moved apart; the oth
   );
   await hall.settle();
   await look(hall);
-  t.is(evicted(hall).length, 1, 'not two of one owner at a time');
+  t.is(evicted(hall).length, 1, 'only one pod of an owner is evicted at a time');
 });
 
-test('a node that shrinks keeps its pods and is given no more; switched on, those that fit elsewhere go', async (t) => {
+test('a node that shrinks gets no new pods, and loses existing ones only once they fit elsewhere', async (t) => {
   const hall = await open(true, aNode('n1'));
   hall.put('pods', owned('a', 'n1', { cpu: '1500m' }), owned('b', 'n1', { cpu: '1500m' }));
   await hall.settle();
@@ -150,7 +150,7 @@ test('a node that shrinks keeps its pods and is given no more; switched on, thos
   await hall.settle();
   t.regex(hall.pod('new').status.conditions[0].message, /^0\/1 nodes are available: 1 Insufficient cpu\. /);
   await look(hall);
-  t.deepEqual(evicted(hall), [], 'there is nowhere to go');
+  t.deepEqual(evicted(hall), [], 'the pods fit on no other node');
   t.deepEqual(hall.perNode(), { n1: 2, '': 1 });
   hall.put('nodes', aNode('n2'));
   await hall.settle();

@@ -36,7 +36,7 @@ const request = (cpuMillis: number, memoryBytes: number, more: any = {}): any =>
 });
 const cpuAndMemory = ['cpu', 'memory'].map((name) => ({ name, weight: 1 }));
 
-test('least and most allocated are each the mean over cpu and memory with the pod there', (t) => {
+test('LeastAllocated and MostAllocated average CPU and memory, including the new pod', (t) => {
   // Of 4 cores and 8 GiB, a quarter of the CPU and half of the memory are allocated, including the pod.
   const pod = request(500, 2 * GIB);
   t.is(allocationScore(leastAllocated, cpuAndMemory)(node(), use(500, 2 * GIB), pod), 62.5);
@@ -45,7 +45,7 @@ test('least and most allocated are each the mean over cpu and memory with the po
   t.is(allocationScore(mostAllocated, cpuAndMemory)(node(), use(9000, 9 * GIB), pod), 100);
 });
 
-test('an extended resource counts by its weight, and only for pods that ask for it', (t) => {
+test('an extended resource counts by its weight, and only for pods that request it', (t) => {
   const score = allocationScore(mostAllocated, [
     { name: 'cpu', weight: 1 },
     { name: 'example.com/gpu', weight: 3 },
@@ -57,7 +57,7 @@ test('an extended resource counts by its weight, and only for pods that ask for 
   t.is(score(node(), taken, request(0, 0)), 25);
 });
 
-test('requested to capacity ratio follows its broken line, and a resource that scores nothing is left out of the mean', (t) => {
+test('RequestedToCapacityRatio interpolates its shape, and omits resources that score 0 from the mean', (t) => {
   const line = requestedToCapacityRatio([
     { utilization: 20, score: 0 },
     { utilization: 60, score: 10 },
@@ -72,17 +72,17 @@ test('requested to capacity ratio follows its broken line, and a resource that s
   t.is(score(node(), use(), request(0, 0)), 0);
 });
 
-test('balance counts what the pod changes: 75 where it changes nothing, more where it evens out', (t) => {
+test('BalancedAllocation scores 75 if the pod leaves the balance unchanged, and more if it improves it', (t) => {
   const score = balancedAllocation(['cpu', 'memory']);
   t.is(score(node(), use(), request(2000, 4 * GIB)), 75);
   // The two fractions go from 0.5 apart to equal, so the standard deviation falls by 0.25.
   t.is(score(node(), use(2000, 0), request(0, 4 * GIB)), 87.5);
   t.is(score(node(), use(), request(4000, 0)), 50);
   t.is(score(node(), use(4000, 0), request(0, 8 * GIB)), 100);
-  t.is(score(node(), use(4000, 0), request(0, 0)), 0, 'pods without requests would all go to one node');
+  t.is(score(node(), use(4000, 0), request(0, 0)), 0, 'pods without requests would otherwise all go to one node');
 });
 
-test('balance over three resources is by their standard deviation, over two the same as the short way', (t) => {
+test('BalancedAllocation uses the standard deviation, and its two-resource fast path agrees', (t) => {
   const gpus = node({ allocatable: { 'example.com/gpu': '4' } });
   const pod = request(2000, 0, { others: { 'example.com/gpu': 2 } });
   const three = balancedAllocation(['cpu', 'memory', 'example.com/gpu'])(gpus, use(), pod);
@@ -102,7 +102,7 @@ test('balance over three resources is by their standard deviation, over two the 
   }
 });
 
-test('preferred terms count by their weights, of the pod and of the profile together', (t) => {
+test('preferred node affinity weights the terms of the pod and of the profile together', (t) => {
   const zone = (value: string, weight: number) => ({
     weight,
     term: { matchExpressions: [{ key: 'zone', operator: 'In', values: [value] }] },
@@ -127,7 +127,7 @@ test('a node with more untolerated PreferNoSchedule taints scores less, however 
 const withImages = (...images: [string, number][]) =>
   nodeImages(images.map(([name, mebibytes]) => ({ names: [name, `${name}@sha256:1`], sizeBytes: mebibytes * MIB })));
 
-test('an image counts by its size times the part of the nodes that have it, between 23 MiB and 1000 MiB for each image', (t) => {
+test('ImageLocality scores size times the share of nodes with the image, from 23 to 1000 MiB per image', (t) => {
   const [big, small, none] = [withImages(['web:1', 523]), withImages(['web:1', 23]), withImages()];
   const spread = new ImageSpread();
   for (const images of [big, big, small, none]) spread.add(images);
@@ -143,7 +143,7 @@ test('an image counts by its size times the part of the nodes that have it, betw
   t.is(imageLocality(big, two), (100 * 500) / 1977);
 });
 
-test('a name without tag is the latest, and one with a port and no tag too', (t) => {
+test('an image name without a tag means latest, even if it has a registry port', (t) => {
   const images = withImages(['web:latest', 100], ['localhost:5000/app:latest', 100]);
   const score = (name: string) => imageLocality(images, { ids: imageIds([name]), spread: [1] }) > 0;
   t.deepEqual(['web', 'web:latest', 'localhost:5000/app', 'web:1', 'web:latest@sha256:1'].map(score), [
@@ -155,7 +155,7 @@ test('a name without tag is the latest, and one with a port and no tag too', (t)
   ]);
 });
 
-test('the sum is weighted by the profile, and a plug-in that is off is not in it', (t) => {
+test('the total score uses the weights of the profile and omits disabled plugins', (t) => {
   const tainted = node({ taints: [{ key: 'a', effect: 'PreferNoSchedule' }] });
   const pod = request(1000, 2 * GIB);
   const whole = scorerOf(defaultProfile);

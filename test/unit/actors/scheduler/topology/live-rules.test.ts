@@ -44,7 +44,7 @@ const specs: Record<string, any> = {
 };
 
 for (const [title, spec] of Object.entries(specs)) {
-  test(`${title}: a bidder that serves all nodes sees what the auctioneer sees, award after award`, (t) => {
+  test(`${title}: a bidder that serves all nodes agrees with the auctioneer after each award`, (t) => {
     const locations = new PodLocations();
     const labelsOf = new Map<string, any>();
     for (const [i, name] of names.entries()) {
@@ -76,14 +76,14 @@ for (const [title, spec] of Object.entries(specs)) {
   });
 }
 
-test('a pod without constraints that nobody minds has no rules', (t) => {
+test('a pod without constraints that no term of another pod matches has no rules', (t) => {
   const locations = new PodLocations();
   t.is(liveRules(locations, aPodOf({}), defaultProfile), undefined);
   locations.termsOf(aPodOf(specs['anti-affinity']).request);
-  t.is(liveRules(locations, aPodOf({}), defaultProfile), undefined, 'nobody carries the term any more');
+  t.is(liveRules(locations, aPodOf({}), defaultProfile), undefined, 'no pod has the term any more');
 });
 
-test('a bidder of some nodes holds back for domains that it does not serve', (t) => {
+test('a bidder that serves only some nodes accounts for the domains that it does not serve', (t) => {
   const locations = new PodLocations();
   for (const zone of zones) locations.setNode(nodeFacts(aNode(`n-${zone}`, { labels: { [ZONE]: zone } }) as never));
   const live = liveRules(locations, aPodOf(specs['spread over zones and hosts']), defaultProfile)!;

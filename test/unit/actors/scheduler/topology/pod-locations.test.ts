@@ -34,7 +34,7 @@ function aCensus() {
 const perZone = (locations: PodLocations, app = 'x') =>
   Object.fromEntries(locations.selected(ofApp(app), false).perDomain(ZONE).domains);
 
-test('a selector that is new is counted over all pods, one that is known as pods come, go, move and change', (t) => {
+test('a new selector is counted over all pods, and a known one is updated as pods change', (t) => {
   const locations = aCensus();
   locations.observe(pod('p1', 'n1', { app: 'x' }));
   t.deepEqual(perZone(locations), { a: 1 });
@@ -49,7 +49,7 @@ test('a selector that is new is counted over all pods, one that is known as pods
   t.deepEqual(perZone(locations, 'y'), { b: 2 });
 });
 
-test('a node that is relabelled, goes or comes takes its pods along', (t) => {
+test('the counts per domain follow nodes that are relabelled, removed or added', (t) => {
   const locations = aCensus();
   locations.observe(pod('p1', 'n1', { app: 'x' }));
   locations.observe(pod('p2', 'late', { app: 'x' }));
@@ -61,7 +61,7 @@ test('a node that is relabelled, goes or comes takes its pods along', (t) => {
   t.deepEqual(perZone(locations), { c: 1 });
 });
 
-test('an award counts at once, and until a view shows it or it is released; what a view shows is not released', (t) => {
+test('an award counts until it is observed or released, and releasing an observed pod has no effect', (t) => {
   const locations = aCensus();
   t.deepEqual(perZone(locations), {});
   locations.award(pod('p1', 'n1', { app: 'x' }));
@@ -76,7 +76,7 @@ test('an award counts at once, and until a view shows it or it is released; what
   t.deepEqual(perZone(locations), {});
 });
 
-test('spreading counts empty domains of nodes that count, and leaves out pods that are being deleted', (t) => {
+test('spread counts include empty domains of eligible nodes and exclude terminating pods', (t) => {
   const locations = aCensus();
   locations.observe(pod('p1', 'n1', { app: 'x' }));
   const tally = locations.selected(ofApp('x'), true).spread(ZONE, 'all', ({ labels }) => labels[ZONE] !== undefined);
@@ -92,7 +92,7 @@ test('spreading counts empty domains of nodes that count, and leaves out pods th
   t.is(tally.min(), 0);
 });
 
-test('terms of pods are met by those whom they mean, for as long as somebody carries them', (t) => {
+test('the terms of existing pods match the pods that they select, as long as some pod has them', (t) => {
   const locations = aCensus();
   const term = { labelSelector: { matchLabels: { app: 'x' } }, topologyKey: ZONE };
   const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };

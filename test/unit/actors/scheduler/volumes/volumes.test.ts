@@ -28,7 +28,7 @@ const whyOf = (hall: Hall, pod: string): string =>
 const claimOf = (hall: Hall, name: string): any => hall.store.of(CLAIMS).get(`default/${name}`);
 const volumeOf = (hall: Hall, name: string): any => hall.store.of(VOLUMES).get(name);
 
-test('a pod whose claim is missing, or not bound yet, is told so, and goes where the volume can be reached', async (t) => {
+test('a pod reports a missing or unbound claim, and is then bound to a node that can reach the volume', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'), aNode('n3'));
   await put(hall, CLASSES, aClass('now', { volumeBindingMode: 'Immediate' }));
   await put(hall, 'pods', aPodWith('db', 'data'));
@@ -42,7 +42,7 @@ test('a pod whose claim is missing, or not bound yet, is told so, and goes where
   t.is(nodeOf(hall, 'db'), 'n2');
 });
 
-test('a claim that waits for its pod gets the smallest volume that does, on a node that takes the pod, and the pod follows when it is bound', async (t) => {
+test('a WaitForFirstConsumer claim gets the smallest suitable volume on a feasible node, then the pod binds', async (t) => {
   const hall = await open(aNode('n1', { taints: [{ key: 'a', effect: 'NoSchedule' }] }), aNode('n2'), aNode('n3'));
   await put(hall, CLASSES, aClass('local'));
   const sizes = { v1: ['n1', '2Gi'], v2: ['n2', '9Gi'], 'v2-small': ['n2', '3Gi'], v3: ['n3', '1Gi'] } as const;
@@ -58,7 +58,7 @@ test('a claim that waits for its pod gets the smallest volume that does, on a no
   t.is(nodeOf(hall, 'db'), 'n2');
 });
 
-test('two pods never get the same volume, and who finds none is told', async (t) => {
+test('two pods never get the same volume, and a pod that finds none reports it', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'));
   await put(hall, CLASSES, aClass('local'));
   await put(hall, VOLUMES, aLocalVolume('v1', 'local', 'n1'), aLocalVolume('v2', 'local', 'n2'));
@@ -76,7 +76,7 @@ test('two pods never get the same volume, and who finds none is told', async (t)
   t.is(volumeOf(hall, 'v3').spec.claimRef?.name, 'c');
 });
 
-test('a provisioner is told the node, in a zone where it can make volumes; what it gives back goes elsewhere', async (t) => {
+test('the selected node respects allowedTopologies, and is chosen again if the provisioner clears it', async (t) => {
   const zones = { n1: 'z1', n2: 'z2', n3: 'z2' };
   const hall = await open(...Object.entries(zones).map(([name, zone]) => aNode(name, { labels: { [ZONE]: zone } })));
   const allowedTopologies = [{ matchLabelExpressions: [{ key: ZONE, values: ['z2'] }] }];
@@ -97,7 +97,7 @@ test('a provisioner is told the node, in a zone where it can make volumes; what 
   t.is(nodeOf(hall, 'db'), second);
 });
 
-test('a provisioner that gives up again and again is asked less and less often', async (t) => {
+test('a provisioner that repeatedly clears the selected node is retried with backoff', async (t) => {
   const hall = await open(aNode('n1'));
   await put(hall, CLASSES, aClass('made', { provisioner: 'csi.example.com' }));
   await put(hall, CLAIMS, aClaim('data', 'made'));
@@ -118,7 +118,7 @@ test('a provisioner that gives up again and again is asked less and less often',
   t.deepEqual(pausesMs, [0, 2_000, 4_000, 8_000]);
 });
 
-test('a pod is tried when its claim gets a class', async (t) => {
+test('a pod is retried when its claim gets a StorageClass', async (t) => {
   const hall = await open(aNode('n1'));
   await put(hall, CLASSES, aClass('made', { provisioner: 'csi.example.com' }));
   await put(hall, CLAIMS, aClaim('data', ''));
@@ -129,7 +129,7 @@ test('a pod is tried when its claim gets a class', async (t) => {
   t.is(claimOf(hall, 'data').metadata.annotations[SELECTED_NODE], 'n1');
 });
 
-test('a volume of another class of attributes is none for a claim', async (t) => {
+test('a volume with another VolumeAttributesClass does not match a claim', async (t) => {
   const hall = await open(aNode('n1'));
   await put(hall, CLASSES, aClass('local'));
   await put(hall, VOLUMES, aVolume('slow', 'local', '1Gi', { volumeAttributesClassName: 'slow' }));
@@ -142,7 +142,7 @@ test('a volume of another class of attributes is none for a claim', async (t) =>
   );
 });
 
-test('a claim that is replaced while its volume is bound gets another one, at once', async (t) => {
+test('a claim that is recreated while its volume is being bound gets another volume at once', async (t) => {
   const hall = await open(aNode('n1'));
   await put(hall, CLASSES, aClass('local'));
   await put(hall, VOLUMES, aVolume('v1', 'local', '1Gi'), aVolume('v2', 'local', '2Gi'));
@@ -161,7 +161,7 @@ test('a claim that is replaced while its volume is bound gets another one, at on
   );
 });
 
-test('a node that a volume came to forbid while bidders were asked does not win', async (t) => {
+test('a node does not win if a volume binding ruled it out during the bidding', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2', { taints: [{ key: 'a', effect: 'NoSchedule' }] }));
   await put(hall, CLASSES, aClass('local'));
   await put(hall, VOLUMES, aLocalVolume('v1', 'local', 'n1'), aLocalVolume('v2', 'local', 'n2'));
@@ -179,7 +179,7 @@ test('a node that a volume came to forbid while bidders were asked does not win'
   t.regex(whyOf(hall, 'db'), /untolerated taint/);
 });
 
-test('a claim for one pod alone keeps a second one waiting until the first has gone', async (t) => {
+test('a ReadWriteOncePod claim keeps a second pod pending until the first is deleted', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'));
   await put(hall, VOLUMES, aVolume('v1', ''));
   await put(hall, CLAIMS, aClaim('data', '', '1Gi', { accessModes: ['ReadWriteOncePod'] }));
@@ -196,7 +196,7 @@ test('a claim for one pod alone keeps a second one waiting until the first has g
   t.truthy(nodeOf(hall, 'two'));
 });
 
-test('a node gets no more volumes of a driver than it can attach, and a shared one counts once', async (t) => {
+test('a node gets no more volumes than the attach limit of the driver, and a shared volume counts once', async (t) => {
   const hall = await open(aNode('n1'));
   const drivers = [{ name: 'csi.example.com', nodeID: 'n1', allocatable: { count: 1 } }];
   await put(hall, 'csinodes.storage.k8s.io', { metadata: { name: 'n1' }, spec: { drivers } });
@@ -215,7 +215,7 @@ test('a node gets no more volumes of a driver than it can attach, and a shared o
   t.regex(whyOf(hall, 'other'), /: 1 node\(s\) exceed max volume count\. /);
 });
 
-test('volumes with labels of a zone keep pods there, and nodes without such labels take them', async (t) => {
+test('a volume with a zone label restricts its pod to nodes in the listed zones', async (t) => {
   const hall = await open(aNode('n1', { labels: { [ZONE]: 'z1' } }));
   const volume = aVolume('v1', '');
   await put(hall, VOLUMES, { ...volume, metadata: { name: 'v1', labels: { [ZONE]: 'z2__z3' } } });
@@ -229,7 +229,7 @@ test('volumes with labels of a zone keep pods there, and nodes without such labe
   t.is(nodeOf(hall, 'db'), 'n2');
 });
 
-test('a disk that a pod names itself is not given to two on one node, unless both only read', async (t) => {
+test('two pods on one node can share an inline disk only if both mount it read-only', async (t) => {
   const hall = await open(aNode('n1'));
   const withDisk = (name: string, pdName: string, readOnly: boolean) =>
     aPod(name, {}, { volumes: [{ name: 'disk', gcePersistentDisk: { pdName, readOnly } }] });
@@ -241,7 +241,7 @@ test('a disk that a pod names itself is not given to two on one node, unless bot
   t.regex(whyOf(hall, 'c'), /: 1 node\(s\) had no available disk\. /);
 });
 
-test('a driver that tells how much room it has is asked for no more', async (t) => {
+test('a node is selected only if its CSIStorageCapacity is large enough for the claim', async (t) => {
   const hall = await open(aNode('n1', { labels: { [ZONE]: 'z1' } }), aNode('n2', { labels: { [ZONE]: 'z2' } }));
   await put(hall, 'csidrivers.storage.k8s.io', {
     metadata: { name: 'csi.example.com' },
@@ -273,7 +273,7 @@ const member = (pod: any, min: number) => ({
   },
 });
 
-test('of a group nobody is bound while two of its pods would need the same volume', async (t) => {
+test('no member of a group is bound while two members would need the same volume', async (t) => {
   const hall = await open(aNode('n1'), aNode('n2'));
   await put(hall, CLASSES, aClass('local'));
   await put(hall, VOLUMES, aLocalVolume('v1', 'local', 'n1'));
@@ -289,7 +289,7 @@ test('of a group nobody is bound while two of its pods would need the same volum
   t.deepEqual(inOrder(['v1', 'v2'].map((name) => volumeOf(hall, name).spec.claimRef?.name)), ['a', 'b']);
 });
 
-test('a group whose pods wait for their volumes on one node gets the places that were kept for it', async (t) => {
+test('a group whose members wait for volumes on one node gets the capacity that was reserved for it', async (t) => {
   const hall = await open(aNode('n1', { allocatable: { pods: '2' } }));
   await put(hall, CLASSES, aClass('made', { provisioner: 'csi.example.com' }));
   await put(hall, CLAIMS, aClaim('a', 'made'), aClaim('b', 'made'));
@@ -303,7 +303,7 @@ test('a group whose pods wait for their volumes on one node gets the places that
   t.deepEqual(hall.perNode(), { n1: 2 });
 });
 
-test('a place that is kept no more is not counted either: the pod may come back to its node', async (t) => {
+test('a cleared nomination no longer counts for anti-affinity, so the pod can return to that node', async (t) => {
   const hall = await open(aNode('n1'));
   await put(hall, CLASSES, aClass('local'));
   await put(hall, VOLUMES, aLocalVolume('v1', 'local', 'n1'));
@@ -323,7 +323,7 @@ test('a place that is kept no more is not counted either: the pod may come back 
   t.is(nodeOf(hall, 'db'), 'n1');
 });
 
-test('no claim of a folder on a node goes to a disk that is smaller', async (t) => {
+test('a directory claim is not provisioned on a node whose disk is too small', async (t) => {
   const disk = (size: string) => ({ allocatable: { 'ephemeral-storage': size } });
   const hall = await open(aNode('small', disk('10Gi')), aNode('large', disk('1Ti')));
   await put(hall, CLASSES, aClass('standard', { provisioner: 'troupe.dev/folder' }));
