@@ -1,4 +1,4 @@
-/** Whatever is in a request, it is answered with a Status, soon, and nothing else is harmed. */
+/** Any request, however malformed, gets a prompt Status response and has no other effect. */
 import test from 'ava';
 import { ApiStage } from '../harness/api-stage.js';
 import { fc } from '../harness/fast-check.js';
@@ -22,9 +22,9 @@ async function aStage(): Promise<SendRequest> {
   return ask;
 }
 
-/** Far more than it takes, and far less than what grows by powers would. */
+/** Far above the normal time, and far below that of an exponential algorithm. */
 const quickMs = 10_000;
-/** Several times what all these tests take together. */
+/** Several times the memory that all these tests use together. */
 const rssMax = 1.5e9;
 test.afterEach((t) => {
   const { rss } = process.memoryUsage();

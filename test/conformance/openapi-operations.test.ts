@@ -3,7 +3,7 @@ import test from 'ava';
 import { openApiDocument } from '../../schemas/openapi/documents.js';
 import { isRefused, wholeGateway } from './api-page/served-api.js';
 
-/** Nothing is changed, and a watch that is asked for so is refused by what would serve it. */
+/** Changes nothing, and makes the watch handler, if there is one, reject a watch instead of starting it. */
 const query = '?dryRun=All&resourceVersionMatch=Exact';
 const types: Readonly<Record<string, string>> = { patch: 'application/merge-patch+json' };
 

@@ -1,4 +1,7 @@
-/** What real operators and charts bring, in small: `npm run check:operators -- DIR` does the same with their own manifests. */
+/**
+ * A small sample of what real operators and charts install. `npm run check:operators -- DIR` runs the same checks on
+ * their own manifests.
+ */
 import path from 'node:path';
 import { onCluster } from '../harness/on-cluster.js';
 import { root } from '../harness/source-rules.js';

@@ -1,4 +1,4 @@
-/** Go's client-go, on which kubectl, Helm and all operators rest. Skipped where there is no Go that can build it. */
+/** Tests client-go, which kubectl, Helm and operators are built on. Skipped without a Go version that can build it. */
 import { execFile, spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';

@@ -34,7 +34,8 @@ check('an informer sees each change once, also through a restart of the gateway'
   for (const verb of ['add', 'update', 'delete'] as const)
     informer.on(verb, ({ metadata, data }: V1ConfigMap) => events.push(`${verb} ${metadata?.name} ${data?.['color']}`));
   let isOver = false;
-  informer.on('error', () => isOver || setTimeout(() => void informer.start(), 100)); // As its documentation has it.
+  // As its documentation recommends.
+  informer.on('error', () => isOver || setTimeout(() => void informer.start(), 100));
   const write = (name: string, color: string) => {
     const body = { metadata: { name, labels: { seen: 'yes' } }, data: { color } };
     return core.createNamespacedConfigMap({ namespace, body });

@@ -1,4 +1,7 @@
-/** Helm, from installing a chart to uninstalling it. Skipped where there is none: `go install helm.sh/helm/v4/cmd/helm@latest`. */
+/**
+ * Tests Helm from installing a chart to uninstalling it. Skipped without Helm: `go install
+ * helm.sh/helm/v4/cmd/helm@latest`.
+ */
 import path from 'node:path';
 import test from 'ava';
 import { findHelms, runHelm } from '../../harness/helm.js';

@@ -1,4 +1,4 @@
-/** Proxies to nodes, pods and services, and watches over WebSocket: what browsers, Prometheus and metrics-server ask for. */
+/** Node, pod and Service proxies, and watches over WebSocket, as used by browsers, Prometheus and metrics-server. */
 import { readFileSync } from 'node:fs';
 import { WebSocket } from 'ws';
 import { parse } from 'yaml';

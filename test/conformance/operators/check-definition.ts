@@ -1,16 +1,19 @@
-/** Everything that a user does with a definition of an operator: apply it both ways, explain, list, create, be refused, delete. */
+/**
+ * Exercises an operator's CRD as a user would: client-side and server-side apply, explain, list, create, an invalid
+ * create, and delete.
+ */
 import type { CustomResourceDefinition, DefinitionVersion, JsonSchema } from '../../../schemas/custom/definition.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { KubectlSession } from '../../harness/kubectl-session.js';
 import { sampleOf } from './sample-of.js';
 
-/** What each step said: '' is well. */
+/** The error output of each step, or '' if it succeeded. */
 export type Findings = Readonly<Record<string, string>>;
 
-/** Client-side apply keeps the whole object in an annotation, which may have no more bytes. */
+/** Client-side apply stores the whole object in an annotation, which is limited to this size. */
 const annotationBytesMax = 262_144;
 
-/** `samples`: known objects of the definition's kind; one is made from its schema where there are none. */
+/** `samples` are known objects of the CRD's kind. If there are none, one is generated from the schema. */
 export async function checkDefinition(
   k: KubectlSession,
   definition: CustomResourceDefinition,
@@ -45,7 +48,10 @@ export async function checkDefinition(
   return findings;
 }
 
-/** Those of this version, else those of another in its name, else one that is made up. */
+/**
+ * Returns the samples of this version, or else those of other versions relabeled as this one, or else a generated
+ * object.
+ */
 function objectsOf(
   definition: CustomResourceDefinition,
   version: DefinitionVersion,
@@ -58,12 +64,15 @@ function objectsOf(
   return objects.map((object, i) => ({ ...object, apiVersion, metadata: inPlace(object.metadata, i) }));
 }
 
-/** Examples of one name are told apart. The namespaces that they name needn't exist here, and nobody does the work that their finalizers wait for. */
+/**
+ * Makes the samples' names unique. Drops their namespaces, which may not exist here, and their finalizers, which no
+ * controller would remove.
+ */
 function inPlace(metadata: KubeObject['metadata'], index: number): object {
   return { ...metadata, name: `${metadata.name}-${index}`, namespace: undefined, finalizers: undefined };
 }
 
-/** What is made up from a schema may break the definition's own CEL rules; then it was at least they that refused it. */
+/** A generated object may violate the CRD's own CEL rules. A rejection by those rules is acceptable. */
 function isOwnRule(schema: JsonSchema, said: string): boolean {
   const messages = [...JSON.stringify(schema).matchAll(/"message":("(?:[^"\\]|\\.)*")/g)].map(
     ([, text]) => JSON.parse(text!) as string,
@@ -83,7 +92,7 @@ function sampleObject({ spec }: CustomResourceDefinition, version: DefinitionVer
 
 const schemaOf = (version: DefinitionVersion): JsonSchema => version.schema?.openAPIV3Schema ?? {};
 
-/** A text where an object belongs, which must be refused in Kubernetes' words. */
+/** Checks that a string in place of an object is rejected with Kubernetes' message. */
 async function refusal(
   k: KubectlSession,
   definition: CustomResourceDefinition,

@@ -1,13 +1,19 @@
-/** Plain manifests, as `kubectl apply -f` of a chart's release brings them: namespaces first, each object created without an error. */
+/**
+ * Applies plain manifests, like `kubectl apply -f` of a chart's release: namespaces first, and then each object without
+ * an error.
+ */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { KubectlSession } from '../../harness/kubectl-session.js';
 
-/** By way of applying them: the errors; '' is well. Warnings are Kubernetes' own, as of deprecated versions. */
+/**
+ * Returns the errors for each way of applying them, or '' if there are none. Ignores warnings, which Kubernetes also
+ * prints, for example for deprecated versions.
+ */
 export async function checkManifests(
   k: KubectlSession,
   objects: readonly KubeObject[],
 ): Promise<Readonly<Record<string, string>>> {
-  // Also those that the manifests bring: a dry run makes none, and would miss them.
+  // Includes the namespaces that the manifests define, because a dry run does not create them.
   const namespaces = new Set(
     objects.flatMap(({ kind, metadata }) => (kind === 'Namespace' ? metadata.name : metadata.namespace) ?? []),
   );

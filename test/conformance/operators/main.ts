@@ -37,7 +37,7 @@ async function main(folder: string): Promise<void> {
   }
 }
 
-/** One line for each that is well; beneath the others, what was said. */
+/** Prints one line per name, followed by the output of any failed steps. */
 function report(name: string, findings: Readonly<Record<string, string>>): void {
   const steps = Object.entries(findings);
   const bad = steps.filter(([, said]) => said !== '');

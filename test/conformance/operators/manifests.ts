@@ -1,4 +1,4 @@
-/** The manifests of a folder, sorted into definitions of custom types and everything else. */
+/** Reads the manifests in a directory, split into CRDs and other objects. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseAllDocuments } from 'yaml';
@@ -10,7 +10,10 @@ export interface Manifests {
   readonly objects: readonly KubeObject[];
 }
 
-/** Reads every .yaml, .yml and .json below the folder, in order of their paths. The same definition in several files counts once. */
+/**
+ * Reads every .yaml, .yml and .json file below the directory, in path order. A CRD that occurs in several files counts
+ * once.
+ */
 export function manifestsIn(folder: string): Manifests {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
     /\.(ya?ml|json)$/.test(name),

@@ -1,4 +1,4 @@
-/** A small value that a structural schema accepts, made from nothing but the schema. */
+/** Generates a small value that a structural schema accepts, from the schema alone. */
 import type { JsonSchema } from '../../../schemas/custom/definition.js';
 
 const deepest = 40;
@@ -30,7 +30,8 @@ const byFormat: Readonly<Record<string, string>> = {
 };
 
 /**
- * What must be there and nothing else; fields with a default are left to the server. It knows no CEL: a rule may refuse what comes out. `steps` bounds the depth.
+ * Generates only required fields, and leaves those with a default to the server. It ignores CEL rules, which may reject
+ * the result. `steps` limits the depth.
  */
 export function sampleOf(schema: JsonSchema, steps = deepest): unknown {
   if (schema.default !== undefined) return schema.default;
@@ -62,7 +63,7 @@ function objectOf(schema: JsonSchema, steps: number): Record<string, unknown> {
   return sample;
 }
 
-/** Of several alternatives, the first. */
+/** Uses the first alternative of `oneOf` and `anyOf`. */
 function requiredIn({ required = [], oneOf, anyOf, allOf = [] }: JsonSchema): string[] {
   const parts = [oneOf?.[0], anyOf?.[0], ...allOf].filter((part) => part !== undefined);
   return [...required, ...parts.flatMap(requiredIn)];
