@@ -35,7 +35,7 @@ const cpuMs = () => process.cpuUsage().user / 1000;
 
 const isClean = () => Object.keys(Object.prototype).length === 0 && ({} as { x?: unknown }).x === undefined;
 
-test('random bodies of every type are refused or stored, never a crash', async (t) => {
+test('random bodies of every content type are rejected or stored, and never cause a crash', async (t) => {
   const ask = await aStage();
   const key = fc.oneof(
     fc.constantFrom(
@@ -88,7 +88,7 @@ test('random bodies of every type are refused or stored, never a crash', async (
   t.pass();
 });
 
-test('keys that mean something to JavaScript are data like any other', async (t) => {
+test('keys such as __proto__ and constructor are treated as ordinary data', async (t) => {
   const ask = await aStage();
   const data = Object.fromEntries(POLLUTING.map((name) => [name, 'x']));
   const text = `{"metadata":{"name":"b"},"data":{"__proto__":"x",${JSON.stringify(data).slice(1)}}`;
@@ -113,7 +113,7 @@ test('keys that mean something to JavaScript are data like any other', async (t)
   t.true(isClean());
 });
 
-test('what is too deep, too large a number or too long is refused at once', async (t) => {
+test('excessive nesting, huge numbers and YAML alias bombs are rejected quickly', async (t) => {
   const ask = await aStage();
   const deep = (depth: number, open: string, close: string) => open.repeat(depth) + close.repeat(depth);
   const bodies = [
@@ -135,7 +135,7 @@ test('what is too deep, too large a number or too long is refused at once', asyn
   t.is((await ask('POST', PATH, yaml, { 'content-type': 'application/yaml' })).status, 400, 'a billion laughs');
 });
 
-test("patterns that take others for ever are matched in no time, in a type's schema and in its rules", async (t) => {
+test('patterns prone to catastrophic backtracking match quickly in CRD schemas and CEL rules', async (t) => {
   const api = await ApiStage.start(t, { controllers: ['customresourcedefinition-names-controller'] });
   const text = (pattern: object) => ({ type: 'string', maxLength: 30_000, ...pattern });
   const rule = { rule: "!self.matches('^(a|a)*$') && !self.matches('(.*)(.*)(.*)[^a!]')", message: 'by rule' };
@@ -157,7 +157,7 @@ test("patterns that take others for ever are matched in no time, in a type's sch
   t.true(cpuMs() - started < quickMs);
 });
 
-test('long selectors are evaluated or refused in no time', async (t) => {
+test('long selectors are evaluated or rejected quickly', async (t) => {
   const ask = await aStage();
   const started = cpuMs();
   const many = Array.from({ length: 5_000 }, (_, i) => `k${i}!=v`).join(',');

@@ -7,7 +7,7 @@ import { isRefused, wholeGateway } from './api-page/served-api.js';
 const query = '?dryRun=All&resourceVersionMatch=Exact';
 const types: Readonly<Record<string, string>> = { patch: 'application/merge-patch+json' };
 
-test('every operation of the OpenAPI document is answered', async (t) => {
+test('every operation in the OpenAPI document is served', async (t) => {
   const ask = await wholeGateway();
   const { paths } = JSON.parse(gunzipSync(openApiDocument('v2')!.gzipped).toString());
   const refused: string[] = [];

@@ -13,13 +13,10 @@ const onTroupe = await onCluster();
 const { definitions, objects } = manifestsIn(path.join(root, 'test', 'conformance', 'operators', 'manifests'));
 const [definition] = definitions;
 
-onTroupe(
-  'the definition of an operator and the manifests of its chart are taken by kubectl as they are',
-  async (t, { k }) => {
-    const bad = (findings: Readonly<Record<string, string>>) =>
-      Object.entries(findings).filter(([, said]) => said !== '');
-    t.deepEqual(bad(await checkDefinition(k, definition!, [])), []);
-    t.deepEqual(bad(await checkManifests(k, objects)), []);
-    await k.ok(`delete crd ${definition!.metadata.name} --timeout=30s`);
-  },
-);
+onTroupe("kubectl applies an operator's CRD and its chart's manifests unchanged", async (t, { k }) => {
+  const bad = (findings: Readonly<Record<string, string>>) =>
+    Object.entries(findings).filter(([, said]) => said !== '');
+  t.deepEqual(bad(await checkDefinition(k, definition!, [])), []);
+  t.deepEqual(bad(await checkManifests(k, objects)), []);
+  await k.ok(`delete crd ${definition!.metadata.name} --timeout=30s`);
+});

@@ -23,7 +23,7 @@ error: configmaps "after" already exists
 
 if (Number(minor) >= 24) {
   const check = await onCluster();
-  check('a program on client-go writes, watches and lists', async (t, { namespace, troupe }) => {
+  check('a client-go program writes, watches and lists', async (t, { namespace, troupe }) => {
     await run('go', ['build', '-o', program, '.'], {
       cwd: path.join(root, 'test', 'conformance', 'clients', 'go-program'),
     });

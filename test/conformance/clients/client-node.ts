@@ -24,7 +24,7 @@ function configOf({ troupe }: ClusterTestContext): KubeConfig {
   return config;
 }
 
-check('an informer sees each change once, also through a restart of the gateway', async (t, place) => {
+check('an informer sees each change once, also across a gateway restart', async (t, place) => {
   const { namespace, troupe } = place;
   const config = configOf(place);
   const core = config.makeApiClient(CoreV1Api);
@@ -61,7 +61,7 @@ check('an informer sees each change once, also through a restart of the gateway'
   t.deepEqual(events, ['add before red', 'add one red', 'add two blue', 'update one green', 'delete before red']);
 });
 
-check('the object API finds every kind by itself, and pages through lists', async (t, place) => {
+check('KubernetesObjectApi discovers kinds and manages objects, and lists can be paged', async (t, place) => {
   const { namespace } = place;
   const api = KubernetesObjectApi.makeApiClient(configOf(place));
   const named = (name: string) => ({ ...aConfigMap(name), metadata: { name, namespace } }) as V1ConfigMap;
@@ -88,7 +88,7 @@ check('the object API finds every kind by itself, and pages through lists', asyn
   await t.throwsAsync(api.read(header), { code: 404 });
 });
 
-check('commands, logs and forwarded ports reach a pod', async (t, place) => {
+check('exec, logs and port-forward reach a pod', async (t, place) => {
   const { k, namespace } = place;
   await k.apply(aPod('p'));
   await k.ok('wait --for=condition=Ready pod/p --timeout=30s');

@@ -9,7 +9,7 @@ import { rawApi } from '../../harness/raw-api.js';
 
 const check = await onCluster();
 
-check('pods, services and nodes answer through the API', async (t, { k, namespace, troupe }) => {
+check('pods, Services and nodes respond through the proxy subresource', async (t, { k, namespace, troupe }) => {
   const ports = [{ name: 'http', containerPort: 8080 }];
   await k.apply(aDeployment('web', { replicas: 1, container: { ports } }));
   await k.ok('rollout status deploy/web --timeout=30s');
@@ -22,7 +22,11 @@ check('pods, services and nodes answer through the API', async (t, { k, namespac
     const { status, body } = await api('GET', `${base}/${path}`);
     t.deepEqual([status, body], [200, `simulated pod ${name} port 8080\n`], path);
   }
-  t.is((await api('POST', `${base}/pods/${name}/proxy/`, 'x'.repeat(4_000_000))).status, 200, 'as long as it likes');
+  t.is(
+    (await api('POST', `${base}/pods/${name}/proxy/`, 'x'.repeat(4_000_000))).status,
+    200,
+    'proxied request bodies have no size limit',
+  );
   t.is((await api('GET', `${base}/services/web:81/proxy/`)).status, 503);
   const { nodeName } = pod.spec;
   const node = (path: string) => k.ok(`get --raw /api/v1/nodes/${nodeName}/proxy/${path}`);
@@ -34,7 +38,7 @@ check('pods, services and nodes answer through the API', async (t, { k, namespac
   t.regex(await node('metrics/resource'), new RegExp(`container_cpu_usage_seconds_total\\{.*pod="${name}"\\}`));
   t.is(JSON.parse(await node('stats/summary')).node.nodeName, nodeName);
   const { daemonEndpoints } = (await k.get(`node ${nodeName}`)).status;
-  t.is(daemonEndpoints.kubeletEndpoint.Port, 0, 'nothing listens for a simulated node, so it names no port');
+  t.is(daemonEndpoints.kubeletEndpoint.Port, 0, 'a simulated node has no kubelet server, so it reports no port');
   const series = await node('metrics/cadvisor');
   for (const name of ['cpu_usage_seconds_total', 'memory_working_set_bytes', 'fs_reads_bytes_total', 'last_seen'])
     t.regex(
@@ -45,7 +49,7 @@ check('pods, services and nodes answer through the API', async (t, { k, namespac
   t.regex(await node(`containerLogs/${namespace}/${name}/main`), /\S/);
 });
 
-check('a watch over a WebSocket gives each event as a message', async (t, { k, namespace, troupe }) => {
+check('a watch over a WebSocket sends each event as one message', async (t, { k, namespace, troupe }) => {
   const { clusters, users } = parse(readFileSync(troupe.kubeconfig, 'utf8'));
   const bytes = (data: string) => Buffer.from(data, 'base64');
   const socket = new WebSocket(`${troupe.url}/api/v1/namespaces/${namespace}/configmaps?watch=1&labelSelector=ws`, {
