@@ -292,7 +292,7 @@ export class StoreServer {
         get(target, name) {
           if (name === 'commitAll') return commitAll;
           if (name === 'claim') return claim;
-          if (name === 'raise') return raise;
+          if (name === 'bumpGeneration') return raise;
           if (name === 'release') return release;
           const member = Reflect.get(target, name, target) as unknown;
           if (typeof member !== 'function') return member;
