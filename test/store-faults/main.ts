@@ -39,14 +39,14 @@ process.exit(process.env[INSIDE] ? await inside(process.env[INSIDE]) : await out
 
 async function inside(binaries: string): Promise<number> {
   const [redis = '', etcd = '', nats = ''] = binaries.split(' ');
-  const isValid = await faultsOfStore({
+  const hasPassed = await faultsOfStore({
     ...command.opts<StoreFaultsOptions>(),
     faults: command.processedArgs[0],
     redis,
     etcd,
     nats,
   });
-  return isValid ? 0 : 1;
+  return hasPassed ? 0 : 1;
 }
 
 async function outside(): Promise<number> {

@@ -67,7 +67,6 @@ export class TroupeClient {
     return {
       written: done.length,
       lost: done.filter(({ name }) => !there.has(name)).length,
-      stale: 0,
       pauseMs: Math.max(0, ...pauses),
     };
   }
