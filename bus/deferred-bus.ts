@@ -66,10 +66,10 @@ export class DeferredBus implements Bus {
   }
 
   onConnection(listener: (isConnected: boolean) => void): Subscription {
-    const isExceeded = this.#bus === undefined;
+    const wasDeferred = this.#bus === undefined;
     return this.#subscribeWhenAttached((bus) => {
       const subscription = bus.onConnection(listener);
-      if (isExceeded && bus.isConnected()) listener(true);
+      if (wasDeferred && bus.isConnected()) listener(true);
       return subscription;
     });
   }

@@ -16,15 +16,12 @@ export const podTopologyLabels = (known: ObjectLookup): AdmissionPlugin => ({
   },
 });
 
-function withLabels(
-  object: KubeObject,
-  recordNodeEvent: Readonly<Record<string, string>> = {},
-): KubeObject | undefined {
-  const found = LABELS.filter((name) => recordNodeEvent[name] !== undefined);
+function withLabels(object: KubeObject, nodeLabels: Readonly<Record<string, string>> = {}): KubeObject | undefined {
+  const found = LABELS.filter((name) => nodeLabels[name] !== undefined);
   if (found.length === 0) return undefined;
   const labels = {
     ...object.metadata.labels,
-    ...Object.fromEntries(found.map((name) => [name, recordNodeEvent[name]!])),
+    ...Object.fromEntries(found.map((name) => [name, nodeLabels[name]!])),
   };
   return { ...object, metadata: { ...object.metadata, labels } };
 }

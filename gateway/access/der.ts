@@ -60,9 +60,9 @@ export function oid(text: string): Buffer {
 /** UTCTime through 2049 and GeneralizedTime after that, as RFC 5280 requires. */
 export function time(epochMs: number): Buffer {
   const digits = `${new Date(epochMs).toISOString().slice(0, 19).replace(/\D/g, '')}Z`;
-  const isExceeded = Number(digits.slice(0, 4)) >= 2050;
+  const isGeneralized = Number(digits.slice(0, 4)) >= 2050;
   return element(
-    isExceeded ? UNIVERSAL.generalizedTime : UNIVERSAL.utcTime,
-    Buffer.from(isExceeded ? digits : digits.slice(2)),
+    isGeneralized ? UNIVERSAL.generalizedTime : UNIVERSAL.utcTime,
+    Buffer.from(isGeneralized ? digits : digits.slice(2)),
   );
 }

@@ -46,9 +46,9 @@ function mergeNames<Name extends HostPattern>(own: readonly Name[], others: read
  */
 function protectedNames({ names: passing }: TlsService, { names, hosts }: TlsService): ServerName[] {
   const [ofGateways, ofIngresses] = [passing, names].map((all) => new Map(all.map((entry) => [entry.name, entry])));
-  const routeOf = (host: string) => matchingPatterns(host).flatMap((name) => ofGateways!.get(name) ?? [])[0];
+  const gatewayNameOf = (host: string) => matchingPatterns(host).flatMap((name) => ofGateways!.get(name) ?? [])[0];
   return hosts
-    .filter(({ name }) => name !== '' && !ofIngresses!.has(name) && (routeOf(name)?.mode ?? 'http') !== 'http')
+    .filter(({ name }) => name !== '' && !ofIngresses!.has(name) && (gatewayNameOf(name)?.mode ?? 'http') !== 'http')
     .map(({ name, labels }) => {
       // Keep presenting the Ingresses' wildcard or default certificate.
       const shown = ofIngresses!.get(name.replace(/^[^.]*/, '*')) ?? ofIngresses!.get('');

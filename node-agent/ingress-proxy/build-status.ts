@@ -56,7 +56,7 @@ export function certificateExpiries({ listeners, certificates }: RoutingTable): 
   return new Map(
     names.flatMap(({ name, certificates: [id] = [] }) => {
       const known = id === undefined ? undefined : certificates[id];
-      return known ? [[name || '_', closeType(known)] as const] : [];
+      return known ? [[name || '_', expiryOf(known)] as const] : [];
     }),
   );
 }
@@ -64,7 +64,7 @@ export function certificateExpiries({ listeners, certificates }: RoutingTable): 
 /** Cached, because many hosts may share a certificate and Prometheus scrapes often. */
 const expiries = new WeakMap<ProxyCertificate, number>();
 
-function closeType(certificate: ProxyCertificate): number {
+function expiryOf(certificate: ProxyCertificate): number {
   const end = expiries.get(certificate) ?? new X509Certificate(certificate.chain).validToDate.getTime() / 1_000;
   expiries.set(certificate, end);
   return end;

@@ -115,8 +115,8 @@ class Planner implements PodPlan {
     const { pod, seen } = this;
     if (seen.containers.size === 0) return true;
     if (pod.spec.restartPolicy === 'Never') return false;
-    const hasSentSnapshot = pod.spec.containers.some(({ name }) => seen.containers.has(name));
-    return !hasSentSnapshot || pod.spec.containers.some((container) => !this.#hasCompleted(container));
+    const hasContainers = pod.spec.containers.some(({ name }) => seen.containers.has(name));
+    return !hasContainers || pod.spec.containers.some((container) => !this.#hasCompleted(container));
   }
 
   #hasCompleted({ name, restartPolicy = this.pod.spec.restartPolicy }: Container): boolean {

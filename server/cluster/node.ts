@@ -83,12 +83,12 @@ export function runNode(options: NodeOptions): Promise<void> {
  * Rejects if NATS refuses the connection during the wait; a later refusal exits the process.
  */
 async function waitBrieflyForBus(connecting: Promise<unknown>, { clock }: ProcessContext): Promise<void> {
-  let isExceeded = false;
+  let hasStarted = false;
   connecting.catch((error: Error) => {
-    if (!isExceeded) return;
+    if (!hasStarted) return;
     process.stderr.write(`troupe: ${error.message}\n`);
     process.exit(1);
   });
   await Promise.race([connecting, sleep(clock, waitForBusMs)]);
-  isExceeded = true;
+  hasStarted = true;
 }

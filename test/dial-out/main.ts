@@ -70,10 +70,12 @@ async function behindFirewalls(lab: Lab, progress: Progress): Promise<boolean> {
     const start = Date.now();
     await until(all, complete, DEADLINE_MS);
     const ways = lab.machines.map(({ pid }) => waysOf(run(pid!, ['ip', 'route', 'show', 'proto', '84'])));
-    const isValid = ways.every((seen) => seen === way);
+    const hasPassed = ways.every((seen) => seen === way);
     const seconds = Math.round((Date.now() - start) / 1_000);
-    progress.print(`${isValid ? '✓' : '✗'} ${what}: pods reach each other after ${seconds} s, via ${ways.join(' | ')}`);
-    return isValid;
+    progress.print(
+      `${hasPassed ? '✓' : '✗'} ${what}: pods reach each other after ${seconds} s, via ${ways.join(' | ')}`,
+    );
+    return hasPassed;
   };
   const isPlain = await reach('on one network', 'eth eth');
   for (const { pid } of lab.machines.slice(1)) run(pid!, [NFT, '-f', '-'], firewall);

@@ -63,10 +63,10 @@ export class RoleProcess {
   async prints(pattern: RegExp): Promise<RegExpExecArray> {
     const child = this.#child!;
     for (const end = Date.now() + readyDeadlineMs; ; await pause(20)) {
-      const isExceeded = child.exitCode !== null || child.signalCode !== null || Date.now() > end;
+      const hasFailed = child.exitCode !== null || child.signalCode !== null || Date.now() > end;
       const found = pattern.exec(this.#output);
       if (found) return found;
-      if (isExceeded)
+      if (hasFailed)
         throw new Error(`troupe ${this.role} did not print ${pattern}, but: ${this.#output}\n${this.log()}`);
     }
   }

@@ -53,7 +53,7 @@ export async function onCluster(options: TroupeOptions = {}): Promise<OnCluster>
     shared.set(key, troupe);
     return troupe;
   };
-  if (!isEndTold) test.after.always(closeAll);
+  if (!isEndTold) test.after.always(stopAll);
   isEndTold = true;
   test.before(async () => {
     await running();
@@ -91,7 +91,7 @@ async function startShared(options: TroupeOptions): Promise<RunningTroupe> {
   return isCluster() ? ClusterProcesses.start(options) : startTroupe(undefined, options);
 }
 
-async function closeAll(): Promise<void> {
+async function stopAll(): Promise<void> {
   for (const starting of shared.values()) {
     const troupe = await starting.catch(() => undefined);
     if (troupe instanceof ClusterProcesses) await troupe.stop();

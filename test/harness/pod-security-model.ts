@@ -18,7 +18,10 @@ function at(value: any, path: string): any[] {
 
 const ofContainers = (pod: object, path: string) =>
   ['containers', 'initContainers', 'ephemeralContainers'].flatMap((list) => at(pod, `spec.${list}[*].${path}`));
-const readAll = (pod: object, path: string) => [...at(pod, `spec.${path}`), ...ofContainers(pod, path)];
+const valuesInPodAndContainers = (pod: object, path: string) => [
+  ...at(pod, `spec.${path}`),
+  ...ofContainers(pod, path),
+];
 const annotated = (pod: any, prefix: string): string[] =>
   Object.entries<string>(pod.metadata.annotations).flatMap(([key, value]) => (key.startsWith(prefix) ? value : []));
 const only = (values: readonly unknown[], allowed: readonly unknown[]) => values.every((one) => allowed.includes(one));
@@ -74,7 +77,8 @@ interface Control {
 const BASELINE: readonly Control[] = [
   {
     reason: 'hostProcess',
-    holds: (pod) => only(readAll(pod, 'securityContext.windowsOptions.hostProcess'), [undefined, false]),
+    holds: (pod) =>
+      only(valuesInPodAndContainers(pod, 'securityContext.windowsOptions.hostProcess'), [undefined, false]),
   },
   {
     reason: 'host namespaces',
@@ -98,20 +102,26 @@ const BASELINE: readonly Control[] = [
   {
     reason: 'forbidden AppArmor profile',
     holds: (pod) =>
-      only(readAll(pod, 'securityContext.appArmorProfile.type'), [undefined, ...PROFILES]) &&
+      only(valuesInPodAndContainers(pod, 'securityContext.appArmorProfile.type'), [undefined, ...PROFILES]) &&
       onlyOrLocal(annotated(pod, 'container.apparmor.security.beta.kubernetes.io/'), ['runtime/default']),
   },
   {
     reason: 'seLinuxOptions',
     holds: (pod, minor) =>
-      only(readAll(pod, 'securityContext.seLinuxOptions.type'), [undefined, ...allowedIn(SELINUX_TYPES, minor)]) &&
-      ['user', 'role'].every((name) => only(readAll(pod, `securityContext.seLinuxOptions.${name}`), [undefined, ''])),
+      only(valuesInPodAndContainers(pod, 'securityContext.seLinuxOptions.type'), [
+        undefined,
+        ...allowedIn(SELINUX_TYPES, minor),
+      ]) &&
+      ['user', 'role'].every((name) =>
+        only(valuesInPodAndContainers(pod, `securityContext.seLinuxOptions.${name}`), [undefined, '']),
+      ),
   },
   { reason: 'procMount', holds: (pod, minor) => hasOwnUsers(pod, minor) || hasDefaultProc(pod) },
   {
     reason: 'seccompProfile',
     holds(pod, minor) {
-      if (minor >= 19) return only(readAll(pod, 'securityContext.seccompProfile.type'), [undefined, ...PROFILES]);
+      if (minor >= 19)
+        return only(valuesInPodAndContainers(pod, 'securityContext.seccompProfile.type'), [undefined, ...PROFILES]);
       // Annotations preceded the field, according to older editions of the page.
       const keys = ['seccomp.security.alpha.kubernetes.io/pod', 'container.seccomp.security.alpha.kubernetes.io/'];
       return keys.every((key) => onlyOrLocal(annotated(pod, key), ['runtime/default', 'docker/default']));
@@ -142,7 +152,8 @@ const RESTRICTED: readonly Control[] = [
   {
     reason: 'runAsUser=0',
     since: 23,
-    holds: (pod, minor) => hasOwnUsers(pod, minor) || !readAll(pod, 'securityContext.runAsUser').includes(0),
+    holds: (pod, minor) =>
+      hasOwnUsers(pod, minor) || !valuesInPodAndContainers(pod, 'securityContext.runAsUser').includes(0),
   },
   {
     reason: 'seccompProfile',

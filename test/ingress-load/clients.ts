@@ -43,8 +43,8 @@ export class IngressClients {
       if (answer.endsWith(REFUSED)) continue;
       const key = `${kind} ${answer}`;
       this.answers[key] = (this.answers[key] ?? 0) + 1;
-      const isValid = answer === '200' || answer === 'ended by its pod';
-      if (!isValid && this.failures.length < FAILURES_MAX)
+      const isSuccess = answer === '200' || answer === 'ended by its pod';
+      if (!isSuccess && this.failures.length < FAILURES_MAX)
         this.failures.push(`${new Date(startMs).toISOString()} ${key} after ${Date.now() - startMs} ms`);
       await pause(PAUSE_MS);
     }

@@ -121,10 +121,10 @@ test('npm install -g of a git URL, which npm cannot do, is refused', async (t) =
 
 test('if npm waits for an unresponsive registry, a line reports it and names a command for diagnosis', async (t) => {
   const { folder, start, calls, log } = aCheckout(t);
-  const isRecorded = `grep -q 'check that the registry is reachable: npm ping ' ${log}`;
+  const hintIsLogged = `grep -q 'check that the registry is reachable: npm ping ' ${log}`;
   writeFileSync(
     path.join(folder, 'path', 'npm'),
-    `#!/bin/sh\nuntil ${isRecorded}; do sleep 0.1; done\necho said >> ${folder}/calls\n`,
+    `#!/bin/sh\nuntil ${hintIsLogged}; do sleep 0.1; done\necho said >> ${folder}/calls\n`,
   );
   const fast = path.join(folder, 'fast-timers.cjs');
   writeFileSync(fast, 'const wait = setTimeout; globalThis.setTimeout = (work, ms) => wait(work, ms / 1_000);\n');

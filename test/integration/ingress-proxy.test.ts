@@ -566,15 +566,15 @@ function run(program: string): void {
       /** Returns the status, and whether the server requested a client certificate. */
       const ask = async (name: string, own?: ProxyCertificate) => {
         const agent = new https.Agent({ servername: name, ...(own && { cert: own.chain, key: own.key }) });
-        let needsProbing = false;
+        let wasRequested = false;
         const create = agent.createConnection.bind(agent);
         agent.createConnection = (...args) =>
           create(...args)!.on('secureConnect', function (this: TLSSocket) {
             // A client learns the server's signature algorithms only from a certificate request.
-            needsProbing = this.getSharedSigalgs().length > 0;
+            wasRequested = this.getSharedSigalgs().length > 0;
           });
         const { status } = await stand.ask({ host: name, isTls: true, agent });
-        return [status, needsProbing];
+        return [status, wasRequested];
       };
       const named = (name: string) => ({ name, mode: 'http', certificates: ['c1'], scope: name }) as const;
       await serve({ ...named(open), invited: known.chain });
@@ -622,13 +622,13 @@ function run(program: string): void {
 
   test.serial("HAProxy passes the scenarios of Kubernetes' ingress-controller-conformance", async (t) => {
     const pods = await Promise.all(Array.from({ length: PODS }, (_, i) => stand.end(`pod ${i}`)));
-    const closeType = new Map<string, EchoEndpoint>();
+    const endpointsByName = new Map<string, EchoEndpoint>();
     for (const [table, cases] of Map.groupBy(scenarios, (one) => one.table)) {
       const pools: Record<string, BackendPool> = {};
       for (const [id, pool] of Object.entries(table.pools)) {
         const { source } = pool;
-        if (!closeType.has(source)) closeType.set(source, await stand.end(source));
-        const ends = table === defaultBackendTable ? pods : [closeType.get(source)!];
+        if (!endpointsByName.has(source)) endpointsByName.set(source, await stand.end(source));
+        const ends = table === defaultBackendTable ? pods : [endpointsByName.get(source)!];
         pools[id] = { ...pool, ends: ends.map(({ address, port }) => ({ address, port })) };
       }
       t.deepEqual((await stand.serve({ ...table, pools })).refused, []);

@@ -56,8 +56,8 @@ export function refusal(pod: Pod, cluster: Cluster): string | undefined {
   if (missing) return `persistentvolumeclaim "${claimNameOf(missing, pod)}" not found`;
   const unusable = mountsOf(pod).flatMap((mount) => whyUnusable(mount, pod, cluster) ?? []);
   if (unusable.length > 0) return unusable[0];
-  const isExceeded = (claim: Claim) => !isBound(claim) && !waitsForNode(claim, cluster);
-  if (claimsOf(pod, cluster).some(isExceeded)) return NOT_BOUND;
+  const isOverdue = (claim: Claim) => !isBound(claim) && !waitsForNode(claim, cluster);
+  if (claimsOf(pod, cluster).some(isOverdue)) return NOT_BOUND;
   const own = ownMountsOf(pod).map((mount) => claimOf(mount, pod, cluster)!);
   const orphan = own.find((claim) => isBound(claim) && !volumeOf(claim, cluster));
   return orphan && `persistentvolume "${orphan.spec.volumeName}" not found`;

@@ -84,19 +84,19 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
       await deletePods();
       kills += lab.machines.filter((machine) => killDriver(machine)).length;
     };
-    const isValid = await during('drivers are killed', 1_500, act, LATE_MS);
+    const hasPassed = await during('drivers are killed', 1_500, act, LATE_MS);
     progress.print(`  ${kills} drivers were killed`);
-    return isValid && kills > 0;
+    return hasPassed && kills > 0;
   }
 
   async function moveAddress(): Promise<boolean> {
     const { awayMs, hadTwo, now } = await movingAddress(lab, k);
-    const isValid = awayMs <= MOVED_MS && !hadTwo;
+    const hasPassed = awayMs <= MOVED_MS && !hadTwo;
     const who = hadTwo ? 'while the partitioned machine still held it' : 'and only one machine held it';
     progress.print(
-      `${isValid ? '✓' : '✗'} the load balancer address responded again after ${awayMs} ms, at ${now}, ${who}`,
+      `${hasPassed ? '✓' : '✗'} the load balancer address responded again after ${awayMs} ms, at ${now}, ${who}`,
     );
-    return isValid;
+    return hasPassed;
   }
 
   async function cutOff(): Promise<boolean> {
@@ -109,10 +109,10 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
   }
 
   function tell(what: string, terms: Terms): boolean {
-    const { isValid, bad, lines } = verdictOn(clients.take(), terms);
-    progress.print([`${isValid ? '✓' : '✗'} ${what}: ${lines[0]}`, ...lines.slice(1)].join('\n  '));
+    const { isValid: hasPassed, bad, lines } = verdictOn(clients.take(), terms);
+    progress.print([`${hasPassed ? '✓' : '✗'} ${what}: ${lines[0]}`, ...lines.slice(1)].join('\n  '));
     for (const { why, port = 0 } of bad.slice(-SHOWN_MAX))
       progress.print(`  ${why} at port ${port}; matching connections on the machines:\n${connectionsFrom(lab, port)}`);
-    return isValid;
+    return hasPassed;
   }
 }

@@ -64,11 +64,11 @@ class JobBooks {
       return this.broken(COUNTED_ONCE, `${where}, once more`);
     this.#listed.set(uid, outcome);
     const run = this.runs.get(uid);
-    const isUpToDate =
+    const isCorrect =
       outcome === 'succeeded'
         ? run?.phase === 'Succeeded'
         : run?.phase === 'Failed' || run?.isDeleted || hasSaid(this.job.status, 'FailureTarget');
-    if (before === undefined && !isUpToDate) this.broken(COUNTED_ONCE, `${where}, but it is ${run?.phase}`);
+    if (before === undefined && !isCorrect) this.broken(COUNTED_ONCE, `${where}, but it is ${run?.phase}`);
   }
 
   #complete(index: number): void {

@@ -49,7 +49,7 @@ export interface JudgedServices {
 
 /** `all` returns the stored objects of a type. */
 export function* serviceProblems(machine: JudgedServices, all: (type: string) => KubeObject[]): Iterable<string> {
-  const cluster = forClient(machine, all);
+  const cluster = clusterSeenFrom(machine, all);
   const asked = new Set<string>();
   for (const question of questionsOf(cluster)) {
     const address = question.address === NODE_ADDRESS ? machine.address : question.address;
@@ -70,7 +70,7 @@ function answerOf(front: Frontend | undefined, { from }: Question): string {
 }
 
 /** Converts the objects for the reference model, which has one local node, `a`, at a fixed address. */
-function forClient({ name, address }: JudgedServices, all: (type: string) => KubeObject[]): GeneratedCluster {
+function clusterSeenFrom({ name, address }: JudgedServices, all: (type: string) => KubeObject[]): GeneratedCluster {
   const services = all('services').flatMap(({ metadata, spec, status }): GeneratedService[] => {
     if (spec.type === 'ExternalName') return [];
     const ingress = (status?.loadBalancer?.ingress ?? []) as GeneratedService['ingress'];

@@ -46,9 +46,9 @@ async function run(machines: number, { image, yes, serviceCidr }: Options): Prom
     ...programs,
     onPowerChange: (machine) => progress.print(formatPowerChange(machine)),
   });
-  let isTerminating = false;
+  let isStopping = false;
   onStopSignal(async (signal) => {
-    isTerminating = true;
+    isStopping = true;
     await progress.step(`\n${signal}: removing the lab`, () => lab.stop());
     process.exit(0);
   });
@@ -58,7 +58,7 @@ async function run(machines: number, { image, yes, serviceCidr }: Options): Prom
     if (image.length > 0) await progress.step('Copying images', () => copyTo(lab, image));
     progress.print(formatGuide(lab));
   } catch (error) {
-    if (isTerminating) return; // The failure was caused by the shutdown.
+    if (isStopping) return; // The failure was caused by the shutdown.
     await lab.stop();
     throw error;
   }

@@ -119,7 +119,7 @@ export async function startTestEngine(
     await Promise.race([once(shell.stdout, 'data'), once(shell, 'exit')]);
     if (!(await waitUntilUp(shell, docker))) throw new Error(`the Docker Engine did not start again: ${log.trim()}`);
   };
-  const own = { pid: shell.pid!, restart, stop: () => closeType(shell) };
+  const own = { pid: shell.pid!, restart, stop: () => stopShell(shell) };
   // Entering a mount namespace resets the working directory.
   const mounts = isolateMounts ? [`--mount=/proc/${shell.pid}/ns/mnt`, 'env', `--chdir=${process.cwd()}`] : [];
   const entering = ['nsenter', `--net=/proc/${shell.pid}/ns/net`, ...mounts];
@@ -137,7 +137,7 @@ async function waitUntilUp(shell: ChildProcess, docker: DockerAddress): Promise<
   return false;
 }
 
-async function closeType(shell: ChildProcess): Promise<void> {
+async function stopShell(shell: ChildProcess): Promise<void> {
   shell.stdin?.end();
   if (shell.exitCode !== null || shell.signalCode !== null) return;
   await Promise.race([once(shell, 'exit'), pause(stopDeadlineMs, undefined, { ref: false })]);

@@ -182,12 +182,12 @@ export class GatewayStatuses {
     // A restarted agent does not report its proxy yet, although the proxy keeps running. Until it does, Gateways keep
     // their addresses.
     const homesOf = ({ addresses = [] }: GatewayItem) => addresses.map(nodeAddressOf);
-    const reportNodes = servedAt(
+    const nodeAddresses = servedAt(
       serving,
       ours.flatMap(([, { item }]) => homesOf(item)),
     );
     const plan = planGateways({
-      addresses: reportNodes,
+      addresses: nodeAddresses,
       classes: { has: (name) => own.get(name) !== undefined },
       gateways: ours.map(([key, { item }]) => [key, item] as const),
       sets: setsOf.map(({ key, item }) => [key, item] as const),
@@ -225,7 +225,7 @@ export class GatewayStatuses {
       );
       this.#warnings.reportNodes(object, listeners, serving);
       const isPooled = this.views.owned.get(gatewayServiceKey(key))?.isPooled ?? false;
-      const isNeedy = needsPool(item, { pool, addresses: reportNodes, assignments: listeners, isPooled });
+      const isNeedy = needsPool(item, { pool, addresses: nodeAddresses, assignments: listeners, isPooled });
       wanted.set(key, { object, service: gatewayService(object, item, isNeedy) });
     }
     for (const { type, key, object, name } of routesOf) {

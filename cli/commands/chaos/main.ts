@@ -9,8 +9,8 @@ import { ClusterFaults } from './cluster-faults.js';
 export function act(action: Action, options: OperatorOptions): Promise<void> {
   return withFaults(options, async (faults) => {
     const { lines } = await faults.act(action);
-    const isTerminating = action.kind === 'bus';
-    return isTerminating
+    const isTemporary = action.kind === 'bus';
+    return isTemporary
       ? [
           ...lines,
           `The fault expires after ${durationText(actionDurationMs(action))}; \`troupe chaos calm\` stops it now.`,

@@ -105,8 +105,8 @@ function headlessTarget({ slices, target }: TraceFacts) {
 function tracePort(facts: TraceFacts, service: Service): Trace {
   const { target } = facts;
   const ports = service.spec?.ports ?? [];
-  const needsProbing = ({ name, port }: Port) => String(port) === target.port || name === target.port;
-  const port = target.port === undefined ? ports[0] : ports.find(needsProbing);
+  const isTargetPort = ({ name, port }: Port) => String(port) === target.port || name === target.port;
+  const port = target.port === undefined ? ports[0] : ports.find(isTargetPort);
   if (!port) {
     const known = ports.map(({ name, port: number }) => (name ? `${number} (${name})` : String(number))).join(', ');
     const says = `the Service has no port ${target.port}`;

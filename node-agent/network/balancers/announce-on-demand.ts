@@ -4,10 +4,10 @@ import type { AnnouncerDependencies } from './announced-addresses.js';
 
 export function announceOnDemand(deps: AnnouncerDependencies): void {
   const services = deps.feeds.subscribe(serviceFeed);
-  let needsProbing = false;
+  let isRequested = false;
   const check = () => {
-    if (needsProbing || ![...services.items.values()].some(({ announcer }) => announcer !== undefined)) return;
-    needsProbing = true;
+    if (isRequested || ![...services.items.values()].some(({ announcer }) => announcer !== undefined)) return;
+    isRequested = true;
     leave();
     import('./announced-addresses.js')
       .then(({ AnnouncedAddresses }) => new AnnouncedAddresses(deps))

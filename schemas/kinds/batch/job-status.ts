@@ -133,8 +133,12 @@ function checkNotReverted(errors: Errors, change: JobStatusChange): void {
   checkTimesUnchanged(errors, change);
   const [isMet, wasMet] = [now.is('SuccessCriteriaMet'), before.is('SuccessCriteriaMet')];
   refuse(errors, wasMet && !isMet, 'cannot disable the SuccessCriteriaMet=True condition');
-  const isExceeded = before.is('Complete') && !wasMet && isMet;
-  refuse(errors, isExceeded, 'cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions');
+  const isMetAfterCompletion = before.is('Complete') && !wasMet && isMet;
+  refuse(
+    errors,
+    isMetAfterCompletion,
+    'cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions',
+  );
 }
 
 export function validateJobStatusUpdate(next: JobInput, previous: JobInput): FieldError[] {

@@ -46,7 +46,7 @@ function addTo(total: ResourceList, list: ResourceList | undefined): void {
     for (const name in list) total[name] = name in total ? addQuantities(total[name]!, list[name]!) : list[name]!;
 }
 
-function upgradeTo(total: ResourceList, list: ResourceList): void {
+function raiseToMax(total: ResourceList, list: ResourceList): void {
   for (const name in list) {
     if (!(name in total) || compareQuantities(list[name]!, total[name]!) > 0) total[name] = list[name]!;
   }
@@ -67,14 +67,14 @@ export function aggregateContainers(spec: Input<IPodSpec>, which: 'limits' | 're
     if (isSidecar(container)) {
       addTo(total, list);
       addTo(sidecars, list);
-      upgradeTo(initNeed, sidecars);
+      raiseToMax(initNeed, sidecars);
     } else {
       const during = { ...sidecars };
       addTo(during, list);
-      upgradeTo(initNeed, during);
+      raiseToMax(initNeed, during);
     }
   }
-  upgradeTo(total, initNeed);
+  raiseToMax(total, initNeed);
   return total;
 }
 

@@ -18,8 +18,8 @@ export function withSources(
 ): Input<IPersistentVolumeClaimSpec> {
   const wasSet = previous?.dataSource !== undefined || previous?.dataSourceRef !== undefined;
   // Cross-namespace sources are behind a feature gate that is disabled by default.
-  const isExternal = spec.dataSourceRef?.namespace && !wasSet;
-  const dataSourceRef = isExternal ? undefined : spec.dataSourceRef;
+  const isCrossNamespace = spec.dataSourceRef?.namespace && !wasSet;
+  const dataSourceRef = isCrossNamespace ? undefined : spec.dataSourceRef;
   const isKept = wasSet || dataSourceRef || (spec.dataSource && isClassic(spec.dataSource));
   const dataSource = isKept ? spec.dataSource : undefined;
   const mirrored = dataSourceRef?.namespace ? undefined : dataSourceRef;

@@ -139,7 +139,7 @@ function watchPaths(kind: ServedKind, scope: string): PathItem[] {
   const root = `${rootOf(kind)}/watch`;
   const lists = `watch individual changes to a list of ${kind.kind}. deprecated: use the 'watch' parameter of a list`;
   const list = watchOperation(kind, 'watchlist', `${scoped(kind)}List`, lists);
-  const readAll = watchOperation(kind, 'watchlist', `${kind.kind}ListForAllNamespaces`, lists);
+  const watchAllNamespaces = watchOperation(kind, 'watchlist', `${kind.kind}ListForAllNamespaces`, lists);
   const watchOne = watchOperation(
     kind,
     'watch',
@@ -149,7 +149,7 @@ function watchPaths(kind: ServedKind, scope: string): PathItem[] {
   return [
     { path: `${root}${scope}/${kind.plural}`, operations: [list] },
     { path: `${root}${scope}/${kind.plural}/{name}`, operations: [watchOne] },
-    ...(kind.namespaced ? [{ path: `${root}/${kind.plural}`, operations: [readAll] }] : []),
+    ...(kind.namespaced ? [{ path: `${root}/${kind.plural}`, operations: [watchAllNamespaces] }] : []),
   ];
 }
 

@@ -60,8 +60,8 @@ export class WatchCheck {
     if (told.type === 'START') return void (this.#seen = told.revision);
     this.verdict.saw(told.type === 'BOOKMARK' ? 'bookmarks' : 'watch events');
     const where = `${this.watched.name} at ${this.#seen}: ${told.type} ${told.resourceVersion}`;
-    const needsReinvocation = told.revision < this.#seen || (told.type !== 'BOOKMARK' && told.revision === this.#seen);
-    if (needsReinvocation) return this.verdict.broken('a watch never steps back', where);
+    const isRepeated = told.revision < this.#seen || (told.type !== 'BOOKMARK' && told.revision === this.#seen);
+    if (isRepeated) return this.verdict.broken('a watch never steps back', where);
     const end = told.type === 'BOOKMARK' ? told.revision : told.revision - 1;
     const skipped = this.#due(this.#seen, end);
     if (skipped.length > 0)

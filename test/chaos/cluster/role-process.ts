@@ -90,11 +90,11 @@ export class RoleProcess {
   async leave(): Promise<void> {
     this.isMeantToRun = false;
     this.#child?.kill('SIGTERM');
-    const isExceeded = await Promise.race([
+    const hasTimedOut = await Promise.race([
       this.#ended.then(() => false),
       pause(leaveDeadlineMs, true, { ref: false }),
     ]);
-    if (isExceeded) throw new Error(`${this.name} did not leave within ${leaveDeadlineMs / 1_000} s: ${this.#output}`);
+    if (hasTimedOut) throw new Error(`${this.name} did not leave within ${leaveDeadlineMs / 1_000} s: ${this.#output}`);
   }
 
   freeze(): void {

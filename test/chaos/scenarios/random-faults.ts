@@ -17,11 +17,11 @@ export function randomFaults(minutes: number, names: readonly string[], pairShar
     about,
     size: usualSize,
     traffic: usualTraffic,
-    act: (scene) => (names.length > 0 ? roundRobin(scene, names) : storm(scene, minutes, pairShare)),
+    act: (scene) => (names.length > 0 ? injectInOrder(scene, names) : storm(scene, minutes, pairShare)),
   };
 }
 
-async function roundRobin(scene: RunScene, names: readonly string[]): Promise<void> {
+async function injectInOrder(scene: RunScene, names: readonly string[]): Promise<void> {
   for (const name of names) {
     await faultNamed(name).act(scene);
     await pause(recoveryMs.min);

@@ -183,9 +183,9 @@ class KeeperLifeRun {
     return () => wake();
   }
 
-  #cut(name: string, isMute: boolean, receivesNoReplies: boolean): () => void {
+  #cut(name: string, isMute: boolean, isPartitioned: boolean): () => void {
     if (isMute) this.#net.mute.add(name);
-    if (receivesNoReplies) this.#net.deaf.add(name);
+    if (isPartitioned) this.#net.deaf.add(name);
     return () => {
       this.#net.mute.delete(name);
       this.#net.deaf.delete(name);

@@ -425,11 +425,11 @@ class Connection {
     });
   }
 
-  #send(isExceeded: boolean, arrive: () => void): void {
+  #send(isDelayed: boolean, arrive: () => void): void {
     const { faults } = this;
     const { world } = this.life;
     // A late call is stuck in an old connection. Later calls use a new one.
-    if (isExceeded) return void world.schedule(world.nature, faults.lateMs(), arrive);
+    if (isDelayed) return void world.schedule(world.nature, faults.lateMs(), arrive);
     if (this.#calls?.step === world.steps) return void this.#calls.calls.push(arrive);
     const packet = { step: world.steps, calls: [arrive] };
     this.#calls = packet;

@@ -181,11 +181,11 @@ export class FaultyBus {
     if (from === to) return void to.clock.after(0, fn);
     const nowMs = to.world.elapsedMs;
     for (const delayMs of this.faults.arrivalsMs(from, to, told)) {
-      const isExceeded = delayMs > 100;
+      const isDelayed = delayMs > 100;
       const arrivals = this.#lastArrival.get(from) ?? new WeakMap<SimProcess, number>();
       this.#lastArrival.set(from, arrivals);
-      const atMs = isExceeded ? nowMs + delayMs : Math.max(nowMs + delayMs, arrivals.get(to) ?? 0);
-      if (!isExceeded) arrivals.set(to, atMs);
+      const atMs = isDelayed ? nowMs + delayMs : Math.max(nowMs + delayMs, arrivals.get(to) ?? 0);
+      if (!isDelayed) arrivals.set(to, atMs);
       to.clock.after(atMs - nowMs, fn);
     }
   }

@@ -43,8 +43,8 @@ function outcomeHistory({ owner, pods, nowMs }: WorkloadObservation<Job, JobPod>
   const successMs = pods
     .filter(({ phase }) => phase === 'Succeeded')
     .reduce((last, { finishedMs }) => Math.max(last, finishedMs), before.successMs);
-  const closeType = ({ uid, finishedMs }: JobPod) => before.failures.get(uid) ?? Math.min(finishedMs, nowMs);
-  const failed = pods.filter((pod) => isFailure(pod, owner)).map((pod) => [pod.uid, closeType(pod)] as const);
+  const failureTimeOf = ({ uid, finishedMs }: JobPod) => before.failures.get(uid) ?? Math.min(finishedMs, nowMs);
+  const failed = pods.filter((pod) => isFailure(pod, owner)).map((pod) => [pod.uid, failureTimeOf(pod)] as const);
   const newest = [...new Map([...before.failures, ...failed])]
     .filter(([, finishedMs]) => finishedMs > successMs)
     .sort(([, a], [, b]) => b - a)

@@ -26,7 +26,7 @@ export function eventsOf(
 ): readonly EventText[] {
   const { owner } = seen;
   const { result, isSettled } = course;
-  if (isSettled) return closeType(owner, course);
+  if (isSettled) return finalEvents(owner, course);
   const disruptions = disruptionsIn(seen, tally);
   if (result) return [...disruptions, ...(course.isRecorded ? [] : lastErrorEvents(seen, result.reason))];
   const isWanted = owner.spec.suspend ?? false;
@@ -34,7 +34,7 @@ export function eventsOf(
   return [...disruptions, isWanted ? normal('Suspended', 'Job suspended') : normal('Resumed', 'Job resumed')];
 }
 
-function closeType({ spec }: Job, { result, outcomes }: JobProgress): readonly EventText[] {
+function finalEvents({ spec }: Job, { result, outcomes }: JobProgress): readonly EventText[] {
   if (!result) return [];
   if (!result.isSuccess) return [warning(result.reason, result.message)];
   const tooMany = warning('TooManySucceededPods', 'Too many succeeded pods running after completion count reached');

@@ -14,7 +14,7 @@ async function startPolicyStage() {
   const stage = await startLinkStage({ nodes: ['node-a', 'node-b'] });
   const { bus, clock, controlPlane, fleet } = stage;
   const seen: string[] = [];
-  let receivesNoReplies = false;
+  let dropsMessages = false;
   const publish = bus.publish.bind(bus);
   bus.publish = (to, message) => {
     const { feed } = message as { feed?: FeedSnapshot | FeedDifference };
@@ -22,7 +22,7 @@ async function startPolicyStage() {
       seen.push([...feed.changed.map(([key]) => key), ...feed.gone.map((key) => `-${key}`)].join());
     if (feed?.kind === 'snapshot') seen.push(`snapshot of ${feed.items.length}`);
     if (feed && to !== nodeDownSubject('node-a')) seen.push(`to ${to}`);
-    if (!feed || !receivesNoReplies) publish(to, message);
+    if (!feed || !dropsMessages) publish(to, message);
   };
   const heard = fleet.machines.get('node-a')!.agent.feeds.subscribe(policyFeed);
   const client = controlPlane.clientFor('test');
@@ -40,7 +40,7 @@ async function startPolicyStage() {
     heard,
     apply,
     seen: () => seen.splice(0),
-    setDeaf: (value: boolean) => void (receivesNoReplies = value),
+    setDeaf: (value: boolean) => void (dropsMessages = value),
     items: (): Record<string, PolicyItem> => Object.fromEntries(heard.items),
   };
 }

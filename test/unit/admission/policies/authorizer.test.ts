@@ -5,8 +5,8 @@ import { enforce } from '../../../harness/enforced.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 import { aMap, bindPolicy, MAPS } from './bound-policy.js';
 
-/** Only jane may use the verb `approve`. With `isExceeded`, the authorizer answers asynchronously. */
-async function start(t: ExecutionContext, isExceeded: boolean) {
+/** Only jane may use the verb `approve`. With `isAsync`, the authorizer answers asynchronously. */
+async function start(t: ExecutionContext, isAsync: boolean) {
   const asked: string[] = [];
   const others = new AllowAuthenticated();
   const authorizer: Authorizer = {
@@ -15,7 +15,7 @@ async function start(t: ExecutionContext, isExceeded: boolean) {
       if (verb !== 'approve') return others.authorize(attributes);
       asked.push(`${user.name} ${resource} ${namespace}/${name}`);
       const decision = { allowed: user.name === 'jane', reason: '' };
-      return isExceeded ? new Promise((resolve) => setImmediate(resolve, decision)) : decision;
+      return isAsync ? new Promise((resolve) => setImmediate(resolve, decision)) : decision;
     },
     rulesFor: (user) => others.rulesFor(user),
   };
@@ -32,10 +32,10 @@ async function start(t: ExecutionContext, isExceeded: boolean) {
 
 const APPROVED = "authorizer.requestResource.check('approve').allowed()";
 
-for (const isExceeded of [false, true]) {
-  const how = isExceeded ? 'later' : 'at once';
+for (const isAsync of [false, true]) {
+  const how = isAsync ? 'later' : 'at once';
   test(`a validating policy checks permissions of the user with an authorizer that answers ${how}`, async (t) => {
-    const { api, as, asked } = await start(t, isExceeded);
+    const { api, as, asked } = await start(t, isAsync);
     const validations = [{ expression: 'variables.approved', message: 'not approved' }, { expression: APPROVED }];
     const spec = { variables: [{ name: 'approved', expression: APPROVED }], validations };
     await bindPolicy(api, { kind: 'ValidatingAdmissionPolicy', spec, binding: { validationActions: ['Deny'] } });
@@ -45,7 +45,7 @@ for (const isExceeded of [false, true]) {
   });
 
   test(`a mutating policy and its match condition use an authorizer that answers ${how}`, async (t) => {
-    const { api, as } = await start(t, isExceeded);
+    const { api, as } = await start(t, isAsync);
     const changed = `Object{data: {'approved': string(${APPROVED}), 'by': request.userInfo.username}}`;
     const spec = {
       matchConditions: [

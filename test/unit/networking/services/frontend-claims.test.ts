@@ -11,16 +11,16 @@ const front = (kind: FrontendKind, end: string, address = '192.0.2.1'): Frontend
   whenEmpty: 'refuse',
 });
 
-const externalTarget = (claims: FrontendClaims) =>
+const targetsOf = (claims: FrontendClaims) =>
   claims.changes().map(({ before, after }) => [before?.ends[0]?.address, after?.ends[0]?.address]);
 
 test('an external IP never overrides a cluster IP, whichever was claimed first', (t) => {
   const claims = new FrontendClaims();
   claims.put('a/thief', [front('externalIP', 'thief')]);
   claims.put('z/owner', [front('clusterIP', 'owner')]);
-  t.deepEqual(externalTarget(claims), [[undefined, 'owner']]);
+  t.deepEqual(targetsOf(claims), [[undefined, 'owner']]);
   claims.put('a/thief', [front('externalIP', 'other')]);
-  t.deepEqual(externalTarget(claims), [['owner', 'owner']]);
+  t.deepEqual(targetsOf(claims), [['owner', 'owner']]);
   t.deepEqual(
     claims.claimsTo(front('clusterIP', '')).map(({ service }) => service),
     ['z/owner', 'a/thief'],
@@ -31,11 +31,11 @@ test('equal claims resolve deterministically, and the next takes over when the w
   const claims = new FrontendClaims();
   claims.put('b/two', [front('externalIP', 'two')]);
   claims.put('a/one', [front('externalIP', 'one')]);
-  t.deepEqual(externalTarget(claims), [[undefined, 'one']]);
+  t.deepEqual(targetsOf(claims), [[undefined, 'one']]);
   claims.put('a/one', []);
-  t.deepEqual(externalTarget(claims), [['one', 'two']]);
+  t.deepEqual(targetsOf(claims), [['one', 'two']]);
   claims.put('b/two', []);
-  t.deepEqual(externalTarget(claims), [['two', undefined]]);
+  t.deepEqual(targetsOf(claims), [['two', undefined]]);
   t.deepEqual([...claims.all()], []);
 });
 

@@ -47,11 +47,11 @@ test('calls return a message or the status from the server, and time out at thei
   });
   const method = (path: string) => ({ path, request: fields, reply: fields });
   const refused = new GrpcError(grpcCode.notFound, 'no volume “x”');
-  let needsProbing = () => {};
+  let onRequest = () => {};
   server
     .answer(method('/s/Echo'), (request) => request)
     .answer(method('/s/Refuse'), () => Promise.reject(refused))
-    .answer(method('/s/Hang'), () => new Promise(() => needsProbing()))
+    .answer(method('/s/Hang'), () => new Promise(() => onRequest()))
     .stream(method('/s/Count'), async (_, send) => {
       for (const size of [1, 2, 3]) send({ size });
     });
@@ -67,7 +67,7 @@ test('calls return a message or the status from the server, and time out at thei
   const sizes: unknown[] = [];
   await client.listen(method('/s/Count'), {}, ({ size }) => sizes.push(size));
   t.deepEqual(sizes, [1, 2, 3]);
-  const asked = new Promise<void>((resolve) => (needsProbing = resolve));
+  const asked = new Promise<void>((resolve) => (onRequest = resolve));
   const late = client.call(method('/s/Hang'), {}, 1_000);
   await asked;
   void clock.advance(1_001);

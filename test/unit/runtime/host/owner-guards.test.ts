@@ -48,13 +48,13 @@ test('an actor takes over its guards even after a late write by its previous inc
   const store = new MemoryStore({ clock: new ManualClock(), turn: new SystemTurn(), incarnation: 'server' });
   const slot = slotOf('bidder', 'pool-1');
   const token = formatToken((await store.claim('bidder', [slot], 'life-2')).get(slot)!);
-  let isExceeded = true;
+  let isFirstCommit = true;
   const late = {
     owner: store.owner.bind(store),
     guard: store.guard.bind(store),
     swapGuards: async (...swap: Parameters<typeof store.swapGuards>) => {
-      if (isExceeded) await store.setGuards('pods', new Map([['node/a', 'life-1']]));
-      isExceeded = false;
+      if (isFirstCommit) await store.setGuards('pods', new Map([['node/a', 'life-1']]));
+      isFirstCommit = false;
       return store.swapGuards(...swap);
     },
   };

@@ -51,7 +51,7 @@ test('zero-filled, text and empty files are rejected by name and left unchanged'
 
 test('a truncated file is rejected by name and left unchanged', async (t) => {
   const bytes = await dataFile(t);
-  await isRefused(t, bytes.subarray(0, bytes.length >> 1), /is damaged \(the file is truncated\)|is damaged/);
+  await isRefused(t, bytes.subarray(0, bytes.length >> 1), /is damaged/);
   await isRefused(t, bytes.subarray(0, PAGE), /is damaged/);
 });
 

@@ -57,8 +57,8 @@ const formats: Readonly<Record<string, readonly [good: readonly string[], bad: r
 
 test('string formats accept and reject the same values as in Kubernetes', (t) => {
   for (const [name, [good, bad]] of Object.entries(formats)) {
-    const isUpToDate = formatRuleOf(name)!;
-    t.deepEqual([good.filter((text) => !isUpToDate(text)), bad.filter(isUpToDate)], [[], []], name);
+    const isValidFormat = formatRuleOf(name)!;
+    t.deepEqual([good.filter((text) => !isValidFormat(text)), bad.filter(isValidFormat)], [[], []], name);
   }
 });
 

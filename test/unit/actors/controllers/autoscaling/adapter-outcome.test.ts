@@ -20,7 +20,7 @@ const ofPods = (averageValue: string): IMetricSpec => {
   return { type: 'Pods', pods: { metric: { name: 'hits' }, target: { type: 'AverageValue', averageValue } } };
 };
 const describedObject = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', name: 'main' };
-const requireForObject = (target: object): IMetricSpec => {
+const objectMetric = (target: object): IMetricSpec => {
   return { type: 'Object', object: { describedObject, metric: { name: 'hits' }, target: target as never } };
 };
 const external = (target: object): IMetricSpec => {
@@ -58,21 +58,21 @@ const cases: readonly Case[] = [
   },
   {
     is: 'an Object metric at three times the target',
-    metric: requireForObject({ value: '100' }),
+    metric: objectMetric({ value: '100' }),
     told: [300],
     replicas: 2,
     gives: 6,
   },
   {
     is: 'an Object metric within the tolerance',
-    metric: requireForObject({ value: '100' }),
+    metric: objectMetric({ value: '100' }),
     told: [95],
     replicas: 2,
     gives: 2,
   },
   {
     is: 'the ratio is multiplied by ready pods only',
-    metric: requireForObject({ value: '100' }),
+    metric: objectMetric({ value: '100' }),
     told: [300],
     replicas: 2,
     pods: [{}, { ready: { isTrue: false, sinceMs: NOW_MS } }],
@@ -88,7 +88,7 @@ const cases: readonly Case[] = [
   },
   {
     is: 'an Object metric with an averageValue target',
-    metric: requireForObject({ averageValue: '100' }),
+    metric: objectMetric({ averageValue: '100' }),
     told: [450],
     gives: 5,
   },
@@ -136,7 +136,7 @@ test('metric names, statuses and errors match those of Kubernetes', (t) => {
     name: `external metric length(${inGo})`,
     status: { type: 'External', external: { metric: { name: 'length', selector }, current: { value: '2500m' } } },
   });
-  t.like(outcomeOf(requireForObject({ value: '1' }), told), { name: 'Ingress metric hits' });
+  t.like(outcomeOf(objectMetric({ value: '1' }), told), { name: 'Ingress metric hits' });
   t.like(outcomeOf(ofPods('1'), told), {
     name: 'pods metric hits',
     status: { pods: { current: { averageValue: '2500m' } } },
@@ -147,7 +147,7 @@ test('metric names, statuses and errors match those of Kubernetes', (t) => {
     message: `unable to get metric hits: ${why}`,
     whole: `failed to get pods metric value: unable to get metric hits: ${why}`,
   });
-  t.like(outcomeOf(requireForObject({ value: '1' }), { reason: why }), {
+  t.like(outcomeOf(objectMetric({ value: '1' }), { reason: why }), {
     message: `unable to get metric hits: Ingress on shop main/${why}`,
   });
   t.like(outcomeOf(external({ value: '1' }), { reason: why }), {

@@ -121,7 +121,7 @@ test('ephemeral containers are added through their subresource and cannot be rem
   );
 });
 
-test('a resize changes only cpu and memory, and cannot remove requests', (t) => {
+test('a resize changes only cpu and memory, and cannot remove requests or change the QoS class', (t) => {
   const rules = pod.targetRules!['resize']!;
   const resources = { requests: { cpu: '100m' }, limits: { cpu: '200m' } };
   const previous = aDefaultedPod({ containers: [aContainer({ resources })] });
@@ -140,6 +140,10 @@ test('a resize changes only cpu and memory, and cannot remove requests', (t) => 
   ]);
   t.deepEqual(resize({ ...resources, requests: { cpu: '100m', 'ephemeral-storage': '1Gi' } }).problems, [
     'spec: Forbidden: only cpu and memory resources are mutable',
+  ]);
+  const guaranteed = { cpu: '100m', memory: '64Mi' };
+  t.deepEqual(resize({ requests: guaranteed, limits: guaranteed }).problems, [
+    'spec: Invalid value: "Burstable": Pod QOS Class may not change as a result of resizing',
   ]);
 });
 

@@ -86,18 +86,18 @@ const lives: readonly Life[] = [
   },
 ];
 
-const closeType = ({ status }: any) =>
+const resultOf = ({ status }: any) =>
   ['Complete', 'Failed'].map((type) => conditionOf<any>(status.conditions, type)).find(Boolean);
 
 for (const { title, spec, pod, ends, gives } of lives) {
   test(title, async (t) => {
     const stage = await JobStage.start(t, ends);
     await stage.create(spec, pod);
-    await stage.until(async () => closeType(await stage.job()) !== undefined);
+    await stage.until(async () => resultOf(await stage.job()) !== undefined);
     const job = await stage.job();
     const { startTime: _, completionTime: __, conditions: ___, ...counts } = job.status;
     const nothingLeft = { ready: 0, terminating: 0, uncountedTerminatedPods: {} };
-    t.deepEqual([closeType(job).reason, counts], [gives[0], { ...gives[1], ...nothingLeft }]);
+    t.deepEqual([resultOf(job).reason, counts], [gives[0], { ...gives[1], ...nothingLeft }]);
     t.deepEqual(
       (await stage.pods()).filter(({ metadata }) => metadata.finalizers),
       [],
@@ -119,7 +119,7 @@ test('pods of an Indexed Job get their index, and ignored evictions do not count
   const evicted = new Set(pods.map(({ metadata }) => metadata.uid));
   await stage.until(async () => !(await stage.pods()).some(({ metadata }) => evicted.has(metadata.uid)));
   stage.ends = succeed;
-  await stage.until(async () => closeType(await stage.job()) !== undefined);
+  await stage.until(async () => resultOf(await stage.job()) !== undefined);
   const { status } = await stage.job();
   t.like(status, { succeeded: 3, failed: undefined, completedIndexes: '0-2' });
 });
@@ -170,7 +170,7 @@ test('a condition written by another client stays in the status', async (t) => {
   const target = '/apis/batch/v1/namespaces/default/jobs/sum/status';
   await stage.api.ok('PATCH', target, { status: { conditions } }, { 'content-type': 'application/merge-patch+json' });
   stage.ends = succeed;
-  await stage.until(async () => closeType(await stage.job()) !== undefined);
+  await stage.until(async () => resultOf(await stage.job()) !== undefined);
   t.deepEqual((await stage.job()).status.conditions[0], conditions[0]);
 });
 
