@@ -3,7 +3,7 @@
  * Pure.
  */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
-import { nextAvailableMs } from '../../pod-view.js';
+import { nextAvailableMs, isFinished } from '../../pod-view.js';
 import {
   BURST_MAX,
   isServing,
@@ -83,9 +83,11 @@ function shrink({ condemned }: Members, seen: StatefulObservation, work: Work): 
   const [highest] = condemned;
   if (!highest) return true;
   // An unavailable pod is kept while a lower one is unavailable too, because it may be needed for that one's recovery.
-  // A pod that cannot start is deleted regardless, or it would block the others forever.
-  const lowestDown = condemned.findLast(({ pod }) => !isServing(pod, seen));
-  const isNext = isServing(highest.pod, seen) || highest.pod.startError !== '' || highest === lowestDown;
+  // A pod that cannot start is deleted regardless, or it would block the others forever. A surplus pod that has
+  // finished is never recreated, so it neither waits nor is waited for.
+  const lowestDown = condemned.findLast(({ pod }) => !isServing(pod, seen) && !isFinished(pod));
+  const cannotRun = highest.pod.startError !== '' || isFinished(highest.pod);
+  const isNext = isServing(highest.pod, seen) || cannotRun || highest === lowestDown;
   const next = isOrdered(seen.owner) ? (isNext ? [highest] : []) : condemned;
   for (const { pod, ordinal } of next.filter((entry) => !entry.pod.terminating)) {
     work.events.push(...conflictOf(seen, pod.name, ordinal));

@@ -109,6 +109,21 @@ const table: readonly [string, Given, string][] = [
     { pods: [...news, '3 new ready', '4 new unready'] },
     'remove db-4',
   ],
+  [
+    'scale-down deletes a failed pod even if a lower one is unready',
+    { pods: [...news, '3 new unready', '4 new Failed'] },
+    'remove db-4',
+  ],
+  [
+    'scale-down does not wait for a failed surplus pod to recover',
+    { pods: [...news, '3 new Failed', '4 new unready'] },
+    'remove db-4',
+  ],
+  [
+    'scale-down proceeds when all pods were evicted',
+    { pods: ['0 new Failed', '1 new Failed'], spec: { replicas: 0 } },
+    'remove db-1',
+  ],
   ['scale-down waits while a desired pod is unready', { pods: ['0 new unready', ...news.slice(1), '3 new ready'] }, ''],
   [
     'with Parallel, scale-down deletes all surplus pods at once',
