@@ -5,19 +5,19 @@ const AUTOSCALING = 'actors/controllers/autoscaling/';
 
 export const scalerMutations: readonly Mutation[] = [
   {
-    name: 'a ReplicationController does not follow its size',
+    name: 'a ReplicationController ignores changes to its replica count',
     module: 'actors/controllers/workloads/replication-controller-workload.js',
     find: 'decide: decideReplicas,',
     replace: 'decide: (seen) => ({ ...decideReplicas(seen), ...(seen.pods.length > 0 && { steps: [] }) }),',
   },
   {
-    name: 'an autoscaler lets its target grow beyond its most',
+    name: 'an autoscaler exceeds maxReplicas',
     module: `${AUTOSCALING}scaling-rules.js`,
     find: '[max, TOO_MANY]',
     replace: '[growth, TOO_MANY]',
   },
   {
-    name: 'an autoscaler never forgets what was proposed',
+    name: 'the recommendations of an autoscaler never expire',
     module: `${AUTOSCALING}scaling-history.js`,
     find: 'atMs > nowMs - seconds * 1000',
     replace: 'true',

@@ -16,7 +16,7 @@ const INSIDE = 'TROUPE_STORE_FAULTS';
  * Arguments for a mutation run. A Redis that resumes just after it was deposed serves stale data while it still holds
  * the virtual IP. About one freeze in five ends in that window.
  */
-const WITHOUT_A_RULE = ['40', '--without', 'gives up keeps its address', '--only', 'Redis is frozen'];
+const WITHOUT_A_RULE = ['40', '--without', 'steps down keeps its virtual IP', '--only', 'Redis is frozen'];
 
 export interface StoreFaultsOptions {
   readonly without?: string;

@@ -6,43 +6,43 @@ import type { Mutation } from '../mutations.js';
 
 export const failoverMutations: readonly Mutation[] = [
   {
-    name: 'a machine answers before its store has left the old master',
+    name: 'a node votes before its Redis has detached from the old primary',
     module: 'fleet/failover/next-step.js',
     find: 'if (server && !isDetached(server))',
     replace: 'if (false)',
   },
   {
-    name: 'the next master has the address before that of the last one has ended',
+    name: 'the new primary takes the virtual IP before the old lease has expired',
     module: 'fleet/failover/failover-timings.js',
     find: 'failoverTimings.renewWithinMs + failoverTimings.addressLeaseMs + failoverTimings.kernelLateMs',
     replace: '700',
   },
   {
-    name: 'the next master has the address as soon as it is one',
+    name: 'the new primary takes the virtual IP without waiting for the fence',
     module: 'fleet/failover/next-step.js',
     find: 'observation.fenceAgeMs >= store.fenceMs',
     replace: 'true',
   },
   {
-    name: 'an address is renewed however long ago the vote for it was',
+    name: 'a virtual IP is renewed with an outdated vote',
     module: 'fleet/failover/failover-manager.js',
     find: 'clock.monotonic() + failoverTimings.renewWithinMs',
     replace: 'Infinity',
   },
   {
-    name: 'one answer is enough for an election',
+    name: 'one vote is enough for an election',
     module: 'fleet/failover/choose-primary.js',
     find: 'const ANSWERS_MIN = 2;',
     replace: 'const ANSWERS_MIN = 1;',
   },
   {
-    name: 'whoever answers is elected, however far it has followed',
+    name: 'the replica with the lowest offset is elected',
     module: 'fleet/failover/choose-primary.js',
     find: 'candidate.offset > best.offset ? candidate : best',
     replace: 'candidate.offset < best.offset ? candidate : best',
   },
   {
-    name: 'more data wins before newer data',
+    name: 'an election ignores the term of the data',
     module: 'fleet/failover/choose-primary.js',
     find: 'answer.term === term && answer.offset !== undefined',
     replace: 'answer.offset !== undefined',
@@ -54,13 +54,13 @@ export const failoverMutations: readonly Mutation[] = [
     replace: 'true ? [{ name, offset: answer.offset ?? 0 }]',
   },
   {
-    name: 'a reign begins with whatever data there is',
+    name: 'a term begins without checking the data of the primary',
     module: 'fleet/failover/next-step.js',
     find: 'if (term !== store.basis)',
     replace: 'if (false)',
   },
   {
-    name: 'a master that gives up keeps its address until it ends',
+    name: 'a primary that steps down keeps its virtual IP until it expires',
     module: 'fleet/failover/failover-manager.js',
     find: 'await this.#release(name);',
     replace: 'continue;',
