@@ -70,7 +70,7 @@ export class Auditor {
     const { uid } = object.metadata;
     const address = `${type}/${log.key}`;
     if (this.#ended.has(uid))
-      return this.#broken('deleted stays deleted', `${address} ${uid} was written after its end`);
+      return this.#broken('deleted stays deleted', `${address} ${uid} was written after its deletion`);
     if (log.kind === 'delete') {
       this.#ended.add(uid);
       if (!before) this.#broken('deleted stays deleted', `${address} was deleted twice`);
@@ -96,14 +96,14 @@ export class Auditor {
       if (log.kind !== 'delete') return;
       for (const other of this.history.types) {
         const left = [...this.history.current(other).keys()].find((key) => key.startsWith(`${log.key}/`));
-        if (left) this.#broken('a namespace ends last', `${other}/${left} outlives it`);
+        if (left) this.#broken('a namespace is deleted after its contents', `${other}/${left} outlives it`);
       }
       return;
     }
     const at = log.key.indexOf('/');
     if (at < 0 || before || log.kind !== 'put') return;
     if (!this.history.current('namespaces').has(log.key.slice(0, at)))
-      this.#broken('nothing is born in a namespace that is gone', `${type}/${log.key}`);
+      this.#broken('nothing is created in a deleted namespace', `${type}/${log.key}`);
   }
 
   #pod({ log, object }: Committed): void {
@@ -127,7 +127,7 @@ export class Auditor {
 
   #service({ log, object }: Committed): void {
     const why = whyNotIts(log.key!, object as Service, (type) => this.history.current(type));
-    if (why) this.#broken('an address and a port are given once', `${log.key}: ${why}`);
+    if (why) this.#broken('no address or port is allocated twice', `${log.key}: ${why}`);
   }
 
   /** The pods bound to a node must fit its allocatable resources. */

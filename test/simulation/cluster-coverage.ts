@@ -20,4 +20,4 @@ export const clusterFaultsExpected: readonly FaultKind[] = [
   'node lost',
 ];
 export const clusterFaultTimesMin = 40;
-export const clusterPromise = 'keep every promise through their faults, and come to what was asked';
+export const clusterPromise = 'violate no invariant under faults, and converge';

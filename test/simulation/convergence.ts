@@ -171,7 +171,7 @@ export class Convergence {
       const { nodeName } = pod.spec;
       if (!nodeName) {
         const taker = this.#whoCouldTake(pod);
-        if (taker) yield `${where} waits beside ${taker}, which could take it`;
+        if (taker) yield `${where} is pending although it fits on ${taker}`;
         continue;
       }
       if (!nodes.has(nodeName)) yield `${where} is bound to ${nodeName}, which is gone`;

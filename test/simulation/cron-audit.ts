@@ -92,7 +92,7 @@ export class CronAudit {
     const [other] = books.unfinished.filter(({ job }) => job.metadata.deletionTimestamp === undefined);
     if (other && concurrencyPolicy !== 'Allow') {
       const where = `${metadata.name} beside ${other.job.metadata.name}`;
-      this.broken('a CronJob runs once at a time where it says so', `${concurrencyPolicy}: ${where}`);
+      this.broken('a CronJob follows its concurrency policy', `${concurrencyPolicy}: ${where}`);
     }
   }
 

@@ -38,15 +38,18 @@ export class DiskAudit {
     this.onEvicted(name);
     const { available } = this.disk.room;
     if (available > LEAST * diskBytes)
-      this.world.broken('nobody is evicted for room that there is', `${name} goes, and ${available} bytes are free`);
+      this.world.broken(
+        'no pod is evicted while there is enough space',
+        `${name} is evicted although ${available} bytes are free`,
+      );
     const { uses } = this.disk;
     const exceeds = (pod: Pod) => (uses.get(pod.metadata.uid) ?? 0) > requestOf(pod);
     // A pod that awaits a restart still has its directories, but a pod without a container may also have finished.
     const other = actors.find((one) => one.uid !== uid && this.disk.hasRunning(one.uid) && exceeds(one.pod));
     if (other && !exceeds(evicted))
       this.world.broken(
-        'who keeps to its request stays while another exceeds its own',
-        `${name} goes for its ${uses.get(uid)} bytes, and ${other.pod.metadata.name} stays`,
+        'pods that exceed their request are evicted first',
+        `${name} is evicted for its ${uses.get(uid)} bytes, but ${other.pod.metadata.name} stays`,
       );
   }
 }

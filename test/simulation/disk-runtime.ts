@@ -41,7 +41,7 @@ export class DiskRuntime extends SimulatedRuntime {
 
   override async createContainer(sandboxId: string, spec: ContainerSpec): Promise<string> {
     if (!this.disk.images.has(fullName(spec.image)))
-      this.world.broken('images in use are never removed', `${spec.image} is gone, which ${spec.pod.name} is to run`);
+      this.world.broken('images in use are never removed', `${spec.image} was removed, but ${spec.pod.name} needs it`);
     return super.createContainer(sandboxId, spec);
   }
 
@@ -54,7 +54,7 @@ export class DiskRuntime extends SimulatedRuntime {
     const user = containers.find(({ imageId }) => fullName(imageId) === fullName(name));
     if (!user) return void this.disk.images.delete(fullName(name));
     if (this.of.clock.now() - user.createdAtMs > JUST_MADE_MS)
-      this.world.broken('images in use are never removed', `${name} is to go, which ${user.pod.name} has`);
+      this.world.broken('images in use are never removed', `${name} is being removed, but ${user.pod.name} uses it`);
     throw new RuntimeError('invalid', `conflict: ${name} is used by container ${user.id}`);
   }
 

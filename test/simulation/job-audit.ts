@@ -6,7 +6,7 @@ type Outcome = 'succeeded' | 'failed';
 type Broken = (invariant: string, detail: string) => void;
 
 const OUTCOMES: readonly Outcome[] = ['succeeded', 'failed'];
-const COUNTED_ONCE = 'an end of a pod is counted exactly once';
+const COUNTED_ONCE = 'a finished pod is counted exactly once';
 /** Longer than the time from removing a pod's finalizer to deleting the pod, if no process crashes in between. */
 const TOLD_MS = 3_000;
 
@@ -74,7 +74,7 @@ class JobBooks {
   #complete(index: number): void {
     if (this.#completed.has(index)) return;
     const isTrue = [...this.runs.values()].some((run) => run.index === index && run.end === 'Succeeded');
-    if (!isTrue) this.broken(COUNTED_ONCE, `${this.job.metadata.name}: nobody has completed index ${index}`);
+    if (!isTrue) this.broken(COUNTED_ONCE, `${this.job.metadata.name}: no pod has completed index ${index}`);
   }
 
   #judgeCounters(): void {
@@ -101,7 +101,7 @@ class JobBooks {
     if (succeeded < least || succeeded > most)
       this.broken(COUNTED_ONCE, `${metadata.name} ends with ${succeeded} successes of ${least} to ${most}`);
     const held = [...this.runs.values()].find(({ isTracked }) => isTracked);
-    if (held) this.broken(COUNTED_ONCE, `${metadata.name} has ended, and ${held.name} is still held`);
+    if (held) this.broken(COUNTED_ONCE, `${metadata.name} has finished, but ${held.name} still has its finalizer`);
   }
 
   /** A pod's outcome must be recorded before its finalizer is removed, or it will never be counted. */
@@ -110,7 +110,7 @@ class JobBooks {
     // The pod was deleted, and terminated while a Job that had met its success criteria was being completed.
     if (isDeleted && hasSaid(this.job.status, 'SuccessCriteriaMet')) return;
     if (end === 'Succeeded' && this.#completed.has(index)) return;
-    this.broken(COUNTED_ONCE, `${name} is let go as ${end} before it is noted`);
+    this.broken(COUNTED_ONCE, `${name} is released as ${end} before it is recorded`);
   }
 
   /**
@@ -119,13 +119,13 @@ class JobBooks {
    */
   ended({ name, phase, isDeleted, freeSinceMs = Number.POSITIVE_INFINITY }: JobRun, atMs: number): void {
     if (this.isWanted && !isOver(this.job) && !isDeleted && atMs - freeSinceMs > TOLD_MS)
-      this.broken(COUNTED_ONCE, `${name} has ${phase}, and nobody held it`);
+      this.broken(COUNTED_ONCE, `${name} has ${phase}, but had no finalizer`);
   }
 
   /** Checks a new pod before it runs. */
   judgeNew(run: JobRun, atMs: number): void {
     const where = `${this.job.metadata.name} gets ${run.name}`;
-    if (isOver(this.job)) return this.broken('a Job that has ended runs no more', where);
+    if (isOver(this.job)) return this.broken('a finished Job starts no pod', where);
     const others = [...this.runs.values()];
     const isWaitedFor = this.job.spec.podReplacementPolicy === 'Failed';
     const busy = others.filter((one) => !hasTerminated(one) && (isWaitedFor || !one.isDeleted));

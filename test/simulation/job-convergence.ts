@@ -26,7 +26,7 @@ export function* jobProblems(all: All, nowMs: number): Iterable<string> {
     const living = (ownedBy(all, 'pods', job) as Pod[]).filter((pod) => !isFinishedPod(pod));
     if (isOver(job)) {
       if (living.length > 0) yield `${nameOf(job)} has ended, and ${living[0]!.metadata.name} runs`;
-      if (expiryMs(job) <= nowMs) yield `${nameOf(job)} outlives its time`;
+      if (expiryMs(job) <= nowMs) yield `${nameOf(job)} outlives its TTL`;
     } else if (!living.some(mayLast)) yield `${nameOf(job)} has not ended`;
   }
   for (const cronJob of all('cronjobs.batch') as readonly CronJob[]) {

@@ -59,7 +59,7 @@ export function* serviceProblems(machine: JudgedServices, all: (type: string) =>
     if (wanted !== led) yield `machine ${machine.name} leads ${name} from ${question.from} to ${led}, not ${wanted}`;
   }
   for (const name of machine.rules.fronts.keys())
-    if (!asked.has(name)) yield `machine ${machine.name} leads ${name}, which no Service has`;
+    if (!asked.has(name)) yield `machine ${machine.name} routes ${name}, which no Service has`;
 }
 
 function answerOf(front: Frontend | undefined, { from }: Question): string {

@@ -42,7 +42,7 @@ export class PodIdentityAudit {
     for (const other of this.#running.values()) {
       if (other.place !== place || other.pod.uid === pod.uid || this.#mayRunOn(other)) continue;
       const what = `${pod.name} ${pod.uid} starts on ${machine} while ${other.pod.uid} runs on ${other.machine}`;
-      this.world.broken('an ordinal and an index run once at a time', what);
+      this.world.broken('an ordinal or index has one running pod at a time', what);
     }
     this.#running.set(id, { place, pod, machine });
   }

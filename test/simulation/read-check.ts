@@ -64,7 +64,7 @@ export class ReadCheck {
     if (next && next.revision <= floor) {
       this.world.broken(
         'reads are not stale',
-        `${type}/${key}: ${committed.revision} was read, though ${next.revision} was told before (${floor})`,
+        `${type}/${key}: ${committed.revision} was read, though ${next.revision} was reported earlier (${floor})`,
       );
     }
     this.#tell(type, committed.revision);
@@ -79,7 +79,7 @@ export class ReadCheck {
       else if (log.kind === 'delete') return;
     }
     if (existsAtFloor)
-      this.world.broken('reads are not stale', `${type}/${key} was not found, though it was told before`);
+      this.world.broken('reads are not stale', `${type}/${key} was not found, though it was reported earlier`);
   }
 
   /** Checks a LIST, which must be the whole state at its resourceVersion. */
@@ -89,7 +89,7 @@ export class ReadCheck {
     if (revision < floor || revision > history.newest(type)) {
       this.world.broken(
         'reads are not stale',
-        `a list of ${type} shows ${revision}; ${floor} was told before, ${history.newest(type)} is the newest`,
+        `a list of ${type} shows ${revision}; ${floor} was reported earlier, ${history.newest(type)} is the newest`,
       );
       return;
     }

@@ -93,7 +93,7 @@ class LifeRun {
       (error: Error) => world.fail(error),
     );
     await world.run(() => this.#isOver);
-    if (!world.failure && !this.#isOver) world.broken('the world goes on', 'nothing is left to do');
+    if (!world.failure && !this.#isOver) world.broken('the simulation makes progress', 'nothing is left to do');
     return this.#report();
   }
 
@@ -240,7 +240,7 @@ class LifeRun {
         if (this.world.elapsedMs - heldSince >= HOLDS_MS) return;
       } else heldSince = undefined;
       if (this.world.elapsedMs > until)
-        throw new Error(`the cluster converges to what was asked: ${[...problems, ...missing].join('; ')}`);
+        throw new Error(`the cluster converges to the desired state: ${[...problems, ...missing].join('; ')}`);
     }
   }
 
@@ -249,14 +249,14 @@ class LifeRun {
       const committed = this.#cluster.auditor.operation(op);
       if (committed)
         this.world.broken(
-          'what was refused never happens',
-          `operation ${op} was refused, and made ${committed.resourceVersion}`,
+          'a rejected write is not committed',
+          `operation ${op} was rejected, but committed ${committed.resourceVersion}`,
         );
     }
     const { count } = this.#cluster.auditor.history;
     const { total } = this.#cluster.faults;
     if (count < commitsMin || total < faultsMin)
-      this.world.broken('a life is not empty', `${count} commits, ${total} faults`);
+      this.world.broken('a run does some work', `${count} commits, ${total} faults`);
   }
 
   async #until(what: string, withinMs: number, isTrue: () => boolean): Promise<void> {

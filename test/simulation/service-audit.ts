@@ -40,7 +40,8 @@ export function* unusedReservations(current: Current): Iterable<string> {
       const key = parentOf(object);
       const service = current('services').get(key)?.object as Service | undefined;
       const isUsed = service !== undefined && holdingsOf(service).includes(`${type}/${name}`);
-      if (!isUsed && key !== 'default/kubernetes') yield `${type}/${name} is reserved for ${key}, which has it not`;
+      if (!isUsed && key !== 'default/kubernetes')
+        yield `${type}/${name} is reserved for ${key}, which does not use it`;
     }
   }
 }

@@ -41,5 +41,5 @@ function* problemsOf(set: KubeObject, pods: readonly Pod[], places: readonly str
   const isUpToDate = (pod: Pod) => isReady(pod) && pod.metadata.annotations?.['rolled'] === rolled;
   const right = pods.filter(isUpToDate).map(placeOf).sort();
   if (pods.length !== places.length || right.join() !== places.toSorted().join())
-    yield `${nameOf(set)}: ${places.join(' ')} wanted, ${right.join(' ')} right of ${pods.length}`;
+    yield `${nameOf(set)}: ${places.join(' ')} desired, but of ${pods.length} pods these are up to date: ${right.join(' ')}`;
 }

@@ -43,7 +43,9 @@ export class DaemonJudge implements Judge {
     this.#deleted.add(pod.metadata.uid);
     if (!isAvailable(pod) || !this.#wanted.includes(node) || this.#on(node).some(isAvailable)) return undefined;
     const down = this.#wanted.filter((one) => !this.#on(one).some(isAvailable)).length;
-    return down > maxUnavailable ? `${down} nodes would be without, ${maxUnavailable} may be` : undefined;
+    return down > maxUnavailable
+      ? `${down} nodes would be unavailable, but maxUnavailable is ${maxUnavailable}`
+      : undefined;
   }
 }
 

@@ -100,7 +100,7 @@ export class WatchRecorder {
     const { resourceVersion, name } = object.metadata;
     const revision = decodeResourceVersion(resourceVersion)?.revision ?? -1;
     if (revision < this.#revision || (type !== 'BOOKMARK' && revision === this.#revision)) {
-      return this.#broken('a watch never steps back', `${this.where}: ${type} ${name} ${resourceVersion}`);
+      return this.#broken('a watch never goes backwards', `${this.where}: ${type} ${name} ${resourceVersion}`);
     }
     const skipped = this.#after(this.#revision)
       .filter((committed) => committed.revision < revision || type === 'BOOKMARK')

@@ -133,7 +133,7 @@ export class Workload {
     const isKnown = answer.code < 500 || answer.code === 503;
     if (isKnown && op) this.refused.push(op);
     if (answer.code === 400 || answer.code === 422 || answer.code === 500)
-      this.cluster.world.broken('good requests are not refused', `${type}: ${JSON.stringify(answer.body)}`);
+      this.cluster.world.broken('valid requests are not rejected', `${type}: ${JSON.stringify(answer.body)}`);
     return undefined;
   }
 
@@ -191,7 +191,7 @@ export class Workload {
     const committed = this.cluster.auditor.operation(op);
     if (isConditional && written && committed?.before?.resourceVersion !== resourceVersion) {
       this.cluster.world.broken(
-        'a conditional write follows what it saw',
+        'a conditional write follows the revision that it read',
         `${path}: ${op} saw ${resourceVersion} and follows ${committed?.before?.resourceVersion}`,
       );
     }

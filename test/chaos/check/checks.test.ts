@@ -67,7 +67,7 @@ test('an acknowledged write that is missing from the history is reported', (t) =
 });
 
 test('a rejected write that is in the history is reported', (t) => {
-  const done = ['what was refused did not happen'];
+  const done = ['a rejected write is not committed'];
   t.deepEqual(found({ verb: 'patch', id: 'two', answer: { kind: 'refused', why: '' } }), done);
   t.deepEqual(found({ verb: 'create', id: 'one', floor: 1, answer: answered(409) }), done);
 });
@@ -78,7 +78,7 @@ test('a duplicate write and a conditional update that ignores its resourceVersio
   t.deepEqual(found({ verb: 'patch', id: 'one' }, twice), ['a write happens at most once']);
   const seen = { resourceVersion: '7' };
   const update = found({ verb: 'update', id: 'two', seen, answer: answered(200, object(2, 'two')) });
-  t.deepEqual(update, ['a conditional write follows what it saw']);
+  t.deepEqual(update, ['a conditional write follows the revision that it read']);
 });
 
 test('stale or wrong reads, a false 404, a 500, and a 503 without Retry-After are reported', (t) => {
@@ -87,9 +87,9 @@ test('stale or wrong reads, a false 404, a 500, and a 503 without Retry-After ar
   t.deepEqual(found({ answer: answered(200, object(1, 'two')) }), ['reads show what was committed']);
   const present = new TypeHistory('configmaps');
   present.append(put(1, 'one'));
-  t.deepEqual(found({ floor: 1, answer: answered(404) }, present), ['a refusal was true when it was made']);
+  t.deepEqual(found({ floor: 1, answer: answered(404) }, present), ['a rejection matches the state at its time']);
   t.deepEqual(found({ answer: answered(500) }), ['clients see only errors that may be retried']);
-  t.deepEqual(found({ answer: answered(503) }), ['who may retry is told when']);
+  t.deepEqual(found({ answer: answered(503) }), ['retryable errors have Retry-After']);
 });
 
 test('a list that is stale or differs from the state at its revision is reported', (t) => {
@@ -111,7 +111,7 @@ test('commits that no client requested are reported at the end', (t) => {
   check.complete();
   t.deepEqual(
     verdict.violations.map(({ detail }) => detail),
-    ['op two', `${key} was deleted at 3, which nobody asked for`],
+    ['op two', `${key} was deleted at 3, which no client requested`],
   );
 });
 
@@ -166,7 +166,7 @@ test('gaps, duplicates and wrong events in a watch are reported, and a correct w
       ['ADDED', 1],
       ['ADDED', 1],
     ]),
-    ['a watch never steps back'],
+    ['a watch never goes backwards'],
   );
   t.deepEqual(
     watched([

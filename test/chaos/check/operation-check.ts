@@ -64,13 +64,13 @@ export class OperationCheck {
         `it is not at ${metadata.resourceVersion}, but at ${list(this.history.byOp(id))}`,
       );
     if (commit.revision <= floor)
-      this.#broken('a write comes after what was told before it', operation, `it is at ${commit.revision}`);
+      this.#broken('a write follows all revisions reported before it', operation, `it is at ${commit.revision}`);
     if (verb === 'create' && commit.before)
-      this.#broken('a create makes an object', operation, `it follows ${commit.before.revision}`);
+      this.#broken('a create adds an object', operation, `it follows ${commit.before.revision}`);
     if (verb !== 'create' && !commit.before) this.#broken('an update changes an object', operation, 'there was none');
     if (verb === 'update' && commit.before?.resourceVersion !== seen?.resourceVersion)
       this.#broken(
-        'a conditional write follows what it saw',
+        'a conditional write follows the revision that it read',
         operation,
         `it follows ${commit.before?.resourceVersion}`,
       );
@@ -136,7 +136,7 @@ export class OperationCheck {
     if (code === 429 || code === 503) return this.#mayBeRetried(operation, body);
     const { verb, key, floor, seen } = operation;
     const states = this.history.statesBetween(key, verb === 'cached-get' ? 0 : floor, this.history.newest);
-    this.verdict.saw('refusals that speak of the state');
+    this.verdict.saw('state-dependent rejections');
     if (code === 404) return this.#needs(states.includes(undefined), operation, body);
     if (code === 409 && verb === 'create') return this.#needs(states.some(Boolean), operation, body);
     if (code === 409 && verb === 'update')
@@ -155,14 +155,14 @@ export class OperationCheck {
   }
 
   #needs(holds: boolean, operation: Operation, body: Json): void {
-    if (!holds) this.#broken('a refusal was true when it was made', operation, body?.message);
+    if (!holds) this.#broken('a rejection matches the state at its time', operation, body?.message);
   }
 
   #mayBeRetried(operation: Operation, body: Json): void {
     this.verdict.saw('errors that may be retried');
     const { answer } = operation;
     if (answer.kind === 'answered' && !answer.retryAfter)
-      this.#broken('who may retry is told when', operation, body?.message);
+      this.#broken('retryable errors have Retry-After', operation, body?.message);
   }
 
   /** Checks that a rejected write had no effect. */
@@ -170,13 +170,13 @@ export class OperationCheck {
     if (!writes.has(operation.verb)) return;
     this.verdict.saw('refused writes');
     const commits = this.history.byOp(operation.id);
-    if (commits.length > 0) this.#broken('what was refused did not happen', operation, `it is at ${list(commits)}`);
+    if (commits.length > 0) this.#broken('a rejected write is not committed', operation, `it is at ${list(commits)}`);
   }
 
   /** Checks that every commit was requested by a client. Call this after all operations have finished. */
   complete(): void {
     for (const op of this.history.ops())
-      if (op !== '' && !this.#known.has(op)) this.verdict.broken('what was committed was asked for', `op ${op}`);
+      if (op !== '' && !this.#known.has(op)) this.verdict.broken('every commit was requested', `op ${op}`);
     for (const op of this.#known)
       if (this.history.byOp(op).length > 1)
         this.verdict.broken('a write happens at most once', `${op} at ${list(this.history.byOp(op))}`);
@@ -186,8 +186,8 @@ export class OperationCheck {
         .filter(({ kind, revision }) => kind === 'delete' && !this.#claimedDeletes.has(revision));
       if (unclaimed.length > (this.#unknownDeletes.get(key) ?? 0))
         this.verdict.broken(
-          'what was committed was asked for',
-          `${key} was deleted at ${list(unclaimed)}, which nobody asked for`,
+          'every commit was requested',
+          `${key} was deleted at ${list(unclaimed)}, which no client requested`,
         );
     }
   }

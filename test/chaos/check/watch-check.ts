@@ -61,7 +61,7 @@ export class WatchCheck {
     this.verdict.saw(told.type === 'BOOKMARK' ? 'bookmarks' : 'watch events');
     const where = `${this.watched.name} at ${this.#seen}: ${told.type} ${told.resourceVersion}`;
     const isRepeated = told.revision < this.#seen || (told.type !== 'BOOKMARK' && told.revision === this.#seen);
-    if (isRepeated) return this.verdict.broken('a watch never steps back', where);
+    if (isRepeated) return this.verdict.broken('a watch never goes backwards', where);
     const end = told.type === 'BOOKMARK' ? told.revision : told.revision - 1;
     const skipped = this.#due(this.#seen, end);
     if (skipped.length > 0)

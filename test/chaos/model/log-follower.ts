@@ -73,7 +73,7 @@ export class LogFollower {
       if (read.kind === 'behind') {
         this.broken(
           'the log reaches back ten minutes',
-          `${history.type}: ${history.newest} is asked, ${read.oldest} is the oldest`,
+          `${history.type}: ${history.newest} was requested, but ${read.oldest} is the oldest`,
         );
         this.#isEnded = true;
         return false;
@@ -86,7 +86,7 @@ export class LogFollower {
   #append(entry: LogEntry): void {
     const { history } = this;
     if (entry.revision !== history.newest + 1)
-      this.broken('revisions have no holes', `${history.type}: ${entry.revision} follows ${history.newest}`);
+      this.broken('revisions have no gaps', `${history.type}: ${entry.revision} follows ${history.newest}`);
     history.append(commitOf(entry));
   }
 

@@ -35,7 +35,7 @@ export const lostTail: Scenario = {
     } finally {
       await items.stop();
     }
-    if (items.expired === 0) verdict.broken('watches that saw lost writes get an error', 'no watch that went on was');
+    if (items.expired === 0) verdict.broken('watches that saw lost writes get an error', 'no resumed watch got one');
   },
 };
 

@@ -58,7 +58,7 @@ class KeeperLifeRun {
       (error: Error) => world.fail(error),
     );
     await world.run(() => this.#isOver);
-    if (!world.failure && !this.#isOver) world.broken('the world goes on', 'nothing is left to do');
+    if (!world.failure && !this.#isOver) world.broken('the simulation makes progress', 'nothing is left to do');
     const { seed, steps, elapsedMs, failure, trace } = world;
     const commits = this.#acknowledged.writes.length;
     const report = { seed, steps, failure, commits, faults: this.#faults, virtualMs: elapsedMs };
@@ -216,7 +216,7 @@ class KeeperLifeRun {
       if (isWritten && copies.length === NAMES.length - 1 && this.#voter.view?.members.length === NAMES.length) return;
       if (this.world.elapsedMs > untilMs)
         throw new Error(
-          `the store goes on by itself: ${copies.length} copies, view ${JSON.stringify(this.#voter.view)}`,
+          `the store recovers by itself: ${copies.length} copies, view ${JSON.stringify(this.#voter.view)}`,
         );
     }
   }
@@ -228,11 +228,11 @@ class KeeperLifeRun {
     const lost = writes.filter((number) => !there.has(number));
     if (lost.length > 0)
       this.world.broken(
-        'what was acknowledged is there',
+        'nothing acknowledged is lost',
         `${lost.length} of ${writes.length} writes are lost: ${lost.slice(0, 5).join()}`,
       );
     if (writes.length < COMMITS_MIN || this.#total < FAULTS_MIN)
-      this.world.broken('a life is not empty', `${writes.length} writes, ${this.#total} faults`);
+      this.world.broken('a run does some work', `${writes.length} writes, ${this.#total} faults`);
   }
 
   #sleep(ms: number): Promise<void> {

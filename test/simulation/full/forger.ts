@@ -54,7 +54,10 @@ export class Forger {
     const now = this.audit.pod(uid);
     const isHarmed = now !== undefined && now.spec.nodeName === node && spec.nodeName !== node;
     if (isTaken || isHarmed)
-      this.world.broken('a lie changes nothing', `${node} said ${method} of ${key}, bound to ${spec.nodeName}`);
+      this.world.broken(
+        'a forged message changes nothing',
+        `${node} said ${method} of ${key}, bound to ${spec.nodeName}`,
+      );
   }
 
   /** Returns true if the message was accepted. */

@@ -185,7 +185,7 @@ export class FullAudit extends HostAudit {
     const { name } = object!.metadata;
     const sinceMs = this.witness?.reachableSinceMs(name);
     if (sinceMs !== undefined && this.theWorld.elapsedMs - sinceMs > REACHABLE_MS)
-      this.theWorld.broken('a node that answers is not tainted', `${name} answers since ${Math.round(sinceMs)} ms`);
+      this.theWorld.broken('a responsive node is not tainted', `${name} answers since ${Math.round(sinceMs)} ms`);
   }
 }
 

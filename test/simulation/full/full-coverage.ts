@@ -3,8 +3,7 @@
  */
 import type { FullFault, FullPhase } from './full-faults.js';
 
-export const fullPromise =
-  'bind no pod twice, over-commit no node, lose no pod of a node that is cut off, and come to what was asked';
+export const fullPromise = 'bind no pod twice, over-commit no node, lose no pod of a partitioned node, and converge';
 
 export const fullTimesMin = 1;
 

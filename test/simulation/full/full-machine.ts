@@ -106,7 +106,7 @@ export class FullMachine extends SimMachine {
     const pod = this.audit.pod(uid);
     const isAlone = pod && !pod.spec.nodeName && !pod.metadata.deletionTimestamp;
     if (isAlone && this.audit.lostBinds.get(uid)?.node === this.name && !this.#isExcused(uid, this))
-      this.inWorld.broken('a pod whose bind is lost runs on where it is', `${this.name} stops ${uid}`);
+      this.inWorld.broken('a pod whose binding is lost keeps running on its node', `${this.name} stops ${uid}`);
     if (this.inWorld.elapsedMs - this.audit.lostAtMs < AFTER_LOSS_MS) return;
     const isWanted = pod && pod.spec.nodeName === this.name && !pod.metadata.deletionTimestamp && !isFinishedPod(pod);
     if (isWanted)

@@ -92,7 +92,7 @@ export class FullUser {
     const { code, body: object } = answer;
     if (code === 200 || code === 201) this.#acknowledged(type, object);
     else if (code === 400 || code === 422 || code === 500)
-      this.world.broken('good requests are not refused', `${type}: ${JSON.stringify(object)}`);
+      this.world.broken('valid requests are not rejected', `${type}: ${JSON.stringify(object)}`);
   }
 
   #acknowledged(type: string, { metadata }: KubeObject): void {

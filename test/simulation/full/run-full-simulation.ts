@@ -91,7 +91,7 @@ class FullLifeRun {
       (error: Error) => world.fail(error),
     );
     await world.run(() => this.#isOver);
-    if (!world.failure && !this.#isOver) world.broken('the world goes on', 'nothing is left to do');
+    if (!world.failure && !this.#isOver) world.broken('the simulation makes progress', 'nothing is left to do');
     return this.#report();
   }
 
@@ -113,7 +113,7 @@ class FullLifeRun {
     const { commits } = cluster.audit;
     const { total } = cluster.faults;
     if (commits < COMMITS_MIN || total < FAULTS_MIN)
-      this.world.broken('a life is not empty', `${commits} commits, ${total} faults`);
+      this.world.broken('a run does some work', `${commits} commits, ${total} faults`);
   }
 
   async #storm(): Promise<void> {
@@ -232,7 +232,7 @@ class FullLifeRun {
       else heldSinceMs ??= this.world.elapsedMs;
       if (heldSinceMs !== undefined && this.world.elapsedMs - heldSinceMs >= HOLDS_MS) return;
       if (forMs > CALM_MAX_MS)
-        throw new Error(`the cluster converges to what was asked: ${problems.slice(0, 8).join('; ')}`);
+        throw new Error(`the cluster converges to the desired state: ${problems.slice(0, 8).join('; ')}`);
     }
   }
 

@@ -50,7 +50,7 @@ async function story(cluster: FullWorld, users: readonly ToyUser[]): Promise<voi
   for (const endMs = world.elapsedMs + CALM_MS; ; await cluster.sleep(500)) {
     const problems = toyProblems(cluster.audit);
     if (problems.length === 0) return;
-    if (world.elapsedMs > endMs) throw new Error(`the cluster comes to rest: ${problems.join('; ')}`);
+    if (world.elapsedMs > endMs) throw new Error(`the cluster converges: ${problems.join('; ')}`);
   }
 }
 

@@ -64,7 +64,7 @@ export class ToyUser {
     const { audit, world } = this.cluster;
     const { code, body: object } = answer;
     if ([400, 422, 500].includes(code))
-      world.broken('good requests are not refused', `${target}: ${JSON.stringify(object)}`);
+      world.broken('valid requests are not rejected', `${target}: ${JSON.stringify(object)}`);
     if (code !== 201) return;
     if (type === TOYS) this.made++;
     const { resourceVersion } = object.metadata;
@@ -78,7 +78,7 @@ export function toyProblems({ history }: FullAudit): string[] {
   const current = history.current(DEFINITIONS).get(TOYS)?.object;
   const left = history.current(TOYS).size;
   if (!current) return left > 0 ? [`${left} toys have outlived their definition`] : [];
-  if (current.metadata.deletionTimestamp) return ['the definition of toys is still going'];
+  if (current.metadata.deletionTimestamp) return ['the definition of toys is still terminating'];
   const conditions = (current['status']?.conditions ?? []) as { type: string; status: string }[];
   const isEstablished = conditions.some(({ type, status }) => type === 'Established' && status === 'True');
   return isEstablished ? [] : ['the definition of toys is not established'];

@@ -129,7 +129,7 @@ export class HostAudit {
     const before = this.#granted.get(`${type}#${slot}`);
     const held = this.#held.get(`${type}#${slot}`);
     if (held && held.incarnation !== token.incarnation && isLiving(held.incarnation))
-      this.#broken('a living owner is not robbed', `${type}#${slot}: ${nameOf(held)}, then ${nameOf(token)}`);
+      this.#broken('a live owner keeps its shards', `${type}#${slot}: ${nameOf(held)}, then ${nameOf(token)}`);
     this.#held.set(`${type}#${slot}`, token);
     if (before && !isNewer(token, before))
       this.#broken('a token is granted once', `${type}#${slot}: ${nameOf(before)}, then ${nameOf(token)}`);
@@ -161,7 +161,7 @@ export class HostAudit {
   ): void {
     if (token.storeGeneration !== version.storeGeneration)
       this.#broken(
-        'a raise ends all claims',
+        'a generation bump invalidates all claims',
         `${type}#${slot}: ${nameOf(token)} in generation ${version.storeGeneration}`,
       );
     const newest = this.#granted.get(`${type}#${slot}`);
@@ -173,7 +173,7 @@ export class HostAudit {
   #done(id: string, where: string): void {
     const first = this.#asks.get(id);
     if (first !== undefined && first !== where)
-      this.#broken('a repeated ask does nothing twice', `${id}: ${first} and ${where}`);
+      this.#broken('a retried ask is applied once', `${id}: ${first} and ${where}`);
     this.#asks.set(id, where);
   }
 

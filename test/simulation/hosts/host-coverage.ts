@@ -29,4 +29,4 @@ export const hostFaultsExpected: readonly string[] = [
 ];
 export const hostFaultTimesMin = 40;
 export const hostPromise =
-  'lose nothing acknowledged, do nothing twice, show no gap, and serve every shard where it ranks';
+  'lose nothing acknowledged, apply no write twice, skip no event, and serve each shard on its first-ranked host';

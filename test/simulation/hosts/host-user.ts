@@ -192,7 +192,7 @@ export class HostUser {
   ): void {
     if (!states.some(isSo))
       this.world.broken(
-        'an answer was true while it was asked for',
+        'a response was true at some time during its request',
         `${id} ${type}/${key}: ${what}; it was ${states.map(({ resourceVersion }) => resourceVersion ?? 'absent').join(', ')}`,
       );
   }

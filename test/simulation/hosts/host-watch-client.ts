@@ -123,7 +123,7 @@ export class HostWatchClient {
     const now = decodeResourceVersion(resourceVersion)!;
     const isDouble = now.revision === before.revision && !isBookmark;
     if (now.storeGeneration < before.storeGeneration || now.revision < before.revision || isDouble)
-      return this.world.broken('a watch never steps back', where);
+      return this.world.broken('a watch never goes backwards', where);
     const log = this.audit.log(this.type);
     // Only events that the store still has can be checked: a lost one was consistent when it was sent.
     const standsOn = this.audit.standsOn(this.type, resourceVersion);
@@ -142,7 +142,7 @@ export class HostWatchClient {
     const { storeGeneration } = decodeResourceVersion(resourceVersion)!;
     if (audit.standsOn(type, resourceVersion) === undefined && !this.isCurrent(storeGeneration)) return;
     if (!audit.isLost(type, resourceVersion) && audit.isLost(type, this.#seen))
-      this.world.broken('whoever has seen what is lost is told so', where);
+      this.world.broken('a watch that saw lost writes gets an error', where);
   }
 
   #mustBeCommitted(kind: string, key: string, resourceVersion: string, where: string): void {

@@ -61,7 +61,7 @@ export class HostWatcher {
       const seen = this.#seen.get(type)!;
       const where = `${this.life.name}: ${type} ${encodeResourceVersion(change)}`;
       if (change.revision !== seen + 1)
-        this.world.broken('a watch has no gap, no double and no step back', `${where} follows ${seen}`);
+        this.world.broken('a watch has no gap, duplicate or reordering', `${where} follows ${seen}`);
       this.#seen.set(type, change.revision);
       if (change.kind !== 'marker') this.#mustBeCommitted(type, change, where);
     }
@@ -70,10 +70,7 @@ export class HostWatcher {
   #mustNotGoBack(type: string): void {
     const { storeGeneration, resourceVersion } = this.#caches.loaded(type)!;
     if (storeGeneration < (this.#generations.get(type) ?? 0))
-      this.world.broken(
-        'nobody goes back to a generation that has ended',
-        `${this.life.name}: ${type} ${resourceVersion}`,
-      );
+      this.world.broken('no cache returns to an earlier generation', `${this.life.name}: ${type} ${resourceVersion}`);
     this.#generations.set(type, storeGeneration);
   }
 

@@ -93,7 +93,7 @@ export class MirrorController implements Controller {
       const { revision } = this.caches.loaded(type)!;
       if (revision < newest)
         this.world.broken(
-          'a controller sees all that was before its claim',
+          'a controller sees all writes before its claim',
           `${this.life}: ${type} at ${revision}, not ${newest}`,
         );
     }

@@ -139,7 +139,7 @@ class HostLifeRun {
       (error: Error) => world.fail(error),
     );
     await world.run(() => this.#isOver);
-    if (!world.failure && !this.#isOver) world.broken('the world goes on', 'nothing is left to do');
+    if (!world.failure && !this.#isOver) world.broken('the simulation makes progress', 'nothing is left to do');
     return this.#report();
   }
 
@@ -287,7 +287,7 @@ class HostLifeRun {
       if (problems.length === 0) return;
       if (this.world.elapsedMs > untilMs)
         throw new Error(
-          `every shard is served where it ranks, and every gateway sees everything: ${problems.length} are not: ${problems.slice(0, 5).join('; ')}`,
+          `every shard is served on its first-ranked host, and every gateway sees everything: ${problems.length} are not: ${problems.slice(0, 5).join('; ')}`,
         );
     }
   }
@@ -338,20 +338,21 @@ class HostLifeRun {
       await this.#sleep(20);
       const claimedMs = this.#audit.grantedMs(type, 0);
       if (claimedMs > sinceMs && this.world.elapsedMs - claimedMs > TOLD_WITHIN_MS)
-        throw new Error(`who has claimed a shard tells at once what is newest: ${type} ${newest} was not heard of`);
-      if (this.world.elapsedMs - sinceMs > CALM_MAX_MS) throw new Error(`nobody has told of ${type} ${newest}`);
+        throw new Error(`a new shard owner publishes the newest revision: ${type} ${newest} was not received`);
+      if (this.world.elapsedMs - sinceMs > CALM_MAX_MS) throw new Error(`no host has published ${type} ${newest}`);
     }
   }
 
   #judge(): void {
     for (const id of this.#users.flatMap(({ refused }) => refused)) {
       const committed = this.#audit.committedBy(id);
-      if (committed) this.world.broken('what was refused never happens', `${id} was refused, and made ${committed}`);
+      if (committed)
+        this.world.broken('a rejected write is not committed', `${id} was rejected, but committed ${committed}`);
     }
     const { commits } = this.#audit;
     const { total } = this.#faults;
     if (commits < COMMITS_MIN || total < FAULTS_MIN)
-      this.world.broken('a life is not empty', `${commits} commits, ${total} faults`);
+      this.world.broken('a run does some work', `${commits} commits, ${total} faults`);
   }
 
   #sleep(ms: number): Promise<void> {

@@ -331,7 +331,7 @@ export class StoreServer {
     for (const [type, entries] of batches)
       for (const { slot, token } of entries)
         if (token.incarnation !== newest)
-          this.world.broken('nothing is written under an ended lease', `${type}#${slot}: ${token.incarnation}`);
+          this.world.broken('nothing is written under an expired lease', `${type}#${slot}: ${token.incarnation}`);
   }
 
   async #commit(batches: ReadonlyMap<string, readonly CommitEntry[]>): Promise<Outcomes> {

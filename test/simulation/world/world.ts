@@ -122,7 +122,7 @@ export class World {
       const step = () => {
         if (isOver) return;
         if (this.failure || isDone()) return over();
-        if (this.#steps >= STEPS_MAX) this.broken('the world comes to rest', `${STEPS_MAX} steps were not enough`);
+        if (this.#steps >= STEPS_MAX) this.broken('the simulation terminates', `${STEPS_MAX} steps were not enough`);
         if (!this.#step()) over();
       };
       const loop = () => {
