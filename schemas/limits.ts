@@ -141,8 +141,8 @@ export const eviction = {
  */
 export const yaml = {
   /**
-   * The alias ratio is not checked while at most `uncheckedAliasedNodes` nodes come from aliases, or while the value has at
-   * most `uncheckedNodes` nodes in total.
+   * The alias ratio is not checked while at most `uncheckedAliasedNodes` nodes come from aliases, or while the value
+   * has at most `uncheckedNodes` nodes in total.
    */
   uncheckedAliasedNodes: 100,
   uncheckedNodes: 1_000,

@@ -23,7 +23,8 @@ export class ObjectVersions {
   }
 
   /**
-   * The inverse of `toWebhookVersion`: converts an object back to the request's version. Rejects with a StatusError on failure.
+   * The inverse of `toWebhookVersion`: converts an object back to the request's version. Rejects with a StatusError on
+   * failure.
    */
   async fromWebhookVersion(
     version: KindDefinition,

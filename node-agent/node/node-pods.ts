@@ -36,7 +36,9 @@ export interface NodePodsDependencies {
   readonly adoption: Adoption;
   readonly reporter: StatusReporter;
   readonly saver: StateSaver;
-  /** The services passed to every pod worker. Their `changed` and `onRemoved` callbacks call the methods of this class. */
+  /**
+   * The services passed to every pod worker. Their `changed` and `onRemoved` callbacks call the methods of this class.
+   */
   readonly services: PodServices;
 }
 

@@ -163,8 +163,8 @@ export interface Newest {
   readonly storeGeneration: number;
   readonly revision: number;
   /**
-   * True if the type records a different server process. The numbers are then meaningless until `bumpGeneration`. Never true for
-   * a new type.
+   * True if the type records a different server process. The numbers are then meaningless until `bumpGeneration`. Never
+   * true for a new type.
    */
   readonly raiseDue?: boolean;
 }
@@ -248,10 +248,10 @@ export interface SnapshotStore {
   newest(types: readonly StoreType[]): Promise<ReadonlyMap<StoreType, Newest>>;
 
   /**
-   * Scans all objects of a type, in a store that can return them cheaply later (`readWithNeighbours`), so that callers need not keep
-   * their bytes. Each object is visited once, all as of the same revision, and its `bytes` are valid only during the
-   * call. Works only as the type's first read, and returns false after that. If it returns false or is absent, use
-   * `load`.
+   * Scans all objects of a type, in a store that can return them cheaply later (`readWithNeighbours`), so that callers
+   * need not keep their bytes. Each object is visited once, all as of the same revision, and its `bytes` are valid only
+   * during the call. Works only as the type's first read, and returns false after that. If it returns false or is
+   * absent, use `load`.
    */
   scan?(type: StoreType, visit: (snapshot: StoredSnapshot) => void): boolean;
 

@@ -20,7 +20,8 @@ check('an unschedulable pod is reported promptly, and the node counts per reason
     const pod = await until(() => k.get('pod huge'), isTold);
     t.log(`kubectl saw it after ${Math.round(performance.now() - startedMs)} ms, its own starts included`);
     const { message, lastTransitionTime } = pod.status.conditions.find(({ type }: any) => type === 'PodScheduled');
-    // The one-second bound is tested in virtual time (auction/silent-pool-reporter.test.ts), because this machine may be busy.
+    // The one-second bound is tested in virtual time (auction/silent-pool-reporter.test.ts), because this machine may
+    // be busy.
     t.true(Date.parse(lastTransitionTime) - Date.parse(pod.metadata.creationTimestamp) <= 5000);
     t.regex(
       message,

@@ -23,7 +23,9 @@ export class NodePolicyFeed {
   #sets = NO_SETS;
   #serial = 0;
 
-  /** `reader` is the agent's current position. `incarnation` must be unique among all feeds of this node, on any host. */
+  /**
+   * `reader` is the agent's current position. `incarnation` must be unique among all feeds of this node, on any host.
+   */
   constructor(
     private readonly node: string,
     private readonly bus: Bus,

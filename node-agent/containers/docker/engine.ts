@@ -63,7 +63,8 @@ export function negotiatedVersion(engine: string | undefined): string | undefine
 }
 
 /**
- * All requests go through `call`. Expensive ones (create, start, remove) use `runLimited`, which limits their concurrency.
+ * All requests go through `call`. Expensive ones (create, start, remove) use `runLimited`, which limits their
+ * concurrency.
  */
 export class Engine {
   readonly docker: Docker;
@@ -94,8 +95,8 @@ export class Engine {
   }
 
   /**
-   * Like `runLimited`, but goes first in the queue. A pod that is being started is finished before the next, so the first of
-   * many pods run early.
+   * Like `runLimited`, but goes first in the queue. A pod that is being started is finished before the next, so the
+   * first of many pods run early.
    */
   urgent<T>(request: (docker: Docker) => Promise<T>, kind: RuntimeError['kind'] = 'invalid'): Promise<T> {
     return this.heavyCalls.run(() => this.call(request, kind), true);

@@ -51,8 +51,8 @@ export class LeasedAddresses {
   }
 
   /**
-   * Holds the address for the whole seconds that remain until `expiresAtMs` (monotonic time). Returns false and does nothing
-   * if less than a second remains.
+   * Holds the address for the whole seconds that remain until `expiresAtMs` (monotonic time). Returns false and does
+   * nothing if less than a second remains.
    */
   async hold(shared: VirtualIp, expiresAtMs: number): Promise<boolean> {
     const { clock, logger } = this.ports;

@@ -115,8 +115,8 @@ export class MachinePaths {
   }
 
   /**
-   * Queues a probe of all peers, preceded by a route update if `updatesRoutes` is set. Calls made while the work is queued are
-   * coalesced, since a thousand nodes may join at once.
+   * Queues a probe of all peers, preceded by a route update if `updatesRoutes` is set. Calls made while the work is
+   * queued are coalesced, since a thousand nodes may join at once.
    */
   #work(updatesRoutes: boolean): void {
     if (this.#waiting) {
