@@ -129,18 +129,14 @@ steps:
 
 real('Ctrl-C stops all faults of a run, and still reports the findings', async (t) => {
   const { cluster } = t.context;
-  // The previous test paused a host, and the agent is reachable again only after its node link has moved.
-  await prints(/^agent [^]*^gateway [^]*host-1 [^]*host-2 /m, () => troupe(cluster, 'chaos', 'status'));
   const plan = planIn(cluster, 'long.yaml', 'for: 5m\nsteps: [{ do: "delay heads --rate 1 --for 5m" }]');
   const args = ['chaos', 'run', '--plan', plan, '--bus', cluster.nats.url];
   const child = spawn(process.execPath, [troupeEntryPoint, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
   const ended = new Promise((resolve) => child.once('close', resolve));
-  // The printed count omits processes that reply late, so the status shows where the fault is active.
-  await waitFor(() => /in \d+ processes/.test(output));
-  const isActive = /(delay heads[^]*){4}/;
-  t.regex(await prints(isActive, () => troupe(cluster, 'chaos', 'status')), isActive);
+  await waitFor(() => output.includes('in 4 processes'));
+  t.regex(await troupe(cluster, 'chaos', 'status'), /host +host-1 +\d+ +delay heads/);
   child.kill('SIGINT');
   t.is(await ended, 0, output);
   t.regex(output, /ended early[^]*every acknowledged write is there +not checked +without --kubeconfig[^]*passed/);

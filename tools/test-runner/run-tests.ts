@@ -41,7 +41,9 @@ async function main(args: readonly string[]): Promise<number> {
     for (const reason of missing) progress.print(`Some tests are skipped: ${reason}.`);
     if (isCi && missing.length > 0) return 1;
     const dockerHost = engine.kind === 'answers' ? { DOCKER_HOST: dockerHostOf(engine.docker) } : {};
-    const { code, report } = await runAva(entering, files, { ...process.env, ...programs.environment, ...dockerHost });
+    // Commands such as `troupe chaos run` default to $KUBECONFIG, and must not reach the developer's own cluster.
+    const { KUBECONFIG: _, ...inherited } = process.env;
+    const { code, report } = await runAva(entering, files, { ...inherited, ...programs.environment, ...dockerHost });
     const { passed, failed, skipped } = countsOf(report);
     process.stdout.write(`${passed} passed, ${failed} failed, ${skipped} skipped\n`);
     return code;
