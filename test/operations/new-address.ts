@@ -62,12 +62,14 @@ export const newAddress: Scenario = async (lab, progress) => {
   await mustRunOn(m3, 'join', parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control')), ...simulated);
   ipIn(m1, `address add ${machineAddress(21)}/32 dev eth0`);
   await progress.step('a planned move', () => mustRunOn(m1, 'change-address', machineAddress(21)));
+  const stored = () => new FleetDirectory(m2.fileIn('etc/troupe/fleet.json')).read().controlMachines;
+  // The worker polls the old address, and a failed poll is repeated only after several seconds.
+  await eventually(() => assert.ok(stored().some(({ address }) => address === machineAddress(21))));
   renumber(m1, 21);
   await eventually(() => assert.match(logOf(m3), /MASTER 10.250.0.21:[^]*(Finished with success|Partial Resync)/));
   await eventually(() => runClient(m3, 'get', 'nodes'));
   await runsPod(m3, 'm2-1', 'after-planned-move');
   await mustRunOn(m1, 'machines', 'remove', 'm3');
-  const stored = () => new FleetDirectory(m2.fileIn('etc/troupe/fleet.json')).read().controlMachines;
   await eventually(() =>
     assert.equal(
       stored()
