@@ -37,7 +37,7 @@ const request = (cpuMillis: number, memoryBytes: number, more: any = {}): any =>
 const cpuAndMemory = ['cpu', 'memory'].map((name) => ({ name, weight: 1 }));
 
 test('LeastAllocated and MostAllocated average CPU and memory, including the new pod', (t) => {
-  // Of 4 cores and 8 GiB, a quarter of the CPU and half of the memory are allocated, including the pod.
+  // With this pod, 25 % of the node's 4 cores and 50 % of its 8 GiB are allocated.
   const pod = request(500, 2 * GIB);
   t.is(allocationScore(leastAllocated, cpuAndMemory)(node(), use(500, 2 * GIB), pod), 62.5);
   t.is(allocationScore(mostAllocated, cpuAndMemory)(node(), use(500, 2 * GIB), pod), 37.5);
