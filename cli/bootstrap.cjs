@@ -67,6 +67,7 @@ function main([command = 'up', ...rest]) {
     'check-ipvs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'ipvs'],
     'check-nfs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'nfs'],
     'check-csi': [path.join(root, 'build', 'test', 'csi', 'main.js')],
+    'check-edge-fleets': [path.join(root, 'build', 'test', 'edge-fleets', 'main.js')],
     'check-life': [path.join(root, 'build', 'test', 'lifecycle', 'main.js')],
     'check-operations': [path.join(root, 'build', 'test', 'operations', 'main.js')],
     'check-packages': [path.join(root, 'build', 'test', 'packages', 'main.js')],

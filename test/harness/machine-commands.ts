@@ -38,3 +38,13 @@ export function parseJoinToken(printed: string): string {
   if (token === undefined) throw new Error(`no token was printed: ${printed}`);
   return token;
 }
+
+/** Returns the last lines of each machine's logs. */
+export function lastLogLines(machines: readonly LabMachine[]): string {
+  const logs = ['run.log', 'keeper/keeper.log', 'machine/machine.log', 'host/host.log', 'node/node.log'];
+  return machines
+    .flatMap((machine) => logs.map((log) => machine.fileIn(`var/lib/troupe-machine/${log}`)))
+    .filter((file) => existsSync(file))
+    .map((file) => `${file}:\n${readFileSync(file, 'utf8').split('\n').slice(-8).join('\n')}`)
+    .join('\n');
+}

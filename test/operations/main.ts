@@ -2,11 +2,11 @@
  * `npm run check:operations -- SCENARIO…` runs operator procedures against a cluster created by `troupe init` on lab
  * machines. Containers are simulated unless the scenario needs real ones. Without a name, all scenarios run.
  */
-import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import { Progress } from '../../server/process/progress.js';
 import { ensureServer } from '../../tools/test-runner/test-servers.js';
+import { lastLogLines } from '../harness/machine-commands.js';
 import { caRotation } from './ca-rotation.js';
 import { backups } from './backups.js';
 import { clocks, clocksSetAhead } from './clocks.js';
@@ -73,22 +73,12 @@ async function main(names: readonly string[]): Promise<void> {
       await lab.ready();
       await progress.step(name, () => scenarios[name]!(lab, progress));
     } catch (error) {
-      progress.print(`${name} failed. The last log lines:\n${lastLogLines(lab)}`);
+      progress.print(`${name} failed. The last log lines:\n${lastLogLines(lab.machines)}`);
       throw error;
     } finally {
       await lab.stop();
     }
   }
-}
-
-/** Returns the last lines of each machine's logs. */
-function lastLogLines({ machines }: BareLab): string {
-  const logs = ['run.log', 'keeper/keeper.log', 'machine/machine.log', 'host/host.log'];
-  return machines
-    .flatMap((machine) => logs.map((log) => path.join(machine.fileIn('var/lib/troupe-machine'), log)))
-    .filter((file) => existsSync(file))
-    .map((file) => `${file}:\n${readFileSync(file, 'utf8').split('\n').slice(-8).join('\n')}`)
-    .join('\n');
 }
 
 await main(process.argv.slice(2));

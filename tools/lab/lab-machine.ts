@@ -2,9 +2,9 @@
  * One machine of the lab, which machine.sh creates and supervises. This file controls its processes and power, and
  * reads its output.
  */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -118,7 +118,7 @@ export class LabMachine {
   /** `onPowerChange` is called when the machine is powered off or on again. */
   constructor(
     readonly plan: MachinePlan,
-    lab: LabContext,
+    private readonly lab: LabContext,
     private readonly onPowerChange: (machine: LabMachine) => void,
   ) {
     this.directory = path.join(lab.directory, plan.name);
@@ -175,6 +175,13 @@ export class LabMachine {
   /** Returns the host path of a file in the machine's `/etc` or `/var/lib`. */
   fileIn(name: string): string {
     return path.join(this.directory, 'disk', name);
+  }
+
+  /** Moves the running machine to another bridge of the lab's network, where it stays across reboots. */
+  attachTo(bridge: string): void {
+    writeFileSync(path.join(this.directory, 'bridge'), bridge);
+    const enter = `--net=/proc/${this.lab.network.pid}/ns/net`;
+    execFileSync('nsenter', [enter, 'busybox', 'ip', 'link', 'set', this.plan.name, 'master', bridge]);
   }
 
   /** Has no effect if the machine is on. */

@@ -1,0 +1,45 @@
+/** The Site type: a group of nodes at one location, and their settings for slow and unreliable links. */
+import type { KubeObject, Node } from '../meta/object.js';
+
+export const SITE_TYPE = 'sites.troupe.dev';
+
+/**
+ * On a Node, the name of its site. An agent cannot set or change it. On a Service, route or Namespace, the site that
+ * it belongs to.
+ */
+export const SITE_LABEL = 'troupe.dev/site';
+
+/**
+ * What happens to the pods of a silent node. `Keep` never evicts them. `Replace` evicts a pod after the delay, if
+ * another node can run it. `Stop` makes the agent stop its pods before they are replaced.
+ */
+export type DisconnectionPolicy = 'Keep' | 'Replace' | 'Stop';
+
+export interface SiteSpec {
+  readonly disconnection?: { readonly policy?: DisconnectionPolicy; readonly afterSeconds?: number };
+  readonly heartbeatSeconds?: number;
+  /** Whether a container may restart from a local image while its registry is unreachable, despite `Always`. */
+  readonly allowCachedImages?: boolean;
+}
+
+export type Site = KubeObject & { readonly spec?: SiteSpec };
+
+/** A site's spec with all defaults applied, as its agents receive it. */
+export interface SiteSettings {
+  readonly name: string;
+  readonly policy: DisconnectionPolicy;
+  readonly afterSeconds: number;
+  readonly heartbeatSeconds: number;
+  readonly allowCachedImages: boolean;
+}
+
+/** Without a spec, as for a Site that does not exist yet, all settings have their defaults. */
+export const siteSettings = (name: string, spec: SiteSpec = {}): SiteSettings => ({
+  name,
+  policy: spec.disconnection?.policy ?? 'Keep',
+  afterSeconds: spec.disconnection?.afterSeconds ?? 300,
+  heartbeatSeconds: spec.heartbeatSeconds ?? 60,
+  allowCachedImages: spec.allowCachedImages ?? true,
+});
+
+export const siteOfNode = ({ metadata }: Pick<Node, 'metadata'>): string | undefined => metadata.labels?.[SITE_LABEL];

@@ -1,0 +1,47 @@
+/**
+ * `npm run check:edge-fleets -- SCENARIO…` tests workers at a remote site whose uplink is cut, delayed, throttled or
+ * lossy. Each file in `scenarios/` exports one scenario, named after the file. Without a name, all scenarios run.
+ */
+import { readdirSync } from 'node:fs';
+import path from 'node:path';
+import { Progress } from '../../server/process/progress.js';
+import { BareLab } from '../../tools/lab/bare-lab.js';
+import { Uplink } from '../../tools/lab/uplink.js';
+import { lastLogLines } from '../harness/machine-commands.js';
+import type { EdgeScenario } from './edge-lab.js';
+
+const known = readdirSync(path.join(import.meta.dirname, 'scenarios')).flatMap(
+  (file) => /^(.+)\.js$/.exec(file)?.[1] ?? [],
+);
+
+async function main(names: readonly string[]): Promise<void> {
+  if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new Error(`unknown scenario ${unknown}; valid names are ${known.join(', ')}`);
+  const progress = new Progress();
+  for (const name of names.length > 0 ? names : known) {
+    const { scenario }: { scenario: EdgeScenario } = await import(`./scenarios/${name}.js`);
+    await run(name, scenario, progress);
+  }
+}
+
+async function run(name: string, scenario: EdgeScenario, progress: Progress): Promise<void> {
+  const { remoteMachines, hasEngine } = scenario;
+  const lab = await BareLab.start({ machines: 1 + remoteMachines, hasEngine, onPowerChange: () => {} });
+  let uplink: Uplink | undefined;
+  try {
+    await lab.ready();
+    const [hub, ...remote] = lab.machines;
+    uplink = await Uplink.start(lab.network, remote);
+    const edge = { lab, hub: hub!, remote, uplink, progress };
+    await progress.step(name, () => scenario.run(edge));
+  } catch (error) {
+    progress.print(`${name} failed. The last log lines:\n${lastLogLines(lab.machines)}`);
+    throw error;
+  } finally {
+    uplink?.stop();
+    await lab.stop();
+  }
+}
+
+await main(process.argv.slice(2));
