@@ -17,7 +17,7 @@ export interface FleetFacts {
 export interface JoinRequest {
   readonly id: string;
   readonly secret: string;
-  readonly machine: Omit<MachineRecord, 'since'>;
+  readonly machine: Omit<MachineRecord, 'since' | 'site'>;
   /** The settings that the machine's version supports. Absent in releases without fleet settings. */
   readonly knownFlags?: readonly string[];
   /** Hashes of the control-plane settings passed to `join`, which must match the cluster's. */
@@ -43,7 +43,7 @@ export interface JoinResult extends FleetFacts {
 
 /** The stored form of a join token. */
 export interface TokenRecord {
-  /** SHA-256 of the secret, in hex. */
+  /** The hash of the secret, in hex. See `hashSecret`. */
   readonly hash: string;
   readonly isControl: boolean;
   readonly untilMs: number;
@@ -55,4 +55,6 @@ export interface TokenRecord {
   readonly usedWith?: readonly string[];
   /** The machine that is replaced. Its record is deleted when the token is used. */
   readonly replaces?: string | undefined;
+  /** The site of every machine that joins with the token. */
+  readonly site?: string | undefined;
 }

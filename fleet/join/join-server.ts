@@ -142,12 +142,18 @@ export class JoinServer {
     if (problem !== undefined || token === undefined) throw new JoinRejectedError(problem);
     const { isControl, replaces } = token.value;
     const { value: all } = await records.machines();
-    const machine = recordOf(request, isControl, nextJoinTime(isControl ? all : [], this.deps.clock.now()));
+    // A replacement stays in the site, even if an earlier release created its token.
+    const site = token.value.site ?? all.find((other) => other.name === replaces)?.site;
+    const machine = recordOf(request, isControl, nextJoinTime(isControl ? all : [], this.deps.clock.now()), site);
     const mismatch = findSettingsMismatch(request, isControl, this.deps.directory.readSettings(), this.deps.fleet());
     if (mismatch !== undefined) throw new SettingsMismatchError(mismatch);
     const existing = await records.read<MachineRecord>(machineSecretName(machine.name));
     if (existing) {
       if (JSON.stringify(existing.value.keys) === JSON.stringify(machine.keys)) {
+        if (existing.value.site !== site)
+          throw new JoinRejectedError(
+            `machine ${machine.name} already exists, and the token is not for its site: run \`troupe machines remove ${machine.name}\` on a control-plane node before you move it`,
+          );
         // The machine is retrying an interrupted join, possibly with different settings.
         const again = { ...existing.value, settings: machine.settings };
         const isStored = await records.replace(machineSecretName(machine.name), 'machine', again, existing.version);
@@ -167,6 +173,11 @@ export class JoinServer {
       throw new JoinRejectedError(
         `the name ${machine.name} conflicts with another machine's simulated nodes: choose another name with --name`,
       );
+    const twin = others.find((other) => other.keys.agent?.bus === machine.keys.agent?.bus);
+    if (twin)
+      throw new JoinRejectedError(
+        `machine ${twin.name} has already joined with the same key: run \`troupe reset\` here, and do not copy /etc/troupe/keys between machines`,
+      );
     const used = recordTokenUse(token.value, request.machine);
     // Another machine may have used the token concurrently.
     if (used && !(await records.replace(name, 'token', used, token.version))) return this.#admit(records, request);
@@ -183,10 +194,12 @@ function isNodeOf(machine: MachineRecord, name: string): boolean {
 }
 
 /** Builds the record with only the keys that the token's role allows. */
-function recordOf({ machine }: JoinRequest, isControlPlane: boolean, since: string): MachineRecord {
+function recordOf({ machine }: JoinRequest, isControlPlane: boolean, since: string, site?: string): MachineRecord {
   const { name, address, simulated, settings, keys } = machine;
   const agents = { name, since, ...(simulated !== undefined && { simulated }), ...(settings && { settings }) };
-  const record = isControlPlane ? { ...agents, address, keys } : { ...agents, keys: { agent: keys?.agent } };
+  const record = isControlPlane
+    ? { ...agents, address, keys }
+    : { ...agents, ...(site && { site }), keys: { agent: keys?.agent } };
   if (!isMachineRecord(record as MachineRecord))
     throw new JoinRejectedError('invalid join request: the machine name or its keys are missing or invalid');
   return record as MachineRecord;

@@ -9,13 +9,14 @@ import type { Random } from '../../runtime/process/random.js';
 import type { FleetRecords } from '../state/fleet-records.js';
 import { hostIn } from '../state/url-host.js';
 import type { TokenRecord } from './join-messages.js';
-import { hashOf } from './token-rules.js';
+import { hashSecret } from './token-rules.js';
 
 export interface TokenOptions {
   readonly isControl: boolean;
   readonly uses: number;
   readonly hours: number;
   readonly replaces?: string;
+  readonly site?: string | undefined;
 }
 
 interface TokenContext {
@@ -28,10 +29,18 @@ interface TokenContext {
 
 export async function createJoinToken(wanted: TokenOptions, context: TokenContext, nowMs: number): Promise<string> {
   const { fleet, caHash, records, random } = context;
-  const { isControl, uses, hours, replaces } = wanted;
+  const { isControl, uses, hours, replaces, site } = wanted;
   const hex = (bytes: number) => Buffer.from(random.bytes(bytes)).toString('hex');
   const [id, secret, untilMs] = [hex(6), hex(16), nowMs + hours * 3_600_000];
-  const record: TokenRecord = { hash: hashOf(secret), isControl, untilMs, usesLeft: uses, usedBy: [], replaces };
+  const record: TokenRecord = {
+    hash: hashSecret(secret, site),
+    isControl,
+    untilMs,
+    usesLeft: uses,
+    usedBy: [],
+    replaces,
+    site,
+  };
   await records.add(tokenSecretName(id), 'token', record);
   const places = fleet.controlMachines.map(({ address }) => `${hostIn(address)}:${fleet.ports.join}`);
   return encodeJoinToken({

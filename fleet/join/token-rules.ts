@@ -7,12 +7,20 @@ const lifetimeMaxMs = (24 * 7 + 1) * 3_600_000;
 
 export const hashOf = (secret: string): string => createHash('sha256').update(secret).digest('hex');
 
+/**
+ * Tokens for a site use another algorithm. A control-plane node of a release without sites therefore rejects them,
+ * instead of admitting the machine outside its site.
+ */
+export const hashSecret = (secret: string, site: string | undefined): string =>
+  site === undefined ? hashOf(secret) : createHash('sha512-256').update(secret).digest('hex');
+
 export function findTokenProblem(
   token: TokenRecord | undefined,
   { secret, machine }: JoinRequest,
   nowMs: number,
 ): string | undefined {
-  const isKnown = token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashOf(secret)));
+  const isKnown =
+    token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashSecret(secret, token.site)));
   if (!isKnown) return 'unknown token: it was revoked or belongs to another cluster';
   if (token.untilMs <= nowMs) return describeExpiry(token.untilMs, nowMs);
   if (token.untilMs > nowMs + lifetimeMaxMs) return "the token was created while the cluster's clock was ahead";

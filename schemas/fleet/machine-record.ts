@@ -25,6 +25,8 @@ export interface MachineRecord {
    * containers.
    */
   readonly simulated?: number;
+  /** The site of a worker. Its join token determines it, and the machine cannot change it. */
+  readonly site?: string | undefined;
   /** Set on a control-plane node that has been drained. */
   readonly isLeaving?: boolean;
   /** The settings of its node agent that override or add to the cluster's. */
@@ -48,6 +50,9 @@ export const tokenSecretName = (id: string): string => `join-token.${id}`;
 /** The name must be a DNS label, because it becomes part of node names and user names. */
 export const isMachineName = (name: string): boolean => /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name);
 
+/** A DNS label, because it becomes a label value and part of NATS subjects. */
+export const isSiteName = (name: unknown): boolean => typeof name === 'string' && isMachineName(name);
+
 const SIMULATED_MAX = 1_000;
 const isBusKey = (key: unknown): boolean => typeof key === 'string' && /^U[A-Z2-7]{55}$/.test(key);
 const isHash = (hash: unknown): boolean => typeof hash === 'string' && /^[0-9a-f]{64}$/.test(hash);
@@ -57,12 +62,13 @@ const isHash = (hash: unknown): boolean => typeof hash === 'string' && /^[0-9a-f
  * files.
  */
 export function isMachineRecord(value: MachineRecord): boolean {
-  const { name, address, since, simulated = 1, settings = {}, keys } = value;
+  const { name, address, since, simulated = 1, settings = {}, site, keys } = value;
   const roles = Object.entries(keys ?? {});
   return (
     typeof name === 'string' &&
     isMachineName(name) &&
     (address === undefined || isIP(address) > 0) &&
+    (site === undefined || (isSiteName(site) && address === undefined)) &&
     Date.parse(since) > 0 &&
     Number.isInteger(simulated) &&
     simulated > 0 &&

@@ -2,6 +2,7 @@
 import { isIPv4 } from 'node:net';
 import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
+import { isSiteName } from '../../../schemas/fleet/machine-record.js';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
 import { examples } from '../../../server/process/command-line.js';
 import { addEncryptionFlag } from '../../../server/flags/encryption-flag.js';
@@ -173,6 +174,7 @@ function addMachines(program: Command): void {
     )
     .option('--hours <count>', 'Hours until the token expires', integerUpTo(hoursMax), 1)
     .option('--uses <count>', 'Number of machines that can use the token', integerUpTo(usesMax), 1)
+    .option('--site <name>', 'Site that the joining machines belong to; they cannot change it', parseSiteName)
     .action(async (options) => (await import('./machines.js')).printJoinToken(options));
   withAdminFlags(machines.command('remove').alias('delete'))
     .description('Remove a machine from the cluster, revoke its credentials and reschedule its pods')
@@ -238,6 +240,12 @@ const withSetupFlags = (command: Command): Command =>
 
 /** The path is made absolute, because `troupe reset` may later be run from another directory. */
 const parseAbsolutePath = (text: string): string => path.resolve(parseDirectory(text));
+
+function parseSiteName(text: string): string {
+  if (!isSiteName(text))
+    throw new InvalidArgumentError('Must be at most 63 lowercase letters, digits and dashes, such as shop-12.');
+  return text;
+}
 
 function parseIpAddress(text: string): string {
   if (!isIPv4(text)) throw new InvalidArgumentError('Must be an IPv4 address.');

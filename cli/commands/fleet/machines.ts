@@ -22,12 +22,17 @@ export async function listMachines(options: MachinesOptions): Promise<void> {
     const rows = machines.map((machine) => rowOf(machine, nodes));
     if (options.output === 'json') return [JSON.stringify(rows, undefined, 2)];
     const head = ['NAME', 'ROLE', 'ADDRESS', 'NODE', 'VERSION', 'SINCE'];
-    return columnsOf([head, ...rows.map((row) => [row.name, row.role, row.address, row.node, row.version, row.since])]);
+    const hasSites = rows.some(({ site }) => site !== undefined);
+    const withSite = (cells: string[], site = '<none>') => (hasSites ? [...cells, site] : cells);
+    return columnsOf([
+      withSite(head, 'SITE'),
+      ...rows.map((row) => withSite([row.name, row.role, row.address, row.node, row.version, row.since], row.site)),
+    ]);
   });
   process.stdout.write(`${lines.join('\n')}\n`);
 }
 
-function rowOf({ name, address, since, simulated }: MachineRecord, nodes: readonly ApiObject[]) {
+function rowOf({ name, address, since, simulated, site }: MachineRecord, nodes: readonly ApiObject[]) {
   const own = simulated === undefined ? name : `${name}-1`;
   const node = nodes.find(({ metadata }) => metadata.name === own);
   const ready = node?.status?.conditions?.find(({ type }: { type: string }) => type === 'Ready')?.status;
@@ -39,12 +44,15 @@ function rowOf({ name, address, since, simulated }: MachineRecord, nodes: readon
     node: ready === 'True' ? 'Ready' : node ? 'NotReady' : '<none>',
     version: /\+troupe\.(.+)/.exec(node?.status?.nodeInfo?.kubeletVersion ?? '')?.[1] ?? '<unknown>',
     since,
+    site,
   };
 }
 
 export async function printJoinToken(
-  options: MachinesOptions & { readonly hours: number; readonly uses: number; readonly control: boolean },
+  options: MachinesOptions & Pick<TokenOptions, 'hours' | 'uses' | 'site'> & { readonly control: boolean },
 ): Promise<void> {
+  if (options.control && options.site !== undefined)
+    throw new Error('a control-plane node cannot belong to a site: omit --site or --control');
   const wanted = { ...options, isControl: options.control };
   process.stdout.write(`${await withCluster(options, (records) => createJoinCommand(records, options, wanted))}\n`);
   const warning =
@@ -62,11 +70,17 @@ function createJoinCommand(records: FleetRecords, options: MachinesOptions, want
 /** Prints a join command. Nothing changes until the new machine runs it. */
 export async function replaceMachine(name: string, options: MachinesOptions): Promise<void> {
   const line = await withCluster(options, async (records) => {
-    const { address } = await getMachine(name, records);
+    const { address, site } = await getMachine(name, records);
     const reason =
       address === undefined ? undefined : findReplaceBlocker(name, await readControlPlane(records, options));
     if (reason !== undefined) throw new Error(reason);
-    return createJoinCommand(records, options, { isControl: address !== undefined, uses: 1, hours: 1, replaces: name });
+    return createJoinCommand(records, options, {
+      isControl: address !== undefined,
+      uses: 1,
+      hours: 1,
+      replaces: name,
+      site,
+    });
   });
   process.stdout.write(
     `Shut down ${name} if it is still running. Then run this on the replacement machine within an hour:\n\n  ${line}\n\nThe join removes ${name} from the cluster. The new machine may use the same name.\n`,
