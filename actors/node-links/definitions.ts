@@ -12,11 +12,14 @@ import { NodeLinkActor } from './node-link-actor.js';
 import { NodeLinkActivator } from './node-link-activator.js';
 import { PolicyFeeds } from './policies/policy-feeds.js';
 import { PodsByNode } from './pods-by-node.js';
+import { NodeSites } from './sites/node-sites.js';
 import type { TokenIssuer } from './token-issuer.js';
 
 export interface NodeLinkDependencies {
   readonly caches: ResourceCaches;
   readonly heartbeats: Heartbeats;
+  /** The process's instance, if controllers share it. */
+  readonly sites?: NodeSites;
   /** Required for volumes with service account tokens. */
   readonly tokens?: TokenIssuer;
   /** Defaults to `DEFAULT_SERVICE_RANGE`. */
@@ -36,6 +39,7 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
     caches,
     heartbeats,
     serviceRange,
+    sites: dependencies.sites ?? new NodeSites(caches),
     pods: new PodsByNode(caches),
     configs: new ConfigWatch(caches),
     proxySecrets: new IngressProxySecrets(views),

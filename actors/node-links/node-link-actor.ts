@@ -27,6 +27,9 @@ import { PodFeed } from './pod-feed.js';
 import type { PolicyFeeds } from './policies/policy-feeds.js';
 import { PodReads, type PodReadsDependencies } from './pod-reads.js';
 import { PodReports } from './pod-reports.js';
+import type { SiteUpdate } from '../../schemas/sites/site-update.js';
+import type { NodeSites } from './sites/node-sites.js';
+import { SiteLink } from './sites/site-link.js';
 import type { StorageReads } from './storage-reads.js';
 import { ReportOrder } from './report-order.js';
 
@@ -35,6 +38,7 @@ export interface NodeLinkActorDependencies extends PodReadsDependencies {
   readonly heartbeats: Heartbeats;
   readonly feeds: SharedFeeds;
   readonly policies: PolicyFeeds;
+  readonly sites: NodeSites;
   readonly serviceRange: string;
 }
 
@@ -51,6 +55,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   readonly #reports: PodReports;
   readonly #reads: PodReads;
   readonly #usages: NodeUsages;
+  readonly #site: SiteLink;
   #subscription: Subscription | undefined;
   #stopped = false;
 
@@ -64,10 +69,12 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#reports = new PodReports(self, deps.pods, order);
     this.#reads = new PodReads(self, deps, this.#pods.config);
     this.#usages = new NodeUsages(self);
+    this.#site = new SiteLink(self, deps.sites);
   }
 
   async start(): Promise<void> {
     await this.#pods.start();
+    this.#site.start();
     this.#subscription = this.self.bus.serve(nodeUpSubject(this.self.name), async (ask) => {
       const method = parseUpMethod(ask.method);
       if (!method) throw new BadRequestError(`a node agent may not call ${ask.method}`);
@@ -96,6 +103,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#subscription?.unsubscribe();
     this.#pods.stop();
     this.#reports.stop();
+    this.#site.stop();
     this.deps.feeds.forget(this.self.name);
     this.deps.policies.forget(this.self.name);
   }
@@ -106,7 +114,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return this.#usages.read();
   }
 
-  async register({ node, format }: Message<'register'>): Promise<{ desired: DesiredPods }> {
+  async register({ node, format, site }: Message<'register'>): Promise<{ desired: DesiredPods } & SiteUpdate> {
     const { name } = node.metadata;
     if (name !== this.self.name)
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
@@ -114,9 +122,10 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     if (problem !== undefined) throw new ForbiddenError(aboutObject('nodes', name), problem);
     this.deps.heartbeats.record(name);
     await this.#node.register(node);
+    const settings = await this.#site.register(site);
     const cache = await this.deps.pods.cache();
     await cache.fresh();
-    return { desired: this.#pods.snapshot(cache) };
+    return { desired: this.#pods.snapshot(cache), ...settings };
   }
 
   async heartbeat({
@@ -124,7 +133,8 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     status,
     feeds,
     refusedFeeds,
-  }: Message<'heartbeat'>): Promise<{ resend: boolean; wantStatus?: boolean; feeds?: string[] }> {
+    site,
+  }: Message<'heartbeat'>): Promise<{ resend: boolean; wantStatus?: boolean; feeds?: string[] } & SiteUpdate> {
     this.deps.heartbeats.record(this.self.name);
     const wantStatus = await this.#node.recordHeartbeat(status);
     const { storeGeneration } = await this.deps.pods.cache();
@@ -133,7 +143,8 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const followed = feeds && (await this.deps.feeds.handleHeartbeat(this.self.name, feeds, refusedFeeds));
     const policies = feeds?.[policyFeed.name];
     if (policies !== undefined) await this.deps.policies.handleHeartbeat(this.self.name, policies);
-    return { resend, ...(wantStatus ? { wantStatus } : {}), ...(followed ? { feeds: followed } : {}) };
+    const settings = await this.#site.repair(site);
+    return { resend, ...settings, ...(wantStatus ? { wantStatus } : {}), ...(followed ? { feeds: followed } : {}) };
   }
 
   async report(message: Message<'report'>): Promise<{ outcomes: ReportOutcome[] }> {

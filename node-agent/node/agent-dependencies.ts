@@ -14,6 +14,7 @@ import type { HeartbeatSchedule } from './heartbeat-schedule.js';
 import type { LoadHousekeeping } from './lazy-housekeeping.js';
 import type { NodeOptions } from './node-status.js';
 import type { PodServices } from '../pod/pod-services.js';
+import type { SiteStore } from './site-store.js';
 import type { HostAccess } from './node-streams.js';
 
 export interface NodeAgentOptions extends NodeOptions {
@@ -43,6 +44,8 @@ export interface NodeAgentDependencies {
   readonly turn: Turn;
   readonly logger: Logger;
   readonly dataStore: AgentState;
+  /** Absent for simulated nodes. */
+  readonly siteStore?: SiteStore;
   readonly heartbeats?: HeartbeatSchedule;
   /**
    * Simulated nodes only: recreates the pods that the control plane considers running, before any pod worker starts.

@@ -29,6 +29,7 @@ import type { PodServices } from '../pod/pod-services.js';
 import { PodCgroupSync } from './pod-cgroup-sync.js';
 import { Registration } from './registration.js';
 import { RuntimeConnection } from './runtime-connection.js';
+import { SiteMembership } from './site-membership.js';
 import { StateSaver } from './state-saver.js';
 import { StatusReporter } from './status-reporter.js';
 import { UpLink } from './up-link.js';
@@ -38,6 +39,8 @@ export class NodeAgent {
   readonly #options: NodeAgentOptions;
   /** Cluster-wide state that the agent subscribes to. */
   readonly feeds: FeedSubscriptions;
+  /** The settings of the node's site. */
+  readonly site: SiteMembership;
   readonly #events: AgentEvents;
   readonly #reporter: StatusReporter;
   readonly #desired = new DesiredState();
@@ -64,6 +67,7 @@ export class NodeAgent {
     const { bus, nodeName, random, clock, turn, logger } = deps;
     const incarnation = random.uuid();
     const link = (this.#link = new UpLink(bus, nodeName, random));
+    const site = (this.site = new SiteMembership(deps));
     const feeds = (this.feeds = new FeedSubscriptions(deps, () => void this.#registration.sendHeartbeat()));
     const config = new ConfigCache(link, clock, feeds, this.#options.serviceLinks);
     const desired = this.#desired;
@@ -98,6 +102,7 @@ export class NodeAgent {
       machine,
       desired,
       feeds,
+      site,
       registered: (message) => this.#registered(message),
       lost: () => reporter.pause(),
       onSent: (status) => events.nodeStatusSent(status),
@@ -169,6 +174,7 @@ export class NodeAgent {
       }),
     );
     this.#runtime.watch();
+    await this.site.load();
     const saved = await dataStore.load();
     if (saved && this.#desired.revision === 0) this.#desired.restore(saved, clock.now());
     await this.#runtime.connect();
@@ -251,6 +257,7 @@ export class NodeAgent {
   #onMessage(message: unknown): void {
     if (this.#stopped) return;
     const down = message as { [M in keyof NodeDownProtocol]?: Parameters<NodeDownProtocol[M]>[0] };
+    this.site.receive(down);
     if (down.desired) this.#replace(down.desired, false);
     if (down.changed) this.#sync.change(down.changed);
     if (down.configChanged) this.#configChanged(down.configChanged);

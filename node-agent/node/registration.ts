@@ -10,6 +10,7 @@ import { agentLimits } from '../agent-limits.js';
 import type { DesiredState } from './desired-state.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { Machine } from './machine.js';
+import type { SiteMembership } from './site-membership.js';
 import type { UpLink } from './up-link.js';
 
 export interface RegistrationDependencies {
@@ -23,6 +24,7 @@ export interface RegistrationDependencies {
   /** Heartbeats report the agent's positions in the desired pods and in the feeds. */
   readonly desired: DesiredState;
   readonly feeds: FeedSubscriptions;
+  readonly site: SiteMembership;
   registered(desired: DesiredPods): void;
   lost(): void;
   /** Called when the control plane has accepted this status. */
@@ -66,8 +68,10 @@ export class Registration {
     try {
       const status = await machine.status();
       const node = machine.object(nodeName, status);
-      const { desired } = await link.ask('register', { node, incarnation, format: release.format });
+      const message = { node, incarnation, format: release.format, ...this.deps.site.position };
+      const { desired, ...update } = await link.ask('register', message);
       this.#isRegistering = false;
+      this.deps.site.receive(update);
       this.deps.onSent(status);
       this.#accept(desired);
     } catch (error) {
@@ -112,9 +116,10 @@ export class Registration {
     try {
       const status = await machine.status();
       const isDue = machine.isDue(status);
-      const message = { ...this.#positions(), ...(isDue ? { status } : {}) };
+      const message = { ...this.#positions(), ...this.deps.site.position, ...(isDue ? { status } : {}) };
       const sentMs = this.deps.clock.monotonic();
-      const { wantStatus, feeds } = await link.ask('heartbeat', message, agentLimits.heartbeatMs);
+      const { wantStatus, feeds, ...update } = await link.ask('heartbeat', message, agentLimits.heartbeatMs);
+      this.deps.site.receive(update);
       this.deps.feeds.setFollowed(feeds);
       this.deps.feeds.markAcknowledged(sentMs);
       if (isDue) this.deps.onSent(status);

@@ -154,6 +154,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     }),
     incarnation: uid,
     format: optional(nonNegativeInteger),
+    site: optional(uid),
   }),
   heartbeat: object({
     incarnation: uid,
@@ -161,6 +162,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     status: optional(nodeStatus),
     feeds: optional(textMap),
     refusedFeeds: optional(list(name, labelsMax)),
+    site: optional(uid),
   }),
   report: object({
     reports: list(object({ ...named, uid, status: podStatus }), reportsMax),

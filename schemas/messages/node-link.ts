@@ -6,6 +6,7 @@ import type { ConfigMap, Node, PersistentVolume, Pod, PodStatus, Secret } from '
 import type { CsiVolumeInfo, NodeDriver } from './csi-volumes.js';
 import type { StatusDetails } from '../errors.js';
 import type { FeedDifference, FeedSnapshot } from './node-link-feeds.js';
+import type { SiteUpdate } from '../sites/site-update.js';
 import type { NodeUsage, UsageSample } from './node-usage.js';
 
 /** A pod's status as its agent sees it. It is committed with the uid as a precondition. */
@@ -48,9 +49,15 @@ export interface NodeUpProtocol {
   /**
    * Called at startup and after reconnecting. Creates or updates the Node, with the agent's labels and addresses, and
    * returns the desired pods. `format` is the newest format that the agent supports (schemas/release.ts); the agent is
-   * rejected if that is too far from the host's.
+   * rejected if that is too far from the host's. `site`, here and in heartbeats, is the digest of the agent's site
+   * settings.
    */
-  register(message: { node: Node; incarnation: string; format?: number }): Promise<{ desired: DesiredPods }>;
+  register(message: {
+    node: Node;
+    incarnation: string;
+    format?: number;
+    site?: string;
+  }): Promise<{ desired: DesiredPods } & SiteUpdate>;
   /**
    * Sent every `heartbeatMs`. Causes no commit if `status` is absent or unchanged.
    *
@@ -69,7 +76,8 @@ export interface NodeUpProtocol {
     status?: Node['status'];
     feeds?: Record<string, string>;
     refusedFeeds?: string[];
-  }): Promise<{ resend: boolean; wantStatus?: boolean; feeds?: string[] }>;
+    site?: string;
+  }): Promise<{ resend: boolean; wantStatus?: boolean; feeds?: string[] } & SiteUpdate>;
   /**
    * Reports the node's pod status changes, batched per event loop turn, one batch at a time. Returns one outcome per
    * report, in order. A report that a later batch has superseded is not committed. `storeGeneration` is the newest
@@ -182,6 +190,8 @@ export interface NodeDownProtocol {
    * to this node.
    */
   feed(message: FeedSnapshot | FeedDifference): void;
+  /** The node's site or its settings have changed. Null if the node no longer has a site. */
+  site(message: Required<SiteUpdate>['site']): void;
 }
 
 /** Requests from hosts to the agent, on the agent's own subject. Agents of earlier releases support only `ping`. */

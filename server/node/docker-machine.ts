@@ -1,6 +1,7 @@
 /** Assembles the node agent for the docker runtime. */
 import { availableParallelism, totalmem } from 'node:os';
 import path from 'node:path';
+import { SavedInFile } from '../../node-agent/node/site-store.js';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
 import type { NodeAgent } from '../../node-agent/node/node-agent.js';
@@ -145,6 +146,7 @@ export async function startDocker(
     turn,
     logger,
     dataStore,
+    siteStore: { settings: new SavedInFile(path.join(deps.dataDirectory, 'site.json')) },
     devices: () => plugins?.devices,
     isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
     host: new LinuxHost(
