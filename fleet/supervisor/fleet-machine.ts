@@ -178,6 +178,8 @@ export class FleetMachine {
         if (address === undefined || address === agentAddress) continue;
         agentAddress = address;
         progress.print(`This machine's IP address is now ${address}: restarting the node agent.`);
+        // NATS would keep its dead routes from the former address for minutes, and refuse new ones as duplicates.
+        if (this.#fleet.controlMachines.length > 1) await this.#enqueue(() => this.supervisor.restart('nats'));
         await this.#enqueue(() => this.supervisor.restart('node'));
       } catch (error) {
         logger.warn({ error: (error as Error).message }, 'failed to check the certificates and the IP address');
@@ -232,8 +234,12 @@ export class FleetMachine {
       return this.#syncRecords(records);
     }
     const own = localControlPlaneNode(this.#fleet);
-    if (own && found.value.some((member) => isSameMachine(own, member))) await this.#applyRecords(found);
-    else this.context.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
+    const record = found.value.find(({ name }) => name === own?.name);
+    // `troupe change-address` updates the record before it restarts this process.
+    const isMoving = record?.address !== undefined && record.since === own?.since;
+    if (own && record && isSameMachine(own, record)) await this.#applyRecords(found);
+    else if (!isMoving)
+      this.context.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
     return found;
   }
 
