@@ -69,6 +69,7 @@ export const newAddress: Scenario = async (lab, progress) => {
   await eventually(() => assert.match(logOf(m3), /MASTER 10.250.0.21:[^]*(Finished with success|Partial Resync)/));
   await eventually(() => runClient(m3, 'get', 'nodes'));
   await runsPod(m3, 'm2-1', 'after-planned-move');
+  assert.doesNotMatch(readFileSync(m1.fileIn('var/lib/troupe-machine/machine/machine.log'), 'utf8'), /was removed/);
   await mustRunOn(m1, 'machines', 'remove', 'm3');
   await eventually(() =>
     assert.equal(
@@ -92,6 +93,7 @@ export const newAddressOfThree: Scenario = async (lab, progress) => {
   cutPower(m2);
   let attempt = 0;
   await progress.step('m1 and m3 have a quorum', () => eventually(() => write(m1, `after-${attempt++}`)));
+  assert.match((await runOn(m1, 'doctor')).stdout, /high availability: the cluster cannot tolerate another failure/);
 
   cutPower(m3);
   const address = renumber(m1, 21);

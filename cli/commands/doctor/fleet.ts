@@ -28,9 +28,10 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
   if (process.getuid?.() !== 0) throw new Error(`only root can read the files of ${fleet.machine}: run this with sudo`);
   if (!runningCluster(path.join(fleet.data, 'machine'))) throw new Error(describeStopped(fleet));
   const problems = machineProblems(fleet).map((problem) => bad('processes', problem, readLog));
+  const reachability = await reachabilityFinding(directory, fleet);
   const local = [
     ...(problems.length > 0 ? problems : [ok('processes', `all processes of ${fleet.machine} are ready`)]),
-    await reachabilityFinding(directory, fleet),
+    reachability,
     ...fileFindings(directory),
   ];
   if (!localControlPlaneNode(fleet)) return local;
@@ -45,7 +46,7 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
     ...flagFindings(flags, setCommand),
     ...local,
     await settingsFinding(directory),
-    availabilityFinding(fleet),
+    availabilityFinding(fleet, reachability),
   ];
 }
 
@@ -85,11 +86,12 @@ async function settingsFinding(directory: FleetDirectory): Promise<Finding> {
   return warn('settings', 'the control-plane nodes have different settings', `see \`${commandLine('settings')}\``);
 }
 
-function availabilityFinding(fleet: Fleet): Finding {
+function availabilityFinding(fleet: Fleet, reachability: Finding): Finding {
   const about = 'high availability';
   const warning = availabilityWarning(fleet, fleet.controlMachines.length);
-  if (warning === undefined) return ok(about, 'the cluster tolerates the loss of any one control-plane node');
-  return warn(about, warning, 'see docs/install/high-availability.md');
+  if (warning !== undefined) return warn(about, warning, 'see docs/install/high-availability.md');
+  if (reachability.verdict === 'ok') return ok(about, 'the cluster tolerates the loss of any one control-plane node');
+  return warn(about, 'the cluster cannot tolerate another failure', 'start or replace the unreachable node');
 }
 
 function fileFindings(directory: FleetDirectory): Finding[] {
