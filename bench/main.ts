@@ -24,6 +24,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   bus: async () => (await import('./benchmarks/bus.js')).bus,
   redis: async () => (await import('./benchmarks/redis.js')).redis,
   cluster: async () => (await import('./benchmarks/cluster.js')).cluster,
+  reconnect: async () => (await import('./benchmarks/reconnect.js')).reconnect,
 };
 
 interface Options {

@@ -9,9 +9,14 @@ export const agentLimits = {
   feedMissedMs: 2_000,
   /** How often the conditions' lastHeartbeatTime is committed when nothing else changes. */
   nodeStatusMs: 300_000,
+  /** The same in a site, where a status every five minutes would cost as many bytes as all heartbeats. */
+  siteNodeStatusMs: 3_600_000,
   /** The first delay before reconnecting to the control plane. It doubles up to `reconnectMaxMs`. */
   reconnectMs: 250,
   reconnectMaxMs: 10_000,
+  siteReconnectMaxMs: 60_000,
+  /** Spreads the agents that a reconnection or a host's restart prompts to resume at the same moment. */
+  resumeSoonMs: 1_000,
   askBudgetMs: 10_000,
   /** Status reports per request. At 3 kB each, they stay below the bus's maximum message size. */
   reportsPerAskMax: 256,

@@ -46,6 +46,7 @@ import {
   NamespaceDefaultsController,
   rootCaConfigMaps,
 } from './namespaces/namespace-defaults-controller.js';
+import type { NodeSites } from '../node-links/sites/node-sites.js';
 import { NodeIpamController } from './nodes/node-ipam-controller.js';
 import { NodeLifecycleController } from './nodes/node-lifecycle-controller.js';
 import { JobOrphansController } from './workloads/job/job-orphans-controller.js';
@@ -73,6 +74,7 @@ export interface ControllerRegistryDependencies {
   readonly kinds?: KindCatalog;
   readonly namespaceGuards: NamespaceGuards;
   readonly heartbeats: NodeHeartbeats;
+  readonly sites?: NodeSites;
   readonly directories: Pick<NodeDirectories, 'create' | 'remove'>;
   /** Pod resource usage, for autoscalers. */
   readonly usage: Pick<UsageReader, 'of'>;
@@ -117,7 +119,10 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new PodGarbageCollector()]),
     new ControllerShard(() => {
       const silence = new SilentNodes();
-      return [new NodeLifecycleController(heartbeats, silence, nodeGraceMs), new TaintEvictionController(silence)];
+      return [
+        new NodeLifecycleController(heartbeats, silence, nodeGraceMs, dependencies.sites),
+        new TaintEvictionController(silence),
+      ];
     }),
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
     new ControllerShard(() => [new DisruptionController(kinds)]),

@@ -12,6 +12,7 @@ import { NodeLinkActor } from './node-link-actor.js';
 import { NodeLinkActivator } from './node-link-activator.js';
 import { PolicyFeeds } from './policies/policy-feeds.js';
 import { PodsByNode } from './pods-by-node.js';
+import { RegistrationAdmission } from './registration-admission.js';
 import { NodeSites } from './sites/node-sites.js';
 import type { TokenIssuer } from './token-issuer.js';
 
@@ -35,6 +36,8 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
   const views = new LiveViews(caches);
   const policiesOf = ({ bus, clock, random }: ActorContext) =>
     (policies ??= new PolicyFeeds({ views, bus, clock, random }));
+  let admission: RegistrationAdmission | undefined;
+  const admissionOf = ({ clock }: ActorContext) => (admission ??= new RegistrationAdmission(clock));
   const parts = {
     caches,
     heartbeats,
@@ -49,7 +52,7 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
     {
       type: 'node-link',
       create: (context) =>
-        new NodeLinkActor(context, { ...parts, feeds: feedsOf(context), policies: policiesOf(context) }),
+        new NodeLinkActor(context, { ...parts, admission: admissionOf(context), feeds: feedsOf(context), policies: policiesOf(context) }),
     },
     {
       type: 'node-link-keeper',

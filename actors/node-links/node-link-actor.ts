@@ -7,13 +7,14 @@ import type { Subscription } from '../../bus/bus.js';
 import { apiCallsSubject, nodeUpSubject } from '../../bus/subjects.js';
 import type { Actor, ActorContext } from '../../runtime/actor/actor.js';
 import { ping } from '../../runtime/reconcile/node-ping.js';
-import { BadRequestError, ForbiddenError } from '../../schemas/errors.js';
+import { BadRequestError, ForbiddenError, ServiceUnavailableError } from '../../schemas/errors.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import { policyFeed } from '../../networking/policies/policy-feed.js';
 import { validateUpMessage, parseUpMethod } from '../../schemas/messages/node-link-check.js';
-import type { ApiCall, DesiredPods, NodeLinkProtocol, ReportOutcome } from '../../schemas/messages/node-link.js';
+import type { ApiCall, Heartbeat, HeartbeatReply, NodeLinkProtocol, ReportOutcome } from '../../schemas/messages/node-link.js';
 import { inProcessAgent } from '../../schemas/messages/in-process-agent.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
+import { digestOfPods } from '../../schemas/messages/session-digests.js';
 import type { ConfigMap, PersistentVolume, Secret } from '../../schemas/meta/object.js';
 import { findAgentVersionSkew } from '../../schemas/release.js';
 import { aboutObject } from './agent-bounds.js';
@@ -21,21 +22,23 @@ import { recordAgentEvent } from './agent-events.js';
 import type { ConfigWatch } from './config-watch.js';
 import type { SharedFeeds } from './feeds/shared-feeds.js';
 import type { Heartbeats } from './heartbeats.js';
+import { LastHeartbeat } from './last-heartbeat.js';
 import { NodeObject } from './node-object.js';
 import { NodeUsages } from './node-usages.js';
 import { PodFeed } from './pod-feed.js';
 import type { PolicyFeeds } from './policies/policy-feeds.js';
 import { PodReads, type PodReadsDependencies } from './pod-reads.js';
 import { PodReports } from './pod-reports.js';
-import type { SiteUpdate } from '../../schemas/sites/site-update.js';
 import type { NodeSites } from './sites/node-sites.js';
 import { SiteLink } from './sites/site-link.js';
 import type { StorageReads } from './storage-reads.js';
+import type { RegistrationAdmission } from './registration-admission.js';
 import { ReportOrder } from './report-order.js';
 
 export interface NodeLinkActorDependencies extends PodReadsDependencies {
   readonly configs: ConfigWatch;
   readonly heartbeats: Heartbeats;
+  readonly admission: RegistrationAdmission;
   readonly feeds: SharedFeeds;
   readonly policies: PolicyFeeds;
   readonly sites: NodeSites;
@@ -43,6 +46,7 @@ export interface NodeLinkActorDependencies extends PodReadsDependencies {
 }
 
 type Message<M extends keyof NodeLinkProtocol> = Parameters<NodeLinkProtocol[M]>[0];
+type Reply<M extends keyof NodeLinkProtocol> = Awaited<ReturnType<NodeLinkProtocol[M]>>;
 
 const GREET_MS = 2_000;
 const API_CALL_MS = 5_000;
@@ -56,6 +60,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   readonly #reads: PodReads;
   readonly #usages: NodeUsages;
   readonly #site: SiteLink;
+  readonly #lastHeartbeat = new LastHeartbeat((heartbeat) => this.#handleHeartbeat(heartbeat));
   #subscription: Subscription | undefined;
   #stopped = false;
 
@@ -64,7 +69,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     private readonly deps: NodeLinkActorDependencies,
   ) {
     const order = new ReportOrder();
-    this.#node = new NodeObject(self, deps.caches);
+    this.#node = new NodeObject(self, deps.caches, deps.sites);
     this.#pods = new PodFeed(self, deps.pods, deps.configs, order);
     this.#reports = new PodReports(self, deps.pods, order);
     this.#reads = new PodReads(self, deps, this.#pods.config);
@@ -114,27 +119,55 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return this.#usages.read();
   }
 
-  async register({ node, format, site }: Message<'register'>): Promise<{ desired: DesiredPods } & SiteUpdate> {
+  async register({ node, format, site }: Message<'register'>): Promise<Reply<'register'>> {
     const { name } = node.metadata;
     if (name !== this.self.name)
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
+    return this.#admit(format, async () => {
+      await this.deps.sites.load(); // The Lease's duration depends on the site.
+      await this.#node.register(node);
+      const settings = await this.#site.register(site);
+      const cache = await this.deps.pods.cache();
+      await cache.fresh();
+      return { desired: this.#pods.snapshot(cache), ...settings };
+    });
+  }
+
+  async resume({ storeGeneration, podsDigest, format, site }: Message<'resume'>): Promise<Reply<'resume'>> {
+    return this.#admit(format, async () => {
+      const cache = await this.deps.pods.cache();
+      const [isRegistered] = await Promise.all([this.#node.isRegistered(), cache.fresh()]);
+      // A new store generation may have lost what the agent registered.
+      if (!isRegistered || cache.storeGeneration !== storeGeneration) return {};
+      const wantStatus = await this.#node.resume();
+      const settings = await this.#site.repair(site);
+      const { pods, ...position } = this.#pods.snapshot(cache);
+      const desired = digestOfPods(pods) === podsDigest ? position : { ...position, pods };
+      return { desired, ...settings, ...(wantStatus ? { wantStatus } : {}) };
+    });
+  }
+
+  /** A node that has to wait counts as alive, so that its pods are not evicted meanwhile. */
+  #admit<T>(format: number | undefined, work: () => Promise<T>): Promise<T> {
+    const { name } = this.self;
     const problem = findAgentVersionSkew(format);
     if (problem !== undefined) throw new ForbiddenError(aboutObject('nodes', name), problem);
     this.deps.heartbeats.record(name);
-    await this.#node.register(node);
-    const settings = await this.#site.register(site);
-    const cache = await this.deps.pods.cache();
-    await cache.fresh();
-    return { desired: this.#pods.snapshot(cache), ...settings };
+    return this.deps.admission.admit(name, () => {
+      if (this.#stopped) throw new ServiceUnavailableError(`the node link of ${name} has moved to another host`);
+      return work();
+    });
   }
 
-  async heartbeat({
-    desiredRevision,
-    status,
-    feeds,
-    refusedFeeds,
-    site,
-  }: Message<'heartbeat'>): Promise<{ resend: boolean; wantStatus?: boolean; feeds?: string[] } & SiteUpdate> {
+  async heartbeat(message: Heartbeat): Promise<HeartbeatReply> {
+    return this.#lastHeartbeat.receive(message);
+  }
+
+  async keepalive({ digest }: Message<'keepalive'>): Promise<Reply<'keepalive'>> {
+    return this.#lastHeartbeat.receiveDigest(digest);
+  }
+
+  async #handleHeartbeat({ desiredRevision, status, feeds, refusedFeeds, site }: Heartbeat): Promise<HeartbeatReply> {
     this.deps.heartbeats.record(this.self.name);
     const wantStatus = await this.#node.recordHeartbeat(status);
     const { storeGeneration } = await this.deps.pods.cache();

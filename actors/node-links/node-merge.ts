@@ -2,6 +2,7 @@
 import { FLAG_LABELS_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
+import { parseTime } from '../../schemas/meta/time.js';
 
 type Resources = NonNullable<Node['status']>['capacity'];
 
@@ -36,6 +37,23 @@ export function mergeNodeStatus(existing: Node, reported: Node['status']): Node[
   const types = new Set(own.map(({ type }) => type));
   const conditions = [...own, ...current.filter(({ type }) => !types.has(type))];
   return { ...status, ...reported, conditions, ...resourcesOf(existing.status, reported) } as Node['status'];
+}
+
+/**
+ * Returns the reported status with the stored lastHeartbeatTime of each condition that is unchanged and was reported
+ * after `sinceMs`. A node that registers again then causes no write.
+ */
+export function withRecentHeartbeatTimes(existing: Node, reported: Node['status'], sinceMs: number): Node['status'] {
+  if (!reported?.conditions) return reported;
+  const conditions = reported.conditions.map((condition) => {
+    const { status, reason, lastHeartbeatTime } =
+      existing.status?.conditions?.find(({ type }) => type === condition.type) ?? {};
+    const isSame = status === condition.status && reason === condition.reason;
+    return isSame && lastHeartbeatTime && parseTime(lastHeartbeatTime) > sinceMs
+      ? { ...condition, lastHeartbeatTime }
+      : condition;
+  });
+  return { ...reported, conditions };
 }
 
 /**

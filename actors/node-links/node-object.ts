@@ -4,7 +4,8 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { StatusError } from '../../schemas/errors.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { leaseRenewMs, renewLease } from './node-lease.js';
-import { needsStatusRefresh, mergeNode, mergeNodeStatus } from './node-merge.js';
+import { needsStatusRefresh, mergeNode, mergeNodeStatus, withRecentHeartbeatTimes } from './node-merge.js';
+import type { NodeSites } from './sites/node-sites.js';
 
 export class NodeObject {
   /** The latest status that the agent reported. */
@@ -16,13 +17,28 @@ export class NodeObject {
   constructor(
     private readonly self: ActorContext,
     private readonly caches: ResourceCaches,
+    private readonly sites: NodeSites,
   ) {}
 
   /** Creates the Node or updates it, and renews its Lease. */
   async register(registered: Node): Promise<void> {
     const stored = await this.#reconcile(registered);
-    await this.#commitStatus(stored, registered.status);
+    const sinceMs = this.self.clock.now() - leaseRenewMs;
+    await this.#commitStatus(stored, withRecentHeartbeatTimes(stored, registered.status, sinceMs));
     await this.#renew(stored);
+  }
+
+  /** Whether the Node exists and an agent has registered it. Throws ServiceUnavailableError. */
+  async isRegistered(): Promise<boolean> {
+    const cache = await this.caches.of('nodes');
+    await cache.fresh();
+    return Boolean((cache.get(this.self.name)?.object as Node | undefined)?.status?.nodeInfo?.kubeletVersion);
+  }
+
+  /** Like a heartbeat without a status, but it checks the Node again, because the last check may have failed. */
+  resume(): Promise<boolean> {
+    this.#seenRevision = -1;
+    return this.recordHeartbeat(undefined);
   }
 
   /** Commits any changes. Returns whether the agent's next heartbeat should include its status. */
@@ -88,7 +104,7 @@ export class NodeObject {
   /** Ignores StatusErrors, because a failed renewal must not fail the heartbeat. */
   async #renew(node: Node): Promise<void> {
     try {
-      await renewLease(this.self.client, this.self.clock, node);
+      await renewLease(this.self.client, this.self.clock, node, this.sites.get(this.self.name));
       this.#leaseMs = this.self.clock.monotonic();
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;

@@ -59,12 +59,12 @@ export class SharedHeartbeats extends Heartbeats {
   /**
    * Pings the nodes directly. Their node-links may be on a partitioned host while the nodes are reachable from here.
    */
-  override async confirmSilent(nodes: readonly string[]): Promise<ReadonlySet<string>> {
+  override async confirmSilent(nodes: readonly string[], pingMs = PING_MS): Promise<ReadonlySet<string>> {
     const silent = new Set<string>();
     if (!(await this.#isBusReachable())) return silent;
     for (let at = 0; at < nodes.length; at += PINGS_AT_ONCE) {
       let left = nodes.slice(at, at + PINGS_AT_ONCE);
-      for (let ask = 0; ask < ASKS && left.length > 0; ask++) left = await this.#queryNodes(left);
+      for (let ask = 0; ask < ASKS && left.length > 0; ask++) left = await this.#queryNodes(left, pingMs);
       for (const node of left) silent.add(node);
     }
     // If this host lost its connection in the meantime, the pings prove nothing.
@@ -72,10 +72,14 @@ export class SharedHeartbeats extends Heartbeats {
   }
 
   /** Pings the nodes and returns those that do not respond. */
-  async #queryNodes(nodes: readonly string[]): Promise<string[]> {
-    const pongs = await Promise.all(nodes.map((node) => ping(this.bus, node, PING_MS)));
-    for (const [i, node] of nodes.entries()) if (pongs[i]) this.record(node);
-    return nodes.filter((_, i) => !pongs[i]);
+  async #queryNodes(nodes: readonly string[], pingMs: number): Promise<string[]> {
+    const responds = async (node: string) => {
+      const pong = await ping(this.bus, node, pingMs);
+      if (pong) this.record(node);
+      return pong !== undefined;
+    };
+    const responses = await Promise.all(nodes.map(responds));
+    return nodes.filter((_, i) => !responses[i]);
   }
 
   async #isBusReachable(): Promise<boolean> {

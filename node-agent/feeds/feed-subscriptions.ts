@@ -22,7 +22,7 @@ export interface FeedSubscriptionsDependencies {
 export class FeedSubscriptions {
   readonly #feeds = new Map<string, SubscribedFeed<unknown>>();
   readonly #subscriptions = new Map<string, Subscription>();
-  readonly #onAnswered = new Set<(sentMs: number) => void>();
+  readonly #onAnswered = new Map<(sentMs: number) => void, (() => boolean) | undefined>();
   #earlyHeartbeatTimer: Timer | undefined;
   /** The last heartbeat was answered by a version that does not support feeds. */
   areUnsupported = false;
@@ -70,11 +70,21 @@ export class FeedSubscriptions {
 
   /** Notifies listeners that the heartbeat sent at monotonic time `sentMs` has been answered. */
   markAcknowledged(sentMs: number): void {
-    for (const listener of this.#onAnswered) listener(sentMs);
+    for (const listener of this.#onAnswered.keys()) listener(sentMs);
   }
 
-  onAnswered(listener: (sentMs: number) => void): void {
-    this.#onAnswered.add(listener);
+  /** While `needsFrequent` returns true, heartbeats are sent every `heartbeatMs`, whatever the site's interval. */
+  onAnswered(listener: (sentMs: number) => void, needsFrequent?: () => boolean): void {
+    this.#onAnswered.set(listener, needsFrequent);
+  }
+
+  get needFrequentHeartbeats(): boolean {
+    return [...this.#onAnswered.values()].some((needsFrequent) => needsFrequent?.());
+  }
+
+  /** The number of feeds in use. */
+  get size(): number {
+    return this.#feeds.size;
   }
 
   /** Records the names of the feeds that the control plane serves, from a heartbeat response. */

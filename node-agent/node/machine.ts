@@ -2,7 +2,6 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Node } from '../../schemas/meta/object.js';
 import type { ContainerRuntime, RuntimeInfo } from '../containers/container-runtime.js';
-import { agentLimits } from '../agent-limits.js';
 import { allocatableOf, nodeObject, type NodeOptions, nodeStatus, sameStatus } from './node-status.js';
 import type { MachineFacts } from '../pod/pod-services.js';
 import { type Pressure, pressureEvents } from './pressure.js';
@@ -136,9 +135,9 @@ export class Machine implements MachineFacts {
     return nodeObject(name, this.#info, this.options, status);
   }
 
-  /** Whether this status must be sent to the control plane. */
-  isDue(status: NodeStatus): boolean {
-    const old = this.clock.monotonic() - this.#sentMs >= agentLimits.nodeStatusMs;
+  /** Whether this status must be sent to the control plane. An unchanged one is due after `repeatMs`. */
+  isDue(status: NodeStatus, repeatMs: number): boolean {
+    const old = this.clock.monotonic() - this.#sentMs >= repeatMs;
     return old || this.#unsent || !sameStatus(this.#sent, status);
   }
 

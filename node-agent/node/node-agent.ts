@@ -166,9 +166,10 @@ export class NodeAgent {
     const { bus, nodeName, dataStore, clock, random, volumes } = this.#deps;
     this.#subscriptions.push(
       bus.subscribe(nodeDownSubject(nodeName), (message) => this.#onMessage(message)),
-      bus.serve(nodeAskSubject(nodeName), (ask) =>
-        handleNodeRequest(ask, { desired: this.#desired, volumes, streams: this.#streams }),
-      ),
+      bus.serve(nodeAskSubject(nodeName), (ask) => {
+        if (ask.method === 'ping') this.#registration.resumeSoon();
+        return handleNodeRequest(ask, { desired: this.#desired, volumes, streams: this.#streams });
+      }),
       bus.serveStreams(nodeStreamSubject(nodeName), (open, stream) => {
         void this.#streams.serve(open as StreamOpen, stream);
       }),
@@ -179,7 +180,7 @@ export class NodeAgent {
     if (saved && this.#desired.revision === 0) this.#desired.restore(saved, clock.now());
     await this.#runtime.connect();
     const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
-    this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat());
+    this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));
     this.#housekeeping?.start();
     await this.#registration.start();
   }

@@ -1,50 +1,51 @@
-/** Registers the node with the control plane, sends heartbeats, and registers again after every lost connection. */
-import type { Clock } from '../../runtime/process/clock.js';
+/**
+ * Maintains the node's session with the control plane. It registers once, and after a failed request resumes the
+ * session by its positions. It registers again only if the control plane cannot resume it.
+ */
+import type { Bus, Subscription } from '../../bus/bus.js';
+import type { Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
-import { BackOff, withJitter } from '../../schemas/back-off.js';
+import { backOffMs, withJitter } from '../../schemas/back-off.js';
+import { BadRequestError, TooManyRequestsError } from '../../schemas/errors.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
-import type { Node } from '../../schemas/meta/object.js';
+import { digestOfPods } from '../../schemas/messages/session-digests.js';
 import { release } from '../../schemas/release.js';
 import { agentLimits } from '../agent-limits.js';
-import type { DesiredState } from './desired-state.js';
-import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
-import type { Machine } from './machine.js';
-import type { SiteMembership } from './site-membership.js';
-import type { UpLink } from './up-link.js';
+import { HeartbeatSender, type HeartbeatSenderDependencies } from './heartbeat-sender.js';
 
-export interface RegistrationDependencies {
+export interface RegistrationDependencies extends HeartbeatSenderDependencies {
   readonly nodeName: string;
-  readonly incarnation: string;
-  readonly link: UpLink;
-  readonly machine: Machine;
-  readonly clock: Clock;
+  readonly bus: Bus;
   readonly random: Random;
   readonly logger: Logger;
-  /** Heartbeats report the agent's positions in the desired pods and in the feeds. */
-  readonly desired: DesiredState;
-  readonly feeds: FeedSubscriptions;
-  readonly site: SiteMembership;
   registered(desired: DesiredPods): void;
   lost(): void;
-  /** Called when the control plane has accepted this status. */
-  onSent(status: NonNullable<Node['status']>): void;
   /** Called for each failure once the first registration has been failing for several seconds. */
   onRegistrationError?: ((error: Error) => void) | undefined;
 }
 
-/** A retry delay this long means about 6 s of failures: longer than a shard needs to move to another host. */
-const LONG_RETRY_MS = 8_000;
+/** This many retries take about 6 s: longer than a shard needs to move to another host. */
+const MANY_RETRIES = 5;
 
 export class Registration {
+  readonly #heartbeats: HeartbeatSender;
   #isRegistered = false;
   #isRegistering = false;
-  #isSendingHeartbeat = false;
+  #canResume = false;
   #stopped = false;
-  readonly #backOff = new BackOff(agentLimits.reconnectMs, agentLimits.reconnectMaxMs);
+  #retries = 0;
+  #retry: { readonly timer: Timer; readonly atMs: number } | undefined;
+  /** The monotonic time before which the control plane has asked the agent not to retry. */
+  #deferredUntilMs = Number.NEGATIVE_INFINITY;
+  #onGap: Subscription | undefined;
   #whenRegistered: (() => void)[] = [];
 
-  constructor(private readonly deps: RegistrationDependencies) {}
+  constructor(private readonly deps: RegistrationDependencies) {
+    this.#heartbeats = new HeartbeatSender(deps);
+    // The interval may be shorter now, and another site has other feeds.
+    deps.site.onChange(() => void this.sendHeartbeat());
+  }
 
   get isRegistered(): boolean {
     return this.#isRegistered;
@@ -53,50 +54,24 @@ export class Registration {
   /** Resolves after the first successful registration. */
   async start(): Promise<void> {
     const registered = new Promise<void>((resolve) => this.#whenRegistered.push(resolve));
+    this.#onGap = this.deps.bus.onGap(() => this.resumeSoon());
     void this.register();
     await registered;
   }
 
   stop(): void {
     this.#stopped = true;
+    this.#onGap?.unsubscribe();
+    this.#retry?.timer.cancel();
   }
 
+  /** Registers with the whole Node, even if the session could be resumed. */
   async register(): Promise<void> {
-    if (this.#isRegistering || this.#stopped) return;
-    this.#isRegistering = true;
-    const { nodeName, incarnation, link, machine, logger, onRegistrationError } = this.deps;
-    try {
-      const status = await machine.status();
-      const node = machine.object(nodeName, status);
-      const message = { node, incarnation, format: release.format, ...this.deps.site.position };
-      const { desired, ...update } = await link.ask('register', message);
-      this.#isRegistering = false;
-      this.deps.site.receive(update);
-      this.deps.onSent(status);
-      this.#accept(desired);
-    } catch (error) {
-      this.#isRegistering = false;
-      logger.debug(
-        { node: nodeName, error: (error as Error).message },
-        'failed to register with the control plane; will retry',
-      );
-      if (this.#whenRegistered.length > 0 && this.#backOff.delayMs >= LONG_RETRY_MS)
-        onRegistrationError?.(error as Error);
-      this.#retryLater();
-    }
+    this.#canResume = false;
+    await this.#connect();
   }
 
-  #accept(desired: DesiredPods): void {
-    if (this.#stopped) return;
-    this.#isRegistered = true;
-    this.#backOff.reset();
-    this.deps.registered(desired);
-    for (const resolve of this.#whenRegistered.splice(0)) resolve();
-    // Pods may be waiting for the feeds that the heartbeat requests.
-    if (this.deps.feeds.needHeartbeat) void this.sendHeartbeat();
-  }
-
-  /** Registers the node again after a request has failed. */
+  /** Resumes the session after a request has failed. */
   lost(): void {
     if (!this.#isRegistered || this.#stopped) return;
     this.#isRegistered = false;
@@ -104,47 +79,104 @@ export class Registration {
     this.#retryLater();
   }
 
-  #retryLater(): void {
-    const delayMs = withJitter(this.#backOff.next(), this.deps.random);
-    this.deps.clock.after(delayMs, () => void this.register());
+  /**
+   * Called when the bus has reconnected or a host has pinged the node, as a new node link does. Messages may have been
+   * missed, and a node in a site would otherwise wait for a long heartbeat interval or backoff to find out.
+   */
+  resumeSoon(): void {
+    const { random, site } = this.deps;
+    const hasStarted = this.#onGap !== undefined;
+    if (site.settings && hasStarted) this.#connectAfter(withJitter(agentLimits.resumeSoonMs, random));
   }
 
-  async sendHeartbeat(): Promise<void> {
-    if (this.#stopped || !this.#isRegistered || this.#isSendingHeartbeat) return;
-    this.#isSendingHeartbeat = true;
-    const { link, machine } = this.deps;
+  /** With `ifDue`, a node in a site skips the heartbeat unless its interval has passed or its status has changed. */
+  async sendHeartbeat({ ifDue = false } = {}): Promise<void> {
+    if (this.#stopped || !this.#isRegistered) return;
+    await this.#heartbeats.send(ifDue).catch(() => this.lost());
+  }
+
+  async #connect(): Promise<void> {
+    if (this.#isRegistering || this.#stopped) return;
+    this.#isRegistering = true;
     try {
-      const status = await machine.status();
-      const isDue = machine.isDue(status);
-      const message = { ...this.#positions(), ...this.deps.site.position, ...(isDue ? { status } : {}) };
-      const sentMs = this.deps.clock.monotonic();
-      const { wantStatus, feeds, ...update } = await link.ask('heartbeat', message, agentLimits.heartbeatMs);
-      this.deps.site.receive(update);
-      this.deps.feeds.setFollowed(feeds);
-      this.deps.feeds.markAcknowledged(sentMs);
-      if (isDue) this.deps.onSent(status);
-      if (wantStatus) machine.setUnsent();
-    } catch {
-      machine.setUnsent();
-      this.lost();
-    } finally {
-      this.#isSendingHeartbeat = false;
+      const desired = (this.#canResume && (await this.#resume())) || (await this.#register());
+      this.#isRegistering = false;
+      this.#accept(desired);
+    } catch (error) {
+      this.#isRegistering = false;
+      this.#handleFailure(error as Error);
     }
   }
 
-  #positions(): {
-    incarnation: string;
-    desiredRevision: number;
-    feeds?: Record<string, string>;
-    refusedFeeds?: string[];
-  } {
-    const { incarnation, desired, feeds } = this.deps;
-    const { positions, refused } = feeds;
-    return {
-      incarnation,
-      desiredRevision: desired.revision,
-      ...(positions ? { feeds: positions } : {}),
-      ...(refused.length > 0 ? { refusedFeeds: refused } : {}),
-    };
+  async #register(): Promise<DesiredPods> {
+    const { nodeName, incarnation, link, machine, site } = this.deps;
+    this.#canResume = false;
+    const status = await machine.status();
+    const message = { node: machine.object(nodeName, status), incarnation, format: release.format, ...site.position };
+    const { desired, ...update } = await link.ask('register', message);
+    site.receive(update);
+    this.deps.onSent(status);
+    return desired;
+  }
+
+  /** Returns undefined if the node must register instead. */
+  async #resume(): Promise<DesiredPods | undefined> {
+    const { desired, link, machine, site } = this.deps;
+    const { pods, storeGeneration } = desired.snapshot();
+    const message = { storeGeneration, podsDigest: digestOfPods(pods), format: release.format, ...site.position };
+    try {
+      const { desired: current, wantStatus, ...update } = await link.ask('resume', message);
+      site.receive(update);
+      if (wantStatus) machine.setUnsent();
+      return current && { pods, ...current };
+    } catch (error) {
+      if (error instanceof BadRequestError) return undefined; // Hosts of earlier releases have no such request.
+      throw error;
+    }
+  }
+
+  #accept(desired: DesiredPods): void {
+    if (this.#stopped) return;
+    const wasResumed = this.#canResume;
+    this.#isRegistered = this.#canResume = true;
+    this.#retries = 0;
+    this.#heartbeats.reset();
+    this.deps.registered(desired);
+    for (const resolve of this.#whenRegistered.splice(0)) resolve();
+    // Pods may be waiting for the feeds that the heartbeat requests, and resuming has sent no node status.
+    if (wasResumed || this.deps.feeds.needHeartbeat) void this.sendHeartbeat();
+  }
+
+  #handleFailure(error: Error): void {
+    const { clock, logger, nodeName, onRegistrationError, random } = this.deps;
+    logger.debug({ node: nodeName, error: error.message }, 'failed to register with the control plane; will retry');
+    if (this.#whenRegistered.length > 0 && this.#retries >= MANY_RETRIES) onRegistrationError?.(error);
+    const seconds = error instanceof TooManyRequestsError ? error.details?.retryAfterSeconds : undefined;
+    if (seconds === undefined) return this.#retryLater();
+    // Retry-After has whole seconds, so the agents that share one spread over the following second.
+    const delayMs = Math.min((seconds + random.next()) * 1_000, agentLimits.siteReconnectMaxMs);
+    this.#deferredUntilMs = clock.monotonic() + delayMs;
+    this.#retry?.timer.cancel();
+    this.#retry = undefined;
+    this.#connectAfter(delayMs);
+  }
+
+  #retryLater(): void {
+    const maxMs = this.deps.site.settings ? agentLimits.siteReconnectMaxMs : agentLimits.reconnectMaxMs;
+    this.#connectAfter(withJitter(backOffMs(this.#retries++, agentLimits.reconnectMs, maxMs), this.deps.random));
+  }
+
+  /** Keeps an attempt that is scheduled earlier. */
+  #connectAfter(delayMs: number): void {
+    const { clock } = this.deps;
+    const now = clock.monotonic();
+    const atMs = Math.max(now + delayMs, this.#deferredUntilMs);
+    if (this.#stopped || (this.#retry && this.#retry.atMs <= atMs)) return;
+    this.#retry?.timer.cancel();
+    const timer = clock.after(atMs - now, () => {
+      this.#retry = undefined;
+      void this.#connect();
+    });
+    this.#retry = { timer, atMs };
   }
 }

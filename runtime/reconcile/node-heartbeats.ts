@@ -9,9 +9,9 @@ export abstract class NodeHeartbeats {
 
   /**
    * Pings nodes whose heartbeats are missing and returns those that do not respond. Returns none if this process does
-   * not receive its own messages either.
+   * not receive its own messages either. Never rejects.
    */
-  async confirmSilent(nodes: readonly string[]): Promise<ReadonlySet<string>> {
+  async confirmSilent(nodes: readonly string[], _pingMs?: number): Promise<ReadonlySet<string>> {
     return new Set(nodes);
   }
 }

@@ -163,7 +163,10 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     feeds: optional(textMap),
     refusedFeeds: optional(list(name, labelsMax)),
     site: optional(uid),
+    digest: optional(uid),
   }),
+  keepalive: object({ digest: uid }),
+  resume: object({ storeGeneration: nonNegativeInteger, podsDigest: uid, format: nonNegativeInteger, site: optional(uid) }),
   report: object({
     reports: list(object({ ...named, uid, status: podStatus }), reportsMax),
     serial: optional(object({ incarnation: uid, number: nonNegativeInteger })),

@@ -44,10 +44,41 @@ export interface PodVolume {
   volume: string;
 }
 
+export interface Heartbeat {
+  incarnation: string;
+  desiredRevision: number;
+  status?: Node['status'];
+  /** The positions of the agent's copies of shared feeds, by name. */
+  feeds?: Record<string, string>;
+  /** Feeds whose subjects the agent may not subscribe to. Their changes are sent to it directly. */
+  refusedFeeds?: string[];
+  site?: string;
+  /** Identifies the positions in this message, for later `keepalive` requests. */
+  digest?: string;
+}
+
+export interface HeartbeatReply extends SiteUpdate {
+  /** The agent's desired pods are out of date, and a `down.desired` follows. */
+  resend: boolean;
+  /** The next heartbeat should include `status`. */
+  wantStatus?: boolean;
+  /** The feeds that this host serves. Hosts of releases without feeds omit it. */
+  feeds?: string[];
+  /** The host accepts the heartbeat's digest in `keepalive`. */
+  isRemembered?: boolean;
+}
+
+export interface KeepaliveReply {
+  /** Absent if it is the same as the previous one. */
+  reply?: HeartbeatReply;
+  /** The host does not know the digest, so the agent must send a full heartbeat. */
+  wantPositions?: boolean;
+}
+
 /** Requests from the agent to its node link. All are safe to repeat. */
 export interface NodeUpProtocol {
   /**
-   * Called at startup and after reconnecting. Creates or updates the Node, with the agent's labels and addresses, and
+   * Called at startup and if `resume` fails. Creates or updates the Node, with the agent's labels and addresses, and
    * returns the desired pods. `format` is the newest format that the agent supports (schemas/release.ts); the agent is
    * rejected if that is too far from the host's. `site`, here and in heartbeats, is the digest of the agent's site
    * settings.
@@ -59,25 +90,20 @@ export interface NodeUpProtocol {
     site?: string;
   }): Promise<{ desired: DesiredPods } & SiteUpdate>;
   /**
-   * Sent every `heartbeatMs`. Causes no commit if `status` is absent or unchanged.
-   *
-   * Request:
-   * - `feeds`: the positions of the agent's copies of shared feeds, by name.
-   * - `refusedFeeds`: feeds whose subjects the agent may not subscribe to; their changes are sent to it directly.
-   *
-   * Reply:
-   * - `resend`: the agent's desired pods are out of date, and a `down.desired` follows.
-   * - `wantStatus`: the next heartbeat should include `status`.
-   * - `feeds`: the feeds that this host serves. Hosts of releases without feeds omit it.
+   * Continues the session of an agent that has registered before. `podsDigest` covers the agent's desired pods
+   * (session-digests.ts), and the reply omits the pods if they are current. A reply without `desired` means that the
+   * agent must register. Like `register`, it fails with TooManyRequests while the host is busy with other nodes.
    */
-  heartbeat(message: {
-    incarnation: string;
-    desiredRevision: number;
-    status?: Node['status'];
-    feeds?: Record<string, string>;
-    refusedFeeds?: string[];
+  resume(message: {
+    storeGeneration: number;
+    podsDigest: string;
+    format: number;
     site?: string;
-  }): Promise<{ resend: boolean; wantStatus?: boolean; feeds?: string[] } & SiteUpdate>;
+  }): Promise<{ desired?: Omit<DesiredPods, 'pods'> & { pods?: Pod[] }; wantStatus?: boolean } & SiteUpdate>;
+  /** Sent every `heartbeatMs`, or at the site's interval. Causes no commit if `status` is absent or unchanged. */
+  heartbeat(message: Heartbeat): Promise<HeartbeatReply>;
+  /** Repeats the last heartbeat with this digest, without its status. */
+  keepalive(message: { digest: string }): Promise<KeepaliveReply>;
   /**
    * Reports the node's pod status changes, batched per event loop turn, one batch at a time. Returns one outcome per
    * report, in order. A report that a later batch has superseded is not committed. `storeGeneration` is the newest

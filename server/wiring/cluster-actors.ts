@@ -8,6 +8,7 @@ import type { CertificateAuthority } from '../../actors/controllers/access/certi
 import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
+import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import type { TokenIssuer } from '../../actors/node-links/token-issuer.js';
 import { schedulerDefinitions } from '../../actors/scheduler/definitions.js';
 import { defaultConfiguration, type SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
@@ -45,16 +46,17 @@ export class ClusterActors {
   constructor(
     @inject(TypeCaches) private readonly caches: TypeCaches,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
+    @inject(NodeSites) private readonly sites: NodeSites,
   ) {}
 
   /** Returns the interleaving actors, in start order. */
   definitions(facts: ClusterFacts): readonly ActorDefinition[] {
     const { tokens, scheduler = defaultConfiguration, holdAfterGenerationBumpMs: holdMs = 0 } = facts;
-    const { caches, heartbeats } = this;
+    const { caches, heartbeats, sites } = this;
     const podsGeneration = async () => (await caches.of('pods')).storeGeneration;
     return [
       ...schedulerDefinitions({ holdMs, podsGeneration }, scheduler),
-      ...nodeLinkDefinitions({ caches, heartbeats, tokens, serviceRange: facts.serviceRange }),
+      ...nodeLinkDefinitions({ caches, heartbeats, sites, tokens, serviceRange: facts.serviceRange }),
     ];
   }
 }

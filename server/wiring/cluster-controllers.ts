@@ -3,6 +3,7 @@ import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import { controllerShards } from '../../actors/controllers/registry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
+import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
@@ -20,6 +21,7 @@ export class ClusterControllers {
     @inject(PORTS) private readonly ports: WiringPorts,
     @inject(KindCatalog) private readonly kinds: KindCatalog,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
+    @inject(NodeSites) private readonly sites: NodeSites,
     @inject(UsageReader) private readonly usage: UsageReader,
     @inject(RemoteApis) private readonly apis: RemoteApis,
     @inject(RemoteServers) private readonly servers: RemoteServers,
@@ -30,6 +32,7 @@ export class ClusterControllers {
     return controllerShards({
       kinds: this.kinds,
       heartbeats: this.heartbeats,
+      sites: this.sites,
       directories: new NodeDirectories(this.ports.bus),
       usage: this.usage,
       records: this.ports.store,

@@ -14,6 +14,7 @@ import {
 } from 'tsyringe';
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
+import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
 import { CachedFrontProxy } from '../../gateway/access/front-proxy.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
@@ -181,6 +182,7 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
     return new ActorHost(deps, (type, name, token) => contexts.create(type, name, token));
   });
   provide(container, Heartbeats, () => sharing?.heartbeats ?? new Heartbeats(clock));
+  provide(container, NodeSites, () => new NodeSites(container.resolve(TypeCaches)));
   provide(container, BatchingEventRecorder, () => {
     const shards = container.resolve(OwnedShards);
     const isNear = (slot: number) => shards.token('events', slot) !== undefined;

@@ -17,12 +17,14 @@ import {
 import type { NodeHeartbeats } from '../../../runtime/reconcile/node-heartbeats.js';
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
+import type { NodeSites } from '../../node-links/sites/node-sites.js';
 import { inBatches } from '../in-batches.js';
 import { confirmedSilentNodes, silentConditions, taintsFor } from './node-health.js';
 import { type NodeItem, nodesView } from '../node-view.js';
 import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
 import type { SilentNodes } from './silent-nodes.js';
+import { gracePeriodMs, SiteProbes } from './site-silence.js';
 
 /** Cannot collide with a node's name, which is a DNS name. */
 const MONITOR = '*';
@@ -44,6 +46,7 @@ export class NodeLifecycleController implements Controller {
   readonly #known = new Map<string, number>();
   /** Nodes whose conditions this controller has set to Unknown. */
   readonly #markedUnknown = new Set<string>();
+  readonly #siteProbes: SiteProbes;
   #context!: ControllerContext;
   #nodes!: View<NodeItem>;
   #pods!: View<PodItem>;
@@ -54,7 +57,10 @@ export class NodeLifecycleController implements Controller {
     private readonly heartbeats: NodeHeartbeats,
     private readonly silence: SilentNodes,
     private readonly graceMs = GRACE_MS,
-  ) {}
+    private readonly sites?: Pick<NodeSites, 'get' | 'load'>,
+  ) {
+    this.#siteProbes = new SiteProbes(heartbeats);
+  }
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
@@ -79,20 +85,35 @@ export class NodeLifecycleController implements Controller {
 
   /**
    * Finds the silent nodes and enqueues those whose state changed. Every quiet node is probed directly on each run,
-   * because it may be reachable again while no host serves its node-link.
+   * because it may be reachable again while no host serves its node-link. Silent nodes in sites are probed less often.
    */
   async #monitor(): Promise<Outcome> {
+    await this.sites?.load();
     const now = this.#context.clock.monotonic();
     // This process was suspended, so it could not have received heartbeats.
     if (now - this.#checkedMs > 2 * PERIOD_MS) this.#connectedSinceMs = now;
-    const quiet = this.#quietNodes();
+    this.#probeSiteNodes(now);
+    const isKnownSilent = (name: string) => this.silence.isSilent(name) && this.sites?.get(name) !== undefined;
+    const quiet = this.#quietNodes().filter((name) => !isKnownSilent(name));
     const confirmed: ReadonlySet<string> = quiet.length > 0 ? await this.heartbeats.confirmSilent(quiet) : new Set();
     this.#checkedMs = this.#context.clock.monotonic();
-    const silent = new Set(this.#quietNodes().filter((name) => confirmed.has(name)));
+    const silent = new Set(this.#quietNodes().filter((name) => confirmed.has(name) || isKnownSilent(name)));
     const nodes = [...this.#nodes.all()].map(([, node]) => node);
     const changed = this.silence.set(silent, confirmedSilentNodes(nodes, silent));
     for (const name of changed) this.#context.enqueue(name);
     return again(this.#untilNextCheckMs());
+  }
+
+  #probeSiteNodes(now: number): void {
+    const nodes = [...this.#nodes.all()].flatMap(([, { name }]) => {
+      const site = this.sites?.get(name);
+      return site ? [{ name, site, quietMs: now - this.#lastHeartbeatMs(name, now) }] : [];
+    });
+    this.#siteProbes.probeOverdue(nodes, now);
+  }
+
+  #graceMsOf(name: string): number {
+    return gracePeriodMs(this.sites?.get(name), this.graceMs);
   }
 
   /** Checks earlier if a node's grace period ends sooner, because its pods receive traffic until then. */
@@ -100,7 +121,7 @@ export class NodeLifecycleController implements Controller {
     const now = this.#context.clock.monotonic();
     let nextMs = PERIOD_MS;
     for (const [, { name }] of this.#nodes.all()) {
-      const leftMs = this.graceMs - (now - this.#lastHeartbeatMs(name, now));
+      const leftMs = this.#graceMsOf(name) - (now - this.#lastHeartbeatMs(name, now));
       if (leftMs >= 0) nextMs = Math.min(nextMs, leftMs + 1);
     }
     return Math.max(nextMs, PERIOD_MIN_MS);
@@ -112,7 +133,7 @@ export class NodeLifecycleController implements Controller {
   }
 
   #isQuiet(name: string, now: number): boolean {
-    return now - this.#lastHeartbeatMs(name, now) > this.graceMs;
+    return now - this.#lastHeartbeatMs(name, now) > this.#graceMsOf(name);
   }
 
   #lastHeartbeatMs(name: string, now: number): number {
@@ -131,7 +152,10 @@ export class NodeLifecycleController implements Controller {
     // A heartbeat may have arrived since the last monitor run. In that case the node's own report stands.
     const isSilent = this.silence.isSilent(name) && this.#isQuiet(name, this.#context.clock.monotonic());
     if (isSilent) await this.#markUnknown(name, uid, now, client);
-    const isConfirmed = isSilent ? this.silence.isConfirmed(name) : undefined;
+    // A node that is waiting for a host to admit it is still Unknown, but no longer unreachable.
+    const sinceHeardMs = this.#context.clock.monotonic() - (this.heartbeats.lastSeen(name) ?? Number.NEGATIVE_INFINITY);
+    const isHeard = sinceHeardMs <= this.graceMs;
+    const isConfirmed = isSilent || isHeard ? isSilent && this.silence.isConfirmed(name) : undefined;
     await unlessGone(
       client.update<Node>('nodes', name, uid, (node) => {
         const taints = taintsFor(node, isConfirmed, now);

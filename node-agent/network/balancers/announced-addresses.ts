@@ -35,10 +35,12 @@ export class AnnouncedAddresses {
   constructor(private readonly deps: AnnouncerDependencies) {
     this.#services = deps.feeds.subscribe(serviceFeed);
     this.#services.onChange(() => this.#work());
-    deps.feeds.onAnswered((sentMs) => {
+    const renew = (sentMs: number) => {
       this.#sentMs = sentMs;
       this.#work();
-    });
+    };
+    // An address expires sooner than a site's next heartbeat would renew it.
+    deps.feeds.onAnswered(renew, () => this.#assignedMs.size > 0);
   }
 
   #work(): void {

@@ -423,9 +423,10 @@ test('an agent reports its format, and one that is too new for the host is rejec
   await t.throwsAsync(register(release.format + 2), { message: /upgrade the control-plane nodes first$/ });
   t.is(stage.node('node-a')!.metadata.labels?.['format'], undefined);
   stage.bus.ask = (subject, message) => {
-    if (message.method === 'register') said.push(message.message);
+    if (['resume', 'register'].includes(message.method)) said.push(message.message);
+    if (message.method === 'resume') return Promise.resolve({});
     return message.method === 'heartbeat' ? Promise.reject(new Error('lost')) : ask(subject, message);
   };
-  await stage.until(() => said.length > 0, 60_000);
-  t.like(said[0], { format: release.format });
+  await stage.until(() => said.length > 1, 60_000);
+  t.like(said, [{ format: release.format }, { format: release.format }]);
 });

@@ -40,6 +40,8 @@ export const goodMessages = (node: string, uid: string) => ({
     incarnation: 'one',
   },
   heartbeat: { incarnation: 'one', desiredRevision: 3, status: nodeStatus },
+  keepalive: { digest: 'abc' },
+  resume: { storeGeneration: 0, podsDigest: 'abc', format: 1 },
   report: { reports: [{ ...place, uid, status }] },
   podGone: { ...place, uid },
   events: {

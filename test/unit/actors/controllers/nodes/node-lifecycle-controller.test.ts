@@ -90,6 +90,15 @@ test('a node whose heartbeats are lost stays Ready while it answers a direct pro
   t.is(effects(stage, 'n1').length, 2);
 });
 
+test('a node that is in contact again loses its unreachable taints while it waits to register', async (t) => {
+  const { stage, pass } = await watchOver('n1', 'n2', 'n3');
+  await pass(30, 'n2', 'n3');
+  t.is(effects(stage, 'n1').length, 2);
+  await pass(5, 'n1', 'n2', 'n3');
+  t.is(stage.get('nodes', undefined, 'n1').status.conditions[0].status, 'Unknown');
+  t.deepEqual(effects(stage, 'n1'), []);
+});
+
 test('a node that reports Ready again is not marked Unknown before its next heartbeat arrives', async (t) => {
   const { stage, pass, run } = await watchOver('n1', 'n2', 'n3');
   await pass(30, 'n2', 'n3');

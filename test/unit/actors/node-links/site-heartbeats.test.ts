@@ -1,0 +1,93 @@
+import test from 'ava';
+import { ping } from '../../../../runtime/reconcile/node-ping.js';
+import { serviceFeed } from '../../../../schemas/messages/service-feeds.js';
+import { SITE_LABEL } from '../../../../schemas/sites/site.js';
+import { startSessionStage } from './session-stage.js';
+
+const inSite = () => startSessionStage({ isInSite: true });
+
+test('an idle node in a site sends one digest a minute and nothing else, and its Lease is renewed', async (t) => {
+  const { stage, requests, pass } = await inSite();
+  const lease = () => stage.controlPlane.caches.loaded('leases.coordination.k8s.io')!.get('kube-node-lease/node-a')!;
+  const { revision } = lease();
+  await pass(600);
+  t.deepEqual(
+    requests.map(({ method, message, reply }) => [method, Object.keys(message), reply]),
+    Array.from({ length: 10 }, () => ['keepalive', ['digest'], {}]),
+  );
+  t.true(lease().revision > revision);
+});
+
+test('a node without a site, or one that has left it, sends a full heartbeat every five seconds', async (t) => {
+  const { client, answered, pass } = await inSite();
+  const patch = { metadata: { labels: { [SITE_LABEL]: null } } };
+  await client.patch('nodes', 'node-a', { patchType: 'merge', patch, target: '' });
+  await pass(60);
+  t.deepEqual([answered('heartbeat').length, answered('keepalive').length], [1 + 12, 0]);
+});
+
+test('a new pod reaches a node in a site at once, and a lost one with the next heartbeat', async (t) => {
+  const { stage, link, pass } = await inSite();
+  await stage.createPod('sent', 'node-a');
+  await stage.until(() => stage.pod('sent')?.status?.phase === 'Running', 1_000);
+  await pass(60);
+  link.isCut = true;
+  await stage.createPod('lost', 'node-a');
+  await pass(1);
+  link.isCut = false;
+  t.is(stage.pod('lost')?.status?.phase, 'Pending');
+  await pass(60);
+  t.is(stage.pod('lost')?.status?.phase, 'Running');
+});
+
+test('a changed node status and a new feed do not wait for the interval', async (t) => {
+  const { stage, agent, answered, pass } = await inSite();
+  const { runtime } = stage.fleet.machines.get('node-a')!;
+  const [image] = await runtime.listImages();
+  runtime.listImages = async () => [{ ...image!, names: ['other:1'] }];
+  await pass(6);
+  t.regex(JSON.stringify(stage.node('node-a')!.status?.images), /other:1/);
+  agent.feeds.subscribe(serviceFeed);
+  await pass(6);
+  t.regex(JSON.stringify(answered('heartbeat').at(-1)!.reply), new RegExp(serviceFeed.name));
+});
+
+test('the positions follow when the host does not know the digest', async (t) => {
+  const { link, requests, pass } = await inSite();
+  link.intercept = (ask) => (ask.method === 'keepalive' ? { ...ask, message: { digest: 'other' } } : ask);
+  await pass(60);
+  t.deepEqual(
+    requests.map(({ method }) => method),
+    ['keepalive', 'heartbeat'],
+  );
+});
+
+test('with a host that knows no digests, a node in a site keeps the short interval', async (t) => {
+  const { link, answered, pass } = await inSite();
+  link.intercept = (ask) =>
+    ['keepalive', 'resume'].includes(ask.method)
+      ? { ...ask, method: 'unknown' }
+      : { ...ask, message: { ...(ask.message as object), digest: undefined } };
+  await pass(65);
+  const before = answered('heartbeat').length;
+  await pass(60);
+  t.is(answered('heartbeat').length - before, 12);
+});
+
+test('a node in a site resumes its session as soon as a host pings it', async (t) => {
+  const { stage, answered, pass } = await inSite();
+  await ping(stage.bus, 'node-a', 1_000);
+  await pass(2);
+  t.is(answered('resume').length, 1);
+});
+
+test('a component can require the short interval, as a load balancer address does', async (t) => {
+  const { agent, pass } = await inSite();
+  let acknowledged = 0;
+  agent.feeds.onAnswered(
+    () => acknowledged++,
+    () => acknowledged < 3,
+  );
+  await pass(30);
+  t.is(acknowledged, 3);
+});
