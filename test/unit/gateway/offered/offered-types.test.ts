@@ -66,3 +66,23 @@ test('bundled Gateway API CRDs are not installed if the user has installed their
   t.is((await api.request('GET', `${GROUP}/httproutes`)).status, 404);
   t.deepEqual(await definitionsIn(api), ['gateways.gateway.networking.k8s.io']);
 });
+
+test('the first request for Sites installs only their CRD, whose schema sets defaults and bounds', async (t) => {
+  const api = await started(t);
+  const post = (name: string, spec?: object) =>
+    api.request('POST', '/apis/troupe.dev/v1/sites', {
+      apiVersion: 'troupe.dev/v1',
+      kind: 'Site',
+      metadata: { name },
+      spec,
+    });
+  t.is((await api.ok('GET', '/apis/troupe.dev/v1')).resources[0].name, 'sites');
+  t.deepEqual(await definitionsIn(api), []);
+  t.is((await late(api, post('shop'))).status, 201);
+  t.deepEqual(await definitionsIn(api), ['sites.troupe.dev']);
+  const { spec } = await api.ok('GET', '/apis/troupe.dev/v1/sites/shop');
+  t.deepEqual(spec.disconnection, { policy: 'Keep', afterSeconds: 300 });
+  for (const disconnection of [{ policy: 'keep' }, { afterSeconds: 29 }, { afterSeconds: 604_801 }])
+    t.is((await post('other', { disconnection })).status, 422);
+  t.is((await post('x'.repeat(64))).status, 422, 'the name must fit in a label');
+});

@@ -1,0 +1,51 @@
+/** The API groups whose CRDs come with Troupe. */
+import { type Clock, sleep } from '../../runtime/process/clock.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
+import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { siteDefinition } from '../../schemas/sites/site-definition.js';
+import { gatewayApiNames } from './gateway-api-names.js';
+
+/** The CRDs of one API group, which are installed together. */
+export interface Bundle {
+  /** The subject of an error message. */
+  readonly title: string;
+  /** The CRDs as discovery lists them. They need no schemas. */
+  readonly names: readonly CustomResourceDefinition[];
+  /** Whether an installed CRD is from this bundle. If one is not, the others are never added. */
+  isOurs(installed: KubeObject): boolean;
+  /** Returns the complete CRDs, as new objects. */
+  load(): Promise<readonly CustomResourceDefinition[]>;
+  /** Waits briefly for the objects that controllers create once the types are served. */
+  settle?(caches: ResourceCaches, clock: Clock): Promise<void>;
+}
+
+/** The wait for the GatewayClass is short, because none is created if the ingress proxy is disabled. */
+const CLASS_WITHIN_MS = 2_000;
+const CHECK_INTERVAL_MS = 20;
+const VERSION = 'v1.6.3';
+const NOTE = 'gateway.networking.k8s.io/';
+
+const gatewayApi: Bundle = {
+  title: 'the Gateway API',
+  names: gatewayApiNames,
+  isOurs: ({ metadata: { annotations = {} } }) =>
+    annotations[`${NOTE}bundle-version`] === VERSION && annotations[`${NOTE}channel`] === 'standard',
+  load: async () => (await import('./gateway-api-definitions.js')).gatewayApiDefinitions(),
+  // Troupe's GatewayClass is usually the first object that users request.
+  async settle(caches, clock) {
+    const classes = await caches.of(gatewayClassFeed.type);
+    for (const deadlineMs = clock.monotonic() + CLASS_WITHIN_MS; classes.size === 0 && clock.monotonic() < deadlineMs; )
+      await sleep(clock, CHECK_INTERVAL_MS);
+  },
+};
+
+const sites: Bundle = {
+  title: 'the Site API',
+  names: [siteDefinition],
+  isOurs: () => true,
+  load: async () => [structuredClone(siteDefinition)],
+};
+
+export const bundles: readonly Bundle[] = [gatewayApi, sites];

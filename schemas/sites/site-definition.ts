@@ -1,0 +1,82 @@
+/** The CRD of Sites, which is installed on first use. */
+import type { CustomResourceDefinition, PrinterColumn } from '../custom/definition.js';
+import { SITE_TYPE, siteSettings } from './site.js';
+
+const defaults = siteSettings('');
+/** The name is also the value of a label. */
+const NAME_LENGTH_MAX = 63;
+/** Under Stop, a shorter time would stop pods during an ordinary failover of the control plane. */
+const AFTER_SECONDS_MIN = 30;
+const AFTER_SECONDS_MAX = 7 * 24 * 3_600;
+
+const disconnection = {
+  description: 'What happens to the pods of a node that has lost contact with the control plane.',
+  type: 'object',
+  default: {},
+  properties: {
+    policy: {
+      description:
+        'Keep never evicts pods. Replace evicts a pod if another node can run its replacement. Stop makes the node stop its pods before they are replaced.',
+      type: 'string',
+      enum: ['Keep', 'Replace', 'Stop'],
+      default: defaults.policy,
+    },
+    afterSeconds: {
+      description: 'How long Replace and Stop wait.',
+      type: 'integer',
+      minimum: AFTER_SECONDS_MIN,
+      maximum: AFTER_SECONDS_MAX,
+      default: defaults.afterSeconds,
+    },
+  },
+};
+
+const spec = {
+  type: 'object',
+  default: {},
+  properties: {
+    disconnection,
+  },
+};
+
+const status = { type: 'object' };
+
+const columns: readonly PrinterColumn[] = [
+  { name: 'Policy', type: 'string', jsonPath: '.spec.disconnection.policy' },
+  { name: 'After', type: 'integer', jsonPath: '.spec.disconnection.afterSeconds' },
+  { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
+];
+
+export const siteDefinition: CustomResourceDefinition = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: SITE_TYPE, uid: '', resourceVersion: '', creationTimestamp: '' },
+  spec: {
+    group: 'troupe.dev',
+    scope: 'Cluster',
+    names: { kind: 'Site', plural: 'sites', singular: 'site', listKind: 'SiteList' },
+    versions: [
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        subresources: { status: {} },
+        additionalPrinterColumns: columns,
+        schema: {
+          openAPIV3Schema: {
+            description:
+              'A group of nodes at one location. A node belongs to the Site that its troupe.dev/site label names.',
+            type: 'object',
+            properties: {
+              apiVersion: { type: 'string' },
+              kind: { type: 'string' },
+              metadata: { type: 'object', properties: { name: { type: 'string', maxLength: NAME_LENGTH_MAX } } },
+              spec,
+              status,
+            },
+          },
+        },
+      },
+    ],
+  },
+};
