@@ -14,13 +14,15 @@ export interface BusPermissions {
 export interface PermissionOptions {
   /** Whether the cluster record in the store allows fault injection. */
   readonly allowChaos?: boolean;
+  /** Whether an agent's node is in a site, and so may not read the feeds of the whole cluster. */
+  readonly isInSite?: boolean;
 }
 
 /** Returns the permissions of one process in the cluster. */
 export function getBusPermissions(
   cluster: string,
   identity: BusIdentity,
-  { allowChaos = false }: PermissionOptions = {},
+  { allowChaos = false, isInSite = false }: PermissionOptions = {},
 ): BusPermissions {
   const within = (subjects: readonly string[]) => subjects.map((subject) => `${cluster}.${subject}`);
   const self = selfToken(identity);
@@ -29,10 +31,11 @@ export function getBusPermissions(
   const allowedChaos = allowChaos ? chaos : [];
   switch (identity.role) {
     case 'agent':
-      // An agent receives messages for its own node and for all nodes. Fault injection also uses its own subjects.
+      // An agent receives messages for its own node and, outside a site, for all nodes. Fault injection also uses its
+      // own subjects.
       return {
         publish: { allow: within([`up.${name}.>`]) },
-        subscribe: { allow: within([`down.${name}.>`, 'nodes.>']) },
+        subscribe: { allow: within([`down.${name}.>`, ...(isInSite ? [] : ['nodes.>'])]) },
       };
     case 'host':
       return {

@@ -105,6 +105,7 @@ function addPermissions(program: Command): void {
     .option('--hosts <list>', 'Comma-separated host names, or a count: 3 means host-1 to host-3')
     .option('--gateways <list>', 'Comma-separated gateway names, or a count')
     .option('--nodes <list>', 'Comma-separated node names, or a count; sim:50 is one agent with 50 simulated nodes')
+    .option('--site-nodes <list>', 'Comma-separated names of nodes in sites, which may not read the cluster-wide feeds')
     .option(
       '--operators <list>',
       'Comma-separated names of operators, who may inspect hosts (the first run creates admin)',

@@ -31,28 +31,32 @@ export interface NodeLinkDependencies {
 export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDefinition[] {
   const { caches, heartbeats, tokens, serviceRange = DEFAULT_SERVICE_RANGE } = dependencies;
   let shared: SharedFeeds | undefined;
-  const feedsOf = ({ bus, clock }: ActorContext) => (shared ??= new SharedFeeds(nodeFeeds, caches, bus, clock));
+  const pods = new PodsByNode(caches);
+  const feedsOf = ({ bus, clock }: ActorContext) =>
+    (shared ??= new SharedFeeds(nodeFeeds, { caches, pods, bus, clock }));
   let policies: PolicyFeeds | undefined;
   const views = new LiveViews(caches);
-  const policiesOf = ({ bus, clock, random }: ActorContext) =>
-    (policies ??= new PolicyFeeds({ views, bus, clock, random }));
+  const policiesOf = ({ bus, clock, random }: ActorContext, { sites }: SharedFeeds) =>
+    (policies ??= new PolicyFeeds({ views, sites, bus, clock, random }));
   let admission: RegistrationAdmission | undefined;
   const admissionOf = ({ clock }: ActorContext) => (admission ??= new RegistrationAdmission(clock));
+  const feedPartsOf = (context: ActorContext) => {
+    const feeds = feedsOf(context);
+    return { feeds, policies: policiesOf(context, feeds), proxySecrets: new IngressProxySecrets(views, feeds.sites) };
+  };
   const parts = {
     caches,
     heartbeats,
     serviceRange,
     sites: dependencies.sites ?? new NodeSites(caches),
-    pods: new PodsByNode(caches),
+    pods,
     configs: new ConfigWatch(caches),
-    proxySecrets: new IngressProxySecrets(views),
     ...(tokens ? { tokens } : {}),
   };
   return [
     {
       type: 'node-link',
-      create: (context) =>
-        new NodeLinkActor(context, { ...parts, admission: admissionOf(context), feeds: feedsOf(context), policies: policiesOf(context) }),
+      create: (context) => new NodeLinkActor(context, { ...parts, admission: admissionOf(context), ...feedPartsOf(context) }),
     },
     {
       type: 'node-link-keeper',

@@ -1,6 +1,7 @@
 /**
  * Authorizes ingress proxy nodes to read the Secrets and ConfigMaps that Ingresses and Gateways reference. They get
- * only certificates with their keys, CAs and password hashes, and no other entries.
+ * only certificates with their keys, CAs and password hashes, and no other entries. A node in a site may read only
+ * those of its site's routes.
  */
 import type { Views, ViewSpec } from '../../runtime/views/view.js';
 import { referencedSecrets } from '../../networking/ingress/referenced-secrets.js';
@@ -15,6 +16,7 @@ import { backendPolicyFeed, gatewayFeed, listenerSetFeed } from '../../schemas/m
 import { ingressProxyNodeFeed, isIngressProxyNode } from '../../schemas/messages/ingress-proxy-node-feed.js';
 import type { ConfigMap, ObjectKey, Secret } from '../../schemas/meta/object.js';
 import type { NodeFeed } from '../../schemas/messages/node-link-feeds.js';
+import type { LazySiteFeeds } from './feeds/sites/lazy-site-feeds.js';
 
 const namedSecrets: ViewSpec<readonly ObjectKey[]> = {
   type: ingressFeed.type,
@@ -41,18 +43,33 @@ const secretsOfGateways = [namedIn(gatewayFeed, gatewaySecrets), namedIn(listene
 const caBundlesOfGateways = [namedIn(gatewayFeed, gatewayCaConfigMaps), namedIn(backendPolicyFeed, policyCaConfigMaps)];
 
 export class IngressProxySecrets {
-  constructor(private readonly views: Views) {}
+  constructor(
+    private readonly views: Views,
+    private readonly sites: LazySiteFeeds,
+  ) {}
 
   /** Whether the node may read the Secret. If some nodes are labelled as proxy nodes, all others may read none. */
   async mayRead(node: string, key: ObjectKey): Promise<boolean> {
-    const labelled = await this.views.of<true>(ingressProxyNodeFeed);
-    return isIngressProxyNode(new Map(labelled.all()), node) && this.#isNamed(key);
+    return (await this.#isOutsideProxy(node)) ? this.#isNamed(key) : this.#isInSite(node, 'secrets', key);
   }
 
   /** Like `mayRead`, for a ConfigMap with CA certificates. */
   async isTrustedFor(node: string, key: ObjectKey): Promise<boolean> {
-    const labelled = await this.views.of<true>(ingressProxyNodeFeed);
-    return isIngressProxyNode(new Map(labelled.all()), node) && this.#isIn(caBundlesOfGateways, key);
+    const isOutside = await this.#isOutsideProxy(node);
+    return isOutside ? this.#isIn(caBundlesOfGateways, key) : this.#isInSite(node, 'caBundles', key);
+  }
+
+  /** Whether the node serves routes and is in no site. */
+  async #isOutsideProxy(node: string): Promise<boolean> {
+    if (!(await this.sites.isRegistered(node))) return false;
+    const labelled = [...(await this.views.of<true>(ingressProxyNodeFeed)).all()];
+    const outside = new Map(labelled.filter(([name]) => this.sites.isOutside(name)));
+    return this.sites.isOutside(node) && isIngressProxyNode(outside, node);
+  }
+
+  #isInSite(node: string, kind: 'secrets' | 'caBundles', key: ObjectKey): boolean {
+    const view = this.sites.viewOf(node);
+    return view !== undefined && view.isProxyNode(node) && view.content[kind].has(key);
   }
 
   async #isIn(specs: readonly ViewSpec<readonly ObjectKey[]>[], key: ObjectKey): Promise<boolean> {

@@ -174,6 +174,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const resend = this.#pods.hasGapAt(desiredRevision, storeGeneration);
     if (resend) await this.#pods.resend();
     const followed = feeds && (await this.deps.feeds.handleHeartbeat(this.self.name, feeds, refusedFeeds));
+    if (this.#stopped) this.deps.feeds.forget(this.self.name); // Otherwise two hosts would relay to the node.
     const policies = feeds?.[policyFeed.name];
     if (policies !== undefined) await this.deps.policies.handleHeartbeat(this.self.name, policies);
     const settings = await this.#site.repair(site);

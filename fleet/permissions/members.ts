@@ -5,6 +5,8 @@ import type { BusIdentity, BusRole } from '../../bus/nats/wire-subjects.js';
 export interface Member extends BusIdentity {
   /** For an agent that runs simulated nodes, their number. They are named after the agent. */
   readonly simulated?: number;
+  /** For an agent, whether its node is in a site. */
+  readonly isInSite?: boolean;
 }
 
 export interface Members {

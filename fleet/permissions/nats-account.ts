@@ -22,12 +22,14 @@ export function natsAccount(
 }
 
 function memberPermissions(cluster: string, member: Member, allowChaos: boolean): BusPermissions {
-  const { role, name, simulated = 0 } = member;
+  const { role, name, simulated = 0, isInSite = false } = member;
   const identities: BusIdentity[] = [
     { role, name },
     ...Array.from({ length: simulated }, (_, i) => ({ role, name: `${name}-${i + 1}` })),
   ];
-  return identities.map((identity) => getBusPermissions(cluster, identity, { allowChaos })).reduce(mergePermissions);
+  return identities
+    .map((identity) => getBusPermissions(cluster, identity, { allowChaos, isInSite }))
+    .reduce(mergePermissions);
 }
 
 const mergePermissions = (first: BusPermissions, other: BusPermissions): BusPermissions => ({

@@ -16,9 +16,10 @@ interface KnownMember extends Member {
 }
 
 const membersOf = (machines: readonly MachineRecord[]): readonly KnownMember[] =>
-  machines.flatMap(({ name, keys, simulated }) =>
+  machines.flatMap(({ name, keys, simulated, site }) =>
     Object.entries(keys).map(([role, { bus, store }]) => ({
       ...(role === 'agent' && simulated !== undefined && { simulated }),
+      ...(role === 'agent' && site !== undefined && { isInSite: true }),
       role: role as keyof MachineRecord['keys'],
       name,
       busKey: bus,

@@ -24,6 +24,7 @@ export class FeedSubscriptions {
   readonly #subscriptions = new Map<string, Subscription>();
   readonly #onAnswered = new Map<(sentMs: number) => void, (() => boolean) | undefined>();
   #earlyHeartbeatTimer: Timer | undefined;
+  #areBroadcastsEnabled = true;
   /** The last heartbeat was answered by a version that does not support feeds. */
   areUnsupported = false;
 
@@ -38,12 +39,25 @@ export class FeedSubscriptions {
     if (known) return known as SubscribedFeed<Item>; // Created below from the same feed declaration.
     const subscribed = new SubscribedFeed(feed);
     this.#feeds.set(feed.name, subscribed);
-    if (!feed.project) return subscribed;
-    const subscription = this.deps.bus.subscribe(nodesSubject(feed.name), (message) => {
-      if (!subscribed.receive(message as FeedDifference<Item> | FeedSnapshot<Item>)) this.#scheduleEarlyHeartbeat();
-    });
-    this.#subscriptions.set(feed.name, subscription);
+    this.#listen(subscribed);
     return subscribed;
+  }
+
+  /** A node in a site receives all feeds on its own subject, and may not subscribe to the broadcasts. */
+  setBroadcastsEnabled(isEnabled: boolean): void {
+    if (isEnabled === this.#areBroadcastsEnabled) return;
+    this.#areBroadcastsEnabled = isEnabled;
+    this.#unsubscribe();
+    for (const subscribed of this.#feeds.values()) this.#listen(subscribed);
+  }
+
+  #listen(subscribed: SubscribedFeed<unknown>): void {
+    const { name } = subscribed.feed;
+    if (!subscribed.feed.project || !this.#areBroadcastsEnabled) return;
+    const subscription = this.deps.bus.subscribe(nodesSubject(name), (message) => {
+      if (!subscribed.receive(message as FeedDifference | FeedSnapshot)) this.#scheduleEarlyHeartbeat();
+    });
+    this.#subscriptions.set(name, subscription);
   }
 
   /** The position of each feed's copy, for a heartbeat. Undefined if no feed is in use. */
@@ -100,6 +114,10 @@ export class FeedSubscriptions {
 
   stop(): void {
     this.#earlyHeartbeatTimer?.cancel();
+    this.#unsubscribe();
+  }
+
+  #unsubscribe(): void {
     for (const subscription of this.#subscriptions.values()) subscription.unsubscribe();
     this.#subscriptions.clear();
   }

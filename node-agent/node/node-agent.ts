@@ -69,6 +69,8 @@ export class NodeAgent {
     const link = (this.#link = new UpLink(bus, nodeName, random));
     const site = (this.site = new SiteMembership(deps));
     const feeds = (this.feeds = new FeedSubscriptions(deps, () => void this.#registration.sendHeartbeat()));
+    feeds.setBroadcastsEnabled(false); // Until the registration shows whether the node is in a site.
+    site.onChange((settings) => feeds.setBroadcastsEnabled(!settings));
     const config = new ConfigCache(link, clock, feeds, this.#options.serviceLinks);
     const desired = this.#desired;
     const machine = (this.#machine = new Machine(deps.runtime, this.#options, clock));
@@ -233,6 +235,7 @@ export class NodeAgent {
   }
 
   #registered(desired: DesiredPods): void {
+    this.feeds.setBroadcastsEnabled(!this.site.settings);
     this.#reporter.resume();
     this.#events.resume();
     this.#replace(desired, true);

@@ -9,5 +9,5 @@ export const ingressProxyNodeFeed: NodeFeed<true> = {
   project: ({ metadata }) => (metadata.labels?.[INGRESS_PROXY_LABEL] === undefined ? undefined : true),
 };
 
-export const isIngressProxyNode = (labelled: ReadonlyMap<string, true>, node: string): boolean =>
+export const isIngressProxyNode = (labelled: ReadonlyMap<string, unknown>, node: string): boolean =>
   labelled.size === 0 || labelled.has(node);

@@ -15,7 +15,15 @@ export interface PodRangeItem {
   readonly key?: string;
   /** Set for a control-plane node, which all other nodes can reach. */
   readonly isHub?: true;
+  /** Set in the broadcast for a node in a site. */
+  readonly isInSite?: true;
+  /** Set in the broadcast for a node that exchanges pod traffic with the sites. */
+  readonly servesSites?: true;
 }
+
+/** Returns the other nodes to which a node keeps a path. Probing a site that does not answer would only cost traffic. */
+export const peersAmong = (others: readonly PodRangeItem[], own: PodRangeItem): readonly PodRangeItem[] =>
+  own.servesSites || own.isInSite ? others : others.filter(({ isInSite }) => !isInSite);
 
 /** Pods of simulated nodes have no network. */
 const SIMULATED = 'node.troupe.dev/simulated';

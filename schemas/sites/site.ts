@@ -9,6 +9,9 @@ export const SITE_TYPE = 'sites.troupe.dev';
  */
 export const SITE_LABEL = 'troupe.dev/site';
 
+/** With the value `true` on a Service, route or Namespace, all sites receive it. */
+export const SHARED_LABEL = 'troupe.dev/shared';
+
 /**
  * What happens to the pods of a silent node. `Keep` never evicts them. `Replace` evicts a pod after the delay, if
  * another node can run it. `Stop` makes the agent stop its pods before they are replaced.

@@ -11,6 +11,7 @@ import {
   nodeAskSubject,
   nodeDownSubject,
   nodeHelloSubject,
+  nodesSubject,
   nodeStreamSubject,
   nodeUpSubject,
 } from '../../bus/subjects.js';
@@ -95,6 +96,32 @@ realTest('an ask that NATS denies fails immediately, and a denied subscription i
   agent.subscribe(changesSubject('pods'), () => {});
   await settled(agent);
   t.true(problems.some((message) => /refused the subscription to test\.changes\.pods/.test(message)));
+});
+
+realTest("the credentials of a node in a site can read neither broadcasts nor another node's feeds", async (t) => {
+  const permissions = JSON.stringify(getBusPermissions('test', identities.agent, { isInSite: true }));
+  const users = `{ user: host, password: p }, { user: agent, password: p, permissions: ${permissions} }`;
+  const server = await NatsServer.start({ config: `authorization { users: [ ${users} ] }` });
+  const bus = (who: Who) =>
+    connectBus(`nats://${who}:p@127.0.0.1:${server.port}`, { identity: identities[who], onProblem: () => {} });
+  const [host, agent] = [await bus('host'), await bus('agent')];
+  t.teardown(async () => {
+    await Promise.all([host.close(), agent.close()]);
+    await server.remove();
+  });
+  const seen: string[] = [];
+  const subjects = [nodesSubject('services'), nodeDownSubject('node.b'), nodeDownSubject('node.a')];
+  const subscriptions = [...subjects, 'nodes.>', 'down.>'].map((subject) =>
+    agent.subscribe(subject, (_message, at) => seen.push(at)),
+  );
+  await settled(agent);
+  for (const subject of subjects) host.publish(subject, {});
+  await settled(host, agent);
+  t.deepEqual(seen, [nodeDownSubject('node.a')]);
+  t.deepEqual(
+    subscriptions.map((subscription) => subscription.isRefused?.()),
+    [true, true, false, true, true],
+  );
 });
 
 /** Shortens the delay before a denied subscription is retried. */

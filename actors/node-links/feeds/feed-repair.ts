@@ -7,7 +7,7 @@ import type { Bus } from '../../../bus/bus.js';
 import { nodeDownSubject, nodesSubject } from '../../../bus/subjects.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
-import type { FeedContent } from './feed-content.js';
+import type { FeedState } from './feed-state.js';
 
 /** How long stale agents are collected, which also lets in-flight messages arrive. */
 const GATHER_MS = 1_000;
@@ -26,9 +26,10 @@ export class FeedRepair {
   #isCollecting = false;
 
   constructor(
-    private readonly content: FeedContent,
+    private readonly content: FeedState,
     private readonly bus: Bus,
     private readonly clock: Clock,
+    private readonly mayBroadcast: boolean,
   ) {}
 
   /** Handles the position that a node reported in its heartbeat. */
@@ -40,10 +41,13 @@ export class FeedRepair {
     } else if (this.content.hasGapAt(position)) {
       this.#behind.set(node, position);
       this.#gather();
-    } else {
-      this.#behind.delete(node);
-      this.#repairing.delete(node);
-    }
+    } else this.forget(node);
+  }
+
+  /** Cancels any snapshot that is due to the node. */
+  forget(node: string): void {
+    this.#behind.delete(node);
+    this.#repairing.delete(node);
   }
 
   #gather(): void {
@@ -59,7 +63,7 @@ export class FeedRepair {
   #repair(): void {
     for (const [node, position] of this.#behind) if (!this.content.hasGapAt(position)) this.#behind.delete(node);
     const fresh = [...this.#behind].filter(([node]) => !this.#repairing.has(node));
-    if (fresh.length > OWN_MAX) this.#repairAll(fresh);
+    if (this.mayBroadcast && fresh.length > OWN_MAX) this.#repairAll(fresh);
     for (const [node, position] of [...this.#behind].slice(0, OWN_MAX)) {
       this.#behind.delete(node);
       this.#send(node, position);
@@ -72,7 +76,7 @@ export class FeedRepair {
 
   #repairAll(behind: readonly (readonly [node: string, position: string])[]): void {
     const positions = [...new Set(behind.map(([, position]) => position))].slice(0, POSITIONS_MAX);
-    for (const page of this.content.snapshot(positions)) this.bus.publish(nodesSubject(this.content.feed.name), page);
+    for (const page of this.content.snapshot(positions)) this.bus.publish(nodesSubject(this.content.name), page);
     for (const [node] of behind) {
       this.#behind.delete(node);
       this.#repairing.add(node);

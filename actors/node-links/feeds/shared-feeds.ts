@@ -1,37 +1,36 @@
 /**
  * A process's shared feeds, used by its node-links and by the one actor in the cluster that broadcasts changes. Each
- * feed is loaded on first use.
+ * feed is loaded on first use. A node in a site gets that site's view instead of the broadcast.
  */
 import type { Bus } from '../../../bus/bus.js';
 import { nodesSubject } from '../../../bus/subjects.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
+import type { PodsByNode } from '../pods-by-node.js';
 import { FeedContent } from './feed-content.js';
-import { FeedRelay } from './feed-relay.js';
-import { FeedRepair } from './feed-repair.js';
+import { FeedDelivery } from './feed-delivery.js';
+import { LazySiteFeeds } from './sites/lazy-site-feeds.js';
 
-interface SharedFeed {
-  readonly content: FeedContent;
-  readonly repair: FeedRepair;
-  readonly relay: FeedRelay;
+export interface SharedFeedsDependencies {
+  readonly caches: ResourceCaches;
+  readonly pods: PodsByNode;
+  readonly bus: Bus;
+  readonly clock: Clock;
 }
 
 export class SharedFeeds {
-  readonly #feeds: ReadonlyMap<string, SharedFeed>;
+  readonly sites: LazySiteFeeds;
+  readonly #feeds: ReadonlyMap<string, FeedDelivery<FeedContent>>;
 
   constructor(
     declared: readonly NodeFeed<unknown>[],
-    caches: ResourceCaches,
-    private readonly bus: Bus,
-    clock: Clock,
+    private readonly deps: SharedFeedsDependencies,
   ) {
-    const feeds = declared.map((feed) => {
-      const content = new FeedContent(feed, caches, clock);
-      const [repair, relay] = [new FeedRepair(content, bus, clock), new FeedRelay(content, bus)];
-      return [feed.name, { content, repair, relay }] as const;
-    });
-    this.#feeds = new Map(feeds);
+    const { caches, bus, clock } = deps;
+    const contents = declared.map((feed) => new FeedContent(feed, caches, clock));
+    this.#feeds = new Map(contents.map((content) => [content.name, new FeedDelivery(content, bus, clock, true)]));
+    this.sites = new LazySiteFeeds({ ...deps, contents }, (node) => this.#stopDirect(node));
   }
 
   /**
@@ -39,10 +38,11 @@ export class SharedFeeds {
    * this. Rejects while the store is unavailable.
    */
   async publish(): Promise<() => void> {
-    const contents = [...this.#feeds.values()].map(({ content }) => content);
+    const contents = [...this.#feeds.values()].map(({ state }) => state);
+    await this.sites.load();
     await Promise.all(contents.map((content) => content.load()));
     const unsubscribers = contents.map((content) =>
-      content.onDifference((difference) => this.bus.publish(nodesSubject(content.feed.name), difference)),
+      content.onDifference((difference) => this.deps.bus.publish(nodesSubject(content.name), difference)),
     );
     return () => {
       for (const end of unsubscribers) end();
@@ -60,24 +60,36 @@ export class SharedFeeds {
     refused: readonly string[] = [],
   ): Promise<string[]> {
     const followed: string[] = [];
+    // Without a Node, the agent's site is unknown, and so is what it may read.
+    if (!(await this.sites.isRegistered(node).catch(() => false))) return followed;
     for (const [name, position] of Object.entries(positions)) {
-      const feed = this.#feeds.get(name);
-      if (!feed) continue;
-      if (refused.includes(name)) feed.relay.add(node);
-      else feed.relay.remove(node);
+      const broadcast = this.#feeds.get(name);
+      if (!broadcast) continue;
       try {
-        await feed.content.load();
-        feed.repair.handleHeartbeat(node, position);
-        followed.push(name);
+        if (this.sites.isOutside(node)) await broadcast.state.load();
       } catch {
         continue;
       }
+      const delivery = this.#deliveryOf(node, name);
+      if (!delivery) continue;
+      delivery.handleHeartbeat(node, position, delivery !== broadcast || refused.includes(name));
+      followed.push(name);
     }
     return followed;
   }
 
   /** Called when the node's link stops in this process. */
   forget(node: string): void {
-    for (const { relay } of this.#feeds.values()) relay.remove(node);
+    this.#stopDirect(node);
+    this.sites.forget(node);
+  }
+
+  /** Returns the view of a feed that the node receives, or undefined while that is not known. */
+  #deliveryOf(node: string, name: string): FeedDelivery | undefined {
+    return this.sites.isOutside(node) ? this.#feeds.get(name) : this.sites.viewOf(node)?.delivery(name);
+  }
+
+  #stopDirect(node: string): void {
+    for (const delivery of this.#feeds.values()) delivery.forget(node);
   }
 }

@@ -25,8 +25,15 @@ const podSpec: ViewSpec<PolicyPod> = {
 
 const namespaceSpec: ViewSpec<Labels> = { type: 'namespaces', project: ({ metadata }) => metadata.labels ?? {} };
 
+/**
+ * The nodes whose pods can be members of a set, or undefined for all. Sets only allow traffic, so leaving out the pods
+ * that cannot reach a site fails closed.
+ */
+type Peers = ReadonlySet<string> | undefined;
+
 export class ClusterPolicies {
-  readonly #members = new Map<string, SetMembers>();
+  /** The sets in use, by their peers and name. */
+  readonly #members = new Map<Peers, Map<string, SetMembers>>();
   readonly #cleanups: readonly (() => void)[];
   /** Nodes whose pods have changed since the last round. */
   readonly #changed = new Set<string>();
@@ -63,35 +70,45 @@ export class ClusterPolicies {
     return nodeRules(this.pods.by('node', node), new Map(this.policies.all()));
   }
 
-  membersOf(name: string, set: PodSet): SetMembers {
+  membersOf(name: string, set: PodSet, peers: Peers): SetMembers {
     const labelsOf = (namespace: string) => this.namespaces.get(namespace);
-    const members = this.#members.get(name) ?? new SetMembers(set, this.#allPods(), labelsOf);
-    this.#members.set(name, members);
+    const byName = this.#members.get(peers) ?? new Map<string, SetMembers>();
+    const members = byName.get(name) ?? new SetMembers(set, this.#podsOn(peers), labelsOf);
+    this.#members.set(peers, byName.set(name, members));
     return members;
   }
 
   /** Ends a round, after all nodes have been updated. Sets that are not in `used` are dropped. */
-  settle(used: ReadonlySet<string>): void {
+  settle(used: ReadonlySet<SetMembers>): void {
     this.#changed.clear();
     this.#isAllChanged = false;
-    for (const [name, members] of this.#members)
-      if (used.has(name)) members.settle();
-      else this.#members.delete(name);
+    for (const [peers, byName] of this.#members) {
+      for (const [name, members] of byName)
+        if (used.has(members)) members.settle();
+        else byName.delete(name);
+      if (byName.size === 0) this.#members.delete(peers);
+    }
   }
 
-  *#allPods(): Iterable<PolicyPod> {
-    for (const [, pod] of this.pods.all()) yield pod;
+  *#podsOn(peers: Peers): Iterable<PolicyPod> {
+    if (peers) for (const node of peers) yield* this.pods.by('node', node);
+    else for (const [, pod] of this.pods.all()) yield pod;
   }
 
   #podChanged(before: PolicyPod | undefined, after: PolicyPod | undefined): void {
     if (isDeepStrictEqual(before, after)) return;
     for (const pod of [before, after]) if (pod) this.#changed.add(pod.node);
-    for (const members of this.#members.values()) members.podChanged(before, after);
+    for (const [peers, byName] of this.#members) {
+      const from = before && (peers?.has(before.node) ?? true) ? before : undefined;
+      const to = after && (peers?.has(after.node) ?? true) ? after : undefined;
+      if (from || to) for (const members of byName.values()) members.podChanged(from, to);
+    }
     this.wake();
   }
 
   #namespaceChanged(): void {
-    for (const members of this.#members.values()) members.recount(this.#allPods());
+    for (const [peers, byName] of this.#members)
+      for (const members of byName.values()) members.recount(this.#podsOn(peers));
     this.wake();
   }
 

@@ -18,6 +18,8 @@ const NO_ITEMS: ReadonlyMap<string, PolicyItem> = new Map();
 const NO_SETS: NodeSets = new Map();
 
 export class NodePolicyFeed {
+  /** For a node in a site, the nodes to which its sets were limited when they were last sent. */
+  peers: ReadonlySet<string> | undefined;
   readonly #position: FeedPosition<string>;
   #rules = NO_ITEMS;
   #sets = NO_SETS;
@@ -127,8 +129,9 @@ function memberChanges(before: NodeSets, after: NodeSets): Change[] {
     .filter(([set]) => !after.has(set))
     .flatMap(([set, { elements }]) => itemsOf(set, elements, undefined));
   const rest = [...after].flatMap(([set, members]) => {
-    if (!before.has(set)) return itemsOf(set, members.elements, true);
-    const changes = members.changes();
+    const former = before.get(set);
+    if (!former) return itemsOf(set, members.elements, true);
+    const changes = former === members ? members.changes() : members.changesFrom(former);
     return [...itemsOf(set, changes.gone, undefined), ...itemsOf(set, changes.added, true)];
   });
   return [...gone, ...rest];

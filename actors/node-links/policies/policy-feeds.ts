@@ -6,8 +6,10 @@ import type { Bus } from '../../../bus/bus.js';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Random } from '../../../runtime/process/random.js';
 import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
+import type { LazySiteFeeds } from '../feeds/sites/lazy-site-feeds.js';
 import type { ClusterPolicies } from './cluster-policies.js';
 import type { NodePolicyFeed, NodeSets } from './node-policy-feed.js';
+import type { SetMembers } from './set-members.js';
 
 /** Debounce delay. Creating a pod's sandbox takes longer than this, and a rollout changes many pods. */
 const COLLECT_MS = 20;
@@ -17,6 +19,7 @@ const countSpec: ViewSpec<true> = { type: 'networkpolicies.networking.k8s.io', p
 
 export interface PolicyFeedsDependencies {
   readonly views: Views;
+  readonly sites: LazySiteFeeds;
   readonly bus: Bus;
   readonly clock: Clock;
   readonly random: Random;
@@ -29,7 +32,9 @@ export class PolicyFeeds {
   #debounceTimer: Timer | undefined;
   #working: Promise<void> | undefined;
 
-  constructor(private readonly deps: PolicyFeedsDependencies) {}
+  constructor(private readonly deps: PolicyFeedsDependencies) {
+    deps.sites.onPeersChange(() => this.#cluster && this.#wake());
+  }
 
   /** Handles the position that a node reported in its heartbeat. Rejects while the store is unavailable. */
   async handleHeartbeat(node: string, position: string): Promise<void> {
@@ -88,17 +93,20 @@ export class PolicyFeeds {
     // Reading all pods of a large cluster takes longer than starting a pod that was created with the policy.
     if (!this.#cluster) for (const feed of this.#nodes.values()) feed.announce();
     this.#cluster ??= await (await import('./cluster-policies.js')).ClusterPolicies.open(this.deps.views, this.#wake);
+    await this.deps.sites.load();
     this.#publish(this.#cluster);
   }
 
   #publish(cluster: ClusterPolicies): void {
-    const used = new Set<string>();
+    const used = new Set<SetMembers>();
     for (const [node, feed] of this.#nodes) {
-      const rules = cluster.rulesOf(node, !feed.hasSentSnapshot);
+      const peers = this.deps.sites.peersOf(node);
+      const rules = cluster.rulesOf(node, !feed.hasSentSnapshot || peers !== feed.peers);
+      feed.peers = peers;
       const sets: NodeSets | undefined =
-        rules && new Map([...rules.sets].map(([name, set]) => [name, cluster.membersOf(name, set)]));
+        rules && new Map([...rules.sets].map(([name, set]) => [name, cluster.membersOf(name, set, peers)]));
       feed.publishChanges(rules, sets);
-      for (const name of feed.sets.keys()) used.add(name);
+      for (const members of feed.sets.values()) used.add(members);
     }
     cluster.settle(used);
   }

@@ -30,6 +30,16 @@ export class SetMembers {
     };
   }
 
+  /** Returns the changes since the last `settle` of the set that this one replaces. */
+  changesFrom(former: SetMembers): ReturnType<SetMembers['changes']> {
+    const wasPresent = (element: string) => former.#before.get(element) ?? former.#counts.has(element);
+    const known = new Set([...former.elements, ...former.#before.keys()]);
+    return {
+      added: [...this.elements].filter((element) => !wasPresent(element)),
+      gone: [...known].filter((element) => wasPresent(element) && !this.#counts.has(element)),
+    };
+  }
+
   settle(): void {
     if (this.#before.size > 0) this.#before = new Map();
   }

@@ -36,6 +36,7 @@ export interface PermissionsOptions {
   readonly hosts?: string;
   readonly gateways?: string;
   readonly nodes?: string;
+  readonly siteNodes?: string;
   readonly operators?: string;
   readonly remove?: string;
   /** Unchanged if absent. */
@@ -76,11 +77,15 @@ export function generatePermissions(options: PermissionsOptions): Members {
   return after;
 }
 
-function membersFromFlags({ hosts, gateways, nodes, operators }: PermissionsOptions): Member[] {
+function membersFromFlags({ hosts, gateways, nodes, siteNodes, operators }: PermissionsOptions): Member[] {
+  if (siteNodes && /^\d+$/.test(siteNodes))
+    throw new PermissionsError(`--site-nodes ${siteNodes}: list the names of the nodes, not their number`);
+  const inSites = siteNodes ? parseMembers('agent', siteNodes, '--site-nodes') : [];
   return [
     ...(hosts ? parseMembers('host', hosts, '--hosts') : []),
     ...(gateways ? parseMembers('gateway', gateways, '--gateways') : []),
     ...(nodes ? parseMembers('agent', nodes, '--nodes') : []),
+    ...inSites.map((member) => ({ ...member, isInSite: true })),
     ...(operators ? parseMembers('operator', operators, '--operators') : []),
   ];
 }

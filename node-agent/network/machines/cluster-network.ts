@@ -5,7 +5,7 @@
  */
 import { networkInterfaces } from 'node:os';
 import type { Timer } from '../../../runtime/process/clock.js';
-import { type PodRangeItem, podRangesFeed } from '../../../schemas/messages/pod-ranges-feed.js';
+import { type PodRangeItem, peersAmong, podRangesFeed } from '../../../schemas/messages/pod-ranges-feed.js';
 import { serviceRangeFeed } from '../../../schemas/messages/service-range-feed.js';
 import type { NodeNetworkContext } from '../../../networking/services/frontends.js';
 import {
@@ -150,7 +150,7 @@ export class ClusterNetwork {
     this.#network?.setRemotePodRanges(
       new Set(others.flatMap(({ range, range6 }) => (range6 ? [range, range6] : [range]))),
     );
-    this.#paths?.set(others, item.isHub);
+    this.#paths?.set(peersAmong(others, item), item.isHub);
   }
 
   /** Returns undefined until all required ranges are known. */

@@ -41,3 +41,15 @@ test('only registered machines get Redis and NATS users, with the permissions of
   t.regex(nats, /# node\.m4\n *{ nkey: UB+, permissions: {\n *publish: { allow: \["prod\.up\.m4\.>"\] }/);
   t.true(nats.includes('routes: ["tls://10.0.0.1:14248", "tls://10.0.0.3:14248"]'));
 });
+
+test('a machine in a site may not subscribe to the broadcast feeds', (t) => {
+  const worker = { since: '2026-12-23T00:00:00.000Z', keys: { agent: { bus: `U${'B'.repeat(55)}` } } };
+  const machines = [
+    { ...worker, name: 'm4' },
+    { ...worker, name: 'm5', site: 'shop', simulated: 1 },
+  ];
+  t.deepEqual(natsConfig(fleetOf(1, 1), machines, '/f').match(/subscribe: .*/g), [
+    'subscribe: { allow: ["prod.down.m4.>","prod.nodes.>"] }',
+    'subscribe: { allow: ["prod.down.m5.>","prod.down.m5-1.>"] }',
+  ]);
+});

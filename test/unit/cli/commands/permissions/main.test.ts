@@ -91,3 +91,14 @@ test('an invalid name, count or member is rejected before anything is written', 
   refused({ remove: 'node.x' }, /--remove node\.x: no such member; the members are: operator\.admin/);
   t.deepEqual(readdirSync(out), []);
 });
+
+test('--site-nodes withholds the broadcast feeds until the node is listed in --nodes again', (t) => {
+  const { make, read } = folder(t);
+  const mayReadBroadcasts = () => read('nats.d/accounts.conf').includes('prod.nodes.>');
+  make({ siteNodes: 'a' });
+  make({ hosts: '1' });
+  t.false(mayReadBroadcasts());
+  make({ nodes: 'a' });
+  t.true(mayReadBroadcasts());
+  t.throws(() => make({ siteNodes: '3' }), { message: /list the names of the nodes/ });
+});
