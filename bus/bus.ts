@@ -78,7 +78,7 @@ export type EventHandler = (message: unknown, subject: string) => void;
 export interface Bus {
   /**
    * Sends a request to the handler of `subject` (see subjects.ts). Rejects with the handler's StatusError, with
-   * NoResponderError or with AskTimeoutError.
+   * NoResponderError or with AskTimeoutError. For an agent on NATS, the budget limits the time without progress.
    */
   ask(subject: string, ask: Ask, options?: AskOptions): Promise<unknown>;
   /** Registers the handler of a subject. Requests that arrive after unsubscribing fail with NoResponderError. */
@@ -98,6 +98,11 @@ export interface Bus {
    * for the bus, the result of `smaller` is sent instead; without `smaller`, throws MessageTooLargeError.
    */
   publish(subject: string, message: unknown, smaller?: () => unknown): void;
+  /**
+   * Whether events on a node's subject are still crossing a slow link. The node then lags without having missed any.
+   * Absent on a bus that delivers at once.
+   */
+  hasBacklog?(subject: string): boolean;
   /** Subscribes to events. In `subject`, `*` matches one token and a final `>` matches one or more. */
   subscribe(subject: string, handler: EventHandler): Subscription;
 

@@ -29,6 +29,10 @@ export class ForwardingBus implements Bus {
     this.bus.publish(subject, message, smaller);
   }
 
+  hasBacklog(subject: string): boolean {
+    return this.bus.hasBacklog?.(subject) ?? false;
+  }
+
   subscribe(subject: string, handler: EventHandler): Subscription {
     return this.bus.subscribe(subject, handler);
   }

@@ -19,12 +19,15 @@ import { MemoryBus } from './memory-bus.js';
 import { Responder } from './nats/responder.js';
 import { Requester } from './nats/requester.js';
 import { type ConnectOptions, connectNats } from './nats/connect.js';
-import { Connection } from './nats/connection.js';
+import { Connection, type ProblemListener } from './nats/connection.js';
 import { natsLimits } from './nats/limits.js';
+import { PacedReceiver } from './nats/paced-receiver.js';
+import { PacedSender } from './nats/paced-sender.js';
 import { Receiver } from './nats/receiver.js';
+import { ReconnectPolicy } from './nats/reconnect-policy.js';
 import { notServedHandler, WireServers } from './nats/servers.js';
 import { NatsStreams, type StreamHandler } from './nats/streams.js';
-import { parseAnswers, encodeEnvelope, kinds } from './nats/wire.js';
+import { parseAnswers, encodeEnvelope, type Envelope, kinds } from './nats/wire.js';
 import { type BusIdentity, selfToken, WireSubjects } from './nats/wire-subjects.js';
 import { WireEvents } from './nats/wire-events.js';
 import type { BusClock, BusRandom, BusTurn } from './ports.js';
@@ -55,11 +58,27 @@ export interface NatsBusStats {
 export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> {
   const { cluster, identity, random } = options;
   const subjects = new WireSubjects(cluster, identity, Buffer.from(random.bytes(6)).toString('hex'));
-  const ping = identity.role === 'agent' ? natsLimits.agentPingIntervalMs : natsLimits.pingIntervalMs;
   const name = `troupe.${cluster}.${selfToken(identity)}`;
-  const nats = await connectNats({ pingIntervalMs: ping, ...options, name }, random);
   const onProblem = options.onProblem ?? (() => {});
-  return new NatsBus(new Connection(nats, options.clock, onProblem), subjects, { ...options, onProblem });
+  const connect = identity.role === 'agent' ? connectAgent : connectProcess;
+  return new NatsBus(await connect({ ...options, name }, onProblem), subjects, { ...options, onProblem });
+}
+
+async function connectProcess(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
+  return new Connection(await connectNats(options, options.random), options.clock, onProblem);
+}
+
+/** The longest delay of a timer. The NATS client has no option that turns its pings off. */
+const NEVER_MS = 2 ** 31 - 1;
+
+/** An agent may be behind a slow or metered link, so it backs off and checks the connection's liveness itself. */
+async function connectAgent(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
+  const { clock, random, reconnectPolicy = new ReconnectPolicy(clock, random) } = options;
+  const nats = await connectNats({ ...options, reconnectPolicy, pingIntervalMs: NEVER_MS }, random);
+  const connection = new Connection(nats, clock, onProblem, options.pingIntervalMs ?? natsLimits.agentProbeMs);
+  reconnectPolicy.setConnected(true);
+  connection.onConnection((isConnected) => reconnectPolicy.setConnected(isConnected));
+  return connection;
 }
 
 type NatsBusDependencies = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & {
@@ -71,6 +90,8 @@ export class NatsBus implements Bus {
   readonly #local: MemoryBus;
   readonly #localEvents = new LocalEvents();
   readonly #receiver: Receiver;
+  readonly #paced: PacedSender;
+  readonly #pacedReceiver: PacedReceiver;
   readonly #requester: Requester;
   readonly #servers: WireServers;
   readonly #events: WireEvents;
@@ -86,13 +107,16 @@ export class NatsBus implements Bus {
   ) {
     const { clock, random, turn, onProblem } = dependencies;
     const nextTransferId = () => `${subjects.instanceId}.${++this.#transfers}`;
-    const receiver = new Receiver(connection, clock, onProblem);
+    this.#pacedReceiver = new PacedReceiver(connection, subjects, clock);
+    const receiver = new Receiver(connection, this.#pacedReceiver, clock, onProblem);
     const subscribeToReplies = (pattern: string) => this.#subscribeToReplies(pattern);
+    const paced = new PacedSender({ connection, subjects, clock, subscribeToReplies });
+    this.#paced = paced;
     this.#local = new MemoryBus(clock);
     this.#receiver = receiver;
-    this.#requester = new Requester({ connection, subjects, clock, turn, nextTransferId, subscribeToReplies });
+    this.#requester = new Requester({ connection, subjects, paced, clock, turn, nextTransferId, subscribeToReplies });
     const home = subjects.role === 'host' ? subjects.home() : undefined;
-    const responder = new Responder({ connection, subjects, turn, nextTransferId, onProblem, home });
+    const responder = new Responder({ connection, subjects, paced, turn, nextTransferId, onProblem, home });
     this.#servers = new WireServers(receiver, subjects, responder);
     if (home) this.#servers.serveHome(home, (subject) => this.#shardHandler(subject) ?? notServedHandler(subject));
     this.#events = new WireEvents(receiver, subjects, this.#localEvents);
@@ -136,7 +160,11 @@ export class NatsBus implements Bus {
         `failed to publish on ${subject}: the event has ${bytes.length} bytes, and NATS allows ${bytesMax}`,
       );
     this.#localEvents.publish(subject, message);
-    this.connection.publish(this.subjects.toWire(subject), bytes);
+    this.#paced.publish(this.subjects.toWire(subject), bytes);
+  }
+
+  hasBacklog(subject: string): boolean {
+    return this.#paced.hasBacklog(this.subjects.toWire(subject));
   }
 
   subscribe(subject: string, handler: EventHandler): Subscription {
@@ -178,6 +206,8 @@ export class NatsBus implements Bus {
   async close(): Promise<void> {
     this.#streams.close();
     this.#requester.close();
+    this.#paced.clear();
+    this.#pacedReceiver.clear();
     await this.connection.close();
   }
 
@@ -189,13 +219,19 @@ export class NatsBus implements Bus {
   #subscribeToReplies(pattern: string): void {
     if (this.#replyPatterns.has(pattern)) return;
     this.#replyPatterns.add(pattern);
-    this.#receiver.subscribe(
-      pattern,
-      ({ kind, fields }) => {
-        if (kind === kinds.answers) this.#requester.handleReplies(parseAnswers(fields), fields[1]);
-      },
-      { noResponder: (wire) => this.#requester.handleNoResponders(wire) },
-    );
+    this.#receiver.subscribe(pattern, (message, wire) => this.#handleReply(message, wire), {
+      noResponder: (wire) => this.#requester.handleNoResponders(wire),
+      onReplyPiece: (request, message) =>
+        this.#requester.handleReplyPiece(request, message && parseAnswers(message.fields)),
+    });
+  }
+
+  #handleReply({ kind, fields }: Envelope, wire: string): void {
+    if (kind === kinds.ack) this.#paced.handleAck(wire, fields);
+    if (kind !== kinds.answers) return;
+    // Each reply shows whether the node's current host accepts paced transfers.
+    if (this.subjects.role === 'agent') this.#paced.setSession(wire, fields[2] === true ? 'host' : undefined);
+    this.#requester.handleReplies(parseAnswers(fields), fields[1]);
   }
 }
 

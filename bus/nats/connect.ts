@@ -5,6 +5,7 @@ import type { Authenticator, NatsConnection } from '@nats-io/nats-core';
 import { connect, credsAuthenticator, nkeyAuthenticator, tokenAuthenticator } from '@nats-io/transport-node';
 import type { BusRandom } from '../ports.js';
 import { natsLimits } from './limits.js';
+import type { ReconnectPolicy } from './reconnect-policy.js';
 
 /** Secrets are passed as values, because the bus reads neither files nor the environment. */
 export type BusCredentials =
@@ -31,6 +32,8 @@ export interface ConnectOptions {
   readonly name: string;
   readonly connectTimeoutMs?: number | undefined;
   readonly pingIntervalMs?: number | undefined;
+  /** An agent's back-off. Without it, attempts follow each other quickly, for a fast failover. */
+  readonly reconnectPolicy?: ReconnectPolicy | undefined;
 }
 
 /** NATS is unreachable or misconfigured. The message is one line that gives the cause and the fix. */
@@ -73,6 +76,7 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
     maxPingOut: 2,
     maxReconnectAttempts: -1,
     reconnectDelayHandler: () => natsLimits.reconnectMs * (1 + random.next()),
+    ...options.reconnectPolicy?.clientOptions(options.connectTimeoutMs),
     ignoreAuthErrorAbort: true, // Keep reconnecting, because passwords are rotated while processes run.
     noAsyncTraces: true,
   }).catch((error: Error) => {
@@ -142,6 +146,12 @@ function authOptions(
 function toUnusableError(error: Error, where: string): BusUnusableError {
   const cause = `${error.name} ${error.message} ${(error.cause as Error | undefined)?.message ?? ''} ${(error as { code?: string }).code ?? ''}`;
   const unusable = (text: string, isRetryable: boolean) => new BusUnusableError(text, isRetryable, error);
+  // NATS closes a connection whose handshake exceeds its timeouts, and so does a link that fails at that moment.
+  if (/authentication timeout|disconnected before secure TLS/i.test(cause))
+    return unusable(
+      `the handshake with NATS at ${where} was interrupted (${error.message}): on a slow link, raise the server's TLS and authorization timeouts`,
+      true,
+    );
   if (/authorization|authentication|nkeys|credentials|seed/i.test(cause))
     return unusable(`NATS at ${where} rejected the credentials: check the user and the password, token or key`, false);
   if (/CERT_NOT_YET_VALID|CERT_HAS_EXPIRED|not yet valid|certificate has expired/.test(cause))

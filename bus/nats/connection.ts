@@ -2,10 +2,12 @@
  * A connection to NATS. It buffers nothing while disconnected and a bounded amount while the server is slow. It
  * reconnects indefinitely, and reports when messages may have been missed.
  */
+import type { Socket } from 'node:net';
 import type { Msg, NatsConnection } from '@nats-io/nats-core';
 import { AskTimeoutError, NoResponderError, type Subscription } from '../bus.js';
 import type { BusClock } from '../ports.js';
 import { natsLimits } from './limits.js';
+import { Liveness } from './liveness.js';
 import { DeniedSubscriptions } from './denied-subscriptions.js';
 import { type RetryingSubscriptionDependencies, RetryingSubscription } from './retrying-subscription.js';
 
@@ -30,13 +32,16 @@ export class Connection {
   readonly #onConnection = new Set<(isConnected: boolean) => void>();
   readonly #onGap = new Set<() => void>();
   readonly #onPublishDenied = new Set<(wire: string) => void>();
+  readonly #liveness: Liveness | undefined;
   readonly #denied: DeniedSubscriptions;
   readonly #subscriptionDependencies: RetryingSubscriptionDependencies;
 
+  /** With `probeMs`, this connection checks its own liveness, and the client's pings must be off. */
   constructor(
     private readonly nats: NatsConnection,
     private readonly clock: BusClock,
     private readonly onProblem: ProblemListener,
+    probeMs?: number,
   ) {
     this.#payloadBytesMax = nats.info?.max_payload ?? natsLimits.payloadBytesMin;
     this.#denied = new DeniedSubscriptions({
@@ -45,6 +50,8 @@ export class Connection {
       onAllowed: (wires) => this.#handleAllowed(wires),
     });
     this.#subscriptionDependencies = { nats, denied: this.#denied, onProblem };
+    this.#liveness = probeMs === undefined ? undefined : createLiveness(nats, clock, probeMs);
+    this.#liveness?.start();
     void this.#watchStatus();
   }
 
@@ -70,6 +77,7 @@ export class Connection {
       return false;
     }
     this.nats.publish(wire, bytes, reply === undefined ? undefined : { reply });
+    this.#liveness?.recordSent();
     this.#sentBytes += bytes.length;
     if (!this.#isProbing && this.#sentBytes - this.#flushedBytes > natsLimits.backlogProbeBytes) this.#probe();
     return true;
@@ -118,18 +126,39 @@ export class Connection {
     });
   }
 
+  /**
+   * Resolves when the data that is queued on the link in either direction has arrived, however long that takes, or when
+   * the connection is lost. If the link is slow, it also waits for the responses to that data.
+   */
+  async waitForQueuedData(): Promise<void> {
+    const startMs = this.clock.monotonic();
+    await this.#flush();
+    if (this.clock.monotonic() - startMs > natsLimits.slowRoundTripMs) await this.#flush();
+  }
+
   /** Flushes published messages, waiting at most `drainMs`, and closes the connection. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     if (this.isConnected) await this.roundTrip(natsLimits.drainMs).catch(() => undefined);
     this.#isClosed = true;
+    this.#liveness?.stop();
     this.#denied.cancelRetry();
     await this.nats.close();
   }
 
   #handle(message: Msg, handler: WireHandler, noResponder?: (wire: string) => void): void {
+    this.#liveness?.recordReceived();
     if (message.headers?.code === 503) noResponder?.(message.subject);
     else handler(message.data, message.subject, message.reply ?? '');
+  }
+
+  async #flush(): Promise<void> {
+    if (!this.isConnected) return;
+    this.#liveness?.recordSent();
+    await this.nats.flush().then(
+      () => this.#liveness?.recordReceived(),
+      () => {}, // A lost connection has no queued data.
+    );
   }
 
   #probe(): void {
@@ -146,7 +175,7 @@ export class Connection {
     for await (const status of this.nats.status()) {
       if (status.type === 'disconnect') this.#setConnected(false);
       else if (status.type === 'reconnect') this.#setConnected(true);
-      else if (status.type === 'staleConnection') destroySocket(this.nats);
+      else if (status.type === 'staleConnection') socketOf(this.nats)?.destroy();
       else if (status.type === 'error') this.#handleError(status.error);
       else if (status.type === 'ldm') this.onProblem(`NATS server ${status.server} is shutting down`);
     }
@@ -157,6 +186,8 @@ export class Connection {
     if (this.#isConnected === isConnected) return;
     this.#isConnected = isConnected;
     this.#flushedBytes = this.#sentBytes;
+    if (this.isConnected) this.#liveness?.start();
+    else this.#liveness?.stop();
     if (!this.#isClosed)
       this.onProblem(isConnected ? 'reconnected to NATS' : 'the connection to NATS was lost; reconnecting');
     for (const listener of this.#onConnection) listener(isConnected);
@@ -184,11 +215,25 @@ function addListener<T>(listeners: Set<T>, listener: T): Subscription {
   return { unsubscribe: () => void listeners.delete(listener) };
 }
 
+function createLiveness(nats: NatsConnection, clock: BusClock, probeMs: number): Liveness {
+  return new Liveness({
+    clock,
+    probeMs,
+    receivedBytes: () => socketOf(nats)?.bytesRead ?? nats.stats().inBytes,
+    ping: async () => nats.flush(),
+    onDead: () => {
+      const socket = socketOf(nats);
+      if (socket) socket.destroy();
+      else nats.reconnect().catch(() => {}); // It rejects only if the connection is closed.
+    },
+  });
+}
+
 /**
- * Forces a stale connection to close. A frozen server reads nothing, and the NATS client would wait forever for its
- * writes to drain before disconnecting.
+ * A stale connection must be closed through its socket. A frozen server reads nothing, and the NATS client would wait
+ * forever for its writes to drain before disconnecting.
  */
-function destroySocket(nats: NatsConnection): void {
-  const { protocol } = nats as unknown as { protocol?: { transport?: { socket?: { destroy(): void } } } };
-  protocol?.transport?.socket?.destroy();
+function socketOf(nats: NatsConnection): Socket | undefined {
+  const { protocol } = nats as unknown as { protocol?: { transport?: { socket?: Socket } } };
+  return protocol?.transport?.socket;
 }

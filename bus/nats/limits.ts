@@ -23,16 +23,29 @@ export const natsLimits = {
   backlogBytesMax: 64 * 1024 * 1024,
   /** The backlog at which a flush is sent to measure the server's progress. */
   backlogProbeBytes: 256 * 1024,
+  /** Larger messages between an agent and a host are paced. This size occupies a 64 kbit/s link for 2 s. */
+  unpacedBytesMax: 16 * 1024,
   /** Requests or replies per message. It is enough to make the overhead per message negligible. */
   batchMax: 256,
   /** Pending requests per process. */
   pendingAsksMax: 100_000,
   connectTimeoutMs: 5_000,
-  /** A server that misses two pings is considered down. Agents ping less often, because there are many of them. */
+  /** The handshake takes five round trips. This allows 3 s for each, and a few lost packets. */
+  agentConnectTimeoutMaxMs: 30_000,
+  /** A server that misses two pings is considered down. Agents use liveness.ts instead. */
   pingIntervalMs: 2_000,
-  agentPingIntervalMs: 5_000,
+  /** How long an agent waits for any response before it pings, and on a fast link for the pong. */
+  agentProbeMs: 5_000,
+  /** How long an agent waits for the pong on the slowest link. */
+  agentSilenceMaxMs: 60_000,
+  /** An agent that sends nothing pings after this much silence. NATS itself pings such a client every two minutes. */
+  agentIdlePingMs: 180_000,
+  /** A round trip to NATS that takes longer indicates a slow or congested link. */
+  slowRoundTripMs: 200,
   /** The delay between reconnection attempts. Random jitter adds up to the same amount again. */
   reconnectMs: 100,
+  /** Agents back off up to this delay, because there are many of them and their links may be metered. */
+  agentReconnectMaxMs: 60_000,
   /**
    * The initial delay before a denied subscription is retried. It doubles each time, because the server logs every
    * denial.
@@ -50,7 +63,7 @@ export const natsLimits = {
    */
   overrunBytesMax: 4 * 1024 * 1024,
   streamOpenMs: 10_000,
-  /** A stream is closed if nothing arrives from the peer for three of these intervals. */
+  /** A stream is closed if nothing arrives from the peer for three of these intervals, or longer on a slow link. */
   keepAliveMs: 5_000,
   streamsMax: 10_000,
 } as const;

@@ -1,11 +1,13 @@
 /**
  * One side of a stream over NATS. Sequence numbers detect lost frames, credits provide flow control, and keep-alive
- * pings detect a dead peer.
+ * pings detect a dead peer. Credits protect the reader's memory. If the peer supports it, acknowledgements protect the
+ * link as well: they keep the bytes in flight within a window that follows its throughput (send-window.ts).
  */
 import { decodeError, encodeError } from '../error-record.js';
 import type { BusClock, BusTimer } from '../ports.js';
 import type { BusStream, StreamFrame } from '../stream.js';
 import { natsLimits } from './limits.js';
+import { SendWindow } from './send-window.js';
 import { type Envelope, encodeEnvelope, isNumber, kinds } from './wire.js';
 
 export interface StreamWire {
@@ -16,6 +18,9 @@ export interface StreamWire {
   readonly onClosed: () => void;
 }
 
+/** On a slow link, TCP can stall for this many round trips while it recovers lost packets. */
+const STALL_ROUND_TRIPS = 20;
+
 export class NatsStream implements BusStream {
   readonly closed: Promise<Error | undefined>;
   #resolveClosed!: (error: Error | undefined) => void;
@@ -23,6 +28,11 @@ export class NatsStream implements BusStream {
   #error: Error | undefined;
   #credit: number = natsLimits.windowBytes;
   #writers: (() => void)[] = [];
+  /** Absent if the peer is of a release that sends no acknowledgements. */
+  #window: SendWindow | undefined;
+  /** Written data that waits for room in the window. */
+  #outgoing: StreamFrame[] = [];
+  #openingMs = 0;
   #incoming: StreamFrame[] = [];
   #incomingBytes = 0;
   #consumedBytes = 0;
@@ -47,14 +57,17 @@ export class NatsStream implements BusStream {
       if (this.#isClosed) throw this.#error ?? new Error('the stream is closed');
       const part = data.subarray(at, at + size);
       this.#credit -= part.length;
-      this.#send(kinds.data, channel, part);
-      if (this.#credit <= 0) await new Promise<void>((resolve) => this.#writers.push(resolve));
+      this.#outgoing.push({ channel, data: part });
+      this.#sendOutgoing();
+      if (!this.#isWritable()) await new Promise<void>((resolve) => this.#writers.push(resolve));
     }
     if (this.#isClosed && this.#error) throw this.#error;
   }
 
   end(channel: number): void {
-    if (!this.#isClosed) this.#send(kinds.data, channel, new Uint8Array());
+    if (this.#isClosed) return;
+    this.#outgoing.push({ channel, data: new Uint8Array() });
+    this.#sendOutgoing();
   }
 
   get frames(): AsyncIterable<StreamFrame> {
@@ -68,23 +81,28 @@ export class NatsStream implements BusStream {
 
   close(error?: Error): void {
     if (this.#isClosed) return;
+    for (const { channel, data } of this.#outgoing.splice(0)) this.#send(kinds.data, channel, data);
     this.#send(kinds.close, error ? encodeError(error) : undefined);
     this.fail(error);
   }
 
-  /** Notifies the opener that the stream was accepted. */
-  accept(): void {
-    this.#send(kinds.accept);
+  /** Notifies the opener that the stream was accepted. `isPaced` is whether the opener sends acknowledgements. */
+  accept(isPaced: boolean): void {
+    if (isPaced) this.#window = new SendWindow(this.wire.clock, natsLimits.windowBytes);
+    this.#send(kinds.accept, isPaced);
   }
 
   /** Handles a frame from the peer. Throws MalformedMessageError. */
-  receive({ kind, fields: [number, first, second] }: Envelope): void {
+  receive({ kind, fields: [number, first, second, wantsAck] }: Envelope): void {
     if (this.#isClosed) return;
     this.#lastReceivedMs = this.wire.clock.monotonic();
     if (number !== this.#received) return this.close(new Error('stream frames were lost on the bus'));
     this.#received++;
+    if (kind === kinds.data && wantsAck === true) this.#send(kinds.ack);
     if (kind === kinds.data && isNumber(first) && second instanceof Uint8Array) this.#enqueue(first, second);
     else if (kind === kinds.credit && isNumber(first)) this.#addCredit(first);
+    else if (kind === kinds.ack) this.#handleAck();
+    else if (kind === kinds.accept && first === true) this.#handleAccepted();
     else if (kind === kinds.close) this.fail(first === undefined || first === null ? undefined : decodeError(first));
   }
 
@@ -93,6 +111,7 @@ export class NatsStream implements BusStream {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#error = error;
+    this.#outgoing = [];
     this.#timer?.cancel();
     this.#reader?.();
     this.#releaseWriters();
@@ -103,6 +122,33 @@ export class NatsStream implements BusStream {
   #send(kind: number, ...fields: readonly unknown[]): void {
     this.#lastSentMs = this.wire.clock.monotonic();
     if (!this.wire.send(encodeEnvelope(kind, this.#sent++, ...fields))) this.fail(new Error('the bus is unavailable'));
+  }
+
+  #isWritable(): boolean {
+    return this.#isClosed || (this.#credit > 0 && this.#outgoing.length === 0);
+  }
+
+  #sendOutgoing(): void {
+    const window = this.#window;
+    while (this.#outgoing[0] && !window?.isFull) {
+      const { channel, data } = this.#outgoing[0];
+      const part = data.subarray(0, window?.pieceBytes);
+      if (part.length === data.length) this.#outgoing.shift();
+      else this.#outgoing[0] = { channel, data: data.subarray(part.length) };
+      this.#send(kinds.data, channel, part, window?.recordSent(part.length) ?? false);
+    }
+  }
+
+  #handleAccepted(): void {
+    if (this.#window) return;
+    this.#window = new SendWindow(this.wire.clock, natsLimits.windowBytes);
+    this.#openingMs = this.#lastReceivedMs - this.#lastSentMs;
+  }
+
+  #handleAck(): void {
+    this.#window?.recordAck();
+    this.#sendOutgoing();
+    if (this.#isWritable()) this.#releaseWriters();
   }
 
   #enqueue(channel: number, data: Uint8Array): void {
@@ -116,7 +162,7 @@ export class NatsStream implements BusStream {
 
   #addCredit(bytes: number): void {
     this.#credit += bytes;
-    if (this.#credit > 0) this.#releaseWriters();
+    if (this.#isWritable()) this.#releaseWriters();
   }
 
   async #next(): Promise<IteratorResult<StreamFrame>> {
@@ -146,7 +192,9 @@ export class NatsStream implements BusStream {
   #scheduleKeepAlive(): void {
     this.#timer = this.wire.clock.after(natsLimits.keepAliveMs, () => {
       const nowMs = this.wire.clock.monotonic();
-      if (nowMs - this.#lastReceivedMs > 3 * natsLimits.keepAliveMs)
+      const roundTripMs = this.#window?.roundTripMs ?? this.#openingMs;
+      const stallMs = Math.min(natsLimits.agentSilenceMaxMs, STALL_ROUND_TRIPS * roundTripMs);
+      if (nowMs - this.#lastReceivedMs > 3 * natsLimits.keepAliveMs + stallMs)
         return this.close(new Error('the remote side of the stream is gone'));
       if (nowMs - this.#lastSentMs >= natsLimits.keepAliveMs / 2) this.#send(kinds.ping);
       if (!this.#isClosed) this.#scheduleKeepAlive();

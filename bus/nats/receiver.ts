@@ -5,7 +5,8 @@
 import type { BusClock } from '../ports.js';
 import { ChunkAssembler } from './chunks.js';
 import type { Connection, WireSubscription } from './connection.js';
-import { parseChunk, type Envelope, kinds, decodeEnvelope } from './wire.js';
+import type { PacedReceiver } from './paced-receiver.js';
+import { parseChunk, parsePiece, type Envelope, kinds, decodeEnvelope } from './wire.js';
 
 export type EnvelopeHandler = (message: Envelope, wire: string, reply: string, elapsedMs: number) => void;
 
@@ -13,6 +14,8 @@ export interface SubscribeOptions {
   readonly queue?: string;
   /** Called when a message that named this subject for replies had no subscribers. */
   readonly noResponder?: (wire: string) => void;
+  /** Called for each piece of a paced reply, with the complete message after the last one. */
+  readonly onReplyPiece?: (request: number, message: Envelope | undefined) => void;
 }
 
 const reportIntervalMs = 1_000;
@@ -24,6 +27,7 @@ export class Receiver {
 
   constructor(
     private readonly connection: Connection,
+    private readonly paced: PacedReceiver,
     private readonly clock: BusClock,
     private readonly onProblem: (message: string) => void,
   ) {
@@ -41,7 +45,13 @@ export class Receiver {
       pattern,
       (bytes, wire, reply) => {
         try {
-          this.#open(bytes, wire, reply, handler);
+          const message = decodeEnvelope(bytes);
+          if (message.kind !== kinds.piece) return this.#open(message, wire, reply, handler);
+          const piece = parsePiece(message.fields);
+          const complete = this.paced.add(pattern, wire, piece);
+          const whole = complete && decodeEnvelope(complete);
+          if (piece.request > 0) options.onReplyPiece?.(piece.request, whole);
+          else if (whole) handler(whole, wire, reply, 0);
         } catch (error) {
           this.#handleFailure(wire, error as Error);
         }
@@ -50,8 +60,7 @@ export class Receiver {
     );
   }
 
-  #open(bytes: Uint8Array, wire: string, reply: string, handler: EnvelopeHandler): void {
-    const message = decodeEnvelope(bytes);
+  #open(message: Envelope, wire: string, reply: string, handler: EnvelopeHandler): void {
     if (message.kind !== kinds.chunk) return handler(message, wire, reply, 0);
     const whole = this.#assembler.add(`${wire} ${reply}`, parseChunk(message.fields));
     if (whole) handler(decodeEnvelope(whole.message), wire, reply, whole.elapsedMs);

@@ -17,6 +17,8 @@ import { splitIntoChunks } from './chunks.js';
 import type { Connection } from './connection.js';
 import { HomeCache } from './home-cache.js';
 import { natsLimits } from './limits.js';
+import type { Transfer } from './paced-link.js';
+import type { PacedSender } from './paced-sender.js';
 import { packMessages, TurnBatches } from './turn-batches.js';
 import { type AnswerRecord, toAskRecord, encodeAsks } from './wire.js';
 import type { WireSubjects } from './wire-subjects.js';
@@ -32,12 +34,16 @@ interface PendingRequest {
   /** The home subject to which the request was sent, if it was not sent to the shard's subject. */
   home: string | undefined;
   number: number;
+  /** Whether the request or its reply is a paced transfer. */
+  isPaced: boolean;
+  upload: Transfer | undefined;
   isDone: boolean;
 }
 
 export interface RequesterDependencies {
   readonly connection: Connection;
   readonly subjects: WireSubjects;
+  readonly paced: PacedSender;
   readonly clock: BusClock;
   readonly turn: BusTurn;
   readonly nextTransferId: () => string;
@@ -51,14 +57,17 @@ export class Requester {
   readonly #homes = new HomeCache();
   #lastNumber = 0;
   #pendingCount = 0;
+  #connections = 0;
+  #replyPieces = 0;
 
   constructor(private readonly dependencies: RequesterDependencies) {
     this.#batches = new TurnBatches(dependencies.turn, natsLimits.batchMax, (subject, batch) =>
       this.#flush(subject, batch),
     );
-    dependencies.connection.onConnection(
-      (isConnected) => isConnected || this.#failAll('the connection to NATS was lost'),
-    );
+    dependencies.connection.onConnection((isConnected) => {
+      if (isConnected) this.#connections++;
+      else this.#failAll('the connection to NATS was lost');
+    });
     dependencies.connection.onPublishDenied((wire) => this.#handleDenied(wire));
   }
 
@@ -110,6 +119,17 @@ export class Requester {
     }
   }
 
+  /** Handles a piece of a paced reply. `records` is the reply, once it is complete. */
+  handleReplyPiece(number: number, records: readonly AnswerRecord[] = []): void {
+    this.#replyPieces++;
+    const request = this.#sent.get(number);
+    if (request) request.isPaced = true;
+    this.handleReplies(
+      records.map(([, ...outcome]) => [number, ...outcome]),
+      undefined,
+    );
+  }
+
   /**
    * Handles a "no responders" status. The last token of the reply subject, `<first>-<count>`, identifies the affected
    * requests.
@@ -145,14 +165,40 @@ export class Requester {
       timer: undefined,
       home,
       number: 0,
+      isPaced: false,
+      upload: undefined,
       isDone: false,
     };
-    request.timer = clock.after(waitMs, () => {
-      this.#homes.delete(subject);
-      this.#deliver(request, rejection(new AskTimeoutError(`${ask.method} request to ${ask.address} timed out`)));
-    });
+    if (subjects.role === 'agent') this.#expireWithoutProgress(request, waitMs);
+    else request.timer = clock.after(waitMs, () => this.#expire(request));
     this.#pendingCount++;
     this.#batches.add(home ?? subject, request);
+  }
+
+  #expire(request: PendingRequest): void {
+    const { subject, ask } = request;
+    this.#homes.delete(subject);
+    // The node may have moved to a host that ignores paced transfers.
+    if (request.upload) this.dependencies.paced.setSession(request.upload.wire, undefined);
+    this.#deliver(request, rejection(new AskTimeoutError(`${ask.method} request to ${ask.address} timed out`)));
+  }
+
+  /**
+   * An agent's request does not expire while its reply may be queued on the link, or while it is one of the paced
+   * transfers and these advance. Other traffic does not extend it, so a dead host is still noticed.
+   */
+  #expireWithoutProgress(request: PendingRequest, waitMs: number): void {
+    const { clock, connection, paced } = this.dependencies;
+    const progress = () => this.#replyPieces + paced.ackedPieces;
+    const before = progress();
+    const hasProgressed = () => request.isPaced && progress() !== before;
+    const check = async () => {
+      if (!hasProgressed()) await connection.waitForQueuedData();
+      if (request.isDone) return;
+      if (hasProgressed()) this.#expireWithoutProgress(request, waitMs);
+      else this.#expire(request);
+    };
+    request.timer = clock.after(waitMs, () => void check());
   }
 
   #flush(destination: string, batch: readonly PendingRequest[]): void {
@@ -163,19 +209,25 @@ export class Requester {
       this.#sent.set(request.number, request);
     }
     const isHome = batch[0]?.home !== undefined;
+    const { connection, subjects, paced } = this.dependencies;
+    const session = subjects.role === 'agent' ? `${subjects.instanceId}.${this.#connections}` : undefined;
+    const isPaced = session !== undefined && paced.accepts(subjects.toWire(destination));
     const encode = (some: readonly PendingRequest[]) =>
       encodeAsks(
         some.map(({ number, ask, sinceMs }) => toAskRecord(number, ask, ask.budgetMs - (nowMs - sinceMs))),
         isHome ? some.map(({ subject }) => subject) : undefined,
+        session,
       );
-    for (const { items, bytes } of packMessages(requests, this.dependencies.connection.payloadBytesMax, encode))
-      this.#send(destination, items, bytes);
+    const bytesMax = isPaced ? natsLimits.unpacedBytesMax : connection.payloadBytesMax;
+    for (const { items, bytes } of packMessages(requests, bytesMax, encode))
+      this.#send(destination, items, bytes, isPaced && bytes.length > bytesMax);
   }
 
-  #send(subject: string, requests: readonly PendingRequest[], message: Buffer): void {
+  #send(subject: string, requests: readonly PendingRequest[], message: Buffer, isPaced: boolean): void {
     const { connection, subjects, nextTransferId } = this.dependencies;
     const reply = `${subjects.replyBase(subject)}.${requests[0]!.number}-${requests.length}`;
     try {
+      if (isPaced) return this.#upload(requests[0]!, message, reply);
       const pieces = splitIntoChunks(message, connection.payloadBytesMax, nextTransferId);
       if (pieces.length > 1 && subject.startsWith('queue.'))
         throw new MessageTooLargeError(
@@ -188,11 +240,20 @@ export class Requester {
     }
   }
 
+  /** Throws MessageTooLargeError or NoResponderError. */
+  #upload(request: PendingRequest, message: Buffer, reply: string): void {
+    const { paced, subjects } = this.dependencies;
+    request.isPaced = true;
+    request.upload = paced.send(subjects.toWire(request.subject), message, { reply });
+    if (!request.upload) throw new NoResponderError('NATS is unavailable or too slow');
+  }
+
   #deliver(request: PendingRequest, reply: GatherReply): void {
     if (request.isDone || (request.home !== undefined && isRedirectable(reply) && this.#resendToShard(request))) return;
     if (!request.onReply(reply)) return;
     request.isDone = true;
     request.timer?.cancel();
+    if (request.upload) this.dependencies.paced.cancel(request.upload);
     this.#sent.delete(request.number);
     this.#pendingCount--;
   }

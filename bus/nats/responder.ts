@@ -2,7 +2,7 @@
  * The server side of request/reply. It validates incoming requests and calls their handlers. Replies to the same
  * requester in one event-loop turn are sent as one message.
  */
-import { type AskHandler, MessageTooLargeError } from '../bus.js';
+import { type AskHandler, MessageTooLargeError, NoResponderError } from '../bus.js';
 import { MalformedMessageError } from '../codec.js';
 import { encodeError } from '../error-record.js';
 import { callHandler } from '../local-gather.js';
@@ -10,6 +10,7 @@ import type { BusTurn } from '../ports.js';
 import { splitIntoChunks } from './chunks.js';
 import type { Connection } from './connection.js';
 import { natsLimits } from './limits.js';
+import type { PacedSender } from './paced-sender.js';
 import { packMessages, TurnBatches } from './turn-batches.js';
 import { type AnswerRecord, parseAsk, encodeEnvelope, kinds } from './wire.js';
 import type { WireSubjects } from './wire-subjects.js';
@@ -17,6 +18,7 @@ import type { WireSubjects } from './wire-subjects.js';
 export interface ResponderDependencies {
   readonly connection: Connection;
   readonly subjects: WireSubjects;
+  readonly paced: PacedSender;
   readonly turn: BusTurn;
   readonly nextTransferId: () => string;
   readonly onProblem: (message: string) => void;
@@ -32,6 +34,13 @@ export class Responder {
 
   constructor(private readonly dependencies: ResponderDependencies) {
     this.#answers = new TurnBatches(dependencies.turn, natsLimits.batchMax, (to, batch) => this.#send(to, batch));
+  }
+
+  /** Records whether the agent that sent a batch accepts paced transfers. Ignores the batches of other roles. */
+  recordSession(wire: string, reply: string, session: unknown): void {
+    const { subjects, paced } = this.dependencies;
+    if (subjects.role === 'agent' || subjects.linkOf(reply) === undefined || !subjects.mayReply(wire, reply)) return;
+    paced.setSession(reply, typeof session === 'string' && session.length <= 64 ? session : undefined);
   }
 
   /**
@@ -62,23 +71,36 @@ export class Responder {
   }
 
   #send(to: string, answers: readonly AnswerRecord[]): void {
-    const { connection, nextTransferId, home } = this.dependencies;
-    const encode = (some: readonly AnswerRecord[]) => encodeEnvelope(kinds.answers, some, home);
+    const { connection, subjects, paced, nextTransferId, home } = this.dependencies;
+    const isPaced = subjects.role !== 'agent' && paced.accepts(to);
+    // The last field tells an agent that this process accepts paced transfers too.
+    const encode = (some: readonly AnswerRecord[]) =>
+      isPaced ? encodeEnvelope(kinds.answers, some, null, true) : encodeEnvelope(kinds.answers, some, home);
+    const bytesMax = isPaced ? natsLimits.unpacedBytesMax : connection.payloadBytesMax;
     let messages: readonly { readonly items: readonly AnswerRecord[]; readonly bytes: Buffer }[];
     try {
-      messages = packMessages(answers, connection.payloadBytesMax, encode);
+      messages = packMessages(answers, bytesMax, encode);
     } catch (error) {
       this.#handleSendFailure(to, answers, error as Error);
       return;
     }
     for (const { items, bytes } of messages) {
       try {
-        for (const piece of splitIntoChunks(bytes, connection.payloadBytesMax, nextTransferId))
-          connection.publish(to, piece);
+        if (isPaced && bytes.length > bytesMax) this.#sendPaced(to, items[0]!);
+        else
+          for (const piece of splitIntoChunks(bytes, connection.payloadBytesMax, nextTransferId))
+            connection.publish(to, piece);
       } catch (error) {
         this.#handleSendFailure(to, items, error as Error);
       }
     }
+  }
+
+  /** The request's number travels outside the message, so that the reply to a retry has the same digest. */
+  #sendPaced(to: string, [request, isRejection, value]: AnswerRecord): void {
+    const message = encodeEnvelope(kinds.answers, [[0, isRejection, value]]);
+    if (!this.dependencies.paced.send(to, message, { request }))
+      throw new NoResponderError('too much data is waiting to be sent to nodes');
   }
 
   /** Retries a failed batch one reply at a time. A reply that still cannot be sent is replaced by an error. */
@@ -89,7 +111,9 @@ export class Responder {
     }
     this.dependencies.onProblem(`failed to send a reply: ${error.message}`);
     const reason =
-      error instanceof MessageTooLargeError ? error : new Error(`failed to encode the reply: ${error.message}`);
+      error instanceof MessageTooLargeError || error instanceof NoResponderError
+        ? error
+        : new Error(`failed to encode the reply: ${error.message}`);
     for (const [number] of answers)
       this.dependencies.connection.publish(to, encodeEnvelope(kinds.answers, [[number, 1, encodeError(reason)]]));
   }

@@ -52,6 +52,7 @@ export class WireServers {
       this.subjects.toWire(subject),
       ({ kind, fields }, wire, reply, elapsedMs) => {
         if (kind !== kinds.asks) return;
+        this.responder.recordSession(wire, reply, fields[2]);
         // Requests that were in flight when the last handler was removed get an error that makes them retry.
         const handlers = served.handlers.length > 0 ? served.handlers : [notServedHandler(subject)];
         for (const handler of handlers) this.responder.handleRequests(() => handler, fields[0], wire, reply, elapsedMs);

@@ -59,7 +59,7 @@ export class NatsStreams {
       };
       this.#openings.set(inbound, { stream, settle });
       void stream.closed.then((error) => settle(error ?? new NoResponderError(`${subject} closed the stream`)));
-      if (!connection.publish(outbound, encodeEnvelope(kinds.open, open), inbound))
+      if (!connection.publish(outbound, encodeEnvelope(kinds.open, open, true), inbound))
         stream.fail(new NoResponderError('NATS is unavailable'));
     });
   }
@@ -81,7 +81,7 @@ export class NatsStreams {
           served.open--;
           drainIfIdle();
         });
-        stream.accept();
+        stream.accept(message.fields[1] === true);
         handler(message.fields[0], stream);
       },
       { noResponder: (wire) => this.#handleNoResponders(wire) },

@@ -84,6 +84,20 @@ export class WireSubjects {
     return reply.startsWith(`${this.#prefix}reply.`);
   }
 
+  /** The subject on which this process receives the acknowledgements of its paced transfers on `wire`. */
+  ackSubject(wire: string): string {
+    return `${this.replyBase(this.fromWire(wire))}.p`;
+  }
+
+  /**
+   * Returns the node's token if `wire` crosses the node's link from this process: an agent's `up.<node>`, or another
+   * role's `down.<node>`.
+   */
+  linkOf(wire: string): string | undefined {
+    const direction = this.identity.role === 'agent' ? 'up.' : 'down.';
+    return wire.startsWith(direction, this.#prefix.length) ? nodeOf(wire) : undefined;
+  }
+
   /** The subject for frames from a stream's opener to its server. */
   streamToServer(subject: string, id: string): string {
     return `${this.#prefix}${subject}.${this.#self}.${id}`;
@@ -120,6 +134,9 @@ export class WireSubjects {
 }
 
 export const selfToken = ({ role, name }: BusIdentity): string => `${role}.${nodeToken(name)}`;
+
+/** Returns the node's token in a wire subject under `up.<node>` or `down.<node>`. */
+export const nodeOf = (wire: string): string => wire.split('.', 3)[2] ?? '';
 
 function backSubject(subject: string): string {
   const [first, ...rest] = subject.split('.');

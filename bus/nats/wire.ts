@@ -21,6 +21,8 @@ export const kinds = {
   credit: 8,
   close: 9,
   ping: 10,
+  piece: 11,
+  ack: 12,
 } as const;
 
 /**
@@ -28,9 +30,14 @@ export const kinds = {
  * reply. The message is sent as JSON text if possible, because V8 parses API objects twice as fast as msgpackr.
  */
 export type AskRecord = readonly [number, string, string, string, unknown, number, 0 | 1, 0 | 1];
-/** Encodes a request batch. One for a home subject also lists each request's shard subject (home-cache.ts). */
-export const encodeAsks = (records: readonly AskRecord[], subjects?: readonly string[]): Buffer =>
-  subjects ? encodeEnvelope(kinds.asks, records, subjects) : encodeEnvelope(kinds.asks, records);
+/**
+ * Encodes a request batch. One for a home subject also lists each request's shard subject (home-cache.ts). One from an
+ * agent names its session, which announces that it accepts paced transfers (paced-sender.ts).
+ */
+export function encodeAsks(records: readonly AskRecord[], subjects?: readonly string[], session?: string): Buffer {
+  if (session !== undefined) return encodeEnvelope(kinds.asks, records, null, session);
+  return subjects ? encodeEnvelope(kinds.asks, records, subjects) : encodeEnvelope(kinds.asks, records);
+}
 
 /** `[number, 0, answer]` or `[number, 1, error]`. */
 export type AnswerRecord = readonly [number, 0, unknown] | readonly [number, 1, ErrorRecord];
@@ -40,6 +47,20 @@ export interface Chunk {
   readonly index: number;
   readonly count: number;
   readonly bytes: Uint8Array;
+}
+
+/** A part of a paced transfer. An empty one announces the transfer, or requests an acknowledgement. */
+export interface Piece {
+  readonly transfer: number;
+  readonly offset: number;
+  readonly totalBytes: number;
+  readonly bytes: Uint8Array;
+  /** The wire subject for acknowledgements. It also identifies the sender. */
+  readonly ackTo: string;
+  /** Identifies the message's content, so that an interrupted transfer can be resumed. */
+  readonly digest: string;
+  /** The number of the request that the message answers, or 0. */
+  readonly request: number;
 }
 
 export interface Envelope {
@@ -120,5 +141,30 @@ export function parseChunk([transfer, index, count, bytes]: readonly unknown[]):
     throw new MalformedMessageError('malformed chunk');
   return { transfer, index, count, bytes };
 }
+
+export const encodePiece = ({ transfer, offset, totalBytes, bytes, ackTo, digest, request }: Piece): Buffer =>
+  encodeEnvelope(kinds.piece, transfer, offset, totalBytes, bytes, ackTo, digest, request);
+
+/** Throws MalformedMessageError. */
+export function parsePiece([transfer, offset, totalBytes, bytes, ackTo, digest, request]: readonly unknown[]): Piece {
+  if (
+    !isCount(transfer) ||
+    !isCount(offset) ||
+    !isCount(totalBytes) ||
+    !isCount(request) ||
+    !(bytes instanceof Uint8Array) ||
+    totalBytes > natsLimits.messageBytesMax ||
+    offset + bytes.length > totalBytes ||
+    typeof digest !== 'string' ||
+    digest.length > 64 ||
+    // The subject goes into a protocol line, and NATS disconnects a client whose line is malformed or too long.
+    typeof ackTo !== 'string' ||
+    !/^[!-~]{1,1024}$/.test(ackTo)
+  )
+    throw new MalformedMessageError('malformed piece');
+  return { transfer, offset, totalBytes, bytes, ackTo, digest, request };
+}
+
+const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 
 export const isNumber = (value: unknown): value is number => typeof value === 'number' && Number.isFinite(value);

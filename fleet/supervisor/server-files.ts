@@ -10,6 +10,9 @@ import { hostIn } from '../state/url-host.js';
 /** Each server has its own copy of the machine's certificates in its directory. */
 export const tlsFiles = { ca: 'ca.crt', certificate: 'machine.crt', key: 'machine.key' } as const;
 
+/** NATS allows 2 s by default, which is less than one round trip of some satellite links. */
+const HANDSHAKE_SECONDS = 30;
+
 interface KnownMember extends Member {
   readonly busKey: string;
   readonly storeHash?: string | undefined;
@@ -45,7 +48,8 @@ export function natsConfig(fleet: Fleet, machines: readonly MachineRecord[], dir
   return `server_name: ${JSON.stringify(fleet.machine)}
 listen: "0.0.0.0:${ports.nats}"
 client_advertise: "${hostIn(address)}:${ports.nats}"
-${tls()}
+${tls(`, timeout: ${HANDSHAKE_SECONDS}`)}
+authorization { timeout: ${HANDSHAKE_SECONDS} }
 max_payload: 1MB
 max_pending: 64MB
 write_deadline: "10s"

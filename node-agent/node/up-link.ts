@@ -25,7 +25,8 @@ export class UpLink {
 
   /**
    * Throws StatusError, NoResponderError or AskTimeoutError. If no host serves this node yet, publishes a hello so that
-   * the next attempt finds one.
+   * the next attempt finds one. Over NATS, `budgetMs` limits the time without progress, so a large message on a slow link
+   * may take longer.
    */
   async ask<M extends keyof NodeUpProtocol>(
     method: M,

@@ -2,6 +2,7 @@
  * Connects a process to NATS and Redis. If a server is unavailable, it reports that and retries; invalid settings fail
  * immediately.
  */
+import { ReconnectPolicy } from '../../bus/nats/reconnect-policy.js';
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import { connectNatsBus, type NatsBus } from '../../bus/nats-bus.js';
 import { sleep } from '../../runtime/process/clock.js';
@@ -22,8 +23,21 @@ export function openBus(options: ClusterOptions, identity: BusIdentity, ports: P
   if (options.store) storeSettings(options); // Validate now, not after waiting for NATS.
   const { clock, random, turn } = ports;
   const onProblem = createBusErrorReporter(options.cluster, identity, ports);
-  return retryUntilAvailable(ports, () =>
-    connectNatsBus({ ...settings, cluster: options.cluster, identity, clock, random, turn, onProblem }),
+  const reconnectPolicy = identity.role === 'agent' ? new ReconnectPolicy(clock, random) : undefined;
+  return retryUntilAvailable(
+    ports,
+    () =>
+      connectNatsBus({
+        ...settings,
+        cluster: options.cluster,
+        identity,
+        clock,
+        random,
+        turn,
+        onProblem,
+        reconnectPolicy,
+      }),
+    reconnectPolicy,
   );
 }
 
@@ -62,7 +76,11 @@ const isTransient = (error: unknown): boolean =>
   (error instanceof StoreUnavailableError || error instanceof UnknownOutcomeError);
 
 /** Retries `open` for as long as it fails with a transient error. */
-export async function retryUntilAvailable<T>({ clock, progress }: ProcessPorts, open: () => Promise<T>): Promise<T> {
+export async function retryUntilAvailable<T>(
+  { clock, progress }: ProcessPorts,
+  open: () => Promise<T>,
+  backOff?: { readonly intervalMs: number },
+): Promise<T> {
   let reportedMs = Number.NEGATIVE_INFINITY;
   for (;;) {
     try {
@@ -74,6 +92,6 @@ export async function retryUntilAvailable<T>({ clock, progress }: ProcessPorts, 
         reportedMs = clock.monotonic();
       }
     }
-    await sleep(clock, retryEveryMs);
+    await sleep(clock, Math.max(retryEveryMs, backOff?.intervalMs ?? 0));
   }
 }
