@@ -94,7 +94,7 @@ export interface Bus {
   serveGather(subject: string, handler: AskHandler): Subscription;
 
   /**
-   * Publishes an event. Delivery is at most once, and ordered per publisher and subscriber. If the message is too large
+   * Publishes an event. Delivery is at most once, and ordered per publisher and subject. If the message is too large
    * for the bus, the result of `smaller` is sent instead; without `smaller`, throws MessageTooLargeError.
    */
   publish(subject: string, message: unknown, smaller?: () => unknown): void;
