@@ -67,6 +67,7 @@ export class PodFeed {
 
   /** Whether an agent at this revision has missed a message. */
   hasGapAt(revision: number, storeGeneration: number): boolean {
+    if (this.self.bus.hasBacklog?.(nodeDownSubject(this.self.name))) return false; // It is still receiving.
     return !this.hasSentSnapshot || this.#generation !== storeGeneration || this.#position.hasGapAt(revision);
   }
 

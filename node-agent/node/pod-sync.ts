@@ -28,6 +28,9 @@ export interface PodSyncDependencies {
   readonly registration: Registration;
 }
 
+/** Bounds `#earlyChanges`. Beyond it, the next heartbeat requests a snapshot. */
+const EARLY_CHANGES_MAX = 64;
+
 export class PodSync {
   /** The newest store generation seen in any message. */
   #seenGeneration = 0;
@@ -36,6 +39,8 @@ export class PodSync {
   #isReportingAll = false;
   /** The number of report batches sent so far. */
   #reports = 0;
+  /** Changes that may have overtaken the response to a registration, which travels in pieces if it is large. */
+  readonly #earlyChanges: ChangedPods[] = [];
 
   constructor(private readonly deps: PodSyncDependencies) {}
 
@@ -49,10 +54,12 @@ export class PodSync {
    * again before any is stopped. `isAnswer` is true for the response to a registration.
    */
   replace(desired: DesiredPods, isAnswer = false): void {
+    const earlyChanges = this.#earlyChanges.splice(0);
     const obey = () => {
       const verdict = this.deps.desired.replace(desired);
       if (isAnswer || verdict.kind === 'obey') this.#markSynced();
       this.#apply(verdict);
+      for (const changed of earlyChanges) if (changed.after === this.deps.desired.revision) this.change(changed);
     };
     const generation = desired.storeGeneration;
     this.#seenGeneration = Math.max(this.#seenGeneration, generation);
@@ -68,8 +75,9 @@ export class PodSync {
 
   change(changed: ChangedPods): void {
     const verdict = this.deps.desired.change(changed);
-    if (verdict.kind === 'gap') void this.deps.registration.sendHeartbeat();
-    else this.#apply(verdict);
+    if (verdict.kind !== 'gap') return this.#apply(verdict);
+    if (this.#earlyChanges.push(changed) > EARLY_CHANGES_MAX) this.#earlyChanges.shift();
+    void this.deps.registration.sendHeartbeat();
   }
 
   async report(message: { reports: PodReport[] }): Promise<{ outcomes: ReportOutcome[] }> {

@@ -34,6 +34,7 @@ export class FeedRepair {
 
   /** Handles the position that a node reported in its heartbeat. */
   handleHeartbeat(node: string, position: string): void {
+    if (this.bus.hasBacklog?.(nodeDownSubject(node))) return; // The snapshot may still be crossing a slow link.
     if (position === INITIAL_POSITION && !this.#isCollecting) {
       // A new agent has nothing in flight, so it is served at once. Others in the same second are collected.
       this.#send(node, position);

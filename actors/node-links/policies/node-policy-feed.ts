@@ -50,7 +50,7 @@ export class NodePolicyFeed {
   handleHeartbeat(position: string): void {
     if (this.hasSentSnapshot && !this.#position.hasGapAt(position)) return;
     this.reader = position;
-    if (this.hasSentSnapshot) this.#resend();
+    if (this.hasSentSnapshot && !this.bus.hasBacklog?.(nodeDownSubject(this.node))) this.#resend();
   }
 
   /** Sends what has changed. `rules` is undefined if they are unchanged; set members may still have changed. */
