@@ -51,6 +51,11 @@ export class PacedLink {
     this.#window = new SendWindow(dependencies.clock, WINDOW_BYTES_MAX);
   }
 
+  /** Whether the link is so fast that pacing gains nothing. */
+  get isFast(): boolean {
+    return this.#window.isFullyOpen;
+  }
+
   add(transfer: Transfer): void {
     this.transfers.set(transfer.id, transfer);
     if (this.transfers.size === 1) this.#probeLater(PROBES_MAX);

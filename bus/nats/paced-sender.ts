@@ -29,9 +29,12 @@ const LINK_TRANSFERS_MAX = 1_024;
 /** A fast link delivers an event well within this time. */
 const BACKLOG_MS = 500;
 
+/** A link that has proved fast is not paced for this long. It may then have become slow, so it is measured again. */
+const FAST_MS = 10_000;
+
 export class PacedSender {
   /** Both are keyed by the node's token. A link exists only while it has transfers. */
-  readonly #sessions = new Map<string, string>();
+  readonly #sessions = new Map<string, { readonly id: string; fastUntilMs: number }>();
   readonly #links = new Map<string, PacedLink>();
   /** The waiting messages by digest. */
   readonly #messages = new Map<string, { readonly message: Buffer; transfers: number }>();
@@ -54,16 +57,23 @@ export class PacedSender {
    */
   setSession(wire: string, session: string | undefined): void {
     const node = nodeOf(wire);
-    if (this.#sessions.get(node) === session) return;
+    if (this.#sessions.get(node)?.id === session) return;
     this.#links.get(node)?.clear();
     this.#sessions.delete(node);
-    if (session !== undefined) this.#sessions.set(node, session);
+    if (session !== undefined) this.#sessions.set(node, { id: session, fastUntilMs: Number.NEGATIVE_INFINITY });
     if (this.#sessions.size > SESSIONS_MAX) this.#sessions.delete(this.#sessions.keys().next().value!);
   }
 
+  /** Whether the peer on the other side of `wire` accepts paced transfers. */
   accepts(wire: string): boolean {
-    const node = this.dependencies.subjects.linkOf(wire);
-    return node !== undefined && this.#sessions.has(node);
+    return this.#sessions.has(this.dependencies.subjects.linkOf(wire) ?? '');
+  }
+
+  /** Whether a large message on `wire` should be paced. */
+  shouldPace(wire: string): boolean {
+    const { subjects, clock } = this.dependencies;
+    const session = this.#sessions.get(subjects.linkOf(wire) ?? '');
+    return session !== undefined && clock.monotonic() >= session.fastUntilMs;
   }
 
   /** Publishes an event. One for an agent is paced if it is large, and waits for earlier ones on its subject. */
@@ -72,7 +82,7 @@ export class PacedSender {
     const isPaced =
       subjects.role !== 'agent' &&
       this.accepts(wire) &&
-      (message.length > natsLimits.unpacedBytesMax || this.#oldestOn(wire) !== undefined);
+      ((message.length > natsLimits.unpacedBytesMax && this.shouldPace(wire)) || this.#oldestOn(wire) !== undefined);
     if (isPaced) this.send(wire, message, {});
     else connection.publish(wire, message);
   }
@@ -130,7 +140,10 @@ export class PacedSender {
     const [id, end, receivedBytes] = fields as [number, number, number];
     if (![id, end, receivedBytes].every(Number.isSafeInteger))
       throw new MalformedMessageError('malformed acknowledgement');
-    if (this.#links.get(nodeOf(wire))?.handleAck(id, end, receivedBytes)) this.#ackedPieces++;
+    const [link, session] = [this.#links.get(nodeOf(wire)), this.#sessions.get(nodeOf(wire))];
+    if (!link?.handleAck(id, end, receivedBytes)) return;
+    this.#ackedPieces++;
+    if (session) session.fastUntilMs = this.dependencies.clock.monotonic() + (link.isFast ? FAST_MS : 0);
   }
 
   /** Abandons all transfers. */

@@ -211,7 +211,7 @@ export class Requester {
     const isHome = batch[0]?.home !== undefined;
     const { connection, subjects, paced } = this.dependencies;
     const session = subjects.role === 'agent' ? `${subjects.instanceId}.${this.#connections}` : undefined;
-    const isPaced = session !== undefined && paced.accepts(subjects.toWire(destination));
+    const isPaced = session !== undefined && paced.shouldPace(subjects.toWire(destination));
     const encode = (some: readonly PendingRequest[]) =>
       encodeAsks(
         some.map(({ number, ask, sinceMs }) => toAskRecord(number, ask, ask.budgetMs - (nowMs - sinceMs))),

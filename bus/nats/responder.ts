@@ -72,10 +72,11 @@ export class Responder {
 
   #send(to: string, answers: readonly AnswerRecord[]): void {
     const { connection, subjects, paced, nextTransferId, home } = this.dependencies;
-    const isPaced = subjects.role !== 'agent' && paced.accepts(to);
+    const hasSession = subjects.role !== 'agent' && paced.accepts(to);
+    const isPaced = hasSession && paced.shouldPace(to);
     // The last field tells an agent that this process accepts paced transfers too.
     const encode = (some: readonly AnswerRecord[]) =>
-      isPaced ? encodeEnvelope(kinds.answers, some, null, true) : encodeEnvelope(kinds.answers, some, home);
+      hasSession ? encodeEnvelope(kinds.answers, some, null, true) : encodeEnvelope(kinds.answers, some, home);
     const bytesMax = isPaced ? natsLimits.unpacedBytesMax : connection.payloadBytesMax;
     let messages: readonly { readonly items: readonly AnswerRecord[]; readonly bytes: Buffer }[];
     try {

@@ -43,6 +43,10 @@ export class SendWindow {
     return this.#roundTripMs;
   }
 
+  get isFullyOpen(): boolean {
+    return this.#windowBytes === this.bytesMax;
+  }
+
   get pieceBytes(): number {
     return Math.floor(this.#windowBytes / PIECES_PER_WINDOW);
   }

@@ -13,6 +13,15 @@ import { anAsk, connectBus, settled } from './nats-stage.js';
 const found = findServer('nats-server');
 const realTest = found.binary === undefined ? (title: string) => test.skip(`${title} (${found.why})`, () => {}) : test;
 
+let server: NatsServer;
+let clusters = 0;
+
+test.before(async () => {
+  if (found.binary) server = await NatsServer.start();
+});
+
+test.after.always(async () => server?.remove());
+
 const [up, down] = [nodeUpSubject('a'), nodeDownSubject('a')];
 const BYTES_PER_SECOND = 50_000;
 /** It needs six seconds, which is several times the budget of a request. */
@@ -21,20 +30,23 @@ const BUDGET_MS = 2_000;
 
 /** A host that echoes requests, except that it answers "large" with much data, and an agent behind a slow link. */
 async function stage(t: ExecutionContext, probeMs?: number) {
-  const server = await NatsServer.start();
+  const cluster = `c${++clusters}`;
   const proxy = await ThrottledProxy.start(server.port, BYTES_PER_SECOND);
-  const host = await connectBus(server.url, { identity: { role: 'host', name: 'h' } });
-  const agent = await connectBus(proxy.url, { identity: { role: 'agent', name: 'a' }, pingIntervalMs: probeMs });
+  const host = await connectBus(server.url, { cluster, identity: { role: 'host', name: 'h' } });
+  const agent = await connectBus(proxy.url, {
+    cluster,
+    identity: { role: 'agent', name: 'a' },
+    pingIntervalMs: probeMs,
+  });
   t.teardown(async () => {
     await Promise.all([host.close(), agent.close()]);
     proxy.close();
-    await server.remove();
   });
   host.serve(up, async ({ id, message }) => (id === 'large' ? large : id === 'echo' ? message : id));
   await settled(host);
   const ask = (id: string, message?: unknown) => agent.ask(up, anAsk(id, message, BUDGET_MS));
   await agent.ask(up, anAsk('register'));
-  return { server, proxy, host, agent, ask };
+  return { cluster, proxy, host, agent, ask };
 }
 
 realTest('a large reply outlasts its budget, and smaller replies overtake it', async (t) => {
@@ -113,6 +125,24 @@ realTest('an agent leaves a connection that has gone silent, and its requests fa
   t.is(await ask('heartbeat'), 'heartbeat');
 });
 
+realTest('an agent moves to another server when its own dies', async (t) => {
+  const servers = await Promise.all([NatsServer.start(), NatsServer.start()]);
+  const urls = servers.map(({ url }) => url);
+  await servers[1].kill();
+  const agent = await connectBus('', { servers: urls, identity: { role: 'agent', name: 'a' } });
+  t.teardown(async () => {
+    await agent.close();
+    await Promise.all(servers.map((one) => one.remove()));
+  });
+  const changes: boolean[] = [];
+  agent.onConnection((isConnected) => changes.push(isConnected));
+  await servers[1].startAgain();
+  await servers[0].kill();
+  await waitFor(() => changes.length === 2, 'the agent has reconnected');
+  t.deepEqual(changes, [false, true]);
+  await agent.roundTrip(20_000);
+});
+
 realTest('a stream keeps little data in flight, and delivers what was written just before it closed', async (t) => {
   const { proxy, host, agent } = await stage(t);
   agent.serveStreams(nodeStreamSubject('a'), async (_open, stream) => {
@@ -128,17 +158,17 @@ realTest('a stream keeps little data in flight, and delivers what was written ju
 });
 
 realTest('a peer that announces no support gets large messages whole', async (t) => {
-  const { server, proxy, host, agent } = await stage(t);
+  const { cluster, proxy, host, agent } = await stage(t);
   proxy.bytesPerSecond = 10_000_000;
   const old = await connect({ servers: server.url });
   t.teardown(() => old.close());
   const received: string[] = [];
   const names = Object.keys(kinds);
-  old.subscribe('test.*.old.>', {
+  old.subscribe(`${cluster}.*.old.>`, {
     callback: (_error, { subject, data, reply = '' }) => {
       const { kind, fields } = decodeEnvelope(data);
       received.push(`${subject.split('.')[1]} ${names[kind - 1]} ${data.length > large.length ? 'large' : 'small'}`);
-      if (kind === kinds.asks && subject === 'test.up.old.ask' && reply.includes('.agent.'))
+      if (kind === kinds.asks && subject === `${cluster}.up.old.ask` && reply.includes('.agent.'))
         old.publish(reply, encodeEnvelope(kinds.answers, [[(fields[0] as number[][])[0]![0], 0, 'done']]));
     },
   });
@@ -151,7 +181,9 @@ realTest('a peer that announces no support gets large messages whole', async (t)
 
   host.serve(nodeUpSubject('old'), async () => large);
   await settled(host);
-  old.publish('test.up.old.ask', encodeAsks([toAskRecord(1, anAsk('1'), 1_000)]), { reply: 'test.down.old.reply.x.1' });
+  old.publish(`${cluster}.up.old.ask`, encodeAsks([toAskRecord(1, anAsk('1'), 1_000)]), {
+    reply: `${cluster}.down.old.reply.x.1`,
+  });
   await waitFor(() => received.includes('down answers large'), 'the reply has arrived whole');
   host.publish(nodeDownSubject('old'), large);
   await waitFor(() => received.includes('down event large'), 'the event has arrived whole');

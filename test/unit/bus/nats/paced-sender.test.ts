@@ -55,6 +55,16 @@ test('whichever piece or acknowledgement is lost, the link is soon free for late
   }
 });
 
+test('a link that has proved fast carries large messages whole, until it is measured again', (t) => {
+  const { clock, sender, queue, deliver } = stage();
+  sender.publish(wire, large);
+  deliver();
+  sender.publish(wire, large);
+  t.deepEqual(queue, [{ to: wire, bytes: large }]);
+  clock.jump(10_000);
+  t.true(sender.shouldPace(wire));
+});
+
 test('a silent agent gets one window, and its transfers are abandoned', (t) => {
   const { clock, sender, queue } = stage();
   sender.publish(wire, large);
