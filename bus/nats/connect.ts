@@ -82,6 +82,8 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
   }).catch((error: Error) => {
     throw toUnusableError(error, where);
   });
+  // The client forgets the servers that it failed to reach before its first connection, and could never move to them.
+  if (nats.getServers().length < servers.length) nats.setServers(servers.map(({ address }) => address));
   return checkServerLimits(nats, where);
 }
 

@@ -125,30 +125,31 @@ realTest('an agent leaves a connection that has gone silent, and its requests fa
   t.is(await ask('heartbeat'), 'heartbeat');
 });
 
-realTest('an agent moves to another server when its own dies', async (t) => {
-  const servers = await Promise.all([NatsServer.start(), NatsServer.start()]);
-  const urls = servers.map(({ url }) => url);
-  await servers[1].kill();
-  const agent = await connectBus('', { servers: urls, identity: { role: 'agent', name: 'a' } });
+realTest('agents move to another server when theirs dies, even if it was down when they started', async (t) => {
+  const [first, second] = await Promise.all([NatsServer.start(), NatsServer.start()]);
+  await second.kill();
+  // Each agent tries the servers in a random order.
+  const options = { servers: [first.url, second.url], identity: { role: 'agent', name: 'a' } } as const;
+  const agents = await Promise.all(Array.from({ length: 8 }, () => connectBus(first.url, options)));
   t.teardown(async () => {
-    await agent.close();
-    await Promise.all(servers.map((one) => one.remove()));
+    await Promise.all(agents.map((agent) => agent.close()));
+    await Promise.all([first.remove(), second.remove()]);
   });
-  const changes: boolean[] = [];
-  agent.onConnection((isConnected) => changes.push(isConnected));
-  await servers[1].startAgain();
-  await servers[0].kill();
-  await waitFor(() => changes.length === 2, 'the agent has reconnected');
-  t.deepEqual(changes, [false, true]);
-  await agent.roundTrip(20_000);
+  let reconnected = 0;
+  for (const agent of agents) agent.onGap(() => reconnected++);
+  await second.startAgain();
+  await first.kill();
+  await waitFor(() => reconnected === agents.length, 'all agents have reconnected');
+  t.true(agents.every((agent) => agent.isConnected()));
 });
 
 realTest('a stream keeps little data in flight, and delivers what was written just before it closed', async (t) => {
   const { proxy, host, agent } = await stage(t);
-  agent.serveStreams(nodeStreamSubject('a'), async (_open, stream) => {
-    await stream.write(1, large);
-    void stream.write(1, large.subarray(0, 40_000));
-    stream.close();
+  agent.serveStreams(nodeStreamSubject('a'), (_open, stream) => {
+    void stream.write(1, large).then(() => {
+      void stream.write(1, large.subarray(0, 40_000));
+      stream.close();
+    });
   });
   await settled(agent);
   const parts: Uint8Array[] = [];

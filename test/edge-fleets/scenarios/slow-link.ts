@@ -37,11 +37,13 @@ export const scenario: EdgeScenario = {
     await progress.step('a pod with a 900 kB ConfigMap starts', async () => {
       await create(hub, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'large' }, data: { data } });
       await create(hub, podWithConfig(image));
-      await runClient(hub, 'wait', '--for=condition=Ready', 'pod/reader', '--timeout=240s').finally(checkLink);
+      await runClient(hub, 'wait', '--for=condition=Ready', 'pod/reader', '--timeout=240s');
+      await checkLink();
     });
     await progress.step('2 MB of logs arrive', async () => {
       while (!(await runClient(hub, 'logs', 'reader', '--tail', '1')).includes('/config/data')) await pause(1_000);
-      const logs = await runClient(hub, 'logs', 'reader').finally(checkLink);
+      const logs = await runClient(hub, 'logs', 'reader');
+      await checkLink();
       const sums = logs.slice(logs.lastIndexOf('  /log\n') - 64);
       const log = logs.slice(0, -sums.length);
       assert.ok(log.length >= 2_000_000, `only ${log.length} bytes of logs arrived`);
