@@ -75,6 +75,12 @@ export interface Subscription {
 
 export type EventHandler = (message: unknown, subject: string) => void;
 
+/** Bytes of the bus's protocol, without TLS and IP overhead. */
+export interface BusTraffic {
+  readonly sentBytes: number;
+  readonly receivedBytes: number;
+}
+
 export interface Bus {
   /**
    * Sends a request to the handler of `subject` (see subjects.ts). Rejects with the handler's StatusError, with
@@ -120,4 +126,6 @@ export interface Bus {
   onGap(listener: () => void): Subscription;
   /** Resolves after a round trip to the server. Rejects with NoResponderError or AskTimeoutError. */
   roundTrip(budgetMs: number): Promise<void>;
+  /** What this process's sockets to the server have carried. Undefined on a bus without a socket. */
+  traffic?(): BusTraffic | undefined;
 }

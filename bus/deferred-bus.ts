@@ -7,6 +7,7 @@ import {
   type AskHandler,
   type AskOptions,
   type Bus,
+  type BusTraffic,
   type EventHandler,
   type GatherReply,
   NoResponderError,
@@ -76,6 +77,10 @@ export class DeferredBus implements Bus {
 
   onGap(listener: () => void): Subscription {
     return this.#subscribeWhenAttached((bus) => bus.onGap(listener));
+  }
+
+  traffic(): BusTraffic | undefined {
+    return this.#bus?.traffic?.();
   }
 
   roundTrip(budgetMs: number): Promise<void> {

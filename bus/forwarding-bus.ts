@@ -1,5 +1,5 @@
 /** A base class for bus decorators. It delegates every call to another bus; subclasses override what they change. */
-import type { Ask, AskHandler, AskOptions, Bus, EventHandler, GatherReply, Subscription } from './bus.js';
+import type { Ask, AskHandler, AskOptions, Bus, BusTraffic, EventHandler, GatherReply, Subscription } from './bus.js';
 import type { BusStream } from './stream.js';
 
 export class ForwardingBus implements Bus {
@@ -55,6 +55,10 @@ export class ForwardingBus implements Bus {
 
   onGap(listener: () => void): Subscription {
     return this.bus.onGap(listener);
+  }
+
+  traffic(): BusTraffic | undefined {
+    return this.bus.traffic?.();
   }
 
   roundTrip(budgetMs: number): Promise<void> {

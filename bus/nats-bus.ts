@@ -8,6 +8,7 @@ import {
   type AskHandler,
   type AskOptions,
   type Bus,
+  type BusTraffic,
   type EventHandler,
   type GatherReply,
   MessageTooLargeError,
@@ -191,6 +192,10 @@ export class NatsBus implements Bus {
 
   onGap(listener: () => void): Subscription {
     return this.connection.onGap(listener);
+  }
+
+  traffic(): BusTraffic {
+    return this.connection.traffic;
   }
 
   roundTrip(budgetMs: number): Promise<void> {

@@ -16,6 +16,7 @@ import { addFailoverManager } from './commands/fleet/failover-manager-command.js
 import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
 import { addRoles, addUp } from './commands/process-commands.js';
+import { addSites } from './commands/sites/sites-command.js';
 import { addUsers } from './commands/users/user-commands.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
 import { useCompileCache } from './compile-cache.js';
@@ -80,6 +81,7 @@ function commandsFor(word: string): Command {
   addDoctor(program);
   addCerts(program);
   addFleet(program);
+  addSites(program);
   addClient(program);
   addRoles(program);
   addFailoverManager(program);

@@ -16,6 +16,7 @@ import { keyOf, type ObjectKey } from '../schemas/meta/object.js';
 import type { AccessLease } from './access/access-lease.js';
 import type { Authorizer } from './access/authorizer.js';
 import type { User } from './access/user.js';
+import type { LinkReport } from '../schemas/sites/site-report.js';
 import type { ApiRequest, ApiResponse } from './api-request.js';
 import type { Fairness } from './fairness/fairness.js';
 import type { PostJson } from '../runtime/webhooks/post-json.js';
@@ -58,6 +59,8 @@ export interface GatewayDependencies {
   readonly podBinder?: PodBinder | undefined;
   /** GET pods/placement, which is Troupe's own; 404 without. */
   readonly placements?: PlacementExplainer | undefined;
+  /** GET sites/report, which is Troupe's own; 404 without. Rejects if the node's link does not respond. */
+  readonly readLinkReport?: ((node: string) => Promise<LinkReport>) | undefined;
   /** metrics.k8s.io; 503 without. */
   readonly usage?: UsageReader | undefined;
   /** POST serviceaccounts/token; 501 without. */

@@ -15,15 +15,17 @@ export const leaseRenewMs = 300_000;
 const durationSeconds = (site: SiteSettings | undefined): number =>
   Math.ceil((leaseRenewMs + Math.max(leaseRenewMs, site ? 3 * heartbeatIntervalMs(site) : 0)) / 1_000);
 
+export const readLease = async (client: ResourceClient, node: string): Promise<Lease | undefined> =>
+  (await client.read(TYPE, `${NAMESPACE}/${node}`))?.object as Lease | undefined;
+
 /** Creates or renews the Lease. Throws StatusError. */
 export async function renewLease(client: ResourceClient, clock: Clock, node: Node, site?: SiteSettings): Promise<void> {
   const { name, uid } = node.metadata;
   const key = `${NAMESPACE}/${name}`;
   const renewTime = formatMicroTime(clock.now());
   const leaseDurationSeconds = durationSeconds(site);
-  const existing = await client.read(TYPE, key);
-  if (existing) {
-    const lease = existing.object as Lease;
+  const lease = await readLease(client, name);
+  if (lease) {
     const spec = { ...lease.spec, holderIdentity: name, leaseDurationSeconds, renewTime };
     await client.update<Lease>(TYPE, key, lease.metadata.uid, (now) => ({ ...now, spec }) as Lease);
     return;

@@ -15,7 +15,7 @@ import type { ApiCall, Heartbeat, HeartbeatReply, NodeLinkProtocol, ReportOutcom
 import { inProcessAgent } from '../../schemas/messages/in-process-agent.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
 import { digestOfPods } from '../../schemas/messages/session-digests.js';
-import type { ConfigMap, PersistentVolume, Secret } from '../../schemas/meta/object.js';
+import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import { findAgentVersionSkew } from '../../schemas/release.js';
 import { aboutObject } from './agent-bounds.js';
 import { recordAgentEvent } from './agent-events.js';
@@ -119,6 +119,24 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return this.#usages.read();
   }
 
+  async describe(): Promise<Reply<'describe'>> {
+    const { name } = this.self;
+    const { feeds, heartbeats, pods, policies } = this.deps;
+    const { findLastContact, isAwaitingAgent } = await import('./link-report.js');
+    const lastContactTime = await findLastContact(this.self, heartbeats.lastSeen(name));
+    const pending = pods.entries(await pods.cache(), name).filter(({ object }) => isAwaitingAgent(object as Pod));
+    const { positions, traffic } = this.#lastHeartbeat;
+    const pendingFeeds = Object.entries(positions?.feeds ?? {}).flatMap(([feed, at]) =>
+      (feed === policyFeed.name ? policies.isBehind(name, at) : feeds.isBehind(name, feed, at)) ? [feed] : [],
+    );
+    return {
+      pendingPods: pending.length,
+      ...(lastContactTime ? { lastContactTime } : {}),
+      ...(traffic ? { traffic } : {}),
+      ...(positions ? { pendingFeeds } : {}),
+    };
+  }
+
   async register({ node, format, site }: Message<'register'>): Promise<Reply<'register'>> {
     const { name } = node.metadata;
     if (name !== this.self.name)
@@ -163,8 +181,8 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return this.#lastHeartbeat.receive(message);
   }
 
-  async keepalive({ digest }: Message<'keepalive'>): Promise<Reply<'keepalive'>> {
-    return this.#lastHeartbeat.receiveDigest(digest);
+  async keepalive({ digest, traffic }: Message<'keepalive'>): Promise<Reply<'keepalive'>> {
+    return this.#lastHeartbeat.receiveDigest(digest, traffic);
   }
 
   async #handleHeartbeat({ desiredRevision, status, feeds, refusedFeeds, site }: Heartbeat): Promise<HeartbeatReply> {

@@ -4,12 +4,13 @@
  */
 import type { Socket } from 'node:net';
 import type { Msg, NatsConnection } from '@nats-io/nats-core';
-import { AskTimeoutError, NoResponderError, type Subscription } from '../bus.js';
+import { AskTimeoutError, type BusTraffic, NoResponderError, type Subscription } from '../bus.js';
 import type { BusClock } from '../ports.js';
 import { natsLimits } from './limits.js';
 import { Liveness } from './liveness.js';
 import { DeniedSubscriptions } from './denied-subscriptions.js';
 import { type RetryingSubscriptionDependencies, RetryingSubscription } from './retrying-subscription.js';
+import { SocketTraffic } from './socket-traffic.js';
 
 export type WireHandler = (bytes: Uint8Array, wire: string, reply: string) => void;
 
@@ -24,6 +25,7 @@ export type ProblemListener = (message: string) => void;
 export class Connection {
   #isConnected = true;
   #isClosed = false;
+  readonly #traffic = new SocketTraffic();
   #sentBytes = 0;
   #flushedBytes = 0;
   #isProbing = false;
@@ -44,6 +46,7 @@ export class Connection {
     probeMs?: number,
   ) {
     this.#payloadBytesMax = nats.info?.max_payload ?? natsLimits.payloadBytesMin;
+    this.#traffic.follow(socketOf(nats));
     this.#denied = new DeniedSubscriptions({
       clock,
       roundTrip: () => this.roundTrip(natsLimits.connectTimeoutMs),
@@ -63,6 +66,10 @@ export class Connection {
   get payloadBytesMax(): number {
     this.#payloadBytesMax = this.nats.info?.max_payload ?? this.#payloadBytesMax;
     return this.#payloadBytesMax;
+  }
+
+  get traffic(): BusTraffic {
+    return this.#traffic.total;
   }
 
   /** The number of messages not sent because the server was unavailable or too slow. */
@@ -192,6 +199,7 @@ export class Connection {
       this.onProblem(isConnected ? 'reconnected to NATS' : 'the connection to NATS was lost; reconnecting');
     for (const listener of this.#onConnection) listener(isConnected);
     if (!isConnected) return;
+    this.#traffic.follow(socketOf(this.nats));
     this.#denied.retry();
     // Messages published during the outage are lost, as are those in flight to a slow consumer.
     for (const listener of this.#onGap) listener();

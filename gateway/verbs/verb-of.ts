@@ -74,6 +74,7 @@ const SUBRESOURCES: Readonly<Record<string, Readonly<Record<string, Verb>>>> = {
   token: { create: requestToken },
   log: { get: podLog },
   placement: { get: explainPlacement },
+  report: { get: async (call) => (await import('./site-report.js')).reportSite(call) },
   exec: STREAM,
   attach: STREAM,
   portforward: STREAM,

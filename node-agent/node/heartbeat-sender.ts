@@ -2,6 +2,7 @@
  * Sends the node's heartbeats. A node in a site sends them at the site's interval, and while nothing has changed only
  * as a digest of the previous one.
  */
+import type { Bus } from '../../bus/bus.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Heartbeat, HeartbeatReply } from '../../schemas/messages/node-link.js';
 import { digestOf } from '../../schemas/messages/session-digests.js';
@@ -16,6 +17,7 @@ import type { UpLink } from './up-link.js';
 
 export interface HeartbeatSenderDependencies {
   readonly incarnation: string;
+  readonly bus: Bus;
   readonly link: UpLink;
   readonly machine: Machine;
   readonly clock: Clock;
@@ -31,6 +33,7 @@ export interface HeartbeatSenderDependencies {
 const TICK_TOLERANCE_MS = 500;
 
 export class HeartbeatSender {
+  readonly #startedMs: number;
   #isSending = false;
   /** The next tick must send a heartbeat, whatever the interval. */
   #isRequested = false;
@@ -39,7 +42,9 @@ export class HeartbeatSender {
   #rememberedDigest: string | undefined;
   #reportedFeeds = 0;
 
-  constructor(private readonly deps: HeartbeatSenderDependencies) {}
+  constructor(private readonly deps: HeartbeatSenderDependencies) {
+    this.#startedMs = deps.clock.monotonic();
+  }
 
   /** Called when a session starts, because it may be with another node link. */
   reset(): void {
@@ -98,15 +103,22 @@ export class HeartbeatSender {
     const withStatus = status ? { status } : {};
     if (!site.settings) return link.ask('heartbeat', { ...this.#positions(), ...withStatus }, agentLimits.heartbeatMs);
     if (!status && this.#rememberedDigest === digestOf(this.#positions())) {
-      const message = { digest: this.#rememberedDigest };
+      const message = { digest: this.#rememberedDigest, ...this.#traffic() };
       const { reply, wantPositions } = await link.ask('keepalive', message, agentLimits.heartbeatMs);
       if (!wantPositions) return reply;
     }
     const positions = this.#positions();
-    const message = { ...positions, ...withStatus, digest: digestOf(positions) };
+    const message = { ...positions, ...withStatus, ...this.#traffic(), digest: digestOf(positions) };
     const reply = await link.ask('heartbeat', message, agentLimits.heartbeatMs);
     this.#rememberedDigest = reply.isRemembered ? message.digest : undefined;
     return reply;
+  }
+
+  #traffic(): Pick<Heartbeat, 'traffic'> {
+    const { bus, clock } = this.deps;
+    const traffic = bus.traffic?.();
+    const seconds = Math.round((clock.monotonic() - this.#startedMs) / 1_000);
+    return traffic ? { traffic: [traffic.sentBytes, traffic.receivedBytes, seconds] } : {};
   }
 
   #positions(): Heartbeat {

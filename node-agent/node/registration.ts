@@ -2,7 +2,7 @@
  * Maintains the node's session with the control plane. It registers once, and after a failed request resumes the
  * session by its positions. It registers again only if the control plane cannot resume it.
  */
-import type { Bus, Subscription } from '../../bus/bus.js';
+import type { Subscription } from '../../bus/bus.js';
 import type { Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -16,7 +16,6 @@ import { HeartbeatSender, type HeartbeatSenderDependencies } from './heartbeat-s
 
 export interface RegistrationDependencies extends HeartbeatSenderDependencies {
   readonly nodeName: string;
-  readonly bus: Bus;
   readonly random: Random;
   readonly logger: Logger;
   registered(desired: DesiredPods): void;

@@ -143,6 +143,12 @@ const event = object({
   message: anyText,
 });
 
+const trafficCounts = list(nonNegativeInteger, 3);
+const traffic: Check = (value, path) => {
+  if (!Array.isArray(value) || value.length < 3) refuse(path, 'must be a list of 3 items');
+  return trafficCounts(value, path);
+};
+
 const messages: Readonly<Record<UpMethod, Check>> = {
   register: object({
     node: object({
@@ -164,8 +170,9 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     refusedFeeds: optional(list(name, labelsMax)),
     site: optional(uid),
     digest: optional(uid),
+    traffic: optional(traffic),
   }),
-  keepalive: object({ digest: uid }),
+  keepalive: object({ digest: uid, traffic: optional(traffic) }),
   resume: object({ storeGeneration: nonNegativeInteger, podsDigest: uid, format: nonNegativeInteger, site: optional(uid) }),
   report: object({
     reports: list(object({ ...named, uid, status: podStatus }), reportsMax),

@@ -6,6 +6,7 @@ import type { ConfigMap, Node, PersistentVolume, Pod, PodStatus, Secret } from '
 import type { CsiVolumeInfo, NodeDriver } from './csi-volumes.js';
 import type { StatusDetails } from '../errors.js';
 import type { FeedDifference, FeedSnapshot } from './node-link-feeds.js';
+import type { LinkReport } from '../sites/site-report.js';
 import type { SiteUpdate } from '../sites/site-update.js';
 import type { NodeUsage, UsageSample } from './node-usage.js';
 
@@ -55,7 +56,11 @@ export interface Heartbeat {
   site?: string;
   /** Identifies the positions in this message, for later `keepalive` requests. */
   digest?: string;
+  traffic?: TrafficCounts;
 }
+
+/** A `NodeTraffic` without its field names, because every heartbeat in a site carries it. */
+export type TrafficCounts = readonly [sentBytes: number, receivedBytes: number, seconds: number];
 
 export interface HeartbeatReply extends SiteUpdate {
   /** The agent's desired pods are out of date, and a `down.desired` follows. */
@@ -103,7 +108,7 @@ export interface NodeUpProtocol {
   /** Sent every `heartbeatMs`, or at the site's interval. Causes no commit if `status` is absent or unchanged. */
   heartbeat(message: Heartbeat): Promise<HeartbeatReply>;
   /** Repeats the last heartbeat with this digest, without its status. */
-  keepalive(message: { digest: string }): Promise<KeepaliveReply>;
+  keepalive(message: { digest: string; traffic?: TrafficCounts }): Promise<KeepaliveReply>;
   /**
    * Reports the node's pod status changes, batched per event loop turn, one batch at a time. Returns one outcome per
    * report, in order. A report that a later batch has superseded is not committed. `storeGeneration` is the newest
@@ -178,6 +183,8 @@ export interface NodeLinkProtocol extends NodeUpProtocol {
    * Throws ServiceUnavailableError if the agent does not report usage.
    */
   usage(message: Record<string, never>): Promise<NodeUsage>;
+  /** Reports the state of the link for `sites/report`, without contacting the agent. */
+  describe(message: Record<string, never>): Promise<LinkReport>;
 }
 
 /**

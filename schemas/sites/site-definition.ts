@@ -8,6 +8,10 @@ const NAME_LENGTH_MAX = 63;
 /** Under Stop, a shorter time would stop pods during an ordinary failover of the control plane. */
 const AFTER_SECONDS_MIN = 30;
 const AFTER_SECONDS_MAX = 7 * 24 * 3_600;
+/** The interval of nodes without a site. */
+const HEARTBEAT_SECONDS_MIN = 5;
+/** A longer interval would save little, because the connection itself is checked every few minutes. */
+const HEARTBEAT_SECONDS_MAX = 3_600;
 
 const disconnection = {
   description: 'What happens to the pods of a node that has lost contact with the control plane.',
@@ -36,6 +40,14 @@ const spec = {
   default: {},
   properties: {
     disconnection,
+    heartbeatSeconds: {
+      description:
+        'The interval between heartbeats. Under Replace and Stop it is at most a quarter of disconnection.afterSeconds.',
+      type: 'integer',
+      minimum: HEARTBEAT_SECONDS_MIN,
+      maximum: HEARTBEAT_SECONDS_MAX,
+      default: defaults.heartbeatSeconds,
+    },
   },
 };
 

@@ -26,6 +26,7 @@ import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import { ProcessAuthorizer } from '../../admission/permissions/process-authorizer.js';
 import { DenialReport } from '../../runtime/writes/denial-report.js';
+import type { NodeLinkProtocol } from '../../schemas/messages/node-link.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
 import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
@@ -62,6 +63,9 @@ export interface ApiFacts extends ApiAccess {
   readonly ensure: (objects: readonly Draft[]) => Promise<void>;
 }
 
+/** A node link replies from memory. This leaves time for its shard to move to another host. */
+const LINK_REPORT_MS = 5_000;
+
 @injectable()
 export class ApiServerFactory {
   constructor(
@@ -97,6 +101,7 @@ export class ApiServerFactory {
       version: versionInfo(troupeVersion, platform(), process.versions.node),
       podBinder: awards,
       placements: awards,
+      readLinkReport: (node) => this.directory.ref<NodeLinkProtocol>('node-link', node).describe({}, LINK_REPORT_MS),
       usage: this.usage,
     };
   }

@@ -78,6 +78,11 @@ export class SharedFeeds {
     return followed;
   }
 
+  /** Whether the node's view of a feed has changed since a position that `handleHeartbeat` has handled. */
+  isBehind(node: string, feed: string, position: string): boolean {
+    return this.#deliveryOf(node, feed)?.state.hasGapAt(position) ?? false;
+  }
+
   /** Called when the node's link stops in this process. */
   forget(node: string): void {
     this.#stopDirect(node);

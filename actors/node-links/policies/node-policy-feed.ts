@@ -46,6 +46,10 @@ export class NodePolicyFeed {
     return this.#position.current !== undefined;
   }
 
+  hasGapAt(position: string): boolean {
+    return this.#position.hasGapAt(position);
+  }
+
   /** Handles the position that the agent reported in a heartbeat. */
   handleHeartbeat(position: string): void {
     if (this.hasSentSnapshot && !this.#position.hasGapAt(position)) return;

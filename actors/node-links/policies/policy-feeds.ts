@@ -48,6 +48,11 @@ export class PolicyFeeds {
     this.#wake();
   }
 
+  /** Whether the node's policies have changed since this position. */
+  isBehind(node: string, position: string): boolean {
+    return this.#nodes.get(node)?.hasGapAt(position) ?? false;
+  }
+
   /** Called when the node's link stops in this process. */
   forget(node: string): void {
     this.#nodes.delete(node);

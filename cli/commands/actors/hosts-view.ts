@@ -1,5 +1,6 @@
 /** Formats the host reports for `troupe actors`: tables of hosts, actor types and long-lived actors. */
 import type { HostReport, RunningActorReport, ShardReport, TypeReport } from '../../../schemas/messages/admin.js';
+import { ageText } from '../../output/age-text.js';
 import { columnsOf } from '../../output/table.js';
 import type { HostsSnapshot } from './operator.js';
 
@@ -130,11 +131,4 @@ function range(numbers: readonly number[]): string {
   if (numbers.length === 0) return '<none>';
   const [min, max] = [Math.min(...numbers), Math.max(...numbers)];
   return min === max ? String(min) : `${min}–${max}`;
-}
-
-function ageText(ms: number): string {
-  const seconds = Math.round(ms / 1_000);
-  if (seconds < 120) return `${seconds}s`;
-  const minutes = Math.round(seconds / 60);
-  return minutes < 120 ? `${minutes}m` : `${Math.round(minutes / 60)}h`;
 }

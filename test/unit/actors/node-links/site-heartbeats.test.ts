@@ -1,5 +1,7 @@
 import test from 'ava';
 import { ping } from '../../../../runtime/reconcile/node-ping.js';
+import { BusDirectory } from '../../../../runtime/actor/bus-directory.js';
+import type { NodeLinkProtocol } from '../../../../schemas/messages/node-link.js';
 import { serviceFeed } from '../../../../schemas/messages/service-feeds.js';
 import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { startSessionStage } from './session-stage.js';
@@ -90,4 +92,25 @@ test('a component can require the short interval, as a load balancer address doe
   );
   await pass(30);
   t.is(acknowledged, 3);
+});
+
+test('a node link reports the pods and feeds that its agent has not confirmed, until it does', async (t) => {
+  const { stage, client, agent, link, pass } = await inSite();
+  const describe = () =>
+    new BusDirectory(stage.bus, stage.clock).ref<NodeLinkProtocol>('node-link', 'node-a').describe({});
+  agent.feeds.subscribe(serviceFeed);
+  await pass(70);
+  t.like(await describe(), { pendingPods: 0 });
+  t.deepEqual((await describe()).pendingFeeds, []);
+  link.isCut = true;
+  await stage.createPod('next', 'node-a');
+  const metadata = { name: 'web', namespace: 'default', labels: { [SITE_LABEL]: 'shop' } };
+  const spec = { type: 'ExternalName', externalName: 'db.example' };
+  await client.create('services', { apiVersion: 'v1', kind: 'Service', metadata, spec });
+  await pass(5);
+  t.like(await describe(), { pendingPods: 1, pendingFeeds: [serviceFeed.name] });
+  link.isCut = false;
+  await pass(125);
+  const { pendingPods, pendingFeeds } = await describe();
+  t.deepEqual([pendingPods, pendingFeeds], [0, []]);
 });

@@ -40,7 +40,7 @@ export const goodMessages = (node: string, uid: string) => ({
     incarnation: 'one',
   },
   heartbeat: { incarnation: 'one', desiredRevision: 3, status: nodeStatus },
-  keepalive: { digest: 'abc' },
+  keepalive: { digest: 'abc', traffic: [1, 2, 3] },
   resume: { storeGeneration: 0, podsDigest: 'abc', format: 1 },
   report: { reports: [{ ...place, uid, status }] },
   podGone: { ...place, uid },

@@ -1,0 +1,58 @@
+/** Formats site reports for `troupe sites`. Pure. */
+import { parseTime } from '../../../schemas/meta/time.js';
+import type { SiteNodeReport, SiteReport } from '../../../schemas/sites/site-report.js';
+import { ageText } from '../../output/age-text.js';
+import { columnsOf } from '../../output/table.js';
+
+const HEAD = ['READY', 'LAST CONTACT', 'SENT', 'RECEIVED', 'VERSION', 'PENDING'];
+const NONE = '<none>';
+const UNKNOWN = '<unknown>';
+
+export function siteLines(sites: readonly SiteReport[], nowMs: number): string[] {
+  if (sites.length === 0) return ['No sites found.'];
+  return columnsOf([['SITE', ...HEAD], ...sites.map(({ name, nodes }) => [name, ...cellsOf(nodes, nowMs)])]);
+}
+
+export function nodeLines({ name, nodes }: SiteReport, nowMs: number): string[] {
+  if (nodes.length === 0) return [`Site ${name} has no nodes.`];
+  return columnsOf([['NODE', ...HEAD], ...nodes.map((node) => [node.name, ...cellsOf([node], nowMs)])]);
+}
+
+function cellsOf(nodes: readonly SiteNodeReport[], nowMs: number): string[] {
+  const contactsMs = nodes.flatMap(({ lastContactTime }) => (lastContactTime ? [parseTime(lastContactTime)] : []));
+  const traffic = nodes.flatMap((node) => node.traffic ?? []);
+  const missing = nodes.length === 0 ? NONE : UNKNOWN;
+  const total = (field: 'sentBytes' | 'receivedBytes') =>
+    traffic.length === 0 ? missing : bytesText(traffic.reduce((sum, counts) => sum + counts[field], 0));
+  const versions = new Set(nodes.map(({ version }) => versionText(version)));
+  return [
+    `${nodes.filter(({ ready }) => ready).length}/${nodes.length}`,
+    contactsMs.length === 0 ? missing : `${ageText(Math.max(0, nowMs - Math.max(...contactsMs)))} ago`,
+    total('sentBytes'),
+    total('receivedBytes'),
+    [...versions].sort().join(',') || NONE,
+    pendingText(nodes),
+  ];
+}
+
+/** Returns Troupe's part of a kubelet version. An agent chooses the text, so it must not control the terminal. */
+const versionText = (version: string): string =>
+  version.replace(/^.*\+troupe\./, '').replace(/[^\w.+-]/g, '?').slice(0, 40) || UNKNOWN;
+
+function pendingText(nodes: readonly SiteNodeReport[]): string {
+  const pods = nodes.reduce((sum, { pendingPods = 0 }) => sum + pendingPods, 0);
+  const feeds = new Set(nodes.flatMap(({ pendingFeeds = [] }) => pendingFeeds));
+  const unknown = nodes.filter(({ pendingFeeds }) => pendingFeeds === undefined).length;
+  const count = (amount: number, noun: string) => `${amount} ${noun}${amount === 1 ? '' : 's'}`;
+  const parts = [
+    ...(pods > 0 ? [count(pods, 'pod')] : []),
+    ...(feeds.size > 0 ? [count(feeds.size, 'feed')] : []),
+    ...(unknown > 0 ? [`feeds of ${count(unknown, 'node')} unknown`] : []),
+  ];
+  return parts.join(', ') || NONE;
+}
+
+function bytesText(bytes: number): string {
+  const [unit, size] = bytes >= 1e9 ? ['GB', 1e9] : bytes >= 1e6 ? ['MB', 1e6] : ['kB', 1e3];
+  return `${(bytes / size).toFixed(1)} ${unit}`;
+}

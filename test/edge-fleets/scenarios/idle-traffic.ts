@@ -1,0 +1,83 @@
+/**
+ * An idle node in a site, with five pods, their Services and a ConfigMap, uses at most 50 MB a month on the wire. The
+ * measurement takes an hour, or TROUPE_IDLE_SECONDS.
+ */
+import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { SiteReport } from '../../../schemas/sites/site-report.js';
+import { mustRunOn } from '../../harness/machine-commands.js';
+import { eventually } from '../../operations/reboot.js';
+import { create, runClient } from '../../operations/scenario.js';
+import { createFleet, type EdgeScenario, loadTestImage } from '../edge-lab.js';
+
+const SECONDS = Number(process.env['TROUPE_IDLE_SECONDS'] ?? 3_600);
+const MONTH_SECONDS = 30 * 24 * 3_600;
+const MONTH_MB_MAX = 50;
+const LINK = { kilobitsPerSecond: 64, roundTripMs: 600, loss: 0.02 };
+const NAMES = ['a', 'b', 'c', 'd', 'e'];
+
+const application = (name: string, image: string) => [
+  {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, labels: { app: name } },
+    spec: {
+      nodeName: 'm2',
+      volumes: [{ name: 'page', configMap: { name: 'page' } }],
+      containers: [
+        {
+          name: 'app',
+          image,
+          command: ['httpd', '-f', '-p', '8080', '-h', '/page'],
+          volumeMounts: [{ name: 'page', mountPath: '/page' }],
+          readinessProbe: { httpGet: { port: 8_080 }, timeoutSeconds: 5 },
+        },
+      ],
+    },
+  },
+  { apiVersion: 'v1', kind: 'Service', metadata: { name }, spec: { selector: { app: name }, ports: [{ port: 8_080 }] } },
+];
+
+export const scenario: EdgeScenario = {
+  remoteMachines: 1,
+  hasEngine: true,
+  async run(edge) {
+    const { hub, remote, uplink, progress } = edge;
+    assert.ok(SECONDS >= 60, 'TROUPE_IDLE_SECONDS must be at least 60');
+    const readiness = async (what: string) => {
+      const { items }: { items: { status: { conditions?: { type: string; status: string }[] } }[] } = JSON.parse(
+        await runClient(hub, 'get', what, '-o', 'json'),
+      );
+      return items.map(({ status }) => status.conditions?.find(({ type }) => type === 'Ready'));
+    };
+    const sites = (...words: readonly string[]) => mustRunOn(hub, 'sites', '--kubeconfig', '/etc/troupe/admin.kubeconfig', ...words);
+    const report = async () => (JSON.parse(await sites('-o', 'json')).sites[0] as SiteReport).nodes[0]!;
+    await createFleet(edge, { token: ['--site', 'shop'] });
+    const image = await loadTestImage(remote);
+    const items = [
+      { apiVersion: 'troupe.dev/v1', kind: 'Site', metadata: { name: 'shop' }, spec: { heartbeatSeconds: 60 } },
+      { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'page' }, data: { 'index.html': 'x'.repeat(10_000) } },
+      ...NAMES.flatMap((name) => application(name, image)),
+    ];
+    await create(hub, { apiVersion: 'v1', kind: 'List', items });
+    await progress.step('the pods are Ready', () =>
+      eventually(async () => assert.equal((await readiness('pods')).filter((ready) => ready?.status === 'True').length, 5)),
+    );
+    await uplink.set(LINK);
+    await progress.step('a heartbeat confirms all changes', () => pause(65_000));
+    const [podsBefore, before] = [await readiness('pods'), await report()];
+    assert.deepEqual([before.pendingPods, before.pendingFeeds], [0, []]);
+    await uplink.takeTraffic();
+    await progress.step(`idle for ${SECONDS} s`, () => pause(SECONDS * 1_000));
+    const { upBytes, downBytes, bytesByPort } = await uplink.takeTraffic();
+    const after = await report();
+    const counted = ({ traffic }: typeof after) => traffic!.sentBytes + traffic!.receivedBytes;
+    const monthMb = ((upBytes + downBytes) * MONTH_SECONDS) / SECONDS / 1e6;
+    for (const [port, bytes] of Object.entries(bytesByPort)) progress.print(`  ${port}: ${bytes} bytes`);
+    progress.print(`  ${upBytes} bytes up and ${downBytes} down, or ${monthMb.toFixed(1)} MB a month`);
+    progress.print(`  the agent counted ${counted(after) - counted(before)} bytes\n${await sites()}`);
+    // The pods of a node that had been marked as silent would have a new transition time.
+    assert.deepEqual([after.ready, await readiness('pods')], [true, podsBefore]);
+    assert.ok(monthMb <= MONTH_MB_MAX, `the node would use ${monthMb.toFixed(1)} MB a month`);
+  },
+};
