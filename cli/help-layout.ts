@@ -10,7 +10,17 @@ const FLAG_WIDTH_MAX = 32;
 const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Single-node cluster commands:': ['up', 'down', 'status'],
   'Workload commands:': ['k'],
-  'Multi-node cluster commands:': ['init', 'join', 'machines', 'sites', 'settings', 'upgrade', 'change-address', 'run', 'reset'],
+  'Multi-node cluster commands:': [
+    'init',
+    'join',
+    'machines',
+    'enrolment',
+    'sites', 'settings',
+    'upgrade',
+    'change-address',
+    'run',
+    'reset',
+  ],
   'Backup and recovery commands:': ['backup', 'restore', 'store'],
   'Security commands:': ['doctor', 'user', 'access', 'certs'],
   'Troubleshooting commands:': ['explain-placement', 'network', 'edge', 'actors', 'chaos'],

@@ -2,8 +2,10 @@
 import type { Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { Authenticator, NatsConnection } from '@nats-io/nats-core';
-import { connect, credsAuthenticator, nkeyAuthenticator, tokenAuthenticator } from '@nats-io/transport-node';
+import { credsAuthenticator, nkeyAuthenticator, tokenAuthenticator } from '@nats-io/transport-node';
 import type { BusRandom } from '../ports.js';
+import { connect } from './dialing-transport.js';
+import type { ProxyVariables } from './https-proxy.js';
 import { natsLimits } from './limits.js';
 import type { ReconnectPolicy } from './reconnect-policy.js';
 
@@ -24,10 +26,12 @@ export interface BusTls {
 }
 
 export interface ConnectOptions {
-  /** URLs such as `nats://host:4222` or `tls://…`. Credentials in a URL are used if `credentials` is not set. */
+  /** URLs such as `nats://host:4222`, `tls://…` or `wss://…`. Credentials in a URL apply if `credentials` is not set. */
   readonly servers: readonly string[];
   readonly credentials?: BusCredentials | undefined;
   readonly tls?: BusTls | undefined;
+  /** Applies to `wss://` URLs only. */
+  readonly proxy?: ProxyVariables | undefined;
   /** The connection name that the server's monitoring shows. */
   readonly name: string;
   readonly connectTimeoutMs?: number | undefined;
@@ -54,6 +58,7 @@ interface Server {
   readonly address: string;
   readonly credentials?: BusCredentials;
   readonly isTls: boolean;
+  readonly isWebSocket: boolean;
 }
 
 /** Connects, waiting at most the connect timeout for each server. Rejects with BusUnusableError. */
@@ -62,14 +67,18 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
   const credentials = options.credentials ?? servers.find((server) => server.credentials)?.credentials;
   const where = servers.map(({ address }) => address).join(', ');
   const secure = options.tls !== undefined || servers.some(({ isTls }) => isTls);
+  const isWebSocket = servers.some((server) => server.isWebSocket);
+  if (isWebSocket && !servers.every((server) => server.isWebSocket))
+    throw new BusUnusableError(`the NATS URLs for ${where} mix wss:// with other schemes: use one kind`, false);
   const nats = await connect({
     servers: servers.map(({ address }) => address),
     name: options.name,
     ...authOptions(credentials),
-    ...(secure ? { tls: withServerIdentityCheck(options.tls) } : {}),
+    ...(secure && !isWebSocket ? { tls: withServerIdentityCheck(options.tls) } : {}),
     // A list of several servers is assumed to be complete. The addresses that servers advertise may be unreachable,
     // such as those of Docker's interfaces.
     ignoreClusterUpdates: servers.length > 1,
+    ...(isWebSocket && (await import('./websocket-options.js')).webSocketOptions(options.tls ?? {}, options.proxy)),
     noEcho: true,
     timeout: options.connectTimeoutMs ?? natsLimits.connectTimeoutMs,
     pingInterval: options.pingIntervalMs ?? natsLimits.pingIntervalMs,
@@ -110,14 +119,15 @@ function withServerIdentityCheck(tls: BusTls = {}): BusTls {
 /** Throws BusUnusableError if the text is not a NATS URL. */
 function parseServer(text: string): Server {
   const url = URL.parse(text.includes('://') ? text : `nats://${text}`);
-  if (!url?.hostname || !['nats:', 'tls:'].includes(url.protocol))
+  if (!url?.hostname || !['nats:', 'tls:', 'wss:'].includes(url.protocol))
     throw new BusUnusableError(
-      `${redactUrl(text)} is not a valid NATS URL: use nats://HOST:PORT or tls://HOST:PORT`,
+      `${redactUrl(text)} is not a valid NATS URL: use nats://HOST:PORT, tls://HOST:PORT or wss://HOST:PORT`,
       false,
     );
   const [user, password] = [decodeURIComponent(url.username), decodeURIComponent(url.password)];
   return {
-    address: `${url.hostname}:${url.port || 4222}`,
+    address: `${url.hostname}:${url.port || (url.protocol === 'wss:' ? 443 : 4222)}`,
+    isWebSocket: url.protocol === 'wss:',
     isTls: url.protocol === 'tls:',
     ...(user && password ? { credentials: { kind: 'password', user, password } as const } : {}),
     ...(user && !password ? { credentials: { kind: 'token', token: user } as const } : {}),
@@ -146,6 +156,13 @@ function authOptions(
 }
 
 function toUnusableError(error: Error, where: string): BusUnusableError {
+  // Even a wrong certificate may be temporary here: captive portals and proxies answer for port 443 while a link is down.
+  if (error.name === 'WebSocketDialError')
+    return new BusUnusableError(
+      `failed to connect to NATS at ${where} over WebSocket (${error.message}): check the address, the CA and HTTPS_PROXY`,
+      true,
+      error,
+    );
   const cause = `${error.name} ${error.message} ${(error.cause as Error | undefined)?.message ?? ''} ${(error as { code?: string }).code ?? ''}`;
   const unusable = (text: string, isRetryable: boolean) => new BusUnusableError(text, isRetryable, error);
   // NATS closes a connection whose handshake exceeds its timeouts, and so does a link that fails at that moment.

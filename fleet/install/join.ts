@@ -1,5 +1,6 @@
 /** `troupe join TOKEN`: adds this machine to a cluster. */
 import { hostname } from 'node:os';
+import { type ProxyVariables, proxyVariablesOf } from '../../bus/nats/https-proxy.js';
 import { type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
 import {
   type Fleet,
@@ -29,7 +30,13 @@ import { availabilityWarning, sharedAddressProblems } from './shared-addresses.j
 
 const dryRunNotice = 'No changes were made (--dry-run).';
 
-export async function join(text: string, options: MachineSetupOptions & SettingOptions): Promise<void> {
+interface JoinOptions extends MachineSetupOptions, SettingOptions {
+  /** Replaces the proxy variables of the environment. */
+  readonly proxy?: ProxyVariables | undefined;
+  readonly hardware?: string;
+}
+
+export async function join(text: string, options: JoinOptions): Promise<void> {
   const progress = new Progress();
   const token = parseJoinToken(text);
   const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();
@@ -37,7 +44,7 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
   const given = embedFiles(options.settings ?? {});
   const ownSettings = pickSettings(given, isNodeSetting);
   await checkSettings(ownSettings);
-  const target = await findJoinServer(token, Date.now());
+  const target = await findJoinServer(token, Date.now(), options.proxy ?? proxyVariablesOf(process.env));
   if (options.settings && !target.facts.hasSettings)
     assertNoProblems([
       `${target.address} runs a version that does not support settings: run \`${commandLine('upgrade')}\` there first`,
@@ -46,6 +53,7 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
     const change = commandLine('settings', ['set', '--machine', directory.read().machine]);
     if (options.settings) assertNoProblems([`this machine has already joined: change its settings with \`${change}\``]);
     assertNoProblems(findRejoinProblems(token, directory.read(), target.facts.fleet));
+    if (token.hasSite) progress.print('This machine has already joined, so the token does not change its site.');
     if (!options.dryRun) return rejoin(target, directory, progress);
     return progress.print(
       `${directory.read().machine} would reconnect to its cluster at ${target.address} and restart its processes.\n${dryRunNotice}`,
@@ -77,6 +85,7 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
     id,
     secret,
     machine: { name: machine, ...address, ...processes, ...recordSettings(ownSettings.flags) },
+    hardware: options.hardware,
     knownFlags: [...settingCatalog().keys()],
     expectedSettings: settingHashes(pickSettings(given, (flag) => !isNodeSetting(flag))),
   });
@@ -87,12 +96,15 @@ export async function join(text: string, options: MachineSetupOptions & SettingO
     machine,
     data: options.data,
     joinsVoters: answer.joinsVoters,
+    site: answer.site,
+    tunnel: target.tunnel,
     storeAddress: here(answer.fleet.storeAddress),
     apiAddress: here(answer.fleet.apiAddress),
   };
   if (answer.settings) directory.writeSettings(answer.settings);
-  directory.write(fleet);
+  directory.writeProxy(target.proxy);
   directory.writeSecret('ca', answer.authorityPem);
+  directory.write(fleet); // From here on, a worker counts as joined.
   if (answer.secrets) {
     const { machines, audit, ...secrets } = answer.secrets;
     directory.writeMachines(machines);
@@ -120,7 +132,7 @@ function isWorkerOf({ authority }: JoinToken, directory: FleetDirectory): boolea
 
 /**
  * Returns why a worker cannot use a token of its own cluster. Such a token can only update the control plane's
- * addresses. Pure.
+ * addresses and the way to them. Pure.
  */
 export function findRejoinProblems(
   token: Pick<JoinToken, 'isControl' | 'isReplacing'>,
@@ -136,7 +148,13 @@ export function findRejoinProblems(
   ];
 }
 
-async function rejoin({ facts }: JoinTarget, directory: FleetDirectory, progress: Progress): Promise<void> {
+async function rejoin(
+  { facts, tunnel, proxy }: JoinTarget,
+  directory: FleetDirectory,
+  progress: Progress,
+): Promise<void> {
+  directory.writeProxy(proxy);
+  directory.write({ ...directory.read(), controlMachines: facts.fleet.controlMachines, tunnel });
   applyFleetFacts(directory, facts);
   const { machine, cluster } = directory.read();
   await restartMachine(directory, progress);

@@ -3,9 +3,7 @@
  * changes.
  */
 import { existsSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { freemem } from 'node:os';
-import { once } from 'node:events';
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
@@ -13,6 +11,7 @@ import { engineExecutables, onPath } from '../../server/node/docker-engine.js';
 import { userExists } from '../supervisor/launcher.js';
 import { dataDirectoryProblem, entriesIn, mountOf } from '../../server/process/machine-directories.js';
 import { type InstallManifest, readInstallManifest } from '../state/install-manifest.js';
+import { findPortConflicts } from '../state/port-conflicts.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
 import { sharedAddressProblems } from './shared-addresses.js';
 
@@ -117,20 +116,6 @@ function findProblems(
       ? 'less than 500 MB of memory is free: stop other processes, or use a larger machine'
       : undefined,
   ].flatMap((problem) => problem ?? []);
-}
-
-async function findPortConflicts(ports: Readonly<Record<string, number>>): Promise<readonly string[]> {
-  const taken: string[] = [];
-  for (const [what, port] of Object.entries(ports)) {
-    const server = createServer().listen(port);
-    const isFree = await once(server, 'listening').then(
-      () => true,
-      () => false,
-    );
-    server.close();
-    if (!isFree) taken.push(`port ${port} (${what}) is in use: find the process with \`ss -ltnp sport = :${port}\``);
-  }
-  return taken;
 }
 
 export function formatPlan({ manifest, ports }: MachinePlan): string {

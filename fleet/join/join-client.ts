@@ -3,17 +3,19 @@
  * the secret.
  */
 import { X509Certificate } from 'node:crypto';
-import { request } from 'node:https';
-import { text } from 'node:stream/consumers';
-import { TLSSocket } from 'node:tls';
+import { chooseProxy, endpointOf, type ProxyVariables } from '../../bus/nats/https-proxy.js';
 import type { JoinToken } from '../../schemas/fleet/join-token.js';
+import type { Fleet } from '../../schemas/fleet/machines.js';
 import { hashCaKey } from '../state/fleet-ca.js';
 import type { FleetFacts, JoinResult, JoinRequest } from './join-messages.js';
+import { openRequest, type RequestOptions, SLOW_LINK_TIMEOUT_MS, untrustedServerError } from '../state/open-request.js';
 import { describeExpiry } from './token-rules.js';
 
 const deadlineMs = 10_000;
 /** A join request waits until all servers accept the new machine. */
-const joinDeadlineMs = 60_000;
+const joinDeadlineMs = 60_000 + SLOW_LINK_TIMEOUT_MS;
+/** Far more than the settings and the records of all machines. */
+const responseLengthMax = 32 * 1024 * 1024;
 const clockOffMaxMs = 5 * 60_000;
 
 interface JoinResponse {
@@ -22,115 +24,130 @@ interface JoinResponse {
   readonly timeMs: number;
   /** The source address of the request. */
   readonly localAddress: string;
-  /** The server's certificate. */
-  readonly certificate: X509Certificate | undefined;
 }
 
-/** The server may hold the request for `waitMs` while its facts still match `tag`. */
-interface LongPoll {
-  readonly tag: string | undefined;
-  readonly waitMs: number;
-  readonly signal: AbortSignal;
+interface FactsOptions {
+  /** The server may hold the request while its facts still match this tag. */
+  readonly tag?: string | undefined;
+  readonly timeoutMs?: number;
+  readonly proxy?: ProxyVariables | undefined;
+  readonly signal?: AbortSignal;
 }
 
-export interface JoinTarget {
+/** How a machine reaches one join server. */
+interface Route {
   readonly address: string;
+  readonly tunnel: Fleet['tunnel'];
+  readonly proxy: ProxyVariables | undefined;
+}
+
+export interface JoinTarget extends Route {
   readonly facts: FleetFacts;
   readonly localAddress: string;
 }
 
+/**
+ * Public endpoints are dialed as the proxy variables specify. A worker with another token uses the proxy only if it has
+ * no direct route, because machines next to the control plane often have HTTPS_PROXY set for other purposes.
+ */
+function routesOf({ places, isPublic, isControl }: JoinToken, proxy: ProxyVariables | undefined): readonly Route[] {
+  if (isPublic) return places.map((address) => ({ address, tunnel: 'public', proxy }));
+  const direct = places.map((address) => ({ address, tunnel: undefined, proxy: undefined }));
+  const proxied = proxy && !isControl ? places.map((address): Route => ({ address, tunnel: 'join', proxy })) : [];
+  return [...direct, ...proxied];
+}
+
 /** Tries each address in the token until one responds. Throws a one-line message. */
-export async function findJoinServer(token: JoinToken, nowMs: number): Promise<JoinTarget> {
+export async function findJoinServer(token: JoinToken, nowMs: number, variables?: ProxyVariables): Promise<JoinTarget> {
   const errors: string[] = [];
-  for (const address of token.places) {
-    const response = await sendRequest(address, '/fleet', { rejectUnauthorized: false }).catch((error: Error) => error);
+  const startMs = performance.now();
+  for (const route of routesOf(token, variables)) {
+    const { address, tunnel, proxy } = route;
+    if (tunnel === 'join' && !chooseProxy(proxy, endpointOf(new URL(`https://${address}`)))) continue;
+    const options = { trust: 'none', proxy, signal: AbortSignal.timeout(SLOW_LINK_TIMEOUT_MS) } as const;
+    const response = await sendRequest(address, '/fleet', options).catch((error: Error) => error);
     if (response instanceof Error) {
       errors.push(`${address}: ${response.message}`);
       continue;
     }
-    const offMs = nowMs - response.timeMs;
+    if (!isOfCluster(response.body, token)) throw untrustedServerError(address);
+    const offMs = nowMs + (performance.now() - startMs) - response.timeMs;
     if (Math.abs(offMs) > clockOffMaxMs)
       throw new Error(
         `this machine's clock is ${Math.round(Math.abs(offMs) / 60_000)} min ${offMs > 0 ? 'ahead of' : 'behind'} the cluster's: correct it first (timedatectl set-ntp true)`,
       );
     if (token.untilMs <= response.timeMs)
       throw new Error(`${describeExpiry(token.untilMs, response.timeMs)}: ${newTokenHint}`);
-    return {
-      address,
-      facts: await fetchVerifiedFacts(address, JSON.parse(response.body), token),
-      localAddress: response.localAddress,
-    };
+    const facts = await fetchVerifiedFacts(route, JSON.parse(response.body));
+    if (tunnel && !facts.hasTunnel)
+      throw new Error(
+        `${address} runs a version that cannot be used through a proxy: run \`troupe upgrade\` there first`,
+      );
+    return { ...route, facts, localAddress: response.localAddress };
   }
   throw new Error(
     `failed to reach a control-plane node (${errors.join('; ')}): check that its firewall allows the port`,
   );
 }
 
+/** The response may come from anything on the way, such as a captive portal. */
+function isOfCluster(body: string, { authority }: JoinToken): boolean {
+  try {
+    return hashCaKey(JSON.parse(body).authorityPem) === authority;
+  } catch {
+    return false;
+  }
+}
+
 /**
  * Anyone can replay the CA certificate, so only its public key is taken from `claimed`. A second request verifies the
  * server against that key.
  */
-async function fetchVerifiedFacts(address: string, claimed: FleetFacts, { authority }: JoinToken): Promise<FleetFacts> {
-  if (hashCaKey(claimed.authorityPem) !== authority) throw untrustedServerError(address);
-  const facts = await fetchFleetFacts(address, claimed.authorityPem);
+async function fetchVerifiedFacts({ address, proxy }: Route, claimed: FleetFacts): Promise<FleetFacts> {
+  const facts = await fetchFleetFacts(address, claimed.authorityPem, { proxy, timeoutMs: SLOW_LINK_TIMEOUT_MS });
   // The PEM could contain more certificates. Trust only the one that was compared.
   return { ...facts, authorityPem: new X509Certificate(facts.authorityPem).toString() };
 }
 
-const untrustedServerError = (address: string): Error =>
-  new Error(
-    `failed to verify ${address}: it belongs to another cluster, or the connection is being intercepted. No secret was sent`,
-  );
-
 const newTokenHint = 'Run `troupe machines token` on a control-plane node to create a new token';
 
 /** Throws the server's message if the request is rejected. */
-export async function requestJoin({ address, facts }: JoinTarget, wanted: JoinRequest): Promise<JoinResult> {
-  const response = await sendRequest(address, '/join', { ca: facts.authorityPem }, JSON.stringify(wanted));
+export async function requestJoin(target: JoinTarget, wanted: JoinRequest): Promise<JoinResult> {
+  const { address, facts, proxy, tunnel } = target;
+  const response = await sendRequest(address, '/join', {
+    trust: { ca: facts.authorityPem },
+    method: 'POST',
+    body: JSON.stringify({ ...wanted, ...(tunnel && { usesTunnel: true }) }),
+    proxy,
+    signal: AbortSignal.timeout(joinDeadlineMs),
+  });
   const answer = JSON.parse(response.body);
   if (response.code === 200) return answer;
   throw new Error(response.code === 403 ? `${answer.message}. ${newTokenHint}` : answer.message);
 }
 
-/**
- * Queries a known control-plane node. Verifies it by the CA's public key only, because the certificate in `ca` may have
- * expired while this machine was off.
- */
-export async function fetchFleetFacts(address: string, ca: string, poll?: LongPoll): Promise<FleetFacts> {
-  const { body, certificate } = await sendRequest(address, '/fleet', { rejectUnauthorized: false }, undefined, poll);
-  const facts: FleetFacts = JSON.parse(body);
-  const isTheirs = certificate?.verify(new X509Certificate(ca).publicKey) === true;
-  if (isTheirs && hashCaKey(facts.authorityPem) === hashCaKey(ca)) return facts;
+/** Queries a known control-plane node, and verifies it by the CA's public key. */
+export async function fetchFleetFacts(address: string, ca: string, options: FactsOptions = {}): Promise<FleetFacts> {
+  const { tag, timeoutMs = deadlineMs, proxy } = options;
+  // AbortSignal.any holds its sources weakly, so a timeout signal could be collected before it fires.
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), timeoutMs);
+  const signal = AbortSignal.any([timeout.signal, ...(options.signal ? [options.signal] : [])]);
+  const headers = tag === undefined ? {} : { 'if-none-match': tag };
+  const request = sendRequest(address, '/fleet', { trust: { keyOf: ca }, headers, proxy, signal });
+  const facts: FleetFacts = JSON.parse((await request.finally(() => clearTimeout(timer))).body);
+  if (hashCaKey(facts.authorityPem) === hashCaKey(ca)) return facts;
   throw untrustedServerError(address);
 }
 
-function sendRequest(
-  address: string,
-  path: string,
-  trust: { readonly ca?: string; readonly rejectUnauthorized?: boolean },
-  body?: string,
-  poll?: LongPoll,
-): Promise<JoinResponse> {
-  return new Promise((resolve, reject) => {
-    const method = body === undefined ? 'GET' : 'POST';
-    const waitMs = poll?.tag === undefined ? 0 : poll.waitMs;
-    const signal = AbortSignal.timeout(waitMs + (body === undefined ? deadlineMs : joinDeadlineMs));
-    const polling = poll && {
-      signal: AbortSignal.any([signal, poll.signal]),
-      headers: poll.tag === undefined ? {} : { 'if-none-match': poll.tag },
-    };
-    const options = { ...trust, method, signal, agent: false, ...polling };
-    const outgoing = request(`https://${address}${path}`, options, (response) => {
-      const { statusCode: code = 0, headers, socket } = response;
-      const localAddress = socket.localAddress?.replace(/^::ffff:/, '') ?? '';
-      const timeMs = Date.parse(headers.date ?? '');
-      const shown = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
-      text(response).then(
-        (content) => resolve({ code, body: content, timeMs, localAddress, certificate: shown }),
-        reject,
-      );
-    });
-    outgoing.on('error', (error) => reject(signal.aborted ? new Error('request timed out') : error));
-    outgoing.end(body);
-  });
+async function sendRequest(address: string, path: string, options: RequestOptions): Promise<JoinResponse> {
+  const response = await openRequest(address, path, options);
+  const { statusCode: code = 0, headers, socket } = response;
+  const localAddress = socket.localAddress?.replace(/^::ffff:/, '') ?? '';
+  let body = '';
+  for await (const chunk of response.setEncoding('utf8')) {
+    body += chunk;
+    if (body.length > responseLengthMax) throw new Error('the response is too large');
+  }
+  return { code, body, timeMs: Date.parse(headers.date ?? ''), localAddress };
 }

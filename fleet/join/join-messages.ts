@@ -12,6 +12,14 @@ export interface FleetFacts {
   readonly fleet: Fleet;
   /** Absent in releases without fleet settings. */
   readonly hasSettings?: boolean;
+  /** Whether the node forwards WebSocket connections to NATS. */
+  readonly hasTunnel?: boolean;
+}
+
+/** One line of a worker's update stream. */
+export interface WorkerUpdate {
+  readonly facts: FleetFacts;
+  readonly settings: FleetSettings;
 }
 
 export interface JoinRequest {
@@ -20,6 +28,10 @@ export interface JoinRequest {
   readonly machine: Omit<MachineRecord, 'since' | 'site'>;
   /** The settings that the machine's version supports. Absent in releases without fleet settings. */
   readonly knownFlags?: readonly string[];
+  /** Whether the machine will reach NATS over WebSocket. */
+  readonly usesTunnel?: boolean;
+  /** The identifiers of an enrolling machine, for the administrator who approves it. They cannot be verified. */
+  readonly hardware?: string | undefined;
   /** Hashes of the control-plane settings passed to `join`, which must match the cluster's. */
   readonly expectedSettings?: Readonly<Record<string, string>>;
 }
@@ -37,8 +49,19 @@ export interface JoinResult extends FleetFacts {
   /** True if the existing etcd cluster has added this node as a member. */
   readonly joinsVoters?: boolean;
   readonly secrets?: ControlPlaneSecrets;
+  readonly site?: string | undefined;
   /** A worker receives only the node agent's settings. */
   readonly settings?: FleetSettings;
+}
+
+/** A machine that has applied with an enrolment token that requires approval. */
+export interface Applicant {
+  readonly name: string;
+  /** A hash of its name and public keys. */
+  readonly fingerprint: string;
+  readonly hardware: string;
+  readonly sinceMs: number;
+  readonly state: 'Pending' | 'Approved' | 'Denied';
 }
 
 /** The stored form of a join token. */
@@ -55,6 +78,8 @@ export interface TokenRecord {
   readonly usedWith?: readonly string[];
   /** The machine that is replaced. Its record is deleted when the token is used. */
   readonly replaces?: string | undefined;
+  /** Set for an enrolment token. `applicants` is present if machines need approval. */
+  readonly enrolment?: { readonly applicants?: readonly Applicant[] | undefined } | undefined;
   /** The site of every machine that joins with the token. */
   readonly site?: string | undefined;
 }

@@ -1,9 +1,14 @@
 /** Validates join tokens and records their use. Pure. */
 import { createHash, timingSafeEqual } from 'node:crypto';
+import { ENROLMENT_DAYS_MAX } from '../../schemas/fleet/machine-record.js';
 import type { JoinRequest, TokenRecord } from './join-messages.js';
 
 /** The longest lifetime that `--hours` allows, plus an hour for clock skew. */
 const lifetimeMaxMs = (24 * 7 + 1) * 3_600_000;
+
+const enrolmentLifetimeMaxMs = ENROLMENT_DAYS_MAX * 24 * 3_600_000 + lifetimeMaxMs;
+/** An enrolment token remembers only its last machines, which may still be retrying after a lost response. */
+const ENROLLED_REMEMBERED_MAX = 20;
 
 export const hashOf = (secret: string): string => createHash('sha256').update(secret).digest('hex');
 
@@ -23,9 +28,10 @@ export function findTokenProblem(
     token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashSecret(secret, token.site)));
   if (!isKnown) return 'unknown token: it was revoked or belongs to another cluster';
   if (token.untilMs <= nowMs) return describeExpiry(token.untilMs, nowMs);
-  if (token.untilMs > nowMs + lifetimeMaxMs) return "the token was created while the cluster's clock was ahead";
+  if (token.untilMs > nowMs + (token.enrolment ? enrolmentLifetimeMaxMs : lifetimeMaxMs))
+    return "the token was created while the cluster's clock was ahead";
   if (token.usesLeft <= 0 && !hasUsed(token, machine))
-    return `the token was already used by ${token.usedBy.join(', ')}`;
+    return token.enrolment ? 'the token has no uses left' : `the token was already used by ${token.usedBy.join(', ')}`;
   return undefined;
 }
 
@@ -34,6 +40,7 @@ export function findTokenProblem(
  * response.
  */
 export function recordTokenUse(token: TokenRecord, machine: JoinRequest['machine']): TokenRecord | undefined {
+  if (token.enrolment) return recordEnrolment(token, machine);
   if (hasUsed(token, machine)) return undefined;
   const { usesLeft, usedBy, usedWith = [] } = token;
   return {
@@ -44,7 +51,18 @@ export function recordTokenUse(token: TokenRecord, machine: JoinRequest['machine
   };
 }
 
-const fingerprintOf = ({ name, keys }: JoinRequest['machine']): string => hashOf(JSON.stringify([name, keys]));
+/** Uses up the approval, so that a machine that is later removed needs a new one. */
+function recordEnrolment(token: TokenRecord, machine: JoinRequest['machine']): TokenRecord {
+  const { usesLeft, usedWith = [], enrolment } = token;
+  return {
+    ...token,
+    usesLeft: Math.max(0, usesLeft - 1),
+    usedWith: [...usedWith, fingerprintOf(machine)].slice(-ENROLLED_REMEMBERED_MAX),
+    enrolment: { applicants: enrolment?.applicants?.filter(({ name }) => name !== machine.name) },
+  };
+}
+
+export const fingerprintOf = ({ name, keys }: JoinRequest['machine']): string => hashOf(JSON.stringify([name, keys]));
 
 const hasUsed = ({ usedWith = [] }: TokenRecord, machine: JoinRequest['machine']): boolean =>
   usedWith.includes(fingerprintOf(machine));

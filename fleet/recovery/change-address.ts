@@ -117,6 +117,10 @@ async function followOtherNode(
   if (address === undefined)
     throw new Error(`--node needs the new address: \`${commandLine('change-address', ['ADDRESS', '--node', node])}\``);
   const rejection = (reason: string) => new Error(`cannot use ${address} for ${node}: ${reason}`);
+  if (fleet.tunnel)
+    throw rejection(
+      `this worker uses a public endpoint or a proxy. Run \`${commandLine('join', ['TOKEN'])}\` with a new token`,
+    );
   const facts = await fetchFleetFacts(`${hostIn(address)}:${fleet.ports.join}`, directory.secret('ca')).catch(
     (error: Error) => {
       throw rejection(`${error.message}. Check the address, and run \`${commandLine('change-address')}\` there first`);

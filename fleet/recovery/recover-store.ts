@@ -94,7 +94,7 @@ async function inspectLocalCopy(fleet: Fleet, directory: FleetDirectory, hasView
  */
 function becomeOnlyControlPlaneNode(fleet: Fleet, directory: FleetDirectory): void {
   rmSync(path.join(fleet.data, 'voter'), { recursive: true, force: true });
-  const { name, address } = localControlPlaneNode(fleet)!;
+  const { name, address, publicEndpoint } = localControlPlaneNode(fleet)!;
   const machines = directory.readMachines().filter((member) => member.address === undefined || member.name === name);
   directory.writeMachines(machines.map((member) => (member.name === name ? { ...member, address } : member)));
   directory.isAuthoritative = true;
@@ -103,6 +103,6 @@ function becomeOnlyControlPlaneNode(fleet: Fleet, directory: FleetDirectory): vo
     clusterId: randomBytes(8).toString('hex'),
     era: eraOf(fleet) + 1,
     joinsVoters: undefined,
-    controlMachines: [{ name, address }],
+    controlMachines: [{ name, address, publicEndpoint }],
   });
 }

@@ -1,8 +1,8 @@
 /** Client for the settings endpoint on a control-plane node's join port, which works without the API or the store. */
 import { createHmac } from 'node:crypto';
-import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
+import { openRequest, SLOW_LINK_TIMEOUT_MS } from '../state/open-request.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { hostIn } from '../state/url-host.js';
 
@@ -43,24 +43,17 @@ export async function fetchNodeSettings(directory: FleetDirectory, address: stri
   return settings;
 }
 
-function call(directory: FleetDirectory, address: string, path: string, credential?: string, body?: string) {
-  const url = `https://${hostIn(address)}:${directory.read().ports.join}${path}`;
-  const options = {
+/** Requests without a credential come from workers, which may be behind a slow link. */
+async function call(directory: FleetDirectory, address: string, path: string, credential?: string, body?: string) {
+  const response = await openRequest(`${hostIn(address)}:${directory.read().ports.join}`, path, {
+    trust: { ca: directory.secret('ca') },
     method: body === undefined ? 'GET' : 'PUT',
     headers: credential === undefined ? {} : { authorization: credential },
-    ca: directory.secret('ca'),
-    signal: AbortSignal.timeout(timeoutMs),
-    agent: false,
-  };
-  return new Promise<unknown>((resolve, reject) => {
-    const sent = request(url, options, (response) => {
-      const parse = (answer: string): unknown => {
-        if (response.statusCode === 200) return JSON.parse(answer);
-        throw response.statusCode === 404 ? new SettingsNotServedError(answer) : new Error(answer);
-      };
-      text(response).then(parse).then(resolve, reject);
-    });
-    sent.on('error', (error) => reject(options.signal.aborted ? new Error('request timed out') : error));
-    sent.end(body);
+    body,
+    tcpTimeoutMs: timeoutMs,
+    signal: AbortSignal.timeout(credential === undefined ? SLOW_LINK_TIMEOUT_MS : timeoutMs),
   });
+  const answer = await text(response);
+  if (response.statusCode === 200) return JSON.parse(answer) as unknown;
+  throw response.statusCode === 404 ? new SettingsNotServedError(answer) : new Error(answer);
 }

@@ -1,6 +1,6 @@
 /** Keeps this machine's settings current: fetches them from the control-plane nodes, and restarts what they affect. */
 import { sleep } from '../../runtime/process/clock.js';
-import { localControlPlaneNode, servesApi } from '../../schemas/fleet/machines.js';
+import { localControlPlaneNode, servesApi, usesUpdateStream } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings, isNewer } from '../../schemas/fleet/settings.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { processRoles, settingCatalog } from './setting-flags.js';
@@ -26,6 +26,7 @@ export class SettingsFollower {
 
   /** Waits briefly for a first response, so that a machine that missed a change does not start with old settings. */
   async start(): Promise<void> {
+    if (usesUpdateStream(this.directory.read())) return;
     const { clock, cleanups } = this.context;
     cleanups.push(() => {
       this.#isStopped = true;
@@ -52,6 +53,14 @@ export class SettingsFollower {
   /** Stores settings from another control-plane node if they are newer. Returns before the processes have restarted. */
   accept(settings: FleetSettings): void {
     if (isNewer(settings, this.directory.readSettings())) this.#adopt(settings);
+  }
+
+  /** Stores the settings that a control-plane node has sent to this worker. Returns false if they are out of date. */
+  acceptAsWorker(theirs: FleetSettings): boolean {
+    const own = this.directory.readSettings();
+    if (isOutdated(theirs, own)) return false;
+    if (!deepEqual(theirs, own)) this.#adopt(theirs);
+    return true;
   }
 
   #adopt(settings: FleetSettings): void {
@@ -98,10 +107,7 @@ export class SettingsFollower {
   async #pollAsWorker(addresses: readonly string[]): Promise<void> {
     for (const address of addresses) {
       const theirs = await fetchNodeSettings(this.directory, address).catch(() => undefined);
-      const own = this.directory.readSettings();
-      if (!theirs || isOutdated(theirs, own)) continue;
-      if (!deepEqual(theirs, own)) this.#adopt(theirs);
-      return;
+      if (theirs && this.acceptAsWorker(theirs)) return;
     }
   }
 }

@@ -5,6 +5,7 @@
  */
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
+import { isIP } from 'node:net';
 import {
   issueCertificate,
   isValidAt,
@@ -42,6 +43,7 @@ export function ensureFleetCertificates(directory: FleetDirectory, fleet: Fleet,
       own.verify(new X509Certificate(issuer.certificatePem).publicKey) &&
       // A power cut between the two writes below leaves a key that does not match the certificate.
       own.checkPrivateKey(createPrivateKey(directory.secret('key'))) &&
+      names.dnsNames.every((name) => own.checkHost(name) !== undefined) &&
       names.addresses.every((address) => own.checkIP(address) !== undefined);
     if (isUsable) return isNewCa;
   }
@@ -77,5 +79,9 @@ const storedPem = (directory: FleetDirectory, name: 'ca' | 'certificate'): strin
 function namesOf(fleet: Fleet) {
   const shared = [fleet.storeAddress, fleet.apiAddress].flatMap((entry) => entry?.address ?? []);
   const own = localControlPlaneNode(fleet)?.address ?? [];
-  return { dnsNames: ['localhost', fleet.machine], addresses: [...new Set(['127.0.0.1', own, shared].flat())] };
+  const publicHosts = [localControlPlaneNode(fleet)?.publicEndpoint?.address?.split(':')[0] ?? []].flat();
+  return {
+    dnsNames: [...new Set(['localhost', fleet.machine, ...publicHosts.filter((host) => !isIP(host))])],
+    addresses: [...new Set(['127.0.0.1', own, shared, publicHosts.filter((host) => isIP(host))].flat())],
+  };
 }

@@ -1,6 +1,7 @@
 /** Reads and writes `/etc/troupe`, which holds this machine's cluster configuration and secrets. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import type { ProxyVariables } from '../../bus/nats/https-proxy.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
@@ -103,6 +104,27 @@ export class FleetDirectory {
 
   get #settings(): string {
     return path.join(this.directory, 'settings.json');
+  }
+
+  /** The proxy with which this worker joined. A service does not inherit the environment of that command. */
+  readProxy(): ProxyVariables | undefined {
+    if (!existsSync(this.#proxy)) return undefined;
+    try {
+      const { httpsProxy, noProxy = '' } = JSON.parse(readFileSync(this.#proxy, 'utf8'));
+      if (typeof httpsProxy === 'string' && typeof noProxy === 'string') return { httpsProxy, noProxy };
+    } catch {
+      // The parser's message would quote the file, which may contain a password.
+    }
+    throw new Error(`${this.#proxy} is damaged: it must contain {"httpsProxy": "http://HOST:PORT", "noProxy": ""}`);
+  }
+
+  writeProxy(proxy: ProxyVariables | undefined): void {
+    if (proxy) writeFileAtomicSync(this.#proxy, `${JSON.stringify(proxy, undefined, 2)}\n`, 0o600);
+    else rmSync(this.#proxy, { force: true });
+  }
+
+  get #proxy(): string {
+    return path.join(this.directory, 'proxy.json');
   }
 
   /** The machine records as last read from the store. Servers need them before the store is available. */

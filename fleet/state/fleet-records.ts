@@ -42,6 +42,16 @@ export class FleetRecords {
     };
   }
 
+  /** The token records by the names of their Secrets. */
+  async tokens<T>(): Promise<ReadonlyMap<string, Versioned<T>>> {
+    const { items } = await this.client.get<SecretList>(RECORDS_PATH, { labelSelector: `${FLEET_LABEL}=token` });
+    const versioned = (secret: Secret) => ({
+      value: decodeRecord<T>(secret),
+      version: secret.metadata.resourceVersion ?? '',
+    });
+    return new Map(items.map((secret) => [secret.metadata.name, versioned(secret)]));
+  }
+
   /** Returns false if a machine with that name already exists. */
   async addMachine(machine: MachineRecord): Promise<boolean> {
     return this.add(machineSecretName(machine.name), 'machine', machine);

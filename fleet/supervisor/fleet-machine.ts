@@ -16,6 +16,7 @@ import {
   localControlPlaneNode,
   servesApi,
   storeHost,
+  usesUpdateStream,
 } from '../../schemas/fleet/machines.js';
 import { CA_POLL_MS } from '../../server/cluster/ca-watcher.js';
 import { ClusterClient } from '../../client/cluster-client.js';
@@ -33,6 +34,7 @@ import { buildProcessSpecs } from './process-specs.js';
 import { hostIn } from '../state/url-host.js';
 import { SettingsFollower } from '../settings/settings-follower.js';
 import type { Supervisor } from './supervisor.js';
+import { followUpdates } from './update-stream.js';
 
 const checkEveryMs = 10_000;
 const peerCheckIntervalMs = 30_000;
@@ -77,6 +79,7 @@ export class FleetMachine {
     await this.#reconcile();
     context.cleanups.push(runDaily(context.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
     void this.#watchClockAndAddress();
+    if (usesUpdateStream(this.#fleet)) return this.#followUpdates(settings);
     if (!localControlPlaneNode(this.#fleet)) return void this.#watchControlPlane();
     const { clock, logger } = context;
     const joined = async () => void (await this.#withRecords((records) => this.#syncRecords(records)));
@@ -103,7 +106,7 @@ export class FleetMachine {
       const isInvalidated = isControlPlane && hasInvalidCertificate(this.directory, this.context.clock.now());
       if (isControlPlane && ensureFleetCertificates(this.directory, this.#fleet, this.context))
         this.#joinServer?.reloadCertificate();
-      this.#joinServer?.feed.notify();
+      this.#joinServer?.notify();
       if (isInvalidated) {
         this.context.progress.print(
           "This machine's certificate had expired or was not yet valid, and has been renewed.",
@@ -162,6 +165,17 @@ export class FleetMachine {
         await sleep(this.context.clock, checkEveryMs);
       }
     }
+  }
+
+  #followUpdates(settings: SettingsFollower): void {
+    const stop = new AbortController();
+    this.context.cleanups.push(() => stop.abort());
+    const onFleetChange = () => {
+      this.#fleet = this.directory.read();
+      this.#reconcile().catch(() => {}); // Already logged.
+    };
+    const onSettings = settings.acceptAsWorker.bind(settings);
+    void followUpdates({ ...this.context, directory: this.directory, onFleetChange, onSettings }, stop.signal);
   }
 
   /** Polls for changes that raise no event: jumps of the machine's clock and a new IP address. */
@@ -246,8 +260,8 @@ export class FleetMachine {
   async #applyRecords({ value: machines, version }: Versioned<readonly MachineRecord[]>): Promise<void> {
     const hasRevision = this.#fleet.revision !== undefined;
     if (hasRevision && JSON.stringify(machines) === JSON.stringify(this.#machines)) return this.#queue;
-    const controlMachines = machines.flatMap(({ name, address, since, isLeaving }) =>
-      address === undefined ? [] : { name, address, since, ...(isLeaving && { isLeaving }) },
+    const controlMachines = machines.flatMap(({ name, address, since, isLeaving, publicEndpoint }) =>
+      address === undefined ? [] : { name, address, since, ...(isLeaving && { isLeaving }), publicEndpoint },
     );
     // Dropping out of failover mode could make this node serve stale data as the primary.
     if (hasFailoverManagers(this.#fleet) && controlMachines.length < this.#fleet.controlMachines.length)

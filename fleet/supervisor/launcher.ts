@@ -63,7 +63,7 @@ export class ProcessLauncher implements Launcher {
       cwd: path.join(this.directory, spec.name),
       detached: true, // Ctrl-C must reach only this process, which stops the others in order.
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-      env: { ...process.env, [READY_FD_VARIABLE]: '3' },
+      env: { ...process.env, ...spec.environment, [READY_FD_VARIABLE]: '3' },
     });
     for (const stream of [child.stdout!, child.stderr!])
       createInterface(stream).on('line', (line) => this.log(`${spec.name}: ${line}`));

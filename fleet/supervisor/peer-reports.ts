@@ -9,6 +9,7 @@ import {
 import { fetchFleetFacts } from '../join/join-client.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetFacts } from '../join/join-messages.js';
+import { joinAddresses } from '../state/join-addresses.js';
 import { hostIn } from '../state/url-host.js';
 
 /** Stores on a worker what an authenticated control-plane node has reported. Returns whether anything changed. */
@@ -16,7 +17,8 @@ export function applyFleetFacts(directory: FleetDirectory, facts: FleetFacts, no
   const fleet = directory.read();
   const { controlMachines, storeAddress, apiAddress, era, revision } = facts.fleet;
   const next: Fleet = { ...fleet, controlMachines, storeAddress, apiAddress, era, revision };
-  const isChanged = JSON.stringify(next) !== JSON.stringify(fleet);
+  // A worker that uses public endpoints keeps the last ones when all are closed, in case one is opened again.
+  const isChanged = joinAddresses(next).length > 0 && JSON.stringify(next) !== JSON.stringify(fleet);
   if (isChanged) directory.write(next);
   return applyCaCertificate(directory, facts, nowMs) || isChanged;
 }

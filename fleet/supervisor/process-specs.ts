@@ -16,6 +16,7 @@ import { isNodeSetting } from '../settings/setting-flags.js';
 import { findExecutable } from '../../server/node/docker-engine.js';
 import { redisSettings, etcdConfig } from '../failover/server-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
+import { joinAddresses } from '../state/join-addresses.js';
 import { keyFilesOf } from '../state/own-keys.js';
 import { mergeSettings, pickSettings, processSettings, withoutFiles } from '../settings/process-settings.js';
 import { hostIn } from '../state/url-host.js';
@@ -168,6 +169,12 @@ const certificateFiles = (directory: FleetDirectory): Readonly<Record<string, st
   [tlsFiles.key]: `${directory.secret('key')}\n`,
 });
 
+/** Overrides inherited variables, so that the agent uses the same proxy as the supervisor. */
+function proxyEnvironment(directory: FleetDirectory): Readonly<Record<string, string>> {
+  const { httpsProxy = '', noProxy = '' } = directory.readProxy() ?? {};
+  return { HTTPS_PROXY: httpsProxy, https_proxy: httpsProxy, NO_PROXY: noProxy, no_proxy: noProxy };
+}
+
 type TroupeRole = Exclude<MachineRole, 'operator'>;
 
 function troupeSpec(
@@ -185,7 +192,10 @@ function troupeSpec(
   // when nodes are added.
   const own = localControlPlaneNode(fleet);
   const servers = own ? [own] : controlMachines;
-  const bus = servers.map(({ address }) => `tls://${hostIn(address)}:${ports.nats}`).join(',');
+  const urls = fleet.tunnel
+    ? joinAddresses(fleet).map((address) => `wss://${address}`)
+    : servers.map(({ address }) => `tls://${hostIn(address)}:${ports.nats}`);
+  const bus = urls.join(',');
   const isAgent = role === 'agent';
   const file = (short: string) => path.join(location, short);
   const toStore = {
@@ -208,6 +218,7 @@ function troupeSpec(
     name,
     command: process.execPath,
     args: [...process.execArgv, process.argv[1]!, name, ...flagArgs, ...more, ...settings.args],
+    ...(fleet.tunnel && { environment: proxyEnvironment(directory) }),
     ...(isAgent ? {} : { user: serviceUsers[role] }),
     files: {
       [tlsFiles.ca]: `${directory.secret('ca')}\n`,

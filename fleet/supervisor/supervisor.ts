@@ -9,6 +9,8 @@ export interface ProcessSpec {
   readonly name: string;
   readonly command: string;
   readonly args: readonly string[];
+  /** Added to the supervisor's environment. */
+  readonly environment?: Readonly<Record<string, string>>;
   /** The user to run as. Defaults to root. */
   readonly user?: string;
   readonly stopSignal?: NodeJS.Signals;

@@ -1,6 +1,6 @@
 /**
  * A join token encodes what a machine needs to join a cluster: the join servers' addresses, a hash of the CA to verify
- * them, and a short-lived secret.
+ * them, and a secret.
  */
 import { crc32 } from 'node:zlib';
 
@@ -8,6 +8,12 @@ export interface JoinToken {
   readonly isControl: boolean;
   /** Whether the joining machine replaces an existing one. */
   readonly isReplacing: boolean;
+  /** Whether `places` are public endpoints, through which the machine also reaches NATS. */
+  readonly isPublic?: boolean;
+  /** Whether the token is for a site. Only the cluster's record of the token names the site. */
+  readonly hasSite?: boolean;
+  /** Whether the token is long-lived, for a disk image. */
+  readonly isEnrolment?: boolean;
   /** The token's public identifier: six bytes in hex. */
   readonly id: string;
   /** Sixteen bytes in hex. */
@@ -26,6 +32,9 @@ const SUM_BYTES = 4;
 /** Flag bits of the first byte. */
 const CONTROL = 1;
 const REPLACING = 2;
+const PUBLIC = 4;
+const SITE = 8;
+const ENROLMENT = 16;
 
 /** The message is a single line. */
 export class JoinTokenError extends Error {
@@ -33,9 +42,15 @@ export class JoinTokenError extends Error {
 }
 
 export function encodeJoinToken(token: JoinToken): string {
-  const { isControl, isReplacing, id, secret, authority, untilMs, places } = token;
+  const { isControl, isReplacing, isPublic, hasSite, isEnrolment, id, secret, authority, untilMs, places } = token;
   const head = Buffer.alloc(5);
-  head.writeUInt8((isControl ? CONTROL : 0) | (isReplacing ? REPLACING : 0));
+  head.writeUInt8(
+    (isControl ? CONTROL : 0) |
+      (isReplacing ? REPLACING : 0) |
+      (isPublic ? PUBLIC : 0) |
+      (hasSite ? SITE : 0) |
+      (isEnrolment ? ENROLMENT : 0),
+  );
   head.writeUInt32BE(Math.floor(untilMs / 1000), 1);
   const secrets = [id, secret, authority].map((text) => Buffer.from(text, 'hex'));
   const body = Buffer.concat([head, ...secrets, Buffer.from(places.join(','))]);
@@ -53,6 +68,9 @@ export function parseJoinToken(text: string): JoinToken {
   return {
     isControl: (body.readUInt8(0) & CONTROL) !== 0,
     isReplacing: (body.readUInt8(0) & REPLACING) !== 0,
+    ...((body.readUInt8(0) & PUBLIC) !== 0 && { isPublic: true }),
+    ...((body.readUInt8(0) & SITE) !== 0 && { hasSite: true }),
+    ...((body.readUInt8(0) & ENROLMENT) !== 0 && { isEnrolment: true }),
     untilMs: body.readUInt32BE(1) * 1000,
     id: hex(5, 11),
     secret: hex(11, 27),

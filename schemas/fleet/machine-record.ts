@@ -4,6 +4,7 @@
  * admits a machine to the cluster.
  */
 import { isIP } from 'node:net';
+import { isPublicEndpoint, type PublicEndpoint } from './public-endpoint.js';
 import { isSettingFlags, type SettingFlags } from './settings.js';
 
 /** The public part of one process's credentials. */
@@ -18,6 +19,8 @@ export interface MachineRecord {
   readonly name: string;
   /** IP address; set for control-plane nodes. */
   readonly address?: string;
+  /** Set on a control-plane node by `troupe machines expose`. */
+  readonly publicEndpoint?: PublicEndpoint | undefined;
   /** When the machine joined, in RFC 3339 format. */
   readonly since: string;
   /**
@@ -47,6 +50,9 @@ export const RECORDS_PATH = '/api/v1/namespaces/kube-system/secrets';
 export const machineSecretName = (machine: string): string => `machine.${machine}`;
 export const tokenSecretName = (id: string): string => `join-token.${id}`;
 
+/** The longest lifetime of an enrolment token. */
+export const ENROLMENT_DAYS_MAX = 3_650;
+
 /** The name must be a DNS label, because it becomes part of node names and user names. */
 export const isMachineName = (name: string): boolean => /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name);
 
@@ -69,6 +75,7 @@ export function isMachineRecord(value: MachineRecord): boolean {
     isMachineName(name) &&
     (address === undefined || isIP(address) > 0) &&
     (site === undefined || (isSiteName(site) && address === undefined)) &&
+    (value.publicEndpoint === undefined || isPublicEndpoint(value.publicEndpoint)) &&
     Date.parse(since) > 0 &&
     Number.isInteger(simulated) &&
     simulated > 0 &&

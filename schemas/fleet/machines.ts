@@ -3,6 +3,7 @@
  * init` and `troupe join` write it, and the machine's processes reload it when it changes. It contains no secrets;
  * those are in the files listed in `fleetSecretFiles`.
  */
+import type { PublicEndpoint } from './public-endpoint.js';
 
 /** A control-plane node, which runs Redis, NATS, a host and a gateway. */
 export interface ControlPlaneNode {
@@ -15,6 +16,7 @@ export interface ControlPlaneNode {
   readonly since?: string | undefined;
   /** The machine is about to be shut down, so other machines take over its roles. */
   readonly isLeaving?: boolean | undefined;
+  readonly publicEndpoint?: PublicEndpoint | undefined;
 }
 
 /** A virtual IP, which moves between the control-plane nodes of one network segment. */
@@ -74,6 +76,13 @@ export interface Fleet {
   readonly revision?: number | undefined;
   /** This machine's etcd member joins an existing etcd cluster, to which it has already been added. */
   readonly joinsVoters?: boolean | undefined;
+  /** On a worker: its site, as reported when it joined. Only the machine's record determines its permissions. */
+  readonly site?: string | undefined;
+  /**
+   * Set on a worker that reaches NATS over WebSocket: through the public endpoints of the control-plane nodes, or
+   * through their join ports.
+   */
+  readonly tunnel?: 'public' | 'join' | undefined;
 }
 
 export const FLEET_FILE = '/etc/troupe/fleet.json';
@@ -142,6 +151,9 @@ export const storeHost = (fleet: Fleet): string =>
 /** Returns this machine's entry among the control-plane nodes, or undefined on a worker node. */
 export const localControlPlaneNode = ({ machine, controlMachines }: Fleet): ControlPlaneNode | undefined =>
   controlMachines.find(({ name }) => name === machine);
+
+/** Whether this worker receives changes over one long-lived connection instead of polling for them. */
+export const usesUpdateStream = ({ site, tunnel }: Fleet): boolean => site !== undefined || tunnel !== undefined;
 
 /** Compares more than the name, because `troupe machines replace` allows a name to be reused. */
 export const isSameMachine = (node: ControlPlaneNode, other: Partial<ControlPlaneNode>): boolean =>

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import type { BusCredentials } from '../../bus/nats/connect.js';
+import { type ProxyVariables, proxyVariablesOf } from '../../bus/nats/https-proxy.js';
 import { parseUserSeed } from '../../bus/user-keys.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import type { EncryptionOptions } from '../control-plane/encryption.js';
@@ -35,6 +36,7 @@ export interface BusSettings {
   readonly servers: readonly string[];
   readonly credentials: BusCredentials | undefined;
   readonly tls: { readonly ca: string } | undefined;
+  readonly proxy?: ProxyVariables | undefined;
 }
 
 export interface StoreSettings {
@@ -84,6 +86,7 @@ export function busSettings(options: ClusterOptions): BusSettings {
             }
           : undefined,
     tls: caFile ? { ca: readText(caFile) } : undefined,
+    ...(urls.some(({ protocol }) => protocol === 'wss:') && { proxy: proxyVariablesOf(process.env) }),
   };
 }
 

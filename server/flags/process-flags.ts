@@ -126,7 +126,10 @@ function authorizationOption(more = ''): Option {
 function withClusterFlags(command: Command, usesStore: boolean): Command {
   command
     .addOption(configOption())
-    .requiredOption('--bus <url>', 'Comma-separated NATS URLs: nats://[USER@]HOST:4222')
+    .requiredOption(
+      '--bus <url>',
+      'Comma-separated NATS URLs: nats://[USER@]HOST:4222, or wss://HOST, which uses HTTPS_PROXY',
+    )
     .option('--cluster <name>', 'Cluster name in NATS and Redis', 'troupe')
     .option(
       '--name <name>',

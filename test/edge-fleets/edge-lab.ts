@@ -19,6 +19,8 @@ export interface EdgeLab {
 }
 
 export interface EdgeScenario {
+  /** The number of machines before the uplink, for the control plane. One by default. */
+  readonly hubMachines?: number;
   readonly remoteMachines: number;
   /** Whether the machines have Docker Engines. */
   readonly hasEngine: boolean;

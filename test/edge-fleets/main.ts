@@ -26,12 +26,12 @@ async function main(names: readonly string[]): Promise<void> {
 }
 
 async function run(name: string, scenario: EdgeScenario, progress: Progress): Promise<void> {
-  const { remoteMachines, hasEngine } = scenario;
-  const lab = await BareLab.start({ machines: 1 + remoteMachines, hasEngine, onPowerChange: () => {} });
+  const { hubMachines = 1, remoteMachines, hasEngine } = scenario;
+  const lab = await BareLab.start({ machines: hubMachines + remoteMachines, hasEngine, onPowerChange: () => {} });
   let uplink: Uplink | undefined;
   try {
     await lab.ready();
-    const [hub, ...remote] = lab.machines;
+    const [hub, remote] = [lab.machines[0], lab.machines.slice(hubMachines)];
     uplink = await Uplink.start(lab.network, remote);
     const edge = { lab, hub: hub!, remote, uplink, progress };
     await progress.step(name, () => scenario.run(edge));

@@ -20,7 +20,7 @@ async function said(child: ChildProcess): Promise<CommandOutcome> {
 export const runVersionOn = (root: string, machine: LabMachine, ...words: readonly string[]): Promise<CommandOutcome> =>
   said(machine.troupeOf(root, ...words));
 
-export const runOn = (machine: LabMachine, ...words: readonly string[]): Promise<CommandOutcome> =>
+export const runOn = (machine: Pick<LabMachine, 'troupe'>, ...words: readonly string[]): Promise<CommandOutcome> =>
   said(machine.troupe(...words));
 
 /** Returns the command's output. If it fails, rejects with that output and the machine's logs. */

@@ -91,7 +91,7 @@ real('invalid settings are rejected before any connection is attempted', async (
       'troupe: a password in --bus is visible to every user of this machine: keep only the user name in the URL, and pass the password with --bus-password-file',
       'troupe: a password in --store is visible to every user of this machine: keep only the user name in the URL, and pass the password with --store-password-file',
       'troupe: --bus "what is this" is not a valid URL, such as nats://127.0.0.1:4222',
-      'troupe: "http://127.0.0.1" is not a valid NATS URL: use nats://HOST:PORT or tls://HOST:PORT',
+      'troupe: "http://127.0.0.1" is not a valid NATS URL: use nats://HOST:PORT, tls://HOST:PORT or wss://HOST:PORT',
       'troupe: no password for user troupe: use --bus-password-file or set TROUPE_BUS_PASSWORD',
       "troupe: failed to read /nowhere/at/all: ENOENT: no such file or directory, open '/nowhere/at/all'",
       'troupe: --bus-nkey-file does not contain a NATS user seed (SU…); generate one with `troupe rights`',

@@ -45,7 +45,11 @@ test('a waiting worker stores a new list of control-plane nodes, although the fi
   worker.write({ ...fleet, machine: 'w1', ports: { ...ports, join: (server.address() as AddressInfo).port } });
   worker.writeSecret('ca', control.secret('ca'));
 
-  const changed = nextControlPlaneChange(worker, { clock, logger: silentLogger }, new AbortController().signal);
+  const changed = nextControlPlaneChange(
+    worker,
+    { clock, random: new SystemRandom(), logger: silentLogger },
+    new AbortController().signal,
+  );
   await held.promise;
   fleet = { ...fleet, controlMachines: [m2!, m3!], revision: 2 };
   feed.notify();

@@ -160,12 +160,21 @@ export class LabMachine {
 
   /** Like `troupe`, but runs the build in another checkout. */
   troupeOf(root: string, ...args: readonly string[]): ChildProcess {
+    return this.#run(root, {}, args);
+  }
+
+  /** Runs commands with additional environment variables, which the machine does not have after a reboot. */
+  withEnvironment(variables: Readonly<Record<string, string>>): Pick<LabMachine, 'troupe'> {
+    return { troupe: (...args) => this.#run(root, variables, args) };
+  }
+
+  #run(root: string, variables: Readonly<Record<string, string>>, args: readonly string[]): ChildProcess {
     const flags = readFileSync(path.join(root, 'cli', 'node-flags'), 'utf8')
       .trim()
       .split(' ');
     const { LAB_ENGINE, ...environment } = this.plan.settings;
     const engine = LAB_ENGINE === 'yes' ? [`DOCKER_HOST=unix://${this.directory}/docker.sock`] : [];
-    const own = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+    const own = Object.entries({ ...environment, ...variables }).map(([name, value]) => `${name}=${value}`);
     const line = [process.execPath, ...flags, path.join(root, 'build', 'bundle', 'main.js'), ...args];
     return spawn('nsenter', ['-a', '-t', this.pid ?? '', 'env', ...own, ...engine, ...line], {
       stdio: ['ignore', 'pipe', 'pipe'],

@@ -94,6 +94,11 @@ run_bare() {
   [ -e "$disk" ] || { mkdir -p "$disk/var/lib" && cp -a /etc "$disk/etc"; }
   mount --bind "$disk/etc" /etc
   mount --bind "$disk/var/lib" /var/lib
+  # All machines see the host's /sys, so a scenario may give one its own serial number.
+  if [ -e "$LAB_FOLDER/serial-number" ]; then
+    mount -t tmpfs tmpfs /sys/firmware
+    mkdir -p /sys/firmware/devicetree/base && cp "$LAB_FOLDER/serial-number" /sys/firmware/devicetree/base
+  fi
   busybox ip link set lo up
   until busybox ifconfig eth0 | grep -q RUNNING; do sleep 0.1; done # Link detection takes up to a second.
   if [ "$LAB_ENGINE" = yes ]; then
@@ -102,6 +107,9 @@ run_bare() {
   fi
   # What a service manager does at boot.
   if [ -e /etc/troupe/fleet.json ]; then troupe run & fi
+  if [ -L /etc/systemd/system/multi-user.target.wants/troupe-enrolment.service ]; then
+    $(sed -n 's/^ExecStart=//p' /etc/systemd/system/troupe-enrolment.service) &
+  fi
   echo "$LAB_NAME is up"
   echo '{"event":"ready"}' >> "$LAB_FOLDER/ready"
 }

@@ -1,7 +1,7 @@
 /** The checks of `troupe doctor` for a machine of a fleet. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { type Fleet, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
+import { type Fleet, localControlPlaneNode, usesUpdateStream } from '../../../schemas/fleet/machines.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { fetchFleetFacts } from '../../../fleet/join/join-client.js';
 import type { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
@@ -11,7 +11,8 @@ import { availabilityWarning } from '../../../fleet/install/shared-addresses.js'
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { nodeStates } from '../../../fleet/settings/node-states.js';
-import { hostIn } from '../../../fleet/state/url-host.js';
+import { SLOW_LINK_TIMEOUT_MS } from '../../../fleet/state/open-request.js';
+import { joinAddresses } from '../../../fleet/state/join-addresses.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { modeFinding } from './files.js';
@@ -64,11 +65,13 @@ async function apiFindings(directory: FleetDirectory): Promise<Finding[]> {
   }
 }
 
-async function reachabilityFinding(directory: FleetDirectory, { controlMachines, ports }: Fleet): Promise<Finding> {
-  const answers = controlMachines.map(({ name, address }) =>
-    fetchFleetFacts(`${hostIn(address)}:${ports.join}`, directory.secret('ca')).then(
+async function reachabilityFinding(directory: FleetDirectory, fleet: Fleet): Promise<Finding> {
+  const options = usesUpdateStream(fleet) ? { proxy: directory.readProxy(), timeoutMs: SLOW_LINK_TIMEOUT_MS } : {};
+  const labels = fleet.tunnel ? [] : fleet.controlMachines.map(({ name, address }) => `${name} at ${address}`);
+  const answers = joinAddresses(fleet).map((address, index) =>
+    fetchFleetFacts(address, directory.secret('ca'), options).then(
       () => [],
-      (error: Error) => [`${name} at ${address} (${error.message})`],
+      (error: Error) => [`${labels[index] ?? address} (${error.message})`],
     ),
   );
   const unreachable = (await Promise.all(answers)).flat();

@@ -8,7 +8,7 @@ interface Server {
   readonly caFlag: string;
 }
 
-const nats: Server = { name: 'NATS', flag: '--bus', secure: ['tls:'], caFlag: '--ca-file' };
+const nats: Server = { name: 'NATS', flag: '--bus', secure: ['tls:', 'wss:'], caFlag: '--ca-file' };
 const redis: Server = { name: 'Redis', flag: '--store', secure: ['rediss:'], caFlag: '--store-ca-file' };
 
 const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(host);

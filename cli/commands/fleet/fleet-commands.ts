@@ -2,8 +2,9 @@
 import { isIPv4 } from 'node:net';
 import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
-import { isSiteName } from '../../../schemas/fleet/machine-record.js';
+import { ENROLMENT_DAYS_MAX, isSiteName } from '../../../schemas/fleet/machine-record.js';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { isPublicAddress } from '../../../schemas/fleet/public-endpoint.js';
 import { examples } from '../../../server/process/command-line.js';
 import { addEncryptionFlag } from '../../../server/flags/encryption-flag.js';
 import { configOption } from '../../../server/flags/process-flags.js';
@@ -14,6 +15,8 @@ import { parseDirectory, integerUpTo, withCertificateYears } from '../../../serv
 const defaultDataDirectory = '/var/lib/troupe-machine';
 const hoursMax = 24 * 7;
 const usesMax = 1_000;
+const enrolmentUsesMax = 100_000;
+const portMax = 65_535;
 
 async function printResult(result: Promise<string>): Promise<void> {
   process.stdout.write(await result);
@@ -57,6 +60,7 @@ export function addFleet(program: Command): void {
       printResult((await import('../../../fleet/recovery/change-address.js')).changeAddress(address, options)),
     );
   addMachines(program);
+  addEnrolment(program);
   addSettings(program);
   addBackup(program);
   addUpgrade(program);
@@ -165,7 +169,7 @@ function addMachines(program: Command): void {
     .description("List the cluster's machines")
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(async (options) => (await import('./machines.js')).listMachines(options));
-  withAdminFlags(machines.command('token'))
+  withPublicFlags(withAdminFlags(machines.command('token')))
     .description('Create a join token and print the join command')
     .option(
       '--control-plane, --control',
@@ -176,12 +180,23 @@ function addMachines(program: Command): void {
     .option('--uses <count>', 'Number of machines that can use the token', integerUpTo(usesMax), 1)
     .option('--site <name>', 'Site that the joining machines belong to; they cannot change it', parseSiteName)
     .action(async (options) => (await import('./machines.js')).printJoinToken(options));
+  withAdminFlags(machines.command('expose'))
+    .description('Let remote workers join and connect through one HTTPS port of this control-plane node')
+    .option('--port <port>', 'Port to listen on (default: 443)', integerUpTo(portMax))
+    .option(
+      '--public-address <host[:port]>',
+      "Name or IP address that workers dial, with port 443 unless given (default: this node's address and --port)",
+      parsePublicAddress,
+    )
+    .option('--off', 'Close the public endpoint', false)
+    .addHelpText('after', examples('machines', ['expose', 'expose --port 8443 --public-address hub.example.com']))
+    .action(async (options) => printResult((await import('../../../fleet/join/expose.js')).expose(options)));
   withAdminFlags(machines.command('remove').alias('delete'))
     .description('Remove a machine from the cluster, revoke its credentials and reschedule its pods')
     .argument('<name>', 'Machine name')
     .addHelpText('after', examples('machines', ['remove m4']))
     .action(async (name, options) => (await import('./machines.js')).removeMachine(name, options));
-  withAdminFlags(machines.command('replace'))
+  withPublicFlags(withAdminFlags(machines.command('replace')))
     .description(
       'Print a join command for a machine that replaces this one; the old machine is removed when it is used',
     )
@@ -204,6 +219,53 @@ function addMachines(program: Command): void {
     );
 }
 
+function addEnrolment(program: Command): void {
+  const load = () => import('./enrolment.js');
+  const enrolment = program
+    .command('enrolment')
+    .alias('enrollment')
+    .description('Let copies of a disk image join a site by themselves')
+    .helpCommand(false);
+  withAdminFlags(enrolment.command('list', { isDefault: true }))
+    .description('List the enrolment tokens, and the machines that wait for approval')
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
+    .action(async (options) => printResult((await load()).listEnrolment(options)));
+  withPublicFlags(withAdminFlags(enrolment.command('create')))
+    .description('Create an enrolment token and print the command that prepares a disk image')
+    .requiredOption('--site <name>', 'Site that the machines belong to', parseSiteName)
+    .option('--days <count>', 'Days until the token expires', integerUpTo(ENROLMENT_DAYS_MAX), 365)
+    .option('--uses <count>', 'Number of machines that can use the token', integerUpTo(enrolmentUsesMax), 100)
+    .option('--require-approval', 'Admit a machine only after `troupe enrolment approve`', false)
+    .action(async (options) => printResult((await load()).createEnrolmentToken(options)));
+  const decisions = [
+    ['approve', 'Approved', 'Let a waiting machine join'],
+    ['deny', 'Denied', 'Refuse a waiting machine'],
+  ] as const;
+  for (const [verb, state, description] of decisions)
+    withAdminFlags(enrolment.command(verb))
+      .description(description)
+      .argument('<name>', 'Machine name')
+      .option('--token <id>', 'Token with which the machine applied, if it used several')
+      .action(async (name, options) => printResult((await load()).decideEnrolment(name, state, options)));
+  withAdminFlags(enrolment.command('revoke'))
+    .description('Revoke an enrolment token; machines that have joined stay in the cluster')
+    .argument('<id>', 'Token ID, as listed by `troupe enrolment`')
+    .action(async (id, options) => printResult((await load()).revokeEnrolmentToken(id, options)));
+  enrolment
+    .command('prepare')
+    .description('Make this system, and every copy of its disk, join at the next boot')
+    .argument('<token>', 'Token, printed by `troupe enrolment create`')
+    .option('--data-dir, --data <dir>', 'Data directory of each machine', parseAbsolutePath, defaultDataDirectory)
+    .addOption(runtimeOption().default('docker'))
+    .action(async (token, options) => {
+      process.stdout.write((await import('../../../fleet/enrolment/prepare-image.js')).prepareImage(token, options));
+    });
+  enrolment
+    .command('run')
+    .description('Join with the prepared token and retry until that succeeds, as the systemd unit does at boot')
+    .action(async () => (await import('../../../fleet/enrolment/enrol.js')).enrol());
+}
+
 const withFleetFlag = (command: Command): Command =>
   command.option(
     '--fleet <file>',
@@ -217,6 +279,11 @@ const withAdminFlags = (command: Command): Command =>
     '--kubeconfig <file>',
     'Administrator kubeconfig (default: the one next to the fleet file)',
   );
+
+const withPublicFlags = (command: Command): Command =>
+  command
+    .option('--public', 'Connect through the endpoints of `troupe machines expose` (default in a site, if any exist)')
+    .option('--no-public', "Connect directly to the control-plane nodes' own ports");
 
 const runtimeOption = (help = 'Container runtime'): Option =>
   new Option('--runtime <name>', help).choices(['docker', 'simulated']);
@@ -245,6 +312,13 @@ function parseSiteName(text: string): string {
   if (!isSiteName(text))
     throw new InvalidArgumentError('Must be at most 63 lowercase letters, digits and dashes, such as shop-12.');
   return text;
+}
+
+function parsePublicAddress(text: string): string {
+  const address = (text.includes(':') ? text : `${text}:443`).toLowerCase();
+  if (!isPublicAddress(address))
+    throw new InvalidArgumentError('Must be a DNS name or an IPv4 address, with an optional :PORT.');
+  return address;
 }
 
 function parseIpAddress(text: string): string {

@@ -1,15 +1,12 @@
 /** `troupe machines`: lists, replaces and removes machines, and creates join tokens. */
-import { readFileSync } from 'node:fs';
-import { SystemRandom } from '../../../runtime/process/random.js';
 import type { MachineRecord } from '../../../schemas/fleet/machine-record.js';
 import { CONTROL_PLANE_NODES_MAX } from '../../../schemas/fleet/machines.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import type { ApiObject } from '../../../client/session.js';
 import { columnsOf } from '../../output/table.js';
-import { hashCaKey } from '../../../fleet/state/fleet-ca.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
-import { FleetRecords } from '../../../fleet/state/fleet-records.js';
-import { createJoinToken, type TokenOptions } from '../../../fleet/join/join-tokens.js';
+import type { FleetRecords } from '../../../fleet/state/fleet-records.js';
+import { createJoinToken, type TokenOptions, tokenContextOf } from '../../../fleet/join/join-tokens.js';
 import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
 import { findRemoveBlocker, findReplaceBlocker } from '../../../fleet/maintenance/quorum-rules.js';
 import { type MachinesOptions, getMachine, withCluster } from '../../../fleet/state/cluster-access.js';
@@ -32,7 +29,7 @@ export async function listMachines(options: MachinesOptions): Promise<void> {
   process.stdout.write(`${lines.join('\n')}\n`);
 }
 
-function rowOf({ name, address, since, simulated, site }: MachineRecord, nodes: readonly ApiObject[]) {
+function rowOf({ name, address, since, simulated, site, publicEndpoint }: MachineRecord, nodes: readonly ApiObject[]) {
   const own = simulated === undefined ? name : `${name}-1`;
   const node = nodes.find(({ metadata }) => metadata.name === own);
   const ready = node?.status?.conditions?.find(({ type }: { type: string }) => type === 'Ready')?.status;
@@ -45,11 +42,12 @@ function rowOf({ name, address, since, simulated, site }: MachineRecord, nodes: 
     version: /\+troupe\.(.+)/.exec(node?.status?.nodeInfo?.kubeletVersion ?? '')?.[1] ?? '<unknown>',
     since,
     site,
+    publicEndpoint,
   };
 }
 
 export async function printJoinToken(
-  options: MachinesOptions & Pick<TokenOptions, 'hours' | 'uses' | 'site'> & { readonly control: boolean },
+  options: MachinesOptions & Pick<TokenOptions, 'hours' | 'uses' | 'site' | 'public'> & { readonly control: boolean },
 ): Promise<void> {
   if (options.control && options.site !== undefined)
     throw new Error('a control-plane node cannot belong to a site: omit --site or --control');
@@ -61,14 +59,15 @@ export async function printJoinToken(
 }
 
 function createJoinCommand(records: FleetRecords, options: MachinesOptions, wanted: TokenOptions): Promise<string> {
-  const directory = new FleetDirectory(options.fleet);
-  const caHash = hashCaKey(readFileSync(directory.path('ca'), 'utf8'));
-  const context = { fleet: directory.read(), caHash, records, random: new SystemRandom() };
+  const context = tokenContextOf(new FleetDirectory(options.fleet), records);
   return createJoinToken(wanted, context, Date.now()).then((token) => commandLine('join', [token]));
 }
 
 /** Prints a join command. Nothing changes until the new machine runs it. */
-export async function replaceMachine(name: string, options: MachinesOptions): Promise<void> {
+export async function replaceMachine(
+  name: string,
+  options: MachinesOptions & Pick<TokenOptions, 'public'>,
+): Promise<void> {
   const line = await withCluster(options, async (records) => {
     const { address, site } = await getMachine(name, records);
     const reason =
@@ -80,6 +79,7 @@ export async function replaceMachine(name: string, options: MachinesOptions): Pr
       hours: 1,
       replaces: name,
       site,
+      public: options.public,
     });
   });
   process.stdout.write(

@@ -1,0 +1,102 @@
+/** `troupe enrolment`: creates, lists and revokes enrolment tokens, and decides on the machines that wait for approval. */
+import { withDecision } from '../../../fleet/join/approval-queue.js';
+import type { Applicant, TokenRecord } from '../../../fleet/join/join-messages.js';
+import { createJoinToken, readTokens, tokenContextOf } from '../../../fleet/join/join-tokens.js';
+import { type MachinesOptions, withCluster } from '../../../fleet/state/cluster-access.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import type { FleetRecords } from '../../../fleet/state/fleet-records.js';
+import { parseJoinToken } from '../../../schemas/fleet/join-token.js';
+import { tokenSecretName } from '../../../schemas/fleet/machine-record.js';
+import { commandLine } from '../../../server/process/command-line.js';
+import { columnsOf } from '../../output/table.js';
+
+/** The record also changes whenever a machine applies or joins. */
+const CONFLICT_RETRIES_MAX = 20;
+
+interface CreateOptions extends MachinesOptions {
+  readonly site: string;
+  readonly days: number;
+  readonly uses: number;
+  readonly requireApproval: boolean;
+  readonly public?: boolean;
+}
+
+export function createEnrolmentToken(options: CreateOptions): Promise<string> {
+  const enrolment = options.requireApproval ? { applicants: [] } : {};
+  const wanted = { ...options, isControl: false, hours: options.days * 24, enrolment };
+  return withCluster(options, async (records) => {
+    const token = await createJoinToken(wanted, tokenContextOf(new FleetDirectory(options.fleet), records), Date.now());
+    return `Created enrolment token ${parseJoinToken(token).id} for site ${options.site}. Run this in the disk image:\n\n  ${commandLine('enrolment', ['prepare', token])}\n`;
+  });
+}
+
+const enrolmentTokens = async (records: FleetRecords) =>
+  (await readTokens(records)).filter(({ value }) => value.enrolment);
+const applicantsOf = ({ enrolment }: TokenRecord) => enrolment?.applicants ?? [];
+const timeOf = (ms: number) => new Date(ms).toISOString().replace(/\.\d+/, '');
+
+export async function listEnrolment(options: MachinesOptions): Promise<string> {
+  const stored = await withCluster(options, enrolmentTokens);
+  const tokens = stored.map(({ id, value: { site = '', untilMs, usesLeft, enrolment } }) => ({
+    id,
+    site,
+    expires: timeOf(untilMs),
+    usesLeft,
+    approval: enrolment?.applicants ? 'required' : 'automatic',
+  }));
+  const machines = stored.flatMap(({ id, value }) =>
+    applicantsOf(value).map(({ name, state, sinceMs, hardware }) => ({
+      name,
+      site: value.site ?? '',
+      token: id,
+      state,
+      since: timeOf(sinceMs),
+      hardware,
+    })),
+  );
+  if (options.output === 'json') return `${JSON.stringify({ tokens, machines }, undefined, 2)}\n`;
+  if (tokens.length === 0)
+    return `No enrolment tokens. Create one with \`${commandLine('enrolment', ['create', '--site', 'NAME'])}\`.\n`;
+  const table = (head: string[], rows: readonly object[]) =>
+    rows.length === 0 ? [] : `${columnsOf([head, ...rows.map((row) => Object.values(row).map(String))]).join('\n')}\n`;
+  return [
+    table(['TOKEN', 'SITE', 'EXPIRES', 'USES LEFT', 'APPROVAL'], tokens),
+    table(['MACHINE', 'SITE', 'TOKEN', 'STATE', 'SINCE', 'HARDWARE'], machines),
+  ]
+    .flat()
+    .join('\n');
+}
+
+export function revokeEnrolmentToken(id: string, options: MachinesOptions): Promise<string> {
+  return withCluster(options, async (records) => {
+    if (!(await enrolmentTokens(records)).some((token) => token.id === id))
+      throw new Error(`enrolment token ${id} not found: \`${commandLine('enrolment')}\` lists the tokens`);
+    await records.remove(tokenSecretName(id));
+    return `Revoked enrolment token ${id}. Machines that have joined with it stay in the cluster.\n`;
+  });
+}
+
+export function decideEnrolment(
+  name: string,
+  state: Applicant['state'],
+  options: MachinesOptions & { readonly token?: string },
+): Promise<string> {
+  return withCluster(options, async (records) => {
+    for (let attempt = 0; attempt < CONFLICT_RETRIES_MAX; attempt++) {
+      const [token, another] = (await enrolmentTokens(records)).filter(
+        ({ id, value }) => id === (options.token ?? id) && applicantsOf(value).some((other) => other.name === name),
+      );
+      if (!token)
+        throw new Error(`machine ${name} has not applied: \`${commandLine('enrolment')}\` lists those that have`);
+      if (another)
+        throw new Error(`machine ${name} has applied with several tokens: choose one with --token ${token.id}`);
+      if (
+        await records.replace(tokenSecretName(token.id), 'token', withDecision(token.value, name, state), token.version)
+      )
+        return state === 'Approved'
+          ? `Approved ${name}. It joins at its next attempt, within five minutes.\n`
+          : `Denied ${name}.\n`;
+    }
+    throw new Error(`the token of ${name} was modified concurrently: run the command again`);
+  });
+}

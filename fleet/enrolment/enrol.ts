@@ -1,0 +1,50 @@
+/** `troupe enrolment run`: joins with the token of the disk image, and retries until the machine is in the cluster. */
+import { randomUUID } from 'node:crypto';
+import { existsSync, rmSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { SystemRandom } from '../../runtime/process/random.js';
+import { BackOff, withJitter } from '../../schemas/back-off.js';
+import { FLEET_FILE } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { Progress } from '../../server/process/progress.js';
+import { join } from '../install/join.js';
+import { restartMachine } from '../install/machine-lifecycle.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { ENROLMENT_FILE, readEnrolment, writeEnrolment } from './enrolment-file.js';
+import { removeEnrolmentUnit } from './enrolment-unit.js';
+import { describeHardware, nameOfHardware } from './hardware-identity.js';
+
+const RETRY_FIRST_MS = 2_000;
+/** The longest that an approved machine waits. An attempt that reaches the cluster costs three TLS handshakes. */
+const RETRY_MAX_MS = 5 * 60_000;
+
+/** Can be interrupted at any point. Deletes the token from this machine once it has joined. */
+export async function enrol(): Promise<void> {
+  if (!existsSync(ENROLMENT_FILE))
+    throw new Error(
+      `${ENROLMENT_FILE} does not exist: run \`${commandLine('enrolment', ['prepare', 'TOKEN'])}\` first`,
+    );
+  const progress = new Progress();
+  const enrolment = readEnrolment();
+  const hardware = describeHardware();
+  const { token, runtime, data, proxy, name = nameOfHardware(hardware || randomUUID()) } = enrolment;
+  if (enrolment.name === undefined) writeEnrolment({ ...enrolment, name });
+  const directory = new FleetDirectory(FLEET_FILE);
+  const [backOff, random] = [new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS), new SystemRandom()];
+  for (;;) {
+    try {
+      // The power may have failed after the machine was admitted, but before its unit was installed.
+      if (directory.exists) await restartMachine(directory, progress, () => {}, runtime);
+      else await join(token, { fleet: FLEET_FILE, name, runtime, data, proxy, hardware });
+      break;
+    } catch (error) {
+      const delayMs = withJitter(backOff.next(), random);
+      progress.print(
+        `Failed to enrol ${name}, retrying in ${Math.ceil(delayMs / 1000)} s: ${(error as Error).message}`,
+      );
+      await pause(delayMs);
+    }
+  }
+  rmSync(ENROLMENT_FILE);
+  removeEnrolmentUnit();
+}

@@ -1,0 +1,120 @@
+/** Decides whether a machine may join, and stores its record. */
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import {
+  isMachineRecord,
+  type MachineRecord,
+  machineSecretName,
+  tokenSecretName,
+} from '../../schemas/fleet/machine-record.js';
+import { CONTROL_PLANE_NODES_MAX, type Fleet } from '../../schemas/fleet/machines.js';
+import { findSettingsMismatch } from '../settings/join-settings.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
+import { type FleetRecords, nextJoinTime } from '../state/fleet-records.js';
+import { reviewApplicant } from './approval-queue.js';
+import type { JoinRequest, TokenRecord } from './join-messages.js';
+import { findTokenProblem, recordTokenUse } from './token-rules.js';
+
+interface AdmissionDependencies {
+  readonly directory: Pick<FleetDirectory, 'readSettings'>;
+  readonly fleet: () => Fleet;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly logger: Logger;
+}
+
+interface Admitted {
+  readonly isControl: boolean;
+  readonly replaces: string | undefined;
+  readonly machine: MachineRecord;
+}
+
+/** The message is returned to the joining machine. */
+export class JoinRejectedError extends Error {}
+/** A rejection that a new token would not fix. */
+export class JoinConflictError extends Error {}
+
+/** Stores the machine's record. Idempotent for the same keys. Rejects with one of the errors above. */
+export async function admitMachine(
+  records: FleetRecords,
+  request: JoinRequest,
+  deps: AdmissionDependencies,
+): Promise<Admitted> {
+  const name = tokenSecretName(request.id);
+  const token = await records.read<TokenRecord>(name);
+  const problem = findTokenProblem(token?.value, request, deps.clock.now());
+  if (problem !== undefined || token === undefined) throw new JoinRejectedError(problem);
+  const { isControl, replaces } = token.value;
+  if (isControl && request.usesTunnel)
+    throw new JoinRejectedError('a control-plane node cannot join through a public endpoint or a proxy');
+  const { value: all } = await records.machines();
+  // A replacement stays in the site, even if an earlier release created its token.
+  const site = token.value.site ?? all.find((other) => other.name === replaces)?.site;
+  const machine = recordOf(request, isControl, nextJoinTime(isControl ? all : [], deps.clock.now()), site);
+  const mismatch = findSettingsMismatch(request, isControl, deps.directory.readSettings(), deps.fleet());
+  if (mismatch !== undefined) throw new JoinConflictError(mismatch);
+  const existing = await records.read<MachineRecord>(machineSecretName(machine.name));
+  if (existing) {
+    if (JSON.stringify(existing.value.keys) === JSON.stringify(machine.keys)) {
+      if (existing.value.site !== site)
+        throw new JoinRejectedError(
+          `machine ${machine.name} already exists, and the token is not for its site: run \`troupe machines remove ${machine.name}\` on a control-plane node before you move it`,
+        );
+      // The machine is retrying an interrupted join, possibly with different settings.
+      const again = { ...existing.value, settings: machine.settings };
+      const isStored = await records.replace(machineSecretName(machine.name), 'machine', again, existing.version);
+      return isStored ? { isControl, replaces, machine } : admitMachine(records, request, deps);
+    }
+    if (token.value.enrolment) {
+      deps.logger.warn({ machine: machine.name, token: request.id }, 'refused to enrol a duplicate identity');
+      throw new JoinConflictError(
+        `machine ${machine.name} already exists with another key: if its disk was reinstalled, run \`troupe machines remove ${machine.name}\` on a control-plane node`,
+      );
+    }
+    if (replaces !== machine.name)
+      throw new JoinRejectedError(
+        `machine ${machine.name} already exists in the cluster: run \`troupe machines replace ${machine.name}\` on a control-plane node to replace it, or choose another name with --name`,
+      );
+  }
+  const others = all.filter(({ name }) => name !== replaces);
+  if (isControl && others.filter(({ address }) => address !== undefined).length >= CONTROL_PLANE_NODES_MAX)
+    throw new JoinRejectedError(
+      `the cluster already has the maximum of ${CONTROL_PLANE_NODES_MAX} control-plane nodes: run \`troupe machines replace NAME\` to replace a failed one`,
+    );
+  if (others.some((other) => isNodeOf(other, machine.name) || isNodeOf(machine, other.name)))
+    throw new JoinRejectedError(
+      `the name ${machine.name} conflicts with another machine's simulated nodes: choose another name with --name`,
+    );
+  const twin = others.find((other) => other.keys.agent?.bus === machine.keys.agent?.bus);
+  if (twin)
+    throw new JoinRejectedError(
+      `machine ${twin.name} has already joined with the same key: run \`troupe reset\` here, and do not copy /etc/troupe/keys between machines`,
+    );
+  const refusal = reviewApplicant(token.value, request, deps.clock.now());
+  if (refusal?.token && !(await records.replace(name, 'token', refusal.token, token.version)))
+    return admitMachine(records, request, deps);
+  if (refusal) throw new JoinConflictError(refusal.message);
+  const used = recordTokenUse(token.value, request.machine);
+  // Another machine may have used the token concurrently.
+  if (used && !(await records.replace(name, 'token', used, token.version))) return admitMachine(records, request, deps);
+  if (replaces !== undefined) await records.deleteMachine(replaces);
+  if (!(await records.addMachine(machine))) return admitMachine(records, request, deps); // Lost a race for the name.
+  return { isControl, replaces, machine };
+}
+
+/** Whether `name` is one of the machine's simulated nodes, which its key is allowed to act for. */
+function isNodeOf(machine: MachineRecord, name: string): boolean {
+  const [, stem, number] = /^(.*)-(\d+)$/.exec(name) ?? [];
+  return stem === machine.name && Number(number) <= (machine.simulated ?? 0);
+}
+
+/** Builds the record with only the keys that the token's role allows. */
+function recordOf({ machine }: JoinRequest, isControlPlane: boolean, since: string, site?: string): MachineRecord {
+  const { name, address, simulated, settings, keys } = machine;
+  const agents = { name, since, ...(simulated !== undefined && { simulated }), ...(settings && { settings }) };
+  const record = isControlPlane
+    ? { ...agents, address, keys }
+    : { ...agents, ...(site && { site }), keys: { agent: keys?.agent } };
+  if (!isMachineRecord(record as MachineRecord))
+    throw new JoinRejectedError('invalid join request: the machine name or its keys are missing or invalid');
+  return record as MachineRecord;
+}

@@ -1,0 +1,73 @@
+/** `troupe machines expose`: opens or closes the public endpoint of this control-plane node. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
+import { type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import type { PublicEndpoint } from '../../schemas/fleet/public-endpoint.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { findPortConflicts } from '../state/port-conflicts.js';
+import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { publicAddresses } from '../state/join-addresses.js';
+import { fetchFleetFacts } from './join-client.js';
+
+const DEFAULT_PORT = 443;
+const APPLY_DEADLINE_MS = 30_000;
+const POLL_MS = 200;
+
+export interface ExposeOptions extends MachinesOptions {
+  readonly port?: number;
+  /** `HOST:PORT`. */
+  readonly publicAddress?: string;
+  readonly off: boolean;
+}
+
+/** Idempotent. Returns the text for the user once the change is in effect. Throws one line. */
+export async function expose(options: ExposeOptions): Promise<string> {
+  const directory = new FleetDirectory(options.fleet);
+  const fleet = directory.read();
+  const own = localControlPlaneNode(fleet);
+  if (!own) throw new Error(`${fleet.machine} is a worker: run this command on a control-plane node`);
+  if (options.off && (options.port ?? options.publicAddress) !== undefined)
+    throw new Error('--off cannot be combined with --port or --public-address');
+  const { port = DEFAULT_PORT, publicAddress: address } = options;
+  const publicEndpoint = options.off ? undefined : { port, ...(address && { address }) };
+  await withCluster(options, async (records) => {
+    const name = machineSecretName(fleet.machine);
+    const stored = await records.read<MachineRecord>(name);
+    if (!stored) throw new Error(`${fleet.machine} was removed from the cluster: run \`${commandLine('reset')}\``);
+    if (publicEndpoint && port !== own.publicEndpoint?.port) {
+      const flags = { ...directory.readSettings().flags, ...stored.value.settings };
+      const [taken] = await findPortConflicts({ 'public endpoint': port });
+      const problem = findReservedPort(port, fleet, flags['--edge-ports']?.at(-1)) ?? taken;
+      if (problem !== undefined) throw new Error(`cannot expose ${fleet.machine}: ${problem}`);
+    }
+    if (!(await records.replace(name, 'machine', { ...stored.value, publicEndpoint }, stored.version)))
+      throw new Error(`the record of ${fleet.machine} was modified concurrently: run the command again`);
+  });
+  await waitUntilApplied(directory, publicEndpoint);
+  if (!publicEndpoint) return `${fleet.machine} no longer has a public endpoint.\n`;
+  const [dialed] = publicAddresses({ ...fleet, controlMachines: [{ ...own, publicEndpoint }] });
+  const token = commandLine('machines', ['token', '--site', 'NAME']);
+  return `${fleet.machine} listens on port ${port}, and remote workers reach it at ${dialed}. Create their token with \`${token}\`.\n`;
+}
+
+/** Finds ports that are free now but will be needed: Ingress listens only once one exists, and etcd with three nodes. */
+function findReservedPort(port: number, { machine, ports }: Fleet, ingressPorts = '80,443'): string | undefined {
+  if ([...Object.values(ports), ports.keeper + 1].includes(port))
+    return `the control plane uses port ${port}: choose another with --port`;
+  if (!ingressPorts.split(',').map(Number).includes(port)) return undefined;
+  const move = commandLine('settings', ['set', '--machine', machine, '--edge-ports', '8080,8443']);
+  return `port ${port} is reserved for Ingress: move this node's Ingress ports with \`${move}\`, or choose another port with --port`;
+}
+
+async function waitUntilApplied(directory: FleetDirectory, wanted: PublicEndpoint | undefined): Promise<void> {
+  const port = wanted?.port ?? directory.read().ports.join;
+  for (const endMs = performance.now() + APPLY_DEADLINE_MS; performance.now() < endMs; await pause(POLL_MS)) {
+    const facts = await fetchFleetFacts(`127.0.0.1:${port}`, directory.secret('ca')).catch(() => undefined);
+    if (facts && deepEqual(localControlPlaneNode(facts.fleet)?.publicEndpoint, wanted)) return;
+  }
+  throw new Error(
+    `the change is stored, but this node has not applied it: run \`${commandLine('upgrade')}\` if it runs an earlier version, or read its log (journalctl -u troupe-machine)`,
+  );
+}

@@ -1,0 +1,43 @@
+/**
+ * With three control-plane nodes, the supervisor of a site's machine uses less than 10 kB an hour, and still receives
+ * changes after the loss of a node.
+ */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { KEEP_ALIVE_MS } from '../../../fleet/join/update-feed.js';
+import type { LabMachine } from '../../../tools/lab/lab-machine.js';
+import { mustRunOn, parseJoinToken } from '../../harness/machine-commands.js';
+import { eventually, reboot } from '../../operations/reboot.js';
+import { createThreeControlPlaneNodes, simulated } from '../../operations/scenario.js';
+import type { EdgeScenario } from '../edge-lab.js';
+
+const BYTES_PER_HOUR_MAX = 10_000;
+const IDLE_MS = 2 * KEEP_ALIVE_MS;
+
+export const scenario: EdgeScenario = {
+  hubMachines: 3,
+  remoteMachines: 1,
+  hasEngine: false,
+  async run({ lab, hub, remote, uplink, progress }) {
+    const [worker] = remote as [LabMachine];
+    await uplink.set({ roundTripMs: 600, kilobitsPerSecond: 64 });
+    await createThreeControlPlaneNodes(lab, progress);
+    const token = parseJoinToken(await mustRunOn(hub, 'machines', 'token', '--site', 'shop'));
+    await mustRunOn(worker, 'join', token, ...simulated);
+    await pause(10_000);
+    await uplink.takeTraffic();
+    await pause(IDLE_MS);
+    const { bytesByPort } = await uplink.takeTraffic();
+    const perHour = Math.round(((bytesByPort['tcp/16443'] ?? 0) * 3_600_000) / IDLE_MS);
+    progress.print(`The supervisor uses ${perHour} bytes an hour.`);
+    assert.ok(perHour > 0 && perHour < BYTES_PER_HOUR_MAX);
+
+    // Whichever node the worker follows loses the connection without closing it.
+    await uplink.set({ roundTripMs: 600, kilobitsPerSecond: 64, loss: 0.02 });
+    await reboot(lab.machines.slice(0, 3));
+    await eventually(() => mustRunOn(hub, 'settings', 'set', '--machine', 'm4', '--node-labels', 'till=1'));
+    const hasSetting = () => assert.match(readFileSync(worker.fileIn('etc/troupe/settings.json'), 'utf8'), /till=1/);
+    await progress.step('a setting arrives', () => eventually(hasSetting).catch(() => eventually(hasSetting)));
+  },
+};

@@ -1,0 +1,129 @@
+/** Admission with tokens for a site and with enrolment tokens, on records in memory. */
+import test from 'ava';
+import { admitMachine } from '../../../../fleet/join/admit-machine.js';
+import { APPLICANTS_MAX, withDecision } from '../../../../fleet/join/approval-queue.js';
+import type { Applicant, TokenRecord } from '../../../../fleet/join/join-messages.js';
+import { createJoinToken, readTokens, type TokenOptions } from '../../../../fleet/join/join-tokens.js';
+import { hashOf } from '../../../../fleet/join/token-rules.js';
+import type { FleetRecords } from '../../../../fleet/state/fleet-records.js';
+import { silentLogger } from '../../../../runtime/process/logger.js';
+import { SystemRandom } from '../../../../runtime/process/random.js';
+import { type JoinToken, parseJoinToken } from '../../../../schemas/fleet/join-token.js';
+import { type MachineRecord, machineSecretName, tokenSecretName } from '../../../../schemas/fleet/machine-record.js';
+import type { Fleet } from '../../../../schemas/fleet/machines.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+
+const DAY_MS = 86_400_000;
+const keyOf = (seed: string) =>
+  `U${hashOf(seed)
+    .replace(/\d/g, (digit) => 'GHIJKLMNOP'[Number(digit)]!)
+    .toUpperCase()
+    .slice(0, 55)}`;
+
+function createCluster(controlMachines: Fleet['controlMachines'] = [{ name: 'm1', address: '10.0.0.1' }]) {
+  const stored = new Map<string, unknown>();
+  const withPrefix = (prefix: string) => [...stored].filter(([name]) => name.startsWith(prefix));
+  const put = async (name: string, _: string, value: unknown) => Boolean(stored.set(name, value));
+  const records = {
+    add: put,
+    replace: put,
+    read: async (name: string) => stored.get(name) && { value: stored.get(name) },
+    remove: async (name: string) => stored.delete(name),
+    tokens: async () => new Map(withPrefix(tokenSecretName('')).map(([name, value]) => [name, { value }])),
+    machines: async () => ({ value: withPrefix(machineSecretName('')).map(([, value]) => value) }),
+    addMachine: (machine: MachineRecord) => put(machineSecretName(machine.name), '', machine),
+    deleteMachine: async (name: string) => stored.delete(machineSecretName(name)),
+  } as unknown as FleetRecords;
+  const clock = new ManualClock();
+  const fleet = { controlMachines, ports: { join: 16443 } } as Fleet;
+  const directory = { readSettings: () => ({ revision: 1, flags: {}, files: {} }) };
+  const deps = { directory, fleet: () => fleet, clock, logger: silentLogger };
+  const context = { fleet, caHash: hashOf('ca'), records, random: new SystemRandom() };
+  const recordOf = ({ id }: JoinToken) => stored.get(tokenSecretName(id)) as TokenRecord;
+  return {
+    records,
+    clock,
+    recordOf,
+    token: async (options: Partial<TokenOptions>) =>
+      parseJoinToken(await createJoinToken({ isControl: false, uses: 1, hours: 1, ...options }, context, clock.now())),
+    join: async ({ id, secret }: JoinToken, name: string, seed = name, claims = {}) => {
+      const machine = { name, keys: { agent: { bus: keyOf(seed) } }, ...claims };
+      return (await admitMachine(records, { id, secret, machine, hardware: 'serial \u001b[2J' }, deps)).machine;
+    },
+    decide: (token: JoinToken, name: string, state: Applicant['state']) =>
+      stored.set(tokenSecretName(token.id), withDecision(recordOf(token), name, state)),
+  };
+}
+
+test("a machine's site comes from its token, and neither a second join nor a replacement changes it", async (t) => {
+  const { token, join } = createCluster();
+  t.is((await join(await token({ site: 'shop' }), 'w1', 'w1', { site: 'bank' })).site, 'shop');
+  t.is((await join(await token({}), 'w2', 'w2', { site: 'bank' })).site, undefined);
+  for (const options of [{}, { site: 'bank' }]) {
+    await t.throwsAsync(join(await token(options), 'w1'), { message: /the token is not for its site/ });
+    await t.throwsAsync(join(await token(options), 'renamed', 'w1'), { message: /joined with the same key/ });
+  }
+  t.is((await join(await token({ replaces: 'w1' }), 'w3')).site, 'shop');
+});
+
+test('a release without sites cannot verify a token for a site', async (t) => {
+  const { token, recordOf } = createCluster();
+  const created = await token({ site: 'shop' });
+  t.not(recordOf(created).hash, hashOf(created.secret));
+});
+
+test('a token for a site names the public endpoints, each once, unless they are declined', async (t) => {
+  const publicEndpoint = { port: 8443, address: 'hub.example.com:443' };
+  const endpoints = [publicEndpoint, publicEndpoint, { port: 443 }];
+  const { token } = createCluster(
+    endpoints.map((endpoint, i) => ({ name: `m${i}`, address: `10.0.0.${i}`, publicEndpoint: endpoint })),
+  );
+  const { isPublic, places } = await token({ site: 'shop' });
+  t.deepEqual([isPublic, places], [true, ['hub.example.com:443', '10.0.0.2:443']]);
+  for (const options of [{}, { site: 'shop', public: false }]) t.is((await token(options)).places[0], '10.0.0.0:16443');
+  await t.throwsAsync(token({ isControl: true, public: true }), { message: /omit --public/ });
+});
+
+test('an enrolment token lasts for years, refuses duplicates, and its record does not grow with its uses', async (t) => {
+  const { token, join, recordOf, clock, records } = createCluster();
+  const image = await token({ site: 'shop', enrolment: {}, uses: 150, hours: 3 * 365 * 24 });
+  await token({});
+  await join(image, 'w0');
+  clock.jump(700 * DAY_MS);
+  await t.throwsAsync(join(image, 'w0', 'clone'), { message: /already exists with another key/ });
+  for (let i = 1; i < 150; i++) await join(image, `w${i}`);
+  t.true(JSON.stringify(recordOf(image)).length < 2_000);
+  await t.notThrowsAsync(join(image, 'w149'), 'a retry after a lost response');
+  await t.throwsAsync(join(image, 'w150'), { message: 'the token has no uses left' });
+  const fresh = await token({});
+  t.deepEqual(
+    (await readTokens(records)).map(({ id }) => id),
+    [image.id, fresh.id],
+    'the expired token is removed',
+  );
+});
+
+test('an approval admits only the key that applied, and only once', async (t) => {
+  const { token, join, decide, recordOf, records } = createCluster();
+  const image = await token({ site: 'shop', enrolment: { applicants: [] }, uses: 5 });
+  await t.throwsAsync(join(image, 'w1'), { message: /waiting for approval/ });
+  t.like(recordOf(image), { usesLeft: 5, enrolment: { applicants: [{ hardware: 'serial ?[2J' }] } });
+  decide(image, 'w1', 'Approved');
+  await t.throwsAsync(join(image, 'w1', 'other'), { message: /another machine has applied as w1/ });
+  await join(image, 'w1');
+  await records.deleteMachine('w1');
+  await t.throwsAsync(join(image, 'w1'), { message: /waiting for approval/ });
+  decide(image, 'w1', 'Denied');
+  await t.throwsAsync(join(image, 'w1'), { message: /has denied/ });
+  await t.throwsAsync(join(image, 'w1', 'reinstalled'), { message: /waiting for approval/ });
+});
+
+test('a full approval queue refuses machines until an entry is a day old', async (t) => {
+  const { token, join, recordOf, clock } = createCluster();
+  const image = await token({ site: 'shop', enrolment: { applicants: [] }, hours: 48 });
+  for (let i = 0; i < APPLICANTS_MAX; i++) await t.throwsAsync(join(image, `w${i}`), { message: /is waiting/ });
+  await t.throwsAsync(join(image, 'late'), { message: /machines are already waiting/ });
+  clock.jump(DAY_MS + 1);
+  await t.throwsAsync(join(image, 'late'), { message: /is waiting/ });
+  t.is(recordOf(image).enrolment?.applicants?.length, APPLICANTS_MAX);
+});
