@@ -50,6 +50,6 @@ export const agentLimits = {
   sharesDelayMs: 250,
   /** How often CPU shares are reapplied, because another process may have recreated the machine's cgroups. */
   sharesAgainMs: 60_000,
-  /** How long ConfigMaps and Secrets are cached, in case a change notification was lost. */
+  /** How often volumes are refreshed, and how long config is cached while a lost notification would go unnoticed. */
   configRefreshMs: 60_000,
 } as const;

@@ -8,6 +8,7 @@ import { apiCallsSubject, nodeUpSubject } from '../../bus/subjects.js';
 import type { Actor, ActorContext } from '../../runtime/actor/actor.js';
 import { ping } from '../../runtime/reconcile/node-ping.js';
 import { BadRequestError, ForbiddenError, ServiceUnavailableError } from '../../schemas/errors.js';
+import type { ConfigAnswer } from '../../schemas/messages/config-reads.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import { policyFeed } from '../../networking/policies/policy-feed.js';
 import { validateUpMessage, parseUpMethod } from '../../schemas/messages/node-link-check.js';
@@ -19,7 +20,6 @@ import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/met
 import { findAgentVersionSkew } from '../../schemas/release.js';
 import { aboutObject } from './agent-bounds.js';
 import { recordAgentEvent } from './agent-events.js';
-import type { ConfigWatch } from './config-watch.js';
 import type { SharedFeeds } from './feeds/shared-feeds.js';
 import type { Heartbeats } from './heartbeats.js';
 import { LastHeartbeat } from './last-heartbeat.js';
@@ -36,7 +36,6 @@ import type { RegistrationAdmission } from './registration-admission.js';
 import { ReportOrder } from './report-order.js';
 
 export interface NodeLinkActorDependencies extends PodReadsDependencies {
-  readonly configs: ConfigWatch;
   readonly heartbeats: Heartbeats;
   readonly admission: RegistrationAdmission;
   readonly feeds: SharedFeeds;
@@ -196,7 +195,14 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const policies = feeds?.[policyFeed.name];
     if (policies !== undefined) await this.deps.policies.handleHeartbeat(this.self.name, policies);
     const settings = await this.#site.repair(site);
-    return { resend, ...settings, ...(wantStatus ? { wantStatus } : {}), ...(followed ? { feeds: followed } : {}) };
+    const { configSerial } = this.#pods;
+    return {
+      resend,
+      configSerial,
+      ...settings,
+      ...(wantStatus ? { wantStatus } : {}),
+      ...(followed ? { feeds: followed } : {}),
+    };
   }
 
   async report(message: Message<'report'>): Promise<{ outcomes: ReportOutcome[] }> {
@@ -212,11 +218,11 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     for (const event of events) recordAgentEvent(this.self, this.#pods, event);
   }
 
-  async getConfigMap(message: Message<'getConfigMap'>): Promise<ConfigMap | undefined> {
+  async getConfigMap(message: Message<'getConfigMap'>): Promise<ConfigAnswer<ConfigMap>> {
     return this.#reads.configMap(message);
   }
 
-  async getSecret(message: Message<'getSecret'>): Promise<Secret | undefined> {
+  async getSecret(message: Message<'getSecret'>): Promise<ConfigAnswer<Secret>> {
     return this.#reads.secret(message);
   }
 

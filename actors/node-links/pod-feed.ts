@@ -29,6 +29,8 @@ const LATELY_MAX = 512;
 
 export class PodFeed {
   readonly config: ReferencedConfig;
+  /** Counts notifications. It starts at the time, so that an agent also notices that its node-link is a new one. */
+  configSerial: number;
   readonly #position: FeedPosition<number>;
   /** The store generation of the last message sent to the agent. */
   #generation = 0;
@@ -44,8 +46,9 @@ export class PodFeed {
     private readonly order: ReportOrder,
   ) {
     this.#position = new FeedPosition(self.clock);
+    this.configSerial = Math.floor(self.clock.now());
     this.config = new ReferencedConfig(configs, (kind, namespace, name) => {
-      if (!this.#stopped) this.#publish({ configChanged: { kind, namespace, name } });
+      if (!this.#stopped) this.#publish({ configChanged: { kind, namespace, name, serial: ++this.configSerial } });
     });
   }
 

@@ -8,6 +8,12 @@ import { ForbiddenError, NotFoundError, ServiceUnavailableError } from '../../sc
 import type { RuntimeClass } from '../../schemas/kinds/core/runtime-class.js';
 import { claimsOf } from '../../schemas/kinds/pod/pod-claims.js';
 import type { NodeTerm } from '../../schemas/messages/auction.js';
+import {
+  type ConfigAnswer,
+  type ConfigKind,
+  type ConfigRead,
+  configVersionOf,
+} from '../../schemas/messages/config-reads.js';
 import type { NodeUpProtocol } from '../../schemas/messages/node-link.js';
 import { isReachable } from '../../schemas/meta/node-terms.js';
 import {
@@ -23,7 +29,7 @@ import {
 } from '../../schemas/meta/object.js';
 import { admitTokenRequest } from './token-admission.js';
 import { aboutObject, checkBound } from './agent-bounds.js';
-import type { ConfigKind } from './config-watch.js';
+import type { ConfigWatch } from './config-watch.js';
 import { proxyCaBundleOf, proxySecretFields, type IngressProxySecrets } from './ingress-proxy-secrets.js';
 import type { ReferencedConfig } from './referenced-config.js';
 import type { PodsByNode } from './pods-by-node.js';
@@ -33,10 +39,14 @@ type Message<M extends keyof NodeUpProtocol> = Parameters<NodeUpProtocol[M]>[0];
 
 export interface PodReadsDependencies {
   readonly caches: ResourceCaches;
+  readonly configs: ConfigWatch;
   readonly pods: PodsByNode;
   readonly proxySecrets: IngressProxySecrets;
   readonly tokens?: TokenIssuer;
 }
+
+const unlessKnown = <T extends ConfigMap | Secret>(object: T, { knownVersion }: ConfigRead): ConfigAnswer<T> =>
+  configVersionOf(object) === knownVersion ? 'unchanged' : object;
 
 export class PodReads {
   constructor(
@@ -45,29 +55,32 @@ export class PodReads {
     private readonly mentioned: ReferencedConfig,
   ) {}
 
-  async configMap({ namespace, name }: Message<'getConfigMap'>): Promise<ConfigMap | undefined> {
-    const key = keyOf(namespace, name);
-    if (
-      !this.mentioned.has('ConfigMap', namespace, name) &&
-      (await this.deps.proxySecrets.isTrustedFor(this.self.name, key))
-    ) {
-      this.mentioned.follow(`ConfigMap/${key}`);
-      const configMap = await this.#read<ConfigMap>('configmaps', key);
-      return configMap && proxyCaBundleOf(configMap);
-    }
-    this.#checkMentioned('ConfigMap', namespace, name);
-    return this.#read<ConfigMap>('configmaps', key);
+  async configMap(message: ConfigRead): Promise<ConfigAnswer<ConfigMap>> {
+    const isForProxy = await this.#authorize('ConfigMap', message);
+    const configMap = await this.#read<ConfigMap>('configmaps', keyOf(message.namespace, message.name));
+    return configMap && unlessKnown(isForProxy ? proxyCaBundleOf(configMap) : configMap, message);
   }
 
-  async secret({ namespace, name }: Message<'getSecret'>): Promise<Secret | undefined> {
-    const key = keyOf(namespace, name);
-    if (!this.mentioned.has('Secret', namespace, name) && (await this.deps.proxySecrets.mayRead(this.self.name, key))) {
-      this.mentioned.follow(`Secret/${key}`);
-      const secret = await this.#read<Secret>('secrets', key);
-      return secret && proxySecretFields(secret);
-    }
-    this.#checkMentioned('Secret', namespace, name);
-    return this.#read<Secret>('secrets', key);
+  async secret(message: ConfigRead): Promise<ConfigAnswer<Secret>> {
+    const isForProxy = await this.#authorize('Secret', message);
+    const secret = await this.#read<Secret>('secrets', keyOf(message.namespace, message.name));
+    return secret && unlessKnown(isForProxy ? proxySecretFields(secret) : secret, message);
+  }
+
+  /**
+   * Returns whether the object is read for the ingress proxy, or throws ForbiddenError. The agent is notified of every
+   * change from now on.
+   */
+  async #authorize(kind: ConfigKind, { namespace, name, reader }: ConfigRead): Promise<boolean> {
+    const { proxySecrets, configs } = this.deps;
+    const [node, key] = [this.self.name, keyOf(namespace, name)];
+    const isForProxy =
+      (reader === 'proxy' || !this.mentioned.has(kind, namespace, name)) &&
+      (await (kind === 'Secret' ? proxySecrets.mayRead(node, key) : proxySecrets.isTrustedFor(node, key)));
+    if (isForProxy) this.mentioned.follow(`${kind}/${key}`);
+    else this.#checkMentioned(kind, namespace, name);
+    await configs.watch(kind);
+    return isForProxy;
   }
 
   async claimedVolume({ namespace, claim, pod }: Message<'claimedVolume'>): Promise<PersistentVolume | undefined> {

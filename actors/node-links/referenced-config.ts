@@ -2,7 +2,8 @@
  * The ConfigMaps and Secrets that one node's pods reference. The agent may read these, and is notified when one of them
  * changes.
  */
-import type { ConfigKind, ConfigWatch } from './config-watch.js';
+import type { ConfigKind } from '../../schemas/messages/config-reads.js';
+import type { ConfigWatch } from './config-watch.js';
 
 export class ReferencedConfig {
   /** The number of pods that reference each `<kind>/<namespace>/<name>`. */

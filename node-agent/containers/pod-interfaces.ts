@@ -1,10 +1,10 @@
 /** Manages pods' network interfaces, for a runtime that leaves this to the agent. */
 export interface PodInterfaces {
   /**
-   * Allocates an address for a new sandbox. Returns undefined if the sandbox must use the runtime's network. Throws if
-   * no address is free.
+   * Allocates an address for a new sandbox of the pod with this UID: the one that it had before, if any. Returns
+   * undefined if the sandbox must use the runtime's network. Throws if no address is free.
    */
-  allocate(): string | undefined | Promise<string | undefined>;
+  allocate(pod?: string): string | undefined | Promise<string | undefined>;
   /** Returns the matching address of the other IP family in a dual-stack cluster. */
   pairOf?(address: string): string | undefined;
   /** Returns an address for which no sandbox was created. */

@@ -17,8 +17,6 @@ export const dnsLimits = {
   connectionsMax: 256,
   /** The timeout for an idle TCP connection. */
   connectionIdleMs: 10_000,
-  /** Changes are written to disk in batches, since 10,000 Services take 3 MB. */
-  saveRecordsMs: 20_000,
   /** How often the host's resolver settings are reread. They change with its networks. */
   settingsMs: 10_000,
 } as const;

@@ -11,10 +11,8 @@ import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-f
 import { parseIpRange } from '../../schemas/go/ip-address.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import { machineRoutes, findOverlappingNetwork } from '../network/machine-routes.js';
-import { recordsFile } from './dns-files.js';
 import { FeedRecords } from './feed-records.js';
 import { Forwarder } from './forwarder.js';
-import { PersistedFeeds } from './persisted-feeds.js';
 import { loadDnsAddress, saveDnsAddress } from './saved-address.js';
 import { OpenFirewall } from './open-firewall.js';
 import { OwnServer } from './own-server.js';
@@ -41,7 +39,6 @@ const FALLBACK_ADDRESSES = Array.from({ length: 16 }, (_, i) => `169.254.20.${i 
 
 export class NodeDns {
   #resolver: Resolver | undefined;
-  #persisted: PersistedFeeds | undefined;
   #server: OwnServer | undefined;
   readonly #firewall: OpenFirewall;
 
@@ -78,20 +75,17 @@ export class NodeDns {
   }
 
   /** `ingressAddressOf` returns the address at which pods reach a host name that this node's ingress proxy serves. */
-  async serveFrom(
-    subscriptions: FeedSubscriptions,
-    ingressAddressOf?: (name: string) => string | undefined,
-  ): Promise<void> {
-    const { clock, dataDirectory, domain, upstream } = this.deps;
+  serveFrom(subscriptions: FeedSubscriptions, ingressAddressOf?: (name: string) => string | undefined): void {
+    const { clock, domain, upstream } = this.deps;
     const feeds = {
       services: subscriptions.subscribe(serviceFeed),
       ends: subscriptions.subscribe(endpointSliceFeed),
       namespaces: subscriptions.subscribe(namespaceFeed),
     };
-    this.#persisted = await PersistedFeeds.open(feeds, { ...this.deps, file: recordsFile(dataDirectory) });
     this.#resolver = new Resolver({
       zone: { domain, addresses: [this.address] },
-      records: new FeedRecords(this.#persisted.feeds, () => clock.now()),
+      records: new FeedRecords(feeds, () => clock.now()),
+      areRecordsMissing: () => Object.values(feeds).some(({ isDamaged }) => isDamaged),
       ingressAddressOf,
       forwarder: new Forwarder({
         ...this.deps,
@@ -104,7 +98,6 @@ export class NodeDns {
   async stop(): Promise<void> {
     await this.#firewall.stop();
     await this.#server?.stop();
-    await this.#persisted?.stop();
   }
 
   /**

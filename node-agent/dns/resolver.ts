@@ -21,6 +21,8 @@ import { questionOf } from './upstream-query.js';
 export interface ResolverDependencies {
   readonly zone: Zone;
   readonly records: ClusterRecords;
+  /** Whether `records` is known to be incomplete. Cluster names without an answer then get SERVFAIL. */
+  readonly areRecordsMissing?: () => boolean;
   readonly forwarder: Pick<Forwarder, 'forward'>;
   /**
    * Returns the address at which pods reach a host name served by this machine's ingress proxy, or undefined for other
@@ -42,6 +44,7 @@ export class Resolver {
     if (query.class !== INTERNET) return codeOnly({ ...query, code: responseCodes.refused });
     const limitBytes = overTcp ? MESSAGE_BYTES_MAX : udpLimit(query);
     const own = answerOf(this.deps.records, this.deps.zone, query.name, query.type);
+    if (own?.answers.length === 0 && this.deps.areRecordsMissing?.()) return failureReply(query, 'silence');
     if (own && own.externalTarget === undefined)
       return fitted(query, writeAnswer(query, rotateAddresses(own, query.id), TTL_SECONDS), limitBytes);
     if (this.#waiting >= dnsLimits.queriesMax) return failureReply(query, 'silence');

@@ -11,12 +11,15 @@ import {
 } from '../../schemas/messages/node-link-feeds.js';
 import { policyFeed } from '../../networking/policies/policy-feed.js';
 import { agentLimits } from '../agent-limits.js';
-import { SubscribedFeed } from './subscribed-feed.js';
+import type { OfflineCache } from '../offline/cache-directory.js';
+import { type SavedFeed, SubscribedFeed } from './subscribed-feed.js';
 
 export interface FeedSubscriptionsDependencies {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly random: Random;
+  /** Persists the feeds for a start without the control plane. */
+  readonly feedCache?: OfflineCache | undefined;
 }
 
 export class FeedSubscriptions {
@@ -25,6 +28,7 @@ export class FeedSubscriptions {
   readonly #onAnswered = new Map<(sentMs: number) => void, (() => boolean) | undefined>();
   #earlyHeartbeatTimer: Timer | undefined;
   #areBroadcastsEnabled = true;
+  #isOffline = false;
   /** The last heartbeat was answered by a version that does not support feeds. */
   areUnsupported = false;
 
@@ -39,6 +43,8 @@ export class FeedSubscriptions {
     if (known) return known as SubscribedFeed<Item>; // Created below from the same feed declaration.
     const subscribed = new SubscribedFeed(feed);
     this.#feeds.set(feed.name, subscribed);
+    // Policies have a checkpoint of their own, which is written without delay.
+    if (feed.name !== policyFeed.name) this.#persist(subscribed);
     this.#listen(subscribed);
     return subscribed;
   }
@@ -60,6 +66,12 @@ export class FeedSubscriptions {
     this.#subscriptions.set(name, subscription);
   }
 
+  /** While the agent is offline, feeds without a snapshot continue from their copies on disk. */
+  setOffline(isOffline: boolean): void {
+    this.#isOffline = isOffline;
+    if (isOffline) for (const feed of this.#feeds.values()) feed.resume();
+  }
+
   /** The position of each feed's copy, for a heartbeat. Undefined if no feed is in use. */
   get positions(): Record<string, string> | undefined {
     if (this.#feeds.size === 0) return undefined;
@@ -72,11 +84,12 @@ export class FeedSubscriptions {
   }
 
   /**
-   * Whether to send a heartbeat right after registering: a feed is still empty, or new pods may depend on missed
-   * network policies.
+   * Whether to send a heartbeat right after registering: a feed is still empty or may have come from disk, or new pods
+   * may depend on missed network policies.
    */
   get needHeartbeat(): boolean {
     return (
+      this.deps.feedCache !== undefined ||
       this.#feeds.has(policyFeed.name) ||
       [...this.#feeds.values()].some(({ position }) => position === INITIAL_POSITION)
     );
@@ -120,6 +133,17 @@ export class FeedSubscriptions {
   #unsubscribe(): void {
     for (const subscription of this.#subscriptions.values()) subscription.unsubscribe();
     this.#subscriptions.clear();
+  }
+
+  #persist<Item>(subscribed: SubscribedFeed<Item>): void {
+    const { feedCache } = this.deps;
+    if (!feedCache) return;
+    const { name } = subscribed.feed;
+    const saved = feedCache.saved.get(name) as SavedFeed<Item> | undefined; // A feed's name fixes its item format.
+    feedCache.saved.delete(name);
+    if (saved || feedCache.isDamaged(name)) subscribed.preload(saved ?? 'damaged');
+    if (this.#isOffline) subscribed.resume();
+    subscribed.onChange(() => feedCache.write(name, () => subscribed.saved));
   }
 
   /** Schedules an early heartbeat, which reports the feeds' positions. One heartbeat covers all missed messages. */

@@ -7,11 +7,21 @@ import {
 } from '../../schemas/messages/node-link-feeds.js';
 import { FeedCopy } from './feed-copy.js';
 
+/** A copy of a feed on disk. */
+export interface SavedFeed<Item> {
+  readonly position: string;
+  readonly items: readonly (readonly [key: string, item: Item])[];
+}
+
 export class SubscribedFeed<Item> {
   readonly #copy = new FeedCopy<Item, string>(INITIAL_POSITION);
   /** The pages received so far of an incoming snapshot. */
   #pages = new Map<number, FeedSnapshot<Item>>();
   #isFollowed = false;
+  /** The position of the preloaded items. */
+  #savedPosition = INITIAL_POSITION;
+  #wasDamaged = false;
+  #adjusted: { readonly items: Map<string, Item>; adjust(this: void, item: Item): Item } | undefined;
   readonly #listeners = new Set<(keys: readonly string[]) => void>();
 
   constructor(readonly feed: FeedName<Item>) {}
@@ -30,7 +40,46 @@ export class SubscribedFeed<Item> {
 
   /** All known items. */
   get items(): ReadonlyMap<string, Item> {
-    return this.#copy.items;
+    return this.#adjusted?.items ?? this.#copy.items;
+  }
+
+  /** The items are unknown, not absent: the copy on disk was damaged, and no snapshot has arrived. */
+  get isDamaged(): boolean {
+    return this.#wasDamaged && this.position === INITIAL_POSITION;
+  }
+
+  /** The state to persist, without adjustments. */
+  get saved(): SavedFeed<Item> {
+    return { position: this.position, items: [...this.#copy.items] };
+  }
+
+  /**
+   * Provides the previous agent's items until a snapshot replaces them. The position stays the initial one, so readers
+   * that wait for the feed do not replace the kernel's rules with an older state.
+   */
+  preload(saved: SavedFeed<Item> | 'damaged'): void {
+    if (saved === 'damaged') return void (this.#wasDamaged = true);
+    this.#copy.move(INITIAL_POSITION, saved.items, []);
+    this.#savedPosition = saved.position;
+  }
+
+  /** Continues from the position of the preloaded items, unless a snapshot has arrived. Idempotent. */
+  resume(): void {
+    if (this.position !== INITIAL_POSITION || this.#savedPosition === INITIAL_POSITION) return;
+    this.#copy.move(this.#savedPosition, [], []);
+    this.#savedPosition = INITIAL_POSITION;
+    this.#notify([...this.#copy.items.keys()]);
+  }
+
+  /** Passes each item of `items` through a function, which returns its argument if it changes nothing. */
+  adjust(adjust: ((item: Item) => Item) | undefined): void {
+    const before = this.items;
+    this.#adjusted = adjust && {
+      adjust,
+      items: new Map([...this.#copy.items].map(([key, item]) => [key, adjust(item)])),
+    };
+    const changed = [...this.items].flatMap(([key, item]) => (item === before.get(key) ? [] : [key]));
+    if (changed.length > 0) this.#notify(changed);
   }
 
   /**
@@ -74,6 +123,14 @@ export class SubscribedFeed<Item> {
   }
 
   #notify(keys: readonly string[]): void {
+    if (this.#adjusted) {
+      const { items, adjust } = this.#adjusted;
+      for (const key of keys) {
+        const item = this.#copy.items.get(key);
+        if (item === undefined) items.delete(key);
+        else items.set(key, adjust(item));
+      }
+    }
     for (const listener of this.#listeners) listener(keys);
   }
 }

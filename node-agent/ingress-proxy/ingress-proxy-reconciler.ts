@@ -209,8 +209,11 @@ export class IngressProxyReconciler {
     const named = own.flatMap(([key, item]) => referencedSecrets(key, item));
     const all = new Set([...named, ...(isServing ? this.#gateways.secrets : [])]);
     const now = this.deps.clock.monotonic();
+    const bundles = new Set(isServing ? this.#gateways.caBundles : []);
+    this.agent.ingressSecrets.retainOnly(all);
+    this.agent.ingressCaBundles.retainOnly(bundles);
     await this.#secrets.follow(all, now);
-    await this.#caBundles.follow(new Set(isServing ? this.#gateways.caBundles : []), now);
+    await this.#caBundles.follow(bundles, now);
     const sources = { services: services.items, secrets: this.#secrets.known };
     const caBundles = this.#caBundles.known;
     const ingresses = planIngresses({ ...sources, ingresses: own, classes, ports: PORTS });

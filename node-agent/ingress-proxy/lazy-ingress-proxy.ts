@@ -9,6 +9,7 @@ import {
 } from '../../networking/proxy/node-condition.js';
 import { ingressClassFeed, ingressFeed } from '../../schemas/messages/ingress-feeds.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
+import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { IngressProxyReconciler } from './ingress-proxy-reconciler.js';
@@ -60,7 +61,11 @@ export class LazyIngressProxy {
 
   /** `isOff` disables the proxy, whatever objects exist. */
   follow(agent: IngressProxyAgent, isOff = false): void {
+    const forgetSecrets = () => {
+      for (const source of [agent.ingressSecrets, agent.ingressCaBundles]) source.retainOnly(new Set());
+    };
     if (isOff) {
+      forgetSecrets();
       if (this.isLeft)
         import('./remove-ingress-proxy.js')
           .then(({ removeIngressProxy }) => removeIngressProxy(this.deps.directory))
@@ -74,6 +79,8 @@ export class LazyIngressProxy {
     const check = () => {
       const isWanted = ingresses.items.size > 0 && [...classes.items.values()].some(({ isOurs }) => isOurs);
       if (isWanted || gateways.items.size > 0 || this.isLeft) this.#follower ??= this.#open(agent);
+      const isKnown = [ingresses, classes, gateways].every(({ position }) => position !== INITIAL_POSITION);
+      if (isKnown && !this.#follower) forgetSecrets();
     };
     ingresses.onChange(check);
     classes.onChange(check);

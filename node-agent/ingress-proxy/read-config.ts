@@ -6,12 +6,14 @@ import { dns1123Subdomain } from '../../schemas/meta/names.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 
 export interface ConfigSource<Stored> {
-  /** Returns undefined if the object does not exist. Rejects if the control plane does not respond. */
+  /** Returns undefined if the object does not exist. Rejects if it is unknown and cannot be fetched. */
   read(namespace: string, name: string): Promise<Stored | undefined>;
   onChange(listener: (key: ObjectKey) => void): void;
+  /** Lets the source forget all other objects. */
+  retainOnly(keys: ReadonlySet<ObjectKey>): void;
 }
 
-/** The refresh interval, in case a change notification was missed. */
+/** The interval for reading the source again, which decides whether its copy needs a check. */
 const RETRY_MS = 60_000;
 /** The interval grows with the number of objects, so that a node sends at most ten requests per second. */
 const AGAIN_EACH_MS = 100;

@@ -17,7 +17,7 @@ import { hasTable, findExecutable, runExecutable } from './executables.js';
 import { type MachineRoute, machineRoutes, findOverlappingNetwork } from './machine-routes.js';
 import { announceOnDemand } from './balancers/announce-on-demand.js';
 import { PodAddresses } from './pod-addresses.js';
-import { interfacesOf, PodLinks } from './pod-links.js';
+import { interfacesOf, PodLinks, type PodLinksOptions } from './pod-links.js';
 import { choosePodRange, gatewayOf, POD_POOLS } from './pod-range.js';
 import { NftServiceRules } from './services/nft-service-rules.js';
 import type { PodNetworkConfig, RuleTableConfig } from './services/rule-table.js';
@@ -44,6 +44,7 @@ export interface NodeNetworkOptions {
   readonly pods6?: string | undefined;
   /** The MTU of pod interfaces. A default applies if absent. */
   readonly mtuBytes?: number;
+  readonly addressOwners?: PodLinksOptions['addressOwners'];
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -13,13 +13,20 @@ export class PodAddresses {
 
   constructor(readonly range: IpRange) {}
 
-  /** Returns undefined if the range is exhausted. */
-  allocate(): string | undefined {
+  /** Takes this address. Returns false if it is in use or outside the range. */
+  take(address: string): boolean {
+    if (this.#taken.has(address) || this.indexOf(address) === undefined) return false;
+    this.#taken.add(address);
+    return true;
+  }
+
+  /** Skips `reserved` addresses. Returns undefined if the range is exhausted. */
+  allocate(reserved?: Pick<ReadonlySet<string>, 'has'>): string | undefined {
     const count = sizeOf(this.range) - 1n; // Some software treats the last address as the broadcast address.
     for (let tries = FIRST; tries < count; tries++) {
       const address = ipText({ family: this.range.family, value: this.range.base + this.#next });
       this.#next = this.#next + 1n < count ? this.#next + 1n : FIRST;
-      if (this.#taken.has(address)) continue;
+      if (this.#taken.has(address) || reserved?.has(address)) continue;
       this.#taken.add(address);
       return address;
     }

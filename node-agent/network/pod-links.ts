@@ -35,6 +35,8 @@ export interface PodLinksOptions {
   /** Seven characters that distinguish this cluster's interfaces from those of other clusters. */
   readonly mark: string;
   readonly mtuBytes?: number;
+  /** Returns pod UIDs by the address that they own, even while they have no running sandbox. */
+  readonly addressOwners?: (() => ReadonlyMap<string, string>) | undefined;
   readonly clock: Clock;
 }
 
@@ -64,10 +66,18 @@ export class PodLinks implements PodInterfaces {
     return new Set(this.#bridged.values());
   }
 
-  allocate(): string | undefined {
+  async allocate(pod?: string): Promise<string | undefined> {
     if (this.#processes.areRemote) return undefined;
-    const { addresses } = this.options;
-    const address = addresses.allocate();
+    const { addresses, addressOwners } = this.options;
+    const owners = addressOwners?.();
+    const [own] = [...(owners ?? [])].find(([, uid]) => uid === pod) ?? [];
+    if (own !== undefined && addresses.take(own)) {
+      // The kernel removes a dead sandbox's veth pair only once its last connection has closed.
+      if (await this.#isJoined(own).catch(() => true))
+        await runExecutable('ip', ['link', 'del', this.#nameOf(own)]).catch(() => undefined);
+      return own;
+    }
+    const address = addresses.allocate(owners);
     if (address !== undefined) return address;
     // The pod could run on Docker's bridge, but no other machine could reach it.
     throw new Error(`no IP address is available in the node's pod CIDR ${ipRangeText(addresses.range)}`);

@@ -7,6 +7,7 @@ import type { Turn } from '../../runtime/process/turn.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
 import type { ClusterDns } from '../network/resolv-conf.js';
+import type { OfflineCache } from '../offline/cache-directory.js';
 import type { ProbeTransport } from '../probes/probe-transport.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
 import type { AgentState } from './agent-state.js';
@@ -44,6 +45,10 @@ export interface NodeAgentDependencies {
   readonly turn: Turn;
   readonly logger: Logger;
   readonly dataStore: AgentState;
+  /** Persists the feeds. Absent for simulated nodes. */
+  readonly feedCache?: OfflineCache | undefined;
+  /** Persists what pods and the ingress proxy read. Absent for nodes that never run without their control plane. */
+  readonly configCache?: OfflineCache | undefined;
   /** Absent for simulated nodes. */
   readonly siteStore?: SiteStore;
   readonly heartbeats?: HeartbeatSchedule;

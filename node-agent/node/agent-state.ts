@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
+import type { ReportDamage } from '../offline/checkpoint-file.js';
 
 export interface AgentState {
   /** Returns undefined if nothing was saved or the saved state is unreadable. */
@@ -32,12 +33,17 @@ export class FileAgentState implements AgentState {
   #writing: Promise<void> = Promise.resolve();
   #waiting: { desired: DesiredPods; readonly written: Promise<void> } | undefined;
 
-  constructor(private readonly path: string) {}
+  constructor(
+    private readonly path: string,
+    private readonly reportDamage?: ReportDamage,
+  ) {}
 
   async load(): Promise<DesiredPods | undefined> {
     try {
       return JSON.parse(await readFile(this.path, 'utf8')) as DesiredPods;
-    } catch {
+    } catch (error) {
+      const { code = 'invalid JSON' } = error as NodeJS.ErrnoException;
+      if (code !== 'ENOENT') this.reportDamage?.(this.path, code);
       return undefined;
     }
   }

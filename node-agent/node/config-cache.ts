@@ -1,111 +1,161 @@
-/** Caches the ConfigMaps and Secrets that the node's pods reference until they change. */
+/**
+ * Reads what the node's pods and its ingress proxy need through the node-link, and keeps the last known values for as
+ * long as they are needed.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
+import { referencedConfig } from '../../schemas/kinds/pod/pod-config-references.js';
+import type { ConfigKind } from '../../schemas/messages/config-reads.js';
+import type { NodeDownProtocol } from '../../schemas/messages/node-link.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
-import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
-import { SparseMap } from '../../schemas/meta/sparse.js';
-import { agentLimits } from '../agent-limits.js';
+import type { ConfigMap, ObjectKey, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import { waitForFeed } from '../feeds/wait-for-feed.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { ConfigSource } from '../pod/pod-services.js';
 import { runtimeHandlers } from '../../schemas/messages/node-feeds.js';
+import type { ConfigSource as ProxyConfigSource } from '../ingress-proxy/read-config.js';
+import type { OfflineCache } from '../offline/cache-directory.js';
+import type { Connectivity } from '../offline/connectivity.js';
+import { LastKnownReads } from '../offline/last-known-reads.js';
+import { ConfigObjects, PROXY_PREFIX, parseConfigKey } from './config-objects.js';
 import type { UpLink } from './up-link.js';
 
-interface CacheEntry {
-  readonly atMs: number;
-  readonly value: Promise<unknown>;
+export interface ConfigCacheDependencies {
+  readonly link: Pick<UpLink, 'ask'>;
+  readonly clock: Clock;
+  readonly feeds: Pick<FeedSubscriptions, 'subscribe'>;
+  readonly connectivity: Connectivity;
+  /** Without it, ConfigMaps and Secrets are kept in memory only, and nothing else is kept. */
+  readonly cache?: OfflineCache | undefined;
+  /** Whether to subscribe to Services for pods' environment variables. False for simulated nodes. */
+  readonly subscribesToServices?: boolean | undefined;
+  /** Called when an object that pods use may have changed, with its `KIND/NAMESPACE/NAME`. */
+  readonly onChange: (key: string) => void;
 }
 
+type PodRef = { readonly name: string; readonly uid: string };
+
+/** The keys of what belongs to one pod are `pod/UID/…`. */
+const podUidOf = (key: string): string | undefined => /^pod\/([^/]+)\//.exec(key)?.[1];
+
 export class ConfigCache implements ConfigSource {
-  readonly #entries = new SparseMap<string, CacheEntry>();
+  readonly #reads: LastKnownReads;
+  readonly #objects: ConfigObjects;
+  readonly #proxyListeners: Partial<Record<ConfigKind, (key: ObjectKey) => void>> = {};
   #servicesSynced: Promise<void> | undefined;
 
-  constructor(
-    private readonly link: Pick<UpLink, 'ask'>,
-    private readonly clock: Clock,
-    private readonly feeds: Pick<FeedSubscriptions, 'subscribe'>,
-    /** Whether to subscribe to Services for pods' environment variables. False for simulated nodes. */
-    private readonly subscribesToServices = false,
-  ) {
-    if (subscribesToServices) feeds.subscribe(serviceFeed);
+  constructor(private readonly deps: ConfigCacheDependencies) {
+    const { link, clock, feeds, connectivity, cache } = deps;
+    this.#reads = new LastKnownReads({ clock, connectivity, cache, onChange: (key) => this.#announce(key) });
+    this.#objects = new ConfigObjects(link, this.#reads, this.isPersistent);
+    connectivity.onChange(() => this.#objects.handleReconnection());
+    if (deps.subscribesToServices) feeds.subscribe(serviceFeed);
+  }
+
+  get isPersistent(): boolean {
+    return this.deps.cache !== undefined;
   }
 
   configMap(namespace: string, name: string): Promise<ConfigMap | undefined> {
-    return this.#read(`ConfigMap/${namespace}/${name}`, () => this.link.ask('getConfigMap', { namespace, name }));
+    return this.#objects.read(`ConfigMap/${namespace}/${name}`);
   }
 
   secret(namespace: string, name: string): Promise<Secret | undefined> {
-    return this.#read(`Secret/${namespace}/${name}`, () => this.link.ask('getSecret', { namespace, name }));
+    return this.#objects.read(`Secret/${namespace}/${name}`);
   }
 
-  volume({ metadata: { namespace = '', name, uid } }: Pod, claim: string): Promise<PersistentVolume | undefined> {
-    return this.link.ask('claimedVolume', { namespace, claim, pod: { name, uid } });
+  /** Returns the ingress proxy's view of one kind of object. `T` must be that kind's type. */
+  forProxy<T extends ConfigMap | Secret>(kind: ConfigKind): ProxyConfigSource<T> {
+    const prefix = `${PROXY_PREFIX}${kind}/`;
+    return {
+      read: (namespace, name) => this.#objects.read(`${prefix}${namespace}/${name}`),
+      onChange: (listener) => void (this.#proxyListeners[kind] = listener),
+      retainOnly: (keys) =>
+        this.#objects.retainOnly((key) => !key.startsWith(prefix) || keys.has(key.slice(prefix.length))),
+    };
   }
 
-  getVolumeInfo({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<CsiVolumeInfo> {
-    return this.link.ask('driverFacts', { namespace, pod: { name, uid }, volume });
+  volume(pod: Pod, claim: string): Promise<PersistentVolume | undefined> {
+    return this.#readOfPod(pod, `claim/${claim}`, (owner) => this.deps.link.ask('claimedVolume', { ...owner, claim }));
+  }
+
+  getVolumeInfo(pod: Pod, volume: string): Promise<CsiVolumeInfo> {
+    return this.#readOfPod(pod, `csi/${volume}`, (owner) => this.deps.link.ask('driverFacts', { ...owner, volume }));
   }
 
   reportResized({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<void> {
-    return this.link.ask('volumeGrown', { namespace, pod: { name, uid }, volume });
+    return this.deps.link.ask('volumeGrown', { namespace, pod: { name, uid }, volume });
   }
 
   /**
    * Looks up the RuntimeClass in the feed, like the kubelet's cache. Falls back to the control plane, since the class
    * may be new.
    */
-  async runtimeHandler({ metadata, spec }: Pod): Promise<string | undefined> {
-    const known = this.feeds.subscribe(runtimeHandlers).get(spec.runtimeClassName ?? '');
-    if (known !== undefined) return known;
-    const { namespace = '', name, uid } = metadata;
-    return this.link.ask('runtimeHandler', { namespace, pod: { name, uid } });
+  runtimeHandler(pod: Pod): Promise<string | undefined> {
+    const { feeds, link } = this.deps;
+    const known = feeds.subscribe(runtimeHandlers).get(pod.spec.runtimeClassName ?? '');
+    return this.#readOfPod(pod, 'runtime-handler', async (owner) => known ?? link.ask('runtimeHandler', owner));
   }
 
   /** Waits for the first snapshot, like the kubelet, but only briefly: hosts of older releases never send one. */
   async services(): Promise<ReadonlyMap<string, ServiceItem>> {
-    if (!this.subscribesToServices) return new Map();
-    const subscription = this.feeds.subscribe(serviceFeed);
-    this.#servicesSynced ??= waitForFeed(subscription, this.clock);
+    const { feeds, clock, subscribesToServices } = this.deps;
+    if (!subscribesToServices) return new Map();
+    const subscription = feeds.subscribe(serviceFeed);
+    this.#servicesSynced ??= waitForFeed(subscription, clock);
     await this.#servicesSynced;
-    return subscription.items;
+    if (!subscription.isDamaged) return subscription.items;
+    throw new Error("the node's saved Services are damaged; check its connection to the control plane");
   }
 
+  /** While the control plane is unreachable, returns the last token even if it has expired. */
   token(
     pod: Pod,
     audiences: readonly string[],
     expirationSeconds: number,
   ): Promise<{ token: string; expiresAtMs: number }> {
-    const { namespace = '', name, uid } = pod.metadata;
     const serviceAccount = pod.spec.serviceAccountName || 'default';
-    return this.link.ask('serviceAccountToken', {
-      namespace,
-      serviceAccount,
-      pod: { name, uid },
-      audiences: [...audiences],
-      expirationSeconds,
-    });
+    const request = { serviceAccount, audiences: [...audiences], expirationSeconds };
+    return this.#readOfPod(pod, `token/${expirationSeconds}/${JSON.stringify(audiences)}`, (owner) =>
+      this.deps.link.ask('serviceAccountToken', { ...owner, ...request }),
+    );
   }
 
-  forget(kind: 'ConfigMap' | 'Secret', namespace: string, name: string): void {
-    this.#entries.delete(`${kind}/${namespace}/${name}`);
+  /** Call before the worker of a pod starts. */
+  addPod(pod: Pod): void {
+    if (this.isPersistent || !this.#reads.isEmpty) this.#objects.addReferences(referencedConfig(pod));
   }
 
-  /** Drops objects that no pod references any more, so that Secrets do not stay in memory. */
-  retainOnly(mentioned: ReadonlySet<string>): void {
-    for (const key of this.#entries.keys()) if (!mentioned.has(key)) this.#entries.delete(key);
+  /** Forgets everything that these pods do not need, in memory and on disk. The ingress proxy's objects stay. */
+  retainOnly(pods: Iterable<Pod>): void {
+    if (!this.isPersistent && this.#reads.isEmpty) return;
+    const needed = new Set<string>();
+    for (const pod of pods) for (const key of [pod.metadata.uid, ...referencedConfig(pod)]) needed.add(key);
+    this.#objects.retainOnly((key) => key.startsWith(PROXY_PREFIX) || needed.has(podUidOf(key) ?? key));
+    this.deps.cache?.removeDamaged();
   }
 
-  /** Caches only objects that exist, because a missing one may be created at any time. */
-  #read<T>(key: string, ask: () => Promise<T | undefined>): Promise<T | undefined> {
-    const nowMs = this.clock.monotonic();
-    const cached = this.#entries.get(key);
-    if (cached && nowMs - cached.atMs < agentLimits.configRefreshMs) return cached.value as Promise<T | undefined>;
-    const value = ask();
-    this.#entries.set(key, { atMs: nowMs, value });
-    const drop = () => {
-      if (this.#entries.get(key)?.value === value) this.#entries.delete(key);
-    };
-    value.then((found) => found === undefined && drop(), drop);
-    return value;
+  handleNotification({ kind, namespace, name, serial }: Parameters<NodeDownProtocol['configChanged']>[0]): void {
+    const key = `${kind}/${namespace}/${name}`;
+    this.#objects.handleNotification(key, serial);
+    for (const each of [key, PROXY_PREFIX + key]) this.#announce(each);
+  }
+
+  /** `serial` is from a heartbeat's reply. */
+  handleSerial(serial: number | undefined): void {
+    this.#objects.handleSerial(serial);
+  }
+
+  #announce(key: string): void {
+    const config = parseConfigKey(key);
+    if (config?.isForProxy) this.#proxyListeners[config.kind]?.(`${config.namespace}/${config.name}`);
+    else if (config) this.deps.onChange(key);
+  }
+
+  /** These reads have no change notifications, so the saved value is only a fallback. */
+  #readOfPod<T>(pod: Pod, what: string, ask: (owner: { namespace: string; pod: PodRef }) => Promise<T>): Promise<T> {
+    const { namespace = '', name, uid } = pod.metadata;
+    const fetch = () => ask({ namespace, pod: { name, uid } });
+    return this.isPersistent ? this.#reads.read(`pod/${uid}/${what}`, 0, fetch) : fetch();
   }
 }

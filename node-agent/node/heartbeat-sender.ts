@@ -27,6 +27,8 @@ export interface HeartbeatSenderDependencies {
   readonly site: SiteMembership;
   /** Called when the control plane has accepted this status. */
   onSent(status: NonNullable<Node['status']>): void;
+  /** Called after each heartbeat with the `configSerial` of the last reply. */
+  onConfigSerial?(serial: number | undefined): void;
 }
 
 /** Ticks are never exactly one period apart. */
@@ -41,6 +43,7 @@ export class HeartbeatSender {
   /** The digest of the positions that the node link has promised to remember. */
   #rememberedDigest: string | undefined;
   #reportedFeeds = 0;
+  #configSerial: number | undefined;
 
   constructor(private readonly deps: HeartbeatSenderDependencies) {
     this.#startedMs = deps.clock.monotonic();
@@ -87,6 +90,8 @@ export class HeartbeatSender {
     try {
       const reply = await this.#request(status);
       if (reply) site.receive(reply);
+      if (reply) this.#configSerial = reply.configSerial;
+      this.deps.onConfigSerial?.(this.#configSerial);
       if (reply) feeds.setFollowed(reply.feeds);
       feeds.markAcknowledged(sentMs);
       if (status) this.deps.onSent(status);

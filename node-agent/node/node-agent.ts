@@ -7,8 +7,10 @@ import type { Subscription } from '../../bus/bus.js';
 import { nodeAskSubject, nodeDownSubject, nodeStreamSubject } from '../../bus/subjects.js';
 import type { Timer } from '../../runtime/process/clock.js';
 import type { DesiredPods, NodeDownProtocol, NodeUpProtocol, StreamOpen } from '../../schemas/messages/node-link.js';
-import type { ConfigMap, ObjectKey, Secret } from '../../schemas/meta/object.js';
+import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
 import type { ConfigSource } from '../ingress-proxy/read-config.js';
+import { Connectivity } from '../offline/connectivity.js';
+import { LocalEndpoints } from '../offline/local-endpoints.js';
 import { ExecSlots } from '../probes/exec-slots.js';
 import { Adoption } from './adoption.js';
 import { AgentEvents } from './agent-events.js';
@@ -41,6 +43,14 @@ export class NodeAgent {
   readonly feeds: FeedSubscriptions;
   /** The settings of the node's site. */
   readonly site: SiteMembership;
+  /** Reads the TLS Secrets that Ingresses reference. */
+  readonly ingressSecrets: ConfigSource<Secret>;
+  /** Reads the ConfigMaps with CA certificates that Gateways reference. */
+  readonly ingressCaBundles: ConfigSource<ConfigMap>;
+  readonly #config: ConfigCache;
+  readonly #connectivity: Connectivity;
+  /** Undefined on simulated nodes. */
+  readonly #endpoints: LocalEndpoints | undefined;
   readonly #events: AgentEvents;
   readonly #reporter: StatusReporter;
   readonly #desired = new DesiredState();
@@ -59,7 +69,6 @@ export class NodeAgent {
   readonly #subscriptions: Subscription[] = [];
   #stopped = false;
   #heartbeat: Timer | undefined;
-  readonly #onConfig: Partial<Record<'ConfigMap' | 'Secret', (key: ObjectKey) => void>> = {};
 
   constructor(deps: NodeAgentDependencies) {
     this.#deps = deps;
@@ -71,7 +80,20 @@ export class NodeAgent {
     const feeds = (this.feeds = new FeedSubscriptions(deps, () => void this.#registration.sendHeartbeat()));
     feeds.setBroadcastsEnabled(false); // Until the registration shows whether the node is in a site.
     site.onChange((settings) => feeds.setBroadcastsEnabled(!settings));
-    const config = new ConfigCache(link, clock, feeds, this.#options.serviceLinks);
+    const connectivity = (this.#connectivity = new Connectivity(deps, deps.feedCache !== undefined));
+    const config = (this.#config = new ConfigCache({
+      link,
+      clock,
+      feeds,
+      connectivity,
+      cache: deps.configCache,
+      subscribesToServices: this.#options.serviceLinks,
+      onChange: (key) => this.#pods.configChanged(key),
+    }));
+    this.ingressSecrets = config.forProxy('Secret');
+    this.ingressCaBundles = config.forProxy('ConfigMap');
+    this.#endpoints = deps.feedCache && new LocalEndpoints({ nodeName, clock, feeds, pods: () => this.#pods.all() });
+    connectivity.onChange((isOffline) => this.#setOffline(isOffline));
     const desired = this.#desired;
     const machine = (this.#machine = new Machine(deps.runtime, this.#options, clock));
     const adoption = (this.#adoption = new Adoption(deps.runtime, deps.volumes, logger));
@@ -106,7 +128,11 @@ export class NodeAgent {
       feeds,
       site,
       registered: (message) => this.#registered(message),
-      lost: () => reporter.pause(),
+      lost: () => {
+        reporter.pause();
+        connectivity.set('offline');
+      },
+      onConfigSerial: (serial) => config.handleSerial(serial),
       onSent: (status) => events.nodeStatusSent(status),
       onRegistrationError: this.#options.onRegistrationError,
     }));
@@ -128,18 +154,6 @@ export class NodeAgent {
   recordEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
     this.#events.recordNodeEvent(type, reason, message);
   }
-
-  /** Reads the TLS Secrets that Ingresses reference. */
-  readonly ingressSecrets: ConfigSource<Secret> = {
-    read: (namespace, name) => this.#link.ask('getSecret', { namespace, name }),
-    onChange: (listener) => void (this.#onConfig.Secret = listener),
-  };
-
-  /** Reads the ConfigMaps with CA certificates that Gateways reference. */
-  readonly ingressCaBundles: ConfigSource<ConfigMap> = {
-    read: (namespace, name) => this.#link.ask('getConfigMap', { namespace, name }),
-    onChange: (listener) => void (this.#onConfig.ConfigMap = listener),
-  };
 
   /** Sends a changed node status without waiting for the next heartbeat. */
   statusChanged(): void {
@@ -184,6 +198,7 @@ export class NodeAgent {
     const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
     this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));
     this.#housekeeping?.start();
+    this.#connectivity.start();
     await this.#registration.start();
   }
 
@@ -196,6 +211,8 @@ export class NodeAgent {
     this.#runtime.stop();
     for (const subscription of this.#subscriptions) subscription.unsubscribe();
     this.feeds.stop();
+    this.#connectivity.stop();
+    this.#endpoints?.stop();
     this.#pods.stop();
     this.#shares.stop();
     this.#housekeeping?.stop();
@@ -212,6 +229,7 @@ export class NodeAgent {
       clusterDns,
       apiService,
       machine: this.#machine,
+      allowsCachedImages: () => this.site.settings?.allowCachedImages === true,
       event: (...event) => this.#events.recordPodEvent(...event),
       recordPull: async (...image) => this.#housekeeping?.recordPull(...image),
       requiredCredentials: async (...image) => this.#housekeeping?.requiredCredentials(...image),
@@ -219,6 +237,7 @@ export class NodeAgent {
       changed: (actor) => {
         this.#shares.changed();
         this.#housekeeping?.changed();
+        this.#endpoints?.podChanged();
         this.#pods.changed(actor);
       },
       onRemoved: (actor) => {
@@ -236,6 +255,7 @@ export class NodeAgent {
 
   #registered(desired: DesiredPods): void {
     this.feeds.setBroadcastsEnabled(!this.site.settings);
+    this.#connectivity.set('online');
     this.#reporter.resume();
     this.#events.resume();
     this.#replace(desired, true);
@@ -253,9 +273,14 @@ export class NodeAgent {
     this.#sync.replace(desired, isAnswer);
   }
 
-  #configChanged(message: Parameters<NodeDownProtocol['configChanged']>[0]): void {
-    this.#pods.configChanged(message);
-    this.#onConfig[message.kind]?.(`${message.namespace}/${message.name}`);
+  #setOffline(isOffline: boolean): void {
+    const { feedCache, configCache } = this.#deps;
+    this.feeds.setOffline(isOffline);
+    this.#endpoints?.setOffline(isOffline);
+    // What the node knows now may have to last, and a power failure often follows.
+    if (isOffline) for (const cache of [feedCache, configCache]) void cache?.flush();
+    // Renews expired tokens, and retries what needed the control plane.
+    else if (configCache) for (const worker of this.#pods.all()) worker.configChanged();
   }
 
   #onMessage(message: unknown): void {
@@ -264,7 +289,7 @@ export class NodeAgent {
     this.site.receive(down);
     if (down.desired) this.#replace(down.desired, false);
     if (down.changed) this.#sync.change(down.changed);
-    if (down.configChanged) this.#configChanged(down.configChanged);
+    if (down.configChanged) this.#config.handleNotification(down.configChanged);
     if (down.feed) this.feeds.receiveDirect(down.feed);
   }
 }

@@ -7,7 +7,6 @@ import { BackOff } from '../../schemas/back-off.js';
 import { referencedConfig } from '../../schemas/kinds/pod/pod-config-references.js';
 import { amountsOf } from '../../schemas/kinds/pod/pod-requests.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
-import type { NodeDownProtocol } from '../../schemas/messages/node-link.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { SparseSet } from '../../schemas/meta/sparse.js';
@@ -100,11 +99,11 @@ export class NodePods {
       finish,
     });
     void removal.then(() => this.#admitWaiting()); // There may have been no orphans.
+    if (this.deps.config.isPersistent) this.#forgetConfig();
   }
 
-  configChanged({ kind, namespace, name }: Parameters<NodeDownProtocol['configChanged']>[0]): void {
-    this.deps.config.forget(kind, namespace, name);
-    const key = `${kind}/${namespace}/${name}`;
+  /** `key` is `KIND/NAMESPACE/NAME`. */
+  configChanged(key: string): void {
     for (const actor of this.#workers.values()) if (referencedConfig(actor.pod).has(key)) actor.configChanged();
   }
 
@@ -114,6 +113,8 @@ export class NodePods {
       this.#ledger.release(actor.uid);
       this.#admitWaiting();
     }
+    // A terminated pod may stay for months, and its Secrets must not.
+    if (actor.stopped && this.deps.config.isPersistent) this.#forgetConfig();
     this.deps.reporter.changed(actor);
   }
 
@@ -143,9 +144,14 @@ export class NodePods {
   }
 
   #forgetConfig(): void {
-    const mentioned = new Set<string>();
-    for (const actor of this.#workers.values()) for (const key of referencedConfig(actor.pod)) mentioned.add(key);
-    this.deps.config.retainOnly(mentioned);
+    this.deps.config.retainOnly(this.#podsThatNeedConfig());
+  }
+
+  /** Includes desired pods without a worker, as at startup. */
+  *#podsThatNeedConfig(): Iterable<Pod> {
+    for (const { pod, stopped } of this.#workers.values()) if (!stopped) yield pod;
+    for (const [uid, pod] of this.deps.desired.pods)
+      if (!this.#workers.has(uid) && !pod.metadata.deletionTimestamp && !isTerminalPhase(pod.status?.phase)) yield pod;
   }
 
   /** Retries the pods that are waiting, after resources have been released. */
@@ -190,6 +196,7 @@ export class NodePods {
     this.#workers.set(uid, actor);
     if (unfit) return actor.reject(unfit);
     if (!isTerminal) this.#ledger.hold(pod);
+    if (!isTerminal) this.deps.config.addPod(pod);
     actor.start(found);
     if (pod !== wanted) this.#waiting.add(uid);
   }

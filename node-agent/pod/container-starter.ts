@@ -1,7 +1,7 @@
 /** Takes one container from spec to running: image, environment, mounts, create, start. Each step can be retried. */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../cgroups/cgroup-parent.js';
-import { RuntimeError, type Sandbox } from '../containers/container-runtime.js';
+import { type ContainerState, RuntimeError, type Sandbox } from '../containers/container-runtime.js';
 import { simulatedLabels } from '../containers/simulated-container.js';
 import { withSimulatedSecrets } from '../containers/simulated-secrets.js';
 import { VolumeError } from '../volumes/pod-volumes.js';
@@ -32,6 +32,8 @@ export interface StartRequest {
   targetId(): string | undefined;
   readonly volumePaths: ReadonlyMap<string, string>;
   readonly backOff: RestartBackOff;
+  /** The container's last instance, if this is a restart. */
+  readonly previous?: ContainerState | undefined;
   /** Whether the container is still wanted. Called after the image pull, which can take minutes. */
   wanted(): boolean;
 }
@@ -42,7 +44,7 @@ export interface StartRequest {
  */
 export async function createContainer(services: PodServices, order: StartRequest): Promise<string | undefined> {
   const { pod, container, kind, attempt, sandbox } = order;
-  const image = await ensureImage(services, pod, container, order.backOff);
+  const image = await ensureImage(services, pod, container, order.backOff, order.previous);
   await prepareImageVolumes(services, order);
   if (!order.wanted()) return undefined;
   try {

@@ -5,9 +5,15 @@
 import { createHash } from 'node:crypto';
 import { pullPolicyOf } from '../../schemas/kinds/pod/pod-image-pull-policy.js';
 import type { Container, Pod, Secret } from '../../schemas/meta/object.js';
-import { type ImageInfo, type RegistryAuth, RuntimeError } from '../containers/container-runtime.js';
+import {
+  type ContainerState,
+  type ImageInfo,
+  type RegistryAuth,
+  RuntimeError,
+} from '../containers/container-runtime.js';
 import { validateImageReference } from '../containers/image-reference.js';
 import { agentLimits } from '../agent-limits.js';
+import { isRegistryUnreachable } from '../offline/registry-errors.js';
 import { goDuration } from '../../schemas/go/format-duration.js';
 import type { PodServices } from './pod-services.js';
 import { authsFor } from './registry-auth.js';
@@ -25,6 +31,7 @@ export async function ensureImage(
   pod: Pod,
   container: Container,
   backoff: RestartBackOff,
+  previous?: ContainerState,
 ): Promise<ImageInfo> {
   const reference = container.image ?? '';
   const policy = container.imagePullPolicy ?? pullPolicyOf(reference);
@@ -54,8 +61,10 @@ export async function ensureImage(
   const key = `image ${reference}`;
   waitForBackoff(services, key, reference, backoff, event);
   const hint = present && policy === 'Always' ? LOCAL_IMAGE_HINT : '';
-  const { image, by } = await pull(services, pod, container, key, backoff, event, hint);
-  await services.recordPull(reference, image.id, !present, by);
+  // A pod that already ran this very image has proved that it may use it.
+  const cached = present && previous?.imageId === present.id && services.allowsCachedImages?.() ? present : undefined;
+  const { image, by } = await pull(services, pod, container, key, backoff, event, hint, cached);
+  if (image !== cached) await services.recordPull(reference, image.id, !present, by);
   return image;
 }
 
@@ -110,6 +119,7 @@ async function pull(
   backoff: RestartBackOff,
   event: RecordEvent,
   hint: string,
+  cached: ImageInfo | undefined,
 ): Promise<Pulled> {
   const reference = container.image ?? '';
   event('Normal', 'Pulling', `Pulling image "${reference}"`);
@@ -127,6 +137,15 @@ async function pull(
     return pulled;
   } catch (error) {
     if (error instanceof RuntimeError && error.kind === 'unavailable') throw error;
+    if (cached && isRegistryUnreachable(error)) {
+      const cause = (error as Error).message;
+      event(
+        'Warning',
+        'UsedCachedImage',
+        `Using image "${reference}" on the node, as the registry is unreachable: ${cause}`,
+      );
+      return { image: cached, by: undefined };
+    }
     const message = (error as Error).message + hint;
     event('Warning', 'Failed', `Failed to pull image "${reference}": ${message}`);
     const nowMs = services.clock.monotonic();

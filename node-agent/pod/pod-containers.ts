@@ -118,6 +118,7 @@ export class PodContainers {
       targetId: () => this.#targetOf(container),
       volumePaths,
       backOff: this.backOff,
+      previous: known?.current,
       wanted,
     };
     this.#pulling.add(name);

@@ -55,10 +55,10 @@ export class PodSandbox {
     for (const omission of dns.omitted) this.services.event(pod, 'Warning', 'DNSConfigForming', omission);
     const hostname = kernelNameOf(pod, this.services.clusterDomain);
     const spec = sandboxSpec(pod, hostname, attempt, usedDns, cgroupParent, handler);
+    // Frees the address for the new sandbox. The old one is removed with the pod.
+    if (before) await runtime.stopSandbox(before.id).catch(() => undefined);
     this.record.sandbox = await runtime.createSandbox(spec, () => !this.host.terminating);
-    if (!before) return;
-    this.#old.push(before.id);
-    void runtime.stopSandbox(before.id).catch(() => undefined); // It is removed with the pod.
+    if (before) this.#old.push(before.id);
   }
 
   /** Without this Event, a process that waits for a cluster DNS name would hang with no explanation. */

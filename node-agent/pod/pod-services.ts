@@ -73,6 +73,8 @@ export interface PodServices {
   event(pod: Pod, type: 'Normal' | 'Warning', reason: string, message: string, container?: string): void;
   /** Records an image pull. `isNew` means that the node had no image with this name before. */
   recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
+  /** Whether the node's site lets a container restart from its local image while the registry is unreachable. */
+  allowsCachedImages?(): boolean;
   /** See `Housekeeping.requiredCredentials`. */
   requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined>;
   /**

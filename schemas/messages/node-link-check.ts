@@ -132,6 +132,7 @@ const nodeStatus = typed('io.k8s.api.core.v1.NodeStatus');
 const nodeSpec = typed('io.k8s.api.core.v1.NodeSpec');
 const named = { namespace, name };
 
+const configRead = object({ ...named, knownVersion: optional(text(/^/, 64)), reader: optional(oneOf('proxy')) });
 const podVolume = object({ namespace, pod: object({ name, uid }), volume: name });
 
 const involved = object({ kind: oneOf('Pod', 'Node'), name, uid, fieldPath: optional(anyText) });
@@ -181,8 +182,8 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   }),
   podGone: object({ ...named, uid }),
   events: object({ events: list(event, eventsMax) }),
-  getConfigMap: object(named),
-  getSecret: object(named),
+  getConfigMap: configRead,
+  getSecret: configRead,
   claimedVolume: object({ namespace, claim: name, pod: object({ name, uid }) }),
   driverFacts: podVolume,
   volumeGrown: podVolume,

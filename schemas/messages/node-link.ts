@@ -3,6 +3,7 @@
  * sends requests on `up`, and subscribes to `down`. All messages cross the bus, so they are plain JSON data.
  */
 import type { ConfigMap, Node, PersistentVolume, Pod, PodStatus, Secret } from '../meta/object.js';
+import type { ConfigAnswer, ConfigKind, ConfigRead } from './config-reads.js';
 import type { CsiVolumeInfo, NodeDriver } from './csi-volumes.js';
 import type { StatusDetails } from '../errors.js';
 import type { FeedDifference, FeedSnapshot } from './node-link-feeds.js';
@@ -69,6 +70,8 @@ export interface HeartbeatReply extends SiteUpdate {
   wantStatus?: boolean;
   /** The feeds that this host serves. Hosts of releases without feeds omit it. */
   feeds?: string[];
+  /** The `serial` of the last `configChanged`. If the agent has another, it has missed a notification. */
+  configSerial?: number;
   /** The host accepts the heartbeat's digest in `keepalive`. */
   isRemembered?: boolean;
 }
@@ -127,8 +130,8 @@ export interface NodeUpProtocol {
   podGone(message: { namespace: string; name: string; uid: string }): Promise<void>;
   events(message: { events: NodeEvent[] }): Promise<void>;
   /** Allowed only for objects that a pod on the node references. Returns undefined if the object does not exist. */
-  getConfigMap(message: { namespace: string; name: string }): Promise<ConfigMap | undefined>;
-  getSecret(message: { namespace: string; name: string }): Promise<Secret | undefined>;
+  getConfigMap(message: ConfigRead): Promise<ConfigAnswer<ConfigMap>>;
+  getSecret(message: ConfigRead): Promise<ConfigAnswer<Secret>>;
   /** Returns the volume of a claim that the pod mounts, or undefined while the two are not bound to each other. */
   claimedVolume(message: {
     namespace: string;
@@ -217,7 +220,7 @@ export interface NodeDownProtocol {
     token?: string;
   }): void;
   /** A ConfigMap or Secret that a pod on the node references has changed, so the agent must fetch it again. */
-  configChanged(message: { kind: 'ConfigMap' | 'Secret'; namespace: string; name: string }): void;
+  configChanged(message: { kind: ConfigKind; namespace: string; name: string; serial?: number }): void;
   /**
    * Either a page of a feed's snapshot, because this node missed a change, or a difference in a feed that is sent only
    * to this node.

@@ -40,6 +40,12 @@ const spec = {
   default: {},
   properties: {
     disconnection,
+    allowCachedImages: {
+      description:
+        'Whether a container with imagePullPolicy Always may restart from the image that it last ran while the registry is unreachable.',
+      type: 'boolean',
+      default: defaults.allowCachedImages,
+    },
     heartbeatSeconds: {
       description:
         'The interval between heartbeats. Under Replace and Stop it is at most a quarter of disconnection.afterSeconds.',

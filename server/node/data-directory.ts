@@ -9,6 +9,7 @@ import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { displayPath } from '../process/command-line.js';
+import { cacheDirectory } from './machine-caches.js';
 import { machineFiles } from './persisted-machine.js';
 import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
@@ -23,6 +24,7 @@ const clusterFiles = [
   ...machineFiles,
   networkFile,
   policyCheckpointFile,
+  cacheDirectory,
   ingressProxyFile,
   ingressProxyDirectory,
   'store',

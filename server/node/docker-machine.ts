@@ -10,6 +10,8 @@ import type { NodePlugins, NodePluginsDependencies } from '../../node-agent/volu
 import type { ApiTunnel } from '../../node-agent/network/machines/api-tunnel.js';
 import type { ContainedRoot } from '../../node-agent/root-work/contained-root.js';
 import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
+import { addressOwnersOf } from '../../node-agent/offline/address-owners.js';
+import { DamageReports } from '../../node-agent/offline/damage-reports.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { ApiRoute } from '../../networking/services/frontends.js';
 import { toNetworkCondition } from '../../networking/services/node-network-condition.js';
@@ -20,6 +22,7 @@ import { valueOf } from '../../schemas/meta/quantity.js';
 import { registryCredentialFiles } from './docker-address.js';
 import type { Machine, MachineOptions, MachineDependencies } from './machine.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
+import { openCaches } from './machine-caches.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
@@ -66,15 +69,18 @@ export async function startDocker(
     serviceDriver,
     edge: edgeFlags = {},
   } = machine;
-  const [{ DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost }, network] = await Promise.all([
-    loadDocker(),
-    openNetwork(deps, serviceDriver),
-  ]);
+  const damage = new DamageReports(deps.logger);
+  const [{ DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost }, network, caches] =
+    await Promise.all([
+      loadDocker(),
+      openNetwork({ ...deps, addressOwners: () => addressOwnersOf(agent.pods) }, serviceDriver),
+      openCaches(deps, damage.report),
+    ]);
   const { bus, clock, random, turn, logger, clusterId, policies = true } = deps;
   const thresholds = chosen ?? defaultThresholds(deps.isControlPlane);
   const root = await containedRoot({ docker, clusterId, clock });
   const privileges = { asRoot: root?.run ?? performRootTask, isRootless: root !== undefined };
-  const guarded = await openGuardedLinks({ ...deps, policies }, network);
+  const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
   const hostPorts = await openHostPorts(deps, network);
   const runtime = new DockerRuntime({
     docker,
@@ -131,7 +137,7 @@ export async function startDocker(
     ),
     agentPort: await deps.openPort?.(nodeName, addresses[0]!.address),
   };
-  const dataStore = new FileAgentState(path.join(deps.dataDirectory, 'agent.json'));
+  const dataStore = new FileAgentState(path.join(deps.dataDirectory, 'agent.json'), damage.report);
   const tunnel =
     network && deps.isMultiNode && !deps.openPodsApi ? await createApiTunnel(random, () => agent) : undefined;
   const ingressProxy = openIngressProxy(nodeName, edgeFlags, deps);
@@ -146,6 +152,7 @@ export async function startDocker(
     turn,
     logger,
     dataStore,
+    ...caches,
     siteStore: { settings: new SavedInFile(path.join(deps.dataDirectory, 'site.json')) },
     devices: () => plugins?.devices,
     isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
@@ -164,7 +171,8 @@ export async function startDocker(
     loadHousekeeping: createHousekeeping(docker, deps, { thresholds, shutdownSeconds }),
     options,
   });
-  await dns?.serveFrom(agent.feeds, ingressProxy.addressFor);
+  damage.sendTo(agent);
+  dns?.serveFrom(agent.feeds, ingressProxy.addressFor);
   await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
     ingressProxy.openToPods(gateway);
     return {
@@ -186,6 +194,7 @@ export async function startDocker(
     async stop() {
       await agent.stop();
       await ingressProxy.stop();
+      await Promise.all([caches.feedCache.close(), caches.configCache?.close()]);
       plugins?.stop();
       await dns?.stop();
       tunnel?.close();

@@ -11,6 +11,7 @@ import type { NftHostPorts } from '../../node-agent/network/host-ports/nft-host-
 import type { NodeNetwork, NodeNetworkOptions } from '../../node-agent/network/node-network.js';
 import type { GuardedLinks } from '../../node-agent/network/policies/guarded-links.js';
 import { type ServiceDriver, usualDriver } from '../../node-agent/network/services/service-driver.js';
+import type { ReportDamage } from '../../node-agent/offline/checkpoint-file.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -41,6 +42,7 @@ interface NetworkDependencies {
   readonly isMultiNode?: boolean;
   readonly serviceRange: string;
   readonly services6?: string | undefined;
+  readonly addressOwners?: NodeNetworkOptions['addressOwners'];
   readonly dataDirectory: string;
   readonly clusterId: string;
   readonly clock: Clock;
@@ -156,7 +158,7 @@ async function openMultiNodeNetwork(
  * network cannot be set up: only `--network off` switches them off.
  */
 export async function openGuardedLinks(
-  deps: NetworkDependencies & { readonly policies: boolean },
+  deps: NetworkDependencies & { readonly policies: boolean; readonly reportDamage: ReportDamage },
   network: MachineNetwork | undefined,
 ): Promise<GuardedLinks | undefined> {
   const checkpointFile = path.join(deps.dataDirectory, policyCheckpointFile);

@@ -72,6 +72,11 @@ export async function create(machine: LabMachine, manifest: object): Promise<voi
   await runClient(machine, 'create', '-f', '/var/lib/written.json');
 }
 
+export async function apply(machine: LabMachine, manifest: object): Promise<void> {
+  writeFileSync(machine.fileIn('var/lib/written.json'), JSON.stringify(manifest));
+  await runClient(machine, 'apply', '-f', '/var/lib/written.json');
+}
+
 export function cutPower(machine: LabMachine): void {
   process.kill(Number(machine.pid), 'SIGKILL');
 }

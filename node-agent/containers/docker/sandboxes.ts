@@ -225,7 +225,7 @@ export class DockerSandboxes {
 
   private async createOnce(spec: SandboxSpec, isWanted: () => boolean): Promise<{ id: string; existed: boolean }> {
     const oomScoreAdjMin = await this.oomScoreAdjMin();
-    const address = needsDocker(spec) ? undefined : await this.takeAddress().catch(startFailed);
+    const address = needsDocker(spec) ? undefined : await this.takeAddress(spec).catch(startFailed);
     const secondAddress = address && this.interfaces?.pairOf?.(address);
     const given = { address, secondAddress, hasIpv6 };
     const surroundings = { image: PAUSE_IMAGE, network: this.network, oomScoreAdjMin, ...given };
@@ -250,8 +250,8 @@ export class DockerSandboxes {
     }
   }
 
-  private async takeAddress(): Promise<string | undefined> {
-    return this.interfaces?.allocate();
+  private async takeAddress({ pod }: SandboxSpec): Promise<string | undefined> {
+    return this.interfaces?.allocate(pod.uid);
   }
 
   private async start(id: string): Promise<void> {

@@ -6,6 +6,7 @@
 import { networkInterfaces } from 'node:os';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
+import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import { type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { ANNOUNCED_MS } from '../../../schemas/addresses/balancer-pool.js';
 import { containsIp, parseIp, parseIpRange } from '../../../schemas/go/ip-address.js';
@@ -79,6 +80,8 @@ export class AnnouncedAddresses {
    * its lease there has expired.
    */
   #wanted(): ReadonlySet<string> {
+    // Items from disk may predate a takeover by another node.
+    if (this.#services.position === INITIAL_POSITION) return new Set();
     const now = this.deps.clock.monotonic();
     const requested = new Map<string, boolean>();
     for (const { announcer = '', balancerIPs = [], gatewayIP } of this.#services.items.values()) {

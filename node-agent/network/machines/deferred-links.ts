@@ -31,9 +31,9 @@ export class DeferredLinks implements PodInterfaces {
     this.#arrival.resolve();
   }
 
-  async allocate(): Promise<string | undefined> {
+  async allocate(pod?: string): Promise<string | undefined> {
     await this.#waitForLinks();
-    return this.#links?.allocate();
+    return this.#links?.allocate(pod);
   }
 
   pairOf(address: string): string | undefined {

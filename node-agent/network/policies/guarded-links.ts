@@ -7,6 +7,7 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import { policyFeed } from '../../../networking/policies/policy-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import type { PodInterfaces } from '../../containers/pod-interfaces.js';
+import type { ReportDamage } from '../../offline/checkpoint-file.js';
 import { policyTableOf } from '../node-network.js';
 import { type LoadedCheckpoint, PolicyCheckpointFile } from './policy-checkpoint.js';
 import { PolicyFollower } from './policy-follower.js';
@@ -16,6 +17,7 @@ export interface GuardedLinksOptions {
   readonly checkpointFile: string;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly reportDamage: ReportDamage;
 }
 
 export class GuardedLinks implements PodInterfaces {
@@ -34,7 +36,7 @@ export class GuardedLinks implements PodInterfaces {
 
   /** Without `links`, pods are on the container runtime's own network. */
   static async open(links: PodInterfaces | undefined, options: GuardedLinksOptions): Promise<GuardedLinks> {
-    const file = new PolicyCheckpointFile(options.checkpointFile, options.logger);
+    const file = new PolicyCheckpointFile(options.checkpointFile, options.logger, options.reportDamage);
     return new GuardedLinks(links, options, file, await file.load());
   }
 
@@ -64,12 +66,12 @@ export class GuardedLinks implements PodInterfaces {
     await this.#policies?.stop();
   }
 
-  /** Passes over each former address once, so that it is reused last. */
-  async allocate(): Promise<string | undefined> {
-    const address = await this.links?.allocate();
+  /** Passes over each former address once, so that it is reused last. A pod that owns it gets it the second time. */
+  async allocate(pod?: string): Promise<string | undefined> {
+    const address = await this.links?.allocate(pod);
     if (address === undefined || !this.#former.delete(address)) return address;
     this.releaseAddress(address);
-    return this.allocate();
+    return this.allocate(pod);
   }
 
   pairOf(address: string): string | undefined {

@@ -43,8 +43,7 @@ export class PolicySource {
     if (this.isLive) return this.feed.items;
     if (checkpoint === 'damaged') return hadRules ? undefined : ISOLATE_ALL;
     if (checkpoint === 'missing' || !this.#saved.has(ANY_POLICY) || (hadRules && !this.isOverdue)) return undefined;
-    // Remote peers are kept only if the kernel was admitting them anyway.
-    return restoreItems(checkpoint, held, hadRules === true);
+    return restoreItems(checkpoint, held);
   }
 
   /** `open`: the pod needs no rules. `listed`: it may start once its rules are loaded. `unknown`: it must wait. */

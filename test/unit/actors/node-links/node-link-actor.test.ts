@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { mergeNodeStatus } from '../../../../actors/node-links/node-merge.js';
 import { nodeAskSubject, nodeDownSubject, nodeUpSubject } from '../../../../bus/subjects.js';
@@ -404,9 +403,9 @@ test('an agent reads only the TLS keys of a Secret that an Ingress names, and is
   stage.bus.subscribe(nodeDownSubject('node-a'), (message) => told.push(message));
   const { uid } = stage.controlPlane.caches.loaded('secrets')!.get('default/own')!.object!.metadata;
   await client.update<Secret>('secrets', 'default/own', uid, (one) => ({ ...one, data: { 'tls.crt': 'bmV3' } }));
-  const configChanged = { kind: 'Secret', namespace: 'default', name: 'own' };
-  await stage.until(() => told.some((message) => isDeepStrictEqual(message, { configChanged })));
-  t.pass();
+  const notification = () => told.find((message) => 'configChanged' in (message as object));
+  await stage.until(() => notification() !== undefined);
+  t.like(notification(), { configChanged: { kind: 'Secret', namespace: 'default', name: 'own' } });
 });
 
 test('an agent reports its format, and one that is too new for the host is rejected with upgrade advice', async (t) => {

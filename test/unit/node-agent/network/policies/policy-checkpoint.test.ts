@@ -30,11 +30,12 @@ async function openFile(t: ExecutionContext) {
   const directory = await mkdtemp(join(tmpdir(), 'troupe-checkpoint-'));
   t.teardown(() => rm(directory, { recursive: true }));
   const path = join(directory, 'policies.json');
-  return { path, file: new PolicyCheckpointFile(path, silentLogger) };
+  const reported: string[] = [];
+  return { path, reported, file: new PolicyCheckpointFile(path, silentLogger, (file) => reported.push(file)) };
 }
 
 test('a checkpoint is read back, and any other content counts as damaged', async (t) => {
-  const { path, file } = await openFile(t);
+  const { path, file, reported } = await openFile(t);
   t.is(await file.load(), 'missing');
   await file.save(checkpoint);
   t.deepEqual(await file.load(), checkpoint);
@@ -42,6 +43,7 @@ test('a checkpoint is read back, and any other content counts as damaged', async
   for (const damaged of ['', 'null', '{}', '[]', text.slice(0, -9), text.replace('10.0.1.9', '10.0.1.8')]) {
     await writeFile(path, damaged);
     t.is(await file.load(), 'damaged', damaged);
+    t.deepEqual(reported.splice(0), [path]);
   }
 });
 
@@ -61,6 +63,5 @@ test('a restored peer follows its pod to a new IP, and never matches a pod that 
     { uid: 'friend', address: 'fd00::4' },
   ];
   const local = ['on', 'pods_a 10.0.0.4', 'pods_a fd00::4', 'ends_b 10.0.0.4 TCP 80'];
-  t.deepEqual([...restoreItems(checkpoint, held, false).keys()], local);
-  t.deepEqual([...restoreItems(checkpoint, held, true).keys()], [...local, 'pods_a 10.0.1.9']);
+  t.deepEqual([...restoreItems(checkpoint, held).keys()], [...local, 'pods_a 10.0.1.9']);
 });

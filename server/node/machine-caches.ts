@@ -1,0 +1,23 @@
+/** Opens the files from which a node agent starts while its control plane is unreachable. */
+import path from 'node:path';
+import { importReleasedRecords } from '../../node-agent/dns/released-records.js';
+import { CacheDirectory } from '../../node-agent/offline/cache-directory.js';
+import type { ReportDamage } from '../../node-agent/offline/checkpoint-file.js';
+import type { MachineDependencies } from './machine.js';
+
+export const cacheDirectory = 'offline-cache';
+
+/**
+ * A single-node cluster never runs without its control plane, so it keeps no copies of Secrets, which would bypass
+ * encryption at rest.
+ */
+export async function openCaches(
+  deps: Pick<MachineDependencies, 'dataDirectory' | 'isMultiNode' | 'clock' | 'logger'>,
+  reportDamage: ReportDamage,
+): Promise<{ readonly feedCache: CacheDirectory; readonly configCache: CacheDirectory | undefined }> {
+  const open = (name: string) =>
+    CacheDirectory.open(path.join(deps.dataDirectory, cacheDirectory, name), { ...deps, reportDamage });
+  const [feedCache, configCache] = await Promise.all([open('feeds'), deps.isMultiNode ? open('config') : undefined]);
+  await importReleasedRecords(deps.dataDirectory, feedCache, reportDamage);
+  return { feedCache, configCache };
+}
