@@ -47,6 +47,8 @@ export class NodeLifecycleController implements Controller {
   /** Nodes whose conditions this controller has set to Unknown. */
   readonly #markedUnknown = new Set<string>();
   readonly #siteProbes: SiteProbes;
+  /** The grace period of each node in a site, as of the last run. */
+  #siteGraceMs = new Map<string, number>();
   #context!: ControllerContext;
   #nodes!: View<NodeItem>;
   #pods!: View<PodItem>;
@@ -92,6 +94,7 @@ export class NodeLifecycleController implements Controller {
     const now = this.#context.clock.monotonic();
     // This process was suspended, so it could not have received heartbeats.
     if (now - this.#checkedMs > 2 * PERIOD_MS) this.#connectedSinceMs = now;
+    this.#restartShortenedGrace(now);
     this.#probeSiteNodes(now);
     const isKnownSilent = (name: string) => this.silence.isSilent(name) && this.sites?.get(name) !== undefined;
     const quiet = this.#quietNodes().filter((name) => !isKnownSilent(name));
@@ -102,6 +105,16 @@ export class NodeLifecycleController implements Controller {
     const changed = this.silence.set(silent, confirmedSilentNodes(nodes, silent));
     for (const name of changed) this.#context.enqueue(name);
     return again(this.#untilNextCheckMs());
+  }
+
+  /** A node cannot have kept to a heartbeat interval that it has only just received. */
+  #restartShortenedGrace(now: number): void {
+    for (const [name, beforeMs] of this.#siteGraceMs)
+      if (this.#graceMsOf(name) < beforeMs && this.#known.has(name) && !this.silence.isSilent(name))
+        this.#known.set(name, now);
+    this.#siteGraceMs = new Map();
+    for (const [, { name }] of this.#nodes.all())
+      if (this.sites?.get(name)) this.#siteGraceMs.set(name, this.#graceMsOf(name));
   }
 
   #probeSiteNodes(now: number): void {

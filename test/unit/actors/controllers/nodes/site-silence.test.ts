@@ -53,6 +53,15 @@ test('a node in a site stays Ready while it answers probes over a long round tri
   t.is(await readinessAfter(600), 'True');
 });
 
+test('shortening the interval restarts the grace period', async (t) => {
+  const spec = { heartbeatSeconds: 600 };
+  const { readinessAfter } = await watchNode(spec);
+  await readinessAfter(500);
+  spec.heartbeatSeconds = 10;
+  t.is(await readinessAfter(40), 'True');
+  t.is(await readinessAfter(10), 'Unknown');
+});
+
 test('under Replace and Stop, at least four heartbeats fit into the delay', (t) => {
   const intervalOf = (disconnection: NonNullable<SiteSpec['disconnection']>) =>
     heartbeatIntervalMs(siteSettings('shop', { disconnection }));
