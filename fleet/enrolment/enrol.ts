@@ -8,8 +8,7 @@ import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
 import { join } from '../install/join.js';
-import { restartMachine } from '../install/machine-lifecycle.js';
-import { FleetDirectory } from '../state/fleet-directory.js';
+import { startMachine } from '../install/machine-lifecycle.js';
 import { ENROLMENT_FILE, readEnrolment, writeEnrolment } from './enrolment-file.js';
 import { removeEnrolmentUnit } from './enrolment-unit.js';
 import { describeHardware, nameOfHardware } from './hardware-identity.js';
@@ -29,12 +28,11 @@ export async function enrol(): Promise<void> {
   const hardware = describeHardware();
   const { token, runtime, data, proxy, name = nameOfHardware(hardware || randomUUID()) } = enrolment;
   if (enrolment.name === undefined) writeEnrolment({ ...enrolment, name });
-  const directory = new FleetDirectory(FLEET_FILE);
   const [backOff, random] = [new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS), new SystemRandom()];
   for (;;) {
     try {
       // The power may have failed after the machine was admitted, but before its unit was installed.
-      if (directory.exists) await restartMachine(directory, progress, () => {}, runtime);
+      if (existsSync(FLEET_FILE)) await startMachine({ fleet: FLEET_FILE, data, runtime, progress }, false);
       else await join(token, { fleet: FLEET_FILE, name, runtime, data, proxy, hardware });
       break;
     } catch (error) {

@@ -78,11 +78,10 @@ export async function restartMachine(
   directory: FleetDirectory,
   progress: Progress,
   meanwhile: () => void = () => {},
-  defaultRuntime = '',
 ): Promise<void> {
   const fleet = directory.read();
   const { data } = fleet;
-  const runtime = runningCluster(path.join(data, 'machine'))?.runtime || defaultRuntime;
+  const runtime = runningCluster(path.join(data, 'machine'))?.runtime ?? '';
   if (hasSystemd()) await runVisibly('systemctl', ['stop', path.basename(unitFile)]);
   await stopMachineProcesses(data);
   clearProcessStatus(data);

@@ -16,7 +16,9 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
+import { waitFor } from '../harness/deadlines.js';
 import { ManualClock } from '../harness/manual-clock.js';
+import { freePort } from '../harness/nats-server.js';
 
 function aFolder(t: ExecutionContext): FleetDirectory {
   const folder = new FleetDirectory(path.join(mkdtempSync(path.join(tmpdir(), 'troupe-watch-')), 'fleet.json'));
@@ -56,6 +58,34 @@ test('a waiting worker stores a new list of control-plane nodes, although the fi
   await changed;
   t.like(worker.read(), { machine: 'w1', revision: 2 });
   t.deepEqual(worker.read().controlMachines, [m2, m3]);
+});
+
+test('a worker retries a refused poll with a delay that doubles up to the polling interval', async (t) => {
+  const [worker, clock, stop] = [aFolder(t), new ManualClock(), new AbortController()];
+  const ports = { redis: 1, nats: 2, natsRoutes: 3, api: 4, join: await freePort(), keeper: 6 };
+  const controlMachines = [{ name: 'm1', address: '127.0.0.1' }];
+  worker.write({
+    format: 1,
+    cluster: 'prod',
+    clusterId: 'a1',
+    data: '/nowhere',
+    machine: 'w1',
+    controlMachines,
+    ports,
+  });
+  const random = new SystemRandom();
+  ensureFleetCertificates(worker, worker.read(), { clock, random });
+  random.next = () => 1;
+  const changed = nextControlPlaneChange(worker, { clock, random, logger: silentLogger }, stop.signal);
+  const delays: number[] = [];
+  while (delays.length < 7) {
+    clock.step();
+    await waitFor(() => clock.nextMs() !== undefined);
+    delays.push(clock.nextMs()!);
+  }
+  t.deepEqual(delays, [500, 1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
+  stop.abort(new Error('stopped'));
+  await t.throwsAsync(changed, { message: 'stopped' });
 });
 
 test('a worker replaces its CA certificate only with a valid one, if its own is invalid or expires sooner', (t) => {

@@ -1,6 +1,6 @@
 /**
  * With three control-plane nodes, the supervisor of a site's machine uses less than 10 kB an hour, and still receives
- * changes after the loss of a node.
+ * changes after the control plane has rebooted.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -33,7 +33,6 @@ export const scenario: EdgeScenario = {
     progress.print(`The supervisor uses ${perHour} bytes an hour.`);
     assert.ok(perHour > 0 && perHour < BYTES_PER_HOUR_MAX);
 
-    // Whichever node the worker follows loses the connection without closing it.
     await uplink.set({ roundTripMs: 600, kilobitsPerSecond: 64, loss: 0.02 });
     await reboot(lab.machines.slice(0, 3));
     await eventually(() => mustRunOn(hub, 'settings', 'set', '--machine', 'm4', '--node-labels', 'till=1'));
