@@ -92,8 +92,12 @@ export class IngressProxySecrets {
 
 const FIELDS = ['tls.crt', 'tls.key', 'auth', 'ca.crt', 'ca.crl'];
 
+/** The annotation of `kubectl apply` repeats all entries. */
+const withoutAnnotations = ({ annotations: _annotations, ...metadata }: Secret['metadata']) => metadata;
+
 export const proxySecretFields = (secret: Secret): Secret => ({
   ...secret,
+  metadata: withoutAnnotations(secret.metadata),
   data: Object.fromEntries(
     Object.entries(secret.data ?? {}).filter(([name, value]) => FIELDS.includes(name) || isHash(value)),
   ),
@@ -101,5 +105,6 @@ export const proxySecretFields = (secret: Secret): Secret => ({
 
 export const proxyCaBundleOf = ({ data, ...configMap }: ConfigMap): ConfigMap => ({
   ...configMap,
+  metadata: withoutAnnotations(configMap.metadata),
   data: Object.fromEntries(Object.entries(data ?? {}).filter(([name]) => name === 'ca.crt')),
 });

@@ -3,7 +3,7 @@
  * agents subscribe to (`nodes.<name>`), regardless of their number. An agent holds a copy of each feed that it uses: it
  * starts from a snapshot and applies differences. A position identifies a copy's contents. Each difference names the
  * position that it follows, and each heartbeat reports the agent's position, so an agent that missed a change is
- * detected and sent a snapshot.
+ * detected and sent a snapshot. A node in a site gets a filtered view on its own subject instead.
  *
  * To add a feed, declare it here and subscribe to it in the agent. See actors/node-links/README.md for the steps.
  */

@@ -174,7 +174,7 @@ test('sites keep paths only to their own nodes and to those with endpoints of sh
 test("a site's node may read the certificates of its own Ingresses only", async (t) => {
   const stage = await startShops();
   for (const [name, labels] of Object.entries({ a: { [SITE_LABEL]: 'a' }, b: { [SITE_LABEL]: 'b' }, all: SHARED })) {
-    const metadata = stage.metadataOf(`default/${name}`);
+    const metadata = { ...stage.metadataOf(`default/${name}`), annotations: { applied: 'all entries' } };
     await stage.createService(`default/${name}`, labels);
     await stage.client.create('secrets', { apiVersion: 'v1', kind: 'Secret', metadata, data: { 'tls.key': 'eA==' } });
     const spec = { tls: [{ secretName: name }], defaultBackend: { service: { name, port: { number: 80 } } } };
@@ -189,6 +189,7 @@ test("a site's node may read the certificates of its own Ingresses only", async 
   const read = (node: string, name: string) => askAs(stage, node, 'getSecret', { namespace: 'default', name });
   t.deepEqual([...stage.copy('a1', ingressFeed).keys()], ['default/a']);
   t.like(await read('a1', 'a'), { data: { 'tls.key': 'eA==' } });
+  t.notRegex(JSON.stringify(await read('a1', 'a')), /all entries/);
   for (const name of ['b', 'all']) await t.throwsAsync(read('a1', name), { message: /no relationship found/ });
   await stage.label('nodes', 'a2', 'troupe.dev/edge', 'yes');
   await stage.settle();
