@@ -1,5 +1,6 @@
 /** A small HTTP server behind a Service, and the checks that scenarios make with it. */
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { eventually } from '../operations/machine-shell.js';
@@ -21,6 +22,15 @@ export const createWebService = (hub: LabMachine, name: string): Promise<void> =
     metadata: { name },
     spec: { selector: { app: name }, ports: [{ port: 80 }] },
   });
+
+/** Adds a label to a Node or Service. */
+export async function addLabel(hub: LabMachine, kind: string, name: string, labels: object): Promise<void> {
+  writeFileSync(
+    hub.fileIn('var/lib/label.json'),
+    JSON.stringify({ apiVersion: 'v1', kind, metadata: { name, labels } }),
+  );
+  await runClient(hub, 'apply', '-f', '/var/lib/label.json');
+}
 
 /** Runs a pod of the Service, named `SERVICE-NODE`, and waits until it is ready. */
 export async function runWebPod(hub: LabMachine, service: string, node: string): Promise<string> {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { create, runClient } from '../../operations/scenario.js';
 import { createFleet, type EdgeScenario, loadTestImage } from '../edge-lab.js';
-import { assertAnswers, createWebService, runWebPod, webPodSpec } from '../web-workloads.js';
+import { addLabel, assertAnswers, createWebService, runWebPod, webPodSpec } from '../web-workloads.js';
 
 /** One heartbeat interval. */
 const WINDOW_MS = 60_000;
@@ -17,7 +17,7 @@ export const scenario: EdgeScenario = {
   async run(edge) {
     const { hub, remote, uplink, progress } = edge;
     await Promise.all([createFleet(edge, { token: ['--site', 'near'] }), loadTestImage(remote)]);
-    await runClient(hub, 'label', 'node', 'm1-1', 'troupe.dev/site=far');
+    await addLabel(hub, 'Node', 'm1-1', { 'troupe.dev/site': 'far' });
     await uplink.set({ roundTripMs: 600, kilobitsPerSecond: 64, loss: 0.02 });
     await createWebService(hub, 'till');
     const labels = { app: 'till', site: 'far' };

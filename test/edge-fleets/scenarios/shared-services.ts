@@ -5,7 +5,7 @@ import { mustRunOn, parseJoinToken } from '../../harness/machine-commands.js';
 import { shell } from '../../operations/machine-shell.js';
 import { runClient } from '../../operations/scenario.js';
 import { type EdgeScenario, loadTestImage } from '../edge-lab.js';
-import { assertAnswers, assertUnknown, createWebService, runWebPod } from '../web-workloads.js';
+import { addLabel, assertAnswers, assertUnknown, createWebService, runWebPod } from '../web-workloads.js';
 
 /** Longer than the interval of path probes and of WireGuard keepalives. */
 const PROBE_WINDOW_MS = 30_000;
@@ -37,7 +37,7 @@ export const scenario: EdgeScenario = {
       );
     });
 
-    await runClient(hub, 'label', 'service', 'stock', 'troupe.dev/shared=true');
+    await addLabel(hub, 'Service', 'stock', { 'troupe.dev/shared': 'true' });
     await progress.step('both sites reach the shared Service', async () => {
       for (const till of tills) await assertAnswers(hub, till, 'stock', stock);
     });
