@@ -48,12 +48,12 @@ export async function runWebPod(hub: LabMachine, service: string, node: string):
 /** Waits until five requests in a row from the pod to the Service are answered by the expected pod. */
 export const assertAnswers = (hub: LabMachine, from: string, service: string, expected: string): Promise<void> =>
   eventually(async () => {
-    const script = `for i in 1 2 3 4 5; do wget -qO- -T 5 http://${service} || exit; done`;
+    const script = `for i in 1 2 3 4 5; do timeout 5 wget -qO- http://${service} || exit; done`;
     assert.equal(await runClient(hub, 'exec', from, '--', 'sh', '-c', script), `${expected}\n`.repeat(5));
   });
 
 /** Checks that the Service's name does not resolve in the pod. */
 export async function assertUnknown(hub: LabMachine, from: string, service: string): Promise<void> {
-  const script = `wget -qO- -T 5 http://${service}.default.svc.cluster.local. 2>&1 || true`;
+  const script = `timeout 5 wget -qO- http://${service}.default.svc.cluster.local. 2>&1 || true`;
   assert.match(await runClient(hub, 'exec', from, '--', 'sh', '-c', script), /bad address/);
 }
