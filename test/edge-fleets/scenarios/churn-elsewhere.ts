@@ -41,6 +41,7 @@ export const scenario: EdgeScenario = {
     const busy = await uplink.takeTraffic();
     const [idleBytes, busyBytes] = [idle.upBytes + idle.downBytes, busy.upBytes + busy.downBytes];
     progress.print(`  idle: ${idleBytes} bytes; while ${replaced} pods were replaced elsewhere: ${busyBytes} bytes`);
+    progress.print(`  by port: ${JSON.stringify([idle.bytesByPort, busy.bytesByPort])}`);
     assert.ok(busyBytes <= idleBytes + NOISE_BYTES, JSON.stringify({ idle, busy }));
   },
 };
