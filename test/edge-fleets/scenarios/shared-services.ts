@@ -41,9 +41,10 @@ export const scenario: EdgeScenario = {
     await progress.step('both sites reach the shared Service', async () => {
       for (const till of tills) await assertAnswers(hub, till, 'stock', stock);
     });
-    const rangeOf = (node: string) => runClient(hub, 'get', 'node', node, '-o', 'jsonpath={.spec.podCIDR}');
+    const rangeOf = async (node: string): Promise<string> =>
+      JSON.parse(await runClient(hub, 'get', 'node', node, '-o', 'json')).spec.podCIDR;
     const routes = shell(remote[0]!, 'ip route');
-    assert.ok(routes.includes((await rangeOf('m1')).trim()), routes);
-    assert.ok(!routes.includes((await rangeOf('m3')).trim()), routes);
+    assert.ok(routes.includes(await rangeOf('m1')), routes);
+    assert.ok(!routes.includes(await rangeOf('m3')), routes);
   },
 };
