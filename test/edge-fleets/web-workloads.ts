@@ -45,11 +45,11 @@ export async function runWebPod(hub: LabMachine, service: string, node: string):
   return name;
 }
 
-/** Waits until five requests in a row from the pod to the Service are answered by the expected pod. */
+/** Waits until twelve requests in a row from the pod to the Service are answered by the expected pod. */
 export const assertAnswers = (hub: LabMachine, from: string, service: string, expected: string): Promise<void> =>
   eventually(async () => {
-    const script = `for i in 1 2 3 4 5; do timeout 5 wget -qO- http://${service} || exit; done`;
-    assert.equal(await runClient(hub, 'exec', from, '--', 'sh', '-c', script), `${expected}\n`.repeat(5));
+    const script = `for i in 1 2 3 4 5 6 7 8 9 10 11 12; do timeout 5 wget -qO- http://${service} || exit; done`;
+    assert.equal(await runClient(hub, 'exec', from, '--', 'sh', '-c', script), `${expected}\n`.repeat(12));
   });
 
 /** Checks that the Service's name does not resolve in the pod. */
