@@ -1,5 +1,4 @@
 /** Keeps a view for each site that has a node-link in this process, and updates those that a change affects. */
-import type { Timer } from '../../../../runtime/process/clock.js';
 import type { FeedContent } from '../feed-content.js';
 import type { SharedFeedsDependencies } from '../shared-feeds.js';
 import { OutsideView } from './outside-view.js';
@@ -21,7 +20,7 @@ export class SiteFeeds {
   readonly #byNode = new Map<string, SiteView>();
   readonly #outside: OutsideView;
   readonly #stale = new Set<SiteView | OutsideView>();
-  #timer: Timer | undefined;
+  #isScheduled = false;
 
   private constructor(
     private readonly deps: SiteFeedsDependencies,
@@ -78,8 +77,10 @@ export class SiteFeeds {
   };
 
   #updateAfter(delayMs: number): void {
-    this.#timer ??= this.deps.clock.after(delayMs, () => {
-      this.#timer = undefined;
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.deps.clock.after(delayMs, () => {
+      this.#isScheduled = false;
       for (const view of [...this.#stale].slice(0, VIEWS_PER_TURN)) this.#update(view);
       if (this.#stale.size > 0) this.#updateAfter(0);
     });

@@ -65,8 +65,8 @@ export class SiteIndex {
     const location = row?.site === undefined ? (row?.range?.isHub ? [groups.hubs] : []) : [groups.site(row.site)];
     this.tables.nodes.set(name, row && inEach([groups.key(name), ...location], row));
     if (before && row && before.site === row.site) return;
-    for (const key of [...this.tables.slices.read(groups.node(name)).keys()])
-      this.#fileSlice(key, this.sliceCache.get(key));
+    const slices = [...this.tables.slices.read(groups.node(name)).keys()];
+    for (const key of slices) this.#fileSlice(key, this.sliceCache.get(key));
     if (before?.site !== row?.site)
       for (const pod of this.pods.entries(this.podCache, name)) this.#filePod(pod.key, pod);
     this.onNodeMoved(name);
@@ -86,7 +86,8 @@ export class SiteIndex {
     const before = this.tables.selectors.read(group).get(key);
     if (isDeepStrictEqual(before, selector)) return;
     this.tables.selectors.set(key, selector && inEach([group], selector));
-    for (const [pod, { labels }] of [...this.tables.pods.read(group)])
+    const pods = [...this.tables.pods.read(group)];
+    for (const [pod, { labels }] of pods)
       if (selects(before, labels) !== selects(selector, labels)) this.#filePod(pod, this.podCache.get(pod));
   }
 

@@ -226,6 +226,6 @@ test('a NetworkPolicy allows only the pods that can reach the site, and other po
   t.deepEqual(allowed('a1'), [...own, central].sort());
   await stage.move('a2', 'b');
   await stage.settle();
-  t.deepEqual(allowed('a1'), [own[0], central].sort());
-  t.deepEqual(allowed('a2'), [own[1], other, central].sort());
+  t.deepEqual(allowed('a1'), [own[0]!, central].sort());
+  t.deepEqual(allowed('a2'), [own[1]!, other, central].sort());
 });
