@@ -3,6 +3,8 @@ import type { ViewSpec } from '../../runtime/views/view.js';
 import type { Condition, Node, Taint } from '../../schemas/meta/object.js';
 import { milliOf } from '../../schemas/meta/quantity.js';
 import { parseTime } from '../../schemas/meta/time.js';
+import { LEASE_SECONDS_ANNOTATION, LEASE_SUSPENDED_ANNOTATION } from '../../schemas/sites/pod-lease.js';
+import { SITE_LABEL } from '../../schemas/sites/site.js';
 
 export interface NodeItem {
   readonly name: string;
@@ -17,6 +19,18 @@ export interface NodeItem {
   readonly createdMs: number;
   /** Allocatable CPU, or 0 if it is not reported. */
   readonly cpuMillis: number;
+  readonly site?: string;
+  /** The pod lease that the agent has confirmed under its site's Stop policy. */
+  readonly podLease?: { readonly seconds: number; readonly suspension: string | undefined };
+}
+
+function siteFieldsOf({ labels, annotations }: Node['metadata']): Pick<NodeItem, 'site' | 'podLease'> | undefined {
+  const site = labels?.[SITE_LABEL];
+  if (!site) return undefined;
+  const seconds = Number(annotations?.[LEASE_SECONDS_ANNOTATION]);
+  return seconds > 0
+    ? { site, podLease: { seconds, suspension: annotations?.[LEASE_SUSPENDED_ANNOTATION] } }
+    : { site };
 }
 
 export const nodesView: ViewSpec<NodeItem> = {
@@ -38,6 +52,7 @@ export const nodesView: ViewSpec<NodeItem> = {
       conditions,
       createdMs: parseTime(metadata.creationTimestamp),
       cpuMillis: milliOf(status?.allocatable?.['cpu'] ?? 0),
+      ...siteFieldsOf(metadata),
     };
   },
 };

@@ -61,6 +61,7 @@ import { replicaSetWorkload } from './workloads/replica-set-workload.js';
 import { replicationControllerWorkload } from './workloads/replication-controller-workload.js';
 import { ReservationController } from './networking/reservation-controller.js';
 import { ServiceCidrController } from './networking/service-cidr-controller.js';
+import { SiteEvictionController, type SiteEvictionDependencies } from './nodes/sites/site-eviction-controller.js';
 import { SilentNodes } from './nodes/silent-nodes.js';
 import { ClaimProtectionController, VolumeProtectionController } from './storage/storage-protection-controller.js';
 import { statefulSetWorkload } from './workloads/stateful-set/stateful-set-workload.js';
@@ -74,7 +75,9 @@ export interface ControllerRegistryDependencies {
   readonly kinds?: KindCatalog;
   readonly namespaceGuards: NamespaceGuards;
   readonly heartbeats: NodeHeartbeats;
+  /** Without these two, no disconnection policy of a site evicts pods. */
   readonly sites?: NodeSites;
+  readonly explainPlacement?: SiteEvictionDependencies['explainPlacement'];
   readonly directories: Pick<NodeDirectories, 'create' | 'remove'>;
   /** Pod resource usage, for autoscalers. */
   readonly usage: Pick<UsageReader, 'of'>;
@@ -102,6 +105,7 @@ export interface ControllerRegistryDependencies {
 export function controllerShards(dependencies: ControllerRegistryDependencies): readonly ControllerShard[] {
   const { namespaceGuards, heartbeats, directories, usage, records, tokens, nodeGraceMs } = dependencies;
   const { apis, servers, frontProxy, ca, balancerPool, rangesSeed = dependencies.caCertificatePem } = dependencies;
+  const { sites, explainPlacement } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
     new ControllerShard(() => [new WorkloadController(replicaSetWorkload)]),
@@ -120,8 +124,11 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => {
       const silence = new SilentNodes();
       return [
-        new NodeLifecycleController(heartbeats, silence, nodeGraceMs, dependencies.sites),
+        new NodeLifecycleController(heartbeats, silence, nodeGraceMs, sites),
         new TaintEvictionController(silence),
+        ...(sites && explainPlacement
+          ? [new SiteEvictionController({ heartbeats, sites, explainPlacement }, silence)]
+          : []),
       ];
     }),
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),

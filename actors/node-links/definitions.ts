@@ -21,6 +21,8 @@ export interface NodeLinkDependencies {
   readonly heartbeats: Heartbeats;
   /** The process's instance, if controllers share it. */
   readonly sites?: NodeSites;
+  /** Whether machines can join, so that their records determine the sites of nodes. Defaults to false. */
+  readonly hasMachineRecords?: boolean;
   /** Required for volumes with service account tokens. */
   readonly tokens?: TokenIssuer;
   /** Defaults to `DEFAULT_SERVICE_RANGE`. */
@@ -50,13 +52,15 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
     serviceRange,
     sites: dependencies.sites ?? new NodeSites(caches),
     pods,
+    hasMachineRecords: dependencies.hasMachineRecords ?? false,
     configs: new ConfigWatch(caches),
     ...(tokens ? { tokens } : {}),
   };
   return [
     {
       type: 'node-link',
-      create: (context) => new NodeLinkActor(context, { ...parts, admission: admissionOf(context), ...feedPartsOf(context) }),
+      create: (context) =>
+        new NodeLinkActor(context, { ...parts, admission: admissionOf(context), ...feedPartsOf(context) }),
     },
     {
       type: 'node-link-keeper',

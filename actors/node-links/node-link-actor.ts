@@ -12,7 +12,13 @@ import type { ConfigAnswer } from '../../schemas/messages/config-reads.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import { policyFeed } from '../../networking/policies/policy-feed.js';
 import { validateUpMessage, parseUpMethod } from '../../schemas/messages/node-link-check.js';
-import type { ApiCall, Heartbeat, HeartbeatReply, NodeLinkProtocol, ReportOutcome } from '../../schemas/messages/node-link.js';
+import type {
+  ApiCall,
+  Heartbeat,
+  HeartbeatReply,
+  NodeLinkProtocol,
+  ReportOutcome,
+} from '../../schemas/messages/node-link.js';
 import { inProcessAgent } from '../../schemas/messages/in-process-agent.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
 import { digestOfPods } from '../../schemas/messages/session-digests.js';
@@ -29,18 +35,17 @@ import { PodFeed } from './pod-feed.js';
 import type { PolicyFeeds } from './policies/policy-feeds.js';
 import { PodReads, type PodReadsDependencies } from './pod-reads.js';
 import { PodReports } from './pod-reports.js';
-import type { NodeSites } from './sites/node-sites.js';
-import { SiteLink } from './sites/site-link.js';
+import { grantPodLease } from './sites/grant-pod-lease.js';
+import { SiteLink, type SiteLinkDependencies } from './sites/site-link.js';
 import type { StorageReads } from './storage-reads.js';
 import type { RegistrationAdmission } from './registration-admission.js';
 import { ReportOrder } from './report-order.js';
 
-export interface NodeLinkActorDependencies extends PodReadsDependencies {
+export interface NodeLinkActorDependencies extends PodReadsDependencies, SiteLinkDependencies {
   readonly heartbeats: Heartbeats;
   readonly admission: RegistrationAdmission;
   readonly feeds: SharedFeeds;
   readonly policies: PolicyFeeds;
-  readonly sites: NodeSites;
   readonly serviceRange: string;
 }
 
@@ -73,7 +78,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#reports = new PodReports(self, deps.pods, order);
     this.#reads = new PodReads(self, deps, this.#pods.config);
     this.#usages = new NodeUsages(self);
-    this.#site = new SiteLink(self, deps.sites);
+    this.#site = new SiteLink(self, deps);
   }
 
   async start(): Promise<void> {
@@ -142,7 +147,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
     return this.#admit(format, async () => {
       await this.deps.sites.load(); // The Lease's duration depends on the site.
-      await this.#node.register(node);
+      await this.#node.register(await this.#site.labeled(node));
       const settings = await this.#site.register(site);
       const cache = await this.deps.pods.cache();
       await cache.fresh();
@@ -255,6 +260,11 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   async serviceAccountToken(message: Message<'serviceAccountToken'>): Promise<{ token: string; expiresAtMs: number }> {
     return this.#reads.serviceAccountToken(message);
+  }
+
+  async renewPodLease(message: Message<'renewPodLease'>): Promise<Reply<'renewPodLease'>> {
+    this.deps.heartbeats.record(this.self.name);
+    return grantPodLease(this.self, this.deps, message);
   }
 
   async serviceRange(): Promise<string> {

@@ -7,6 +7,7 @@ import { parseThresholds } from '../../node-agent/housekeeping/thresholds.js';
 import { upstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SETTINGS_BYTES_MAX, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
+import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { forbiddenNodeLabels } from '../../schemas/kinds/core/node-labels.js';
 import { overlaps, parseIpRange } from '../../schemas/go/ip-address.js';
 import { dns1123Subdomain } from '../../schemas/meta/names.js';
@@ -105,6 +106,8 @@ function checkNode(options: NodeOptions): void {
 function checkLabels(labels: NodeLabels): void {
   const own = [CONTROL_PLANE_LABEL, 'kubernetes.io/hostname'].find((key) => key in labels);
   if (own !== undefined) throw new Error(`--node-labels: Troupe sets ${own} itself; remove it from the list`);
+  if (SITE_LABEL in labels)
+    throw new Error(`--node-labels: a node may not set ${SITE_LABEL}; use \`troupe machines token --site\``);
   const reserved = forbiddenNodeLabels(labels).filter((key) => !key.startsWith('node-role.kubernetes.io/'));
   if (reserved.length > 0)
     throw new Error(`--node-labels: a node may not set ${reserved.join(', ')} on itself; use \`kubectl label node\``);

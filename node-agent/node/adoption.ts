@@ -4,6 +4,7 @@
  */
 import type { Logger } from '../../runtime/process/logger.js';
 import { SparseSet } from '../../schemas/meta/sparse.js';
+import { agentLimits } from '../agent-limits.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
 
@@ -64,6 +65,20 @@ export class Adoption {
     this.#found.delete(uid);
     const isOld = this.#stale.delete(uid);
     return found && { ...found, isOld };
+  }
+
+  /** Whether a pod without a worker had running containers at the last listing. */
+  isRunning(uid: string): boolean {
+    return this.#found.get(uid)?.containers.some(({ state }) => state === 'running') === true;
+  }
+
+  /** Stops the containers of pods that the agent does not know, and leaves them for adoption or removal. */
+  stopUnknown(isKnown: (uid: string) => boolean): void {
+    const containers = [...this.#found].flatMap(([uid, found]) => (isKnown(uid) ? [] : found.containers));
+    for (const { id } of containers.filter(({ state }) => state === 'running'))
+      this.runtime.stopContainer(id, agentLimits.graceSecondsMin).catch((error: Error) => {
+        this.logger.warn({ id, error: error.message }, 'failed to stop the container of an unknown pod');
+      });
   }
 
   /** Records a runtime event for a pod that has no worker yet, which makes its listing stale. */

@@ -26,6 +26,7 @@ import { handleNodeRequest } from './node-requests.js';
 import { NodePods } from './node-pods.js';
 import { NodeStreams } from './node-streams.js';
 import type { PodWorker } from '../pod/pod-worker.js';
+import { PodLease } from './pod-lease.js';
 import { PodSync } from './pod-sync.js';
 import type { PodServices } from '../pod/pod-services.js';
 import { PodCgroupSync } from './pod-cgroup-sync.js';
@@ -57,6 +58,7 @@ export class NodeAgent {
   readonly #saver: StateSaver;
   readonly #adoption: Adoption;
   readonly #pods: NodePods;
+  readonly #lease: PodLease;
   readonly #machine: Machine;
   readonly #streams: NodeStreams;
   readonly #registration: Registration;
@@ -108,7 +110,15 @@ export class NodeAgent {
       onLost: () => registration.lost(),
     }));
     const services = this.#servicesOf(config);
+    const lease = (this.#lease = new PodLease({
+      ...deps,
+      link,
+      site,
+      waiting: () => [...desired.pods.keys()].filter((uid) => !this.#pods.get(uid)),
+      onChange: () => this.#pods.applyLease(),
+    }));
     const pods = (this.#pods = new NodePods({
+      lease,
       clock,
       link,
       machine,
@@ -192,6 +202,7 @@ export class NodeAgent {
     );
     this.#runtime.watch();
     await this.site.load();
+    await this.#lease.start();
     const saved = await dataStore.load();
     if (saved && this.#desired.revision === 0) this.#desired.restore(saved, clock.now());
     await this.#runtime.connect();
@@ -208,6 +219,7 @@ export class NodeAgent {
     this.#stopped = true;
     this.#heartbeat?.cancel();
     this.#registration.stop();
+    this.#lease.stop();
     this.#runtime.stop();
     for (const subscription of this.#subscriptions) subscription.unsubscribe();
     this.feeds.stop();
@@ -251,6 +263,7 @@ export class NodeAgent {
   #connected(): void {
     if (this.#registration.isRegistered) this.#pods.removeOrphans();
     this.#sync.resume();
+    this.#pods.applyLease();
   }
 
   #registered(desired: DesiredPods): void {
@@ -259,6 +272,7 @@ export class NodeAgent {
     this.#reporter.resume();
     this.#events.resume();
     this.#replace(desired, true);
+    void this.#lease.renew();
   }
 
   /**

@@ -24,6 +24,8 @@ import { withAllocatedResources, withResourcesOf } from '../pod/resizing.js';
 import { ResourceLedger } from './resource-ledger.js';
 import type { StateSaver } from './state-saver.js';
 import type { StatusReporter } from './status-reporter.js';
+import type { PodLease } from './pod-lease.js';
+import { stopDisconnected } from './stop-disconnected.js';
 import type { UpLink } from './up-link.js';
 
 export interface NodePodsDependencies {
@@ -35,6 +37,7 @@ export interface NodePodsDependencies {
   readonly adoption: Adoption;
   readonly reporter: StatusReporter;
   readonly saver: StateSaver;
+  readonly lease: PodLease;
   /**
    * The services passed to every pod worker. Their `changed` and `onRemoved` callbacks call the methods of this class.
    */
@@ -85,6 +88,14 @@ export class NodePods {
       } else this.#admit(pod);
     }
     this.#admitWaiting(); // A later pod may have adopted containers that an earlier one was waiting on as unclaimed.
+  }
+
+  /** Starts the pods that wait for the pod lease, or stops all pods if it has expired. */
+  applyLease(): void {
+    const { adoption, desired, lease } = this.deps;
+    if (lease.overdueMs < 0) return this.#admitWaiting();
+    for (const actor of this.#workers.values()) stopDisconnected(actor, lease.overdueMs);
+    adoption.stopUnknown((uid) => desired.has(uid) || this.#workers.has(uid));
   }
 
   /** Removes orphaned pods. Only pods that need an orphan's resources wait for its removal. */
@@ -180,9 +191,12 @@ export class NodePods {
     const { uid } = wanted.metadata;
     // A pending resize is considered after all other pods have been admitted.
     const pod = withAllocatedResources(wanted);
-    const found = adoption.take(uid);
     const isTerminal = isTerminalPhase(pod.status?.phase);
-    const isNew = !found && !isTerminal && !pod.metadata.deletionTimestamp;
+    const isLeaving = isTerminal || pod.metadata.deletionTimestamp !== undefined;
+    const byLease = this.deps.lease.admit(pod, adoption.isRunning(uid));
+    if (byLease === 'wait' && !isLeaving) return this.#waiting.add(uid);
+    const found = adoption.take(uid);
+    const isNew = !found && !isLeaving && byLease === 'run';
     const refused = isNew ? findRejection(pod, machine) : undefined;
     const unfit = refused ?? (isNew ? this.#ledger.findFitProblem(pod) : undefined);
     const hasRun = (pod.status?.containerStatuses?.length ?? 0) > 0;
@@ -198,6 +212,7 @@ export class NodePods {
     if (!isTerminal) this.#ledger.hold(pod);
     if (!isTerminal) this.deps.config.addPod(pod);
     actor.start(found);
+    if (byLease === 'stop') stopDisconnected(actor, this.deps.lease.overdueMs);
     if (pod !== wanted) this.#waiting.add(uid);
   }
 

@@ -15,6 +15,8 @@ export interface Saved<T> {
 
 export interface SiteStore {
   readonly settings: Saved<SiteSettings>;
+  /** `leftMs` decreases while the lease is stored, and is at most 0 after a reboot. */
+  readonly lease: Saved<{ readonly seconds: number; readonly leftMs: number }>;
 }
 
 export class SavedInFile<T> implements Saved<T> {

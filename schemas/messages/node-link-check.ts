@@ -174,7 +174,12 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     traffic: optional(traffic),
   }),
   keepalive: object({ digest: uid, traffic: optional(traffic) }),
-  resume: object({ storeGeneration: nonNegativeInteger, podsDigest: uid, format: nonNegativeInteger, site: optional(uid) }),
+  resume: object({
+    storeGeneration: nonNegativeInteger,
+    podsDigest: uid,
+    format: nonNegativeInteger,
+    site: optional(uid),
+  }),
   report: object({
     reports: list(object({ ...named, uid, status: podStatus }), reportsMax),
     serial: optional(object({ incarnation: uid, number: nonNegativeInteger })),
@@ -207,6 +212,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     audiences: list(anyText, audiencesMax),
     expirationSeconds: nonNegativeInteger,
   }),
+  renewPodLease: object({ seconds: nonNegativeInteger, waiting: optional(list(uid, podsMax)) }),
   serviceRange: object({}),
   connectApi: object({ id: uid }),
 };

@@ -8,6 +8,7 @@ import type { CsiVolumeInfo, NodeDriver } from './csi-volumes.js';
 import type { StatusDetails } from '../errors.js';
 import type { FeedDifference, FeedSnapshot } from './node-link-feeds.js';
 import type { LinkReport } from '../sites/site-report.js';
+import type { PodLeaseReply, PodLeaseRequest } from '../sites/pod-lease.js';
 import type { SiteUpdate } from '../sites/site-update.js';
 import type { NodeUsage, UsageSample } from './node-usage.js';
 
@@ -154,6 +155,8 @@ export interface NodeUpProtocol {
     audiences: string[];
     expirationSeconds: number;
   }): Promise<{ token: string; expiresAtMs: number }>;
+  /** Under a site's Stop policy, requests permission to run pods for another period. */
+  renewPodLease(message: PodLeaseRequest): Promise<PodLeaseReply>;
   /** Returns the IPv4 Service CIDR, such as `10.96.0.0/12`. A new agent requests it before registering. */
   serviceRange(message: Record<string, never>): Promise<string>;
   /** A pod is connecting to the API. Asks a gateway to open a stream with this id, and fails if none does. */

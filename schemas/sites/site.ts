@@ -45,4 +45,5 @@ export const siteSettings = (name: string, spec: SiteSpec = {}): SiteSettings =>
   allowCachedImages: spec.allowCachedImages ?? true,
 });
 
-export const siteOfNode = ({ metadata }: Pick<Node, 'metadata'>): string | undefined => metadata.labels?.[SITE_LABEL];
+export const siteOfNode = ({ metadata }: Pick<Node, 'metadata'>): string | undefined =>
+  metadata.labels?.[SITE_LABEL] || undefined;

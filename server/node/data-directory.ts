@@ -10,6 +10,7 @@ import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { displayPath } from '../process/command-line.js';
 import { cacheDirectory } from './machine-caches.js';
+import { siteFiles } from './machine-site.js';
 import { machineFiles } from './persisted-machine.js';
 import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
@@ -22,6 +23,7 @@ const ofAgent = ['pods', claimedVolumes, imageVolumes, 'agent.json', pulledImage
 const clusterFiles = [
   ...markerFiles,
   ...machineFiles,
+  ...siteFiles,
   networkFile,
   policyCheckpointFile,
   cacheDirectory,

@@ -1,7 +1,6 @@
 /** Assembles the node agent for the docker runtime. */
 import { availableParallelism, totalmem } from 'node:os';
 import path from 'node:path';
-import { SavedInFile } from '../../node-agent/node/site-store.js';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
 import type { NodeAgent } from '../../node-agent/node/node-agent.js';
@@ -25,6 +24,7 @@ import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import { openCaches } from './machine-caches.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
+import { openSiteStore } from './machine-site.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
 import { openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
@@ -153,7 +153,7 @@ export async function startDocker(
     logger,
     dataStore,
     ...caches,
-    siteStore: { settings: new SavedInFile(path.join(deps.dataDirectory, 'site.json')) },
+    siteStore: openSiteStore(deps.dataDirectory),
     devices: () => plugins?.devices,
     isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
     host: new LinuxHost(

@@ -56,7 +56,14 @@ export class ClusterActors {
     const podsGeneration = async () => (await caches.of('pods')).storeGeneration;
     return [
       ...schedulerDefinitions({ holdMs, podsGeneration }, scheduler),
-      ...nodeLinkDefinitions({ caches, heartbeats, sites, tokens, serviceRange: facts.serviceRange }),
+      ...nodeLinkDefinitions({
+        caches,
+        heartbeats,
+        sites,
+        hasMachineRecords: !caches.isSoleWriter,
+        tokens,
+        serviceRange: facts.serviceRange,
+      }),
     ];
   }
 }

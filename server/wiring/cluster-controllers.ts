@@ -4,6 +4,7 @@ import { inject, injectable } from 'tsyringe';
 import { controllerShards } from '../../actors/controllers/registry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
+import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
@@ -12,8 +13,12 @@ import { NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
+import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { ClusterFacts } from './cluster-actors.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
+
+/** Longer than the auctioneer waits for its bidders. */
+const DRY_RUN_MS = 5_000;
 
 @injectable()
 export class ClusterControllers {
@@ -22,6 +27,7 @@ export class ClusterControllers {
     @inject(KindCatalog) private readonly kinds: KindCatalog,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
     @inject(NodeSites) private readonly sites: NodeSites,
+    @inject(BusDirectory) private readonly directory: BusDirectory,
     @inject(UsageReader) private readonly usage: UsageReader,
     @inject(RemoteApis) private readonly apis: RemoteApis,
     @inject(RemoteServers) private readonly servers: RemoteServers,
@@ -33,6 +39,8 @@ export class ClusterControllers {
       kinds: this.kinds,
       heartbeats: this.heartbeats,
       sites: this.sites,
+      explainPlacement: (key) =>
+        this.directory.ref<AuctioneerProtocol>('auctioneer', 'main').explain({ key }, DRY_RUN_MS),
       directories: new NodeDirectories(this.ports.bus),
       usage: this.usage,
       records: this.ports.store,

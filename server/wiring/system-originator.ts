@@ -40,6 +40,7 @@ const users: Readonly<Record<string, string>> = {
 const accounts: Readonly<Record<string, string>> = {
   embedded: 'node-controller',
   'node-ipam-controller': 'node-controller',
+  'site-eviction-controller': 'node-controller',
   'taint-eviction-controller': 'node-controller',
   'service-cidr-controller': 'service-cidrs-controller',
 };

@@ -8,6 +8,7 @@ import type { SimulationKind } from './simulation-kinds.js';
 import { mutations, type Mutation } from './mutations.js';
 import { quotaMutations } from './quota-mutations.js';
 import { scalerMutations } from './scaler-mutations.js';
+import { siteMutations } from './sites/site-mutations.js';
 
 export interface JudgedMutation extends Mutation {
   readonly by: SimulationKind;
@@ -21,4 +22,5 @@ export const allMutations: readonly JudgedMutation[] = [
   ...[...hostMutations, ...feedMutations].map((mutation) => ({ ...mutation, by: 'hosts' as const })),
   ...failoverMutations.map((mutation) => ({ ...mutation, by: 'keepers' as const })),
   ...fullMutations.map((mutation) => ({ ...mutation, by: 'full' as const })),
+  ...siteMutations.map((mutation) => ({ ...mutation, by: 'sites' as const })),
 ];

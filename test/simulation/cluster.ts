@@ -1,4 +1,5 @@
 /** A simulated cluster: a disk, a control-plane process that can crash and restart, and nodes with their agents. */
+import type { Bus } from '../../bus/bus.js';
 import { SimulatedNetwork } from '../../node-agent/containers/simulated-network.js';
 import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
 import { StatusError } from '../../schemas/errors.js';
@@ -61,6 +62,11 @@ export class Cluster {
   /** The control plane, once it answers requests. */
   get serving(): SimControlPlane | undefined {
     return this.#isServing ? this.#current : undefined;
+  }
+
+  /** Connects a process that is not one of `machines`. */
+  busOf(life: SimProcess): Bus {
+    return this.#bus.of(life);
   }
 
   get hasProcess(): boolean {

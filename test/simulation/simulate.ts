@@ -19,6 +19,7 @@ interface Options {
   readonly hosts?: true;
   readonly full?: true;
   readonly keepers?: true;
+  readonly sites?: true;
 }
 
 function wholeNumber(text: string): number {
@@ -37,6 +38,7 @@ const values = new Command('npm run simulate --')
   .option('--hosts', 'Simulate several hosts with a faulty bus and store')
   .option('--full', 'Like --hosts, with complete control planes, gateways and nodes')
   .option('--keepers', 'Simulate Redis failover on three control-plane nodes')
+  .option('--sites', 'Simulate a site with long partitions, offline reboots and wrong clocks')
   .option('--lines <n>', 'Number of trace lines to print for a failed seed', wholeNumber, 40)
   .option('--about <text>', 'Print the trace lines that contain this text, even if the seed passes')
   .option('--stop', 'Stop at the first failure')
@@ -60,7 +62,8 @@ Examples:
   .opts<Options>();
 
 const MANY_SEEDS = 1_000;
-const kind: SimulationKind = values.full ? 'full' : values.hosts ? 'hosts' : values.keepers ? 'keepers' : 'clusters';
+const kind: SimulationKind =
+  (['full', 'hosts', 'keepers', 'sites'] as const).find((flag) => values[flag]) ?? 'clusters';
 const first = values.seed ?? values.from;
 const count = values.seed === undefined ? (values.seeds ?? 100) : 1;
 const isMany = count >= MANY_SEEDS;

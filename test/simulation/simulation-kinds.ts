@@ -3,6 +3,7 @@ import { runFullSimulation } from './full/run-full-simulation.js';
 import { runHostSimulation } from './hosts/run-host-simulation.js';
 import { runFailoverSimulation } from './failover/run-failover-simulation.js';
 import { runClusterSimulation } from './run-cluster-simulation.js';
+import { runSiteSimulation } from './sites/run-site-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -21,14 +22,16 @@ export interface SeedReport {
  * - `hosts`: several hosts with a faulty bus and store.
  * - `full`: like `hosts`, with complete control planes, gateways and nodes.
  * - `keepers`: Redis failover on three control-plane nodes.
+ * - `sites`: a single-process cluster with a site that loses its link.
  */
-export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers';
+export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
   hosts: runHostSimulation,
   full: runFullSimulation,
   keepers: runFailoverSimulation,
+  sites: runSiteSimulation,
 };
 
 /** The flag of `npm run simulate` that selects this kind. */

@@ -3,6 +3,7 @@
  * is the likelier cause. Pure.
  */
 import type { Condition, Node, Taint } from '../../../schemas/meta/object.js';
+import { siteOfNode } from '../../../schemas/sites/site.js';
 import type { NodeItem } from '../node-view.js';
 
 /** If a larger share of nodes is silent, the fault is assumed to be the control plane's. */
@@ -24,14 +25,28 @@ const UNSCHEDULABLE = 'node.kubernetes.io/unschedulable';
 const NO_EXECUTE = new Set(['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable']);
 const OURS = new Set([...NO_SCHEDULE.map(([, , key]) => key), UNSCHEDULABLE]);
 
+/** In a site, the site's policy decides about the pods of a node that is not ready. */
+const isLeftToSite = (site: string | undefined, { key, effect }: Taint): boolean =>
+  site !== undefined && effect === 'NoExecute' && NO_EXECUTE.has(key);
+
+/**
+ * Returns the taints that may evict pods. A node that was tainted before it joined a site, or by a host of an earlier
+ * release, still has its NoExecute taints for a moment.
+ */
+export const evictingTaints = ({ site, taints }: NodeItem): readonly Taint[] =>
+  taints.filter((taint) => !isLeftToSite(site, taint));
+
 /**
  * Returns the silent nodes to act on: none if most of all nodes are silent, and none from a zone of at least
- * `ZONE_NODES_MIN` nodes of which most are silent.
+ * `ZONE_NODES_MIN` nodes of which most are silent. It is normal for a whole site to go silent, so nodes in sites are
+ * always returned and do not count.
  */
-export function confirmedSilentNodes(nodes: readonly NodeItem[], silent: ReadonlySet<string>): ReadonlySet<string> {
+export function confirmedSilentNodes(all: readonly NodeItem[], silent: ReadonlySet<string>): ReadonlySet<string> {
+  const nodes = all.filter(({ site }) => site === undefined);
+  const inSites = all.filter(({ name, site }) => site !== undefined && silent.has(name));
   const isMassive = (some: readonly NodeItem[]) =>
     some.filter(({ name }) => silent.has(name)).length > SILENT_SHARE_MAX * some.length;
-  if (isMassive(nodes)) return new Set();
+  if (isMassive(nodes)) return new Set(inSites.map(({ name }) => name));
   const believable = new Set(silent);
   for (const zone of Map.groupBy(nodes, ({ zone }) => zone).values()) {
     if (zone.length >= ZONE_NODES_MIN && isMassive(zone)) for (const { name } of zone) believable.delete(name);
@@ -76,17 +91,18 @@ function neverReported(type: string, created: string, now: string): Condition {
  */
 export function taintsFor(node: Node, isConfirmed: boolean | undefined, now: string): readonly Taint[] {
   const taints: readonly Taint[] = node.spec?.taints ?? [];
-  const wanted: Taint[] = [];
+  const required: Taint[] = [];
   for (const [type, status, key] of NO_SCHEDULE) {
     if (!node.status?.conditions?.some((condition) => condition.type === type && condition.status === status)) continue;
     if (!isConfirmed && type === 'Ready' && status === 'Unknown') {
-      if (isConfirmed === undefined) wanted.push(...taints.filter((taint) => taint.key === key));
+      if (isConfirmed === undefined) required.push(...taints.filter((taint) => taint.key === key));
       continue;
     }
-    wanted.push({ key, effect: 'NoSchedule', timeAdded: now });
-    if (NO_EXECUTE.has(key)) wanted.push({ key, effect: 'NoExecute', timeAdded: now });
+    required.push({ key, effect: 'NoSchedule', timeAdded: now });
+    if (NO_EXECUTE.has(key)) required.push({ key, effect: 'NoExecute', timeAdded: now });
   }
-  if (node.spec?.unschedulable) wanted.push({ key: UNSCHEDULABLE, effect: 'NoSchedule', timeAdded: now });
+  if (node.spec?.unschedulable) required.push({ key: UNSCHEDULABLE, effect: 'NoSchedule', timeAdded: now });
+  const wanted = required.filter((taint) => !isLeftToSite(siteOfNode(node), taint));
   const same = (a: Taint, b: Taint) => a.key === b.key && a.effect === b.effect;
   const isOurs = ({ key, effect }: Taint) => OURS.has(key) && (effect === 'NoSchedule' || NO_EXECUTE.has(key));
   const kept = taints.filter((taint) => !isOurs(taint) || wanted.some((other) => same(other, taint)));

@@ -14,6 +14,7 @@ import { inBatches } from '../in-batches.js';
 import { type NodeItem, nodesView } from '../node-view.js';
 import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
+import { evictingTaints } from './node-health.js';
 import type { SilentNodes } from './silent-nodes.js';
 import { type DatedTaint, evictionTime, noExecuteTaints, isNoExecute } from './toleration-time.js';
 
@@ -65,7 +66,8 @@ export class TaintEvictionController implements Controller {
   }
 
   #taintsOf(node: string, nowMs: number): readonly DatedTaint[] {
-    const taints = noExecuteTaints(this.#nodes.get(node)?.taints ?? [], this.#taints.get(node) ?? [], nowMs);
+    const item = this.#nodes.get(node);
+    const taints = noExecuteTaints(item ? evictingTaints(item) : [], this.#taints.get(node) ?? [], nowMs);
     if (taints.length > 0) this.#taints.set(node, taints);
     else this.#taints.delete(node);
     return taints;

@@ -1,0 +1,50 @@
+/**
+ * The conditions for the Replace policy that the scheduler's dry run does not cover. It assumes that the old pod is
+ * gone, but an evicted pod stays Terminating until its node returns.
+ */
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
+import type { KubeObject, Pod } from '../../../../schemas/meta/object.js';
+import { tolerates } from '../../../../schemas/meta/tolerations.js';
+import type { NodeItem } from '../../node-view.js';
+import { isActive, type PodItem } from '../../pod-view.js';
+
+/** The controllers that always replace a terminating pod, and their types. */
+const REPLACING: ReadonlyMap<string, string> = new Map([
+  ['apps/v1/ReplicaSet', 'replicasets.apps'],
+  ['v1/ReplicationController', 'replicationcontrollers'],
+]);
+const UNREACHABLE = { key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' } as const;
+
+const ownerTypeOf = ({ controller }: PodItem) => REPLACING.get(`${controller?.apiVersion}/${controller?.kind}`);
+
+/** Whether the pod would get a replacement, and does not ask to stay on an unreachable node for good. */
+export function isCandidate(pod: PodItem): boolean {
+  const stays = pod.tolerations.some((each) => tolerates(each, UNREACHABLE) && each.tolerationSeconds === undefined);
+  return isActive(pod) && ownerTypeOf(pod) !== undefined && !stays;
+}
+
+/** Whether a replacement could start on one of `targets` while the candidate is still on `node`. */
+export async function canRunBeside(
+  candidate: PodItem,
+  node: NodeItem,
+  targets: readonly NodeItem[],
+  client: ResourceClient,
+): Promise<boolean> {
+  const read = async (type: string, name: string): Promise<KubeObject | undefined> =>
+    (await client.read(type, `${candidate.namespace}/${name}`))?.object;
+  const owner = await read(ownerTypeOf(candidate)!, candidate.controller!.name);
+  // A template with a node name bypasses the scheduler.
+  if (!owner || owner.metadata.deletionTimestamp || owner['spec']?.template?.spec?.nodeName) return false;
+  const pod = (await read('pods', candidate.name)) as Pod | undefined;
+  if (!pod) return false;
+  for (const { persistentVolumeClaim } of pod.spec.volumes ?? []) {
+    if (!persistentVolumeClaim) continue;
+    const claim = await read('persistentvolumeclaims', persistentVolumeClaim.claimName);
+    const modes: readonly string[] = claim?.['status']?.accessModes ?? [];
+    if (!modes.includes('ReadWriteMany') && !modes.includes('ReadOnlyMany')) return false;
+  }
+  const terms = pod.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  const sharesDomain = ({ labels }: NodeItem) =>
+    terms.some(({ topologyKey: key }) => labels[key] !== undefined && labels[key] === node.labels[key]);
+  return targets.some((target) => !sharesDomain(target));
+}
