@@ -13,6 +13,8 @@ import { Stage } from './fakes.js';
 const dependencies = {
   namespaceGuards: { close: async () => {}, open: async () => {} },
   heartbeats: { connectedSinceMs: 0, lastSeen: () => 0, confirmSilent: async () => new Set<string>() },
+  sites: { load: async () => {}, get: () => undefined, onChange: () => () => {} } as never,
+  explainPlacement: async () => ({ kind: 'absent' as const }),
   directories: { create: async () => '/disk', remove: async () => {} },
   usage: { of: async () => undefined },
   records: { getRecord: async () => undefined, putRecordIfAbsent: async (_: string, bytes: Uint8Array) => bytes },
@@ -62,7 +64,7 @@ test('controllers that share state share a shard, and every other controller has
     [
       // Both use one service account. The second removes the finalizer from pods whose Job is gone.
       ['job-controller', 'job-controller'],
-      ['node-controller', 'taint-eviction-controller'],
+      ['node-controller', 'taint-eviction-controller', 'site-eviction-controller'],
     ],
   );
   const names = groups.flatMap((group) => [...new Set(group)]);
