@@ -46,7 +46,7 @@ import {
   NamespaceDefaultsController,
   rootCaConfigMaps,
 } from './namespaces/namespace-defaults-controller.js';
-import type { NodeSites } from '../node-links/sites/node-sites.js';
+import type { SiteLookup } from '../../runtime/reconcile/site-lookup.js';
 import { NodeIpamController } from './nodes/node-ipam-controller.js';
 import { NodeLifecycleController } from './nodes/node-lifecycle-controller.js';
 import { JobOrphansController } from './workloads/job/job-orphans-controller.js';
@@ -76,7 +76,7 @@ export interface ControllerRegistryDependencies {
   readonly namespaceGuards: NamespaceGuards;
   readonly heartbeats: NodeHeartbeats;
   /** Without these two, no disconnection policy of a site evicts pods. */
-  readonly sites?: NodeSites;
+  readonly sites?: SiteLookup;
   readonly explainPlacement?: SiteEvictionDependencies['explainPlacement'];
   readonly directories: Pick<NodeDirectories, 'create' | 'remove'>;
   /** Pod resource usage, for autoscalers. */

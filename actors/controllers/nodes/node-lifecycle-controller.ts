@@ -17,7 +17,7 @@ import {
 import type { NodeHeartbeats } from '../../../runtime/reconcile/node-heartbeats.js';
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
-import type { NodeSites } from '../../node-links/sites/node-sites.js';
+import type { SiteLookup } from '../../../runtime/reconcile/site-lookup.js';
 import { inBatches } from '../in-batches.js';
 import { confirmedSilentNodes, silentConditions, taintsFor } from './node-health.js';
 import { type NodeItem, nodesView } from '../node-view.js';
@@ -59,7 +59,7 @@ export class NodeLifecycleController implements Controller {
     private readonly heartbeats: NodeHeartbeats,
     private readonly silence: SilentNodes,
     private readonly graceMs = GRACE_MS,
-    private readonly sites?: Pick<NodeSites, 'get' | 'load'>,
+    private readonly sites?: Pick<SiteLookup, 'get' | 'load'>,
   ) {
     this.#siteProbes = new SiteProbes(heartbeats);
   }

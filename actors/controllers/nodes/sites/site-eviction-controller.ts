@@ -13,7 +13,7 @@ import { podsHome } from '../../../../runtime/shards/ranking.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import type { Explanation } from '../../../../schemas/messages/placement.js';
 import type { ObjectKey } from '../../../../schemas/meta/object.js';
-import type { NodeSites } from '../../../node-links/sites/node-sites.js';
+import type { SiteLookup } from '../../../../runtime/reconcile/site-lookup.js';
 import { nodesView } from '../../node-view.js';
 import { podsView } from '../../pod-view.js';
 import type { SilentNodes } from '../silent-nodes.js';
@@ -23,7 +23,7 @@ import { StopPolicy } from './stop-policy.js';
 
 export interface SiteEvictionDependencies {
   readonly heartbeats: NodeHeartbeats;
-  readonly sites: Pick<NodeSites, 'get' | 'load' | 'onChange'>;
+  readonly sites: SiteLookup;
   /** Runs the scheduler's dry run for a pod. */
   explainPlacement(pod: ObjectKey): Promise<Explanation>;
 }

@@ -13,7 +13,7 @@ import { Stage } from './fakes.js';
 const dependencies = {
   namespaceGuards: { close: async () => {}, open: async () => {} },
   heartbeats: { connectedSinceMs: 0, lastSeen: () => 0, confirmSilent: async () => new Set<string>() },
-  sites: { load: async () => {}, get: () => undefined, onChange: () => () => {} } as never,
+  sites: { load: async () => {}, get: () => undefined, onChange: () => () => {} },
   explainPlacement: async () => ({ kind: 'absent' as const }),
   directories: { create: async () => '/disk', remove: async () => {} },
   usage: { of: async () => undefined },

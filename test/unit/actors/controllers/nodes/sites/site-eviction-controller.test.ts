@@ -21,7 +21,7 @@ const inSite = { [SITE_LABEL]: 'shop' };
 const aNode = (name: string, ready: string, metadata = {}, spec = {}): any => ({
   apiVersion: 'v1',
   kind: 'Node',
-  metadata: { name, ...metadata },
+  metadata: { name, creationTimestamp: '2026-01-01T00:00:00Z', ...metadata },
   spec,
   status: { conditions: [{ type: 'Ready', status: ready }] },
 });
