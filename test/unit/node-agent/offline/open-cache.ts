@@ -29,7 +29,7 @@ export function temporaryCache(t: ExecutionContext, clock: Clock) {
       files()
         .map((file) => readFileSync(file, 'utf8'))
         .join('\n'),
-    async open() {
+    open: async () => {
       opened.push(await CacheDirectory.open(directory, { clock, logger: silentLogger, reportDamage }));
       return opened.at(-1)!;
     },
