@@ -16,7 +16,12 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'all.splice(0)',
   ],
   ['an agent does not stop its pods', 'node-agent/node/stop-disconnected.js', 'if (worker.stopped)', 'if (true)'],
-  ['an agent starts its pods after an offline reboot', LEASE, "? 'run' : 'wait'", "? 'run' : 'run'"],
+  [
+    'an agent starts its pods after an offline reboot',
+    LEASE,
+    'isGranted: saved.leftMs > 0',
+    'isGranted: true, ...(saved.leftMs === 0 && { untilMs: 1e8 })',
+  ],
   ['a restart of the agent renews its pod lease', LEASE, '+ saved.leftMs', '+ saved.seconds * 1000'],
   [
     'the pod lease counts on the wall clock',
