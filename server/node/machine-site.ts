@@ -10,7 +10,7 @@ export const siteFiles = [SETTINGS_FILE, LEASE_FILE];
 
 interface BootClock {
   readonly bootId: string | undefined;
-  uptimeMs(): number;
+  readonly uptimeMs: () => number;
 }
 
 interface LeaseFile {

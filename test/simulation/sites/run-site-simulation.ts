@@ -147,7 +147,8 @@ class SiteRun {
     if (!isRebooting && !isCrashLooping && !random.chance(0.03)) return;
     this.#count(isRebooting ? 'offline reboot' : 'agent crash');
     const machines = isRebooting ? [machine] : this.#site;
-    for (const each of machines) isRebooting ? each.powerOff() : each.crashAgent();
+    if (isRebooting) machine.powerOff();
+    for (const each of machines) each.crashAgent();
     await this.#client.sleep(random.between(100, isRebooting ? 40_000 : 5_000));
     for (const each of machines) each.startAgent();
   }
