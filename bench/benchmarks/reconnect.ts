@@ -114,7 +114,8 @@ function waitForReady({ connection }: Run, count: number): Promise<void> {
     const nodes = (await list<Node>('/api/v1/nodes')).filter(({ metadata }) => metadata.name.startsWith('edge-'));
     if (nodes.filter(isReady).length !== count) return false;
     const pods = (await list<Pod>(PODS)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-    if (pods.length < agents * PODS_PER_NODE) throw new Error(`${agents * PODS_PER_NODE - pods.length} pods were evicted`);
+    if (pods.length < agents * PODS_PER_NODE)
+      throw new Error(`${agents * PODS_PER_NODE - pods.length} pods were evicted`);
     return pods.filter(isReady).length === count * PODS_PER_NODE;
   });
 }

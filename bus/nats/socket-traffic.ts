@@ -19,6 +19,9 @@ export class SocketTraffic {
 
   get total(): BusTraffic {
     const { bytesWritten = 0, bytesRead = 0 } = this.#socket ?? {};
-    return { sentBytes: this.#earlier.sentBytes + bytesWritten, receivedBytes: this.#earlier.receivedBytes + bytesRead };
+    return {
+      sentBytes: this.#earlier.sentBytes + bytesWritten,
+      receivedBytes: this.#earlier.receivedBytes + bytesRead,
+    };
   }
 }

@@ -65,7 +65,10 @@ export class HeartbeatSender {
     const { machine, site } = this.deps;
     try {
       const status = await machine.status();
-      const isStatusDue = machine.isDue(status, site.settings ? agentLimits.siteNodeStatusMs : agentLimits.nodeStatusMs);
+      const isStatusDue = machine.isDue(
+        status,
+        site.settings ? agentLimits.siteNodeStatusMs : agentLimits.nodeStatusMs,
+      );
       if (isStatusDue || this.#isDue()) await this.#send(isStatusDue ? status : undefined);
     } finally {
       this.#isSending = false;

@@ -7,6 +7,7 @@ const INTERVAL_MIN_MS = 5_000;
 const HEARTBEATS_PER_DELAY = 4;
 
 export function heartbeatIntervalMs({ heartbeatSeconds, policy, afterSeconds }: SiteSettings): number {
-  const seconds = policy === 'Keep' ? heartbeatSeconds : Math.min(heartbeatSeconds, afterSeconds / HEARTBEATS_PER_DELAY);
+  const seconds =
+    policy === 'Keep' ? heartbeatSeconds : Math.min(heartbeatSeconds, afterSeconds / HEARTBEATS_PER_DELAY);
   return Math.max(INTERVAL_MIN_MS, seconds * 1_000);
 }

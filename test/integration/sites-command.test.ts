@@ -37,11 +37,18 @@ real('troupe sites reports a node through a host restart and an outage, to users
   await kubectl.ok(`label node ${nodeName} troupe.dev/site=shop`);
   await until(report, (node) => (node?.traffic?.sentBytes ?? 0) > 0);
   t.regex(await sites(), /^shop +1\/1 +\d+s ago +[\d.]+ kB +[\d.]+ kB +\d+\.\d+\S* +<none>$/m);
-  t.like(JSON.parse(await sites('-o', 'json')), { sites: [{ name: 'shop', nodes: [{ name: nodeName, ready: true }] }] });
+  t.like(JSON.parse(await sites('-o', 'json')), {
+    sites: [{ name: 'shop', nodes: [{ name: nodeName, ready: true }] }],
+  });
 
   t.regex(await kubectl.fails(`get --raw ${REPORT} --as jane`), /cannot get resource "sites\/report"/);
   const rules = [{ apiGroups: ['troupe.dev'], resources: ['sites/report'], verbs: ['get'] }];
-  await kubectl.apply({ apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', metadata: { name: 'r' }, rules });
+  await kubectl.apply({
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'ClusterRole',
+    metadata: { name: 'r' },
+    rules,
+  });
   await kubectl.ok('create clusterrolebinding r --clusterrole r --user jane');
   t.regex(await kubectl.ok(`get --raw ${REPORT} --as jane`), /"pendingPods":0/);
 

@@ -37,7 +37,10 @@ function cellsOf(nodes: readonly SiteNodeReport[], nowMs: number): string[] {
 
 /** Returns Troupe's part of a kubelet version. An agent chooses the text, so it must not control the terminal. */
 const versionText = (version: string): string =>
-  version.replace(/^.*\+troupe\./, '').replace(/[^\w.+-]/g, '?').slice(0, 40) || UNKNOWN;
+  version
+    .replace(/^.*\+troupe\./, '')
+    .replace(/[^\w.+-]/g, '?')
+    .slice(0, 40) || UNKNOWN;
 
 function pendingText(nodes: readonly SiteNodeReport[]): string {
   const pods = nodes.reduce((sum, { pendingPods = 0 }) => sum + pendingPods, 0);

@@ -35,7 +35,12 @@ const application = (name: string, image: string) => [
       ],
     },
   },
-  { apiVersion: 'v1', kind: 'Service', metadata: { name }, spec: { selector: { app: name }, ports: [{ port: 8_080 }] } },
+  {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name },
+    spec: { selector: { app: name }, ports: [{ port: 8_080 }] },
+  },
 ];
 
 export const scenario: EdgeScenario = {
@@ -50,7 +55,8 @@ export const scenario: EdgeScenario = {
       );
       return items.map(({ status }) => status.conditions?.find(({ type }) => type === 'Ready'));
     };
-    const sites = (...words: readonly string[]) => mustRunOn(hub, 'sites', '--kubeconfig', '/etc/troupe/admin.kubeconfig', ...words);
+    const sites = (...words: readonly string[]) =>
+      mustRunOn(hub, 'sites', '--kubeconfig', '/etc/troupe/admin.kubeconfig', ...words);
     const report = async () => (JSON.parse(await sites('-o', 'json')).sites[0] as SiteReport).nodes[0]!;
     await createFleet(edge, { token: ['--site', 'shop'] });
     const image = await loadTestImage(remote);
@@ -61,7 +67,9 @@ export const scenario: EdgeScenario = {
     ];
     await create(hub, { apiVersion: 'v1', kind: 'List', items });
     await progress.step('the pods are Ready', () =>
-      eventually(async () => assert.equal((await readiness('pods')).filter((ready) => ready?.status === 'True').length, 5)),
+      eventually(async () =>
+        assert.equal((await readiness('pods')).filter((ready) => ready?.status === 'True').length, 5),
+      ),
     );
     await uplink.set(LINK);
     await progress.step('a heartbeat confirms all changes', () => pause(65_000));

@@ -52,14 +52,21 @@ export function selectRoutes(query: TableQuery, site: string, services: Iterable
  * Returns the other routes at these parents, reduced to the rules that redirect or may reject requests for the hosts of
  * the site's own routes. A rule is left out if an own route has the same one, as a site's copy of a manifest does.
  */
-export function selectRouteGuards(query: TableQuery, own: readonly SiteRoute[], parents: Iterable<string>): SiteRoute[] {
+export function selectRouteGuards(
+  query: TableQuery,
+  own: readonly SiteRoute[],
+  parents: Iterable<string>,
+): SiteRoute[] {
   const hosts = [...new Set(own.flatMap(({ item }) => hostsOf(item)))];
-  const ownGuards = new Set(own.flatMap((route) => route.item.rules.filter(isGuard).map((rule) => ruleId(route, rule))));
+  const ownGuards = new Set(
+    own.flatMap((route) => route.item.rules.filter(isGuard).map((rule) => ruleId(route, rule))),
+  );
   const all = Array.from(parents, groups.guards);
   return routeFeeds.flatMap((feed) =>
     [...query.readAll(feed, all)].flatMap(([key, item]) => {
       if (own.some((route) => route.feed === feed && route.key === key)) return [];
-      if (!hostsOf(item).some((host) => hosts.some((other) => intersectHostnames(host, other) !== undefined))) return [];
+      if (!hostsOf(item).some((host) => hosts.some((other) => intersectHostnames(host, other) !== undefined)))
+        return [];
       const rules = item.rules.filter((rule) => isGuard(rule) && !ownGuards.has(ruleId({ key, item }, rule)));
       return rules.length > 0 ? [{ feed, key, item: { ...item, rules } }] : [];
     }),
