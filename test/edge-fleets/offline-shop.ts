@@ -9,10 +9,9 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Pod } from '../../schemas/meta/object.js';
-import { SITE_LABEL } from '../../schemas/sites/site.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { eventually, reboot } from '../operations/reboot.js';
-import { apply, create, runClient } from '../operations/scenario.js';
+import { create, runClient } from '../operations/scenario.js';
 import { createFleet, type EdgeLab, type EdgeScenario, loadTestImage } from './edge-lab.js';
 import { SHOP_HOST, shopManifests } from './shop-manifests.js';
 import { containerOf, curlOn, killContainer, killSandbox, runInPod, runningContainers } from './site-pods.js';
@@ -88,12 +87,7 @@ export const rebootShopOffline = (site: string | undefined): EdgeScenario => ({
         failures.push(error);
       });
     await createFleet(edge, { token: site === undefined ? [] : ['--site', site] });
-    if (site !== undefined) {
-      await create(hub, { apiVersion: 'troupe.dev/v1', kind: 'Site', metadata: { name: site } });
-      const labels = { [SITE_LABEL]: site };
-      await apply(hub, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default', labels } });
-      for (const name of ['m2', 'm3']) await apply(hub, { apiVersion: 'v1', kind: 'Node', metadata: { name, labels } });
-    }
+    if (site !== undefined) await create(hub, { apiVersion: 'troupe.dev/v1', kind: 'Site', metadata: { name: site } });
     await uplink.set(SLOW);
     await progress.step('the shop answers', () => shop.deploy());
     const addresses = await shop.addresses();

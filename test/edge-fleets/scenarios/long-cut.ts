@@ -7,6 +7,7 @@ import { mustRunOn, parseJoinToken } from '../../harness/machine-commands.js';
 import { eventually } from '../../operations/reboot.js';
 import { create, runClient, simulated } from '../../operations/scenario.js';
 import { createFleet, type EdgeScenario } from '../edge-lab.js';
+import { addLabel } from '../web-workloads.js';
 
 const SLOW = { roundTripMs: 600, kilobitsPerSecond: 64, loss: 0.02 };
 const TOLERATION_SECONDS = 5;
@@ -45,8 +46,8 @@ export const scenario: EdgeScenario = {
       for (const node of [IN_SITE, OUTSIDE]) await create(hub, podOn(node));
       await Promise.all([IN_SITE, OUTSIDE].map(waitUntilReady));
     });
-    await progress.step('the site label is restored after it is removed', async () => {
-      await runClient(hub, 'label', 'node', IN_SITE, `${SITE_LABEL}-`);
+    await progress.step('the site label is restored after it is changed', async () => {
+      await addLabel(hub, 'Node', IN_SITE, { [SITE_LABEL]: 'another' });
       await eventually(async () =>
         assert.equal((await get<Node>('node', IN_SITE)).metadata.labels?.[SITE_LABEL], 'shop'),
       );
