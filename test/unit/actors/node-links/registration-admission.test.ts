@@ -28,7 +28,7 @@ test('a host works on 64 registrations, queues 192, and spreads the retries of t
   t.is(Math.max(...retrySeconds), 9);
 });
 
-test('no agent is told to wait longer than the grace period', async (t) => {
+test('Retry-After never exceeds the grace period', async (t) => {
   const { retrySeconds } = storm(names(10_000));
   await settle();
   t.is(Math.max(...retrySeconds), 12);

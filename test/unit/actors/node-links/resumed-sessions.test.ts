@@ -71,7 +71,7 @@ test('an agent registers with a host that cannot resume, and the unchanged Node 
   t.is(session.stage.node('node-a')!.metadata.resourceVersion, resourceVersion);
 });
 
-test('an agent that is told to wait retries after Retry-After', async (t) => {
+test('an agent that gets a 429 retries after Retry-After', async (t) => {
   const session = await startSessionStage();
   const attemptsMs: number[] = [];
   session.link.intercept = (ask) => {
