@@ -1,6 +1,7 @@
 /** Node feed of pod networks: each node's pod CIDR and the machine address that routes to it. */
 import type { KubeObject, Node } from '../meta/object.js';
 import { MACHINE6_ANNOTATION, WIREGUARD_ANNOTATION } from '../addresses/pod-ranges.js';
+import { containsIp, parseIp, parseIpRange } from '../go/ip-address.js';
 import type { NodeFeed } from './node-link-feeds.js';
 
 export interface PodRangeItem {
@@ -19,6 +20,15 @@ export interface PodRangeItem {
   readonly isInSite?: true;
   /** Set in the broadcast for a node that exchanges pod traffic with the sites. */
   readonly servesSites?: true;
+  /** Set in a site's feed for the nodes of that site. */
+  readonly isInOwnSite?: true;
+}
+
+/** Whether a pod address is in the pod CIDR of a node in the site that received these items. */
+export function isInOwnSite(items: Iterable<PodRangeItem>, address: string): boolean {
+  const ip = parseIp(address);
+  const ranges = [...items].flatMap((item) => (item.isInOwnSite ? [item.range, item.range6 ?? ''] : []));
+  return ip !== undefined && ranges.map(parseIpRange).some((range) => range && containsIp(range, ip));
 }
 
 /** Returns the other nodes to which a node keeps a path. Probing a site that does not answer would only cost traffic. */

@@ -59,6 +59,8 @@ export interface MachineNetwork {
   readonly taken: readonly string[];
   /** The status that `troupe network` shows. */
   readonly status: NodeNetwork['status'];
+  /** Whether a pod address belongs to a node of this node's site. */
+  isInOwnSite?(address: string): boolean;
   /**
    * Starts routing Services as the control plane specifies. `placeOf` receives the pods' gateway address, and whether
    * they have IPv6.
@@ -168,7 +170,8 @@ export async function openGuardedLinks(
     return undefined;
   }
   const { GuardedLinks: Links } = await import('../../node-agent/network/policies/guarded-links.js');
-  return Links.open(network?.links, { ...deps, checkpointFile });
+  const isInOwnSite = (address: string) => network?.isInOwnSite?.(address) ?? false;
+  return Links.open(network?.links, { ...deps, checkpointFile, isInOwnSite });
 }
 
 /** Also needed after the network was switched off: the host ports of existing pods must be closed when they stop. */

@@ -44,9 +44,9 @@ class Shop {
   }
 
   /** Requests the page over TLS, and accepts only the certificate of the Ingress. */
-  async assertAnswers(): Promise<void> {
+  async assertAnswers(page = 'hello sesame hello 42 orders'): Promise<void> {
     const tls = ['--cacert', this.#certificate, '--resolve', `${SHOP_HOST}:443:${this.front.plan.address}`];
-    assert.equal(await curlOn(this.front, ...tls, `https://${SHOP_HOST}/`), 'hello sesame hello 42 orders');
+    assert.equal(await curlOn(this.front, ...tls, `https://${SHOP_HOST}/`), page);
   }
 
   async assertRunning(): Promise<void> {
@@ -79,6 +79,8 @@ export const rebootShopOffline = (site: string | undefined): EdgeScenario => ({
     const { hub, remote, uplink, progress } = edge;
     const shop = new Shop(edge);
     const { front, back } = shop;
+    // Outside a site, a rebooted node admits no policy peer on another node, so the database is closed to the frontend.
+    const offlinePage = site === undefined ? 'hello sesame hello' : undefined;
     const failures: unknown[] = [];
     /** A failure does not hide the results of later steps. */
     const check = (name: string, step: () => Promise<unknown>) =>
@@ -99,7 +101,7 @@ export const rebootShopOffline = (site: string | undefined): EdgeScenario => ({
     await check('pods start without the link', () => eventually(() => shop.assertRunning()));
     const podsMs = performance.now();
     await check('Services and the Ingress answer', async () => {
-      await eventually(() => shop.assertAnswers());
+      await eventually(() => shop.assertAnswers(offlinePage));
       progress.print(`  ${((performance.now() - podsMs) / 1_000).toFixed(1)} s after their pods started (target: 5 s)`);
     });
     await check('pods have their addresses', async () => assert.deepEqual(await shop.addresses(), addresses));
@@ -111,7 +113,7 @@ export const rebootShopOffline = (site: string | undefined): EdgeScenario => ({
       await killSandbox(front, 'till');
       await eventually(async () => assert.notEqual(await containerOf(front, 'frontend'), frontend));
       await eventually(async () => assert.notEqual(await containerOf(front, 'till'), till));
-      await eventually(() => shop.assertAnswers());
+      await eventually(() => shop.assertAnswers(offlinePage));
       assert.deepEqual(await shop.addresses(), addresses);
     });
     await progress.step('a Service follows the readiness probe of a local pod', async () => {

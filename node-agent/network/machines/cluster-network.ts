@@ -5,7 +5,12 @@
  */
 import { networkInterfaces } from 'node:os';
 import type { Timer } from '../../../runtime/process/clock.js';
-import { type PodRangeItem, peersAmong, podRangesFeed } from '../../../schemas/messages/pod-ranges-feed.js';
+import {
+  isInOwnSite,
+  type PodRangeItem,
+  peersAmong,
+  podRangesFeed,
+} from '../../../schemas/messages/pod-ranges-feed.js';
 import { serviceRangeFeed } from '../../../schemas/messages/service-range-feed.js';
 import type { NodeNetworkContext } from '../../../networking/services/frontends.js';
 import {
@@ -112,6 +117,10 @@ export class ClusterNetwork {
   }
 
   readonly status: NodeNetwork['status'] = async (question) => this.#network?.status(question);
+
+  isInOwnSite(address: string): boolean {
+    return isInOwnSite(this.#ranges?.items.values() ?? [], address);
+  }
 
   /** Starts synchronizing Service rules and routes to other nodes' pods with the control plane. */
   async follow(feeds: FeedSubscriptions, node: string, resolveContext: Followed['resolveContext']): Promise<void> {

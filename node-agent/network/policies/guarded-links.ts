@@ -15,6 +15,7 @@ import { PolicyFollower } from './policy-follower.js';
 export interface GuardedLinksOptions {
   readonly clusterId: string;
   readonly checkpointFile: string;
+  readonly isInOwnSite: (address: string) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly reportDamage: ReportDamage;
@@ -42,7 +43,7 @@ export class GuardedLinks implements PodInterfaces {
 
   /** Must be called before the first pod starts. */
   follow(feeds: Pick<FeedSubscriptions, 'subscribe' | 'onAnswered' | 'areUnsupported'>): void {
-    const { clusterId, clock, logger } = this.options;
+    const { clusterId, isInOwnSite, clock, logger } = this.options;
     const openRules = async () => {
       const { NftPolicyRules } = await import('./nft-policy-rules.js');
       return new NftPolicyRules(policyTableOf(clusterId), clock, logger);
@@ -50,6 +51,7 @@ export class GuardedLinks implements PodInterfaces {
     const policies = new PolicyFollower({
       feed: feeds.subscribe(policyFeed),
       checkpoint: this.checkpoint,
+      isInOwnSite,
       save: (checkpoint) => this.file.save(checkpoint),
       openRules,
       clock,

@@ -51,19 +51,20 @@ export class PolicyCheckpointFile {
 
 /**
  * The checkpoint's items for the addresses that pods have now. Peers are listed by address. A local peer counts only
- * while its pod has a sandbox, and follows that pod's address. Peers on other nodes stay, as they do on a node that is
- * cut off without a restart: their pods keep their addresses across reboots.
+ * while its pod has a sandbox, and follows that pod's address. A peer on another node cannot be verified, and is dropped
+ * unless `keepsRemotePeer` accepts its address.
  */
 export function restoreItems(
   checkpoint: PolicyCheckpoint,
   held: readonly HeldAddress[],
+  keepsRemotePeer: (address: string) => boolean,
 ): ReadonlyMap<string, PolicyItem> {
   const formerOwners = new Map(checkpoint.held.map(({ address, uid }) => [address, uid]));
   const byPod = Map.groupBy(held, ({ uid }) => uid);
   const local = new Set(held.map(({ address }) => address));
   const translate = (address: string): readonly string[] => {
     const uid = formerOwners.get(address);
-    if (uid === undefined) return local.has(address) ? [] : [address];
+    if (uid === undefined) return !local.has(address) && keepsRemotePeer(address) ? [address] : [];
     return (byPod.get(uid) ?? []).map((now) => now.address).filter((now) => digitOf(now) === digitOf(address));
   };
   return new Map(

@@ -22,6 +22,8 @@ const NOT_RECEIVED = 'the node has not received them; check its connection to th
 export interface PolicyFollowerDependencies {
   readonly feed: SubscribedFeed<PolicyItem>;
   readonly checkpoint: LoadedCheckpoint;
+  /** Whether a pod address belongs to a node of this node's site. */
+  readonly isInOwnSite: (address: string) => boolean;
   /** Never rejects. */
   readonly save: (checkpoint: PolicyCheckpoint) => Promise<void>;
   readonly openRules: () => Promise<PolicyRules>;
@@ -50,7 +52,7 @@ export class PolicyFollower {
   #failure = '';
 
   constructor(private readonly deps: PolicyFollowerDependencies) {
-    this.#source = new PolicySource(deps.feed, deps.checkpoint);
+    this.#source = new PolicySource(deps.feed, deps.checkpoint, deps.isInOwnSite);
     deps.feed.onChange((keys) => this.#wake(keys));
     this.#overdue = deps.clock.after(CONTROL_PLANE_WAIT_MS, () => {
       this.#source.isOverdue = true;

@@ -27,6 +27,7 @@ export class PolicySource {
   constructor(
     private readonly feed: SubscribedFeed<PolicyItem>,
     private readonly checkpoint: LoadedCheckpoint,
+    private readonly isInOwnSite: (address: string) => boolean,
   ) {
     const { items = [], held = [] } = typeof checkpoint === 'object' ? checkpoint : {};
     this.#saved = new Map(items);
@@ -43,7 +44,8 @@ export class PolicySource {
     if (this.isLive) return this.feed.items;
     if (checkpoint === 'damaged') return hadRules ? undefined : ISOLATE_ALL;
     if (checkpoint === 'missing' || !this.#saved.has(ANY_POLICY) || (hadRules && !this.isOverdue)) return undefined;
-    return restoreItems(checkpoint, held);
+    // Remote peers stay if the kernel was admitting them anyway, or if they are in a site that must work offline.
+    return restoreItems(checkpoint, held, (address) => hadRules === true || this.isInOwnSite(address));
   }
 
   /** `open`: the pod needs no rules. `listed`: it may start once its rules are loaded. `unknown`: it must wait. */

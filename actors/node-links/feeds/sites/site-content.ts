@@ -66,7 +66,7 @@ export function computeSiteContent(query: TableQuery, site: string, inUse: Itera
       [serviceFeed.name, new Map(Array.from(services, ([key, item]) => [key, withOwnNodeIPs(item, addresses)]))],
       [endpointSliceFeed.name, selectSlices(query, site, services.keys(), shared)],
       [namespaceFeed.name, query.pick(namespaceFeed, new Set(Array.from(services.keys(), namespaceOf)))],
-      [podRangesFeed.name, columnOf([...nodes, ...others], 'range')],
+      [podRangesFeed.name, columnOf([...Array.from(nodes, markAsOwn), ...others], 'range')],
       [zoneFeed.name, columnOf([...nodes], 'zone')],
       [ingressProxyNodeFeed.name, columnOf([...nodes], 'isProxy')],
       [ingressFeed.name, ingresses.items],
@@ -102,6 +102,11 @@ function withOwnNodeIPs(item: ServiceItem, addresses: ReadonlySet<string>): Serv
   const nodeIPs = all.filter((address) => addresses.has(address));
   return nodeIPs.length > 0 ? { ...rest, nodeIPs } : rest;
 }
+
+const markAsOwn = ([name, row]: readonly [string, NodeRow]): readonly [string, NodeRow] => [
+  name,
+  { ...row, range: row.range && { ...row.range, isInOwnSite: true } },
+];
 
 const columnOf = (nodes: readonly (readonly [string, NodeRow])[], column: keyof NodeRow) =>
   new Map(nodes.flatMap(([name, row]) => (row[column] === undefined ? [] : [[name, row[column]] as const])));

@@ -5,7 +5,7 @@ import { policyFeed, readMember } from '../../../../networking/policies/policy-f
 import { ingressFeed } from '../../../../schemas/messages/ingress-feeds.js';
 import { ingressProxyNodeFeed } from '../../../../schemas/messages/ingress-proxy-node-feed.js';
 import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
-import { peersAmong, podRangesFeed } from '../../../../schemas/messages/pod-ranges-feed.js';
+import { isInOwnSite, peersAmong, podRangesFeed } from '../../../../schemas/messages/pod-ranges-feed.js';
 import { SHARED_LABEL, SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { namespaces } from '../../../harness/stage.js';
 import { REPAIR_MS, type SiteFeedStage, startSiteFeedStage } from './site-feed-stage.js';
@@ -167,6 +167,9 @@ test('sites keep paths only to their own nodes and to those with endpoints of sh
   await stage.settle();
   t.deepEqual([...stage.copy('a1', podRangesFeed).keys()], ['ma', 'm1']);
   t.deepEqual([peersOf('m1'), peersOf('m2')], [3, 1]);
+  const trustedBy = (node: string) =>
+    [0, 1, 2, 3].filter((i) => isInOwnSite(stage.copy(node, podRangesFeed).values(), `10.${i}.0.5`));
+  t.deepEqual([trustedBy('a1'), trustedBy('hub')], [[2], []]);
   t.deepEqual([...stage.copy('a1', ingressProxyNodeFeed).keys()], ['ma']);
   t.deepEqual([...stage.copy('hub', ingressProxyNodeFeed).keys()], ['m1', 'm2']);
 });

@@ -63,5 +63,6 @@ test('a restored peer follows its pod to a new IP, and never matches a pod that 
     { uid: 'friend', address: 'fd00::4' },
   ];
   const local = ['on', 'pods_a 10.0.0.4', 'pods_a fd00::4', 'ends_b 10.0.0.4 TCP 80'];
-  t.deepEqual([...restoreItems(checkpoint, held).keys()], [...local, 'pods_a 10.0.1.9']);
+  t.deepEqual([...restoreItems(checkpoint, held, () => false).keys()], local);
+  t.deepEqual([...restoreItems(checkpoint, held, () => true).keys()], [...local, 'pods_a 10.0.1.9']);
 });

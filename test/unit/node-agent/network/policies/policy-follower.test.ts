@@ -43,7 +43,16 @@ function startFollower({ checkpoint = 'missing', hasRules = false, isAdopting = 
   const openRules = async () => rules;
   const saved: PolicyCheckpoint[] = [];
   const save = async (next: PolicyCheckpoint) => void saved.push(next);
-  const follower = new PolicyFollower({ feed: heard, checkpoint, save, clock, logger: silentLogger, openRules });
+  const isInOwnSite = (address: string) => address.startsWith('10.0.1.');
+  const follower = new PolicyFollower({
+    feed: heard,
+    checkpoint,
+    isInOwnSite,
+    save,
+    clock,
+    logger: silentLogger,
+    openRules,
+  });
   if (!isAdopting) follower.start();
   let position = 0;
   return {
@@ -221,4 +230,17 @@ test('a pod that still runs after its deletion stays isolated in the directions 
   snapshot(any);
   await settle();
   t.deepEqual(fallbacks(), [{ in: [] }, {}]);
+});
+
+test("after an offline reboot, only remote peers in the node's own site stay allowed", async (t) => {
+  const peers = ['pods_a 10.0.1.9', 'pods_a 10.0.2.9', 'pods_a 10.0.3.9'].map((key) => [key, true] as const);
+  const loadedAfter = async (hasRules: boolean) => {
+    const { clock, told } = startFollower({ checkpoint: { items: [any, ...peers], held: [] }, hasRules });
+    await settle();
+    await clock.advance(3_000);
+    await settle();
+    return told()[0];
+  };
+  t.is(await loadedAfter(false), 'load 2 for ');
+  t.is(await loadedAfter(true), 'load 4 for ', 'an agent restart removes no peer that the kernel admits');
 });
