@@ -5,10 +5,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
+import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { admitMachine, JoinConflictError, JoinRejectedError } from './admit-machine.js';
 import { FactsFeed } from './facts-feed.js';
 import { JoinListener } from './join-listener.js';
+import { hasMachineProof } from './machine-proof.js';
 import { PublicListener } from './public-listener.js';
 import { UpdateFeed } from './update-feed.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
@@ -89,8 +91,11 @@ export class JoinServer {
         if (!isPublic) await this.#feed.waitForChange(request, response);
         return void respond(200, this.#facts());
       }
-      if (method === 'GET' && url?.startsWith('/updates/'))
-        return this.#updates.serve(url.slice('/updates/'.length), response);
+      if (method === 'GET' && url?.startsWith('/updates/')) {
+        const machine = this.#authenticate(request, url.slice('/updates/'.length));
+        if (machine) return this.#updates.serve(machine.name, response);
+        return void respond(403, { message: 'the machine is not in the cluster, or has another key' });
+      }
       const { directory, settings } = this.deps;
       if (!isPublic && url?.startsWith('/settings'))
         return void respond(...(await handleSettingsRequest(request, directory, settings)));
@@ -111,6 +116,12 @@ export class JoinServer {
         message: `the control plane is temporarily unable to add machines (${message}): try again shortly`,
       });
     }
+  }
+
+  /** Returns the machine's record if the request proves that it comes from that machine. */
+  #authenticate(request: IncomingMessage, name: string): MachineRecord | undefined {
+    const machine = this.deps.directory.readMachines().find((candidate) => candidate.name === name);
+    return machine && hasMachineProof(request, machine) ? machine : undefined;
   }
 
   #facts(): FleetFacts {

@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
+import type { TLSSocket } from 'node:tls';
 import { dialTls } from '../../bus/nats/dial-tls.js';
 import { endpointOf, type ProxyVariables } from '../../bus/nats/https-proxy.js';
 
@@ -16,6 +17,8 @@ export interface RequestOptions {
   readonly trust: { readonly ca: string } | { readonly keyOf: string } | 'none';
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
+  /** Returns the Authorization header, once the server has been verified. */
+  readonly authorize?: (socket: TLSSocket) => string;
   readonly body?: string | undefined;
   readonly proxy?: ProxyVariables | undefined;
   readonly tcpTimeoutMs?: number;
@@ -30,14 +33,15 @@ export const untrustedServerError = (address: string): Error =>
 
 /** `address` is `HOST:PORT`. Resolves with the response's headers, and rejects with one line. */
 export async function openRequest(address: string, path: string, options: RequestOptions): Promise<IncomingMessage> {
-  const { trust, method = 'GET', headers, body, signal } = options;
+  const { trust, method = 'GET', headers, authorize, body, signal } = options;
   const tls = trust !== 'none' && 'ca' in trust ? trust : { rejectUnauthorized: false };
   const key = trust !== 'none' && 'keyOf' in trust ? new X509Certificate(trust.keyOf).publicKey : undefined;
   const socket = await dialTls(endpointOf(new URL(`https://${address}`)), { ...options, tls });
   try {
     if (key && socket.getPeerX509Certificate()?.verify(key) !== true) throw untrustedServerError(address);
     const createConnection = () => socket;
-    const sent = request({ method, path, headers: { ...headers, host: address }, signal, createConnection });
+    const all = { ...headers, host: address, ...(authorize && { authorization: authorize(socket) }) };
+    const sent = request({ method, path, headers: all, signal, createConnection });
     sent.on('error', () => {}).end(body); // Once there is a response, its reader sees the error.
     return (await once(sent, 'response'))[0];
   } catch (error) {

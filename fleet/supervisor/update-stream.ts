@@ -8,6 +8,7 @@ import type { Random } from '../../runtime/process/random.js';
 import { BackOff, withJitter } from '../../schemas/back-off.js';
 import { type FleetSettings, isFleetSettings, SETTINGS_BYTES_MAX } from '../../schemas/fleet/settings.js';
 import type { WorkerUpdate } from '../join/join-messages.js';
+import { createMachineProof } from '../join/machine-proof.js';
 import { openRequest, SLOW_LINK_TIMEOUT_MS } from '../state/open-request.js';
 import { KEEP_ALIVE_MS } from '../join/update-feed.js';
 import { hashCaKey } from '../state/fleet-ca.js';
@@ -63,7 +64,10 @@ async function readStream(address: string, deps: UpdateStreamDependencies, stop:
   const endMs = clock.monotonic() + withJitter(STREAM_MAX_MS, deps.random);
   try {
     const options = { trust: { keyOf: directory.secret('ca') }, proxy: directory.readProxy(), signal: own.signal };
-    const response = await openRequest(address, `/updates/${directory.read().machine}`, options);
+    const response = await openRequest(address, `/updates/${directory.read().machine}`, {
+      ...options,
+      authorize: (socket) => createMachineProof(directory, socket),
+    });
     if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}`);
     let rest = '';
     for await (const chunk of response.setEncoding('utf8')) {

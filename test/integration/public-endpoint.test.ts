@@ -10,10 +10,12 @@ import test, { type ExecutionContext } from 'ava';
 import { type ConnectOptions, connectNats } from '../../bus/nats/connect.js';
 import { fetchFleetFacts } from '../../fleet/join/join-client.js';
 import { JoinServer } from '../../fleet/join/join-server.js';
+import { createMachineProof } from '../../fleet/join/machine-proof.js';
 import { KEEP_ALIVE_MS } from '../../fleet/join/update-feed.js';
 import { ensureFleetCertificates } from '../../fleet/state/fleet-ca.js';
 import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
-import { openRequest } from '../../fleet/state/open-request.js';
+import { openRequest, type RequestOptions } from '../../fleet/state/open-request.js';
+import { ensureProcessKeys } from '../../fleet/state/own-keys.js';
 import { followUpdates } from '../../fleet/supervisor/update-stream.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
@@ -51,7 +53,8 @@ async function startHub(t: ExecutionContext) {
     ports: { redis: 1, nats, natsRoutes: 3, api: 4, join, keeper: 6 },
   };
   directory.write(fleet);
-  directory.writeMachines([{ name: 'w1', since: '', keys: {} }]);
+  const worker = createDirectory(t);
+  directory.writeMachines([{ name: 'w1', since: '', ...ensureProcessKeys(worker.directory, false, 'docker') }]);
   ensureFleetCertificates(directory, fleet, { clock: new SystemClock(), random });
   const unused = () => t.fail('not used by these tests');
   const server = new JoinServer({
@@ -67,7 +70,7 @@ async function startHub(t: ExecutionContext) {
   await server.start();
   t.teardown(() => server.stop());
   const tls = `tls { cert_file: "${directory.path('certificate')}", key_file: "${directory.path('key')}", timeout: 30 }`;
-  return { directory, clock, server, fleet, port, tls, ca: directory.secret('ca') };
+  return { directory, worker, clock, server, fleet, port, tls, ca: directory.secret('ca') };
 }
 
 async function startNats(t: ExecutionContext, config: string, port?: number): Promise<void> {
@@ -164,19 +167,45 @@ realTest("a wss:// URL also works with NATS's own WebSocket listener", async (t)
 test('the public endpoint serves the facts, but neither the settings endpoint nor unknown machines', async (t) => {
   const { ca, port } = await startHub(t);
   t.like(await fetchFleetFacts(`127.0.0.1:${port}`, ca, { timeoutMs: deadlineFor() }), { hasTunnel: true });
-  for (const url of ['/settings', '/updates/stranger']) {
+  for (const [url, code] of Object.entries({ '/settings': 404, '/updates/stranger': 403 })) {
     const response = await openRequest(`127.0.0.1:${port}`, url, {
       trust: { ca },
       signal: AbortSignal.timeout(deadlineFor()),
     });
-    t.is(response.resume().statusCode, 404);
+    t.is(response.resume().statusCode, code);
   }
+});
+
+test('only the machine itself can open its update stream, so no other client can displace it', async (t) => {
+  const { ca, port, worker, clock } = await startHub(t);
+  const open = (options: Partial<RequestOptions>) =>
+    openRequest(`127.0.0.1:${port}`, '/updates/w1', {
+      trust: { ca },
+      signal: AbortSignal.timeout(deadlineFor()),
+      ...options,
+    });
+  let proof = '';
+  const stream = await open({ authorize: (socket) => (proof = createMachineProof(worker, socket)) });
+  const chunks = stream.setEncoding('utf8')[Symbol.asyncIterator]();
+  t.regex((await chunks.next()).value, /"settings"/);
+  const stranger = createDirectory(t);
+  ensureProcessKeys(stranger.directory, false, 'docker');
+  const attempts: Partial<RequestOptions>[] = [
+    {},
+    { authorize: () => proof },
+    { authorize: () => proof.slice(0, 20) },
+    { authorize: (socket) => createMachineProof(stranger, socket) },
+  ];
+  for (const attempt of attempts) t.is((await open(attempt)).resume().statusCode, 403);
+  await clock.advance(KEEP_ALIVE_MS);
+  t.is((await chunks.next()).value, '\n');
+  stream.destroy();
 });
 
 test('a worker receives settings and control-plane nodes over one connection, and replaces a silent one', async (t) => {
   const hub = await startHub(t);
   const proxy = await startProxy(t, hub.port);
-  const [directory, clock, stop] = [createDirectory(t), new ManualClock(), new AbortController()];
+  const [directory, clock, stop] = [hub.worker, new ManualClock(), new AbortController()];
   directory.write({ ...hub.fleet, machine: 'w1', tunnel: 'public' });
   directory.writeSecret('ca', hub.ca);
   directory.writeProxy(proxy.variables());
