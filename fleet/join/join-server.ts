@@ -12,6 +12,7 @@ import { FactsFeed } from './facts-feed.js';
 import { JoinListener } from './join-listener.js';
 import { hasMachineProof } from './machine-proof.js';
 import { PublicListener } from './public-listener.js';
+import { UnauthenticatedConnections } from './unauthenticated-connections.js';
 import { UpdateFeed } from './update-feed.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
@@ -42,16 +43,19 @@ export class JoinServer {
   readonly #public: PublicListener;
   readonly #feed: FactsFeed;
   readonly #updates: UpdateFeed;
+  readonly #unauthenticated: UnauthenticatedConnections;
 
   constructor(private readonly deps: JoinServerDependencies) {
     this.#feed = new FactsFeed(() => this.#facts(), deps.clock);
     this.#updates = new UpdateFeed(() => this.#workerUpdates(), deps.clock);
+    this.#unauthenticated = new UnauthenticatedConnections(deps.clock);
     const listenerOn = (port: number, isPublic: boolean) =>
       new JoinListener(
         port,
         deps.directory,
         (request, response) => void this.#handle(request, response, isPublic),
         deps.host,
+        isPublic ? this.#unauthenticated : undefined,
       );
     this.#listener = listenerOn(deps.fleet().ports.join, false);
     this.#public = new PublicListener((port) => listenerOn(port, true), deps);
@@ -121,7 +125,9 @@ export class JoinServer {
   /** Returns the machine's record if the request proves that it comes from that machine. */
   #authenticate(request: IncomingMessage, name: string): MachineRecord | undefined {
     const machine = this.deps.directory.readMachines().find((candidate) => candidate.name === name);
-    return machine && hasMachineProof(request, machine) ? machine : undefined;
+    if (!machine || !hasMachineProof(request, machine)) return undefined;
+    this.#unauthenticated.release(request.socket);
+    return machine;
   }
 
   #facts(): FleetFacts {

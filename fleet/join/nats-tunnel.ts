@@ -17,6 +17,8 @@ const upgrades = new WebSocketServer({ noServer: true, clientTracking: false, ma
 export interface LocalNats {
   readonly port: number;
   readonly ca: string;
+  /** Called when NATS has accepted the client's credentials. */
+  readonly onAuthenticated: () => void;
 }
 
 /** Takes over the socket. NATS closes a connection that does not authenticate in time, which also ends the tunnel. */
@@ -24,7 +26,7 @@ export function tunnelToNats(request: IncomingMessage, socket: Duplex, head: Buf
   upgrades.handleUpgrade(request, socket, head, (webSocket) => forward(webSocket, socket, nats));
 }
 
-function forward(webSocket: WebSocket, socket: Duplex, { port, ca }: LocalNats): void {
+function forward(webSocket: WebSocket, socket: Duplex, { port, ca, onAuthenticated }: LocalNats): void {
   const client = createWebSocketStream(webSocket);
   const plain = connect({ host: '127.0.0.1', port, noDelay: true, timeout: GREETING_TIMEOUT_MS });
   let server: Socket = plain;
@@ -45,5 +47,11 @@ function forward(webSocket: WebSocket, socket: Duplex, { port, ca }: LocalNats):
     server.on('close', () => client.end());
     client.write(Buffer.concat(greeting));
     client.pipe(server).pipe(client);
+    // A client sends PING with its credentials, and NATS answers only if it accepts them.
+    server.on('data', function awaitPong(reply: Buffer) {
+      if (!/^PONG\r\n/m.test(reply.toString('latin1'))) return;
+      server.off('data', awaitPong);
+      onAuthenticated();
+    });
   });
 }

@@ -6,11 +6,13 @@ import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
+import { connect as connectTls } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
 import { type ConnectOptions, connectNats } from '../../bus/nats/connect.js';
 import { fetchFleetFacts } from '../../fleet/join/join-client.js';
 import { JoinServer } from '../../fleet/join/join-server.js';
 import { createMachineProof } from '../../fleet/join/machine-proof.js';
+import { UNAUTHENTICATED_MS } from '../../fleet/join/unauthenticated-connections.js';
 import { KEEP_ALIVE_MS } from '../../fleet/join/update-feed.js';
 import { ensureFleetCertificates } from '../../fleet/state/fleet-ca.js';
 import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
@@ -162,6 +164,20 @@ realTest("a wss:// URL also works with NATS's own WebSocket listener", async (t)
   const [{ tls, ca }, port] = [await startHub(t), await freePort()];
   await startNats(t, `${users}\nwebsocket { listen: "127.0.0.1:${port}", ${tls} }`);
   await t.notThrowsAsync((await connectAs(t, `wss://127.0.0.1:${port}`, { tls: { ca } })).flush());
+});
+
+realTest('the public endpoint closes a connection that has not authenticated in time, but not a tunnel', async (t) => {
+  const { tls, ca, fleet, port, clock } = await startHub(t);
+  await startNats(t, `${tls}\n${users}`, fleet.ports.nats);
+  const nats = await connectAs(t, `wss://127.0.0.1:${port}`, { tls: { ca } });
+  const idle = connectTls({ host: '127.0.0.1', port, ca }).on('error', () => {});
+  const closed = new Promise((resolve) => idle.resume().once('close', resolve));
+  await once(idle, 'secureConnect');
+  const clientId = nats.info!.client_id;
+  await clock.advance(UNAUTHENTICATED_MS);
+  await closed;
+  await nats.flush();
+  t.is(nats.info!.client_id, clientId);
 });
 
 test('the public endpoint serves the facts, but neither the settings endpoint nor unknown machines', async (t) => {
