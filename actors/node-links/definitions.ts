@@ -34,23 +34,28 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
   const { caches, heartbeats, tokens, serviceRange = DEFAULT_SERVICE_RANGE } = dependencies;
   let shared: SharedFeeds | undefined;
   const pods = new PodsByNode(caches);
+  const sites = dependencies.sites ?? new NodeSites(caches);
   const feedsOf = ({ bus, clock }: ActorContext) =>
-    (shared ??= new SharedFeeds(nodeFeeds, { caches, pods, bus, clock }));
+    (shared ??= new SharedFeeds(nodeFeeds, { caches, pods, sites, bus, clock }));
   let policies: PolicyFeeds | undefined;
   const views = new LiveViews(caches);
-  const policiesOf = ({ bus, clock, random }: ActorContext, { sites }: SharedFeeds) =>
-    (policies ??= new PolicyFeeds({ views, sites, bus, clock, random }));
+  const policiesOf = ({ bus, clock, random }: ActorContext, { siteFeeds }: SharedFeeds) =>
+    (policies ??= new PolicyFeeds({ views, siteFeeds, bus, clock, random }));
   let admission: RegistrationAdmission | undefined;
   const admissionOf = ({ clock }: ActorContext) => (admission ??= new RegistrationAdmission(clock));
   const feedPartsOf = (context: ActorContext) => {
     const feeds = feedsOf(context);
-    return { feeds, policies: policiesOf(context, feeds), proxySecrets: new IngressProxySecrets(views, feeds.sites) };
+    return {
+      feeds,
+      policies: policiesOf(context, feeds),
+      proxySecrets: new IngressProxySecrets(views, sites, feeds.siteFeeds),
+    };
   };
   const parts = {
     caches,
     heartbeats,
     serviceRange,
-    sites: dependencies.sites ?? new NodeSites(caches),
+    sites,
     pods,
     hasMachineRecords: dependencies.hasMachineRecords ?? false,
     configs: new ConfigWatch(caches),

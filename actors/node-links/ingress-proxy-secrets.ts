@@ -17,6 +17,7 @@ import { ingressProxyNodeFeed, isIngressProxyNode } from '../../schemas/messages
 import type { ConfigMap, ObjectKey, Secret } from '../../schemas/meta/object.js';
 import type { NodeFeed } from '../../schemas/messages/node-link-feeds.js';
 import type { LazySiteFeeds } from './feeds/sites/lazy-site-feeds.js';
+import type { NodeSites } from './sites/node-sites.js';
 
 const namedSecrets: ViewSpec<readonly ObjectKey[]> = {
   type: ingressFeed.type,
@@ -45,7 +46,8 @@ const caBundlesOfGateways = [namedIn(gatewayFeed, gatewayCaConfigMaps), namedIn(
 export class IngressProxySecrets {
   constructor(
     private readonly views: Views,
-    private readonly sites: LazySiteFeeds,
+    private readonly sites: NodeSites,
+    private readonly siteFeeds: LazySiteFeeds,
   ) {}
 
   /** Whether the node may read the Secret. If some nodes are labelled as proxy nodes, all others may read none. */
@@ -61,14 +63,14 @@ export class IngressProxySecrets {
 
   /** Whether the node serves routes and is in no site. */
   async #isOutsideProxy(node: string): Promise<boolean> {
-    if (!(await this.sites.isRegistered(node))) return false;
+    if (!(await this.siteFeeds.loadFor(node))) return false;
     const labelled = [...(await this.views.of<true>(ingressProxyNodeFeed)).all()];
     const outside = new Map(labelled.filter(([name]) => this.sites.isOutside(name)));
     return this.sites.isOutside(node) && isIngressProxyNode(outside, node);
   }
 
   #isInSite(node: string, kind: 'secrets' | 'caBundles', key: ObjectKey): boolean {
-    const view = this.sites.viewOf(node);
+    const view = this.siteFeeds.viewOf(node);
     return view !== undefined && view.isProxyNode(node) && view.content[kind].has(key);
   }
 

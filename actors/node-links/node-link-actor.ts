@@ -82,8 +82,9 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   }
 
   async start(): Promise<void> {
+    const machineSite = await this.#site.readMachineSite();
     await this.#pods.start();
-    this.#site.start();
+    this.#site.start(machineSite);
     this.#subscription = this.self.bus.serve(nodeUpSubject(this.self.name), async (ask) => {
       const method = parseUpMethod(ask.method);
       if (!method) throw new BadRequestError(`a node agent may not call ${ask.method}`);

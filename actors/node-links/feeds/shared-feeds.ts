@@ -8,6 +8,7 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
 import type { PodsByNode } from '../pods-by-node.js';
+import type { NodeSites } from '../sites/node-sites.js';
 import { FeedContent } from './feed-content.js';
 import { FeedDelivery } from './feed-delivery.js';
 import { LazySiteFeeds } from './sites/lazy-site-feeds.js';
@@ -15,12 +16,13 @@ import { LazySiteFeeds } from './sites/lazy-site-feeds.js';
 export interface SharedFeedsDependencies {
   readonly caches: ResourceCaches;
   readonly pods: PodsByNode;
+  readonly sites: NodeSites;
   readonly bus: Bus;
   readonly clock: Clock;
 }
 
 export class SharedFeeds {
-  readonly sites: LazySiteFeeds;
+  readonly siteFeeds: LazySiteFeeds;
   readonly #feeds: ReadonlyMap<string, FeedDelivery<FeedContent>>;
 
   constructor(
@@ -30,7 +32,8 @@ export class SharedFeeds {
     const { caches, bus, clock } = deps;
     const contents = declared.map((feed) => new FeedContent(feed, caches, clock));
     this.#feeds = new Map(contents.map((content) => [content.name, new FeedDelivery(content, bus, clock, true)]));
-    this.sites = new LazySiteFeeds({ ...deps, contents }, (node) => this.#stopDirect(node));
+    this.siteFeeds = new LazySiteFeeds({ ...deps, contents });
+    deps.sites.onMove((node) => this.#stopDirect(node));
   }
 
   /**
@@ -39,7 +42,7 @@ export class SharedFeeds {
    */
   async publish(): Promise<() => void> {
     const contents = [...this.#feeds.values()].map(({ state }) => state);
-    await this.sites.load();
+    await this.siteFeeds.load();
     await Promise.all(contents.map((content) => content.load()));
     const unsubscribers = contents.map((content) =>
       content.onDifference((difference) => this.deps.bus.publish(nodesSubject(content.name), difference)),
@@ -61,12 +64,12 @@ export class SharedFeeds {
   ): Promise<string[]> {
     const followed: string[] = [];
     // Without a Node, the agent's site is unknown, and so is what it may read.
-    if (!(await this.sites.isRegistered(node).catch(() => false))) return followed;
+    if (!(await this.siteFeeds.loadFor(node).catch(() => false))) return followed;
     for (const [name, position] of Object.entries(positions)) {
       const broadcast = this.#feeds.get(name);
       if (!broadcast) continue;
       try {
-        if (this.sites.isOutside(node)) await broadcast.state.load();
+        if (this.deps.sites.isOutside(node)) await broadcast.state.load();
       } catch {
         continue;
       }
@@ -86,12 +89,12 @@ export class SharedFeeds {
   /** Called when the node's link stops in this process. */
   forget(node: string): void {
     this.#stopDirect(node);
-    this.sites.forget(node);
+    this.siteFeeds.forget(node);
   }
 
   /** Returns the view of a feed that the node receives, or undefined while that is not known. */
   #deliveryOf(node: string, name: string): FeedDelivery | undefined {
-    return this.sites.isOutside(node) ? this.#feeds.get(name) : this.sites.viewOf(node)?.delivery(name);
+    return this.deps.sites.isOutside(node) ? this.#feeds.get(name) : this.siteFeeds.viewOf(node)?.delivery(name);
   }
 
   #stopDirect(node: string): void {

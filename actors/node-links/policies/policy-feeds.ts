@@ -19,7 +19,7 @@ const countSpec: ViewSpec<true> = { type: 'networkpolicies.networking.k8s.io', p
 
 export interface PolicyFeedsDependencies {
   readonly views: Views;
-  readonly sites: LazySiteFeeds;
+  readonly siteFeeds: LazySiteFeeds;
   readonly bus: Bus;
   readonly clock: Clock;
   readonly random: Random;
@@ -33,7 +33,7 @@ export class PolicyFeeds {
   #working: Promise<void> | undefined;
 
   constructor(private readonly deps: PolicyFeedsDependencies) {
-    deps.sites.onPeersChange(() => this.#cluster && this.#wake());
+    deps.siteFeeds.onPeersChange(() => this.#cluster && this.#wake());
   }
 
   /** Handles the position that a node reported in its heartbeat. Rejects while the store is unavailable. */
@@ -98,14 +98,14 @@ export class PolicyFeeds {
     // Reading all pods of a large cluster takes longer than starting a pod that was created with the policy.
     if (!this.#cluster) for (const feed of this.#nodes.values()) feed.announce();
     this.#cluster ??= await (await import('./cluster-policies.js')).ClusterPolicies.open(this.deps.views, this.#wake);
-    await this.deps.sites.load();
+    await this.deps.siteFeeds.load();
     this.#publish(this.#cluster);
   }
 
   #publish(cluster: ClusterPolicies): void {
     const used = new Set<SetMembers>();
     for (const [node, feed] of this.#nodes) {
-      const peers = this.deps.sites.peersOf(node);
+      const peers = this.deps.siteFeeds.peersOf(node);
       const rules = cluster.rulesOf(node, !feed.hasSentSnapshot || peers !== feed.peers);
       feed.peers = peers;
       const sets: NodeSets | undefined =

@@ -1,103 +1,115 @@
-/** Looks up the site settings of nodes in one process. Sites are loaded only once a node has the site label. */
-import type { ChangeEvent } from '../../../runtime/views/change.js';
+/** Knows each node's site and its settings in one process. Sites are loaded only once a node is in one. */
 import type { ResourceCache, ResourceCaches } from '../../../runtime/views/resource-cache.js';
-import { customResourceDefinition } from '../../../schemas/custom/custom-resource-definition.js';
 import { SITE_LABEL, SITE_TYPE, type Site, type SiteSettings, siteSettings } from '../../../schemas/sites/site.js';
+import { type ChangedEntries, followType, loadOnce } from '../feeds/follow-type.js';
 
-/** Called with the name of a node whose site or settings have changed. */
 type Listener = (node: string) => void;
 
 export class NodeSites {
-  /** The site of each node that has one. */
-  readonly #siteByNode = new Map<string, string>();
+  /** The site label of each node that has one. */
+  readonly #labels = new Map<string, string>();
+  /** The sites in the machine records of the nodes whose links are in this process. */
+  readonly #pinned = new Map<string, string>();
   /** The settings of each existing Site. */
   readonly #settings = new Map<string, SiteSettings>();
-  readonly #listeners = new Set<Listener>();
-  #nodes: Promise<ResourceCache> | undefined;
-  #definitions: Promise<ResourceCache> | undefined;
-  #sites: ResourceCache | undefined;
+  readonly #changeListeners = new Set<Listener>();
+  readonly #moveListeners = new Set<Listener>();
+  #nodes: ResourceCache | undefined;
+  #hasSites = false;
 
   constructor(private readonly caches: ResourceCaches) {}
 
-  /** Loads what `get` needs. Idempotent. Rejects while the store is unavailable; the next call retries. */
+  /** Call before the synchronous lookups. Idempotent. Rejects while the store is unavailable; the next call retries. */
   async load(): Promise<void> {
-    await (this.#nodes ??= this.#followNodes());
-    if (this.#siteByNode.size > 0) await this.#loadSites();
+    await this.#followNodes();
+    if (this.#hasSites) await this.#loadSites();
   }
 
-  /**
-   * Returns the settings of the node's site, or undefined if it has none. A Site that does not exist has the defaults.
-   * Call after `load()`.
-   */
+  /** Whether any node is or has been in a site. */
+  get hasSites(): boolean {
+    return this.#hasSites;
+  }
+
+  /** Returns whether the Node exists, also if it was created just now. Throws ServiceUnavailableError. */
+  async isRegistered(node: string): Promise<boolean> {
+    const nodes = await this.#followNodes();
+    if (!nodes.get(node)) await nodes.fresh();
+    return nodes.get(node) !== undefined;
+  }
+
+  /** Whether the Node exists and is in no site. */
+  isOutside(node: string): boolean {
+    return this.#nodes?.get(node) !== undefined && this.siteOf(node) === undefined;
+  }
+
+  /** Returns the name of the node's site, or undefined if it has none or the Node does not exist. */
+  siteOf(node: string): string | undefined {
+    const entry = this.#nodes?.get(node);
+    return entry && (this.#pinned.get(node) ?? (entry.labels?.[SITE_LABEL] || undefined));
+  }
+
+  /** Returns the settings of the node's site, or undefined if it has none. A missing Site has the defaults. */
   get(node: string): SiteSettings | undefined {
-    const name = this.#siteByNode.get(node);
+    const name = this.siteOf(node);
     return name === undefined ? undefined : (this.#settings.get(name) ?? siteSettings(name));
   }
 
   /** Like `get`, but reflects everything that was committed before the call. Throws ServiceUnavailableError. */
   async fresh(node: string): Promise<SiteSettings | undefined> {
-    await (await (this.#nodes ??= this.#followNodes())).fresh();
-    if (!this.#siteByNode.has(node)) return undefined;
-    await this.#loadSites();
-    if (this.#sites === this.caches.loaded(SITE_TYPE)) await this.#sites?.fresh();
+    await (await this.#followNodes()).fresh();
+    if (this.siteOf(node) === undefined) return undefined;
+    await (await this.#loadSites())?.fresh();
     return this.get(node);
   }
 
-  /** Returns a function that removes the listener. */
+  /** Keeps the node in `site` whatever its label. With undefined, the label applies again. */
+  pin(node: string, site: string | undefined): void {
+    const before = this.siteOf(node);
+    if (site === undefined) this.#pinned.delete(node);
+    else this.#pinned.set(node, site);
+    this.#hasSites ||= site !== undefined;
+    if (this.siteOf(node) !== before) notify(this.#moveListeners, node);
+  }
+
+  /** The listener is called when a node's site label or settings have changed. Returns a function that removes it. */
   onChange(listener: Listener): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    this.#changeListeners.add(listener);
+    return () => this.#changeListeners.delete(listener);
   }
 
-  async #followNodes(): Promise<ResourceCache> {
-    const nodes = await this.caches.of('nodes').catch((error: unknown) => {
-      this.#nodes = undefined;
-      throw error;
-    });
-    for (const { name, labels } of nodes.list())
-      if (labels?.[SITE_LABEL]) this.#siteByNode.set(name, labels[SITE_LABEL]);
-    nodes.subscribe((changes) => {
-      for (const change of changes) this.#nodeChanged(change);
-    });
-    return nodes;
+  /** The listener is called without delay when a node may have changed its site, or was deleted. */
+  onMove(listener: Listener): void {
+    this.#moveListeners.add(listener);
   }
 
-  #nodeChanged({ kind, key, entry }: ChangeEvent): void {
-    const site = (kind !== 'deleted' && entry?.labels?.[SITE_LABEL]) || undefined;
-    if (!entry || site === this.#siteByNode.get(key)) return;
-    if (site === undefined) this.#siteByNode.delete(key);
-    else this.#siteByNode.set(key, site);
-    const notify = () => this.#notify(key);
-    this.#loadSites().then(notify, notify);
+  readonly #followNodes = loadOnce(async () => {
+    const nodes = await this.caches.of('nodes');
+    await followType(this.caches, { type: 'nodes' }, (entries) => this.#nodesChanged(entries));
+    return (this.#nodes = nodes);
+  });
+
+  #nodesChanged(entries: ChangedEntries): void {
+    for (const [node, entry] of entries) {
+      const label = entry?.labels?.[SITE_LABEL] || undefined;
+      const isRelabeled = label !== this.#labels.get(node);
+      if (label === undefined) this.#labels.delete(node);
+      else this.#labels.set(node, label);
+      this.#hasSites ||= label !== undefined;
+      if (!this.#nodes) continue; // The initial list.
+      if (isRelabeled || !entry) notify(this.#moveListeners, node);
+      const changed = () => notify(this.#changeListeners, node);
+      if (isRelabeled) this.#loadSites().then(changed, changed);
+    }
   }
 
-  async #loadSites(): Promise<void> {
-    const definitions = await (this.#definitions ??= this.#followDefinitions());
-    if (definitions.get(SITE_TYPE)) await this.#followSites();
-  }
+  readonly #followSites = loadOnce(() =>
+    followType(this.caches, { type: SITE_TYPE, isCustom: true }, (entries) => {
+      for (const [name, entry] of entries) this.#siteChanged(name, entry?.object);
+    }),
+  );
 
-  async #followDefinitions(): Promise<ResourceCache> {
-    const definitions = await this.caches.of(customResourceDefinition.type).catch((error: unknown) => {
-      this.#definitions = undefined;
-      throw error;
-    });
-    definitions.subscribe((changes) => {
-      if (changes.some(({ key }) => key === SITE_TYPE)) void this.#followSites();
-    });
-    return definitions;
-  }
-
-  /** Retried on each change of the CRD and on each `load`, because the type is served only after it is created. */
-  async #followSites(): Promise<void> {
-    const sites = await this.caches.of(SITE_TYPE).catch(() => undefined);
-    if (!sites || sites === this.#sites) return;
-    this.#sites = sites;
-    const names = new Set([...this.#settings.keys(), ...sites.list().map(({ name }) => name)]);
-    for (const name of names) this.#siteChanged(name, sites.get(name)?.object);
-    sites.subscribe((changes) => {
-      for (const { kind, key, entry } of changes)
-        if (entry) this.#siteChanged(key, kind === 'deleted' ? undefined : entry.object);
-    });
+  async #loadSites(): Promise<ResourceCache | undefined> {
+    return (await this.#followSites()).cache();
   }
 
   #siteChanged(name: string, site: Site | undefined): void {
@@ -106,10 +118,10 @@ export class NodeSites {
     if (site) this.#settings.set(name, after);
     else this.#settings.delete(name);
     if (JSON.stringify(before) === JSON.stringify(after)) return;
-    for (const [node, its] of this.#siteByNode) if (its === name) this.#notify(node);
+    for (const [node, label] of this.#labels) if (label === name) notify(this.#changeListeners, node);
   }
+}
 
-  #notify(node: string): void {
-    for (const listener of this.#listeners) listener(node);
-  }
+function notify(listeners: ReadonlySet<Listener>, node: string): void {
+  for (const listener of listeners) listener(node);
 }

@@ -5,7 +5,7 @@ import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { Node } from '../../../schemas/meta/object.js';
 import { LEASE_SECONDS_ANNOTATION } from '../../../schemas/sites/pod-lease.js';
 import { type SiteUpdate, settingsDigest } from '../../../schemas/sites/site-update.js';
-import { SITE_LABEL } from '../../../schemas/sites/site.js';
+import { SITE_LABEL, siteOfNode } from '../../../schemas/sites/site.js';
 import { recordPodLease } from './grant-pod-lease.js';
 import { readMachineSite, withSite } from './node-membership.js';
 import type { NodeSites } from './node-sites.js';
@@ -25,20 +25,31 @@ export class SiteLink {
     private readonly deps: SiteLinkDependencies,
   ) {}
 
-  start(): void {
-    this.#unsubscribe = this.deps.sites.onChange((node) => {
-      // After a failure, the next heartbeat repairs the settings and the next registration the label.
+  /** Returns the site in the record of the node's machine, if there is one. Throws StatusError. */
+  async readMachineSite(): Promise<string | undefined> {
+    return this.deps.hasMachineRecords ? readMachineSite(this.self.client, this.self.name) : undefined;
+  }
+
+  /** Call before the agent is served, so that a wrong label never gives it anything from outside its machine's site. */
+  start(machineSite: string | undefined): void {
+    const { sites } = this.deps;
+    sites.pin(this.self.name, machineSite);
+    // After a failure, the next heartbeat repairs the settings and the next registration the label.
+    this.#unsubscribe = sites.onChange((node) => {
       if (node === this.self.name) this.#changed().catch(() => undefined);
     });
+    this.#restoreLabel(machineSite).catch(() => undefined);
   }
 
   stop(): void {
     this.#unsubscribe?.();
+    this.#unsubscribe = undefined;
+    this.deps.sites.pin(this.self.name, undefined);
   }
 
   /** Returns the Node to register in place of the one that the agent sent. */
   async labeled(registered: Node): Promise<Node> {
-    return withSite(registered, await this.#machineSite());
+    return withSite(registered, await this.#pinMachineSite());
   }
 
   /** Returns the reply to a registration. `digest` identifies the agent's settings, if it has any. */
@@ -62,20 +73,25 @@ export class SiteLink {
     return site || digest !== undefined ? { site: site ?? null } : {};
   }
 
-  /** The machine's credentials are for the site in its record, so a changed label is restored. */
   async #changed(): Promise<void> {
-    const { bus, client, name } = this.self;
-    const fixed = await this.#machineSite();
-    const node = await this.#node();
-    if (!node) return;
-    const site = this.deps.sites.get(name);
-    if (fixed === undefined || fixed === site?.name) return bus.publish(nodeDownSubject(name), { site: site ?? null });
-    const patch = { metadata: { labels: { [SITE_LABEL]: fixed } } };
-    await client.patch('nodes', name, { patchType: 'merge', patch, target: '' });
+    const { bus, name } = this.self;
+    await this.#restoreLabel(await this.#pinMachineSite());
+    if (await this.#node()) bus.publish(nodeDownSubject(name), { site: this.deps.sites.get(name) ?? null });
   }
 
-  async #machineSite(): Promise<string | undefined> {
-    return this.deps.hasMachineRecords ? readMachineSite(this.self.client, this.self.name) : undefined;
+  /** The machine's credentials are for the site in its record. */
+  async #restoreLabel(site: string | undefined): Promise<void> {
+    const node = site === undefined ? undefined : await this.#node();
+    if (!node || siteOfNode(node) === site) return;
+    const patch = { metadata: { labels: { [SITE_LABEL]: site } } };
+    await this.self.client.patch('nodes', this.self.name, { patchType: 'merge', patch, target: '' });
+  }
+
+  /** The record changes if the machine is removed and joins again. */
+  async #pinMachineSite(): Promise<string | undefined> {
+    const site = await this.readMachineSite();
+    if (this.#unsubscribe) this.deps.sites.pin(this.self.name, site);
+    return site;
   }
 
   async #node(): Promise<Node | undefined> {

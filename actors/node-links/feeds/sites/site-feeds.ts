@@ -29,7 +29,6 @@ export class SiteFeeds {
   ) {
     this.#outside = new OutsideView(index, deps.contents, () => this.#invalidate(this.#outside));
     index.onNodeMoved = (node) => {
-      this.forget(node);
       this.#outside.refresh(node);
       onPeersChange();
     };
@@ -60,7 +59,7 @@ export class SiteFeeds {
   }
 
   #attach(node: string): SiteView | undefined {
-    const site = this.index.node(node)?.site;
+    const site = this.deps.sites.siteOf(node);
     if (site === undefined) return undefined;
     const { bus, clock } = this.deps;
     const { tables } = this.index;

@@ -38,6 +38,14 @@ export interface LinkStageOptions {
   readonly care?: LoadHousekeeping;
   readonly plugins?: readonly AdmissionPlugin[];
   readonly tokens?: TokenIssuer;
+  /** The sites of the nodes whose machines have joined with a site's token. */
+  readonly machineSites?: Readonly<Record<string, string>> | undefined;
+}
+
+function machineSecret(name: string, site: string) {
+  const record = { name, site, since: '2026-01-01T00:00:00Z', keys: { agent: { bus: `U${'A'.repeat(55)}` } } };
+  const metadata = { namespace: 'kube-system', name: `machine.${name}` };
+  return { apiVersion: 'v1', kind: 'Secret', metadata, data: { record: btoa(JSON.stringify(record)) } };
 }
 
 export async function startLinkStage(options: LinkStageOptions = {}): Promise<LinkStage> {
@@ -50,7 +58,13 @@ export async function startLinkStage(options: LinkStageOptions = {}): Promise<Li
   ]);
   const heartbeats = new Heartbeats(clock);
   const tokens = options.tokens ?? { issue: async () => ({ token: 'signed', expiresAtMs: clock.now() + 3_600_000 }) };
-  await controlPlane.run(nodeLinkDefinitions({ caches: controlPlane.caches, heartbeats, tokens }), []);
+  const records = Object.entries(options.machineSites ?? {}).map(([name, site]) => machineSecret(name, site));
+  const hasMachineRecords = records.length > 0;
+  if (hasMachineRecords) await controlPlane.ensure([...namespaces('kube-system'), ...records]);
+  await controlPlane.run(
+    nodeLinkDefinitions({ caches: controlPlane.caches, heartbeats, tokens, hasMachineRecords }),
+    [],
+  );
   const { care } = options;
   const fleet = new SimulatedFleet({
     bus,

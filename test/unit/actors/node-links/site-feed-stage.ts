@@ -6,7 +6,7 @@ import type { FeedName } from '../../../../schemas/messages/node-link-feeds.js';
 import { endpointSliceFeed, serviceFeed } from '../../../../schemas/messages/service-feeds.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../../../schemas/sites/site.js';
-import { startLinkStage } from './link-stage.js';
+import { type LinkStageOptions, startLinkStage } from './link-stage.js';
 
 /** Longer than the heartbeat interval of a site and the repair that follows it. */
 export const REPAIR_MS = 130_000;
@@ -14,8 +14,11 @@ export const REPAIR_MS = 130_000;
 export type Labels = Record<string, string>;
 
 /** `sites` has the site of each node, or undefined for a node outside all sites. */
-export async function startSiteFeedStage(sites: Readonly<Record<string, string | undefined>>) {
-  const stage = await startLinkStage({ nodes: Object.keys(sites) });
+export async function startSiteFeedStage(
+  sites: Readonly<Record<string, string | undefined>>,
+  options: LinkStageOptions = {},
+) {
+  const stage = await startLinkStage({ ...options, nodes: Object.keys(sites) });
   const { bus, clock, controlPlane, fleet } = stage;
   const range = { metadata: { name: 'kubernetes' }, spec: { cidrs: ['10.96.0.0/12'] } };
   await controlPlane.ensure([{ apiVersion: 'networking.k8s.io/v1', kind: 'ServiceCIDR', ...range }]);

@@ -2,6 +2,8 @@
 import test from 'ava';
 import { nodeUpSubject } from '../../../../bus/subjects.js';
 import { policyFeed, readMember } from '../../../../networking/policies/policy-feed.js';
+import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
+import { BadRequestError } from '../../../../schemas/errors.js';
 import { ingressFeed } from '../../../../schemas/messages/ingress-feeds.js';
 import { ingressProxyNodeFeed } from '../../../../schemas/messages/ingress-proxy-node-feed.js';
 import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
@@ -142,6 +144,34 @@ test('an agent gets no cluster-wide content by claiming refused feeds, or by hav
   t.not(own.length, 0);
   t.false(own.some(({ text }) => text.includes('secret')));
 });
+
+for (const label of [undefined, 'b'])
+  test(`a node stays in its machine's site while its label is ${label ? 'wrong' : 'missing'}`, async (t) => {
+    let isRestorable = true;
+    const keepLabelWrong: AdmissionPlugin = {
+      name: 'KeepLabelWrong',
+      handles: ({ definition }) => definition.type === 'nodes',
+      check({ object }) {
+        if (!isRestorable && object?.metadata.labels?.[SITE_LABEL] === 'a') throw new BadRequestError('not now');
+      },
+    };
+    const stage = await startSiteFeedStage(
+      { a1: undefined, b1: 'b' },
+      { machineSites: { a1: 'a' }, plugins: [keepLabelWrong] },
+    );
+    await stage.createService('default/own', { [SITE_LABEL]: 'a' });
+    await stage.createService('default/secret', { [SITE_LABEL]: 'b' });
+    const labelOfNode = () => stage.node('a1')!.metadata.labels?.[SITE_LABEL];
+    isRestorable = false;
+    await stage.move('a1', label);
+    await stage.clock.advance(REPAIR_MS);
+    t.is(labelOfNode(), label);
+    t.deepEqual(stage.services('a1'), ['default/own']);
+    t.false(stage.takeSentTo('a1').some(({ text }) => text.includes('secret')));
+    isRestorable = true;
+    await stage.move('a1', 'c');
+    await stage.until(() => labelOfNode() === 'a');
+  });
 
 test('sites keep paths only to their own nodes and to those with endpoints of shared Services', async (t) => {
   const stage = await startShops();
