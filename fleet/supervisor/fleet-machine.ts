@@ -20,12 +20,14 @@ import {
 } from '../../schemas/fleet/machines.js';
 import { CA_POLL_MS } from '../../server/cluster/ca-watcher.js';
 import { ClusterClient } from '../../client/cluster-client.js';
+import { readUnnoticedExpiryMs } from '../../server/node/machine-site.js';
 import { machineAddress } from '../../server/process/machine-address.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import { runRedisCommand } from '../store/redis-command.js';
 import { nextControlPlaneChange } from './control-plane-watch.js';
 import { hasInvalidCertificate, ensureFleetCertificates } from '../state/fleet-ca.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
+import { watchPodLease } from './lease-watchdog.js';
 import { queryPeers, findExcludingPeer } from './peer-reports.js';
 import { FleetRecords, type Versioned } from '../state/fleet-records.js';
 import { JoinServer } from '../join/join-server.js';
@@ -79,6 +81,7 @@ export class FleetMachine {
     await this.#reconcile();
     context.cleanups.push(runDaily(context.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
     void this.#watchClockAndAddress();
+    this.#watchPodLease();
     if (usesUpdateStream(this.#fleet)) return this.#followUpdates(settings);
     if (!localControlPlaneNode(this.#fleet)) return void this.#watchControlPlane();
     const { clock, logger } = context;
@@ -176,6 +179,18 @@ export class FleetMachine {
     };
     const onSettings = settings.acceptAsWorker.bind(settings);
     void followUpdates({ ...this.context, directory: this.directory, onFleetChange, onSettings }, stop.signal);
+  }
+
+  #watchPodLease(): void {
+    const { clock, cleanups, progress } = this.context;
+    const stop = new AbortController();
+    cleanups.push(() => stop.abort());
+    const readOverdueMs = () => readUnnoticedExpiryMs(path.join(this.#fleet.data, 'node'));
+    const killAgent = () => {
+      progress.print('The node agent has not reacted to the expiry of its pod lease: killing it.');
+      this.supervisor.kill('node');
+    };
+    void watchPodLease({ readOverdueMs, killAgent, clock }, stop.signal);
   }
 
   /** Polls for changes that raise no event: jumps of the machine's clock and a new IP address. */

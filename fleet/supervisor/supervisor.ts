@@ -71,6 +71,11 @@ export class Supervisor {
     await this.#processes.get(name)?.restart();
   }
 
+  /** Kills a process that does not respond. It is restarted as after a crash. */
+  kill(name: string): void {
+    this.#processes.get(name)?.kill();
+  }
+
   stop(): Promise<void> {
     return this.run([]);
   }
@@ -103,6 +108,10 @@ class SupervisedProcess {
   async restart(): Promise<void> {
     await this.stop();
     this.#start();
+  }
+
+  kill(): void {
+    this.#running?.kill('SIGKILL');
   }
 
   async stop(): Promise<void> {

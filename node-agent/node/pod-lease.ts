@@ -32,6 +32,8 @@ interface Lease {
 
 const RENEWALS_PER_LEASE = 4;
 const RETRY_MS = 5_000;
+/** Stands in for a damaged lease. The control plane's reply has the duration. */
+const EXPIRED = { seconds: 0, leftMs: 0 };
 
 export class PodLease {
   #lease: Lease | undefined;
@@ -47,11 +49,9 @@ export class PodLease {
 
   /** Continues a saved lease. Call it after the site's settings have been loaded, and before any pod starts. */
   async start(): Promise<void> {
-    const { clock, logger, site, siteStore } = this.deps;
-    const saved = await siteStore?.lease.load().catch((error: Error) => {
-      logger.warn({ error: error.message }, 'failed to load the pod lease; pods wait for the control plane');
-      return { seconds: 0, leftMs: 0 };
-    });
+    const { clock, site, siteStore } = this.deps;
+    const loaded = await siteStore?.lease.load();
+    const saved = loaded === 'damaged' ? EXPIRED : loaded;
     if (saved)
       this.#set({ seconds: saved.seconds, untilMs: clock.monotonic() + saved.leftMs, isGranted: saved.leftMs > 0 });
     site.onChange(() => this.#settingsChanged());
@@ -170,5 +170,6 @@ export class PodLease {
     this.#lease = { ...this.#lease!, isGranted: false };
     this.deps.logger.warn({}, "the pod lease has expired; stopping all pods, as the site's Stop policy requires");
     this.deps.onChange();
+    this.#save().catch(() => undefined); // Shows the supervisor that the agent is not hung.
   }
 }

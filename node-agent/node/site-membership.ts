@@ -30,14 +30,13 @@ export class SiteMembership {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Restores the saved settings. Call it before any pod starts. */
+  /**
+   * Restores the saved settings. Call it before any pod starts. Damaged settings count as absent, which cannot lift the
+   * Stop policy: the saved pod lease applies until the control plane releases it.
+   */
   async load(): Promise<void> {
-    try {
-      const saved = await this.deps.siteStore?.settings.load();
-      if (saved && !this.#hasReceived) this.#set(saved);
-    } catch (error) {
-      this.deps.logger.warn({ error: (error as Error).message }, 'failed to load the site settings from disk');
-    }
+    const saved = await this.deps.siteStore?.settings.load();
+    if (typeof saved === 'object' && !this.#hasReceived) this.#set(saved);
   }
 
   /** Applies a reply or a message of the control plane. */

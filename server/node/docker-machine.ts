@@ -153,7 +153,7 @@ export async function startDocker(
     logger,
     dataStore,
     ...caches,
-    siteStore: openSiteStore(deps.dataDirectory),
+    siteStore: openSiteStore(deps.dataDirectory, damage.report),
     devices: () => plugins?.devices,
     isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
     host: new LinuxHost(

@@ -2,6 +2,7 @@
 import { uptime } from 'node:os';
 import path from 'node:path';
 import { SavedInFile, type SiteStore } from '../../node-agent/node/site-store.js';
+import type { ReportDamage } from '../../node-agent/offline/checkpoint-file.js';
 import { machineIds } from './machine-facts.js';
 
 const SETTINGS_FILE = 'site.json';
@@ -17,26 +18,37 @@ interface LeaseFile {
   readonly seconds: number;
   readonly bootId: string | undefined;
   readonly untilUptimeMs: number;
+  /** Whether the agent has noticed the expiry. */
+  readonly isExpired: boolean;
 }
 
+const systemBootClock = (): BootClock => ({ bootId: machineIds().bootId, uptimeMs: () => uptime() * 1_000 });
+
+const leftMsOf = (saved: LeaseFile, { bootId, uptimeMs }: BootClock): number =>
+  bootId !== undefined && saved.bootId === bootId ? saved.untilUptimeMs - uptimeMs() : 0;
+
 /** The lease is stored relative to the boot, so it outlasts a restart of the agent but not a reboot. */
-export function openSiteStore(
-  dataDirectory: string,
-  { bootId, uptimeMs }: BootClock = { bootId: machineIds().bootId, uptimeMs: () => uptime() * 1_000 },
-): SiteStore {
-  const file = new SavedInFile<LeaseFile>(path.join(dataDirectory, LEASE_FILE));
+export function openSiteStore(dataDirectory: string, reportDamage: ReportDamage, boot = systemBootClock()): SiteStore {
+  const file = new SavedInFile<LeaseFile>(path.join(dataDirectory, LEASE_FILE), reportDamage);
   return {
-    settings: new SavedInFile(path.join(dataDirectory, SETTINGS_FILE)),
+    settings: new SavedInFile(path.join(dataDirectory, SETTINGS_FILE), reportDamage),
     lease: {
       async load() {
         const saved = await file.load();
-        if (saved === undefined) return undefined;
-        if (!Number.isSafeInteger(saved.seconds) || !Number.isFinite(saved.untilUptimeMs))
-          throw new Error(`${LEASE_FILE} in ${dataDirectory} is damaged`);
-        const isSameBoot = bootId !== undefined && saved.bootId === bootId;
-        return { seconds: saved.seconds, leftMs: isSameBoot ? saved.untilUptimeMs - uptimeMs() : 0 };
+        return typeof saved === 'object' ? { seconds: saved.seconds, leftMs: leftMsOf(saved, boot) } : saved;
       },
-      save: (lease) => file.save(lease && { seconds: lease.seconds, bootId, untilUptimeMs: uptimeMs() + lease.leftMs }),
+      save(lease) {
+        if (!lease) return file.save(undefined);
+        const { seconds, leftMs } = lease;
+        const untilUptimeMs = boot.uptimeMs() + leftMs;
+        return file.save({ seconds, bootId: boot.bootId, untilUptimeMs, isExpired: leftMs <= 0 });
+      },
     },
   };
+}
+
+/** Returns how long ago the saved lease expired, unless there is none or the agent has noticed. Never rejects. */
+export async function readUnnoticedExpiryMs(dataDirectory: string, boot?: BootClock): Promise<number | undefined> {
+  const saved = await new SavedInFile<LeaseFile>(path.join(dataDirectory, LEASE_FILE), () => {}).load();
+  return typeof saved === 'object' && !saved.isExpired ? -leftMsOf(saved, boot ?? systemBootClock()) : undefined;
 }

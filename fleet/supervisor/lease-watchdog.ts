@@ -1,0 +1,27 @@
+/**
+ * Under the Stop policy, only the agent stops the node's pods. If it does not react when their lease expires, it is
+ * killed, and its successor stops them before the control plane replaces them.
+ */
+import { type Clock, sleep } from '../../runtime/process/clock.js';
+
+/** Together with a restart of the agent, these must fit into the margin of `stoppedAfterMs`. */
+const CHECK_INTERVAL_MS = 5_000;
+const TOLERANCE_MS = 5_000;
+
+export interface LeaseWatchdogDependencies {
+  /** Returns how long ago the lease expired, unless there is none or the agent has recorded the expiry. */
+  readonly readOverdueMs: () => Promise<number | undefined>;
+  readonly killAgent: () => void;
+  readonly clock: Clock;
+}
+
+/** Kills the agent once per expiry, so that a successor that starts slowly is left alone. Resolves on abort. */
+export async function watchPodLease(deps: LeaseWatchdogDependencies, signal: AbortSignal): Promise<void> {
+  let wasOverdue = false;
+  while (!signal.aborted) {
+    const isOverdue = ((await deps.readOverdueMs()) ?? 0) > TOLERANCE_MS;
+    if (isOverdue && !wasOverdue) deps.killAgent();
+    wasOverdue = isOverdue;
+    await sleep(deps.clock, CHECK_INTERVAL_MS, signal).catch(() => {});
+  }
+}
