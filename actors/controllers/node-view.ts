@@ -3,6 +3,7 @@ import type { ViewSpec } from '../../runtime/views/view.js';
 import type { Condition, Node, Taint } from '../../schemas/meta/object.js';
 import { milliOf } from '../../schemas/meta/quantity.js';
 import { parseTime } from '../../schemas/meta/time.js';
+import { PRE_PULL_FEATURE } from '../../schemas/sites/image-pulls.js';
 import { LEASE_SECONDS_ANNOTATION, LEASE_SUSPENDED_ANNOTATION } from '../../schemas/sites/pod-lease.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
 
@@ -20,6 +21,8 @@ export interface NodeItem {
   /** Allocatable CPU, or 0 if it is not reported. */
   readonly cpuMillis: number;
   readonly site?: string;
+  /** The node is in a site, and its agent pulls new images before old pods stop. */
+  readonly prePulls?: true;
   /** The pod lease that the agent has confirmed under its site's Stop policy. */
   readonly podLease?: { readonly seconds: number; readonly suspension: string | undefined };
 }
@@ -53,6 +56,7 @@ export const nodesView: ViewSpec<NodeItem> = {
       createdMs: parseTime(metadata.creationTimestamp),
       cpuMillis: milliOf(status?.allocatable?.['cpu'] ?? 0),
       ...siteFieldsOf(metadata),
+      ...(labels[SITE_LABEL] && status?.declaredFeatures?.includes(PRE_PULL_FEATURE) && { prePulls: true }),
     };
   },
 };

@@ -1,6 +1,8 @@
 /** A small projection of pods that most controllers share. */
 import { type PodAddress, podAddressOf } from './workloads/pod-address.js';
+import { type PullState, pullStateOf } from './workloads/image-pulls/pull-state.js';
 import { deletionCostOf } from './workloads/pod-deletion-cost.js';
+import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { KubeObject, ObjectKey, OwnerReference, Pod, PodSpec, Toleration } from '../../schemas/meta/object.js';
 import { controllerOf } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
@@ -32,6 +34,8 @@ export interface PodItem {
   readonly boundMs: number;
   readonly terminating: boolean;
   readonly ready: boolean;
+  /** The agent's last report. Unlike `ready`, it stays true while the node is silent. */
+  readonly containersReady?: boolean | undefined;
   /** When the Ready condition last changed, or 0 if unknown. */
   readonly readySinceMs: number;
   readonly deletionCost: number;
@@ -40,6 +44,8 @@ export interface PodItem {
   readonly tolerations: readonly Toleration[];
   /** Undefined if the pod has no IP yet or has finished. */
   readonly address?: PodAddress | undefined;
+  /** Undefined unless the pod's node pulls images in advance for it. */
+  readonly pull?: PullState | undefined;
 }
 
 const NO_TOLERATIONS: readonly Toleration[] = [];
@@ -92,10 +98,12 @@ function projectPod(object: KubeObject, key: ObjectKey): PodItem {
     boundMs: scheduled?.status === 'True' ? parseTime(scheduled.lastTransitionTime ?? '') || createdMs : createdMs,
     terminating: metadata.deletionTimestamp !== undefined,
     ready: ready?.status === 'True',
+    containersReady: conditionOf(status?.conditions, 'ContainersReady')?.status === 'True',
     readySinceMs: transition ? parseTime(transition) || 0 : 0,
     deletionCost: deletionCostOf(metadata.annotations),
     tolerations: spec.tolerations ?? NO_TOLERATIONS,
     address: podAddressOf(pod),
+    pull: pullStateOf(pod),
     ...maxRestarts(pod),
   };
 }

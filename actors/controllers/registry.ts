@@ -25,6 +25,7 @@ import { UnusedTokensController } from './access/unused-tokens-controller.js';
 import { CustomCleanupController } from './custom-types/custom-cleanup-controller.js';
 import { CustomNamesController } from './custom-types/custom-names-controller.js';
 import { daemonSetWorkload } from './workloads/daemon-set/daemon-set-workload.js';
+import { PullSlotController } from './workloads/image-pulls/pull-slot-controller.js';
 import { DeploymentController } from './workloads/deployment-controller.js';
 import { DisruptionController } from './disruption/disruption-controller.js';
 import { DefaultClassController } from './storage/default-class-controller.js';
@@ -99,18 +100,20 @@ export interface ControllerRegistryDependencies {
   readonly balancerPool?: BalancerSetting | undefined;
   /** How long a node may be silent. Defaults to 20 s. */
   readonly nodeGraceMs?: number | undefined;
+  /** How many pods in sites may pull images in advance at once. */
+  readonly imagePullsMax?: number | undefined;
 }
 
 /** Each controller has its own shard, except for those that must run together. */
 export function controllerShards(dependencies: ControllerRegistryDependencies): readonly ControllerShard[] {
   const { namespaceGuards, heartbeats, directories, usage, records, tokens, nodeGraceMs } = dependencies;
   const { apis, servers, frontProxy, ca, balancerPool, rangesSeed = dependencies.caCertificatePem } = dependencies;
-  const { sites, explainPlacement } = dependencies;
+  const { sites, explainPlacement, imagePullsMax } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
     new ControllerShard(() => [new WorkloadController(replicaSetWorkload)]),
     new ControllerShard(() => [new WorkloadController(replicationControllerWorkload)]),
-    new ControllerShard(() => [new WorkloadController(daemonSetWorkload)]),
+    new ControllerShard(() => [new WorkloadController(daemonSetWorkload), new PullSlotController(imagePullsMax)]),
     new ControllerShard(() => [new WorkloadController(statefulSetWorkload)]),
     new ControllerShard(() => [new WorkloadController(jobWorkload), new JobOrphansController()]),
     new ControllerShard(() => [new TtlAfterFinishedController()]),

@@ -27,6 +27,8 @@ import {
   type Pod,
   type Secret,
 } from '../../schemas/meta/object.js';
+import { imageRequestOf } from '../../schemas/sites/image-pulls.js';
+import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { admitTokenRequest } from './token-admission.js';
 import { aboutObject, checkBound } from './agent-bounds.js';
 import type { ConfigWatch } from './config-watch.js';
@@ -48,6 +50,8 @@ export interface PodReadsDependencies {
 const unlessKnown = <T extends ConfigMap | Secret>(object: T, { knownVersion }: ConfigRead): ConfigAnswer<T> =>
   configVersionOf(object) === knownVersion ? 'unchanged' : object;
 
+const PULL_SECRET_KEYS = new Set(['.dockerconfigjson', '.dockercfg']);
+
 export class PodReads {
   constructor(
     private readonly self: ActorContext,
@@ -62,9 +66,31 @@ export class PodReads {
   }
 
   async secret(message: ConfigRead): Promise<ConfigAnswer<Secret>> {
+    if (message.reader === 'pull') return this.#pullSecret(message);
     const isForProxy = await this.#authorize('Secret', message);
     const secret = await this.#read<Secret>('secrets', keyOf(message.namespace, message.name));
     return secret && unlessKnown(isForProxy ? proxySecretFields(secret) : secret, message);
+  }
+
+  /**
+   * Serves a Secret that the image request of one of the node's pods names, if the node is in a site. Permission to
+   * patch a pod suffices to write a request, so only registry credentials are returned.
+   */
+  async #pullSecret({ namespace, name }: ConfigRead): Promise<Secret | undefined> {
+    const { caches, pods } = this.deps;
+    const isInSite = (await caches.of('nodes')).get(this.self.name)?.labels?.[SITE_LABEL];
+    const own = isInSite ? pods.entries(await pods.cache(), this.self.name) : [];
+    const isRequested = own.some(
+      (entry) => entry.namespace === namespace && imageRequestOf(entry.object)?.secrets.includes(name),
+    );
+    if (!isRequested) this.#checkMentioned('Secret', namespace, name);
+    const secret = await this.#read<Secret>('secrets', keyOf(namespace, name));
+    if (!secret) return undefined;
+    const { uid, resourceVersion, creationTimestamp } = secret.metadata;
+    const data = Object.fromEntries(Object.entries(secret.data ?? {}).filter(([key]) => PULL_SECRET_KEYS.has(key)));
+    // Annotations are left out, because `kubectl apply` copies all the data to one.
+    const metadata = { namespace, name, uid, resourceVersion, creationTimestamp };
+    return { apiVersion: 'v1', kind: 'Secret', metadata, data };
   }
 
   /**

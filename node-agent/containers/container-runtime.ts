@@ -252,7 +252,13 @@ export interface ContainerRuntime {
   removeContainer(id: string): Promise<void>;
 
   image(reference: string): Promise<ImageInfo | undefined>;
-  pullImage(reference: string, auth: RegistryAuth | undefined, onProgress?: (text: string) => void): Promise<ImageInfo>;
+  /** Has no total timeout. `silenceMs` overrides how long the pull may report no progress. */
+  pullImage(
+    reference: string,
+    auth: RegistryAuth | undefined,
+    onProgress?: (text: string) => void,
+    silenceMs?: number,
+  ): Promise<ImageInfo>;
   /**
    * Returns the node's own registry credentials for an image, in the format of pull secrets: those from `docker login`
    * and those from credential providers.

@@ -261,8 +261,13 @@ export class DockerRuntime implements ContainerRuntime {
     return [...loginTexts, ...((await credentials?.loginsFor(reference)) ?? [])];
   }
 
-  pullImage(reference: string, auth: RegistryAuth | undefined, onProgress?: (text: string) => void) {
-    return this.images.pull(reference, auth, onProgress);
+  pullImage(
+    reference: string,
+    auth: RegistryAuth | undefined,
+    onProgress?: (text: string) => void,
+    silenceMs?: number,
+  ) {
+    return this.images.pull(reference, auth, onProgress, silenceMs);
   }
 
   unpackImage(id: string, into: (archive: Readable) => Promise<void>): Promise<void> {

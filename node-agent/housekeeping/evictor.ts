@@ -71,6 +71,9 @@ export class Evictor {
       what.catch((error: Error) => agent.logger.warn({ error: error.message }, 'failed to reclaim disk space'));
     for (const actor of ended) await free(actor.removeDeadContainers());
     await free(images.removeUnused());
+    // Running pods matter more than the images that a site retains.
+    if (agent.machine.isInSite && (await shortages()).length > 0)
+      await free(images.removeUnused({ includesRetained: true }));
     return (await shortages()).length === 0;
   }
 

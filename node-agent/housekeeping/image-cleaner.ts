@@ -5,9 +5,11 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Pod } from '../../schemas/meta/object.js';
+import { imageRequestOf } from '../../schemas/sites/image-pulls.js';
 import { containerNamed, namesOfContainers } from '../pod/pod-facts.js';
 import { type ContainerRuntime, type ContainerState, RuntimeError } from '../containers/container-runtime.js';
 import { fullName, type PulledImages } from './pulled-images.js';
+import { retainedImages } from './retained-images.js';
 import type { Observed } from './thresholds.js';
 import { bytesToFree, type ImageGcPolicy, type StoredImage, unusedImages, usedPercent } from './unused-images.js';
 
@@ -27,6 +29,8 @@ export interface ImageCleanerDependencies {
   /** Returns the usage of the image filesystem, or undefined if it is on another machine. */
   readonly disk: () => Promise<Observed | undefined>;
   readonly pods: () => Iterable<ImageUser>;
+  /** A node in a site retains previous and requested images. */
+  readonly machine?: { readonly isInSite: boolean };
 }
 
 export class ImageCleaner {
@@ -37,7 +41,7 @@ export class ImageCleaner {
    * Throws RuntimeError.
    */
   async collectGarbage(): Promise<string | undefined> {
-    const unused = await this.#unused(); // Also records which images are in use now.
+    const unused = await this.#unused(false); // Also records which images are in use now.
     const disk = await this.deps.disk();
     const wanted = disk ? bytesToFree(disk, this.deps.gcPolicy) : 0;
     if (!disk || wanted <= 0) return undefined;
@@ -46,18 +50,23 @@ export class ImageCleaner {
   }
 
   /** Deletes all unused images. Throws RuntimeError. */
-  async removeUnused(): Promise<void> {
-    await this.#remove(await this.#unused(), 0, Number.POSITIVE_INFINITY);
+  async removeUnused({ includesRetained = false } = {}): Promise<void> {
+    await this.#remove(await this.#unused(includesRetained), 0, Number.POSITIVE_INFINITY);
   }
 
-  async #unused() {
-    const { runtime, pulled, clock, pods } = this.deps;
+  async #unused(includesRetained: boolean) {
+    const { runtime, pulled, clock, pods, machine } = this.deps;
     const images = await runtime.listImages();
     // Query the engine, because a freshly started agent does not know the pods of all its containers yet.
     const { containers } = await runtime.list();
     const inUse = idsInUse(images, containers, pods());
     await pulled.used(inUse);
-    return unusedImages(images, await pulled.all(), inUse, clock.now());
+    const all = await pulled.all();
+    if (includesRetained || !machine?.isInSite) return unusedImages(images, all, inUse, clock.now());
+    const requested = [...pods()].flatMap(({ pod }) => imageRequestOf(pod)?.images ?? []);
+    const next = requested.flatMap(({ image }) => all.get(fullName(image))?.id ?? []);
+    const kept = new Set([...inUse, ...next, ...retainedImages(all, inUse, clock.now())]);
+    return unusedImages(images, all, kept, clock.now());
   }
 
   /** Returns the number of bytes freed. Images share layers, so this is measured on the filesystem. */

@@ -181,7 +181,7 @@ export class NodeHousekeeping implements Housekeeping {
         new Loaded({
           agent: this.agent,
           // The list of images is read from disk only under disk pressure.
-          images: { removeUnused: async () => (await this.#getImageManager()).cleaner.removeUnused() },
+          images: { removeUnused: async (which) => (await this.#getImageManager()).cleaner.removeUnused(which) },
           gauge: this.#gauge,
           hasImageDisk: () => this.#gauge.hasImageDisk(this.options.dataDirectory, this.agent.machine.imageDirectory),
           shortages: () => this.#shortages(),

@@ -64,6 +64,12 @@ export class ConfigCache implements ConfigSource {
     return this.#objects.read(`Secret/${namespace}/${name}`);
   }
 
+  /** See `PodServices.readPullSecret`. */
+  async pullSecret(namespace: string, name: string): Promise<Secret | undefined> {
+    const answer = await this.deps.link.ask('getSecret', { namespace, name, reader: 'pull' });
+    return answer === 'unchanged' ? undefined : answer;
+  }
+
   /** Returns the ingress proxy's view of one kind of object. `T` must be that kind's type. */
   forProxy<T extends ConfigMap | Secret>(kind: ConfigKind): ProxyConfigSource<T> {
     const prefix = `${PROXY_PREFIX}${kind}/`;

@@ -31,6 +31,7 @@ export class Machine implements MachineFacts {
   pressures: readonly Pressure[] = [];
   /** The node is terminating its pods and admits no new ones. */
   isShuttingDown = false;
+  isInSite = false;
 
   constructor(
     private readonly runtime: ContainerRuntime,
@@ -127,7 +128,7 @@ export class Machine implements MachineFacts {
       this.#down = RUNTIME_DOWN;
     }
     const down = this.isShuttingDown ? 'node is shutting down' : this.#down;
-    const observed = { down, images, pressures: this.pressures };
+    const observed = { down, images, pressures: this.pressures, isInSite: this.isInSite };
     return nodeStatus(this.#info, this.options, observed, this.#sent, this.clock.now());
   }
 

@@ -98,6 +98,10 @@ export class NodeAgent {
     connectivity.onChange((isOffline) => this.#setOffline(isOffline));
     const desired = this.#desired;
     const machine = (this.#machine = new Machine(deps.runtime, this.#options, clock));
+    site.onChange((settings) => {
+      machine.isInSite = settings !== undefined;
+      for (const worker of this.#pods.all()) worker.wake();
+    });
     const adoption = (this.#adoption = new Adoption(deps.runtime, deps.volumes, logger));
     const saver = (this.#saver = new StateSaver(deps, desired));
     const recordsNodeEvents = this.#options.nodeEvents !== false;
@@ -242,6 +246,8 @@ export class NodeAgent {
       apiService,
       machine: this.#machine,
       allowsCachedImages: () => this.site.settings?.allowCachedImages === true,
+      isInSite: () => this.#machine.isInSite,
+      readPullSecret: (namespace, name) => config.pullSecret(namespace, name),
       event: (...event) => this.#events.recordPodEvent(...event),
       recordPull: async (...image) => this.#housekeeping?.recordPull(...image),
       requiredCredentials: async (...image) => this.#housekeeping?.requiredCredentials(...image),

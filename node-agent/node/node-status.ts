@@ -9,6 +9,7 @@ import { type NetworkCondition, NETWORK_CONDITION } from '../../networking/servi
 import type { RuntimeInfo } from '../containers/container-runtime.js';
 import type { DeviceCounts } from '../devices/device-plugins.js';
 import { release } from '../../schemas/release.js';
+import { PRE_PULL_FEATURE } from '../../schemas/sites/image-pulls.js';
 import { agentLimits } from '../agent-limits.js';
 import { type Pressure, pressureConditions, type ConditionTuple } from './pressure.js';
 
@@ -91,6 +92,7 @@ export interface NodeObservation {
   readonly down: string | undefined;
   readonly images: readonly { readonly names: readonly string[]; readonly sizeBytes: number }[];
   readonly pressures?: readonly Pressure[];
+  readonly isInSite?: boolean;
 }
 
 /** Pods that need one of these features are scheduled only to nodes that declare it (KEP-5328). */
@@ -103,7 +105,7 @@ const DECLARED_FEATURES = [
 export function nodeStatus(
   info: RuntimeInfo | undefined,
   options: NodeOptions,
-  { down, images, pressures = [] }: NodeObservation,
+  { down, images, pressures = [], isInSite }: NodeObservation,
   before: Node['status'] | undefined,
   nowMs: number,
 ): NonNullable<Node['status']> {
@@ -118,7 +120,7 @@ export function nodeStatus(
       Node['status']
     >['conditions'],
     addresses: (options.addresses ?? []) as NonNullable<Node['status']>['addresses'],
-    declaredFeatures: DECLARED_FEATURES,
+    declaredFeatures: isInSite ? [...DECLARED_FEATURES, PRE_PULL_FEATURE].sort() : DECLARED_FEATURES,
     daemonEndpoints: { kubeletEndpoint: { Port: options.agentPort ?? 0 } },
     nodeInfo: {
       machineID: options.machineId ?? '',

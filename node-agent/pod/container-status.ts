@@ -42,13 +42,14 @@ export function containerStatus(
   const running = state.running !== undefined;
   const started = running && !observed?.starting && seen.probes.started(container.name);
   const current = observed?.current;
+  const formerImage = seen.awaitingImage?.includes(container.name) ? current?.labels[runtimeLabels.image] : undefined;
   const status: ContainerStatus = {
     name: container.name,
     state,
     lastState: lastStateOf(observed, state, context),
     ready: isReady(container, kind, state, started, seen),
     restartCount: current?.attempt ?? 0,
-    image: container.image ?? current?.image ?? '',
+    image: formerImage ?? container.image ?? current?.image ?? '',
     imageID: current ? (current.labels[runtimeLabels.imageId] ?? current.imageId) : '',
     ...(current ? { containerID: idText(current, context) } : {}),
   };

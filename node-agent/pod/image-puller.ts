@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { pullPolicyOf } from '../../schemas/kinds/pod/pod-image-pull-policy.js';
 import type { Container, Pod, Secret } from '../../schemas/meta/object.js';
+import type { WantedImage } from '../../schemas/sites/image-pulls.js';
 import {
   type ContainerState,
   type ImageInfo,
@@ -15,19 +16,26 @@ import { validateImageReference } from '../containers/image-reference.js';
 import { agentLimits } from '../agent-limits.js';
 import { isRegistryUnreachable } from '../offline/registry-errors.js';
 import { goDuration } from '../../schemas/go/format-duration.js';
-import type { PodServices } from './pod-services.js';
+import type { ConfigSource, PodServices } from './pod-services.js';
 import { authsFor } from './registry-auth.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
 
 /** After a failed pull, the status shows ErrImagePull for this long and then ImagePullBackOff. */
 const ERR_IMAGE_PULL_MS = 2_000;
+/**
+ * How long a pull in a site may report no progress. Docker reports it only after each 512 kB of a large layer, and
+ * downloads three layers at once, which takes 13 minutes at 16 kbit/s.
+ */
+const SITE_PULL_SILENCE_MS = 900_000;
+
+export type ImageServices = Omit<PodServices, 'config'> & { readonly config: Pick<ConfigSource, 'secret'> };
 
 /**
  * Throws StartError (InvalidImageName, ErrImagePull, ImagePullBackOff, ErrImageNeverPull), RuntimeError `unavailable`.
  */
 export async function ensureImage(
-  services: PodServices,
+  services: ImageServices,
   pod: Pod,
   container: Container,
   backoff: RestartBackOff,
@@ -68,11 +76,18 @@ export async function ensureImage(
   return image;
 }
 
+/** Whether `ensureImage` would have to contact the registry. */
+export async function needsPull(services: ImageServices, pod: Pod, wanted: WantedImage): Promise<boolean> {
+  const { image, imagePullPolicy = pullPolicyOf(image) } = wanted;
+  const present = imagePullPolicy === 'Always' ? undefined : await services.runtime.image(image);
+  return !present || !(await mayUse(services, pod, image, present));
+}
+
 /**
  * An image that was pulled with credentials may be reused only by pods that have the same credentials. Other pods must
  * pull it themselves.
  */
-async function mayUse(services: PodServices, pod: Pod, reference: string, { id }: ImageInfo): Promise<boolean> {
+async function mayUse(services: ImageServices, pod: Pod, reference: string, { id }: ImageInfo): Promise<boolean> {
   const needed = await services.requiredCredentials(reference, id);
   if (!needed) return true;
   return authsFor(reference, await secretsOf(services, pod)).some((auth) => needed.includes(hashOf(auth)));
@@ -92,7 +107,7 @@ type RecordEvent = (type: 'Normal' | 'Warning', reason: string, message: string)
 const lastErrors = new WeakMap<RestartBackOff, Map<string, string>>();
 
 function waitForBackoff(
-  services: PodServices,
+  services: ImageServices,
   key: string,
   reference: string,
   backoff: RestartBackOff,
@@ -112,7 +127,7 @@ function waitForBackoff(
 }
 
 async function pull(
-  services: PodServices,
+  services: ImageServices,
   pod: Pod,
   container: Container,
   key: string,
@@ -166,7 +181,7 @@ interface Pulled {
  * Tries each credential in turn. Throws the first error, because the first credential is the one that the pod was meant
  * to use.
  */
-async function pullWithAnyAuth(services: PodServices, pod: Pod, reference: string): Promise<Pulled> {
+async function pullWithAnyAuth(services: ImageServices, pod: Pod, reference: string): Promise<Pulled> {
   const { runtime } = services;
   const secrets = await secretsOf(services, pod, (missing) => {
     const reason = 'Unable to retrieve some image pull secrets';
@@ -177,10 +192,11 @@ async function pullWithAnyAuth(services: PodServices, pod: Pod, reference: strin
   const ofMachine = authsFor(reference, [], await runtime.logins?.(reference));
   // If the pod has no credentials, also try anonymously: an expired login on the node must not block public images.
   const tried = [...own, ...ofMachine, ...(own.length > 0 ? [] : [undefined])];
+  const silenceMs = services.isInSite?.() ? SITE_PULL_SILENCE_MS : undefined;
   let first: unknown;
   for (const auth of tried) {
     try {
-      const image = await runtime.pullImage(reference, auth);
+      const image = await runtime.pullImage(reference, auth, undefined, silenceMs);
       return { image, by: auth && own.includes(auth) ? hashOf(auth) : undefined };
     } catch (error) {
       first ??= error;
@@ -192,7 +208,7 @@ async function pullWithAnyAuth(services: PodServices, pod: Pod, reference: strin
 }
 
 async function secretsOf(
-  { config }: PodServices,
+  { config }: ImageServices,
   { metadata, spec }: Pod,
   reportMissing?: (names: readonly string[]) => void,
 ): Promise<Secret[]> {

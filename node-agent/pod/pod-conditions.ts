@@ -9,8 +9,8 @@ type Statuses = ReadonlyMap<string, ContainerStatus>;
 /** The inputs to conditions other than container statuses. */
 export interface ConditionInputs {
   readonly sandboxReady: boolean;
-  /** Transient conditions that currently hold, by type, with their reasons. */
-  readonly transient: Readonly<Record<string, Pick<Draft, 'reason' | 'message'> | undefined | false>>;
+  /** Transient conditions that currently hold, by type, with their reasons. Their status defaults to True. */
+  readonly transient: Readonly<Record<string, Partial<Omit<Draft, 'type'>> | undefined | false>>;
   /** Undefined if no container has a RestartAllContainers rule. */
   readonly restartingAll?: boolean | undefined;
 }

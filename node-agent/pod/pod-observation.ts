@@ -75,6 +75,13 @@ export interface ProbeResults {
   ready(container: string): boolean;
 }
 
+/** The progress of the images that the node pulls in advance for a pod. */
+export interface ImagePullCondition {
+  readonly status: 'True' | 'False';
+  readonly reason?: string | undefined;
+  readonly message?: string | undefined;
+}
+
 export interface PodObservation {
   readonly sandbox: Sandbox | undefined;
   readonly volumesReady: boolean;
@@ -83,6 +90,9 @@ export interface PodObservation {
   /** Kill decisions by container name. An entry for a container that has since been replaced has no effect. */
   readonly killDecisions: ReadonlyMap<string, KillDecision>;
   readonly probes: ProbeResults;
+  readonly imagePull?: ImagePullCondition | undefined;
+  /** The names of the containers that keep running their former image until the new one has been pulled. */
+  readonly awaitingImage?: readonly string[] | undefined;
 }
 
 /** Returns the current container with this name, unless it belongs to an earlier sandbox or restart round. */

@@ -236,8 +236,10 @@ class Planner implements PodPlan {
   #killOrResize(container: Container, current: ContainerState): boolean {
     const decision = this.seen.killDecisions.get(container.name);
     const image = current.labels[runtimeLabels.image];
+    const keepsImage =
+      image === undefined || image === container.image || this.seen.awaitingImage?.includes(current.name);
     if (decision?.id === current.id) this.actions.push({ kind: 'kill', name: current.name, decision });
-    else if (image === undefined || image === container.image) return this.#resize(container, current);
+    else if (keepsImage) return this.#resize(container, current);
     else if (current.kind === 'init') this.#kill(current, `Init container ${container.name} definition changed`);
     else this.#kill(current, `Container ${container.name} definition changed, will be restarted`);
     return true;

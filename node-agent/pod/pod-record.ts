@@ -3,6 +3,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import { SparseMap, SparseSet } from '../../schemas/meta/sparse.js';
 import type { ContainerState, Sandbox } from '../containers/container-runtime.js';
 import {
+  type ImagePullCondition,
   type KillDecision,
   normalized,
   type ObservedContainer,
@@ -19,6 +20,8 @@ export class PodRecord implements PodObservation {
   readonly containers = new Map<string, ObservedContainer>();
   readonly waiting = new SparseMap<string, WaitingReason>();
   readonly killDecisions = new SparseMap<string, KillDecision>();
+  imagePull: ImagePullCondition | undefined;
+  awaitingImage: readonly string[] | undefined;
   readonly #starting = new SparseSet<string>();
 
   constructor(

@@ -75,6 +75,10 @@ export interface PodServices {
   recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
   /** Whether the node's site lets a container restart from its local image while the registry is unreachable. */
   allowsCachedImages?(): boolean;
+  /** Whether the node is in a site, where images are pulled before running containers stop. */
+  isInSite?(): boolean;
+  /** Reads the registry credentials in a Secret that a pod's image request names. They are not cached. */
+  readPullSecret?(namespace: string, name: string): Promise<Secret | undefined>;
   /** See `Housekeeping.requiredCredentials`. */
   requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined>;
   /**

@@ -3,6 +3,7 @@ import { qosClassOf } from '../../schemas/kinds/pod/pod-qos.js';
 import type { Condition, Container, ContainerStatus, Pod, PodStatus } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { formatTime } from '../../schemas/meta/time.js';
+import { PULLED_CONDITION } from '../../schemas/sites/image-pulls.js';
 import { containerStatus } from './container-status.js';
 import { conditionsOf } from './pod-conditions.js';
 import { type ContainerKind, restartsAfter, findTerminatedStatus } from './pod-facts.js';
@@ -74,6 +75,7 @@ export function podStatus(
     PodResizePending: context.pendingResize,
     PodResizeInProgress: resizeInProgress(pod, seen),
     DisruptionTarget: verdict?.isDisruption && { reason: 'TerminationByKubelet', message: verdict.message },
+    [PULLED_CONDITION]: seen.imagePull,
   };
   const observed = {
     sandboxReady,

@@ -22,6 +22,7 @@ import { type PodAction, planPod } from './pod-plan.js';
 import { PodSandbox } from './pod-sandbox.js';
 import type { PodServices } from './pod-services.js';
 import type { PodVerdict } from './pod-status.js';
+import { PrePull } from './pre-pull.js';
 import { ResizeEvents } from './resize-events.js';
 import { resizeInProgress } from './resizing.js';
 
@@ -37,6 +38,8 @@ export class PodWorker {
   readonly #inspection: PodInspection;
   /** Created lazily, because few pods are resized. */
   #resizes: ResizeEvents | undefined;
+  /** Created only on a node in a site. */
+  #prePull: PrePull | undefined;
   #pod: Pod;
   /** The main containers have finished, so sidecars may stop too. */
   hasFinished = false;
@@ -226,6 +229,7 @@ export class PodWorker {
     this.#containers.close();
     this.#volumes.stop();
     this.#tasks.stop();
+    this.#prePull?.stop();
     this.#deadline.cancel();
   }
 
@@ -250,6 +254,8 @@ export class PodWorker {
   }
 
   #step(): void {
+    if (this.#services.isInSite?.()) this.#prePull ??= new PrePull(this.#services, this, this.#containers.record);
+    this.#prePull?.step();
     if (this.#status.rejection) this.#termination.cleanUpIfUnwanted();
     else if (this.terminating) this.#stepTermination();
     else this.#advance();

@@ -8,8 +8,11 @@ export interface ConfigRead {
   readonly name: string;
   /** The `configVersionOf` the agent's copy. If it is current, the reply is `unchanged`. */
   readonly knownVersion?: string | undefined;
-  /** The ingress proxy reads the object, so changes must be notified even after the last pod that uses it is gone. */
-  readonly reader?: 'proxy';
+  /**
+   * `proxy`: the ingress proxy reads the object, so changes must be notified even after the last pod that uses it is
+   * gone. `pull`: a pod's image request names the Secret. The agent does not keep it, so changes are not notified.
+   */
+  readonly reader?: 'proxy' | 'pull';
 }
 
 /** Undefined if the object does not exist. */

@@ -132,7 +132,11 @@ const nodeStatus = typed('io.k8s.api.core.v1.NodeStatus');
 const nodeSpec = typed('io.k8s.api.core.v1.NodeSpec');
 const named = { namespace, name };
 
-const configRead = object({ ...named, knownVersion: optional(text(/^/, 64)), reader: optional(oneOf('proxy')) });
+const configRead = object({
+  ...named,
+  knownVersion: optional(text(/^/, 64)),
+  reader: optional(oneOf('proxy', 'pull')),
+});
 const podVolume = object({ namespace, pod: object({ name, uid }), volume: name });
 
 const involved = object({ kind: oneOf('Pod', 'Node'), name, uid, fieldPath: optional(anyText) });

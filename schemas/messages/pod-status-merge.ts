@@ -2,6 +2,7 @@
 import { deepEqual } from '../meta/deep-equal.js';
 import type { Condition, Pod, PodStatus } from '../meta/object.js';
 import { isTerminalPhase } from '../meta/pod-phase.js';
+import { PULLED_CONDITION } from '../sites/image-pulls.js';
 
 /**
  * Preserves the conditions set by the scheduler and for readiness gates. A terminal phase never changes. Returns
@@ -38,7 +39,7 @@ function conditionsOf(current: PodStatus, reported: PodStatus): PodStatus['condi
 }
 
 /** Conditions that the agent removes when they no longer apply. */
-const TRANSIENT_CONDITIONS = new Set(['PodResizePending', 'PodResizeInProgress']);
+const TRANSIENT_CONDITIONS = new Set(['PodResizePending', 'PodResizeInProgress', PULLED_CONDITION]);
 const AGENT_CONDITIONS = new Set([
   'PodReadyToStartContainers',
   'Initialized',

@@ -11,6 +11,7 @@ import { knownClusterId } from '../node/cluster-id.js';
 import type { IngressProxyFlag } from '../control-plane/ingress-proxy-switch.js';
 import type { ProcessContext } from '../process/process-ports.js';
 import type { BalancerPoolFlag } from '../flags/balancer-pool-flag.js';
+import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import type { NodeGraceFlag } from '../flags/node-grace-flag.js';
 import { type MachineOptions, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
@@ -26,6 +27,7 @@ export interface AllInOneOptions
   extends ClusterOptions,
     BalancerPoolFlag,
     NodeGraceFlag,
+    ImagePullsFlag,
     IngressProxyFlag,
     ServiceRangeFlag {
   readonly api: { readonly host: string; readonly ports: readonly number[] };

@@ -24,6 +24,7 @@ import { followCertificates } from '../auth/served-certificates.js';
 import { parseServiceRangeFlag, ensureServiceRange } from '../control-plane/service-ranges.js';
 import { loadSchedulerConfiguration, type SchedulingOptions } from '../control-plane/scheduler-config.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../flags/balancer-pool-flag.js';
+import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../flags/node-grace-flag.js';
 import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags.js';
 import { ChaosServer } from '../process/chaos-server.js';
@@ -49,6 +50,7 @@ export interface HostOptions
     ServiceRangeFlag,
     SchedulingOptions,
     NodeGraceFlag,
+    ImagePullsFlag,
     PodRangeFlags,
     AdmissionFlags,
     AuditFlags,
@@ -79,7 +81,13 @@ export function runHost(options: HostOptions): Promise<void> {
  * one.
  */
 export async function startHostProcess(
-  options: ClusterOptions & PodRangeFlags & BalancerPoolFlag & NodeGraceFlag & IngressProxyFlag & ServiceRangeFlag,
+  options: ClusterOptions &
+    PodRangeFlags &
+    BalancerPoolFlag &
+    NodeGraceFlag &
+    ImagePullsFlag &
+    IngressProxyFlag &
+    ServiceRangeFlag,
   name: string,
   context: ProcessContext &
     Pick<WiringPorts, 'plugins' | 'pluginSelection' | 'auditedClient'> & {
@@ -134,6 +142,7 @@ export async function startHostProcess(
     podRanges,
     balancerPool,
     nodeGraceMs,
+    imagePullsMax: options.maxConcurrentImagePulls,
   });
   const changed = (next: ClusterCertificates) => {
     ({ ca } = next);

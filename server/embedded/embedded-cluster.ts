@@ -65,6 +65,7 @@ export interface EmbeddedOptions extends EncryptionOptions {
   readonly edge?: IngressProxySetting | undefined;
   readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
+  readonly imagePullsMax?: number | undefined;
   readonly serviceRanges?: ServiceRanges | undefined;
   /** Admission plugins that run after the built-in ones. */
   readonly plugins?: readonly AdmissionPlugin[];
@@ -141,6 +142,7 @@ async function startComponents(
     scheduler,
     balancerPool: options.balancerPool,
     nodeGraceMs: options.nodeGraceMs,
+    imagePullsMax: options.imagePullsMax,
     serviceRange,
   };
   await controlPlane.run(container.resolve(ClusterActors).definitions(facts), []);

@@ -7,6 +7,7 @@ import { withAccessFlags, withAdmissionFlags, withAuditFlags, withTokenFlags } f
 import { withBalancerPool } from './balancer-pool-flag.js';
 import { withIngressProxyFlags } from './ingress-proxy-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
+import { withImagePulls } from './image-pulls-flag.js';
 import { withNodeGrace } from './node-grace-flag.js';
 import { withNodeRegistration } from './node-registration-flags.js';
 import { withPodRangeFlags } from './pod-range-flags.js';
@@ -112,7 +113,7 @@ export function defineUp(program: Command): Command {
       ]),
     );
   // Added last, because the help lists flags in this order.
-  return addEncryptionFlag(withIngressProxyFlags(withBalancerPool(withNodeGrace(withAccessFlags(up)))));
+  return addEncryptionFlag(withIngressProxyFlags(withBalancerPool(withImagePulls(withNodeGrace(withAccessFlags(up))))));
 }
 
 /** Named as in kube-apiserver. */
@@ -161,7 +162,9 @@ function withClusterFlags(command: Command, usesStore: boolean): Command {
 
 /** Defines `host` without an action. */
 export function defineHost(program: Command): Command {
-  const host = withBalancerPool(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true))));
+  const host = withBalancerPool(
+    withImagePulls(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true)))),
+  );
   return withAuditFlags(withTokenFlags(withAdmissionFlags(host)))
     .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')
     .option('--data-dir, --data <dir>', 'Directory for the log', parseDirectory, './.troupe/host')

@@ -34,6 +34,7 @@ export interface ClusterFacts {
   readonly podRanges?: PodRanges | undefined;
   readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
+  readonly imagePullsMax?: number | undefined;
   /**
    * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they
    * run. Absent for a store that cannot lose commits.

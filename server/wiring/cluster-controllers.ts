@@ -56,6 +56,7 @@ export class ClusterControllers {
       podRanges,
       balancerPool,
       nodeGraceMs,
+      imagePullsMax: facts.imagePullsMax,
       namespaceGuards: new StoreNamespaceGuards(this.ports.store),
     });
   }

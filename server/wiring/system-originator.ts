@@ -39,6 +39,7 @@ const users: Readonly<Record<string, string>> = {
 /** Components that use another's service account, mostly as in Kubernetes. */
 const accounts: Readonly<Record<string, string>> = {
   embedded: 'node-controller',
+  'image-pull-controller': 'daemon-set-controller',
   'node-ipam-controller': 'node-controller',
   'site-eviction-controller': 'node-controller',
   'taint-eviction-controller': 'node-controller',

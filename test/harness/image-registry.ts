@@ -1,6 +1,6 @@
 /**
- * An image registry: `image-registry.js PORT [USER:PASSWORD]`. Each image contains the machine's busybox and as many MB
- * of padding as its name ends with, such as `shop-70`.
+ * An image registry: `image-registry.js [ADDRESS:]PORT [USER:PASSWORD]`. Each image contains the machine's busybox and
+ * as many MB of padding as its name ends with, such as `shop-70`. Images with other names do not exist.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -43,15 +43,17 @@ function digestOf(name: string): string {
   return digest;
 }
 
-const [port, login] = process.argv.slice(2);
+const [where = '', login] = process.argv.slice(2);
+const [port, address = '127.0.0.1'] = where.split(':').reverse();
 
 createServer(({ url = '', method, headers: { authorization } }, response) => {
   if (login && authorization !== `Basic ${btoa(login)}`)
     return void response.writeHead(401, { 'www-authenticate': 'Basic realm="images"' }).end();
   const [, name = '', reference = ''] = /^\/v2\/([^/]+)\/(?:manifests|blobs)\/(.+)$/.exec(url) ?? [];
+  if (/\D$/.test(name)) return void response.writeHead(404).end();
   const digest = reference.startsWith('sha256:') ? reference : name && digestOf(name);
   const found = contents.get(digest) ?? { type: 'application/json', content: Buffer.from('{}') };
   const headers = { 'content-type': found.type, 'content-length': found.content.length };
   response.writeHead(200, { ...headers, ...(digest && { 'docker-content-digest': digest }) });
   response.end(method === 'HEAD' ? undefined : found.content);
-}).listen(Number(port), '127.0.0.1', () => console.log('listening'));
+}).listen(Number(port), address, () => console.log('listening'));

@@ -140,8 +140,8 @@ function watched(client: ResourceClient, of: string, judgement: () => Judgement,
       const member = Reflect.get(target, method, target) as unknown;
       if (typeof member !== 'function') return member;
       return (...args: unknown[]) => {
-        const [type, about] = args;
-        const why = type === of ? whyNot(method, about) : undefined;
+        const [type, about, options] = args as [unknown, unknown, { dryRun?: boolean } | undefined];
+        const why = type === of && !options?.dryRun ? whyNot(method, about) : undefined;
         if (why) {
           const key = typeof about === 'string' ? about : keyOfObject(about as KubeObject);
           world.broken('a rollout keeps its limits', `${String(method)} ${key}: ${why}`);

@@ -15,6 +15,7 @@ declareSimulationTests(test, {
     'control plane crash',
     'silent pod replaced',
     'pod evicted',
+    'link cut in a rollout',
   ],
   timesMin: 1,
 });

@@ -14,6 +14,7 @@ import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
 import { podTemplateHash } from '../../../schemas/kinds/apps/pod-template-hash.js';
 import { controllerOf, type Deployment, keyOf, type ObjectKey, type ReplicaSet } from '../../../schemas/meta/object.js';
+import { followPrePullNodes, writeImageRequests } from './image-pulls/pull-requests.js';
 import { nextRollout } from './next-rollout.js';
 import { candidatesIn, ownable, ownedBy, ownersOf } from './ownership.js';
 import { isFinished, type PodItem, podsView } from '../pod-view.js';
@@ -34,6 +35,7 @@ export class DeploymentController implements Controller {
   #deployments!: View<Deployment>;
   #replicaSets!: View<ReplicaSet>;
   #pods!: View<PodItem>;
+  #prePullNodes!: ReadonlySet<string>;
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
@@ -42,18 +44,19 @@ export class DeploymentController implements Controller {
       context.views.of(replicaSetsView),
       context.views.of(podsView),
     ]);
+    this.#prePullNodes = await followPrePullNodes(context, this.#deployments);
     context.watch(this.#deployments, (_, key) => [key]);
     context.watch(this.#replicaSets, (set) => ownersOf(this.#deployments, ownable(set), selectorOf));
     context.watch(this.#pods, (pod) => this.#keysOf(pod));
   }
 
-  /** Only the Recreate strategy depends on pods directly. Everything else uses the ReplicaSets' statuses. */
-  #keysOf({ controller, namespace }: PodItem): readonly ObjectKey[] {
+  /** Only Recreate and image pulls in sites depend on pods directly. Everything else uses the ReplicaSets' statuses. */
+  #keysOf({ controller, namespace, pull }: PodItem): readonly ObjectKey[] {
     const set = controller?.kind === 'ReplicaSet' && this.#replicaSets.get(keyOf(namespace, controller.name));
     const owner = set ? controllerOf(set) : undefined;
     if (owner?.kind !== 'Deployment') return [];
     const key = keyOf(namespace, owner.name);
-    return this.#deployments.get(key)?.spec?.strategy?.type === 'Recreate' ? [key] : [];
+    return pull || this.#deployments.get(key)?.spec?.strategy?.type === 'Recreate' ? [key] : [];
   }
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
@@ -72,10 +75,13 @@ export class DeploymentController implements Controller {
       deployment,
       replicaSets: owned.map(({ object }) => object),
       hasRunningPods: (uid) => this.#hasRunningPods(uid),
+      podsOf: (uid) => this.#pods.by('owner', uid),
+      prePullNodes: this.#prePullNodes,
       nowMs: clock.now(),
       hash: podTemplateHash,
     });
     if (!(await writes.apply(plan))) return again(RECHECK_MS);
+    if (plan.pulls) await writeImageRequests(client, events, deployment, plan.pulls);
     return plan.requeueAfterMs === undefined ? done : again(plan.requeueAfterMs);
   }
 

@@ -8,6 +8,7 @@ import {
   type DeploymentStatus,
   hasProgressDeadline,
 } from './deployment-status.js';
+import type { PullPlan } from './image-pulls/pull-plan.js';
 import { Rollout, type RolloutInput } from './rollout.js';
 import { isRollingUpdate } from './rollout-math.js';
 import {
@@ -31,6 +32,7 @@ export interface RolloutPlan {
   /** The Deployment with its desired revision annotation and status. */
   readonly deployment: Deployment;
   readonly requeueAfterMs: number | undefined;
+  readonly pulls?: PullPlan | undefined;
 }
 
 export function nextRollout(input: RolloutInput): RolloutPlan {
@@ -69,6 +71,8 @@ function rollForward(rollout: Rollout): void {
 }
 
 function recreate(rollout: Rollout): void {
+  // The empty set records the revision for `kubectl rollout undo`, and starts the progress deadline.
+  if (rollout.pulls?.waiting.size) return void rollout.ensureNewSet(0);
   if (stopOldSets(rollout) || hasOldPods(rollout)) return;
   const set = rollout.ensureNewSet();
   if (!rollout.isNew) rollout.scale(set, rollout.deployment.spec?.replicas ?? 1);
@@ -104,6 +108,7 @@ function planOf(rollout: Rollout, status: DeploymentStatus): RolloutPlan {
     updates: rollout.updates,
     removals: rollout.removals,
     scalings: rollout.scalings,
+    pulls: rollout.pulls,
     deployment: { ...deployment, metadata: annotated, status },
     requeueAfterMs: deployment.spec?.paused === true ? undefined : msUntilDeadline(deployment, status, nowMs),
   };

@@ -1,6 +1,10 @@
-/** Ranks pods for deletion when a ReplicaSet scales down, in Kubernetes' order. Pure. */
+/**
+ * Ranks pods for deletion when a ReplicaSet scales down, in Kubernetes' order. Pods in sites that wait for new images
+ * go last. Pure.
+ */
 import type { PodItem } from '../pod-view.js';
 import { isActive } from '../pod-view.js';
+import { isAwaitingImages } from './image-pulls/pull-plan.js';
 
 const PHASE_ORDER: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
 
@@ -14,6 +18,7 @@ function compare(a: PodItem, b: PodItem, colocated: ReadonlyMap<string, number>,
   if ((a.nodeName === '') !== (b.nodeName === '')) return a.nodeName === '' ? -1 : 1;
   const phase = (PHASE_ORDER[a.phase] ?? 2) - (PHASE_ORDER[b.phase] ?? 2);
   if (phase !== 0) return phase;
+  if (isAwaitingImages(a) !== isAwaitingImages(b)) return isAwaitingImages(a) ? 1 : -1;
   if (a.ready !== b.ready) return a.ready ? 1 : -1;
   if (a.deletionCost !== b.deletionCost) return a.deletionCost - b.deletionCost;
   const crowd = (colocated.get(b.nodeName) ?? 0) - (colocated.get(a.nodeName) ?? 0);

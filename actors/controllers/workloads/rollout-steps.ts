@@ -3,6 +3,7 @@
  * the strategy steps return whether they scaled anything. Pure.
  */
 import type { ReplicaSet } from '../../../schemas/meta/object.js';
+import { removableIn, servingIn } from './image-pulls/deployment-pulls.js';
 import { byAge, type Rollout } from './rollout.js';
 import { desiredReplicasOf, revisionOf } from './revision-annotations.js';
 import {
@@ -26,18 +27,18 @@ export function growNewSet(rollout: Rollout): boolean {
   return rollout.scale(set, newReplicaSetSize(rollout.deployment, rollout.all, replicasOf(set)));
 }
 
-/** Removes as many old pods as availability allows, the unhealthy ones first. */
+/** Removes as many old pods as availability allows, the unhealthy ones first. Pods that wait for images stay. */
 export function shrinkOldSets(rollout: Rollout): boolean {
-  const { deployment } = rollout;
+  const { deployment, pulls } = rollout;
   if (totalReplicas(rollout.old) === 0) return false;
   const minAvailable = replicasOf(deployment) - maxUnavailableOf(deployment);
   const newSet = rollout.newSet as ReplicaSet;
   const newUnavailable = replicasOf(newSet) - availableOf(newSet);
   const removable = totalReplicas(rollout.all) - minAvailable - newUnavailable;
   if (removable <= 0) return false;
-  const unhealthy = shrink(rollout, removable, (set) => replicasOf(set) - availableOf(set));
+  const unhealthy = shrink(rollout, removable, (set) => replicasOf(set) - servingIn(pulls, set));
   // A set that was scaled down may still count pods that are about to be deleted.
-  const available = rollout.all.reduce((total, set) => total + Math.min(availableOf(set), replicasOf(set)), 0);
+  const available = rollout.all.reduce((total, set) => total + Math.min(servingIn(pulls, set), replicasOf(set)), 0);
   const healthy = shrink(rollout, available - minAvailable, replicasOf);
   return unhealthy + healthy > 0;
 }
@@ -48,7 +49,7 @@ function shrink(rollout: Rollout, max: number, by: (set: ReplicaSet) => number):
   for (const set of rollout.old) {
     if (removed >= max) break;
     const size = replicasOf(set);
-    const count = size === 0 ? 0 : Math.min(max - removed, Math.min(size, by(set)));
+    const count = size === 0 ? 0 : Math.min(max - removed, removableIn(rollout.pulls, set), by(set));
     if (count <= 0) continue;
     rollout.scale(set, size - count);
     removed += count;

@@ -13,16 +13,21 @@ import {
   replaceCondition,
   type ConditionStatus,
 } from './deployment-status.js';
+import type { PodItem } from '../pod-view.js';
+import { planDeploymentPulls } from './image-pulls/deployment-pulls.js';
+import type { PullFacts, PullPlan } from './image-pulls/pull-plan.js';
 import { newReplicaSet, sameTemplate } from './new-replica-set.js';
 import { newestAnnotations, REVISION, revisionOf, withSizes } from './revision-annotations.js';
 import { maxSurgeOf, newReplicaSetSize, replicasOf } from './rollout-math.js';
 
-export interface RolloutInput {
+export interface RolloutInput extends PullFacts {
   readonly deployment: Deployment;
   /** The ReplicaSets that the Deployment controls. */
   readonly replicaSets: readonly ReplicaSet[];
   /** Whether the ReplicaSet with this UID has an unfinished pod. Used only by the Recreate strategy. */
   hasRunningPods(replicaSetUid: string): boolean;
+  /** Used only if there are `prePullNodes`. */
+  readonly podsOf?: (replicaSetUid: string) => Iterable<PodItem>;
   readonly nowMs: number;
   readonly hash: (template: PodTemplateSpec, collisionCount: number | undefined) => string;
 }
@@ -45,6 +50,7 @@ export class Rollout {
   readonly scalings = new Map<string, string>();
   conditions: readonly DeploymentCondition[];
   revision: string | undefined;
+  readonly pulls: PullPlan | undefined;
   readonly #before = new Map<string, ReplicaSet>();
   #old: ReplicaSet[];
 
@@ -56,6 +62,7 @@ export class Rollout {
     for (const set of sets) this.#before.set(set.metadata.name, set);
     this.newSet = sets.find((set) => sameTemplate(set.spec?.template, this.deployment.spec?.template));
     this.#old = sets.filter((set) => set !== this.newSet);
+    this.pulls = planDeploymentPulls(input, this.newSet);
     if (this.newSet) this.#refreshNewSet(this.newSet);
   }
 
@@ -105,13 +112,12 @@ export class Rollout {
   }
 
   /** Plans a ReplicaSet for the current template, unless one exists. */
-  ensureNewSet(): ReplicaSet {
+  ensureNewSet(size = newReplicaSetSize(this.deployment, this.#old, 0)): ReplicaSet {
     if (this.newSet) return this.newSet;
     const revision = this.#nextRevision;
     const { status, spec } = this.deployment;
     const hash = this.input.hash(spec?.template ?? {}, status?.collisionCount);
     const draft = newReplicaSet(this.deployment, hash, revision);
-    const size = newReplicaSetSize(this.deployment, this.#old, 0);
     const name = draft.metadata.name;
     this.newSet = { ...draft, spec: { ...draft.spec, replicas: size } };
     this.isNew = true;

@@ -16,6 +16,7 @@ import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { LabelSelector } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { messageOf } from '../write-errors.js';
+import { writeImageRequests } from './image-pulls/pull-requests.js';
 import { writeObjects } from './object-write.js';
 import { type Ownable, ownedBy, ownersOf } from './ownership.js';
 import { type PodObservation, PodControl } from './pod-control.js';
@@ -160,6 +161,10 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     if ('remove' in step) return ['FailedDelete', await this.#control.remove(client, owner, step.remove)];
     if ('write' in step)
       return ['FailedWrite', await writeObjects(client, step.write).catch((error: unknown) => error)];
+    if ('pulls' in step) {
+      const written = writeImageRequests(client, this.#context.events, owner, step.pulls);
+      return ['FailedWrite', await written.catch((error: unknown) => error)];
+    }
     this.#recordEvents(owner, step.event);
     return ['FailedWrite', undefined];
   }

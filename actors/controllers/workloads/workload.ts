@@ -7,6 +7,7 @@ import type { ControllerContext } from '../../../runtime/reconcile/controller.js
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { LabelSelector } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import type { PullPlan } from './image-pulls/pull-plan.js';
 import type { ObjectWrite } from './object-write.js';
 import type { Ownable } from './ownership.js';
 import type { PodDraft } from './pod-draft.js';
@@ -94,6 +95,8 @@ export type Step =
   | { readonly remove: readonly PodItem[] }
   /** Other writes, including pod patches. `failed` builds the event to record if one fails. */
   | { readonly write: readonly ObjectWrite[]; readonly failed?: (reason: string) => EventText }
+  /** Requests the new images from the nodes of outdated pods, and withdraws obsolete requests. */
+  | { readonly pulls: PullPlan }
   /** Records an event on the owner. */
   | { readonly event: EventText };
 

@@ -36,6 +36,7 @@ function flagsOf(options: UpOptions): Flags {
     '--allow-chaos': options.allowChaos,
     '--scheduler-config': options.schedulerConfig,
     '--node-monitor-grace-period': options.nodeMonitorGracePeriod,
+    '--max-concurrent-image-pulls': options.maxConcurrentImagePulls,
     '--rebalance': options.rebalance,
     '--authorization-mode': options.authorizationMode,
     ...accessFlagValues(options),

@@ -5,6 +5,7 @@ import { apiPortsOf } from '../../../server/api/api-ports.js';
 import type { AuthorizationMode } from '../../../server/auth/authorization.js';
 import { resolveMachineOptions, type MachineChoice } from '../../../server/node/resolve-machine-options.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../../../server/flags/balancer-pool-flag.js';
+import type { ImagePullsFlag } from '../../../server/flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { createDataDirectory } from '../../../server/node/data-directory.js';
@@ -26,7 +27,7 @@ import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { holdDataDirectoryOpen } from '../../../server/lifecycle/running-clusters.js';
 import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
 
-export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag, NodeGraceFlag {
+export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag, NodeGraceFlag, ImagePullsFlag {
   readonly config?: string;
   readonly data: string;
   readonly api?: { readonly host: string; readonly port: number };
@@ -166,6 +167,7 @@ async function startCluster(
         loadBalancer: options.loadBalancer,
         ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
         nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
+        maxConcurrentImagePulls: options.maxConcurrentImagePulls,
         ...(encryptionConfig !== undefined && { encryptionConfig }),
         api: { host: apiHost, ports: apiPorts },
       },
@@ -193,6 +195,7 @@ async function startCluster(
     edge: options.edge,
     balancerPool: parseBalancerFlags(options),
     nodeGraceMs: parseNodeGraceMs(options),
+    imagePullsMax: options.maxConcurrentImagePulls,
     serviceRanges: parseServiceRangeFlag(options.serviceCidr),
     apiHost,
     apiPorts,

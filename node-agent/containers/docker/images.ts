@@ -69,11 +69,16 @@ export class DockerImages {
    * Concurrent pulls of one image with the same credentials are merged. Throws `image-not-found`, `unauthorized`,
    * `pull-failed`, `timeout` or `invalid`.
    */
-  pull(text: string, auth: RegistryAuth | undefined, onProgress?: (text: string) => void): Promise<ImageInfo> {
+  pull(
+    text: string,
+    auth: RegistryAuth | undefined,
+    onProgress?: (text: string) => void,
+    silenceMs = PULL_SILENCE_MS,
+  ): Promise<ImageInfo> {
     const key = JSON.stringify([text, auth]);
     const running = this.pulling.get(key);
     if (running) return running;
-    const pull = this.pullOnce(text, auth, onProgress).finally(() => this.pulling.delete(key));
+    const pull = this.pullOnce(text, auth, silenceMs, onProgress).finally(() => this.pulling.delete(key));
     this.pulling.set(key, pull);
     return pull;
   }
@@ -109,10 +114,15 @@ export class DockerImages {
     await this.engine.find((docker) => docker.getImage(name).remove({ force: false, noprune: true }));
   }
 
-  private async pullOnce(text: string, auth: RegistryAuth | undefined, onProgress?: (text: string) => void) {
+  private async pullOnce(
+    text: string,
+    auth: RegistryAuth | undefined,
+    silenceMs: number,
+    onProgress?: (text: string) => void,
+  ) {
     const reference = parseImageReference(text);
     if (!reference) throw new RuntimeError('invalid', `couldn't parse image name "${text}": invalid reference format`);
-    await this.download(reference, auth, onProgress);
+    await this.download(reference, auth, silenceMs, onProgress);
     const image = await this.find(text);
     if (!image) throw new RuntimeError('pull-failed', `image ${text} was not found in Docker after it was pulled`);
     return image;
@@ -120,11 +130,12 @@ export class DockerImages {
 
   private async download(
     { domain, path, tag, digest }: ImageReference,
-    auth?: RegistryAuth,
+    auth: RegistryAuth | undefined,
+    silenceMs: number,
     onProgress?: (text: string) => void,
   ) {
     const stopped = new AbortController();
-    const watched = this.watch.begin(() => stopped.abort());
+    const watched = this.watch.begin(() => stopped.abort(), silenceMs);
     try {
       const options = { fromImage: `${domain}/${path}`, tag: digest ?? tag };
       const stream = await this.engine.call((docker) =>
@@ -137,7 +148,7 @@ export class DockerImages {
       }
     } catch (error) {
       if (stopped.signal.aborted)
-        throw new RuntimeError('timeout', `pull of ${path} made no progress for ${PULL_SILENCE_MS / 1000} s`);
+        throw new RuntimeError('timeout', `pull of ${path} made no progress for ${silenceMs / 1000} s`);
       const failure = asRuntimeError(error);
       throw failure.kind === 'invalid' || failure.kind === 'not-found' ? pullErrorOf(messageOf(error)) : failure;
     } finally {

@@ -17,11 +17,11 @@ export class PullWatch {
   constructor(private readonly clock: Clock) {}
 
   /** Watches one pull. Calls `stalled` once if it stalls before it finishes. */
-  begin(stalled: () => void): { onProgress(progress: PullProgress): void; stop(): void } {
+  begin(stalled: () => void, silenceMs = PULL_SILENCE_MS): { onProgress(progress: PullProgress): void; stop(): void } {
     const queued = new Map<string, string>();
     let timer: Timer;
     const wait = () => {
-      timer = this.clock.after(PULL_SILENCE_MS, () => (this.#isActive(queued) ? stalled() : wait()));
+      timer = this.clock.after(silenceMs, () => (this.#isActive(queued, silenceMs) ? stalled() : wait()));
     };
     wait();
     return {
@@ -40,8 +40,8 @@ export class PullWatch {
    * Whether the pull is active rather than queued. Not every engine reports waiting layers; a layer then counts as
    * queued while other pulls make progress.
    */
-  #isActive(queued: ReadonlyMap<string, string>): boolean {
+  #isActive(queued: ReadonlyMap<string, string>, silenceMs: number): boolean {
     if ([...queued.values()].includes('Waiting')) return false;
-    return queued.size === 0 || this.clock.monotonic() - this.#lastProgressMs >= PULL_SILENCE_MS;
+    return queued.size === 0 || this.clock.monotonic() - this.#lastProgressMs >= silenceMs;
   }
 }

@@ -12,6 +12,7 @@ import type { SeededRandom } from '../world/seeded-random.js';
 import { World } from '../world/world.js';
 import { SiteAudit } from './site-audit.js';
 import { SiteMachine } from './site-machine.js';
+import { rollOutImages } from './site-rollout.js';
 import { HUB_CORES, SITE_PODS, siteWorkloads } from './site-workloads.js';
 
 const POLICIES: readonly DisconnectionPolicy[] = ['Keep', 'Stop', 'Replace', 'Stop'];
@@ -104,6 +105,14 @@ class SiteRun {
       await this.#outage();
       await this.#converge();
     }
+    await this.#setPolicy('Keep', LONG_SECONDS);
+    await rollOutImages({
+      cluster: this.#cluster,
+      site: this.#site,
+      write: (...request) => this.#write(...request),
+      sleep: (ms) => client.sleep(ms),
+      count: (what) => this.#count(what),
+    });
   }
 
   async #outage(): Promise<void> {

@@ -1,4 +1,4 @@
-/** The mutations of the disconnection policies. The site simulation must detect each. */
+/** The mutations of the disconnection policies and of image pulls. The site simulation must detect each. */
 import type { Mutation } from '../mutations.js';
 
 const HEALTH = 'actors/controllers/nodes/node-health.js';
@@ -6,6 +6,7 @@ const LEASE = 'node-agent/node/pod-lease.js';
 const STOP = 'actors/controllers/nodes/sites/stop-policy.js';
 const REPLACE = 'actors/controllers/nodes/sites/replace-policy.js';
 const REPLACEABLE = 'actors/controllers/nodes/sites/replaceable.js';
+const PULLS = 'actors/controllers/workloads/image-pulls/pull-plan.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   ['taints evict the pods of a site', HEALTH, "site !== undefined && effect === 'NoExecute'", 'false'],
@@ -64,6 +65,9 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     "['v1/ReplicationController', 'replicationcontrollers']",
     "['apps/v1/StatefulSet', 'statefulsets.apps']",
   ],
+  ['a rollout does not wait for the pull', PULLS, 'pod.pull?.isPulled', 'true'],
+  ['the pod of a silent node does not wait for its image', PULLS, 'pod.containersReady', 'pod.ready'],
+  ['a failed pull counts as done', 'node-agent/pod/pre-pull.js', 'return this.#fail(job,', 'void (job,'],
 ];
 
 export const siteMutations: readonly Mutation[] = rules.map(([name, module, find, replace]) => ({

@@ -8,6 +8,7 @@ import { nextReplacements, rolloutLimits } from './daemon-rollout.js';
 import { daemonStatus } from './daemon-status.js';
 import { type DaemonRules, type PodChanges, upkeepOf } from './daemon-upkeep.js';
 import { nextAvailableMs, type PodItem } from '../../pod-view.js';
+import { planPulls, type PullFacts } from '../image-pulls/pull-plan.js';
 import { daemonSetHistory, type History, historyOf } from '../revision-history.js';
 import { type OwnedRevisions, revisionsView } from '../revisions.js';
 import { type Plan, type WorkloadObservation, soonest, type Step } from '../workload.js';
@@ -15,7 +16,7 @@ import { type Plan, type WorkloadObservation, soonest, type Step } from '../work
 /** Maximum number of pods created, and of pods deleted, per reconcile. */
 const BURST_MAX = 250;
 
-export interface DaemonFacts {
+export interface DaemonFacts extends PullFacts {
   readonly nodes: readonly NodeItem[];
   /** Names of deleted nodes that unbound pods are still waiting for. */
   readonly goneNodes: ReadonlySet<string>;
@@ -42,13 +43,16 @@ export function decideDaemons(seen: WorkloadObservation<DaemonSet> & DaemonFacts
   const upkeep = upkeepOf(nodePods, rules);
   // Nothing else deletes pods that are waiting for a deleted node.
   upkeep.remove.push(...waitingPods(pods).filter(({ targetNode }) => goneNodes.has(targetNode)));
+  const stopsFirst = owner.spec.updateStrategy?.type !== 'OnDelete' && !rules.hasSurge;
+  const pulls = planPulls(owner.spec.template, pods, (pod) => stopsFirst && !rules.isNew(pod), seen);
   return {
     steps: [
       { write: history.writes },
       ...mergerOf(history, pods),
       ...upkeep.events.map((event) => ({ event })),
-      ...stepsOf(owner, history, isQuiet(upkeep) ? rolloutOf(owner, nodePods, rules) : upkeep),
+      ...stepsOf(owner, history, isQuiet(upkeep) ? rolloutOf(owner, nodePods, { ...rules, pulls }) : upkeep),
       { write: history.removals },
+      ...(pulls ? [{ pulls }] : []),
     ],
     status: () => daemonStatus(owner, nodePods, rules, history.collisionCount),
     requeueAtMs: soonest([...upkeep.waitsUntilMs, nextAvailableMs(pods, rules.minReadySeconds, rules.nowMs)]),

@@ -41,27 +41,31 @@ export function nextReplacements(
     })
     .filter((pair) => !isLeftOut(pair))
     .sort((a, b) => (a.nodePods.node.name < b.nodePods.node.name ? -1 : 1));
-  return surge === 0 ? rollWithoutSurge(pairs, unavailable, isUp) : rollWithSurge(pairs, surge, isUp);
+  return surge === 0 ? rollWithoutSurge(pairs, unavailable, isUp, rules) : rollWithSurge(pairs, surge, isUp);
 }
 
 /**
  * Skips a node that became unreachable before its pod was replaced, so that it does not block the rollout. It is
  * updated when it returns. A node that became unreachable afterwards counts, because the new pod may be the cause.
+ * A node in a site is also skipped if its old pod is already terminating, because its silence is noticed late.
  */
-const isLeftOut = ({ nodePods, newOne, oldOne }: Pair) =>
-  oldOne !== undefined && !newOne && nodePods.node.taints.some(({ key }) => key === 'node.kubernetes.io/unreachable');
+const isLeftOut = ({ nodePods: { node }, newOne, oldOne }: Pair) =>
+  (oldOne !== undefined || node.site !== undefined) &&
+  !newOne &&
+  node.taints.some(({ key }) => key === 'node.kubernetes.io/unreachable');
 
 type IsUp = (pod: PodItem | undefined) => boolean;
 
 /**
  * Without surge: deletes all unavailable old pods, and available ones as far as the limit allows. The nodes then lack a
- * pod and get a new one.
+ * pod and get a new one. Pods that wait for images stay.
  */
-function rollWithoutSurge(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
+function rollWithoutSurge(pairs: readonly Pair[], limit: number, isUp: IsUp, { pulls }: DaemonRules): PodChanges {
   const olds = pairs.flatMap(({ newOne, oldOne }) => (oldOne && !newOne ? [oldOne] : []));
   const down = pairs.filter(({ newOne, oldOne }) => (oldOne === undefined ? !isUp(newOne) : newOne !== undefined));
   const room = Math.max(0, limit - down.length - olds.filter((pod) => !isUp(pod)).length);
-  return { create: [], remove: [...olds.filter((pod) => !isUp(pod)), ...olds.filter(isUp).slice(0, room)] };
+  const due = olds.filter((pod) => !pulls?.waiting.has(pod));
+  return { create: [], remove: [...due.filter((pod) => !isUp(pod)), ...due.filter(isUp).slice(0, room)] };
 }
 
 /** With surge: creates new pods alongside the old ones, and deletes an old pod once its replacement is available. */

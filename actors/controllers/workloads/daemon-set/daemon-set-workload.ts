@@ -9,6 +9,7 @@ import { decideDaemons, type DaemonFacts, selectorOf } from './daemon-decision.j
 import { waitingPods } from './daemon-nodes.js';
 import { daemonTemplate } from './daemon-pod.js';
 import { FailureBackoff } from '../failure-backoff.js';
+import { followPrePullNodes } from '../image-pulls/pull-requests.js';
 import { type Placement, placementOf } from '../placement.js';
 import { type PodItem, podsView } from '../../pod-view.js';
 import { revisedBy, revisionsOf, revisionsView } from '../revisions.js';
@@ -36,6 +37,7 @@ async function openDaemons(
   const [nodes, revisions] = await Promise.all([views.of(nodesView), views.of(revisionsView)]);
   watchChanges(nodes, (change) => movedBy(owners, change));
   watchChanges(revisions, (change) => revisedBy(owners, change, selectorOf));
+  const prePullNodes = await followPrePullNodes(context, owners);
   const backoff = new FailureBackoff(BACKOFF_MAX_MS);
   return async ({ owner, pods, nowMs }, client) => {
     const { uid, generation } = owner.metadata;
@@ -51,7 +53,13 @@ async function openDaemons(
       for (const one of uids) backoffUntilMs.set(one, atMs);
     }
     const goneNodes = await goneFor(pods, nodes, client);
-    return { revisions: known, nodes: [...nodes.all()].map(([, node]) => node), goneNodes, backoffUntilMs };
+    return {
+      revisions: known,
+      nodes: [...nodes.all()].map(([, node]) => node),
+      goneNodes,
+      backoffUntilMs,
+      prePullNodes,
+    };
   };
 }
 

@@ -1,5 +1,6 @@
 /** Finds missing and surplus DaemonSet pods on each node, independently of any rollout. Pure. */
 import { isActive, isAvailable, isFinished, type PodItem } from '../../pod-view.js';
+import type { PullPlan } from '../image-pulls/pull-plan.js';
 import type { EventText } from '../pod-event-messages.js';
 import type { NodePods } from './daemon-nodes.js';
 
@@ -24,6 +25,7 @@ export interface DaemonRules {
   readonly isNew: (pod: PodItem) => boolean;
   /** When each failed pod may be deleted, by UID. */
   readonly backoffUntilMs: ReadonlyMap<string, number>;
+  readonly pulls?: PullPlan | undefined;
 }
 
 export function upkeepOf(nodePods: readonly NodePods[], rules: DaemonRules): Upkeep {

@@ -3,7 +3,8 @@
  * Pure.
  */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
-import { nextAvailableMs, isFinished } from '../../pod-view.js';
+import { nextAvailableMs, isFinished, type PodItem } from '../../pod-view.js';
+import { planPulls, type PullPlan } from '../image-pulls/pull-plan.js';
 import {
   BURST_MAX,
   isServing,
@@ -27,10 +28,11 @@ export function decideStateful(seen: StatefulObservation): Plan<StatefulSet> {
   const work: Work = { events: [], write: [], claimed: [], create: [], remove: [], requeueAtMs: [] };
   const members = membersOf(seen);
   alignClaims(members, seen, work);
+  const pulls = pullsOf(members, seen, versions);
   if (keepWanted(members, seen, versions, work) && shrink(members, seen, work))
-    updateNext(members, seen, versions, work);
+    updateNext(members, seen, versions, work, pulls);
   const requeueAtMs = soonest([...work.requeueAtMs, nextAvailableMs(pods, owner.spec.minReadySeconds, nowMs)]);
-  return { steps: stepsOf(owner, versions, work), status, requeueAtMs };
+  return { steps: [...stepsOf(owner, versions, work), ...(pulls ? [{ pulls }] : [])], status, requeueAtMs };
 }
 
 function stepsOf(owner: StatefulSet, { history }: Versions, { events, write, claimed, create, remove }: Work): Step[] {
@@ -96,12 +98,29 @@ function shrink({ condemned }: Members, seen: StatefulObservation, work: Work): 
   return !isOrdered(seen.owner);
 }
 
+/** All pods that the rollout will replace pull at once, although they are replaced in order. */
+function pullsOf({ wanted }: Members, seen: StatefulObservation, { update }: Versions): PullPlan | undefined {
+  const { owner, pods, prePullNodes } = seen;
+  if (!prePullNodes?.size) return undefined;
+  const updated = owner.spec.updateStrategy?.type === 'OnDelete' ? [] : wanted;
+  const inScope = new Set<PodItem | undefined>(
+    updated.filter(({ position }) => position >= partitionOf(owner)).map(({ pod }) => pod),
+  );
+  return planPulls(update.template, pods, (pod) => inScope.has(pod) && revisionOf(pod) !== update.name, seen);
+}
+
 /** Updates one pod at a time, from the highest ordinal down to the partition, under any pod management policy. */
-function updateNext({ wanted }: Members, seen: StatefulObservation, { update }: Versions, work: Work): void {
+function updateNext(
+  { wanted }: Members,
+  seen: StatefulObservation,
+  { update }: Versions,
+  work: Work,
+  pulls: PullPlan | undefined,
+): void {
   const { owner } = seen;
   if (owner.spec.updateStrategy?.type === 'OnDelete') return;
   for (const { pod } of wanted.filter(({ position }) => position >= partitionOf(owner)).toReversed()) {
-    if (!pod || pod.terminating || work.remove.includes(pod)) return;
+    if (!pod || pod.terminating || work.remove.includes(pod) || pulls?.waiting.has(pod)) return;
     if (revisionOf(pod) !== update.name) {
       work.remove.push(pod);
       return;

@@ -1,6 +1,7 @@
 /** Maps a StatefulSet's pods to ordinals, as desired or surplus, and resolves its revisions. Pure. */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
 import { isAvailable } from '../../pod-view.js';
+import type { PullFacts } from '../image-pulls/pull-plan.js';
 import { templateOf } from '../revision-data.js';
 import { type History, historyOf, statefulSetHistory } from '../revision-history.js';
 import type { OwnedRevisions } from '../revisions.js';
@@ -8,7 +9,7 @@ import type { KnownClaims } from './stateful-claims.js';
 import { ordinalOf, revisionOf, type StatefulPod, type Version } from './stateful-pod.js';
 import type { WorkloadObservation } from '../workload.js';
 
-export interface StatefulFacts {
+export interface StatefulFacts extends PullFacts {
   readonly revisions: OwnedRevisions;
   readonly claims: KnownClaims;
   /** When each failed pod may be replaced, by UID. */

@@ -4,6 +4,7 @@ import type { View } from '../../../../runtime/views/view.js';
 import { keyOfObject, type ObjectKey, type StatefulSet, type OwnershipInfo } from '../../../../schemas/meta/object.js';
 import { objectsView } from '../../object-view.js';
 import { FailureBackoff } from '../failure-backoff.js';
+import { followPrePullNodes } from '../image-pulls/pull-requests.js';
 import { isFinished } from '../../pod-view.js';
 import { revisionsOf, revisionsView } from '../revisions.js';
 import { decideStateful } from './stateful-decision.js';
@@ -27,12 +28,14 @@ export const statefulSetWorkload: Workload<StatefulSet, StatefulFacts, StatefulP
 };
 
 async function openStateful(
-  { views, watchChanges }: ControllerContext,
+  context: ControllerContext,
   owners: View<StatefulSet>,
 ): Promise<Gather<StatefulSet, StatefulFacts, StatefulPod>> {
-  const [revisions, claims] = await Promise.all([
+  const { views, watchChanges } = context;
+  const [revisions, claims, prePullNodes] = await Promise.all([
     views.of(revisionsView),
     views.of(objectsView('persistentvolumeclaims')),
+    followPrePullNodes(context, owners),
   ]);
   watchChanges(claims, ({ before, after }) => (before && !after ? claimedBy(owners, before) : []));
   const backoff = new FailureBackoff(BACKOFF_MAX_MS);
@@ -44,7 +47,7 @@ async function openStateful(
     const backoffUntilMs = new Map(
       finished.map(({ uid, name }) => [uid, backoff.backoffUntilMs(`${owner.metadata.uid}/${name}`, [uid], nowMs)]),
     );
-    return { revisions: known, claims, backoffUntilMs };
+    return { revisions: known, claims, backoffUntilMs, prePullNodes };
   };
 }
 

@@ -62,6 +62,7 @@ test('controllers that share state share a shard, and every other controller has
   t.deepEqual(
     groups.filter(({ length }) => length > 1),
     [
+      ['daemon-set-controller', 'image-pull-controller'],
       // Both use one service account. The second removes the finalizer from pods whose Job is gone.
       ['job-controller', 'job-controller'],
       ['node-controller', 'taint-eviction-controller', 'site-eviction-controller'],

@@ -20,6 +20,19 @@ test('a pull that reports no progress for two minutes has stalled', async (t) =>
   t.deepEqual(stalled, ['first']);
 });
 
+test('a pull with a longer limit on silence runs for hours while it reports some progress', async (t) => {
+  const clock = new ManualClock();
+  let hasStalled = false;
+  const pull = new PullWatch(clock).begin(() => (hasStalled = true), 900_000);
+  for (let report = 0; report < 20; report++) {
+    pull.onProgress({ id: 'a', status: 'Downloading' });
+    await clock.advance(800_000);
+  }
+  t.false(hasStalled);
+  await clock.advance(100_000);
+  t.true(hasStalled);
+});
+
 test('a pull queued behind other pulls has not stalled while those make progress', async (t) => {
   const { clock, stalled, first, second } = twoPulls();
   second.onProgress({ id: 'b', status: 'Pulling fs layer' });
