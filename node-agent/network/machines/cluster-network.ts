@@ -159,7 +159,7 @@ export class ClusterNetwork {
     this.#network?.setRemotePodRanges(
       new Set(others.flatMap(({ range, range6 }) => (range6 ? [range, range6] : [range]))),
     );
-    this.#paths?.set(peersAmong(others, item), item.isHub);
+    this.#paths?.set(peersAmong(others, item), item);
   }
 
   /** Returns undefined until all required ranges are known. */

@@ -16,6 +16,7 @@ import {
   transportsIn,
   wireguardDevice,
 } from './peer-routes.js';
+import { ProbeSchedule } from './probe-schedule.js';
 import { hopsTo, wireguardPeers } from './wireguard-routing.js';
 import type { Tunnel } from './tunnel.js';
 import { TransportChoice } from './transport-choice.js';
@@ -46,7 +47,15 @@ export interface MachinePathsOptions {
 interface PeerState {
   readonly peer: Peer;
   readonly choice: TransportChoice;
+  /** Undefined for a peer that is probed in every round. */
+  readonly schedule: ProbeSchedule | undefined;
+  /** The paths that the schedule has left out of the current round. */
+  skipped: readonly Transport[];
 }
+
+/** WireGuard is not probed, because it reports whether it receives from a peer. */
+const probeEnds = { link: linkEnd, tunnel: tunnelEnd } as const;
+const PROBED = ['link', 'tunnel'] as const;
 
 export class MachinePaths {
   /** Peers by link endpoint and by tunnel endpoint address. */
@@ -84,7 +93,7 @@ export class MachinePaths {
   set(peers: readonly Peer[], isHub = false): void {
     this.#isHub = isHub;
     const before = new Map(this.#peers.map((known) => [keyOf(known.peer), known]));
-    this.#peers = peers.map((peer) => before.get(keyOf(peer)) ?? { peer, choice: this.#choiceFor(peer) });
+    this.#peers = peers.map((peer) => before.get(keyOf(peer)) ?? this.#stateFor(peer));
     this.#known.clear();
     for (const known of this.#peers)
       for (const end of [linkEnd, tunnelEnd]) this.#known.set(end(known.peer.range), known);
@@ -98,6 +107,11 @@ export class MachinePaths {
     this.#timer?.cancel();
     await this.#working;
     for (const probes of this.#probes.values()) probes.close();
+  }
+
+  #stateFor(peer: Peer): PeerState {
+    const schedule = peer.isMetered ? new ProbeSchedule() : undefined;
+    return { peer, choice: this.#choiceFor(peer), schedule, skipped: [] };
   }
 
   #choiceFor({ range, next, key }: Peer): TransportChoice {
@@ -181,8 +195,10 @@ export class MachinePaths {
    * Evaluates the previous round of probes, whose replies have either arrived or are lost, and starts the next round.
    */
   #round(): void {
-    const changed = this.#peers.filter(({ choice }) => choice.endRound());
-    for (const { peer, choice } of changed) {
+    const changed = this.#peers.filter(({ choice, skipped }) => choice.endRound(skipped));
+    for (const known of this.#peers) if (known.schedule) known.skipped = PROBED;
+    for (const { peer, choice, schedule } of changed) {
+      schedule?.reset();
       const { transport, isLost } = choice.state;
       const pods = ipRangeText(peer.range);
       this.options.logger.info(
@@ -196,14 +212,19 @@ export class MachinePaths {
   }
 
   #sendProbes(): void {
-    for (const { peer, choice } of this.#peers) {
-      if (!choice.needsProbing) continue;
-      const { setUp } = choice.state;
-      if (setUp.has('link')) this.#probes.get('link')?.probe(linkEnd(peer.range));
-      if (setUp.has('tunnel')) this.#probes.get('tunnel')?.probe(tunnelEnd(peer.range));
+    for (const known of this.#peers) {
+      const { peer, choice, schedule } = known;
+      const size = schedule?.next(this.options.clock.monotonic(), choice) ?? 'full';
+      if (!choice.needsProbing || size === 'none') continue;
+      const { setUp, transport } = choice.state;
+      for (const path of PROBED) {
+        if (!setUp.has(path) || (size === 'small' && path !== transport)) continue;
+        this.#probes.get(path)?.probe(probeEnds[path](peer.range), size === 'small');
+        known.skipped = known.skipped.filter((other) => other !== path);
+      }
     }
   }
 }
 
-const keyOf = ({ range, machine, next, key, isHub }: Peer): string =>
-  [ipRangeText(range), machine, next, key, isHub].join(' ');
+const keyOf = ({ range, machine, next, key, isHub, isMetered }: Peer): string =>
+  [ipRangeText(range), machine, next, key, isHub, isMetered].join(' ');

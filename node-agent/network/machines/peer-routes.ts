@@ -18,6 +18,8 @@ export interface Peer {
    * other.
    */
   readonly isHub?: boolean;
+  /** The path crosses a site's link. */
+  readonly isMetered?: boolean;
 }
 
 /**

@@ -36,16 +36,16 @@ export class PodPaths {
   }
 
   /** `others` lists all nodes except this one. */
-  set(others: readonly PodRangeItem[], isHub = false): void {
+  set(others: readonly PodRangeItem[], own: PodRangeItem): void {
     // Other agents on this machine install the routes to their own pods.
     const far = others.filter((item) => !this.#isLocal(item));
     this.four.set(
-      far.flatMap((item) => this.#peerAt(item.range, item.machine, item)),
-      isHub,
+      far.flatMap((item) => this.#peerAt(item.range, item.machine, item, own)),
+      own.isHub,
     );
     this.six?.set(
-      far.flatMap((item) => this.#peerAt(item.range6, item.machine6, item)),
-      isHub,
+      far.flatMap((item) => this.#peerAt(item.range6, item.machine6, item, own)),
+      own.isHub,
     );
   }
 
@@ -58,12 +58,14 @@ export class PodPaths {
     return machine === this.options.machine && (key === undefined || this.options.wireguard === undefined);
   }
 
-  #peerAt(text: string | undefined, next: string | undefined, { machine, key, isHub }: PodRangeItem): readonly Peer[] {
-    const { wireguard, ...own } = this.options;
+  #peerAt(text: string | undefined, next: string | undefined, item: PodRangeItem, own: PodRangeItem): readonly Peer[] {
+    const { machine, key, isHub = false } = item;
+    const { wireguard, ...local } = this.options;
     const range = text === undefined ? undefined : parseIpRange(text);
     if (!range || machine === undefined) return [];
-    const isOwn = next === own.machine || next === own.machine6;
-    return [{ range, machine, next: isOwn ? undefined : next, ...(wireguard && { key, isHub: isHub ?? false }) }];
+    const isOwn = next === local.machine || next === local.machine6;
+    const isMetered = own.isInOwnSite ? !item.isInOwnSite : item.isInSite !== own.isInSite;
+    return [{ range, machine, next: isOwn ? undefined : next, isMetered, ...(wireguard && { key, isHub }) }];
   }
 
   /** Leaves the routes and interfaces in place. */

@@ -30,6 +30,7 @@ export class TransportChoice {
   /** For each configured path, the number of rounds without any reply. */
   readonly #silentRounds = new Map<Transport, number>();
   readonly #replied = new Set<Transport>();
+  #responsive: ReadonlySet<Transport> = new Set();
   #transport: Transport;
   /** The number of rounds without a reply on the path that pod traffic takes. */
   #silentInUse = 0;
@@ -55,6 +56,11 @@ export class TransportChoice {
     return this.#all.length > 1;
   }
 
+  /** Whether the path in use replied to its last probe. */
+  get isAnswered(): boolean {
+    return this.#isAnswered;
+  }
+
   /** Whether the peer's pods may still be unreachable, so that the next round should come soon. */
   get isOpen(): boolean {
     return this.needsProbing && !this.#isAnswered && this.#silentInUse < PEER_DOWN_ROUNDS;
@@ -71,13 +77,15 @@ export class TransportChoice {
     return (this.#silentRounds.get(transport) ?? 0) > SILENT_ROUNDS;
   }
 
-  /** Call after each round of probes. Returns whether `state` changed. */
-  endRound(): boolean {
-    const responsive = new Set(this.#replied);
+  /** Call after each round of probes. Paths that it skipped keep their last result. Returns whether `state` changed. */
+  endRound(skipped: readonly Transport[] = []): boolean {
+    const responsive = new Set([...this.#replied, ...skipped.filter((transport) => this.#responsive.has(transport))]);
+    this.#responsive = responsive;
     this.#replied.clear();
     if (!this.needsProbing) return false;
     const before = this.#text;
     for (const [transport, rounds] of this.#silent) {
+      if (skipped.includes(transport)) continue;
       this.#silent.set(transport, responsive.has(transport) ? 0 : rounds + 1);
       this.#silentRounds.set(transport, (this.#silentRounds.get(transport) ?? 0) + 1);
     }

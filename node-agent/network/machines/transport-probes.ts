@@ -9,6 +9,8 @@ const PROBE_PORT = 6_784;
 /** The combined size of the IP and UDP headers. */
 const HEADER_BYTES = { udp4: 28, udp6: 48 };
 const [PROBE, REPLY] = [1, 2];
+/** The kind and the flags. */
+const SMALL_BYTES = 2;
 /** The second byte of a reply whose sender receives no replies itself. */
 const NO_REPLIES = 1;
 
@@ -31,8 +33,9 @@ export class TransportProbes {
   ) {
     socket.on('message', (message, { address, port }) => {
       if (port !== PROBE_PORT || !options.isPeer(address)) return;
-      if (message[0] === PROBE) this.#send(REPLY, address, options.receivesNoReplies(address) ? NO_REPLIES : 0);
-      else if (message[0] === REPLY) options.onAnswer(address, message[1] === NO_REPLIES);
+      if (message[0] === REPLY) options.onAnswer(address, message[1] === NO_REPLIES);
+      if (message[0] !== PROBE) return;
+      this.#send(REPLY, address, message.length <= SMALL_BYTES, options.receivesNoReplies(address) ? NO_REPLIES : 0);
     });
     socket.on('error', () => {}); // A failed send is treated as an unanswered probe.
   }
@@ -47,16 +50,17 @@ export class TransportProbes {
     return new TransportProbes(socket, options.mtuBytes - HEADER_BYTES[type], options);
   }
 
-  probe(address: string): void {
-    this.#send(PROBE, address);
+  /** A small probe and its reply test only whether the path still exists. */
+  probe(address: string, isSmall: boolean): void {
+    this.#send(PROBE, address, isSmall);
   }
 
   close(): void {
     this.socket.close();
   }
 
-  #send(kind: number, address: string, flags = 0): void {
-    const message = Buffer.alloc(this.messageBytes);
+  #send(kind: number, address: string, isSmall: boolean, flags = 0): void {
+    const message = Buffer.alloc(isSmall ? SMALL_BYTES : this.messageBytes);
     message.set([kind, flags]);
     this.socket.send(message, PROBE_PORT, address, () => {});
   }

@@ -9,6 +9,8 @@ import { addLabel, assertAnswers, assertUnknown, createWebService, runWebPod } f
 
 /** Longer than the interval of path probes and of WireGuard keepalives. */
 const PROBE_WINDOW_MS = 30_000;
+/** Probes back off once a path is chosen. Full-size probes every 20 s would cost twice this limit. */
+const SETTLED = { afterMs: 90_000, windowMs: 120_000, bytesMax: 35_000 };
 
 export const scenario: EdgeScenario = {
   remoteMachines: 2,
@@ -39,6 +41,15 @@ export const scenario: EdgeScenario = {
 
     await addLabel(hub, 'Service', 'stock', { 'troupe.dev/shared': 'true' });
     await progress.step('both sites reach the shared Service', async () => {
+      for (const till of tills) await assertAnswers(hub, till, 'stock', stock);
+    });
+    await progress.step('the paths are probed rarely, and keep working', async () => {
+      await pause(SETTLED.afterMs);
+      await uplink.takeTraffic();
+      await pause(SETTLED.windowMs);
+      const udp = Object.entries((await uplink.takeTraffic()).bytesByPort).filter(([port]) => port.startsWith('udp/'));
+      for (const [port, bytes] of udp) progress.print(`  ${port}: ${bytes} bytes`);
+      assert.ok(udp.reduce((sum, [, bytes]) => sum + bytes, 0) <= SETTLED.bytesMax);
       for (const till of tills) await assertAnswers(hub, till, 'stock', stock);
     });
     const rangeOf = async (node: string): Promise<string> =>

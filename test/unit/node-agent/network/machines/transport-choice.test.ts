@@ -91,3 +91,14 @@ test('a reply from a peer that receives no replies does not count, so both sides
   t.deepEqual(round(), ['link', 2, true]);
   t.deepEqual(round(true), ['link', 2, false]); // This node receives replies again and reports it.
 });
+
+test('a path that a round skipped keeps its last result', (t) => {
+  const choice = new TransportChoice({ isOnLink: false, hasWireguard: true });
+  choice.recordReply('tunnel');
+  choice.endRound();
+  for (let round = 0; round < 20; round++) t.false(choice.endRound(['tunnel']));
+  t.deepEqual([choice.isAnswered, choice.receivesNoReplies('tunnel')], [true, false]);
+  choice.endRound();
+  choice.endRound(['tunnel']);
+  t.deepEqual([choice.isAnswered, choice.isOpen], [false, true]);
+});
