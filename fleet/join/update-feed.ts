@@ -9,6 +9,8 @@ import type { WorkerUpdate } from './join-messages.js';
 
 /** An idle stream carries an empty line this often. Many proxies and load balancers time out after a minute. */
 export const KEEP_ALIVE_MS = 55_000;
+/** The interval for a request with this header. NAT gateways commonly keep an idle TCP connection for four minutes. */
+export const RARE_KEEP_ALIVE = { header: 'troupe-rare-keep-alive', ms: 230_000 } as const;
 export const UPDATE_STREAMS_MAX = 10_000;
 /** A stream whose worker has vanished lasts until TCP gives up, so a machine may have a few. */
 const STREAMS_PER_MACHINE_MAX = 2;
@@ -38,11 +40,12 @@ export class UpdateFeed {
     for (const oldest of all.slice(0, -STREAMS_PER_MACHINE_MAX)) oldest.response.destroy();
     this.#streams.set(machine, all);
     this.#count++;
+    const intervalMs = RARE_KEEP_ALIVE.header in response.req.headers ? RARE_KEEP_ALIVE.ms : KEEP_ALIVE_MS;
     const keepAlive = () => {
       response.write('\n');
-      timer = this.clock.after(KEEP_ALIVE_MS, keepAlive);
+      timer = this.clock.after(intervalMs, keepAlive);
     };
-    let timer = this.clock.after(KEEP_ALIVE_MS, keepAlive);
+    let timer = this.clock.after(intervalMs, keepAlive);
     response.once('close', () => {
       timer.cancel();
       this.#count--;

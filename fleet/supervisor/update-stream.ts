@@ -10,7 +10,7 @@ import { type FleetSettings, isFleetSettings, SETTINGS_BYTES_MAX } from '../../s
 import type { WorkerUpdate } from '../join/join-messages.js';
 import { createMachineProof } from '../join/machine-proof.js';
 import { openRequest, SLOW_LINK_TIMEOUT_MS } from '../state/open-request.js';
-import { KEEP_ALIVE_MS } from '../join/update-feed.js';
+import { KEEP_ALIVE_MS, RARE_KEEP_ALIVE } from '../join/update-feed.js';
 import { hashCaKey } from '../state/fleet-ca.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { joinAddresses } from '../state/join-addresses.js';
@@ -19,7 +19,8 @@ import { applyCaCertificate, applyFleetFacts, eraOf, isOutdated } from './peer-r
 const RETRY_FIRST_MS = 1_000;
 /** An attempt that fails after the TLS handshake costs about 4 kB. */
 const RETRY_MAX_MS = 10 * 60_000;
-const SILENCE_MAX_MS = 2 * KEEP_ALIVE_MS + SLOW_LINK_TIMEOUT_MS;
+/** How late a keep-alive may be, which allows for many retransmissions. */
+const LATE_MAX_MS = 60_000;
 /** The worker then moves to the next node, in case this one has lost contact with the others. */
 const STREAM_MAX_MS = 24 * 3_600_000;
 const LINE_LENGTH_MAX = 2 * SETTINGS_BYTES_MAX;
@@ -35,17 +36,34 @@ export interface UpdateStreamDependencies {
   readonly logger: Logger;
 }
 
+interface Attempt {
+  readonly address: string;
+  /** Whether to request the long keep-alive interval. */
+  readonly isRare: boolean;
+  onOpen(): void;
+  onKeepAlive(): void;
+}
+
 /** Resolves when `signal` aborts. */
 export async function followUpdates(deps: UpdateStreamDependencies, signal: AbortSignal): Promise<void> {
   const { directory, clock, random, logger } = deps;
   const backOff = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS);
   const start = random.next();
+  // The last stream broke before its first rare keep-alive, perhaps because a proxy or NAT has a shorter idle timeout.
+  let hasRareFailed = false;
   for (let attempt = 0; !signal.aborted; attempt++) {
     let address: string | undefined;
     try {
       const addresses = joinAddresses(directory.read());
       address = addresses[(Math.floor(start * addresses.length) + attempt) % addresses.length]!;
-      await readStream(address, deps, signal, () => backOff.reset());
+      const isRare: boolean = !hasRareFailed;
+      const onOpen = () => void (hasRareFailed = isRare);
+      // Only a keep-alive resets the delay, so that a stream which breaks right after its first line backs off too.
+      const onKeepAlive = () => {
+        hasRareFailed = false;
+        backOff.reset();
+      };
+      await readStream({ address, isRare, onOpen, onKeepAlive }, deps, signal);
     } catch (error) {
       if (backOff.delayMs === RETRY_FIRST_MS && !signal.aborted)
         logger.warn({ address, error: (error as Error).message }, 'failed to watch a control-plane node');
@@ -54,8 +72,8 @@ export async function followUpdates(deps: UpdateStreamDependencies, signal: Abor
   }
 }
 
-/** `onStable` is called for each keep-alive, so that a stream which breaks right after its first line backs off too. */
-async function readStream(address: string, deps: UpdateStreamDependencies, stop: AbortSignal, onStable: () => void) {
+async function readStream(attempt: Attempt, deps: UpdateStreamDependencies, stop: AbortSignal): Promise<void> {
+  const { address, isRare } = attempt;
   const { directory, clock } = deps;
   const own = new AbortController();
   const abort = () => own.abort();
@@ -66,18 +84,20 @@ async function readStream(address: string, deps: UpdateStreamDependencies, stop:
     const options = { trust: { keyOf: directory.secret('ca') }, proxy: directory.readProxy(), signal: own.signal };
     const response = await openRequest(address, `/updates/${directory.read().machine}`, {
       ...options,
+      headers: isRare ? { [RARE_KEEP_ALIVE.header]: '1' } : {},
       authorize: (socket) => createMachineProof(directory, socket),
     });
     if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}`);
+    attempt.onOpen();
     let rest = '';
     for await (const chunk of response.setEncoding('utf8')) {
       silence.cancel();
-      silence = clock.after(SILENCE_MAX_MS, abort);
+      silence = clock.after((isRare ? RARE_KEEP_ALIVE.ms : KEEP_ALIVE_MS) + LATE_MAX_MS, abort);
       const lines = `${rest}${chunk}`.split('\n');
       rest = lines.pop()!;
       if (rest.length > LINE_LENGTH_MAX) throw new Error('the update is too large');
       for (const line of lines)
-        if (line === '') onStable();
+        if (line === '') attempt.onKeepAlive();
         else applyUpdate(JSON.parse(line), deps);
       if (clock.monotonic() > endMs) return;
     }

@@ -13,7 +13,7 @@ import { fetchFleetFacts } from '../../fleet/join/join-client.js';
 import { JoinServer } from '../../fleet/join/join-server.js';
 import { createMachineProof } from '../../fleet/join/machine-proof.js';
 import { UNAUTHENTICATED_MS } from '../../fleet/join/unauthenticated-connections.js';
-import { KEEP_ALIVE_MS } from '../../fleet/join/update-feed.js';
+import { KEEP_ALIVE_MS, RARE_KEEP_ALIVE } from '../../fleet/join/update-feed.js';
 import { ensureFleetCertificates } from '../../fleet/state/fleet-ca.js';
 import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
 import { openRequest, type RequestOptions } from '../../fleet/state/open-request.js';
@@ -258,4 +258,24 @@ test('a worker receives settings and control-plane nodes over one connection, an
   t.deepEqual(directory.read().controlMachines, controlMachines, 'the last public endpoint is not forgotten');
   stop.abort();
   await following;
+});
+
+test('a stream that breaks before its first rare keep-alive is followed by one with frequent keep-alives', async (t) => {
+  const hub = await startHub(t);
+  const proxy = await startProxy(t, hub.port);
+  const [directory, clock, stop] = [hub.worker, new ManualClock(), new AbortController()];
+  directory.write({ ...hub.fleet, machine: 'w1', tunnel: 'public' });
+  directory.writeSecret('ca', hub.ca);
+  directory.writeProxy(proxy.variables());
+  let streams = 0;
+  const listeners = { onFleetChange: () => {}, onSettings: () => void streams++ };
+  void followUpdates({ directory, clock, random, logger: silentLogger, ...listeners }, stop.signal);
+  t.teardown(() => stop.abort());
+  for (const [index, intervalMs] of [RARE_KEEP_ALIVE.ms, KEEP_ALIVE_MS, RARE_KEEP_ALIVE.ms].entries()) {
+    await waitFor(() => streams === index + 1 && hub.clock.nextMs() === intervalMs, `stream ${index + 1}`);
+    t.is(Math.round(clock.nextMs()!), intervalMs + 60_000);
+    clock.step(); // The limit on silence.
+    await waitFor(() => clock.nextMs() !== undefined);
+    clock.step();
+  }
 });

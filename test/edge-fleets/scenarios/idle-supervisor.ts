@@ -1,19 +1,19 @@
 /**
- * With three control-plane nodes, the supervisor of a site's machine uses less than 10 kB an hour, and still receives
+ * With three control-plane nodes, the supervisor of a site's machine uses less than 5 kB an hour, and still receives
  * changes after the control plane has rebooted.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { KEEP_ALIVE_MS } from '../../../fleet/join/update-feed.js';
+import { RARE_KEEP_ALIVE } from '../../../fleet/join/update-feed.js';
 import type { LabMachine } from '../../../tools/lab/lab-machine.js';
 import { mustRunOn, parseJoinToken } from '../../harness/machine-commands.js';
 import { eventually, reboot } from '../../operations/reboot.js';
 import { createThreeControlPlaneNodes, simulated } from '../../operations/scenario.js';
 import type { EdgeScenario } from '../edge-lab.js';
 
-const BYTES_PER_HOUR_MAX = 10_000;
-const IDLE_MS = 2 * KEEP_ALIVE_MS;
+const BYTES_PER_HOUR_MAX = 5_000;
+const IDLE_MS = RARE_KEEP_ALIVE.ms;
 
 export const scenario: EdgeScenario = {
   hubMachines: 3,
@@ -37,6 +37,8 @@ export const scenario: EdgeScenario = {
     await reboot(lab.machines.slice(0, 3));
     await eventually(() => mustRunOn(hub, 'settings', 'set', '--machine', 'm4', '--node-labels', 'till=1'));
     const hasSetting = () => assert.match(readFileSync(worker.fileIn('etc/troupe/settings.json'), 'utf8'), /till=1/);
-    await progress.step('a setting arrives', () => eventually(hasSetting).catch(() => eventually(hasSetting)));
+    const waitForSetting = () => eventually(hasSetting);
+    // The supervisor notices the dead connection after five minutes of silence.
+    await progress.step('a setting arrives', () => waitForSetting().catch(waitForSetting).catch(waitForSetting));
   },
 };
