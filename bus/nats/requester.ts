@@ -20,7 +20,7 @@ import { natsLimits } from './limits.js';
 import type { Transfer } from './paced-link.js';
 import type { PacedSender } from './paced-sender.js';
 import { packMessages, TurnBatches } from './turn-batches.js';
-import { type AnswerRecord, toAskRecord, encodeAsks } from './wire.js';
+import { type AnswerRecord, toAgentAskRecord, toAskRecord, encodeAsks } from './wire.js';
 import type { WireSubjects } from './wire-subjects.js';
 
 /** A pending request. It waits for the end of the event-loop turn, is numbered and sent, and then waits for replies. */
@@ -212,9 +212,10 @@ export class Requester {
     const { connection, subjects, paced } = this.dependencies;
     const session = subjects.role === 'agent' ? `${subjects.instanceId}.${this.#connections}` : undefined;
     const isPaced = session !== undefined && paced.shouldPace(subjects.toWire(destination));
+    const toRecord = subjects.role === 'agent' ? toAgentAskRecord : toAskRecord;
     const encode = (some: readonly PendingRequest[]) =>
       encodeAsks(
-        some.map(({ number, ask, sinceMs }) => toAskRecord(number, ask, ask.budgetMs - (nowMs - sinceMs))),
+        some.map(({ number, ask, sinceMs }) => toRecord(number, ask, ask.budgetMs - (nowMs - sinceMs))),
         isHome ? some.map(({ subject }) => subject) : undefined,
         session,
       );

@@ -62,7 +62,8 @@ export class WireSubjects {
    */
   replyBase(subject: string): string {
     const [first, node] = subject.split('.');
-    if (first === 'up') return `${this.#prefix}down.${node}.reply.${this.#self}.${this.instanceId}`;
+    // The node's name already identifies its agent, and the subject crosses the node's link twice per request.
+    if (first === 'up') return `${this.#prefix}down.${node}.reply.${this.instanceId}`;
     if (first === 'down') return `${this.#prefix}up.${node}.reply.${this.#self}.${this.instanceId}`;
     return `${this.#prefix}reply.${this.#self}.${this.instanceId}`;
   }

@@ -91,6 +91,13 @@ export function toAskRecord(number: number, ask: Ask, budgetMs: number): AskReco
 }
 
 /**
+ * Omits what a node link does not use, and what would be a fifth of a heartbeat: the subject already names the actor,
+ * and an agent's requests are safe to repeat, so they need no ID.
+ */
+export const toAgentAskRecord = (number: number, ask: Ask, budgetMs: number): AskRecord =>
+  toAskRecord(number, { ...ask, id: '', address: '' }, Math.floor(budgetMs));
+
+/**
  * Decodes a request and subtracts `elapsedMs`, the time since its first chunk arrived, from its budget. Throws
  * MalformedMessageError.
  */

@@ -42,9 +42,9 @@ async function stage(t: ExecutionContext, probeMs?: number) {
     await Promise.all([host.close(), agent.close()]);
     proxy.close();
   });
-  host.serve(up, async ({ id, message }) => (id === 'large' ? large : id === 'echo' ? message : id));
+  host.serve(up, async ({ method, message }) => (method === 'large' ? large : method === 'echo' ? message : method));
   await settled(host);
-  const ask = (id: string, message?: unknown) => agent.ask(up, anAsk(id, message, BUDGET_MS));
+  const ask = (method: string, message?: unknown) => agent.ask(up, { ...anAsk('id', message, BUDGET_MS), method });
   await agent.ask(up, anAsk('register'));
   return { cluster, proxy, host, agent, ask };
 }
@@ -169,7 +169,7 @@ realTest('a peer that announces no support gets large messages whole', async (t)
     callback: (_error, { subject, data, reply = '' }) => {
       const { kind, fields } = decodeEnvelope(data);
       received.push(`${subject.split('.')[1]} ${names[kind - 1]} ${data.length > large.length ? 'large' : 'small'}`);
-      if (kind === kinds.asks && subject === `${cluster}.up.old.ask` && reply.includes('.agent.'))
+      if (kind === kinds.asks && subject === `${cluster}.up.old.ask` && !reply.endsWith('.x.1'))
         old.publish(reply, encodeEnvelope(kinds.answers, [[(fields[0] as number[][])[0]![0], 0, 'done']]));
     },
   });

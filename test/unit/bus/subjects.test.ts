@@ -22,7 +22,7 @@ test('replies from and to agents stay under the subjects of their node', (t) => 
   t.is(gateway.replyPattern(askSubject('pods', 3)), 'prod.reply.gateway.g_1.life.*');
   t.is(gateway.replyBase(nodeAskSubject('node.a')), 'prod.up.node_a.reply.gateway.g_1.life');
   t.is(gateway.replyPattern(nodeAskSubject('node.a')), 'prod.up.*.reply.gateway.g_1.life.*');
-  t.is(agent.replyPattern(nodeUpSubject('node.a')), 'prod.down.node_a.reply.agent.node_a.life.*');
+  t.is(agent.replyPattern(nodeUpSubject('node.a')), 'prod.down.node_a.reply.life.*');
 });
 
 test('stream subjects identify the opener, and replies are routed back to it', (t) => {
