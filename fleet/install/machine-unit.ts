@@ -3,6 +3,14 @@
  * ones.
  */
 
+/** The unit does not run cli/troupe.sh, which sets the same variables and explains them. */
+export const mallocSettings = {
+  MALLOC_TRIM_THRESHOLD_: '131072',
+  MALLOC_MMAP_THRESHOLD_: '65536',
+  MALLOC_ARENA_MAX: '2',
+} as const;
+const environment = Object.entries(mallocSettings).map(([name, value]) => `${name}=${value}`);
+
 /** The arguments in `command` must not contain quotes or spaces. */
 export const machineUnit = (command: readonly string[], data: string): string => `[Unit]
 Description=Troupe on this machine: all that belongs to its cluster
@@ -12,7 +20,7 @@ RequiresMountsFor=${JSON.stringify(data)}
 StartLimitIntervalSec=0
 
 [Service]
-Environment=MALLOC_TRIM_THRESHOLD_=131072 MALLOC_ARENA_MAX=2
+Environment=${environment.join(' ')}
 ExecStart=${command.join(' ')}
 # Containers run on, and so does the HAProxy of Ingresses. All else ends with the main process.
 KillMode=process

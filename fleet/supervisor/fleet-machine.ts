@@ -19,7 +19,6 @@ import {
   usesUpdateStream,
 } from '../../schemas/fleet/machines.js';
 import { CA_POLL_MS } from '../../server/cluster/ca-watcher.js';
-import { ClusterClient } from '../../client/cluster-client.js';
 import { readUnnoticedExpiryMs } from '../../server/node/machine-site.js';
 import { machineAddress } from '../../server/process/machine-address.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
@@ -29,8 +28,8 @@ import { hasInvalidCertificate, ensureFleetCertificates } from '../state/fleet-c
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { watchPodLease } from './lease-watchdog.js';
 import { queryPeers, findExcludingPeer } from './peer-reports.js';
-import { FleetRecords, type Versioned } from '../state/fleet-records.js';
-import { JoinServer } from '../join/join-server.js';
+import type { FleetRecords, Versioned } from '../state/fleet-records.js';
+import type { JoinServer } from '../join/join-server.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { buildProcessSpecs } from './process-specs.js';
 import { hostIn } from '../state/url-host.js';
@@ -87,7 +86,8 @@ export class FleetMachine {
     const { clock, logger } = context;
     const joined = async () => void (await this.#withRecords((records) => this.#syncRecords(records)));
     const records = <T>(work: (stored: FleetRecords) => Promise<T>) => this.#withRecords(work);
-    this.#joinServer = new JoinServer({
+    const { JoinServer: Server } = await import('../join/join-server.js');
+    this.#joinServer = new Server({
       directory,
       fleet: () => this.#fleet,
       records,
@@ -301,10 +301,13 @@ export class FleetMachine {
     const data = path.join(this.#fleet.data, 'gateway');
     const { kubeconfig } = this.directory;
     const isOwn = servesApi(this.#fleet);
+    // The API client takes 15 MB, and workers do not use it.
+    const { ClusterClient } = await import('../../client/cluster-client.js');
+    const { FleetRecords: Records } = await import('../state/fleet-records.js');
     const client = await ClusterClient.connect(isOwn ? { data } : { kubeconfig });
     if (isOwn) this.#publishKubeconfig(path.join(data, 'admin.kubeconfig'));
     try {
-      return await work(new FleetRecords(client));
+      return await work(new Records(client));
     } finally {
       client.close();
     }

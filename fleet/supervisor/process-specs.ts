@@ -33,6 +33,8 @@ export const serviceUsers = {
 } as const;
 
 const EXTRA_NAMES = '--apiserver-cert-extra-sans';
+/** The young generation in cli/node-flags is sized for control planes. A site's agent needs 4 MB less with this one. */
+const SITE_NODE_FLAGS = ['--max-semi-space-size=1'];
 /** Redis may use a quarter of the machine's memory. */
 const memoryShare = 4;
 
@@ -217,7 +219,15 @@ function troupeSpec(
   return {
     name,
     command: process.execPath,
-    args: [...process.execArgv, process.argv[1]!, name, ...flagArgs, ...more, ...settings.args],
+    args: [
+      ...process.execArgv,
+      ...(fleet.site ? SITE_NODE_FLAGS : []),
+      process.argv[1]!,
+      name,
+      ...flagArgs,
+      ...more,
+      ...settings.args,
+    ],
     ...(fleet.tunnel && { environment: proxyEnvironment(directory) }),
     ...(isAgent ? {} : { user: serviceUsers[role] }),
     files: {

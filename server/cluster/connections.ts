@@ -1,15 +1,9 @@
-/**
- * Connects a process to NATS and Redis. If a server is unavailable, it reports that and retries; invalid settings fail
- * immediately.
- */
+/** Connects a process to NATS. If a server is unavailable, it reports that and retries; invalid settings fail at once. */
 import { ReconnectPolicy } from '../../bus/nats/reconnect-policy.js';
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import { connectNatsBus, type NatsBus } from '../../bus/nats-bus.js';
 import { sleep } from '../../runtime/process/clock.js';
-import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
-import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { StoreUnavailableError, UnknownOutcomeError } from '../../runtime/snapshots/snapshot-store.js';
-import { loadEncryption } from '../control-plane/encryption.js';
 import type { ProcessPorts } from '../process/process-ports.js';
 import { createBusErrorReporter } from './bus-error-reporter.js';
 import { type ClusterOptions, busSettings, storeSettings } from './settings.js';
@@ -38,35 +32,6 @@ export function openBus(options: ClusterOptions, identity: BusIdentity, ports: P
         reconnectPolicy,
       }),
     reconnectPolicy,
-  );
-}
-
-/** Throws StoreUnusableError or SettingsError. A read-only store waits until a host has created the cluster. */
-export async function openStore(
-  options: ClusterOptions,
-  context: { readonly incarnation: string; readonly readOnly?: boolean },
-  ports: ProcessPorts,
-): Promise<RedisStore> {
-  const settings = storeSettings(options);
-  const { clock, random, logger } = ports;
-  const encryption = await loadEncryption(options);
-  const { limits } = encryption;
-  const opening = { ...settings, ...context, limits, cluster: options.cluster, clock, random, logger };
-  const store = await retryUntilAvailable(ports, () => RedisStore.open(opening));
-  const { readOnly = false } = context;
-  try {
-    return await retryUntilAvailable(ports, () => encryption.wrap(store, { clock, random, logger, readOnly }));
-  } catch (error) {
-    await store.close();
-    throw error;
-  }
-}
-
-export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promise<RedisHostLeases> {
-  const { url, username, password, ca } = storeSettings(options);
-  const { clock, random, logger } = ports;
-  return retryUntilAvailable(ports, () =>
-    RedisHostLeases.open({ url, username, password, ca, cluster: options.cluster, clock, random, logger }),
   );
 }
 

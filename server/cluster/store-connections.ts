@@ -1,0 +1,36 @@
+/** Connects a host or a gateway to Redis. Agents do not load this file, and so not the Redis client. */
+import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
+import { RedisStore } from '../../runtime/snapshots/redis-store.js';
+import { loadEncryption } from '../control-plane/encryption.js';
+import type { ProcessPorts } from '../process/process-ports.js';
+import { retryUntilAvailable } from './connections.js';
+import { type ClusterOptions, storeSettings } from './settings.js';
+
+/** Throws StoreUnusableError or SettingsError. A read-only store waits until a host has created the cluster. */
+export async function openStore(
+  options: ClusterOptions,
+  context: { readonly incarnation: string; readonly readOnly?: boolean },
+  ports: ProcessPorts,
+): Promise<RedisStore> {
+  const settings = storeSettings(options);
+  const { clock, random, logger } = ports;
+  const encryption = await loadEncryption(options);
+  const { limits } = encryption;
+  const opening = { ...settings, ...context, limits, cluster: options.cluster, clock, random, logger };
+  const store = await retryUntilAvailable(ports, () => RedisStore.open(opening));
+  const { readOnly = false } = context;
+  try {
+    return await retryUntilAvailable(ports, () => encryption.wrap(store, { clock, random, logger, readOnly }));
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promise<RedisHostLeases> {
+  const { url, username, password, ca } = storeSettings(options);
+  const { clock, random, logger } = ports;
+  return retryUntilAvailable(ports, () =>
+    RedisHostLeases.open({ url, username, password, ca, cluster: options.cluster, clock, random, logger }),
+  );
+}
