@@ -1,25 +1,31 @@
-/**
- * Notifies node-links when a ConfigMap or Secret that their pods reference changes. Uses one subscription per type and
- * process.
- */
+/** Notifies node-links when an object that their pods use changes. Uses one subscription per type and process. */
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import type { ConfigKind } from '../../schemas/messages/config-reads.js';
+import { ATTACHMENTS, DRIVERS } from '../../schemas/kinds/storage/attachments.js';
 
-const typeOf: Record<ConfigKind, string> = { ConfigMap: 'configmaps', Secret: 'secrets' };
+export const watchedTypes = {
+  ConfigMap: 'configmaps',
+  Secret: 'secrets',
+  PersistentVolumeClaim: 'persistentvolumeclaims',
+  PersistentVolume: 'persistentvolumes',
+  CSIDriver: DRIVERS,
+  VolumeAttachment: ATTACHMENTS,
+} as const;
 
-type Listener = (kind: ConfigKind, namespace: string, name: string) => void;
+export type WatchedKind = keyof typeof watchedTypes;
+
+type Listener = (key: string) => void;
 
 export class ConfigWatch {
-  /** The listeners for each `<kind>/<namespace>/<name>`. */
+  /** The listeners for each `<kind>/<namespace>/<name>` or `<kind>/<name>`. */
   readonly #listeners = new Map<string, Set<Listener>>();
-  readonly #watched = new Map<ConfigKind, Promise<void>>();
+  readonly #watched = new Map<WatchedKind, Promise<void>>();
 
   constructor(private readonly caches: ResourceCaches) {}
 
   add(key: string, listener: Listener): void {
     const listeners = this.#listeners.get(key) ?? new Set();
     this.#listeners.set(key, listeners.add(listener));
-    this.watch(key.startsWith('Secret/') ? 'Secret' : 'ConfigMap').catch(() => {}); // The next read retries.
+    this.watch(key.slice(0, key.indexOf('/')) as WatchedKind).catch(() => {}); // The next read retries.
   }
 
   remove(key: string, listener: Listener): void {
@@ -29,7 +35,7 @@ export class ConfigWatch {
   }
 
   /** Resolves once no later change can be missed. Rejects while the store is unavailable. */
-  watch(kind: ConfigKind): Promise<void> {
+  watch(kind: WatchedKind): Promise<void> {
     const watching =
       this.#watched.get(kind) ??
       this.#subscribe(kind).catch((error: unknown) => {
@@ -40,13 +46,13 @@ export class ConfigWatch {
     return watching;
   }
 
-  async #subscribe(kind: ConfigKind): Promise<void> {
-    const cache = await this.caches.of(typeOf[kind]);
+  async #subscribe(kind: WatchedKind): Promise<void> {
+    const cache = await this.caches.of(watchedTypes[kind]);
     cache.subscribe((changes) => {
       for (const { entry } of changes) {
         if (!entry) continue;
-        for (const listener of this.#listeners.get(`${kind}/${entry.key}`) ?? [])
-          listener(kind, entry.namespace ?? '', entry.name);
+        const key = `${kind}/${entry.key}`;
+        for (const listener of this.#listeners.get(key) ?? []) listener(key);
       }
     });
   }

@@ -40,6 +40,7 @@ import { SiteLink, type SiteLinkDependencies } from './sites/site-link.js';
 import type { StorageReads } from './storage-reads.js';
 import type { RegistrationAdmission } from './registration-admission.js';
 import { ReportOrder } from './report-order.js';
+import { VolumeObjects } from './volume-objects.js';
 
 export interface NodeLinkActorDependencies extends PodReadsDependencies, SiteLinkDependencies {
   readonly heartbeats: Heartbeats;
@@ -62,6 +63,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   readonly #pods: PodFeed;
   readonly #reports: PodReports;
   readonly #reads: PodReads;
+  readonly #volumes: VolumeObjects;
   readonly #usages: NodeUsages;
   readonly #site: SiteLink;
   readonly #lastHeartbeat = new LastHeartbeat((heartbeat) => this.#handleHeartbeat(heartbeat));
@@ -76,7 +78,8 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#node = new NodeObject(self, deps.caches, deps.sites);
     this.#pods = new PodFeed(self, deps.pods, deps.configs, order);
     this.#reports = new PodReports(self, deps.pods, order);
-    this.#reads = new PodReads(self, deps, this.#pods.config);
+    this.#volumes = new VolumeObjects(self, deps, () => this.#pods.notify('Volumes'));
+    this.#reads = new PodReads(self, deps, this.#pods.config, this.#volumes);
     this.#usages = new NodeUsages(self);
     this.#site = new SiteLink(self, deps);
   }
@@ -113,6 +116,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#subscription?.unsubscribe();
     this.#pods.stop();
     this.#reports.stop();
+    this.#volumes.stop();
     this.#site.stop();
     this.deps.feeds.forget(this.self.name);
     this.deps.policies.forget(this.self.name);
@@ -252,7 +256,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   /** Loaded lazily, because few nodes have CSI drivers. */
   async #storage(): Promise<StorageReads> {
     const { StorageReads: Reads } = await import('./storage-reads.js');
-    return new Reads(this.self, this.#reads);
+    return new Reads(this.self, this.#reads, this.#volumes);
   }
 
   async runtimeHandler(message: Message<'runtimeHandler'>): Promise<string | undefined> {

@@ -7,6 +7,7 @@ import type { ActorContext } from '../../runtime/actor/actor.js';
 import type { ChangeEvent } from '../../runtime/views/change.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 import { referencedConfig } from '../../schemas/kinds/pod/pod-config-references.js';
+import type { ConfigKind } from '../../schemas/messages/config-reads.js';
 import type { DesiredPods, NodeDownProtocol } from '../../schemas/messages/node-link.js';
 import { agentFingerprint } from '../../schemas/messages/pod-status-merge.js';
 import { keyOf, type Pod } from '../../schemas/meta/object.js';
@@ -47,9 +48,15 @@ export class PodFeed {
   ) {
     this.#position = new FeedPosition(self.clock);
     this.configSerial = Math.floor(self.clock.now());
-    this.config = new ReferencedConfig(configs, (kind, namespace, name) => {
-      if (!this.#stopped) this.#publish({ configChanged: { kind, namespace, name, serial: ++this.configSerial } });
+    this.config = new ReferencedConfig(configs, (mention) => {
+      const [kind, namespace, name] = mention.split('/') as [ConfigKind, string, string];
+      this.notify(kind, namespace, name);
     });
+  }
+
+  /** Makes the agent read a ConfigMap or Secret again, or all its volumes. */
+  notify(kind: ConfigKind | 'Volumes', namespace = '', name = ''): void {
+    if (!this.#stopped) this.#publish({ configChanged: { kind, namespace, name, serial: ++this.configSerial } });
   }
 
   async start(): Promise<void> {

@@ -35,7 +35,9 @@ import type { ConfigWatch } from './config-watch.js';
 import { proxyCaBundleOf, proxySecretFields, type IngressProxySecrets } from './ingress-proxy-secrets.js';
 import type { ReferencedConfig } from './referenced-config.js';
 import type { PodsByNode } from './pods-by-node.js';
+import type { NodeSites } from './sites/node-sites.js';
 import type { TokenIssuer } from './token-issuer.js';
+import type { VolumeObjects } from './volume-objects.js';
 
 type Message<M extends keyof NodeUpProtocol> = Parameters<NodeUpProtocol[M]>[0];
 
@@ -44,6 +46,7 @@ export interface PodReadsDependencies {
   readonly configs: ConfigWatch;
   readonly pods: PodsByNode;
   readonly proxySecrets: IngressProxySecrets;
+  readonly sites: NodeSites;
   readonly tokens?: TokenIssuer;
 }
 
@@ -57,6 +60,7 @@ export class PodReads {
     private readonly self: ActorContext,
     private readonly deps: PodReadsDependencies,
     private readonly mentioned: ReferencedConfig,
+    private readonly volumes: VolumeObjects,
   ) {}
 
   async configMap(message: ConfigRead): Promise<ConfigAnswer<ConfigMap>> {
@@ -114,11 +118,11 @@ export class PodReads {
     const about = aboutObject('persistentvolumeclaims', claim);
     const mounted = claimsOf(await this.ownPod(namespace, pod)).find((each) => each.key === key);
     if (!mounted) throw new ForbiddenError(about, `pod ${pod.name} does not mount it`);
-    const claimed = await this.#read<PersistentVolumeClaim>('persistentvolumeclaims', key);
+    const claimed = await this.volumes.read<PersistentVolumeClaim>('PersistentVolumeClaim', key);
     if (mounted.isEphemeral && claimed && controllerOf(claimed)?.uid !== pod.uid)
       throw new ForbiddenError(about, `it was not created for pod ${pod.name}`);
     const name = claimed?.spec.volumeName;
-    const volume = name ? await this.#read<PersistentVolume>('persistentvolumes', name) : undefined;
+    const volume = name ? await this.volumes.read<PersistentVolume>('PersistentVolume', name) : undefined;
     // Two claims may name the same volume, but it is bound to only one of them.
     if (!volume || volume.spec.claimRef?.uid !== claimed?.metadata.uid) return undefined;
     // The pod may have been bound without checking node affinity. On this node, the same path may be another volume.
@@ -144,6 +148,7 @@ export class PodReads {
     return this.deps.tokens.issue({
       ...(await admitTokenRequest(this.self.client, message)),
       nodeName: this.self.name,
+      ...(this.deps.sites.get(this.self.name) && { isForSite: true }),
     });
   }
 

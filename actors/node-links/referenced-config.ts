@@ -12,7 +12,7 @@ export class ReferencedConfig {
 
   constructor(
     private readonly watch: ConfigWatch,
-    private readonly onChange: (kind: ConfigKind, namespace: string, name: string) => void,
+    private readonly onChange: (mention: string) => void,
   ) {}
 
   has(kind: ConfigKind, namespace: string, name: string): boolean {

@@ -5,13 +5,12 @@
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import { NotFoundError } from '../../schemas/errors.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
-import { ATTACHMENTS, attachmentName, DRIVERS } from '../../schemas/kinds/storage/attachments.js';
+import { attachmentName } from '../../schemas/kinds/storage/attachments.js';
 import type { CsiDriverSpec, CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { PodVolume } from '../../schemas/messages/node-link.js';
 import {
   keyOf,
   type KubeObject,
-  type ObjectKey,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Secret,
@@ -19,6 +18,7 @@ import {
 import { valueOf } from '../../schemas/meta/quantity.js';
 import { aboutObject } from './agent-bounds.js';
 import type { PodReads } from './pod-reads.js';
+import type { VolumeObjects } from './volume-objects.js';
 
 interface SecretName {
   readonly name?: string;
@@ -37,6 +37,7 @@ export class StorageReads {
   constructor(
     private readonly self: ActorContext,
     private readonly reads: Pick<PodReads, 'ownPod' | 'claimedVolume'>,
+    private readonly objects: VolumeObjects,
   ) {}
 
   /** Throws NotFoundError, or ForbiddenError if the volume does not belong to this node. */
@@ -85,15 +86,19 @@ export class StorageReads {
     if (volume?.csi) return { inline: volume.csi };
     const persistent = claimName && (await this.reads.claimedVolume({ namespace, claim: claimName, pod }));
     if (!persistent || !persistent.spec.csi) throw new NotFoundError(aboutObject('pods', pod.name));
-    return { persistent, claim: await this.#read<PersistentVolumeClaim>(CLAIMS, keyOf(namespace, claimName)) };
+    return {
+      persistent,
+      claim: await this.objects.read<PersistentVolumeClaim>('PersistentVolumeClaim', keyOf(namespace, claimName)),
+    };
   }
 
   async #driver(name: string): Promise<CsiDriverSpec | undefined> {
-    return (await this.#read<KubeObject & { spec: CsiDriverSpec }>(DRIVERS, name))?.spec;
+    return (await this.objects.read<KubeObject & { spec: CsiDriverSpec }>('CSIDriver', name))?.spec;
   }
 
   async #attachment(source: NonNullable<PersistentVolume['spec']['csi']>): Promise<CsiVolumeInfo['attachment']> {
-    const { status = {} } = (await this.#read<Attachment>(ATTACHMENTS, attachmentName(source, this.self.name))) ?? {};
+    const { status = {} } =
+      (await this.objects.read<Attachment>('VolumeAttachment', attachmentName(source, this.self.name))) ?? {};
     const error = status.attachError?.message;
     return {
       attached: status.attached ?? false,
@@ -105,16 +110,12 @@ export class StorageReads {
   /** Throws NotFoundError for a missing Secret, which is clearer than the error of a driver that received none. */
   async #secret({ namespace, name }: SecretName = {}): Promise<Readonly<Record<string, string>> | undefined> {
     if (!name) return undefined;
-    const secret = await this.#read<Secret>('secrets', keyOf(namespace, name));
+    const secret = await this.objects.read<Secret>('Secret', keyOf(namespace, name));
     if (!secret) throw new NotFoundError(aboutObject('secrets', name));
     const texts = Object.entries(secret.data ?? {}).map(([key, value]) => [
       key,
       Buffer.from(value, 'base64').toString(),
     ]);
     return Object.fromEntries(texts) as Record<string, string>;
-  }
-
-  async #read<T extends KubeObject>(type: string, key: ObjectKey): Promise<T | undefined> {
-    return (await this.self.client.read(type, key))?.object as T | undefined;
   }
 }

@@ -6,6 +6,8 @@ export interface TokenIssuer {
     readonly pod: { readonly name: string; readonly uid: string };
     /** The pod's node. */
     readonly nodeName: string;
+    /** The node is in a site. */
+    readonly isForSite?: boolean;
     readonly audiences: readonly string[];
     readonly expirationSeconds: number;
   }): Promise<{ token: string; expiresAtMs: number }>;

@@ -12,6 +12,8 @@ const SECONDS_DEFAULT = 3600;
  */
 const AUTOMOUNT_SECONDS = 3607;
 const EXTENDED_SECONDS = 365 * 24 * 3600;
+/** When such a token is due for replacement in a site. Hourly renewals would cost each pod 2 MB a month. */
+const SITE_REPLACE_SECONDS = 24 * 3600;
 
 export interface Claims {
   readonly iss: string;
@@ -42,9 +44,9 @@ export function claimsFor(
   const { expirationSeconds = SECONDS_DEFAULT } = subject;
   const seconds = Math.min(expirationSeconds, api.secondsMax ?? expirationSeconds);
   const audiences = subject.audiences?.length ? subject.audiences : [api.issuer];
-  const reportedExpiry = issuedAt + seconds;
   const isAutomounted =
     pod !== undefined && seconds === AUTOMOUNT_SECONDS && audiences.every((name) => api.audiences.includes(name));
+  const reportedExpiry = issuedAt + (isAutomounted && subject.isForSite ? SITE_REPLACE_SECONDS : seconds);
   const bound = { pod, secret, node, warnafter: isAutomounted ? reportedExpiry : undefined };
   const claims = {
     aud: audiences,

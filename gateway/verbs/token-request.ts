@@ -22,6 +22,8 @@ export interface TokenSubject extends BoundObjects {
   readonly expirationSeconds?: number;
   /** True for a token that is stored in a Secret. It is bound to the Secret and never expires. */
   readonly isLegacy?: boolean;
+  /** True if the token is for a pod on a node in a site. */
+  readonly isForSite?: boolean;
 }
 
 export interface TokenIssuer extends TokenSigner {

@@ -17,7 +17,8 @@ import type { ConfigSource as ProxyConfigSource } from '../ingress-proxy/read-co
 import type { OfflineCache } from '../offline/cache-directory.js';
 import type { Connectivity } from '../offline/connectivity.js';
 import { LastKnownReads } from '../offline/last-known-reads.js';
-import { ConfigObjects, PROXY_PREFIX, parseConfigKey } from './config-objects.js';
+import { ConfigObjects, NOTIFIED_MAX_AGE_MS, PROXY_PREFIX, parseConfigKey } from './config-objects.js';
+import type { SiteMembership } from './site-membership.js';
 import type { UpLink } from './up-link.js';
 
 export interface ConfigCacheDependencies {
@@ -25,6 +26,7 @@ export interface ConfigCacheDependencies {
   readonly clock: Clock;
   readonly feeds: Pick<FeedSubscriptions, 'subscribe'>;
   readonly connectivity: Connectivity;
+  readonly site: Pick<SiteMembership, 'settings' | 'onChange'>;
   /** Without it, ConfigMaps and Secrets are kept in memory only, and nothing else is kept. */
   readonly cache?: OfflineCache | undefined;
   /** Whether to subscribe to Services for pods' environment variables. False for simulated nodes. */
@@ -33,10 +35,15 @@ export interface ConfigCacheDependencies {
   readonly onChange: (key: string) => void;
 }
 
-type PodRef = { readonly name: string; readonly uid: string };
+type Owner = { readonly namespace: string; readonly pod: { readonly name: string; readonly uid: string } };
+type Token = { token: string; expiresAtMs: number };
+
+/** Half the shortest lifetime of a token. */
+const REUSED_TOKEN_LEFT_MS = 300_000;
 
 /** The keys of what belongs to one pod are `pod/UID/…`. */
 const podUidOf = (key: string): string | undefined => /^pod\/([^/]+)\//.exec(key)?.[1];
+const isVolumeKey = (key: string): boolean => /^pod\/[^/]+\/(claim|csi)\//.test(key);
 
 export class ConfigCache implements ConfigSource {
   readonly #reads: LastKnownReads;
@@ -49,6 +56,7 @@ export class ConfigCache implements ConfigSource {
     this.#reads = new LastKnownReads({ clock, connectivity, cache, onChange: (key) => this.#announce(key) });
     this.#objects = new ConfigObjects(link, this.#reads, this.isPersistent);
     connectivity.onChange(() => this.#objects.handleReconnection());
+    deps.site.onChange(() => this.#expireVolumes()); // Reads are watched only while the node is in a site.
     if (deps.subscribesToServices) feeds.subscribe(serviceFeed);
   }
 
@@ -82,11 +90,13 @@ export class ConfigCache implements ConfigSource {
   }
 
   volume(pod: Pod, claim: string): Promise<PersistentVolume | undefined> {
-    return this.#readOfPod(pod, `claim/${claim}`, (owner) => this.deps.link.ask('claimedVolume', { ...owner, claim }));
+    const ask = (owner: Owner) => this.deps.link.ask('claimedVolume', { ...owner, claim });
+    return this.#readOfPod(pod, `claim/${claim}`, ask, NOTIFIED_MAX_AGE_MS);
   }
 
   getVolumeInfo(pod: Pod, volume: string): Promise<CsiVolumeInfo> {
-    return this.#readOfPod(pod, `csi/${volume}`, (owner) => this.deps.link.ask('driverFacts', { ...owner, volume }));
+    const ask = (owner: Owner) => this.deps.link.ask('driverFacts', { ...owner, volume });
+    return this.#readOfPod(pod, `csi/${volume}`, ask, NOTIFIED_MAX_AGE_MS);
   }
 
   reportResized({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<void> {
@@ -114,17 +124,19 @@ export class ConfigCache implements ConfigSource {
     throw new Error("the node's saved Services are damaged; check its connection to the control plane");
   }
 
-  /** While the control plane is unreachable, returns the last token even if it has expired. */
-  token(
-    pod: Pod,
-    audiences: readonly string[],
-    expirationSeconds: number,
-  ): Promise<{ token: string; expiresAtMs: number }> {
+  /**
+   * While the control plane is unreachable, returns the last token even if it has expired. With `mayReuse`, a node in a
+   * site returns it for half of its lifetime.
+   */
+  token(pod: Pod, audiences: readonly string[], expirationSeconds: number, mayReuse = false): Promise<Token> {
     const serviceAccount = pod.spec.serviceAccountName || 'default';
     const request = { serviceAccount, audiences: [...audiences], expirationSeconds };
-    return this.#readOfPod(pod, `token/${expirationSeconds}/${JSON.stringify(audiences)}`, (owner) =>
-      this.deps.link.ask('serviceAccountToken', { ...owner, ...request }),
-    );
+    const what = `token/${expirationSeconds}/${JSON.stringify(audiences)}`;
+    // The control plane may have shortened the lifetime.
+    const known = this.#reads.peek(`pod/${pod.metadata.uid}/${what}`)?.value as Token | undefined;
+    const isReusable = mayReuse && (known?.expiresAtMs ?? 0) - this.deps.clock.now() > REUSED_TOKEN_LEFT_MS;
+    const ask = (owner: Owner) => this.deps.link.ask('serviceAccountToken', { ...owner, ...request });
+    return this.#readOfPod(pod, what, ask, isReusable ? (expirationSeconds * 1_000) / 2 : 0);
   }
 
   /** Call before the worker of a pod starts. */
@@ -144,7 +156,8 @@ export class ConfigCache implements ConfigSource {
   handleNotification({ kind, namespace, name, serial }: Parameters<NodeDownProtocol['configChanged']>[0]): void {
     const key = `${kind}/${namespace}/${name}`;
     this.#objects.handleNotification(key, serial);
-    for (const each of [key, PROXY_PREFIX + key]) this.#announce(each);
+    if (kind === 'Volumes') this.#expireVolumes();
+    else for (const each of [key, PROXY_PREFIX + key]) this.#announce(each);
   }
 
   /** `serial` is from a heartbeat's reply. */
@@ -158,10 +171,16 @@ export class ConfigCache implements ConfigSource {
     else if (config) this.deps.onChange(key);
   }
 
-  /** These reads have no change notifications, so the saved value is only a fallback. */
-  #readOfPod<T>(pod: Pod, what: string, ask: (owner: { namespace: string; pod: PodRef }) => Promise<T>): Promise<T> {
+  /** The pods' next refreshes then read their volumes again. */
+  #expireVolumes(): void {
+    for (const key of this.#reads.keys()) if (isVolumeKey(key)) this.#reads.expire(key);
+  }
+
+  /** Outside a site, and while a notification could go missing, the saved value is only a fallback. */
+  #readOfPod<T>(pod: Pod, what: string, ask: (owner: Owner) => Promise<T>, siteMaxAgeMs = 0): Promise<T> {
     const { namespace = '', name, uid } = pod.metadata;
     const fetch = () => ask({ namespace, pod: { name, uid } });
-    return this.isPersistent ? this.#reads.read(`pod/${uid}/${what}`, 0, fetch) : fetch();
+    const maxAgeMs = this.deps.site.settings && this.#objects.isNotified ? siteMaxAgeMs : 0;
+    return this.isPersistent ? this.#reads.read(`pod/${uid}/${what}`, maxAgeMs, fetch) : fetch();
   }
 }

@@ -29,7 +29,7 @@ export function parseConfigKey(key: string): ConfigKey | undefined {
 }
 
 /** Even without a gap, each object's version is checked this often. */
-const NOTIFIED_MAX_AGE_MS = 24 * 3_600_000;
+export const NOTIFIED_MAX_AGE_MS = 24 * 3_600_000;
 /** Background fetches in flight, so that they leave room on a slow link. */
 const FETCHES_MAX = 4;
 
@@ -50,6 +50,10 @@ export class ConfigObjects {
     private readonly reads: LastKnownReads,
     private readonly isPersistent: boolean,
   ) {}
+
+  get isNotified(): boolean {
+    return this.#isNotified;
+  }
 
   /** Returns undefined if the object does not exist. */
   read<T extends Config>(key: string): Promise<T | undefined> {

@@ -88,6 +88,7 @@ export class NodeAgent {
       clock,
       feeds,
       connectivity,
+      site,
       cache: deps.configCache,
       subscribesToServices: this.#options.serviceLinks,
       onChange: (key) => this.#pods.configChanged(key),
@@ -105,7 +106,7 @@ export class NodeAgent {
     const adoption = (this.#adoption = new Adoption(deps.runtime, deps.volumes, logger));
     const saver = (this.#saver = new StateSaver(deps, desired));
     const recordsNodeEvents = this.#options.nodeEvents !== false;
-    const events = (this.#events = new AgentEvents({ nodeName, turn, link, machine, recordsNodeEvents }));
+    const events = (this.#events = new AgentEvents({ ...deps, link, machine, site, recordsNodeEvents }));
     const reporter = (this.#reporter = new StatusReporter({
       clock,
       turn,

@@ -32,6 +32,7 @@ export interface ConfigSource {
     pod: Pod,
     audiences: readonly string[],
     expirationSeconds: number,
+    mayReuse?: boolean,
   ): Promise<{ token: string; expiresAtMs: number }>;
 }
 

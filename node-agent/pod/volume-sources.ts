@@ -19,6 +19,6 @@ export function volumeSources(services: PodServices, pod: Pod): VolumeSources {
     reportResized: (volume) => config.reportResized(pod, volume),
     ownershipIsSlow: (volume) =>
       services.event(pod, 'Warning', 'VolumePermissionChangeInProgress', slowText(pod.metadata.uid, volume)),
-    token: (audience, expirationSeconds) => config.token(pod, audience ? [audience] : [], expirationSeconds),
+    token: (audience, seconds, mayReuse) => config.token(pod, audience ? [audience] : [], seconds, mayReuse),
   };
 }

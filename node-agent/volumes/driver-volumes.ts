@@ -14,7 +14,7 @@ import { VolumeError, type VolumeSources } from './pod-volumes.js';
 
 const sourcesOf = (sources: VolumeSources, { name }: Volume): CsiSources => ({
   getVolumeInfo: () => sources.getVolumeInfo(name),
-  token: (audience, seconds) => sources.token(audience, seconds),
+  token: (audience, seconds) => sources.token(audience, seconds, true),
   reportResized: () => sources.reportResized(name),
   ownershipIsSlow: () => sources.ownershipIsSlow(name),
 });

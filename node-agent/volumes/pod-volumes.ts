@@ -19,7 +19,12 @@ export interface VolumeSources {
   reportResized(volume: string): Promise<void>;
   /** Reports that the pod is delayed by applying fsGroup to the volume's files. */
   ownershipIsSlow(volume: string): void;
-  token(audience: string, expirationSeconds: number): Promise<{ token: string; expiresAtMs: number }>;
+  /** `mayReuse` is for callers that do not cache the token. */
+  token(
+    audience: string,
+    expirationSeconds: number,
+    mayReuse?: boolean,
+  ): Promise<{ token: string; expiresAtMs: number }>;
 }
 
 /** The image behind an image volume. */

@@ -222,8 +222,11 @@ export interface NodeDownProtocol {
     removed: { namespace: string; name: string; uid: string }[];
     token?: string;
   }): void;
-  /** A ConfigMap or Secret that a pod on the node references has changed, so the agent must fetch it again. */
-  configChanged(message: { kind: ConfigKind; namespace: string; name: string; serial?: number }): void;
+  /**
+   * A ConfigMap or Secret that a pod on the node references has changed, so the agent must fetch it again. `Volumes` is
+   * sent without a name to nodes in sites: any earlier reply to `claimedVolume` or `driverFacts` may be out of date.
+   */
+  configChanged(message: { kind: ConfigKind | 'Volumes'; namespace: string; name: string; serial?: number }): void;
   /**
    * Either a page of a feed's snapshot, because this node missed a change, or a difference in a feed that is sent only
    * to this node.

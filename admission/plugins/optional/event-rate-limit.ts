@@ -4,7 +4,7 @@ import { TooManyRequestsError } from '../../../schemas/errors.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
-import { TokenBuckets } from './token-buckets.js';
+import { TokenBuckets } from '../../../runtime/process/token-buckets.js';
 
 function sourceAndObject(event: KubeObject | undefined): string {
   const { component, host } = event?.['source'] ?? {};

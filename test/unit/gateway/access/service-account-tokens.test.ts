@@ -119,3 +119,16 @@ test('after a change of signing key and issuer, old tokens stay valid while thei
   const { body } = configurationAnswer(now, { headers: {} } as never, 'here:6443') as unknown as { body: Buffer };
   t.like(JSON.parse(body.toString()), { issuer: login, jwks_uri: `${login}/keys` });
 });
+
+test('in a site, an automounted token is due after a day, and no token lasts longer than elsewhere', async (t) => {
+  const clock = new ManualClock();
+  const tokens = new ServiceAccountTokens(privateKey, clock, new SystemRandom(), () => true);
+  const inSite = { ...subject, pod: { name: 'web', uid: 'p' }, isForSite: true };
+  const [automounted, other] = [3607, 3600].map((expirationSeconds) => tokens.issue({ ...inSite, expirationSeconds }));
+  t.deepEqual([automounted!.expiresAtMs - clock.now(), other!.expiresAtMs - clock.now()], [86_400_000, 3_600_000]);
+  clock.jump(7_200_000);
+  t.is((await tokens.verify(automounted!.token))?.staleAfterMs, automounted!.expiresAtMs);
+  t.is(await tokens.verify(other!.token), undefined);
+  clock.jump(365 * 24 * 3_600_000);
+  t.is(await tokens.verify(automounted!.token), undefined);
+});

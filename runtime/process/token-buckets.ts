@@ -1,5 +1,5 @@
 /** One token bucket per key, with a bounded number of keys. */
-import type { Clock } from '../../../runtime/process/clock.js';
+import type { Clock } from './clock.js';
 
 export interface Rate {
   readonly perSecond: number;
