@@ -11,8 +11,8 @@ async function findImportedPackages(module: string): Promise<string[]> {
   const packages = new Set<string>();
   const collect: Plugin = {
     name: 'collect',
-    setup: ({ onResolve }) =>
-      onResolve({ filter: /.*/ }, ({ path: name, kind }) => {
+    setup: (bundler) =>
+      bundler.onResolve({ filter: /.*/ }, ({ path: name, kind }) => {
         if (kind === 'dynamic-import') return { external: true };
         if (kind === 'entry-point' || name.startsWith('.')) return undefined;
         packages.add(name);

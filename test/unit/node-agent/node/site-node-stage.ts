@@ -147,7 +147,13 @@ export async function startSiteNode(t: ExecutionContext, { isInSite = true } = {
   const random = new SeededRandom(1);
   const refuse = () => Promise.reject(new Error(`connection from port ${random.next()} refused`));
   const agent = new NodeAgent({
-    ...{ nodeName: NODE, bus, clock, random, logger, turn: new SystemTurn(), volumes: disk },
+    nodeName: NODE,
+    bus,
+    clock,
+    random,
+    logger,
+    turn: new SystemTurn(),
+    volumes: disk,
     runtime: new SimulatedRuntime({ clock, random }),
     transport: { http: refuse, tcp: refuse, grpc: refuse },
     dataStore: new MemoryAgentState(),
@@ -159,7 +165,12 @@ export async function startSiteNode(t: ExecutionContext, { isInSite = true } = {
   await import('../../../../node-agent/ingress-proxy/ingress-proxy-reconciler.js');
   const proxy = new LazyIngressProxy(
     {
-      ...{ node: NODE, clock, logger, directory: directory('proxy'), addresses: [], reachedAt: [] },
+      node: NODE,
+      clock,
+      logger,
+      directory: directory('proxy'),
+      addresses: [],
+      reachedAt: [],
       executable: async () => ({ reason: 'HAProxy is not installed' }),
       requestLog: { file: '', open: refuse },
       makeCertificate: refuse,
