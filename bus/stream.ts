@@ -16,6 +16,8 @@ export interface BusStream {
   readonly frames: AsyncIterable<StreamFrame>;
   /** Closes both directions. The peer's `closed` resolves with `error`. Idempotent. */
   close(error?: Error): void;
+  /** Saves traffic while the stream is idle. A peer that vanishes without closing it is then noticed after minutes. */
+  requestRareKeepAlive?(): void;
   /** Resolves with the error, or with undefined after a clean close. Never rejects. */
   readonly closed: Promise<Error | undefined>;
 }

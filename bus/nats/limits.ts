@@ -65,5 +65,7 @@ export const natsLimits = {
   streamOpenMs: 10_000,
   /** A stream is closed if nothing arrives from the peer for three of these intervals, or longer on a slow link. */
   keepAliveMs: 5_000,
+  /** The same for a stream that stays idle for long on a metered link. */
+  rareKeepAliveMs: 120_000,
   streamsMax: 10_000,
 } as const;

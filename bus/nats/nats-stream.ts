@@ -41,6 +41,7 @@ export class NatsStream implements BusStream {
   #received = 0;
   #lastReceivedMs: number;
   #lastSentMs: number;
+  #keepAliveMs: number = natsLimits.keepAliveMs;
   #timer: BusTimer | undefined;
 
   constructor(private readonly wire: StreamWire) {
@@ -86,6 +87,11 @@ export class NatsStream implements BusStream {
     this.fail(error);
   }
 
+  /** Takes effect when the peer echoes the request, which earlier releases do not. */
+  requestRareKeepAlive(): void {
+    if (!this.#isClosed) this.#send(kinds.ping, true);
+  }
+
   /** Notifies the opener that the stream was accepted. `isPaced` is whether the opener sends acknowledgements. */
   accept(isPaced: boolean): void {
     if (isPaced) this.#window = new SendWindow(this.wire.clock, natsLimits.windowBytes);
@@ -103,6 +109,7 @@ export class NatsStream implements BusStream {
     else if (kind === kinds.credit && isNumber(first)) this.#addCredit(first);
     else if (kind === kinds.ack) this.#handleAck();
     else if (kind === kinds.accept && first === true) this.#handleAccepted();
+    else if (kind === kinds.ping && first === true) this.#useRareKeepAlive();
     else if (kind === kinds.close) this.fail(first === undefined || first === null ? undefined : decodeError(first));
   }
 
@@ -143,6 +150,12 @@ export class NatsStream implements BusStream {
     if (this.#window) return;
     this.#window = new SendWindow(this.wire.clock, natsLimits.windowBytes);
     this.#openingMs = this.#lastReceivedMs - this.#lastSentMs;
+  }
+
+  #useRareKeepAlive(): void {
+    if (this.#keepAliveMs === natsLimits.rareKeepAliveMs) return;
+    this.#keepAliveMs = natsLimits.rareKeepAliveMs;
+    this.requestRareKeepAlive();
   }
 
   #handleAck(): void {
@@ -190,13 +203,13 @@ export class NatsStream implements BusStream {
   }
 
   #scheduleKeepAlive(): void {
-    this.#timer = this.wire.clock.after(natsLimits.keepAliveMs, () => {
+    this.#timer = this.wire.clock.after(this.#keepAliveMs, () => {
       const nowMs = this.wire.clock.monotonic();
       const roundTripMs = this.#window?.roundTripMs ?? this.#openingMs;
       const stallMs = Math.min(natsLimits.agentSilenceMaxMs, STALL_ROUND_TRIPS * roundTripMs);
-      if (nowMs - this.#lastReceivedMs > 3 * natsLimits.keepAliveMs + stallMs)
+      if (nowMs - this.#lastReceivedMs > 3 * this.#keepAliveMs + stallMs)
         return this.close(new Error('the remote side of the stream is gone'));
-      if (nowMs - this.#lastSentMs >= natsLimits.keepAliveMs / 2) this.#send(kinds.ping);
+      if (nowMs - this.#lastSentMs >= this.#keepAliveMs / 2) this.#send(kinds.ping);
       if (!this.#isClosed) this.#scheduleKeepAlive();
     });
   }

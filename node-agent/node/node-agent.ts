@@ -155,7 +155,7 @@ export class NodeAgent {
     this.#sync = new PodSync({ ...shared, incarnation, link, desired, saver, reporter, registration });
     this.#runtime = new RuntimeConnection({ ...deps, ...shared, connected: () => this.#connected() });
     this.#shares = new PodCgroupSync({ ...deps, machine, pods: () => pods.all() });
-    this.#streams = new NodeStreams({ ...deps, machine, pods: () => pods.all() });
+    this.#streams = new NodeStreams({ ...deps, machine, site, pods: () => pods.all() });
     const housekeepingDeps = { ...deps, machine, pods: () => pods.all(), event: events.recordNodeEvent.bind(events) };
     this.#housekeeping = deps.loadHousekeeping && new LazyHousekeeping(deps.loadHousekeeping, housekeepingDeps);
   }

@@ -13,6 +13,7 @@ import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { AgentEndpoints } from '../kubelet-api/agent-endpoints.js';
 import type { UsageReader } from '../cgroups/usage.js';
 import type { Machine } from './machine.js';
+import type { SiteMembership } from './site-membership.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import { serveStream } from '../pod/pod-streams.js';
 
@@ -45,6 +46,7 @@ export interface NodeStreamsDependencies {
   readonly clock: Clock;
   readonly host?: HostAccess | undefined;
   readonly machine: Machine;
+  readonly site: Pick<SiteMembership, 'settings'>;
   pods(): Iterable<PodWorker>;
 }
 
@@ -87,8 +89,9 @@ export class NodeStreams {
   }
 
   async #joinApi(id: string, stream: BusStream): Promise<void> {
-    const { host } = this.deps;
+    const { host, site } = this.deps;
     if (!host?.joinApi) throw new Error('cannot open API tunnel: this node does not tunnel API connections for pods');
+    if (site.settings) stream.requestRareKeepAlive?.(); // A pod may keep a watch open for months.
     await host.joinApi(id, stream);
   }
 

@@ -21,7 +21,7 @@ function pair(lose: (n: number) => boolean = () => false) {
     });
   const near: NatsStream = end(() => far);
   const far: NatsStream = end(() => near);
-  return { clock, near, far, cut };
+  return { clock, near, far, cut, sent: () => sent };
 }
 
 test('keep-alives hold an idle stream open', async (t) => {
@@ -39,6 +39,27 @@ test('a stream detects that its peer has vanished', async (t) => {
   t.is((await near.closed)?.message, 'the remote side of the stream is gone');
   t.is((await far.closed)?.message, 'the remote side of the stream is gone');
   await t.throwsAsync(near.write(1, Buffer.from('x')), { message: 'the remote side of the stream is gone' });
+});
+
+test('with rare keep-alives, an idle stream stays open and still detects that its peer has vanished', async (t) => {
+  const { clock, near, far, cut, sent } = pair();
+  near.requestRareKeepAlive();
+  clock.jump(natsLimits.keepAliveMs);
+  const before = sent();
+  clock.jump(30 * natsLimits.rareKeepAliveMs);
+  t.is(sent() - before, 2 * 30);
+  cut.isCut = true;
+  clock.jump(5 * natsLimits.rareKeepAliveMs);
+  for (const end of [near, far]) t.is((await end.closed)?.message, 'the remote side of the stream is gone');
+});
+
+test('a stream keeps the short interval if its peer ignores the request for rare keep-alives', (t) => {
+  const { clock, near, far, sent } = pair();
+  const receive = far.receive.bind(far);
+  far.receive = ({ kind, fields }) => receive({ kind, fields: fields.slice(0, 1) });
+  near.requestRareKeepAlive();
+  clock.jump(30 * natsLimits.keepAliveMs);
+  t.is(sent(), 1 + 2 * 30);
 });
 
 test('a lost frame closes the stream on both sides instead of leaving a gap', async (t) => {
