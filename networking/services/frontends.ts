@@ -56,6 +56,8 @@ export interface ApiRoute {
   readonly endpoint: ServiceEndpoint;
   /** Use this endpoint only if the Service has no ready one, because it is a longer route. */
   readonly isSpare?: boolean;
+  /** Sets the listener that is called when `isSpare` has changed. */
+  onChange?(listener: () => void): void;
 }
 
 type Port = ServiceItem['ports'][number];

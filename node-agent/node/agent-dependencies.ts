@@ -39,6 +39,7 @@ export interface NodeAgentDependencies {
   /** How probes and hooks reach pods: NetworkProbeTransport, or the simulated runtime itself. */
   readonly transport: ProbeTransport;
   readonly devices?: PodServices['devices'];
+  readonly localApi?: PodServices['localApi'];
   readonly isStillRouted?: PodServices['isStillRouted'];
   readonly clock: Clock;
   readonly random: Random;

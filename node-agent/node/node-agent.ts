@@ -170,6 +170,8 @@ export class NodeAgent {
     this.#events.recordNodeEvent(type, reason, message);
   }
 
+  readonly recordPodEvent: PodServices['event'] = (...event) => this.#events.recordPodEvent(...event);
+
   /** Sends a changed node status without waiting for the next heartbeat. */
   statusChanged(): void {
     void this.#registration.sendHeartbeat();
@@ -249,7 +251,7 @@ export class NodeAgent {
       allowsCachedImages: () => this.site.settings?.allowCachedImages === true,
       isInSite: () => this.#machine.isInSite,
       readPullSecret: (namespace, name) => config.pullSecret(namespace, name),
-      event: (...event) => this.#events.recordPodEvent(...event),
+      event: this.recordPodEvent,
       recordPull: async (...image) => this.#housekeeping?.recordPull(...image),
       requiredCredentials: async (...image) => this.#housekeeping?.requiredCredentials(...image),
       applyPodCgroups: () => this.#shares.apply(),
@@ -295,11 +297,11 @@ export class NodeAgent {
   }
 
   #setOffline(isOffline: boolean): void {
-    const { feedCache, configCache } = this.#deps;
+    const { feedCache, configCache, localApi } = this.#deps;
     this.feeds.setOffline(isOffline);
     this.#endpoints?.setOffline(isOffline);
     // What the node knows now may have to last, and a power failure often follows.
-    if (isOffline) for (const cache of [feedCache, configCache]) void cache?.flush();
+    if (isOffline) for (const cache of [feedCache, configCache, localApi]) void cache?.flush();
     // Renews expired tokens, and retries what needed the control plane.
     else if (configCache) for (const worker of this.#pods.all()) worker.configChanged();
   }

@@ -156,6 +156,7 @@ export class NodePods {
 
   #forgetConfig(): void {
     this.deps.config.retainOnly(this.#podsThatNeedConfig());
+    this.deps.services.localApi?.retainOnly(() => this.#podsThatNeedConfig());
   }
 
   /** Includes desired pods without a worker, as at startup. */

@@ -4,6 +4,7 @@
  */
 import type { Timer } from '../../runtime/process/clock.js';
 import type { Pod } from '../../schemas/meta/object.js';
+import type { VolumeSources } from '../volumes/pod-volumes.js';
 import { mayHaveDriver, usedVolumes } from '../volumes/used-volumes.js';
 import { hasContent } from '../volumes/volume-content.js';
 import { agentLimits } from '../agent-limits.js';
@@ -31,7 +32,7 @@ export class MountedVolumes {
   async prepare(): Promise<void> {
     const { pod } = this.host;
     try {
-      this.record.volumePaths = await this.services.volumes.prepare(pod, volumeSources(this.services, pod));
+      this.record.volumePaths = await this.#withSources((sources) => this.services.volumes.prepare(pod, sources));
       this.record.volumesReady = true;
     } catch (error) {
       this.services.event(pod, 'Warning', 'FailedMount', (error as Error).message);
@@ -57,6 +58,13 @@ export class MountedVolumes {
     this.#next?.cancel();
   }
 
+  #withSources<T>(use: (sources: VolumeSources) => Promise<T>): Promise<T> {
+    const { services, host, record } = this;
+    const sources = volumeSources(services, host.pod);
+    const isStarting = !record.volumesReady && !record.anyRunning;
+    return services.localApi?.wrapSources(host.pod, sources, isStarting).then(use) ?? use(sources);
+  }
+
   async #write(): Promise<void> {
     const { pod, stopped } = this.host;
     if (!this.record.volumesReady || stopped) return;
@@ -64,7 +72,7 @@ export class MountedVolumes {
     // If the refresh fails, containers keep their current files.
     let retryMs: number | undefined = agentLimits.configRefreshMs;
     try {
-      retryMs = await this.services.volumes.refresh(pod, volumeSources(this.services, pod));
+      retryMs = await this.#withSources((sources) => this.services.volumes.refresh(pod, sources));
     } finally {
       if (retryMs !== undefined) this.#next = this.services.clock.after(retryMs, () => this.refresh());
     }

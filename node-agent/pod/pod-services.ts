@@ -12,7 +12,7 @@ import type { DevicePlugins } from '../devices/device-plugins.js';
 import type { ClusterDns } from '../network/resolv-conf.js';
 import type { ExecSlots } from '../probes/exec-slots.js';
 import type { ProbeTransport } from '../probes/probe-transport.js';
-import type { PodVolumes } from '../volumes/pod-volumes.js';
+import type { PodVolumes, VolumeSources } from '../volumes/pod-volumes.js';
 import type { PodWorker } from './pod-worker.js';
 
 /** Reads the objects that pods reference through the node-link, and caches them while they are referenced. */
@@ -34,6 +34,13 @@ export interface ConfigSource {
     expirationSeconds: number,
     mayReuse?: boolean,
   ): Promise<{ token: string; expiresAtMs: number }>;
+}
+
+/** What the node's API for offline pods needs from the agent. See `LocalApi`. */
+export interface LocalApiHooks {
+  wrapSources(pod: Pod, sources: VolumeSources, isStarting: boolean): Promise<VolumeSources>;
+  retainOnly(pods: () => Iterable<Pod>): void;
+  flush(): void;
 }
 
 /** What is known about the machine once its runtime has responded. */
@@ -58,6 +65,8 @@ export interface PodServices {
   readonly transport: ProbeTransport;
   readonly slots: ExecSlots;
   readonly config: ConfigSource;
+  /** Absent on nodes that cannot have a local API, such as simulated ones. */
+  readonly localApi?: LocalApiHooks | undefined;
   /** Absent, or returns undefined, if the node has no device plugins. */
   readonly devices?: () => Pick<DevicePlugins, 'grant'> | undefined;
   /**

@@ -58,3 +58,6 @@ export function apiServiceOf(range: string): { readonly host: string; readonly p
   const { family, base } = parseIpRange(range)!;
   return { host: ipText({ family, value: base + 1n }), port: 443 };
 }
+
+/** The Service through which pods reach the API. */
+export const API_SERVICE_KEY = 'default/kubernetes';

@@ -46,6 +46,12 @@ const spec = {
       type: 'boolean',
       default: defaults.allowCachedImages,
     },
+    offlineApi: {
+      description:
+        'Whether nodes cache what their pods read from the API, including Secrets, and answer with it while they are offline.',
+      type: 'boolean',
+      default: defaults.offlineApi,
+    },
     heartbeatSeconds: {
       description:
         'The interval between heartbeats. Under Replace and Stop it is at most a quarter of disconnection.afterSeconds.',

@@ -23,6 +23,8 @@ export interface SiteSpec {
   readonly heartbeatSeconds?: number;
   /** Whether a container may restart from a local image while its registry is unreachable, despite `Always`. */
   readonly allowCachedImages?: boolean;
+  /** Whether nodes cache what their pods read from the API, and answer with it while they are offline. */
+  readonly offlineApi?: boolean;
 }
 
 export type Site = KubeObject & { readonly spec?: SiteSpec };
@@ -34,6 +36,7 @@ export interface SiteSettings {
   readonly afterSeconds: number;
   readonly heartbeatSeconds: number;
   readonly allowCachedImages: boolean;
+  readonly offlineApi: boolean;
 }
 
 /** Without a spec, as for a Site that does not exist yet, all settings have their defaults. */
@@ -43,6 +46,7 @@ export const siteSettings = (name: string, spec: SiteSpec = {}): SiteSettings =>
   afterSeconds: spec.disconnection?.afterSeconds ?? 300,
   heartbeatSeconds: spec.heartbeatSeconds ?? 60,
   allowCachedImages: spec.allowCachedImages ?? true,
+  offlineApi: spec.offlineApi ?? true,
 });
 
 export const siteOfNode = ({ metadata }: Pick<Node, 'metadata'>): string | undefined =>

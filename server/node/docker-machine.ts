@@ -21,6 +21,7 @@ import { valueOf } from '../../schemas/meta/quantity.js';
 import { registryCredentialFiles } from './docker-address.js';
 import type { Machine, MachineOptions, MachineDependencies } from './machine.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
+import { LocalApiSwitch } from './local-api-switch.js';
 import { openCaches } from './machine-caches.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
@@ -140,6 +141,7 @@ export async function startDocker(
   const dataStore = new FileAgentState(path.join(deps.dataDirectory, 'agent.json'), damage.report);
   const tunnel =
     network && deps.isMultiNode && !deps.openPodsApi ? await createApiTunnel(random, () => agent) : undefined;
+  const localApi = tunnel && new LocalApiSwitch();
   const ingressProxy = openIngressProxy(nodeName, edgeFlags, deps);
   const agent: NodeAgent = new NodeAgent({
     nodeName,
@@ -153,6 +155,7 @@ export async function startDocker(
     logger,
     dataStore,
     ...caches,
+    localApi,
     siteStore: openSiteStore(deps.dataDirectory, damage.report),
     devices: () => plugins?.devices,
     isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
@@ -172,13 +175,15 @@ export async function startDocker(
     options,
   });
   damage.sendTo(agent);
+  if (tunnel) localApi?.follow({ agent, tunnel, guarded, reportDamage: damage.report, deps });
   dns?.serveFrom(agent.feeds, ingressProxy.addressFor);
   await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
     ingressProxy.openToPods(gateway);
+    const api = await openApiEndpoint(gateway, deps, tunnel);
     return {
       node: nodeName,
       addresses: [machineAddress(), hasIpv6 ? machineAddress6() : undefined].filter((address) => address !== undefined),
-      api: await openApiEndpoint(gateway, deps, tunnel),
+      api: api && localApi ? localApi.adaptRoute(api) : api,
       isDnsExternal,
     };
   });
@@ -198,6 +203,7 @@ export async function startDocker(
       plugins?.stop();
       await dns?.stop();
       tunnel?.close();
+      await localApi?.stop();
       await network?.stop();
       await guarded?.stop();
       await hostPorts?.stop();
@@ -252,7 +258,7 @@ async function openApiEndpoint(
       return undefined;
     }));
   if (port === undefined) return undefined;
-  return { ...apiServiceOf(serviceRange), endpoint: { address: gateway, port }, ...(tunnel && { isSpare: true }) };
+  return { ...apiServiceOf(serviceRange), endpoint: { address: gateway, port } };
 }
 
 /** Returns a helper container for privileged tasks, or undefined if the agent runs as root. */

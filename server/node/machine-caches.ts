@@ -6,6 +6,7 @@ import type { ReportDamage } from '../../node-agent/offline/checkpoint-file.js';
 import type { MachineDependencies } from './machine.js';
 
 export const cacheDirectory = 'offline-cache';
+export const localApiDirectory = (dataDirectory: string): string => path.join(dataDirectory, cacheDirectory, 'api');
 
 /**
  * A single-node cluster never runs without its control plane, so it keeps no copies of Secrets, which would bypass

@@ -4,16 +4,21 @@
  * that can only make outbound connections.
  */
 import { createServer, type Server, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { BusStream } from '../../../bus/stream.js';
+import { toDuplex } from '../../../bus/stream-duplex.js';
 import type { Random } from '../../../runtime/process/random.js';
+import { streamChannel } from '../../../schemas/messages/node-link.js';
 import { forward } from '../../containers/docker/port-forward.js';
 
 /** The limit for all pods of the machine together. */
 const CONNECTIONS_MAX = 1_024;
 
 export class ApiTunnel {
-  /** Connections that are still waiting for a gateway. */
-  readonly #waiting = new Map<string, Socket>();
+  /** If set, it gets the pods' connections, and uses `dial` for those that need a gateway. */
+  takeConnection: ((pod: Socket) => void) | undefined;
+  /** Connections that are still waiting for a gateway. Each resolves when it is done with the stream. */
+  readonly #waiting = new Map<string, (stream: BusStream) => Promise<unknown>>();
   #server: Server | undefined;
 
   /** `requestConnection` requests a stream and resolves once a gateway has opened it. */
@@ -41,11 +46,27 @@ export class ApiTunnel {
 
   /** Attaches a gateway's stream to a waiting connection. Resolves when the connection closes. */
   async join(id: string, stream: BusStream): Promise<void> {
-    const pod = this.#waiting.get(id);
+    const use = this.#waiting.get(id);
     this.#waiting.delete(id);
-    if (!pod) throw new Error('no pod is waiting for this API tunnel connection');
-    await forward(pod, stream);
+    if (!use) throw new Error('no pod is waiting for this API tunnel connection');
+    await use(stream);
     stream.close();
+  }
+
+  /** Opens a connection to a gateway for the agent. */
+  dial(): Promise<Duplex> {
+    const id = this.random.uuid();
+    return new Promise((resolve, reject) => {
+      this.#waiting.set(id, (stream) => {
+        const connection = toDuplex(stream, streamChannel.data).on('error', () => {});
+        resolve(connection);
+        return stream.closed.then((error) => error && connection.destroy(error));
+      });
+      this.requestConnection(id).catch((error: Error) => {
+        this.#waiting.delete(id);
+        reject(error);
+      });
+    });
   }
 
   close(): void {
@@ -53,9 +74,11 @@ export class ApiTunnel {
   }
 
   async #forward(pod: Socket): Promise<void> {
+    pod.on('error', () => {});
+    if (this.takeConnection) return this.takeConnection(pod);
     const id = this.random.uuid();
-    this.#waiting.set(id, pod);
-    pod.on('error', () => {}).once('close', () => this.#waiting.delete(id));
+    this.#waiting.set(id, (stream) => forward(pod, stream));
+    pod.once('close', () => this.#waiting.delete(id));
     await this.requestConnection(id).catch(() => pod.resetAndDestroy());
   }
 }

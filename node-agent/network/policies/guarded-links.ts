@@ -63,6 +63,9 @@ export class GuardedLinks implements PodInterfaces {
     this.#policies = policies;
   }
 
+  /** Requires `follow`. */
+  readonly egressRulesOf: PolicyFollower['egressRulesOf'] = (uid) => this.#policies!.egressRulesOf(uid);
+
   /** Leaves the rules in place. */
   async stop(): Promise<void> {
     await this.#policies?.stop();

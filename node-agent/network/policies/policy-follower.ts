@@ -111,6 +111,8 @@ export class PolicyFollower {
     });
   }
 
+  readonly egressRulesOf: PolicySource['egressRulesOf'] = (uid) => this.#source.egressRulesOf(uid);
+
   /** Leaves the rules in place. */
   async stop(): Promise<void> {
     this.#phase = 'stopped';

@@ -1,6 +1,7 @@
 /** Decides which policies a node enforces: those of the control plane, else those of its checkpoint. */
 import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import { ANY_POLICY, type PolicyItem, podItem } from '../../../networking/policies/policy-feed.js';
+import type { AllowRule } from '../../../networking/policies/compile-policy.js';
 import type { PodPolicies } from '../../../networking/policies/node-rules.js';
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import { type LoadedCheckpoint, restoreItems } from './policy-checkpoint.js';
@@ -57,6 +58,16 @@ export class PolicySource {
     if (this.hadRules !== false || this.checkpoint === 'damaged') return 'unknown';
     // A checkpoint without policies says nothing about pods that came after it.
     return this.#savedPods.has(uid) || this.isFeedUnsupported ? 'open' : 'unknown';
+  }
+
+  /** The rules of which the pod's outgoing connections must match one. Undefined if they are not restricted. */
+  egressRulesOf(uid: string): readonly AllowRule[] | undefined {
+    if (!this.isLive && this.checkpoint === 'damaged') return [];
+    const items = this.isLive ? this.feed.items : this.#saved;
+    if (!items.has(ANY_POLICY)) return undefined;
+    const listed = items.get(podItem(uid)) as PodPolicies | undefined;
+    if (!listed) return (this.#lastListed.get(uid) ?? ISOLATED).out && [];
+    return listed.out?.flatMap((policy) => (items.get(policy) as readonly AllowRule[] | undefined) ?? []);
   }
 
   /**

@@ -10,6 +10,7 @@ import {
   type ServiceItem,
   serviceFeed,
 } from '../../../schemas/messages/service-feeds.js';
+import { API_SERVICE_KEY } from '../../../schemas/addresses/service-ranges.js';
 import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
 import { type ClaimChange, FrontendClaims } from '../../../networking/services/frontend-claims.js';
@@ -75,6 +76,7 @@ export class ServiceFollower {
     this.#zones.onChange((nodes) => {
       if (nodes.includes(deps.context.node)) this.#wake([...this.#services.items.keys()]);
     });
+    deps.context.api?.onChange?.(() => this.#wake([API_SERVICE_KEY]));
     // The feeds may already have items.
     this.#wake([...this.#slices.items.keys()].flatMap((key) => this.#slicesOf.update(key)));
   }
