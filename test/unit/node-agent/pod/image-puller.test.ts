@@ -107,3 +107,17 @@ test('an image pulled with credentials is pulled again for a pod with different 
   await start('bob');
   t.deepEqual(pulls, ['ann', 'stranger', 'bob']);
 });
+
+test('only a node in a site allows a pull more time without progress than the runtime does', async (t) => {
+  const limits: (number | undefined)[] = [];
+  const pullImage = async (_image: string, _auth: unknown, _onProgress: unknown, silenceMs?: number) => {
+    limits.push(silenceMs);
+    return {};
+  };
+  const runtime = { image: async () => undefined, pullImage };
+  for (const isInSite of [() => false, () => true]) {
+    const services = { clock: new ManualClock(), event: () => {}, recordPull: async () => {}, runtime, isInSite };
+    await ensureImage(services as never, { spec: {} } as never, { name: 'c', image: 'shop' }, new RestartBackOff());
+  }
+  t.deepEqual(limits, [undefined, 900_000]);
+});
