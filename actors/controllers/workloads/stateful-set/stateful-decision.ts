@@ -104,7 +104,7 @@ function pullsOf({ wanted }: Members, seen: StatefulObservation, { update }: Ver
   if (!prePullNodes?.size) return undefined;
   const updated = owner.spec.updateStrategy?.type === 'OnDelete' ? [] : wanted;
   const inScope = new Set<PodItem | undefined>(
-    updated.filter(({ position }) => position >= partitionOf(owner)).map(({ pod }) => pod),
+    updated.flatMap(({ position, pod }) => (position < partitionOf(owner) ? [] : [pod])),
   );
   return planPulls(update.template, pods, (pod) => inScope.has(pod) && revisionOf(pod) !== update.name, seen);
 }
