@@ -2,6 +2,7 @@
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetSettings } from '../../schemas/fleet/settings.js';
+import type { UpgradeOffer } from '../rollout/rollout.js';
 import type { AuditFiles } from '../state/audit-files.js';
 
 /** Public information about the cluster, served without authentication. */
@@ -20,6 +21,7 @@ export interface FleetFacts {
 export interface WorkerUpdate {
   readonly facts: FleetFacts;
   readonly settings: FleetSettings;
+  readonly upgrade?: UpgradeOffer | undefined;
 }
 
 export interface JoinRequest {

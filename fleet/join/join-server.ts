@@ -14,6 +14,7 @@ import { hasMachineProof } from './machine-proof.js';
 import { PublicListener } from './public-listener.js';
 import { UnauthenticatedConnections } from './unauthenticated-connections.js';
 import { UpdateFeed } from './update-feed.js';
+import type { RolloutWatch } from '../rollout/rollout-watch.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
 import type { FleetFacts, JoinResult, JoinRequest, WorkerUpdate } from './join-messages.js';
@@ -32,6 +33,7 @@ export interface JoinServerDependencies {
   /** Resolves when this node's servers accept the newly joined machine. */
   readonly joined: () => Promise<void>;
   readonly settings: Pick<SettingsFollower, 'status' | 'accept'>;
+  readonly rollouts?: Pick<RolloutWatch, 'server'>;
   /** The address to listen on. By default, all. */
   readonly host?: string;
   readonly clock: Clock;
@@ -67,7 +69,7 @@ export class JoinServer {
     this.notify();
   }
 
-  /** Call this after the fleet file, the machine records, the settings or the CA certificate may have changed. */
+  /** Call this after the fleet file, the records, the settings or the CA certificate may have changed. */
   notify(): void {
     this.#public.listenOn(localControlPlaneNode(this.deps.fleet())?.publicEndpoint?.port);
     this.#feed.notify();
@@ -101,8 +103,13 @@ export class JoinServer {
         return void respond(403, { message: 'the machine is not in the cluster, or has another key' });
       }
       const { directory, settings } = this.deps;
+      const rollout = this.deps.rollouts?.server;
+      if (rollout && url?.startsWith('/rollout/')) {
+        const machine = this.#authenticate(request, url.split('/')[2]!);
+        return machine ? await rollout.endpoint.serve(machine, request, response) : void response.writeHead(403).end();
+      }
       if (!isPublic && url?.startsWith('/settings'))
-        return void respond(...(await handleSettingsRequest(request, directory, settings)));
+        return void respond(...(await handleSettingsRequest(request, directory, settings, rollout)));
       if (method !== 'POST' || url !== '/join')
         return void respond(404, { message: 'not found: this port serves `troupe join`' });
       const wanted = await readJoinRequest(request);
@@ -145,7 +152,8 @@ export class JoinServer {
     const machines = new Map(directory.readMachines().map((machine) => [machine.name, machine]));
     return (name) => {
       const machine = machines.get(name);
-      return machine && { facts, settings: workerSettings(settings, facts.fleet, machine.settings) };
+      const upgrade = this.deps.rollouts?.server?.offerFor(name);
+      return machine && { facts, settings: workerSettings(settings, facts.fleet, machine.settings), upgrade };
     };
   }
 

@@ -2,6 +2,7 @@
 import { createHmac } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
+import type { WorkerUpdate } from '../join/join-messages.js';
 import { openRequest, SLOW_LINK_TIMEOUT_MS } from '../state/open-request.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { hostIn } from '../state/url-host.js';
@@ -36,11 +37,15 @@ export async function pushSettings(directory: FleetDirectory, address: string, s
   await call(directory, address, '/settings', settingsCredential(directory), JSON.stringify(settings));
 }
 
-/** The settings of this machine's node agent. They contain no secret. */
-export async function fetchNodeSettings(directory: FleetDirectory, address: string): Promise<FleetSettings> {
-  const settings = await call(directory, address, `/settings/nodes/${directory.read().machine}`);
+/** The settings of this machine's node agent, and its upgrade offer. They contain no secret. */
+export async function fetchNodeSettings(
+  directory: FleetDirectory,
+  address: string,
+): Promise<Omit<WorkerUpdate, 'facts'>> {
+  const answer = await call(directory, address, `/settings/nodes/${directory.read().machine}`);
+  const { upgrade, ...settings } = answer as Pick<WorkerUpdate, 'upgrade'>;
   if (!isFleetSettings(settings)) throw new Error(`${address} sent invalid settings`);
-  return settings;
+  return { settings, upgrade };
 }
 
 /** Requests without a credential come from workers, which may be behind a slow link. */

@@ -2,6 +2,7 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { isFleetSettings, SETTINGS_BYTES_MAX } from '../../schemas/fleet/settings.js';
+import type { RolloutServer } from '../rollout/rollout-server.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { workerSettings } from './join-settings.js';
 import { settingsCredential } from './settings-client.js';
@@ -16,13 +17,15 @@ export async function handleSettingsRequest(
   request: IncomingMessage,
   directory: FleetDirectory,
   follower: Pick<SettingsFollower, 'status' | 'accept'>,
+  rollout?: Pick<RolloutServer, 'offerFor'>,
 ): Promise<Answer> {
   const { method, url = '', headers } = request;
   const [, name] = /^\/settings\/nodes\/(.+)$/.exec(url) ?? [];
   if (method === 'GET' && name !== undefined) {
     const machine = directory.readMachines().find((candidate) => candidate.name === name);
     if (!machine) return rejection(404, 'machine not found');
-    return [200, workerSettings(directory.readSettings(), directory.read(), machine.settings)];
+    const settings = workerSettings(directory.readSettings(), directory.read(), machine.settings);
+    return [200, { ...settings, upgrade: rollout?.offerFor(name) }];
   }
   if (!timingSafeEqual(digest(headers.authorization ?? ''), digest(settingsCredential(directory))))
     return rejection(403, 'only control-plane nodes of this cluster may read or change its settings');

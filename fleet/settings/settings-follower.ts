@@ -5,6 +5,7 @@ import { type FleetSettings, isFleetSettings, isNewer } from '../../schemas/flee
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { processRoles, settingCatalog } from './setting-flags.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
+import type { UpgradeOffer } from '../rollout/rollout.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { fetchNodeSettings, fetchStatus, type SettingsStatus } from './settings-client.js';
 import { readProcessStatus } from '../state/process-status.js';
@@ -22,6 +23,8 @@ export class SettingsFollower {
     private readonly context: Pick<ProcessContext, 'clock' | 'logger' | 'cleanups'>,
     /** Restarts the processes whose arguments or files have changed. */
     private readonly apply: () => Promise<void>,
+    /** Called with the upgrade offer in each response that a worker has polled. */
+    private readonly onOffer: (offer: UpgradeOffer | undefined) => void,
   ) {}
 
   /** Waits briefly for a first response, so that a machine that missed a change does not start with old settings. */
@@ -107,7 +110,7 @@ export class SettingsFollower {
   async #pollAsWorker(addresses: readonly string[]): Promise<void> {
     for (const address of addresses) {
       const theirs = await fetchNodeSettings(this.directory, address).catch(() => undefined);
-      if (theirs && this.acceptAsWorker(theirs)) return;
+      if (theirs && this.acceptAsWorker(theirs.settings)) return this.onOffer(theirs.upgrade);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Reads and writes machine records and join tokens, which the cluster stores as Secrets. */
+/** Reads and writes machine records, join tokens and the rollout, which the cluster stores as Secrets. */
 import type { ClusterClient } from '../../client/cluster-client.js';
 import { ServerError } from '../../client/cluster-client.js';
 import {
@@ -20,6 +20,16 @@ interface SecretList {
   readonly metadata: { readonly resourceVersion: string };
 }
 
+type RecordKind = 'machine' | 'token' | 'rollout';
+
+interface NodeSummary {
+  readonly metadata: { readonly name: string };
+  readonly status?: {
+    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+    readonly nodeInfo?: { readonly kubeletVersion?: string };
+  };
+}
+
 const isCode = (error: unknown, code: number): boolean => error instanceof ServerError && error.status.code === code;
 
 /** A stored value with its resourceVersion, for optimistic concurrency. */
@@ -33,18 +43,24 @@ export class FleetRecords {
 
   /** Control-plane nodes come first, in join order. Invalid records, such as manually edited ones, are skipped. */
   async machines(): Promise<Versioned<readonly MachineRecord[]>> {
-    const { items, metadata } = await this.client.get<SecretList>(RECORDS_PATH, machineSelector);
-    const machines = items.map((secret) => decodeRecord<MachineRecord>(secret)).filter(isMachineRecord);
+    const { value, version } = await this.list<MachineRecord>('machine');
     const order = ({ address, since, name }: MachineRecord) => `${address === undefined ? 1 : 0} ${since} ${name}`;
-    return {
-      value: machines.toSorted((a, b) => (order(a) < order(b) ? -1 : 1)),
-      version: metadata.resourceVersion,
-    };
+    return { value: value.filter(isMachineRecord).toSorted((a, b) => (order(a) < order(b) ? -1 : 1)), version };
+  }
+
+  /** The version is that of the list, for `waitForChange`. */
+  async list<T>(kind: RecordKind): Promise<Versioned<readonly T[]>> {
+    const { items, metadata } = await this.client.get<SecretList>(RECORDS_PATH, selectorOf(kind));
+    return { value: items.map((secret) => decodeRecord<T>(secret)), version: metadata.resourceVersion };
+  }
+
+  async nodes(): Promise<readonly NodeSummary[]> {
+    return (await this.client.get<{ items: readonly NodeSummary[] }>('/api/v1/nodes')).items;
   }
 
   /** The token records by the names of their Secrets. */
   async tokens<T>(): Promise<ReadonlyMap<string, Versioned<T>>> {
-    const { items } = await this.client.get<SecretList>(RECORDS_PATH, { labelSelector: `${FLEET_LABEL}=token` });
+    const { items } = await this.client.get<SecretList>(RECORDS_PATH, selectorOf('token'));
     const versioned = (secret: Secret) => ({
       value: decodeRecord<T>(secret),
       version: secret.metadata.resourceVersion ?? '',
@@ -83,7 +99,7 @@ export class FleetRecords {
     }
   }
 
-  async add(name: string, kind: 'machine' | 'token', value: unknown): Promise<boolean> {
+  async add(name: string, kind: RecordKind, value: unknown): Promise<boolean> {
     try {
       await this.client.json('POST', RECORDS_PATH, { body: secretOf(name, kind, value) });
       return true;
@@ -105,7 +121,7 @@ export class FleetRecords {
   }
 
   /** Returns false on a resourceVersion conflict. */
-  async replace(name: string, kind: 'machine' | 'token', value: unknown, version: string): Promise<boolean> {
+  async replace(name: string, kind: RecordKind, value: unknown, version: string): Promise<boolean> {
     try {
       await this.client.json('PUT', `${RECORDS_PATH}/${name}`, { body: secretOf(name, kind, value, version) });
       return true;
@@ -126,9 +142,9 @@ export class FleetRecords {
     }
   }
 
-  /** Resolves when any machine record has changed since `resourceVersion`, or after `seconds`. */
-  async waitForChange(resourceVersion: string, seconds: number): Promise<void> {
-    const query = { ...machineSelector, watch: '1', resourceVersion, timeoutSeconds: String(seconds) };
+  /** Resolves when any record of the kind has changed since `resourceVersion`, or after `seconds`. */
+  async waitForChange(resourceVersion: string, seconds: number, kind: RecordKind = 'machine'): Promise<void> {
+    const query = { ...selectorOf(kind), watch: '1', resourceVersion, timeoutSeconds: String(seconds) };
     const events = await this.client.open('GET', RECORDS_PATH, { query });
     for await (const _ of events) break;
     events.destroy();
@@ -144,7 +160,7 @@ export function nextJoinTime(machines: readonly MachineRecord[], nowMs: number):
   return new Date(Math.max(nowMs, ...others)).toISOString();
 }
 
-const machineSelector = { labelSelector: `${FLEET_LABEL}=machine` };
+const selectorOf = (kind: RecordKind) => ({ labelSelector: `${FLEET_LABEL}=${kind}` });
 
 const decodeRecord = <T>({ data }: Secret): T =>
   JSON.parse(Buffer.from(data?.['record'] ?? 'e30=', 'base64').toString());

@@ -34,7 +34,11 @@ import { describeLostAddress } from '../state/own-address.js';
 import { buildProcessSpecs } from './process-specs.js';
 import { hostIn } from '../state/url-host.js';
 import { SettingsFollower } from '../settings/settings-follower.js';
+import type { UpgradeOffer } from '../rollout/rollout.js';
+import { RolloutWatch } from '../rollout/rollout-watch.js';
+import type { WorkerUpgrader } from '../rollout/worker-upgrader.js';
 import type { Supervisor } from './supervisor.js';
+import { isTrial } from './trial-mode.js';
 import { followUpdates } from './update-stream.js';
 
 const checkEveryMs = 10_000;
@@ -47,6 +51,7 @@ export class FleetMachine {
   #fleet: Fleet;
   #machines: readonly MachineRecord[];
   #joinServer: JoinServer | undefined;
+  #upgrader: Promise<WorkerUpgrader> | undefined;
   /** Serializes changes to the set of processes. */
   #queue: Promise<void> = Promise.resolve();
   #isStopping = false;
@@ -75,7 +80,7 @@ export class FleetMachine {
       await Promise.race([this.#checkPeers(), sleep(context.clock, peerResponseMs)]);
       void this.#watchPeers();
     }
-    const settings = new SettingsFollower(directory, context, () => this.#reconcile());
+    const settings = new SettingsFollower(directory, context, () => this.#reconcile(), this.#onOffer);
     await settings.start();
     await this.#reconcile();
     context.cleanups.push(runDaily(context.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
@@ -87,12 +92,14 @@ export class FleetMachine {
     const joined = async () => void (await this.#withRecords((records) => this.#syncRecords(records)));
     const records = <T>(work: (stored: FleetRecords) => Promise<T>) => this.#withRecords(work);
     const { JoinServer: Server } = await import('../join/join-server.js');
+    const rollouts = new RolloutWatch({ ...context, directory, records, onChange: () => this.#joinServer?.notify() });
     this.#joinServer = new Server({
       directory,
       fleet: () => this.#fleet,
       records,
       joined,
       settings,
+      rollouts,
       clock,
       logger,
     });
@@ -100,6 +107,28 @@ export class FleetMachine {
     context.cleanups.push(() => this.#joinServer?.stop());
     void this.#watchRecords();
     void this.#watchKubeconfig();
+    const stop = new AbortController();
+    context.cleanups.push(() => stop.abort());
+    void rollouts.run(stop.signal);
+  }
+
+  readonly #onOffer = (offer: UpgradeOffer | undefined): void => {
+    if (isTrial() || this.#isStopping) return;
+    if (offer)
+      this.#upgrader ??= import('./create-upgrader.js').then(({ createUpgrader }) =>
+        createUpgrader(this.directory, this.runtime, this.context, (work) => this.#whileStopped(work)),
+      );
+    this.#upgrader
+      ?.then((upgrader) => upgrader.accept(offer))
+      .catch((error: Error) => this.context.logger.error({ error: error.message }, 'failed to start the upgrade'));
+  };
+
+  /** Stops the machine's processes for the duration of `work`. */
+  #whileStopped<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(() => this.supervisor.stop()).then(work);
+    this.#queue = Promise.allSettled([result]).then(() => {});
+    this.#reconcile().catch(() => {}); // Already logged.
+    return result;
   }
 
   /** Reconciles certificates, files and processes with the current fleet state. */
@@ -178,7 +207,10 @@ export class FleetMachine {
       this.#reconcile().catch(() => {}); // Already logged.
     };
     const onSettings = settings.acceptAsWorker.bind(settings);
-    void followUpdates({ ...this.context, directory: this.directory, onFleetChange, onSettings }, stop.signal);
+    void followUpdates(
+      { ...this.context, directory: this.directory, onFleetChange, onSettings, onOffer: this.#onOffer },
+      stop.signal,
+    );
   }
 
   #watchPodLease(): void {

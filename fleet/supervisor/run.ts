@@ -6,14 +6,16 @@ import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { runUntilSignal } from '../../server/cluster/process-lifecycle.js';
 import { keepOutputRotated } from '../../server/process/log-rotation.js';
+import { takeReadinessNotifier } from '../../server/process/readiness.js';
 import { runningCluster, removeRunFile, writeRunFile } from '../../server/process/run-file.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetMachine } from './fleet-machine.js';
-import { execSelectedVersion, InstalledVersions } from './installed-versions.js';
+import { execSelectedVersion, InstalledVersions } from '../versions/installed-versions.js';
 import { ProcessLauncher } from './launcher.js';
 import { missingMount, readInstallManifest } from '../state/install-manifest.js';
 import { Supervisor } from './supervisor.js';
 import { ProcessStatusFile } from '../state/process-status.js';
+import { isTrial } from './trial-mode.js';
 
 export interface RunOptions {
   readonly fleet: string;
@@ -30,21 +32,31 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
   process.umask(0o022);
   mkdirSync(data, { recursive: true });
   chmodSync(data, 0o711); // Each subdirectory is private to its process.
-  execSelectedVersion(new InstalledVersions(data));
   const own = path.join(data, 'machine');
-  const other = runningCluster(own);
-  if (other) throw new Error(`Troupe is already running on this machine (process ${other.pid})`);
+  if (!isTrial()) {
+    execSelectedVersion(new InstalledVersions(data));
+    const other = runningCluster(own);
+    if (other) throw new Error(`Troupe is already running on this machine (process ${other.pid})`);
+  }
+  const trial = isTrial()
+    ? { notifyReady: takeReadinessNotifier(process.env), onCrash: () => process.exit(1) }
+    : undefined;
   return runUntilSignal('machine', own, async (context) => {
-    writeRunFile(own, { url: fleet, runtime: runtime ?? '' });
-    context.cleanups.push(() => removeRunFile(own));
+    if (!trial) {
+      writeRunFile(own, { url: fleet, runtime: runtime ?? '' });
+      context.cleanups.push(() => removeRunFile(own));
+    }
     keepOutputRotated([path.join(data, 'run.log')]);
     const statusFile = new ProcessStatusFile(data);
     const print = (line: string) => {
       statusFile.recordLine(line);
       context.progress.print(line);
     };
-    const launcher = new ProcessLauncher(data, print, (name) => statusFile.markReady(name));
-    const supervisor = new Supervisor({ launcher, clock: context.clock, print });
+    const launcher = new ProcessLauncher(data, print, (name) => {
+      statusFile.markReady(name);
+      trial?.notifyReady();
+    });
+    const supervisor = new Supervisor({ launcher, clock: context.clock, print, onCrash: trial?.onCrash });
     await new FleetMachine(directory, supervisor, runtime, context).start();
     context.progress.print(`Started the processes of ${machine} in cluster ${cluster}.`);
   });

@@ -44,6 +44,8 @@ interface Ports {
   readonly launcher: Launcher;
   readonly clock: Clock;
   readonly print: (line: string) => void;
+  /** Called when a process has exited by itself, before it is restarted. */
+  readonly onCrash?: (() => void) | undefined;
 }
 
 export class Supervisor {
@@ -136,6 +138,7 @@ class SupervisedProcess {
       if (clock.monotonic() - startedMs >= stableRunMs) this.#backOff.reset();
       const delayMs = this.#backOff.next();
       print(`${this.spec.name} exited (${exit}); restarting in ${delayMs / 1000} s`);
+      this.ports.onCrash?.();
       this.#restartTimer = clock.after(delayMs, () => this.#start());
     });
   }

@@ -31,6 +31,8 @@ export interface UpdateStreamDependencies {
   readonly onFleetChange: () => void;
   /** Called with each update's settings, which may be unchanged or out of date. */
   readonly onSettings: (settings: FleetSettings) => void;
+  /** Called with each update's upgrade offer. */
+  readonly onOffer?: (offer: WorkerUpdate['upgrade']) => void;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -108,7 +110,7 @@ async function readStream(attempt: Attempt, deps: UpdateStreamDependencies, stop
   }
 }
 
-function applyUpdate({ facts, settings }: WorkerUpdate, deps: UpdateStreamDependencies): void {
+function applyUpdate({ facts, settings, upgrade }: WorkerUpdate, deps: UpdateStreamDependencies): void {
   const { directory, clock } = deps;
   const own = directory.read();
   if (hashCaKey(facts.authorityPem) !== hashCaKey(directory.secret('ca')) || !isFleetSettings(settings))
@@ -117,4 +119,5 @@ function applyUpdate({ facts, settings }: WorkerUpdate, deps: UpdateStreamDepend
   const apply = isOutdated(facts.fleet, own) ? applyCaCertificate : applyFleetFacts;
   if (apply(directory, facts, clock.now())) deps.onFleetChange();
   deps.onSettings(settings);
+  deps.onOffer?.(upgrade);
 }

@@ -9,12 +9,10 @@ import { Progress } from '../../server/process/progress.js';
 import { waitUntilReady, restartMachine } from '../install/machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { handOver, waitForReplication, setLeaving } from '../maintenance/handover.js';
-import { unsupportedFlags } from '../settings/join-settings.js';
-import { InstalledVersions } from '../supervisor/installed-versions.js';
-import { settingsInEffect } from '../supervisor/process-specs.js';
-import { isRemembered } from '../settings/setting-changes.js';
+import { InstalledVersions } from '../versions/installed-versions.js';
 import { storeAccess, withFormat } from '../store/store-access.js';
 import { withCluster } from '../state/cluster-access.js';
+import { assertSupportsSettings } from '../supervisor/settings-support.js';
 
 export interface UpgradeOptions {
   readonly fleet: string;
@@ -37,14 +35,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
     throw new Error(`cannot roll back: ${fleet.machine} has no previous version`);
   const from = selection.current;
   if (to === from) return progress.print(`${fleet.machine} already runs ${from}.`);
-  const { flags } = settingsInEffect(directory, fleet, localControlPlaneNode(fleet) ? directory.readMachines() : []);
-  const unknown = unsupportedFlags(flags, fleet, versions.knownFlagsOf(to));
-  // A setting that its process persists cannot be unset, so rejecting it would block rollback permanently.
-  const ignored = unknown.filter((flag) => !isRemembered(flag));
-  if (ignored.length > 0)
-    throw new Error(
-      `no changes were made: version ${to} would ignore ${ignored.join(', ')}. Remove these with \`${commandLine('settings', ['unset'])}\` first`,
-    );
+  const unknown = assertSupportsSettings(directory, to, versions);
   if (unknown.length > 0) progress.print(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
   if (localControlPlaneNode(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
   if (localControlPlaneNode(fleet) && hasFailoverManagers(fleet)) await handOver(fleet.machine, options);

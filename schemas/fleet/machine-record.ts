@@ -48,6 +48,7 @@ export const FLEET_LABEL = 'fleet.troupe.dev/record';
 export const RECORDS_PATH = '/api/v1/namespaces/kube-system/secrets';
 /** The name of the Secret that holds a machine's record. */
 export const machineSecretName = (machine: string): string => `machine.${machine}`;
+export const ROLLOUT_SECRET = 'worker-rollout';
 export const tokenSecretName = (id: string): string => `join-token.${id}`;
 
 /** The longest lifetime of an enrolment token. */

@@ -8,7 +8,7 @@ export const READY_FD_VARIABLE = 'TROUPE_READY_FD';
 
 /** Read once and removed from the environment, because this process's own children do not inherit the descriptor. */
 export function takeReadinessNotifier(environment: NodeJS.ProcessEnv): () => void {
-  const fd = Number(environment[READY_FD_VARIABLE]);
+  let fd = Number(environment[READY_FD_VARIABLE]);
   delete environment[READY_FD_VARIABLE];
   return () => {
     if (!Number.isInteger(fd) || fd < 3) return;
@@ -18,6 +18,7 @@ export function takeReadinessNotifier(environment: NodeJS.ProcessEnv): () => voi
     } catch {
       // The parent has exited, which is no reason to stop serving.
     }
+    fd = -1; // The number may be reused, so a second call must do nothing.
   };
 }
 

@@ -11,6 +11,7 @@ import { configOption } from '../../../server/flags/process-flags.js';
 import { isNodeSetting, processCommands, withSettings } from '../../../fleet/settings/setting-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 import { parseDirectory, integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
+import { addRollout } from './rollout-commands.js';
 
 const defaultDataDirectory = '/var/lib/troupe-machine';
 const hoursMax = 24 * 7;
@@ -112,7 +113,7 @@ function addSettings(program: Command): void {
 function addUpgrade(program: Command): void {
   const steps =
     'back: roll back to the previous version; status: show the versions of all hosts and gateways; finish: switch to the new storage format once all are upgraded, which rules out a rollback';
-  withStoreFlags(program.command('upgrade'))
+  const upgrade = withStoreFlags(program.command('upgrade'))
     .description("Restart this machine's processes on the installed version, without stopping pods")
     .addArgument(new Argument('[step]', steps).choices(['back', 'status', 'finish']))
     .addHelpText('after', examples('upgrade', ['', 'back', 'status', 'finish']))
@@ -122,6 +123,7 @@ function addUpgrade(program: Command): void {
         return printResult((await import('../../../fleet/upgrade/finish-upgrade.js')).finishUpgrade(options));
       return (await import('../../../fleet/upgrade/upgrade.js')).upgrade(step === 'back', options);
     });
+  addRollout(upgrade, withAdminFlags);
 }
 
 const withStoreFlags = (command: Command): Command =>

@@ -14,7 +14,8 @@ async function sectionsOf(words: readonly string[]): Promise<string> {
   const main = path.join(root, 'build', 'bundle', 'main.js');
   const { stdout: help } = await promisify(execFile)(process.execPath, [main, ...words, '--help'], { cwd: root });
   let text = `\n## ${['troupe', ...words].join(' ')}\n\n\`\`\`\n${help.trimEnd()}\n\`\`\`\n`;
-  for (const name of words.length < 2 ? subcommandsIn(help) : []) text += await sectionsOf([...words, name]);
+  const depthMax = words[0] === 'upgrade' ? 3 : 2;
+  for (const name of words.length < depthMax ? subcommandsIn(help) : []) text += await sectionsOf([...words, name]);
   return text;
 }
 

@@ -4,7 +4,17 @@
  * is possible.
  */
 import { hash } from 'node:crypto';
-import { chmodSync, copyFileSync, cpSync, existsSync, linkSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  cpSync,
+  existsSync,
+  linkSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync, renameDurablySync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
@@ -65,6 +75,31 @@ export class InstalledVersions {
     return name;
   }
 
+  /** Moves a complete directory into place as a version. */
+  installFrom(directory: string, name: string): void {
+    makeWorldReadable(directory);
+    renameDurablySync(directory, this.directoryOf(name));
+  }
+
+  /** Deletes unfinished versions, and all others but the current and the previous one. */
+  removeUnused(): void {
+    const { current, before } = this.selection ?? {};
+    for (const name of readdirSync(this.#directory)) {
+      if (!/^\d/.test(name) || name === current || name === before) continue;
+      // A power cut must not leave part of a version under its name.
+      const unfinished = this.directoryOf(name.replace(/(\.new)?$/, '.new'));
+      if (!name.endsWith('.new')) {
+        rmSync(unfinished, { recursive: true, force: true });
+        renameSync(this.directoryOf(name), unfinished);
+      }
+      rmSync(unfinished, { recursive: true, force: true });
+    }
+  }
+
+  directoryOf(name: string): string {
+    return path.join(this.#directory, name);
+  }
+
   /** The storage formats that a stored version supports. */
   releaseOf(name: string): Release {
     const file = path.join(this.#directory, name, 'release.json');
@@ -109,7 +144,11 @@ function copyBundle(from: string, to: string): void {
   for (const name of chunksOf(from)) copyFileSync(path.join(from, name), path.join(to, bundle, name));
   const root = path.resolve(from, '..', '..');
   for (const name of extraPaths) cpSync(path.join(root, name), path.join(to, name), { recursive: true });
-  const node = path.join(to, 'node');
+  linkRunningNode(to);
+}
+
+export function linkRunningNode(versionDirectory: string): void {
+  const node = path.join(versionDirectory, 'node');
   try {
     linkSync(process.execPath, node); // A package upgrade replaces the directory entry, not the file.
   } catch {

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, write
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { InstalledVersions } from '../../../../fleet/supervisor/installed-versions.js';
+import { InstalledVersions } from '../../../../fleet/versions/installed-versions.js';
 
 function aFolder(t: ExecutionContext): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-programs-'));
