@@ -29,16 +29,17 @@ export interface EdgeScenario {
 }
 
 export interface FleetFlags {
+  /** By default the hub simulates its containers, so only the remote machines run real ones. */
+  readonly hubRuntime?: 'simulated' | 'docker';
   readonly init?: readonly string[];
   /** For `troupe machines token`. */
   readonly token?: readonly string[];
   readonly join?: readonly string[];
 }
 
-/** Creates the fleet. The hub simulates its containers, so only the remote machines run real ones. */
 export async function createFleet({ hub, remote, progress }: EdgeLab, flags: FleetFlags = {}): Promise<void> {
-  const { init = [], token = [], join = [] } = flags;
-  await progress.step('init', () => mustRunOn(hub, 'init', '--runtime', 'simulated', ...init));
+  const { hubRuntime = 'simulated', init = [], token = [], join = [] } = flags;
+  await progress.step('init', () => mustRunOn(hub, 'init', '--runtime', hubRuntime, ...init));
   const printed = await mustRunOn(hub, 'machines', 'token', '--uses', String(remote.length), ...token);
   await progress.step('join', () =>
     Promise.all(remote.map((machine) => mustRunOn(machine, 'join', parseJoinToken(printed), ...join))),

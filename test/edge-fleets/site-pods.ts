@@ -11,7 +11,7 @@ const docker = async ({ directory }: LabMachine, ...words: readonly string[]): P
 
 /** The IDs of all running containers, including sandboxes. */
 export const runningContainers = async (machine: LabMachine): Promise<readonly string[]> =>
-  (await docker(machine, 'ps', '--quiet')).split('\n').sort();
+  (await docker(machine, 'ps', '--quiet')).split('\n').filter(Boolean).sort();
 
 /** The ID of the pod's running container, which must be named `app`. */
 export async function containerOf(machine: LabMachine, pod: string): Promise<string> {
