@@ -4,13 +4,15 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Node } from '../../../schemas/meta/object.js';
 import { LEASE_SECONDS_ANNOTATION } from '../../../schemas/sites/pod-lease.js';
 import type { LabMachine } from '../../../tools/lab/lab-machine.js';
 import { eventually, reboot } from '../../operations/reboot.js';
-import { runClient, sees } from '../../operations/scenario.js';
+import { runClient } from '../../operations/scenario.js';
 import type { EdgeScenario } from '../edge-lab.js';
 import { runningContainers } from '../site-pods.js';
 import { allowOn, podsOf, SLOW, startTickingSite, ticksOf, waitForTick } from '../ticking-workloads.js';
@@ -57,6 +59,7 @@ export const scenario: EdgeScenario = {
     const cutAt = ticksOf(cut, 'cut').at(-1)!;
     freezeAgent(hung);
     let ticksBeforeReboot: readonly number[] = [];
+    writeFileSync(path.join(rebooted.directory, 'boot-id'), randomUUID());
     await reboot([rebooted], () => (ticksBeforeReboot = ticksOf(rebooted, 'rebooted')));
     const lastTicks = () => remote.map((machine, index) => ticksOf(machine, NAMES[index]!).at(-1)!);
     await progress.step('each container has stopped before its replacement starts', async () => {
@@ -79,7 +82,8 @@ export const scenario: EdgeScenario = {
     const before = lastTicks();
     await uplink.set(SLOW);
     await progress.step('the nodes return, and no old pod runs again', async () => {
-      await sees(hub, ['m1 control', 'm2 pods', 'm3 pods', 'm4 pods']);
+      for (const { plan } of remote)
+        await runClient(hub, 'wait', '--for=condition=Ready', `node/${plan.name}`, '--timeout=120s');
       await pause(15_000); // Time for the agents to get a new lease.
       assert.deepEqual(lastTicks(), before);
       for (const machine of remote) assert.deepEqual(await runningContainers(machine), []);
