@@ -7,12 +7,19 @@ const KEEPALIVE_S = 25;
 const SILENT_S = 40;
 /** WireGuard rekeys after two minutes and discards session keys after three. */
 const ALIVE_S = 190;
+/** The same with time for lost handshakes. */
+const METERED_ALIVE_S = 240;
 
 export interface WireguardPeer {
   /** The address that the peer reports. It may not be reachable there. */
   readonly machine: string;
   /** The pod ranges on the peer or relayed through it. */
   readonly ranges: readonly string[];
+  /**
+   * Only handshakes show whether the peer is reachable. A received keepalive postpones this machine's own, so an idle peer
+   * can be silent between them, and probing it each time would be expensive.
+   */
+  readonly isMetered?: true;
 }
 
 /** Keyed by public key. */
@@ -29,12 +36,14 @@ export class LivePeers {
    * Returns the keys of reachable peers. `dump` is the output of `wg show DEVICE dump`, whose first line describes this
    * machine.
    */
-  in(dump: string, nowS: number): Set<string> {
+  in(dump: string, nowS: number, peers?: WireguardPeers): Set<string> {
     const rows = rowsIn(dump);
     for (const { key, bytes } of rows)
       if (this.#received.get(key)?.bytes !== bytes) this.#received.set(key, { bytes, atS: nowS });
     const isReceived = (key: string) => nowS - this.#received.get(key)!.atS < SILENT_S;
-    return new Set(rows.flatMap(({ key, metS }) => (isAlive(metS, nowS) && isReceived(key) ? [key] : [])));
+    const isReachable = (key: string, metS: number) =>
+      peers?.get(key)?.isMetered ? nowS - metS < METERED_ALIVE_S : isAlive(metS, nowS) && isReceived(key);
+    return new Set(rows.flatMap(({ key, metS }) => (isReachable(key, metS) ? [key] : [])));
   }
 }
 

@@ -28,5 +28,10 @@ export function wireguardPeers(all: readonly KnownPeer[], hops: ReadonlyMap<Peer
   const peers = all.flatMap(({ peer, choice }) => (choice.state.setUp.has('wireguard') ? [peer] : []));
   const behind = Map.groupBy(peers, (peer) => hops.get(peer)?.peer ?? peer);
   const rangesAt = (peer: Peer) => (behind.get(peer) ?? []).map(({ range }) => ipRangeText(range));
-  return new Map(peers.map((peer) => [peer.key!, { machine: peer.machine, ranges: rangesAt(peer) }]));
+  return new Map(
+    peers.map((peer) => [
+      peer.key!,
+      { machine: peer.machine, ranges: rangesAt(peer), ...(peer.isMetered && { isMetered: true }) },
+    ]),
+  );
 }

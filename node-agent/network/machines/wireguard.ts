@@ -57,7 +57,7 @@ export class Wireguard {
     const changes = peerChanges(dump, this.#all(), nowS);
     if (changes.length > 0) await runExecutable('wg', ['set', this.device, ...changes]);
     if (peers.size > 0) await this.#bringUp();
-    return this.#livePeers.in(dump, nowS);
+    return this.#livePeers.in(dump, nowS, peers);
   }
 
   /** Brings the interface up. WireGuard does not listen until then. */
