@@ -1,6 +1,7 @@
 /**
- * Agents of a released version serve Services under the current control plane, in a site and outside one. The release
- * is built from its commit, unless RELEASED_BUILD names a checkout that is already built.
+ * Agents of a released version serve Services under the current control plane, in a site and outside one, and a
+ * rollout reports that they need a manual upgrade. The release is built from its commit, unless RELEASED_BUILD
+ * names a checkout that is already built.
  */
 import assert from 'node:assert/strict';
 import type { LabMachine } from '../../../tools/lab/lab-machine.js';
@@ -8,6 +9,7 @@ import { buildOf } from '../../harness/checkout.js';
 import { mustRunOn, parseJoinToken, runVersionOn } from '../../harness/machine-commands.js';
 import { simulated } from '../../operations/scenario.js';
 import { type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { waitForRollout } from '../rollout-checks.js';
 import { assertAnswers, assertUnknown, createWebService, runWebPod } from '../web-workloads.js';
 
 export const scenario: EdgeScenario = {
@@ -32,5 +34,7 @@ export const scenario: EdgeScenario = {
       await assertAnswers(hub, outside, 'office', office);
       await assertUnknown(hub, inSite, 'office');
     });
+    await mustRunOn(hub, 'upgrade', 'workers', 'start');
+    await waitForRollout(hub, 'Running m2=Manual m3=Manual');
   },
 };
