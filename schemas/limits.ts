@@ -45,6 +45,11 @@ export const mailbox = {
   userMessagesMax: 128,
   /** In-flight asks per host. */
   hostMessagesMax: 20_000,
+  /**
+   * In-flight asks from users on a host that is behind; further creates and updates get 429. It is one commit batch, so
+   * that an administrator can still scale down the cause.
+   */
+  behindUserMessagesMax: 128,
 } as const;
 
 /** Limits for one transaction or script call. See docs/concepts/protocol.md, Commits. */
@@ -236,6 +241,13 @@ export const hosts = {
   leaseTtlMs: 2_000,
   /** Allows four renewal attempts per lease. */
   renewIntervalMs: 500,
+  /**
+   * A host whose event loop has stalled for this long is hung rather than busy, and its lease is no longer renewed. One
+   * turn of an overloaded host can take several seconds.
+   */
+  stallMaxMs: 10_000,
+  /** A host whose messages wait for longer sheds load. After twice this time, callers start to resend their asks. */
+  queueDelayMaxMs: 500,
   /**
    * Interval of lease checks while a host has missed an announcement. It detects a dead host's expired lease a quarter
    * of a second sooner.

@@ -61,6 +61,7 @@ const { metafile } = await build({
   entryPoints: {
     main: path.join(compiled, 'cli/main.js'),
     'root-worker': path.join(compiled, 'node-agent/root-work/root-worker.js'),
+    'lease-worker': path.join(compiled, 'runtime/shards/lease-worker.js'),
   },
   outdir,
   bundle: true,

@@ -64,6 +64,8 @@ export interface ActorHostDependencies {
   readonly bus: Bus;
   readonly shards: OwnedShards;
   readonly clock: Clock;
+  /** The clock by which records of asks expire, if it is not `clock`. */
+  readonly recordsClock?: Pick<Clock, 'monotonic'> | undefined;
   readonly logger: Logger;
   /** Returns false while this host's lease may have expired. Absent in embedded mode, which has no lease. */
   readonly mayAct?: () => boolean;
@@ -124,7 +126,7 @@ export class ActorHost implements ShardServer {
       slot,
       token,
       activations: new Map(),
-      records: new AskRecords(this.dependencies.clock),
+      records: new AskRecords(this.dependencies.recordsClock ?? this.dependencies.clock),
       subscription: undefined,
       isOwned: true,
       pending: 0,

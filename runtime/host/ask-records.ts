@@ -26,7 +26,7 @@ export class AskRecords {
 
   /** `committed` lists the requests that earlier owners of the shard committed. */
   constructor(
-    private readonly clock: Clock,
+    private readonly clock: Pick<Clock, 'monotonic'>,
     committed: readonly AskRecord[] = [],
   ) {
     for (const record of committed) this.#committed.set(record.askId, record);
@@ -83,7 +83,7 @@ export class RejectedAsks {
   readonly #recent = new ExpiringMap<StatusError>(rejectionRetentionMs);
   readonly #crashing = new ExpiringMap<StatusError>(retentionMs);
 
-  constructor(private readonly clock: Clock) {}
+  constructor(private readonly clock: Pick<Clock, 'monotonic'>) {}
 
   /**
    * Returns the error of the first attempt, if it is still known. The retention of an ordinary rejection restarts,

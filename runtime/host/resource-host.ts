@@ -109,6 +109,10 @@ export interface ResourceHostDependencies {
   readonly clock: Clock;
   /** Returns false while this host's lease may have expired. Absent in embedded mode, which has no lease. */
   readonly mayAct?: () => boolean;
+  /** The number of in-flight asks from users above which their writes are shed. Absent in embedded mode. */
+  readonly userMessagesMax?: (() => number) | undefined;
+  /** The clock by which records of asks expire, if it is not `clock`. */
+  readonly recordsClock?: Pick<Clock, 'monotonic'> | undefined;
 }
 
 export interface ActorFailures {
@@ -121,6 +125,15 @@ const failuresKeptMax = 1_000;
 /** How often one message may reload a stale state. Needing more indicates a bug rather than a race. */
 const reloadsMax = 3;
 
+/** One instance for all rejections, because a stack trace costs more than the rest of a rejection. */
+const busyError = new TooManyRequestsError('the control plane is busy, please try again later');
+
+/** Deletes reduce the load, and a lost Lease makes its holder's successor add to it. */
+const isSheddable = ({ from, method, address }: Ask): boolean =>
+  from === 'user' &&
+  (method === 'create' || method === 'replace' || method === 'patch') &&
+  !address.startsWith('leases.coordination.k8s.io/');
+
 export class ResourceHost {
   /** Shards by type, indexed by slot. */
   readonly #served = new Map<string, (ServedShard | undefined)[]>();
@@ -128,9 +141,10 @@ export class ResourceHost {
   /** Failed invariants by address. The oldest entries are evicted. */
   readonly #failures = new Map<string, ActorFailures>();
   #pending = 0;
+  #pendingFromUsers = 0;
 
   constructor(private readonly dependencies: ResourceHostDependencies) {
-    this.#rejected = new RejectedAsks(dependencies.clock);
+    this.#rejected = new RejectedAsks(dependencies.recordsClock ?? dependencies.clock);
   }
 
   /** The number of requests being handled. */
@@ -149,7 +163,7 @@ export class ResourceHost {
   /** Starts serving a shard. `committed` lists the requests that its earlier owners committed. */
   open(states: ActorStates, slot: number, token: OwnerToken, committed: readonly AskRecord[] = []): void {
     this.drop(states.type, slot);
-    const records = new AskRecords(this.dependencies.clock, committed);
+    const records = new AskRecords(this.dependencies.recordsClock ?? this.dependencies.clock, committed);
     const shard: ServedShard = {
       slot,
       token,
@@ -237,14 +251,22 @@ export class ResourceHost {
   }
 
   #begin(shard: ServedShard, ask: Ask): Promise<unknown> {
-    if (this.#pending >= limits.hostMessagesMax)
-      return Promise.reject(new TooManyRequestsError('the control plane is busy, please try again later'));
+    if (this.#mustShed(ask)) {
+      if (ask.id) this.#rejected.record(ask.id, busyError);
+      return Promise.reject(busyError);
+    }
     const answer = this.#enqueue(shard, ask);
     if (ask.id) {
       shard.records.begin(ask.id, answer);
       answer.catch((error: unknown) => this.#rejected.record(ask.id, error));
     }
     return answer;
+  }
+
+  #mustShed(ask: Ask): boolean {
+    if (this.#pending >= limits.hostMessagesMax) return true;
+    const { userMessagesMax } = this.dependencies;
+    return userMessagesMax !== undefined && this.#pendingFromUsers >= userMessagesMax() && isSheddable(ask);
   }
 
   #replayIfRetry(shard: ServedShard, ask: Ask): Promise<unknown> | undefined {
@@ -290,20 +312,26 @@ export class ResourceHost {
         new TooManyRequestsError(`too many requests are queued for ${ask.address}, please try again later`),
       );
     if (ask.from === 'user') mailbox.userMessages++;
+    const { clock } = this.dependencies;
+    const deadlineMs = clock.monotonic() + ask.budgetMs;
     return new Promise((resolve, reject) => {
       mailbox.queue.push(() => {
         if (ask.from === 'user') mailbox.userMessages--;
-        this.#run(shard, ask, mailbox).then(resolve, reject);
+        // An ask with an id comes from a caller that gives up at its deadline.
+        const isExpired = ask.id !== '' && clock.monotonic() > deadlineMs;
+        this.#run(shard, ask, mailbox, isExpired).then(resolve, reject);
       });
     });
   }
 
-  async #run(shard: ServedShard, ask: Ask, mailbox: Mailbox): Promise<unknown> {
+  async #run(shard: ServedShard, ask: Ask, mailbox: Mailbox, isExpired = false): Promise<unknown> {
     this.#pending++;
+    if (ask.from === 'user') this.#pendingFromUsers++;
     try {
-      return await this.#deliver(shard, ask);
+      return await (isExpired ? Promise.reject(busyError) : this.#deliver(shard, ask));
     } finally {
       this.#pending--;
+      if (ask.from === 'user') this.#pendingFromUsers--;
       const next = mailbox.queue.shift();
       if (next) next();
       else this.#evict(shard, ask.address);

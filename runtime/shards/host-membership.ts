@@ -1,7 +1,8 @@
 /**
  * A host's membership in the cluster (docs/concepts/protocol.md, Ownership). The host renews its lease and tracks the
  * leases of the others. It must not act once its last renewal is older than the lease TTL by its own monotonic clock.
- * An expired lease is never revived; the host continues as a new incarnation.
+ * An expired lease is never revived; the host continues as a new incarnation. While the main thread is too busy to
+ * renew in time, the lease thread does (shared-lease.ts).
  *
  * A host that is cut off from the bus releases its lease if another host is still connected, because requests to its
  * shards would only time out. If all hosts are cut off, the bus itself is down and moving shards would not help.
@@ -16,9 +17,11 @@ import type { Random } from '../process/random.js';
 import { hostOf } from '../snapshots/incarnation.js';
 import { BusProbe } from './bus-probe.js';
 import { type HostLeases, formatIncarnation } from './host-leases.js';
+import { type LeaseThread, SharedLease } from './shared-lease.js';
 
 export interface HostMembershipDependencies {
   readonly leases: HostLeases;
+  readonly leaseThread: LeaseThread;
   readonly bus: Bus;
   readonly clock: Clock;
   readonly random: Random;
@@ -29,8 +32,7 @@ export interface HostMembershipDependencies {
 
 export class HostMembership {
   #incarnation = '';
-  /** When the last successful renewal was sent, by the local monotonic clock. */
-  #renewedMs = Number.NEGATIVE_INFINITY;
+  #lease: SharedLease | undefined;
   #incarnations: readonly string[] = [];
   #liveHosts: ReadonlySet<string> = new Set();
   /** By host: when its lease or its announcement was last seen. */
@@ -39,6 +41,8 @@ export class HostMembership {
   readonly #onLeaseLost: (() => void)[] = [];
   readonly #onRound: (() => void)[] = [];
   readonly #onStoreRecovered: (() => void)[] = [];
+  /** When the last tick ran, by the monotonic clock and by `runningMs`. */
+  #tickedAt = { monotonicMs: 0, runningMs: 0 };
   #isBusy = false;
   #isLeaving = false;
   #isStopped = false;
@@ -79,9 +83,24 @@ export class HostMembership {
     return this.#isLeaving;
   }
 
+  /** Whether this host receives messages faster than it handles them. */
+  get isBehind(): boolean {
+    return this.#busProbe.isBehind;
+  }
+
   /** Whether the lease is certainly still valid. If not, the host must neither send nor answer requests. */
   mayAct(): boolean {
-    return this.dependencies.clock.monotonic() - this.#renewedMs < limits.leaseTtlMs;
+    const renewedMs = this.#lease?.renewedMs ?? Number.NEGATIVE_INFINITY;
+    return this.dependencies.clock.monotonic() - renewedMs < limits.leaseTtlMs;
+  }
+
+  /**
+   * Monotonic time without the stalls of the event loop. Records of asks expire by it, because a duplicate can wait in
+   * the socket for a whole stall while the lease stays valid.
+   */
+  runningMs(): number {
+    const { monotonicMs, runningMs } = this.#tickedAt;
+    return runningMs + Math.min(this.dependencies.clock.monotonic() - monotonicMs, 2 * limits.renewIntervalMs);
   }
 
   /** Returns the hosts that are eligible for shards: those that hold a lease and are not leaving. */
@@ -138,7 +157,7 @@ export class HostMembership {
     this.#timer?.cancel();
     this.#pollTimer?.cancel();
     this.#subscription?.unsubscribe();
-    this.#renewedMs = Number.NEGATIVE_INFINITY;
+    this.#stopRenewing();
     // If this fails, the lease expires anyway.
     if (this.#incarnation !== '') await this.dependencies.leases.release(this.#incarnation).catch(() => {});
   }
@@ -158,12 +177,14 @@ export class HostMembership {
   async #tick(): Promise<void> {
     if (this.#isStopped) return;
     this.#scheduleTick(limits.renewIntervalMs);
+    this.#tickedAt = { monotonicMs: this.dependencies.clock.monotonic(), runningMs: this.runningMs() };
+    this.#lease?.recordProgress(this.#tickedAt.monotonicMs);
     void this.#busProbe.probe();
-    if (this.#isBusy) return void this.#renewWhileBusy();
+    if (this.#isBusy) return;
     this.#isBusy = true;
     try {
       if (this.#incarnation !== '') await this.#renew();
-      else if (!this.#isWithdrawn || !this.#busProbe.isDisconnected) await this.#acquireLease();
+      else if (!this.#isWithdrawn || !this.#busProbe.isDisconnected()) await this.#acquireLease();
       this.#recordLeases(await this.dependencies.leases.listLive());
       await this.#checkBusConnectivity();
       if (this.#storeFailed) for (const listener of this.#onStoreRecovered) listener();
@@ -188,18 +209,6 @@ export class HostMembership {
   #scheduleTick(ms: number): void {
     this.#timer?.cancel();
     if (!this.#isStopped) this.#timer = this.dependencies.clock.after(ms, () => void this.#tick());
-  }
-
-  /**
-   * Sends an extra renewal while the previous tick is still waiting for the store, so that load alone does not cost
-   * this host its shards.
-   */
-  async #renewWhileBusy(): Promise<void> {
-    const incarnation = this.#incarnation;
-    if (incarnation === '') return;
-    const sentMs = this.dependencies.clock.monotonic();
-    const isRenewed = await this.dependencies.leases.renew(incarnation, limits.leaseTtlMs).catch(() => false);
-    if (isRenewed && incarnation === this.#incarnation) this.#renewedMs = Math.max(this.#renewedMs, sentMs);
   }
 
   /**
@@ -241,14 +250,17 @@ export class HostMembership {
       return;
     }
     this.#incarnation = incarnation;
-    this.#renewedMs = sentMs;
+    this.#lease = new SharedLease(incarnation);
+    this.#lease.recordRenewal(sentMs);
+    this.#lease.recordProgress(sentMs);
+    this.dependencies.leaseThread.watch(this.#lease);
     this.#isWithdrawn = false;
     this.#disconnectedRenewals = 0;
   }
 
   /** Records in the store that this host is cut off from the bus, and withdraws it if another host is not. */
   async #checkBusConnectivity(): Promise<void> {
-    if (!this.#busProbe.isDisconnected || this.#incarnation === '' || this.#isLeaving) {
+    if (!this.#busProbe.isDisconnected() || this.#incarnation === '' || this.#isLeaving) {
       this.#disconnectedRenewals = 0;
       return;
     }
@@ -258,7 +270,7 @@ export class HostMembership {
     const disconnected = await leases.listDisconnected();
     const isConnectedPeer = (incarnation: string) =>
       incarnation !== this.#incarnation && !disconnected.includes(incarnation);
-    if (this.#busProbe.isDisconnected && this.#incarnations.some(isConnectedPeer)) await this.#withdraw();
+    if (this.#busProbe.isDisconnected() && this.#incarnations.some(isConnectedPeer)) await this.#withdraw();
   }
 
   async #withdraw(): Promise<void> {
@@ -274,14 +286,19 @@ export class HostMembership {
 
   #drop(): void {
     this.#incarnation = '';
-    this.#renewedMs = Number.NEGATIVE_INFINITY;
+    this.#stopRenewing();
     for (const listener of this.#onLeaseLost) listener();
+  }
+
+  #stopRenewing(): void {
+    this.#lease?.drop();
+    this.#lease = undefined;
   }
 
   async #renew(): Promise<void> {
     const sentMs = this.dependencies.clock.monotonic();
     if (await this.dependencies.leases.renew(this.#incarnation, limits.leaseTtlMs)) {
-      this.#renewedMs = Math.max(this.#renewedMs, sentMs);
+      this.#lease?.recordRenewal(sentMs);
       return;
     }
     if (this.#isStopped) return;

@@ -36,7 +36,7 @@ import { ensureHostCertificates, openServiceAccountTokens } from './cluster-cert
 import { ClusterGateway } from './cluster-gateway.js';
 import { ClusterHostFactory } from './cluster-host.js';
 import { openBus, retryUntilAvailable } from './connections.js';
-import { openLeases, openStore } from './store-connections.js';
+import { openLeases, openStore, startLeaseThread } from './store-connections.js';
 import { publishCa, onCaChange } from './ca-watcher.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { hostSharing, stopFollowing } from './sharing.js';
@@ -114,13 +114,15 @@ export async function startHostProcess(
   await retryUntilAvailable(context, () => recordChaos(store, options));
   const leases = await openLeases(options, context);
   context.cleanups.push(() => leases.close());
+  const leaseThread = startLeaseThread(options, context);
+  context.cleanups.push(() => leaseThread.stop());
   await retryUntilAvailable(context, () => persistIngressProxySwitch(store, options.edge));
   const rangeRequest = { store, requested: requestedRange, pods: podRanges?.cluster, progress: context.progress };
   const serviceRange = await retryUntilAvailable(context, () => ensureServiceRange(rangeRequest));
   const certificates = await ensureHostCertificates(store, context, options.certificateYears);
   let { ca } = certificates;
   const ports = { ...context, bus, store, incarnation };
-  const sharing = hostSharing(ports, { host: name, leases, isWatched });
+  const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched });
   const container = createContainer(ports, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
   const caches = container.resolve(TypeCaches);

@@ -8,7 +8,9 @@ import { ChangePublisher } from '../../runtime/host/change-publisher.js';
 import type { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import type { HostLeases } from '../../runtime/shards/host-leases.js';
 import { HostMembership } from '../../runtime/shards/host-membership.js';
+import type { LeaseThread } from '../../runtime/shards/shared-lease.js';
 import { ChangeFeeds, type FeedPorts } from '../../runtime/views/change-feeds.js';
+import { mailbox } from '../../schemas/limits.js';
 import type { Sharing } from '../wiring/wiring-ports.js';
 
 export interface ReaderSharing extends Sharing {
@@ -37,20 +39,23 @@ export interface HostIdentity {
   /** Stable across restarts and unique in the cluster. Shards are assigned by this name. */
   readonly host: string;
   readonly leases: HostLeases;
+  readonly leaseThread: LeaseThread;
   /** Whether API clients watch through this process. Only then do its caches keep past changes. */
   readonly isWatched: boolean;
 }
 
-export function hostSharing(ports: FeedPorts, { host, leases, isWatched }: HostIdentity): HostSharing {
+export function hostSharing(ports: FeedPorts, { isWatched, ...identity }: HostIdentity): HostSharing {
   const { bus, clock, logger } = ports;
   const { feeds, caches, askOptions } = readerSharing(ports);
-  const membership = new HostMembership({ ...ports, host, leases });
+  const membership = new HostMembership({ ...ports, ...identity });
   return {
     feeds,
     caches: isWatched ? caches : { ...caches, windowChangesMax: 0 },
     askOptions: { ...askOptions, mayAct: () => membership.mayAct() },
     onCommits: new ChangePublisher(bus, logger, feeds),
     heartbeats: new SharedHeartbeats(bus, clock),
+    userMessagesMax: () => (membership.isBehind ? mailbox.behindUserMessagesMax : Number.POSITIVE_INFINITY),
+    recordsClock: { monotonic: () => membership.runningMs() },
     membership,
   };
 }

@@ -1,5 +1,6 @@
 /** Connects a host or a gateway to Redis. Agents do not load this file, and so not the Redis client. */
 import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
+import { WorkerLeaseThread } from '../../runtime/shards/worker-lease-thread.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { loadEncryption } from '../control-plane/encryption.js';
 import type { ProcessPorts } from '../process/process-ports.js';
@@ -33,4 +34,9 @@ export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promis
   return retryUntilAvailable(ports, () =>
     RedisHostLeases.open({ url, username, password, ca, cluster: options.cluster, clock, random, logger }),
   );
+}
+
+export function startLeaseThread(options: ClusterOptions, { clock, logger }: ProcessPorts): WorkerLeaseThread {
+  const { url, username, password, ca } = storeSettings(options);
+  return new WorkerLeaseThread({ url, username, password, ca, cluster: options.cluster }, clock, logger);
 }

@@ -62,4 +62,8 @@ export interface Sharing {
   readonly onCommits?: CommitListener;
   /** Heartbeats that hosts exchange. */
   readonly heartbeats?: Heartbeats;
+  /** The number of in-flight asks from users above which this host currently sheds their writes. */
+  readonly userMessagesMax?: () => number;
+  /** Stands still while this host's event loop is stalled. */
+  readonly recordsClock?: Pick<Clock, 'monotonic'>;
 }

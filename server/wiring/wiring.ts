@@ -166,6 +166,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
 function registerHosting(container: DependencyContainer, ports: WiringPorts, sharing?: Sharing): void {
   const { bus, store, clock, turn, logger, incarnation } = ports;
   const mayAct = sharing?.askOptions.mayAct;
+  const { userMessagesMax, recordsClock } = sharing ?? {};
   provide(container, OwnedShards, () => new OwnedShards(store, incarnation));
   provide(container, GroupCommit, () => new GroupCommit(store, turn, sharing?.onCommits));
   provide(container, ResourceHost, () => {
@@ -174,10 +175,11 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
       container.resolve(GroupCommit),
       container.resolve(OwnedShards),
     ];
-    return new ResourceHost({ bus, store, commits, shards, behaviour, logger, clock, mayAct });
+    const deps = { bus, store, commits, shards, behaviour, logger, clock };
+    return new ResourceHost({ ...deps, mayAct, userMessagesMax, recordsClock });
   });
   provide(container, ActorHost, () => {
-    const deps = { bus, shards: container.resolve(OwnedShards), clock, logger, mayAct };
+    const deps = { bus, shards: container.resolve(OwnedShards), clock, logger, mayAct, recordsClock };
     const contexts = container.resolve(ActorContexts);
     return new ActorHost(deps, (type, name, token) => contexts.create(type, name, token));
   });

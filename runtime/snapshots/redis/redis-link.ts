@@ -11,6 +11,7 @@ import { StoreUnavailableError, StoreUnusableError, UnknownOutcomeError } from '
 import { typeTag } from './redis-keys.js';
 import type { RedisScript } from './redis-script.js';
 import { FailoverProbe } from './failover-probe.js';
+import { ReplyTimeout } from './reply-timeout.js';
 import { parseServerInfo, type ServerInfo, checkPrimary, checkInitialAof } from './server-info.js';
 
 export interface RedisAccess {
@@ -91,6 +92,7 @@ export class RedisLink {
   #triedMs = 0;
   #lastError = 'not connected yet';
   readonly #failoverProbe: FailoverProbe;
+  readonly #replyTimeout: ReplyTimeout;
 
   /**
    * Makes one connection attempt with a timeout, and throws StoreUnusableError if it fails. Reconnects automatically
@@ -131,9 +133,10 @@ export class RedisLink {
     this.#redis = new Redis(url, {
       ...settings,
       connectTimeout: options.connectMaxMs ?? CONNECT_MAX_MS,
-      socketTimeout: options.answerMaxMs ?? ANSWER_MAX_MS,
       retryStrategy: () => this.#retryInMs(),
     });
+    this.#replyTimeout = new ReplyTimeout(this.#redis, clock, options.answerMaxMs ?? ANSWER_MAX_MS);
+    this.#redis.on('connect', () => this.#replyTimeout.start()); // The client sends AUTH and SELECT by itself.
     this.#redis.on('error', (error: Error) => {
       this.#lastError = error.message;
     });
@@ -168,6 +171,7 @@ export class RedisLink {
    */
   call(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#unavailableError());
+    this.#replyTimeout.start();
     return this.#redis.call(command, ...args).catch((error: Error) => this.#translateError(error));
   }
 
@@ -185,6 +189,7 @@ export class RedisLink {
   /** Like `call`, but returns strings as Buffers. */
   callBuffer(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#unavailableError());
+    this.#replyTimeout.start();
     return this.#redis.callBuffer(command, ...args).catch((error: Error) => this.#translateError(error));
   }
 
@@ -260,6 +265,7 @@ export class RedisLink {
   /** Closes the connection after pending commands are answered. */
   async quit(): Promise<void> {
     this.#closed = true;
+    if (this.#ready) this.#replyTimeout.start();
     const answered = this.#ready ? this.#redis.quit().catch(() => {}) : undefined;
     this.#ready = false;
     this.#lastError = 'the connection is closed';
@@ -293,6 +299,7 @@ export class RedisLink {
   /** The handshake on a new connection: loads the scripts and checks the server before the link becomes ready. */
   async #handshake(): Promise<void> {
     const redis = this.#redis;
+    this.#replyTimeout.start();
     try {
       const [infoText] = await this.#withTimeout(
         Promise.all([

@@ -11,7 +11,7 @@ replaceInModule(
 );
 replaceInModule(
   'runtime/shards/host-membership.js',
-  'return this.dependencies.clock.monotonic() - this.#renewedMs < limits.leaseTtlMs;',
+  'return this.dependencies.clock.monotonic() - renewedMs < limits.leaseTtlMs;',
   'return true;',
 );
 replaceInModule('runtime/shards/shard-claims.js', 'if (owner && !sameToken(owner.token, token))', 'if (false)');

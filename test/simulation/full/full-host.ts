@@ -46,7 +46,8 @@ export class FullHost {
     this.#life = life;
     this.#host = undefined;
     const ports = portsOf(life, this.bus, this.server);
-    const sharing = hostSharing(ports, { host: this.name, leases: this.server.leasesOf(life), isWatched: false });
+    const [leases, leaseThread] = [this.server.leasesOf(life), this.server.leaseThreadOf(life)];
+    const sharing = hostSharing(ports, { host: this.name, leases, leaseThread, isWatched: false });
     const tokens = { issue: async () => ({ token: 'simulated', expiresAtMs: life.clock.now() + 3_600_000 }) };
     notice(life.clock, (what) => this.onNoticed(this, what));
     this.world.trace.add(`${life.name} begins`);

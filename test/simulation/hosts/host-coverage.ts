@@ -14,6 +14,8 @@ const others = [
   'message lost',
   'message late',
   'message twice',
+  'stall',
+  'backlog',
   'join',
   'clock jump',
 ];

@@ -25,6 +25,8 @@ export type Phase =
 export type HostFault =
   | 'crash'
   | 'freeze'
+  | 'stall'
+  | 'backlog'
   | 'store answer lost'
   | 'store late'
   | 'store away'
@@ -50,6 +52,7 @@ export class HostFaults implements StoreFaults, LinkFaults {
   readonly #random: SeededRandom;
   /** Maps each cut link (`from>to`) to the time at which it is restored. */
   readonly #cutUntilMs = new Map<string, number>();
+  readonly #backlogsMs = new WeakMap<SimProcess, number>();
   readonly #lost: number;
   readonly #late: number;
   readonly #twice: number;
@@ -87,6 +90,14 @@ export class HostFaults implements StoreFaults, LinkFaults {
     this.#cutUntilMs.set(`${from}>${to}`, this.world.elapsedMs + forMs);
   }
 
+  setBacklog(life: SimProcess, delayMs: number): void {
+    this.#backlogsMs.set(life, delayMs);
+  }
+
+  backlogMs(life: SimProcess): number {
+    return this.#backlogsMs.get(life) ?? 0;
+  }
+
   isCut(from: string, to: string): boolean {
     return this.isStorm && (this.#cutUntilMs.get(`${from}>${to}`) ?? 0) > this.world.elapsedMs;
   }
@@ -94,7 +105,8 @@ export class HostFaults implements StoreFaults, LinkFaults {
   arrivalsMs(from: SimProcess, to: SimProcess, told?: string): readonly number[] {
     const random = this.#random;
     const quickMs = 0.1 + random.next();
-    if (!this.isStorm) return [quickMs];
+    // Callers resend to a host that is behind.
+    if (!this.isStorm) return this.backlogMs(to) > 0 && !told ? [quickMs, 1 + random.next() * 1_000] : [quickMs];
     const phase = told ? 'told' : 'idle';
     const where = `${from.name} → ${to.name}`;
     const [sender, receiver] = [hostNameOf(from), hostNameOf(to)];

@@ -135,6 +135,42 @@ export const hostMutations: readonly Mutation[] = [
     replace: '',
   },
   {
+    name: 'under overload, only the main thread renews the lease',
+    module: 'runtime/shards/host-membership.js',
+    find: 'this.dependencies.leaseThread.watch(this.#lease);',
+    replace: '',
+  },
+  {
+    name: 'under overload, the lease of a hung host is renewed',
+    module: 'runtime/shards/shared-lease.js',
+    find: ' && !isHung',
+    replace: '',
+  },
+  {
+    name: 'under overload, a host whose probes are late withdraws',
+    module: 'runtime/shards/bus-probe.js',
+    find: 'receivedBytes !== this.#receivedBytes',
+    replace: 'false',
+  },
+  {
+    name: 'under overload, a duplicate of a shed ask is evaluated again',
+    module: 'runtime/host/resource-host.js',
+    find: 'this.#rejected.record(ask.id, busyError);',
+    replace: ';',
+  },
+  {
+    name: 'under overload, records of asks expire during a stall',
+    module: 'server/cluster/sharing.js',
+    find: 'membership.runningMs()',
+    replace: 'clock.monotonic()',
+  },
+  {
+    name: 'under overload, deletes are shed',
+    module: 'runtime/host/resource-host.js',
+    find: ' && isSheddable(ask)',
+    replace: '',
+  },
+  {
     name: 'gaps between changes are not filled from the log',
     module: 'runtime/views/change-feed.js',
     find: 'if (this.#isBehind)\n            this.#scheduleGapCheck();',

@@ -165,6 +165,8 @@ export class HostUser {
     }
     this.refused.push(operation.id);
     const { reason } = error;
+    if (error.code === 429 && ['delete', 'read'].includes(operation.method))
+      this.world.broken('deletes and reads are not shed', operation.id);
     if (error.code === 500 || error.code === 422 || error.code === 400)
       return this.world.broken('no actor breaks', `${operation.id}: ${error.message}`);
     if (reason === 'NotFound')

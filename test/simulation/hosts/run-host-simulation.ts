@@ -17,6 +17,7 @@ import { HostUser, KEYS } from './host-user.js';
 import { HostWatchClient } from './host-watch-client.js';
 import { HostWatcher } from './host-watcher.js';
 import { ListCheck } from './list-check.js';
+import { checkOverload } from './overload-check.js';
 import { ALL_TYPES, SimHost, TYPES } from './sim-host.js';
 import { StoreServer } from './store-server.js';
 
@@ -157,6 +158,9 @@ class HostLifeRun {
     await this.#settled();
     await this.#storm();
     await this.#settled();
+    const stage = { world: this.world, faults: this.#faults, leases: this.#server.leases };
+    await checkOverload({ ...stage, users: this.#users.slice(0, 2) }, this.#chance.pick([...this.#hosts.values()]));
+    await this.#settled();
     await this.#sleep(feed.retryMaxMs); // After a store outage, a reader may wait this long to retry.
     await this.#lastWord();
     for (const type of TYPES) for (const key of this.#audit.keys(type)) await this.#users[0]!.read(type, key);
@@ -176,10 +180,12 @@ class HostLifeRun {
     while (isOn()) {
       await this.#sleep(this.#chance.next() * 900);
       this.#accident();
+      if (this.#chance.chance(0.15)) this.#overload(this.#chance.pick([...this.#hosts.values()]));
     }
     this.#faults.isStorm = false;
     this.#armed = undefined;
     for (const host of this.#hosts.values()) {
+      if (host.life) this.#faults.setBacklog(host.life, 0);
       host.life?.thaw();
       host.start();
     }
@@ -231,6 +237,18 @@ class HostLifeRun {
     if (!host.life || host.life.isFrozen) return;
     this.#faults.count('freeze', phase, host.name);
     host.freeze(this.#chance.next() * this.#chance.pick([300, 2_500, 7_000]));
+  }
+
+  /** Blocks a host's main thread, or makes the host fall behind for a while, so that it sheds writes. */
+  #overload(host: SimHost): void {
+    const { life } = host;
+    if (!life || life.isFrozen) return;
+    const forMs = this.#chance.next() * 5_000;
+    const fault = this.#chance.pick(['stall', 'backlog'] as const);
+    this.#faults.count(fault, 'idle', host.name);
+    if (fault === 'stall') return host.freeze(forMs, fault);
+    this.#faults.setBacklog(life, 600);
+    void this.#sleep(1_000 + forMs).then(() => this.#faults.isStorm && this.#faults.setBacklog(life, 0));
   }
 
   #cut(): void {

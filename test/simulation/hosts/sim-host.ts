@@ -67,8 +67,11 @@ export class SimHost {
       logger: loggerOf(life),
       incarnation: life.name,
     };
-    const sharing = hostSharing(ports, { host: this.name, leases: this.server.leasesOf(life), isWatched: true });
-    const container = createContainer(ports, sharing);
+    const [leases, leaseThread] = [this.server.leasesOf(life), this.server.leaseThreadOf(life)];
+    const sharing = hostSharing(ports, { host: this.name, leases, leaseThread, isWatched: true });
+    // The few simulated users never reach the real limit, so a host that is behind sheds at random.
+    const userMessagesMax = () => (random.next() < 0.5 && sharing.membership.isBehind ? 0 : Number.POSITIVE_INFINITY);
+    const container = createContainer(ports, { ...sharing, userMessagesMax });
     this.#replaceParts(container);
     this.world.trace.add(`${life.name} begins`);
     void container
@@ -109,11 +112,11 @@ export class SimHost {
     this.world.trace.add(`${this.#life?.name} ends`);
   }
 
-  freeze(forMs: number): void {
+  freeze(forMs: number, how: 'freeze' | 'stall' = 'freeze'): void {
     const life = this.life;
     if (!life || life.isFrozen) return;
-    life.freeze();
-    this.world.trace.add(`${life.name} freezes for ${Math.round(forMs)} ms`);
+    life[how]();
+    this.world.trace.add(`${life.name} ${how}s for ${Math.round(forMs)} ms`);
     this.world.schedule(this.world.nature, forMs, () => {
       if (life.isAlive) this.world.trace.add(`${life.name} wakes`);
       life.thaw();

@@ -4,6 +4,7 @@
  */
 import { MemoryHostLeases } from '../../../runtime/shards/memory-host-leases.js';
 import type { HostLeases } from '../../../runtime/shards/host-leases.js';
+import { type LeaseThread, renewWhileBusy } from '../../../runtime/shards/shared-lease.js';
 import { type MemoryBackup, MemoryStore } from '../../../runtime/snapshots/memory-store.js';
 import {
   type CommitEntry,
@@ -306,6 +307,13 @@ export class StoreServer {
         },
       }),
     );
+  }
+
+  /** Call it when the process starts. */
+  leaseThreadOf(life: SimProcess): LeaseThread {
+    const thread = life.startThread('lease');
+    const leases = this.leasesOf(thread);
+    return { watch: (lease) => void thread.clock.after(0, () => void renewWhileBusy(lease, leases, thread.clock)) };
   }
 
   leasesOf(life: SimProcess): HostLeases {

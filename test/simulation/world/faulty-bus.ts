@@ -32,6 +32,8 @@ export interface LinkFaults {
   isConnected?(life: SimProcess): boolean;
   /** Whether a message to the process itself would come back. Defaults to true. */
   hearsItself?(life: SimProcess): boolean;
+  /** How long a round trip waits behind the messages that the process has yet to read. */
+  backlogMs?(life: SimProcess): number;
 }
 
 type ConnectionListener = (isConnected: boolean) => void;
@@ -51,6 +53,7 @@ export class FaultyBus {
   readonly #gaps = new Map<() => void, SimProcess>();
   /** Messages between two processes stay in order, except for very late ones. */
   readonly #lastArrival = new WeakMap<SimProcess, WeakMap<SimProcess, number>>();
+  readonly #received = new WeakMap<SimProcess, number>();
 
   constructor(private readonly faults: LinkFaults) {}
 
@@ -71,6 +74,7 @@ export class FaultyBus {
       onConnection: (listener) => listening(this.#connections, life, listener),
       onGap: (listener) => listening(this.#gaps, life, listener),
       roundTrip: (budgetMs) => this.#roundTrip(life, budgetMs),
+      traffic: () => ({ sentBytes: 0, receivedBytes: this.#received.get(life) ?? 0 }),
     });
   }
 
@@ -90,8 +94,9 @@ export class FaultyBus {
   async #roundTrip(life: SimProcess, budgetMs: number): Promise<void> {
     if (!this.#isConnected(life)) throw new NoResponderError('there is no connection');
     const hears = () => this.faults.hearsItself?.(life) ?? true;
-    const heardFirst = hears();
-    await sleep(life.clock, heardFirst ? 1 : budgetMs);
+    const tripMs = 1 + (this.faults.backlogMs?.(life) ?? 0);
+    const heardFirst = hears() && tripMs < budgetMs;
+    await sleep(life.clock, heardFirst ? tripMs : budgetMs);
     if (!heardFirst || !hears()) throw new AskTimeoutError('the echo did not come back');
   }
 
@@ -186,7 +191,10 @@ export class FaultyBus {
       this.#lastArrival.set(from, arrivals);
       const atMs = isDelayed ? nowMs + delayMs : Math.max(nowMs + delayMs, arrivals.get(to) ?? 0);
       if (!isDelayed) arrivals.set(to, atMs);
-      to.clock.after(atMs - nowMs, fn);
+      to.clock.after(atMs - nowMs, () => {
+        this.#received.set(to, (this.#received.get(to) ?? 0) + 1);
+        fn();
+      });
     }
   }
 }

@@ -20,6 +20,7 @@ export class SimProcess {
   /** The skew of the process's wall clock. */
   clockOffsetMs = 0;
   readonly #onDeath: (() => void)[] = [];
+  readonly #threads: SimProcess[] = [];
 
   constructor(
     readonly name: string,
@@ -44,16 +45,31 @@ export class SimProcess {
 
   /** Suspends the process, like SIGSTOP or a sleeping machine: time passes, but none of its code runs. */
   freeze(): void {
+    this.stall();
+    for (const thread of this.#threads) thread.freeze();
+  }
+
+  /** Suspends only the main thread, like a long computation. `thaw` resumes it. */
+  stall(): void {
     if (this.#isAlive) this.#isFrozen = true;
   }
 
   /** Resumes the process. Everything that became due in the meantime runs immediately. */
   thaw(): void {
+    for (const thread of this.#threads) thread.thaw();
     if (!this.#isFrozen) return;
     this.#isFrozen = false;
     if (!this.#isAlive) return;
     this.turns.unshift(...this.#held.splice(0));
     if (this.turns.length > 0) this.world.hasTurns(this);
+  }
+
+  /** Starts a thread that freezes and dies with this process. Started with the process, it has the same clock. */
+  startThread(name: string): SimProcess {
+    const thread = this.world.life(`${this.name}/${name}`);
+    this.#threads.push(thread);
+    this.onDeath(() => thread.kill());
+    return thread;
   }
 
   /** Runs `fn` now, or on resuming if the process is frozen. */

@@ -14,7 +14,12 @@ test.serial('an installed version is world-readable regardless of the umask, and
   const umask = process.umask(0o077);
   t.teardown(() => void process.umask(umask));
   const [installed, data] = [aFolder(t), aFolder(t)];
-  for (const name of ['bundle/main.js', 'bundle/root-worker.js', 'schemas/openapi/generated/types.json']) {
+  for (const name of [
+    'bundle/main.js',
+    'bundle/root-worker.js',
+    'bundle/lease-worker.js',
+    'schemas/openapi/generated/types.json',
+  ]) {
     const file = path.join(installed, 'build', name);
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, '');

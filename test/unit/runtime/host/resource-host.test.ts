@@ -18,7 +18,7 @@ import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 import { startStage } from '../../../harness/stage.js';
 
-async function aHost(handle: ResourceBehaviour['handle']) {
+async function aHost(handle: ResourceBehaviour['handle'], userMessagesMax?: () => number) {
   const clock = new ManualClock();
   const turn = new SystemTurn();
   const store = new MemoryStore({ clock, turn, incarnation: 'a' });
@@ -37,6 +37,7 @@ async function aHost(handle: ResourceBehaviour['handle']) {
     clock,
     shards,
     behaviour,
+    userMessagesMax,
     logger: silentLogger,
     commits: new GroupCommit(store, turn),
   });
@@ -53,7 +54,7 @@ async function aHost(handle: ResourceBehaviour['handle']) {
     };
     return bus.ask(askSubject('configmaps', slotOf('configmaps', `default/${name}`)), message);
   };
-  return { host, ask, store, shards, states: await caches.of('configmaps') };
+  return { host, ask, clock, store, shards, states: await caches.of('configmaps') };
 }
 
 test('each object handles one message at a time, in order, without blocking other objects', async (t) => {
@@ -176,4 +177,34 @@ test('writes that the store cannot encrypt are rejected with the reason, and oth
   await t.throwsAsync(client.delete('secrets', 'default/a'), refused);
   await create('configmaps', 'ConfigMap');
   t.is((await client.read('secrets', 'default/a'))?.object['data'], undefined);
+});
+
+test("a host that is behind sheds users' writes, but not deletes or the system's, and never applies them", async (t) => {
+  const handled: string[] = [];
+  let userMessagesMax = 0;
+  const { ask } = await aHost(
+    async (method) => void handled.push(method),
+    () => userMessagesMax,
+  );
+  const shed = await t.throwsAsync<StatusError>(ask('a', { from: 'user', id: '1' }));
+  t.like(shed, { code: 429, details: { retryAfterSeconds: 1 } });
+  await ask('a', { from: 'user', method: 'delete' });
+  await ask('a', { from: 'system', method: 'patch' });
+  userMessagesMax = 1;
+  t.like(await t.throwsAsync(ask('a', { from: 'user', id: '1' })), { code: 429 });
+  await ask('a', { from: 'user', id: '2', method: 'replace' });
+  t.deepEqual(handled, ['delete', 'patch', 'replace']);
+});
+
+test('an ask whose budget expires in the mailbox is not handled', async (t) => {
+  const handled: unknown[] = [];
+  const first = Promise.withResolvers<void>();
+  const { ask, clock } = await aHost((_method, message) => first.promise.then(() => handled.push(message)));
+  const answers = Promise.allSettled(
+    [1_000, 1_000, 5_000].map((budgetMs, message) => ask('a', { id: `${message}`, message, budgetMs })),
+  );
+  await clock.advance(2_000);
+  first.resolve();
+  t.like((await answers)[1], { reason: { code: 429 } });
+  t.deepEqual(handled, [0, 2]);
 });

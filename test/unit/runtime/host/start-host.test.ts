@@ -16,6 +16,7 @@ import { done } from '../../../../runtime/reconcile/controller.js';
 import { ControllerShard } from '../../../../runtime/reconcile/controller-shard.js';
 import type { CacheEntry } from '../../../../runtime/views/resource-cache.js';
 import { MemoryHostLeases } from '../../../../runtime/shards/memory-host-leases.js';
+import { type LeaseThread, renewWhileBusy } from '../../../../runtime/shards/shared-lease.js';
 import { slotsOf } from '../../../../runtime/snapshots/slots.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { StatusError } from '../../../../schemas/errors.js';
@@ -62,7 +63,8 @@ function aCluster() {
       },
     });
     const ports = { bus: own, store, clock: ownClock, random: new SystemRandom(), turn, logger: silentLogger };
-    const sharing = hostSharing(ports, { host: name, leases, isWatched: false });
+    const leaseThread: LeaseThread = { watch: (lease) => void renewWhileBusy(lease, leases, ownClock) };
+    const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched: false });
     const container = createContainer({ ...ports, incarnation: name }, sharing);
     container.registerInstance(KindCatalog, new KindCatalog([kindByType('configmaps')!]));
     container.registerInstance<ResourceBehaviour>(ResourceActor, {

@@ -1,28 +1,96 @@
 import test from 'ava';
+import { AskTimeoutError } from '../../../../bus/bus.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
+import { type Clock, sleep } from '../../../../runtime/process/clock.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import type { HostLeases } from '../../../../runtime/shards/host-leases.js';
+import { BusProbe } from '../../../../runtime/shards/bus-probe.js';
 import { HostMembership } from '../../../../runtime/shards/host-membership.js';
+import { MemoryHostLeases } from '../../../../runtime/shards/memory-host-leases.js';
+import { renewWhileBusy, type SharedLease } from '../../../../runtime/shards/shared-lease.js';
 import { hosts as limits } from '../../../../schemas/limits.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('a host keeps renewing its lease while listing the live hosts hangs', async (t) => {
+function createHost() {
   const clock = new ManualClock();
-  let renewals = 0;
-  const leases: HostLeases = {
-    acquire: async () => {},
-    renew: async () => ++renewals > 0,
-    release: async () => {},
-    listLive: () => new Promise(() => {}),
-    markDisconnected: async () => {},
-    listDisconnected: async () => [],
+  const leases = new MemoryHostLeases(clock);
+  const state = { isStalled: false, threadRenewals: 0 };
+  const mainClock: Clock = {
+    now: () => clock.now(),
+    monotonic: () => clock.monotonic(),
+    after: (ms, fn) => clock.after(ms, () => state.isStalled || fn()),
   };
-  const parts = { leases, bus: new MemoryBus(), clock, random: new SystemRandom(), logger: silentLogger, host: 'a' };
-  const membership = new HostMembership(parts);
+  const renew = (incarnation: string, ttlMs: number) => {
+    state.threadRenewals++;
+    return leases.renew(incarnation, ttlMs);
+  };
+  const membership = new HostMembership({
+    leases,
+    leaseThread: { watch: (lease: SharedLease) => void renewWhileBusy(lease, { renew }, clock) },
+    bus: new MemoryBus(),
+    clock: mainClock,
+    random: new SystemRandom(),
+    logger: silentLogger,
+    host: 'a',
+  });
+  return { clock, leases, state, membership };
+}
+
+test('a host keeps renewing its lease while listing the live hosts hangs', async (t) => {
+  const { clock, leases, membership } = createHost();
+  leases.listLive = () => new Promise(() => {});
   void membership.start();
-  await clock.advance(3 * limits.leaseTtlMs);
+  await clock.advance(2 * limits.stallMaxMs);
   t.true(membership.mayAct());
-  t.is(renewals, (3 * limits.leaseTtlMs) / limits.renewIntervalMs);
+  t.true(leases.isAlive(membership.incarnation));
   await membership.stop();
+});
+
+test('the lease thread sends nothing while the main thread renews in time, or after the host has stopped', async (t) => {
+  const { clock, state, membership } = createHost();
+  await membership.start();
+  await clock.advance(3 * limits.leaseTtlMs);
+  await membership.stop();
+  await clock.advance(limits.leaseTtlMs);
+  t.is(state.threadRenewals, 0);
+});
+
+test('a stalled host keeps its lease and may act, until it counts as hung', async (t) => {
+  const { clock, leases, state, membership } = createHost();
+  await membership.start();
+  state.isStalled = true;
+  await clock.advance(limits.stallMaxMs);
+  t.deepEqual([leases.isAlive(membership.incarnation), membership.mayAct()], [true, true]);
+  await clock.advance(limits.leaseTtlMs);
+  t.deepEqual([leases.isAlive(membership.incarnation), membership.mayAct()], [false, false]);
+});
+
+test("a stall does not count towards a host's running time", async (t) => {
+  const { clock, state, membership } = createHost();
+  await membership.start();
+  const startedMs = membership.runningMs();
+  await clock.advance(3_000);
+  state.isStalled = true;
+  await clock.advance(limits.stallMaxMs);
+  t.is(membership.runningMs() - startedMs, 3_000 + 2 * limits.renewIntervalMs);
+});
+
+test('a host whose probes time out is behind, and is disconnected only once nothing else arrives', async (t) => {
+  const clock = new ManualClock();
+  const traffic = { sentBytes: 0, receivedBytes: 0 };
+  const roundTrip = (budgetMs: number) => sleep(clock, budgetMs).then(() => Promise.reject(new AskTimeoutError('')));
+  const probe = new BusProbe({ roundTrip, traffic: () => traffic }, clock);
+  const states = [];
+  for (const bytes of [100, 100, 0, 0]) {
+    void probe.probe();
+    await clock.advance(limits.echoMaxMs);
+    traffic.receivedBytes += bytes;
+    states.push([probe.isBehind, probe.isDisconnected()]);
+  }
+  t.deepEqual(states, [
+    [false, false],
+    [true, false],
+    [true, false],
+    [true, true],
+  ]);
 });

@@ -1,0 +1,29 @@
+/** The entry point of a host's lease thread. See worker-lease-thread.ts. */
+import { parentPort, workerData } from 'node:worker_threads';
+import { SystemClock, sleep } from '../process/clock.js';
+import { silentLogger } from '../process/logger.js';
+import { SystemRandom } from '../process/random.js';
+import { RedisHostLeases } from './redis-host-leases.js';
+import { renewWhileBusy, SharedLease } from './shared-lease.js';
+import type { LeaseWorkerData, LeaseWorkerMessage } from './worker-lease-thread.js';
+
+const CONNECT_RETRY_MS = 1_000;
+const store = workerData as LeaseWorkerData;
+
+/** All threads of a process have the same monotonic clock. */
+const clock = new SystemClock();
+
+/** Logs nothing, because the main thread has the same settings and reports the same outages. */
+async function connect(): Promise<RedisHostLeases> {
+  const options = { ...store, clock, random: new SystemRandom(), logger: silentLogger };
+  for (; ; await sleep(clock, CONNECT_RETRY_MS)) {
+    const leases = await RedisHostLeases.open(options).catch(() => undefined);
+    if (leases) return leases;
+  }
+}
+
+const connected = connect();
+parentPort!.on('message', ({ incarnation, memory }: LeaseWorkerMessage) => {
+  const lease = new SharedLease(incarnation, memory);
+  void connected.then((leases) => renewWhileBusy(lease, leases, clock));
+});
