@@ -10,10 +10,10 @@ import type { ApiRequest, BodyResponse } from '../api-request.js';
 
 /** As many requests may be in progress as have succeeded in this time. It is below an ask's first timeout. */
 const DELAY_TARGET_MS = 500;
-/** Two full commit batches, which keep a host busy. */
-const LIMIT_MIN = 256;
-/** A burst may exceed the limit for this long, and up to this size. */
-const BURST_MS = 500;
+/** A little more than a full commit batch, which keeps a host busy. */
+const LIMIT_MIN = 160;
+/** A burst may exceed the limit for this long, and up to this size. A longer queue would make asks be resent. */
+const BURST_MS = 200;
 const BURST_MAX = 10_000;
 /** The next burst is accepted when nothing has been rejected for this long. */
 const CALM_MS = 2_000;

@@ -22,7 +22,7 @@ test('a burst is admitted, but a standing queue is not', (t) => {
   t.is(send(10).length, 0);
   t.regex(shedder.metricsText(), /^troupe_shed_requests_total\{class="write"\} 10$/m);
   for (const finish of burst) finish(201);
-  t.is(send(1_000).length, 256);
+  t.is(send(1_000).length, 160);
 });
 
 test('a burst is bounded, and another is admitted after a calm period', (t) => {
@@ -36,7 +36,7 @@ test('a burst is bounded, and another is admitted after a calm period', (t) => {
 
 for (const [status, limit] of [
   [201, 1_000],
-  [429, 256],
+  [429, 160],
 ] as const)
   test(`after 1,000 responses with ${status} in half a second, ${limit} requests may be in progress`, (t) => {
     const { clock, send } = createShedder();
@@ -53,7 +53,7 @@ test("a flood of creates blocks neither other clients nor the same client's othe
   send(1_000);
   clock.nowMs += 500;
   t.is(send(1).length, 0);
-  t.is(send(1_000, 'other').length, 128);
+  t.is(send(1_000, 'other').length, 80);
   t.is(send(1, 'greedy', 'GET').length, 1);
   t.is(send(1, 'greedy', 'DELETE', `${PODS}/a`).length, 1);
   t.is(send(1, 'greedy', 'POST', `${PODS}/a/eviction`).length, 1);
