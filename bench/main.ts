@@ -25,7 +25,6 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   redis: async () => (await import('./benchmarks/redis.js')).redis,
   cluster: async () => (await import('./benchmarks/cluster.js')).cluster,
   reconnect: async () => (await import('./benchmarks/reconnect.js')).reconnect,
-  overload: async () => (await import('./benchmarks/overload.js')).overload,
 };
 
 interface Options {

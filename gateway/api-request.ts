@@ -2,7 +2,6 @@
 import type { Duplex, Readable } from 'node:stream';
 import type { User } from './access/user.js';
 import type { RequestAudit } from './audit/request-audit.js';
-import type { LoadShedder } from './fairness/load-shedder.js';
 
 /** Names are in lower case, as Node provides them. */
 export type RequestHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;
@@ -75,8 +74,6 @@ export type ApiResponse = BodyResponse | StreamResponse;
 
 /** The interface between an HTTP server and the API. */
 export interface RequestHandler {
-  /** If set, the HTTP server passes only the requests that it admits to `handle`, apart from proxied ones. */
-  readonly shedder?: LoadShedder | undefined;
   /** Never rejects: errors become responses. */
   handle(request: ApiRequest): Promise<ApiResponse>;
   /**

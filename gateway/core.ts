@@ -48,10 +48,6 @@ export class ApiServer implements RequestHandler {
     this.#access = new RequestAccess(authenticator, deps.authorizer, deps.anonymous);
   }
 
-  get shedder(): RequestHandler['shedder'] {
-    return this.deps.shedder;
-  }
-
   /** Never rejects: errors become responses. */
   async handle(request: ApiRequest): Promise<ApiResponse> {
     const startedMs = this.deps.clock.monotonic();

@@ -67,7 +67,6 @@ export class GatewayCore {
     this.metrics = metrics ?? new RequestMetrics();
     this.metrics.add(() => this.watches.metricsText());
     this.metrics.add(() => options.fairness?.metricsText() ?? '');
-    this.metrics.add(() => options.shedder?.metricsText() ?? '');
     const shutdown: HealthCheck = {
       name: 'shutdown',
       endpoints: ['readyz'],

@@ -19,7 +19,6 @@ import type { User } from './access/user.js';
 import type { LinkReport } from '../schemas/sites/site-report.js';
 import type { ApiRequest, ApiResponse } from './api-request.js';
 import type { Fairness } from './fairness/fairness.js';
-import type { LoadShedder } from './fairness/load-shedder.js';
 import type { PostJson } from '../runtime/webhooks/post-json.js';
 import type { OfferedTypes } from './offered/offered-types.js';
 import type { PlacementExplainer, PodBinder, PodStreams } from './pod-ports.js';
@@ -44,8 +43,6 @@ export interface GatewayDependencies {
   readonly watches: WatchHubs;
   /** Priority and fairness. Without it, requests are never queued. */
   readonly fairness?: Fairness | undefined;
-  /** Absent in an embedded cluster. */
-  readonly shedder?: LoadShedder | undefined;
   /** The resource actors' write logic, for writes through a version other than the storage version; 501 without. */
   readonly rules?: Pick<ResourceBehaviour, 'handle'> | undefined;
   /** Calls webhooks. */

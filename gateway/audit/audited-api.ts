@@ -31,10 +31,6 @@ export class AuditedApi implements RequestHandler {
     return new AuditedApi(this.deps, this.api, remote);
   }
 
-  get shedder(): RequestHandler['shedder'] {
-    return this.api.shedder;
-  }
-
   isProxied(target: string): boolean {
     return this.api.isProxied?.(target) ?? false;
   }

@@ -4,7 +4,6 @@ import type { Duplex } from 'node:stream';
 import type { StatusError } from '../../schemas/errors.js';
 import type { User } from '../access/user.js';
 import type { ApiRequest, ApiResponse, LiveRequest, RequestHandler } from '../api-request.js';
-import { SHED_RESPONSE } from '../fairness/load-shedder.js';
 import { CHUNK_BYTES, errorResponse } from '../respond.js';
 import { auditIdOf } from './audit-id.js';
 import type { StreamingResponses } from './streaming-responses.js';
@@ -96,15 +95,9 @@ export function exchangeH1(
     discardRest(message);
   };
   const handle = (body: Uint8Array | undefined, live?: LiveRequest) => {
-    const request = { ...apiRequest(message, body, identity), live };
-    const finish = core.shedder && !live ? core.shedder.admit(request) : ignore;
-    if (!finish) return void respond(message, target, SHED_RESPONSE);
     void core
-      .handle(request)
-      .then((response) => {
-        finish(response.status);
-        return whenSent(response, respond(message, target, response, endless));
-      })
+      .handle({ ...apiRequest(message, body, identity), live })
+      .then((response) => whenSent(response, respond(message, target, response, endless)))
       .catch(() => target.destroy()); // A proxied pod may send a response that is not valid HTTP.
   };
   if (isProxied(core, message.url as string)) return handle(undefined, liveRequest(message, target));

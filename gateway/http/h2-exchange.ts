@@ -6,7 +6,6 @@ import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'nod
 import { ServiceUnavailableError, type StatusError } from '../../schemas/errors.js';
 import type { User } from '../access/user.js';
 import type { ApiResponse, LiveRequest, RequestHandler, RequestHeaders } from '../api-request.js';
-import { SHED_RESPONSE } from '../fairness/load-shedder.js';
 import { CHUNK_BYTES, errorResponse } from '../respond.js';
 import { MethodNotAllowedError } from '../http-errors.js';
 import { auditIdOf } from './audit-id.js';
@@ -100,12 +99,7 @@ export function exchangeH2(
     const method = headers[':method'] as string;
     const target = headers[':path'] as string;
     const request = { method, target, headers: headers as RequestHeaders, body, identity, live };
-    const finish = core.shedder && !live ? core.shedder.admit(request) : ignore;
-    if (!finish) return void respond(stream, headers, SHED_RESPONSE);
-    const answer = (response: ApiResponse) => {
-      finish(response.status);
-      return whenSent(response, respond(stream, headers, response, endless));
-    };
+    const answer = (response: ApiResponse) => whenSent(response, respond(stream, headers, response, endless));
     // A proxied pod may send a response that is not valid in HTTP/2.
     starts.begin(
       () =>

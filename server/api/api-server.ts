@@ -12,7 +12,6 @@ import { TokenChain } from '../../gateway/access/token-chain.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import { versionInfo } from '../../gateway/discovery/version.js';
 import { Fairness } from '../../gateway/fairness/fairness.js';
-import { LoadShedder } from '../../gateway/fairness/load-shedder.js';
 import { type GatewayOptions, GatewayServer } from '../../gateway/gateway-server.js';
 import { OfferedTypes } from '../../gateway/offered/offered-types.js';
 import { HttpProxy } from '../../gateway/streams/proxy/http-proxy.js';
@@ -122,8 +121,7 @@ export class ApiServerFactory {
       const { StreamGateway } = await import('../../gateway/streams/stream-gateway.js');
       return new StreamGateway(bus, clock);
     });
-    const shedder = this.caches.isSoleWriter ? undefined : new LoadShedder(clock);
-    const streams = { podStreams, proxy, post: createPostJson(bus), fairness, shedder };
+    const streams = { podStreams, proxy, post: createPostJson(bus), fairness };
     const aggregation = { apis: this.apis, servers: this.servers, proxy };
     const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
     const deps = this.gatewayOptions();
