@@ -120,15 +120,8 @@ withDocker(
     const { uid } = controlPlane.caches.loaded('configmaps')!.get('default/settings')!.object.metadata;
     const slower = (map: object) => ({ ...map, data: { mode: 'slow' } });
     await controlPlane.clientFor('test').update('configmaps', 'default/settings', uid, slower as never);
-    let mode = '';
-    await until('the volume is live', () => {
-      // A late check can fail because the container is already gone.
-      runtime.execSync(idOf('web'), ['cat', '/settings/mode'], 5_000).then(
-        ({ output }) => (mode = output),
-        () => undefined,
-      );
-      return mode === 'slow';
-    });
+    const readMode = async () => (await runtime.execSync(idOf('web'), ['cat', '/settings/mode'], 30_000)).output;
+    await waitFor(async () => (await readMode()) === 'slow', 'the volume is live');
     await remove('web');
     t.deepEqual(await readdir(join(folder, 'pods')), []);
   },
