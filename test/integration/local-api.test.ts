@@ -415,7 +415,9 @@ withKubectl(`kubectl works offline, and online with its own CA bundle${skipReaso
   }
   node.reconnect();
   const clusterCa = pod.ca.slice(0, pod.ca.lastIndexOf('-----BEGIN'));
-  await t.throwsAsync(run(clusterCa, 'get --raw /version'), { message: /unknown authority/ });
+  // Only the first connection fails. Builds of kubectl that use it for a version check then succeed.
+  await run(clusterCa, 'get --raw /version').catch(({ message }: Error) => t.regex(message, /unknown authority/));
   await waitFor(() => node.warnings.length > 0);
+  t.regex(node.warnings.join(), /^OfflineAPIBypassed: .* does not trust the mounted ca\.crt/);
   t.is((await run(clusterCa, 'get secrets -o name')).stdout, 'secret/a\nsecret/b\n');
 });
