@@ -28,7 +28,6 @@ import {
   type Secret,
 } from '../../schemas/meta/object.js';
 import { imageRequestOf } from '../../schemas/sites/image-pulls.js';
-import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { admitTokenRequest } from './token-admission.js';
 import { aboutObject, checkBound } from './agent-bounds.js';
 import type { ConfigWatch } from './config-watch.js';
@@ -81,8 +80,9 @@ export class PodReads {
    * patch a pod suffices to write a request, so only registry credentials are returned.
    */
   async #pullSecret({ namespace, name }: ConfigRead): Promise<Secret | undefined> {
-    const { caches, pods } = this.deps;
-    const isInSite = (await caches.of('nodes')).get(this.self.name)?.labels?.[SITE_LABEL];
+    const { sites, pods } = this.deps;
+    await sites.load();
+    const isInSite = sites.siteOf(this.self.name) !== undefined;
     const own = isInSite ? pods.entries(await pods.cache(), this.self.name) : [];
     const isRequested = own.some(
       (entry) => entry.namespace === namespace && imageRequestOf(entry.object)?.secrets.includes(name),
