@@ -4,7 +4,7 @@
  * `troupe upgrade finish` changes it.
  *
  * Processes that report no format use format 1. In format 2 the API can have two CAs at once; format 1 processes would
- * trust only one of them.
+ * trust only one of them. Format 3 spreads work over processes in ways that earlier ones cannot take part in.
  */
 export interface Release {
   /** The version in package.json. */
@@ -18,7 +18,10 @@ export interface Release {
   readonly formatOldest: number;
 }
 
-export const release: Release = { version: '0.2.0', format: 2, formatOldest: 1 };
+export const release: Release = { version: '0.2.0', format: 3, formatOldest: 1 };
+
+/** The first format with sharded controllers, routed changes and several Redis servers. */
+export const SCALE_OUT_FORMAT = 3;
 
 export const DEFAULT_FORMAT = 1;
 

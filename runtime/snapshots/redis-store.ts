@@ -341,6 +341,11 @@ export class RedisStore implements SnapshotStore {
     return listed.filter((type) => (newest.get(type)?.revision ?? 0) > 0);
   }
 
+  /** Returns the cluster's current storage format. */
+  async format(): Promise<number> {
+    return Number(await (await this.#links.reader()).call('HGET', `${clusterTag(this.#cluster)}:cluster`, 'format'));
+  }
+
   async getRecord(name: string): Promise<Uint8Array | undefined> {
     const bytes = await (await this.#links.reader()).callBuffer('HGET', `${clusterTag(this.#cluster)}:records`, name);
     return bytes === null ? undefined : (bytes as Buffer);

@@ -2,8 +2,9 @@
 import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
 import { WorkerLeaseThread } from '../../runtime/shards/worker-lease-thread.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
+import { StorageFormat } from '../../runtime/snapshots/storage-format.js';
 import { loadEncryption } from '../control-plane/encryption.js';
-import type { ProcessPorts } from '../process/process-ports.js';
+import type { ProcessContext, ProcessPorts } from '../process/process-ports.js';
 import { retryUntilAvailable } from './connections.js';
 import { type ClusterOptions, storeSettings } from './settings.js';
 
@@ -26,6 +27,13 @@ export async function openStore(
     await store.close();
     throw error;
   }
+}
+
+/** Reads the cluster's storage format, and follows it until the process stops. */
+export async function followFormat(store: RedisStore, context: ProcessContext): Promise<StorageFormat> {
+  const format = await retryUntilAvailable(context, () => StorageFormat.follow(() => store.format(), context.clock));
+  context.cleanups.push(() => format.stop());
+  return format;
 }
 
 export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promise<RedisHostLeases> {

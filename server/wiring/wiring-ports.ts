@@ -12,6 +12,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
+import type { StorageFormat } from '../../runtime/snapshots/storage-format.js';
 import type { CacheOptions } from '../../runtime/views/type-caches.js';
 
 /** The injection token of the process's WiringPorts. */
@@ -27,6 +28,8 @@ export interface WiringPorts {
   readonly bus: Bus;
   readonly store: SnapshotStore;
   readonly logger: Logger;
+  /** Absent if the cluster always has the newest format, as an embedded one does. */
+  readonly format?: StorageFormat | undefined;
   /** A random ID for this run of the process. */
   readonly incarnation: string;
   /** Admission plugins that run after the built-in ones. */

@@ -248,7 +248,7 @@ real('a slot count mismatch, a newer storage format and foreign data are rejecte
     t,
     server.url,
     { cluster: 'newer' },
-    /has storage format 7, but this version of Troupe supports formats up to 2/,
+    /has storage format 7, but this version of Troupe supports formats up to 3/,
   );
   await server.control.set('{other/apps/things}', 'theirs');
   await refused(
