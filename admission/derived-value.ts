@@ -27,7 +27,10 @@ export class DerivedValue<T> {
   get current(): T | undefined {
     if (this.#current !== undefined) return this.#current;
     const loaded = this.caches.loaded(this.type);
-    if (loaded && !this.#loading) return this.#follow(loaded);
+    if (loaded && !this.#loading) {
+      void this.caches.of(this.type); // Keeps the cache from being released.
+      return this.#follow(loaded);
+    }
     // The write that needs these objects gets the same error and reports it. The next access tries again.
     if (!this.#loading) this.load().catch(() => this.#notify());
     return undefined;

@@ -35,6 +35,9 @@ export const nodeStreamSubject = (node: string): string => `down.${nodeToken(nod
 /** Host → all readers: its commits to one type, in commit order (schemas/messages/changes.ts). */
 export const changesSubject = (type: string): string => `changes.${type.replaceAll('.', '-')}`;
 
+/** Host → hosts that follow only a type's metadata: the same commits, with each object reduced to a stub. */
+export const metadataSubject = (type: string): string => `metadata.${type.replaceAll('.', '-')}`;
+
 /** Owners of slot 0 → all readers: the latest revision of each type, as read from the store. */
 export const headsSubject = 'heads';
 

@@ -1,6 +1,7 @@
 /** Assembles the gateway and starts and stops its servers. */
 import { Authenticator, type TokenVerifier } from './access/authenticator.js';
 import { AllowAuthenticated, type Authorizer } from './access/authorizer.js';
+import { USER_REGISTRY } from '../schemas/kinds/access/user-registry.js';
 import { CertificateValidity } from './access/certificate-validity.js';
 import { type AggregationDependencies, Aggregator } from './aggregation/aggregator.js';
 import type { RequestHandler } from './api-request.js';
@@ -64,6 +65,7 @@ export class GatewayCore {
     catalog.onChange((type, before) => {
       if (before && before.versions !== catalog.customType(type)?.versions) this.watches.closeType(type);
     });
+    options.caches.onRelease((cache) => this.watches.closeCache(cache));
     this.metrics = metrics ?? new RequestMetrics();
     this.metrics.add(() => this.watches.metricsText());
     this.metrics.add(() => options.fairness?.metricsText() ?? '');
@@ -77,7 +79,10 @@ export class GatewayCore {
     const served = { aggregator, offered: options.offered };
     const discovery = new Discovery(catalog, version, health, this.metrics, address, options.tokens, served);
     const deps = { ...rest, post, watches: this.watches, authorizer: authorizer ?? new AllowAuthenticated() };
-    this.authenticator = new Authenticator(tokenVerifier, new CertificateValidity(clock, options.caches));
+    const { caches, userRegistry } = options;
+    const readRegistry = () =>
+      userRegistry ? userRegistry.entry : caches.loaded(USER_REGISTRY.type)?.get(USER_REGISTRY.key);
+    this.authenticator = new Authenticator(tokenVerifier, new CertificateValidity(clock, readRegistry));
     this.server = new ApiServer(deps, this.authenticator, discovery, this.metrics, aggregator);
   }
 

@@ -15,6 +15,7 @@ import type { KindDefinition } from '../schemas/kinds/kind.js';
 import { keyOf, type ObjectKey } from '../schemas/meta/object.js';
 import type { AccessLease } from './access/access-lease.js';
 import type { Authorizer } from './access/authorizer.js';
+import type { PolledUserRegistry } from './access/polled-user-registry.js';
 import type { User } from './access/user.js';
 import type { LinkReport } from '../schemas/sites/site-report.js';
 import type { ApiRequest, ApiResponse } from './api-request.js';
@@ -36,6 +37,8 @@ export interface GatewayDependencies {
   readonly authorizer: Authorizer;
   /** Absent if this process is the only writer. */
   readonly accessLease?: AccessLease | undefined;
+  /** Absent if this process is the only writer, whose cache has the registry. */
+  readonly userRegistry?: Pick<PolledUserRegistry, 'entry'> | undefined;
   /** The configuration of anonymous access. Without it, anonymous clients can read only health and version. */
   readonly anonymous?: AnonymousRules | undefined;
   /** Bundled types that are installed on first use. */
@@ -93,7 +96,7 @@ export type Verb = (call: ResourceCall) => ApiResponse | Promise<ApiResponse>;
 export type UpgradeVerb = (call: ResourceCall, socket: Duplex, head: Uint8Array) => Promise<void>;
 
 export function cacheOf({ deps, definition, cache }: ResourceCall): ResourceCache | Promise<ResourceCache> {
-  return cache ?? deps.caches.loaded(definition.type) ?? deps.caches.of(definition.type);
+  return cache ?? deps.caches.forList(definition.type);
 }
 
 /** The key of the object that the path names. */

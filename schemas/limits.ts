@@ -18,6 +18,10 @@ export const cache = {
   /** Changes held in memory per type for resuming watches. Older changes are read from the store's log. */
   windowChangesMax: 10_000,
   windowBytesMax: 24 * 1024 * 1024,
+  /** A cache that clients have read is kept for at least this many changes, so quiet types are never released. */
+  unreadChangesMin: 1_000,
+  /** How many changes a cache may follow for the cost of one get that reads the store instead. */
+  changesPerGet: 4,
 } as const;
 
 /** Per-process limits for lists at past revisions, which are reconstructed from the store's log. */
@@ -58,6 +62,8 @@ export const commit = {
   bytesMax: 1024 * 1024,
   /** Batches in flight to the disk: one being flushed and one being written. */
   flushesMax: 2,
+  /** The shortest time between the batches of a busy host. Redis spends most of a small batch on its fixed cost. */
+  gatherMs: 2,
 } as const;
 
 /** Asks: requests to an actor that expect a reply. */

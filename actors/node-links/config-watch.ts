@@ -47,7 +47,7 @@ export class ConfigWatch {
   }
 
   async #subscribe(kind: WatchedKind): Promise<void> {
-    const cache = await this.caches.of(watchedTypes[kind]);
+    const cache = await (this.caches.metadata ?? this.caches).of(watchedTypes[kind]);
     cache.subscribe((changes) => {
       for (const { entry } of changes) {
         if (!entry) continue;

@@ -1,12 +1,15 @@
 /**
  * Makes a revoked permission take effect on all gateways by the next request, without coordination between them.
  *
- * A gateway trusts its cached roles, bindings and service accounts only for one lease period after it has checked with
- * the store that they are current. A write that revokes permissions is acknowledged one lease period after its commit.
+ * A gateway trusts its cached roles, bindings, service accounts and user registry only for one lease period after it
+ * has checked with the store that they are current. A write that revokes permissions is acknowledged one lease period
+ * after its commit.
  */
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import { retryWhileUnavailable } from '../../runtime/views/retry-while-unavailable.js';
 import { RBAC_GROUP } from '../../schemas/kinds/access/role.js';
+import type { PolledUserRegistry } from './polled-user-registry.js';
 
 /** Each role change is delayed by this long, and a busy gateway queries the store twice per period. */
 const LEASE_MS = 100;
@@ -36,6 +39,7 @@ export class AccessLease {
   constructor(
     private readonly caches: Pick<ResourceCaches, 'loaded'>,
     private readonly clock: Clock,
+    private readonly userRegistry?: Pick<PolledUserRegistry, 'refresh'>,
   ) {}
 
   /** Returns a promise to wait for before authorizing, or undefined if no wait is needed. Never rejects. */
@@ -72,7 +76,10 @@ export class AccessLease {
         this.#unavailableUntilMs = Number.NEGATIVE_INFINITY;
         resolve();
       };
-      Promise.all(TYPES.map(async (type) => this.caches.loaded(type)?.fresh())).then(confirmed, giveUp);
+      const { caches, clock, userRegistry } = this;
+      const refreshes = TYPES.map(async (type) => caches.loaded(type)?.fresh());
+      if (userRegistry) refreshes.push(retryWhileUnavailable(clock, () => userRegistry.refresh()));
+      Promise.all(refreshes).then(confirmed, giveUp);
     });
   }
 }

@@ -1,7 +1,7 @@
 /** Checks on every request that a client certificate has not expired or been revoked. A connection may outlive it. */
 import type { Clock } from '../../runtime/process/clock.js';
-import type { CacheEntry, ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { BACKDATED_MS, USER_REGISTRY, readRegisteredUsers } from '../../schemas/kinds/access/user-registry.js';
+import type { CacheEntry } from '../../runtime/views/resource-cache.js';
+import { BACKDATED_MS, readRegisteredUsers } from '../../schemas/kinds/access/user-registry.js';
 import type { User } from './user.js';
 
 export class CertificateValidity {
@@ -12,7 +12,7 @@ export class CertificateValidity {
 
   constructor(
     private readonly clock: Pick<Clock, 'now'>,
-    private readonly caches: Pick<ResourceCaches, 'loaded'>,
+    private readonly readRegistry: () => CacheEntry | undefined,
   ) {}
 
   isValid({ name, groups, certificate }: User): boolean {
@@ -25,9 +25,7 @@ export class CertificateValidity {
   }
 
   #check(): void {
-    const cache = this.caches.loaded(USER_REGISTRY.type);
-    if (!cache) return;
-    const entry = cache.get(USER_REGISTRY.key);
+    const entry = this.readRegistry();
     if (entry === this.#seen) return;
     this.#seen = entry;
     const users = [...readRegisteredUsers(entry?.object).values()];

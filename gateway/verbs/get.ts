@@ -1,6 +1,7 @@
 /** GET of one object. */
 import { NotFoundError } from '../../schemas/errors.js';
 import type { CacheEntry, ResourceCache } from '../../runtime/views/resource-cache.js';
+import { retryWhileUnavailable } from '../../runtime/views/retry-while-unavailable.js';
 import type { ApiResponse } from '../api-request.js';
 import { encodeResponse } from '../encode.js';
 import { type Negotiated, negotiate, type Shape } from '../negotiation.js';
@@ -13,8 +14,19 @@ export const OBJECT_SHAPES: readonly Shape[] = ['object', 'table', 'partial'];
 
 /** Reads the object in the path, honoring the request's resourceVersion. Throws NotFoundError. */
 export function readEntry(call: ResourceCall): CacheEntry | Promise<CacheEntry> {
-  const cache = cacheOf(call);
+  const cache = call.cache ?? call.deps.caches.forGet(call.definition.type);
+  if (!cache) return readUncached(call);
   return cache instanceof Promise ? cache.then((loaded) => entryIn(loaded, call)) : entryIn(cache, call);
+}
+
+/** Reads an object of a type that this gateway has stopped following. Only a cache can check a resourceVersion. */
+async function readUncached(call: ResourceCall): Promise<CacheEntry> {
+  const version = call.query.get('resourceVersion');
+  if (version !== '' && version !== '0') return entryIn(await cacheOf(call), call);
+  const { caches, clock } = call.deps;
+  const entry = await retryWhileUnavailable(clock, () => caches.readFromStore(call.definition.type, keyOfCall(call)));
+  if (!entry) throw new NotFoundError(aboutCall(call));
+  return entry;
 }
 
 function entryIn(cache: ResourceCache, call: ResourceCall): CacheEntry | Promise<CacheEntry> {

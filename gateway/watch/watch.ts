@@ -80,7 +80,11 @@ class WatchRun {
     this.#hub = call.deps.watches.of(cache);
     this.#watcher = new Watcher(options, sink, () => void this.#guarded(this.#catchUp()));
     const timer = call.deps.clock.after(timeoutMs, () => this.#timeout());
-    sink.onClose(() => timer.cancel());
+    const release = call.deps.caches.hold(cache);
+    sink.onClose(() => {
+      timer.cancel();
+      release();
+    });
   }
 
   /** Resolves when the watch is live or closed. Never rejects. */

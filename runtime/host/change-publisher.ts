@@ -3,11 +3,12 @@
  * process receive the changes directly.
  */
 import type { Bus } from '../../bus/bus.js';
-import { changesSubject } from '../../bus/subjects.js';
+import { changesSubject, metadataSubject } from '../../bus/subjects.js';
 import { feed as limits } from '../../schemas/limits.js';
-import type { ChangeEntry, ChangesMessage } from '../../schemas/messages/changes.js';
+import type { ChangeEntry, ChangesMessage, MetadataMessage } from '../../schemas/messages/changes.js';
 import type { Logger } from '../process/logger.js';
 import type { ChangeFeeds } from '../views/change-feeds.js';
+import { fromMetadataEntry, hasMetadataFeed, toMetadataEntry } from '../views/metadata-feed.js';
 import type { Committed } from '../views/type-cache.js';
 import type { CommitListener, PublishedCommit } from './group-commit.js';
 
@@ -17,6 +18,8 @@ export class ChangePublisher implements CommitListener {
     private readonly logger: Logger,
     /** This process's change feeds, if it has caches. */
     private readonly localFeeds?: Pick<ChangeFeeds, 'offer'>,
+    /** Its metadata feeds. Only a host that has them publishes metadata. */
+    private readonly metadataFeeds?: Pick<ChangeFeeds, 'offer' | 'isFollowing'>,
   ) {}
 
   /** Never throws, because a reader that misses an event finds the commit in the change log. */
@@ -25,12 +28,29 @@ export class ChangePublisher implements CommitListener {
     if (this.localFeeds)
       for (const run of splitByGeneration(commits))
         this.localFeeds.offer(type, run[0]!.storeGeneration, run.map(toCommitted));
-    for (const message of splitIntoMessages(type, commits)) {
-      try {
-        this.bus.publish(changesSubject(type), message, () => withoutBytes(message));
-      } catch (error) {
-        this.logger.warn({ type, error: (error as Error).message }, 'failed to publish changes');
-      }
+    for (const message of splitIntoMessages(type, commits))
+      this.#publish(type, changesSubject(type), message, () => withoutBytes(message));
+    if (this.metadataFeeds && hasMetadataFeed(type))
+      for (const run of splitByGeneration(commits)) this.#publishMetadata(type, run);
+  }
+
+  #publishMetadata(type: string, run: readonly PublishedCommit[]): void {
+    const { storeGeneration } = run[0]!;
+    const entries = run.map((commit) => toMetadataEntry(type, toCommitted(commit)));
+    if (this.metadataFeeds?.isFollowing(type)) {
+      const stubs = entries.map((entry) => fromMetadataEntry(storeGeneration, entry));
+      this.metadataFeeds.offer(type, storeGeneration, stubs);
+    }
+    // If the message is too large, the next head reveals the gap.
+    const empty = (): MetadataMessage => [storeGeneration, []];
+    this.#publish(type, metadataSubject(type), [storeGeneration, entries] satisfies MetadataMessage, empty);
+  }
+
+  #publish(type: string, subject: string, message: unknown, smaller: () => unknown): void {
+    try {
+      this.bus.publish(subject, message, smaller);
+    } catch (error) {
+      this.logger.warn({ type, error: (error as Error).message }, 'failed to publish changes');
     }
   }
 }

@@ -5,6 +5,7 @@
  */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { commit as limits } from '../../schemas/limits.js';
+import type { Clock, Timer } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
 import {
   type CommitEntry,
@@ -48,12 +49,16 @@ export class GroupCommit {
   readonly #waiting = new Map<string, Pending[]>();
   #scheduled = false;
   #flushes = 0;
+  /** Runs for a short time after a batch was sent under load. Until then, only a full batch is sent. */
+  #gathering: Timer | undefined;
   #commits = 0;
 
   constructor(
     private readonly store: SnapshotStore,
     private readonly turn: Turn,
     private readonly listener?: CommitListener,
+    /** Given if the store is shared: a busy host then gathers commits, so that its batches stay large. */
+    private readonly clock?: Pick<Clock, 'after'>,
   ) {}
 
   /** The number of revisions committed so far, for metrics. */
@@ -77,6 +82,7 @@ export class GroupCommit {
 
   #schedule(): void {
     if (this.#scheduled || this.#flushes >= limits.flushesMax) return;
+    if (this.#gathering && !this.#hasFullBatch()) return;
     this.#scheduled = true;
     this.turn.afterThisTurn(() => {
       this.#scheduled = false;
@@ -84,9 +90,25 @@ export class GroupCommit {
     });
   }
 
+  #hasFullBatch(): boolean {
+    for (const waiting of this.#waiting.values()) if (waiting.length >= limits.entriesMax) return true;
+    return false;
+  }
+
+  /** A client that waits for each write never has two commits at once, so it is never delayed. */
+  #gatherIfBusy(batches: ReadonlyMap<string, readonly Pending[]>): void {
+    if (this.#flushes === 0 && [...batches.values()].every((pending) => pending.length === 1)) return;
+    this.#gathering?.cancel();
+    this.#gathering = this.clock?.after(limits.gatherMs, () => {
+      this.#gathering = undefined;
+      if (this.#waiting.size > 0) this.#schedule();
+    });
+  }
+
   async #flush(): Promise<void> {
     const batches = this.#takeBatches();
     if (batches.size === 0) return;
+    if (this.clock) this.#gatherIfBusy(batches);
     this.#flushes++;
     try {
       const entries = new Map([...batches].map(([type, pending]) => [type, pending.map(({ entry }) => entry)]));

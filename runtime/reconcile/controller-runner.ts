@@ -144,22 +144,25 @@ export class ControllerRunner {
    */
   async #viewsOfOneHistory(): Promise<void> {
     for (let sum = this.#generations(); sum !== this.#settledAt; sum = this.#generations()) {
-      await Promise.all([...this.#views.types].map(async (type) => this.deps.caches.loaded(type)?.fresh()));
+      await Promise.all([...this.#views.types].flatMap((type) => this.#cachesOf(type)).map((cache) => cache.fresh()));
       this.#settledAt = sum;
     }
   }
 
   #generations(): number {
     let sum = 0;
-    for (const type of this.#views.types) sum += this.deps.caches.loaded(type)?.storeGeneration ?? 0;
+    for (const type of this.#views.types) for (const cache of this.#cachesOf(type)) sum += cache.storeGeneration;
     return sum;
   }
 
+  /** A type's views are fed by its cache of objects or by its cache of metadata. */
+  #cachesOf(type: string): ResourceCache[] {
+    const { caches } = this.deps;
+    return [caches.loaded(type), caches.metadata?.loaded(type)].filter((cache) => cache !== undefined);
+  }
+
   #isBehind(seen: RevisionsSeen): boolean {
-    for (const [type, version] of seen) {
-      const cache = this.deps.caches.loaded(type);
-      if (cache && isBehind(cache, version)) return true;
-    }
+    for (const [type, version] of seen) if (this.#cachesOf(type).some((cache) => isBehind(cache, version))) return true;
     return false;
   }
 
@@ -171,11 +174,12 @@ export class ControllerRunner {
     const seen = this.#ownWrites.get(key);
     if (!seen) return;
     for (const [type, version] of seen) {
-      const cache = this.deps.caches.loaded(type);
-      if (!cache || !isBehind(cache, version)) continue;
-      await cache.reached(version.revision, viewWaitMs, version.storeGeneration);
-      if (isBehind(cache, version))
-        throw new ServiceUnavailableError(`the cache of ${type} has not caught up with this controller's writes`);
+      for (const cache of this.#cachesOf(type)) {
+        if (!isBehind(cache, version)) continue;
+        await cache.reached(version.revision, viewWaitMs, version.storeGeneration);
+        if (isBehind(cache, version))
+          throw new ServiceUnavailableError(`the cache of ${type} has not caught up with this controller's writes`);
+      }
     }
     this.#ownWrites.delete(key);
   }

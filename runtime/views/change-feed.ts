@@ -13,14 +13,14 @@ import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
 import type { Turn } from '../process/turn.js';
-import { type Newest, type SnapshotStore, StoreUnavailableError } from '../snapshots/snapshot-store.js';
+import { type Newest, type StoreReads, StoreUnavailableError } from '../snapshots/snapshot-store.js';
 import { ReorderBuffer } from './reorder-buffer.js';
 import type { NewestReader } from './newest-reader.js';
 import type { Committed, TypeCache } from './type-cache.js';
 import { GenerationBumpPendingError } from './type-load.js';
 
 export interface ChangeFeedDependencies {
-  readonly store: SnapshotStore;
+  readonly store: StoreReads;
   readonly newest: NewestReader;
   readonly clock: Clock;
   readonly random: Random;

@@ -3,22 +3,23 @@
  * processes that share the store with others.
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
-import { changesSubject, headsSubject, generationBumpSubject } from '../../bus/subjects.js';
-import { ServiceUnavailableError } from '../../schemas/errors.js';
-import { ask as askLimits, feed as limits } from '../../schemas/limits.js';
-import type { ChangesMessage, HeadsMessage, GenerationBumpMessage } from '../../schemas/messages/changes.js';
-import { type Clock, sleep } from '../process/clock.js';
+import { changesSubject, headsSubject, generationBumpSubject, metadataSubject } from '../../bus/subjects.js';
+import { feed as limits } from '../../schemas/limits.js';
+import type { HeadsMessage, GenerationBumpMessage } from '../../schemas/messages/changes.js';
+import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
 import type { Turn } from '../process/turn.js';
-import type { SnapshotStore } from '../snapshots/snapshot-store.js';
 import { ChangeFeed, type ChangeFeedDependencies } from './change-feed.js';
+import { DirectReads } from './direct-reads.js';
 import type { Freshness } from './freshness.js';
+import { decodeChangesMessage, decodeMetadataMessage, type FeedStore, reduceToMetadata } from './metadata-feed.js';
 import { NewestReader } from './newest-reader.js';
+import { retryWhileUnavailable } from './retry-while-unavailable.js';
 import type { Committed, TypeCache } from './type-cache.js';
 
 export interface FeedPorts {
-  readonly store: SnapshotStore;
+  readonly store: FeedStore;
   readonly bus: Bus;
   readonly clock: Clock;
   readonly random: Random;
@@ -26,18 +27,35 @@ export interface FeedPorts {
   readonly logger: Logger;
 }
 
-/** The retry interval of a consistent read while the store is unavailable. */
-const RETRY_MS = 100;
+/** Where the commits of a type are published, and how a message yields its store generation and commits. */
+interface Channel {
+  readonly subjectOf: (type: string) => string;
+  readonly decode: (message: unknown) => readonly [number, readonly Committed[]];
+}
+
+const OBJECTS: Channel = { subjectOf: changesSubject, decode: decodeChangesMessage };
+const METADATA: Channel = { subjectOf: metadataSubject, decode: decodeMetadataMessage };
 
 export class ChangeFeeds implements Freshness {
+  readonly store: FeedStore;
+  readonly directReads: DirectReads;
   readonly #feeds = new Map<string, ChangeFeed>();
   readonly #subscriptions = new Map<string, Subscription>();
   readonly #feedDependencies: ChangeFeedDependencies;
   /** By type: when a generation bump was last requested, by the monotonic clock. */
   readonly #bumpRequestedMs = new Map<string, number>();
 
-  constructor(private readonly ports: FeedPorts) {
+  /** Creates feeds that deliver stubs instead of objects. */
+  static ofMetadata(ports: FeedPorts): ChangeFeeds {
+    return new ChangeFeeds({ ...ports, store: reduceToMetadata(ports.store) }, METADATA);
+  }
+
+  constructor(
+    private readonly ports: FeedPorts,
+    private readonly channel = OBJECTS,
+  ) {
     const { store, clock, random, turn, logger } = ports;
+    this.store = store;
     const newest = new NewestReader(store, clock, turn);
     this.#feedDependencies = {
       store,
@@ -48,6 +66,7 @@ export class ChangeFeeds implements Freshness {
       logger,
       requestGenerationBump: (type) => this.#requestGenerationBump(type),
     };
+    this.directReads = new DirectReads({ ...this.#feedDependencies, store });
   }
 
   /**
@@ -59,7 +78,7 @@ export class ChangeFeeds implements Freshness {
     const feed = new ChangeFeed(cache, this.#feedDependencies);
     this.#feeds.set(type, feed);
     this.#subscribeOnce(headsSubject, (message) => this.#handleHeads(message as HeadsMessage));
-    this.#subscribeOnce(changesSubject(type), (message) => this.#handleChanges(message as ChangesMessage));
+    this.#subscribeOnce(this.channel.subjectOf(type), (message) => this.offer(type, ...this.channel.decode(message)));
     try {
       await feed.start();
     } catch (error) {
@@ -68,33 +87,22 @@ export class ChangeFeeds implements Freshness {
     }
   }
 
-  /** See Freshness.fresh. An unavailable store may be failing over, so reads wait for it as long as writes do. */
+  /** See Freshness.fresh. */
   fresh(type: string): Promise<void> {
-    const beganMs = this.ports.clock.monotonic();
-    return this.#fresh(type).catch((error: unknown) => this.#retryFresh(type, beganMs, error));
+    return retryWhileUnavailable(this.ports.clock, () => this.#fresh(type));
   }
 
   #fresh(type: string): Promise<void> {
     return this.#feeds.get(type)?.fresh() ?? Promise.reject(new Error(`${type} is not being watched`));
   }
 
-  async #retryFresh(type: string, beganMs: number, failure: unknown): Promise<void> {
-    const { clock } = this.ports;
-    for (let error = failure; ; ) {
-      const isTimedOut = clock.monotonic() - beganMs >= askLimits.unavailableAfterMs;
-      if (isTimedOut || !(error instanceof ServiceUnavailableError)) throw error;
-      await sleep(clock, RETRY_MS);
-      try {
-        return await this.#fresh(type);
-      } catch (next) {
-        error = next;
-      }
-    }
-  }
-
   /** Accepts this process's own commits directly, without waiting for the bus. */
   offer(type: string, storeGeneration: number, commits: readonly Committed[]): void {
     this.#feeds.get(type)?.offer(storeGeneration, commits);
+  }
+
+  isFollowing(type: string): boolean {
+    return this.#feeds.has(type);
   }
 
   /** Makes every feed check the change log, because the bus was disconnected or dropped events. */
@@ -115,20 +123,13 @@ export class ChangeFeeds implements Freshness {
 
   /** Stops following a type. Idempotent. */
   unfollow(type: string): void {
-    this.#feeds.get(type)?.stop();
+    const feed = this.#feeds.get(type);
+    feed?.stop();
+    this.directReads.noteGeneration(type, feed?.seenGeneration ?? 0);
     this.#feeds.delete(type);
-    const subject = changesSubject(type);
+    const subject = this.channel.subjectOf(type);
     this.#subscriptions.get(subject)?.unsubscribe();
     this.#subscriptions.delete(subject);
-  }
-
-  #handleChanges({ type, storeGeneration, entries }: ChangesMessage): void {
-    const feed = this.#feeds.get(type);
-    if (!feed) return;
-    const commits = entries.map(({ kind, revision, key, bytes, uid, selectables }) => {
-      return { kind, storeGeneration, revision, key, bytes, uid, selectables };
-    });
-    feed.offer(storeGeneration, commits);
   }
 
   #handleHeads({ heads }: HeadsMessage): void {

@@ -56,7 +56,7 @@ const labelSetsMax = 1_024;
 export class EntryFactory {
   /**
    * The offset at which the resourceVersion is inserted. Undefined for custom types, whose objects may be stored in
-   * several versions.
+   * several versions, and for metadata caches.
    */
   readonly #prefixLength: number | undefined;
   readonly #hasFields: boolean;
@@ -71,7 +71,8 @@ export class EntryFactory {
     private readonly parsed: ParsedObjects,
   ) {
     this.#hasFields = Object.keys(definition.selectableFields).length > 0;
-    this.#prefixLength = definition.custom ? undefined : spliceOffset(definition.kind, apiVersionOf(definition));
+    const isUniform = !definition.custom && !('hasStubs' in definition);
+    this.#prefixLength = isUniform ? spliceOffset(definition.kind, apiVersionOf(definition)) : undefined;
   }
 
   /**

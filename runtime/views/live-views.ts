@@ -3,6 +3,7 @@ import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { ChangeEvent } from './change.js';
 import { InitialParseCache, type ObjectOf, ownObject } from './initial-parse-cache.js';
+import { hasMetadataFeed } from './metadata-feed.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
 import { type View, type ViewChange, Views, type ViewSpec } from './view.js';
 
@@ -16,6 +17,7 @@ interface OpenView {
   readonly view: Promise<LiveView<unknown>>;
   /** The cache that feeds the view, once it is loaded. */
   cache?: ResourceCache;
+  readonly releaseCache: () => void;
   /** The number of borrowers that have not released the view. */
   refCount: number;
   /** Whether the view was requested through `of`, and so stays open permanently. */
@@ -66,20 +68,33 @@ export class LiveViews extends Views {
     if (open.refCount > 0 || open.isPermanent) return;
     if (this.#views.get(spec) === open) this.#views.delete(spec);
     open.view.then((view) => view.close()).catch(() => {}); // A view that failed to open needs no closing.
+    open.releaseCache();
   }
 
   #getOrOpen(spec: ViewSpec<unknown>): OpenView {
     const open = this.#views.get(spec);
     // A custom type that was deleted and recreated has a new cache.
-    return open && (!open.cache || open.cache === this.caches.loaded(spec.type)) ? open : this.#open(spec);
+    return open && (!open.cache || open.cache === this.#cachesFor(spec).loaded(spec.type)) ? open : this.#open(spec);
+  }
+
+  #cachesFor({ type, ofTies, isInMetadataFeed }: ViewSpec<unknown>): ResourceCaches {
+    const needsOnlyMetadata = (ofTies !== undefined || isInMetadataFeed === true) && hasMetadataFeed(type);
+    return (needsOnlyMetadata ? this.caches.metadata : undefined) ?? this.caches;
   }
 
   #open(spec: ViewSpec<unknown>): OpenView {
-    const view = this.caches.of(spec.type).then((cache) => {
+    const borrowed = this.#cachesFor(spec).borrow(spec.type);
+    const view = borrowed.cache.then((cache) => {
       open.cache = cache;
       return new LiveView(spec, cache, this.#initialParses.parserFor(cache));
     });
-    const open: OpenView = { view, refCount: 0, isPermanent: false, closeTimer: undefined };
+    const open: OpenView = {
+      view,
+      releaseCache: borrowed.release,
+      refCount: 0,
+      isPermanent: false,
+      closeTimer: undefined,
+    };
     this.#views.set(spec, open);
     view.catch(() => this.#views.delete(spec)); // The next caller retries.
     return open;

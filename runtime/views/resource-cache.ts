@@ -103,9 +103,26 @@ export interface ResourceCache {
 export type ChangeListener = (changes: readonly ChangeEvent[], isReload?: boolean) => void;
 
 export interface ResourceCaches {
-  /** Returns the cache of a type, loading it on first use. */
+  /**
+   * Caches of stubs, for readers that need only metadata (metadata-feed.ts). Absent in a process whose caches are its
+   * store's only copy, or that runs no controllers.
+   */
+  readonly metadata?: ResourceCaches | undefined;
+  /** Returns the cache of a type, loading it on first use. The process follows the type from then on. */
   of(type: string): Promise<ResourceCache>;
-  /** Returns the cache of a type if it is already loaded. */
+  /** Like `of`, but the cache may be released after `release`, which is idempotent. */
+  borrow(type: string): { readonly cache: Promise<ResourceCache>; release(): void };
+  /** Returns the cache for one list or watch. It is released if the type keeps changing and nobody reads it. */
+  forList(type: string): ResourceCache | Promise<ResourceCache>;
+  /** Like `forList`, for one object. Returns undefined if reading that object alone is cheaper than a cache. */
+  forGet(type: string): ResourceCache | Promise<ResourceCache> | undefined;
+  /** Keeps a cache from `forList` until the returned function is called. */
+  hold(cache: ResourceCache): () => void;
+  /** Calls `listener` with each cache that is released, and so no longer updated. */
+  onRelease(listener: (cache: ResourceCache) => void): void;
+  /** A consistent read of one object that needs no cache. Throws ServiceUnavailableError. */
+  readFromStore(type: string, key: ObjectKey): Promise<CacheEntry | undefined>;
+  /** Returns the cache of a type if it is loaded. This does not keep it from being released. */
   loaded(type: string): ResourceCache | undefined;
   /**
    * Returns the cache of a type in a version other than the storage version, converting it on first use. `onEnd` is

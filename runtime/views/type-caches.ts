@@ -1,14 +1,21 @@
-/** All caches of a process. They share one bounded pool of parsed objects. */
+/**
+ * All caches of a process. They share one bounded pool of parsed objects. A process that shares the store with others
+ * releases the caches that it no longer uses.
+ */
+import { ServiceUnavailableError } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { cache as limits } from '../../schemas/limits.js';
+import type { ObjectKey } from '../../schemas/meta/object.js';
 import { UnservedTypeError } from '../kinds/unserved-type-error.js';
 import type { Clock } from '../process/clock.js';
-import type { SnapshotStore } from '../snapshots/snapshot-store.js';
+import type { StoreReads } from '../snapshots/snapshot-store.js';
 import { ParsedObjects } from './cache-entry.js';
+import { CacheUsage } from './cache-usage.js';
 import type { ChangeFeeds } from './change-feeds.js';
 import { SoleWriterFreshness } from './freshness.js';
 import { ConvertedCache, type VersionConverter } from './converted-cache.js';
-import type { ResourceCache, ResourceCaches } from './resource-cache.js';
+import { toStubDefinition } from './metadata-feed.js';
+import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
 import { PastLists } from './past-lists.js';
 import { type TypeCacheDependencies, TypeCache } from './type-cache.js';
 
@@ -19,15 +26,29 @@ export interface CacheOptions {
   readonly beforeLoad?: (type: string) => Promise<void>;
   /** Keeps the caches in sync with other writers. Required unless `soleWriter` is set. */
   readonly feeds?: ChangeFeeds | undefined;
+  /** Keeps the metadata caches in sync. Without it, the process has none. */
+  readonly metadataFeeds?: ChangeFeeds | undefined;
   /**
    * How many changes per type are kept for watches and continued lists. The default is in schemas/limits.ts. Use 0 in a
    * process that serves neither.
    */
   readonly windowChangesMax?: number;
+  /** Overrides the limit in schemas/limits.ts. */
+  readonly unreadChangesMin?: number;
+}
+
+interface OpenCache {
+  readonly type: string;
+  readonly cache: Promise<TypeCache>;
+  readonly usage: CacheUsage;
 }
 
 export class TypeCaches implements ResourceCaches {
-  readonly #caches = new Map<string, Promise<TypeCache>>();
+  readonly metadata: TypeCaches | undefined;
+  readonly #caches = new Map<string, OpenCache>();
+  /** By released type: how many more gets read the store before a cache is worth loading again. */
+  readonly #directGetsLeft = new Map<string, number>();
+  readonly #releaseListeners: ((cache: ResourceCache) => void)[] = [];
   readonly #loaded = new Map<string, TypeCache>();
   /** By type, then by version. */
   readonly #converted = new Map<string, Map<string, ConvertedCache>>();
@@ -35,7 +56,7 @@ export class TypeCaches implements ResourceCaches {
 
   constructor(
     private readonly kindByType: (type: string) => KindDefinition | undefined,
-    store: SnapshotStore,
+    store: StoreReads,
     clock: Clock,
     private readonly options: CacheOptions,
   ) {
@@ -50,6 +71,10 @@ export class TypeCaches implements ResourceCaches {
       windowChangesMax: options.windowChangesMax ?? limits.windowChangesMax,
       windowBytesMax: limits.windowBytesMax,
     };
+    const feeds = options.metadataFeeds;
+    const stubsByType = (type: string) => toStubDefinition(kindByType(type));
+    this.metadata =
+      feeds && new TypeCaches(stubsByType, feeds.store, clock, { soleWriter: false, feeds, windowChangesMax: 0 });
   }
 
   get isSoleWriter(): boolean {
@@ -57,13 +82,58 @@ export class TypeCaches implements ResourceCaches {
   }
 
   of(type: string): Promise<TypeCache> {
-    let cache = this.#caches.get(type);
-    if (!cache) {
-      cache = this.#load(type);
-      this.#caches.set(type, cache);
-      cache.catch(() => this.#caches.delete(type));
-    }
+    const { cache, usage } = this.#open(type);
+    usage.isPinned = true;
     return cache;
+  }
+
+  borrow(type: string): { readonly cache: Promise<TypeCache>; release(): void } {
+    const open = this.#open(type);
+    return { cache: open.cache, release: this.#hold(open) };
+  }
+
+  forList(type: string): TypeCache | Promise<TypeCache> {
+    const open = this.#open(type);
+    const markRead = (cache: TypeCache) => {
+      open.usage.markRead(cache);
+      return cache;
+    };
+    const loaded = this.#loaded.get(type);
+    return loaded ? markRead(loaded) : open.cache.then(markRead).finally(this.#hold(open));
+  }
+
+  forGet(type: string): TypeCache | Promise<TypeCache> | undefined {
+    const loaded = this.#loaded.get(type);
+    if (loaded) {
+      const { usage } = this.#open(type);
+      if (!usage.isPinned) usage.markGet(loaded);
+      return loaded;
+    }
+    const left = this.#directGetsLeft.get(type) ?? 0;
+    if (left <= 0) return this.forList(type);
+    this.#directGetsLeft.set(type, left - 1);
+    return undefined;
+  }
+
+  hold(cache: ResourceCache): () => void {
+    if (this.#loaded.get(cache.type) !== cache) return () => {};
+    const open = this.#open(cache.type);
+    const release = this.#hold(open);
+    return () => {
+      open.usage.markRead(cache);
+      release();
+    };
+  }
+
+  onRelease(listener: (cache: ResourceCache) => void): void {
+    this.#releaseListeners.push(listener);
+  }
+
+  async readFromStore(type: string, key: ObjectKey): Promise<CacheEntry | undefined> {
+    const definition = this.kindByType(type);
+    if (!definition) throw new UnservedTypeError(type);
+    const { feeds } = this.options;
+    return feeds ? feeds.directReads.read(definition, key) : (await this.of(type)).get(key);
   }
 
   loaded(type: string): TypeCache | undefined {
@@ -93,22 +163,74 @@ export class TypeCaches implements ResourceCaches {
   handleRedefinition(type: string): void {
     for (const converted of this.#converted.get(type)?.values() ?? []) converted.close();
     this.#converted.delete(type);
+    this.metadata?.handleRedefinition(type);
     const definition = this.kindByType(type);
     if (definition) return this.#loaded.get(type)?.redefine(definition);
-    this.#loaded.delete(type);
-    this.#caches.delete(type);
-    this.options.feeds?.unfollow(type);
+    this.#directGetsLeft.delete(type);
+    this.#drop(type);
   }
 
   all(): IterableIterator<TypeCache> {
     return this.#loaded.values();
   }
 
-  async #load(type: string): Promise<TypeCache> {
+  #open(type: string): OpenCache {
+    const existing = this.#caches.get(type);
+    if (existing) return existing;
+    const usage = new CacheUsage(this.options.unreadChangesMin);
+    usage.isPinned = this.isSoleWriter;
+    const open: OpenCache = { type, usage, cache: this.#load(type, () => this.#fresh(open)) };
+    this.#caches.set(type, open);
+    open.cache.then(
+      (cache) => {
+        if (!usage.isPinned) cache.subscribe(() => this.#releaseIfUnused(open));
+        this.#releaseIfUnused(open);
+      },
+      () => this.#caches.get(type) === open && this.#caches.delete(type),
+    );
+    return open;
+  }
+
+  #hold(open: OpenCache): () => void {
+    let isHeld = true;
+    open.usage.holds++;
+    return () => {
+      if (isHeld) open.usage.holds--;
+      isHeld = false;
+      this.#releaseIfUnused(open);
+    };
+  }
+
+  /** Feeds are found by type, so a released cache must not take its successor's freshness for its own. */
+  #fresh(open: OpenCache): Promise<void> {
+    if (this.#caches.get(open.type) !== open)
+      return Promise.reject(new ServiceUnavailableError(`this process no longer follows ${open.type}`));
+    const fresh = this.#cacheDependencies.freshness.fresh(open.type);
+    return open.usage.isPinned ? fresh : fresh.finally(this.#hold(open));
+  }
+
+  #releaseIfUnused(open: OpenCache): void {
+    const { type, usage } = open;
+    const cache = this.#loaded.get(type);
+    if (!cache || this.#caches.get(type) !== open || usage.holds > 0 || usage.isWanted(cache)) return;
+    this.#drop(type);
+    this.#directGetsLeft.set(type, usage.reloadCost(cache));
+    this.#cacheDependencies.pastLists.invalidate(cache);
+    for (const listener of this.#releaseListeners) listener(cache);
+  }
+
+  #drop(type: string): void {
+    this.#loaded.delete(type);
+    this.#caches.delete(type);
+    this.options.feeds?.unfollow(type);
+  }
+
+  async #load(type: string, fresh: () => Promise<void>): Promise<TypeCache> {
     const definition = this.kindByType(type);
     if (!definition) throw new UnservedTypeError(type);
     await this.options.beforeLoad?.(type);
-    const cache = new TypeCache(definition, this.#cacheDependencies);
+    const freshness = this.isSoleWriter ? this.#cacheDependencies.freshness : { fresh };
+    const cache = new TypeCache(definition, { ...this.#cacheDependencies, freshness });
     await (this.options.feeds?.follow(cache) ?? cache.load());
     const current = this.kindByType(type);
     if (!current) throw new UnservedTypeError(type);

@@ -15,9 +15,11 @@ export interface ViewSpec<P> {
   concerns?(key: ObjectKey, fields: Readonly<Record<string, string>>): boolean;
   /**
    * Replaces `project` for views that need only an object's ties (its ownership and deletion metadata), which avoids
-   * parsing the object.
+   * parsing the object. A host then follows only the type's metadata.
    */
   ofTies?(ties: OwnershipInfo): P | undefined;
+  /** True if `concerns` selects only objects that the metadata feed carries whole (metadata-feed.ts). */
+  readonly isInMetadataFeed?: boolean;
   /** Index functions by name. Each returns the values under which an item is indexed. */
   readonly indexes?: Readonly<Record<string, (item: P) => readonly string[]>>;
 }

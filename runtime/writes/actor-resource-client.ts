@@ -206,9 +206,7 @@ export class ActorResourceClient extends ResourceClient {
    * tried.
    */
   async #apply(definition: KindDefinition, key: ObjectKey, message: Patch, options: AskOptions): Promise<Written> {
-    const cache = this.#cacheOf(definition.type) ?? (await this.deps.caches.of(definition.type));
-    if (!cache.get(key)) await cache.fresh();
-    let isPresent = cache.get(key) !== undefined;
+    let isPresent = await this.#exists(definition.type, key);
     for (let tries = 1; ; tries++) {
       try {
         if (isPresent) return await this.#change(definition, key, { method: 'patch', message }, options);
@@ -221,6 +219,14 @@ export class ActorResourceClient extends ResourceClient {
         isPresent = !isPresent;
       }
     }
+  }
+
+  async #exists(type: string, key: ObjectKey): Promise<boolean> {
+    const { version, caches } = this.deps;
+    const cache = version?.definition.type === type ? version.cache : await caches.forGet(type);
+    if (!cache) return (await this.read(type, key)) !== undefined;
+    if (!cache.get(key)) await cache.fresh();
+    return cache.get(key) !== undefined;
   }
 
   delete(

@@ -41,6 +41,18 @@ export interface ChangeEntry {
   readonly previousRevision: number;
 }
 
+/**
+ * The same commits for readers that need only metadata (runtime/views/metadata-feed.ts). Tuples, because field names
+ * would double its size.
+ */
+export type MetadataMessage = readonly [storeGeneration: number, entries: readonly MetadataEntry[]];
+
+/** A marker, an object that is sent whole, or a stub. `ties` is JSON text with the stub's optional fields. */
+export type MetadataEntry =
+  | readonly [revision: number]
+  | readonly [revision: number, isDelete: boolean, key: string, bytes: Uint8Array]
+  | readonly [revision: number, isDelete: boolean, key: string, uid: string, ties: string];
+
 /** The newest revisions of some types, as just read from the store. */
 export interface HeadsMessage {
   readonly heads: readonly Head[];

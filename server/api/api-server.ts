@@ -2,6 +2,8 @@
 import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
+import { PolledUserRegistry } from '../../gateway/access/polled-user-registry.js';
+import { retryWhileUnavailable } from '../../runtime/views/retry-while-unavailable.js';
 import { AccessLease } from '../../gateway/access/access-lease.js';
 import { AllowAuthenticated } from '../../gateway/access/authorizer.js';
 import { BootstrapTokens } from '../../gateway/access/bootstrap-tokens.js';
@@ -68,6 +70,8 @@ const LINK_REPORT_MS = 5_000;
 
 @injectable()
 export class ApiServerFactory {
+  readonly #userRegistry: PolledUserRegistry | undefined;
+
   constructor(
     @inject(PORTS) private readonly ports: WiringPorts,
     @inject(TypeCaches) private readonly caches: TypeCaches,
@@ -81,7 +85,9 @@ export class ApiServerFactory {
     @inject(DenialReport) private readonly denials: DenialReport,
     @inject(RemoteApis) private readonly apis: RemoteApis,
     @inject(RemoteServers) private readonly servers: RemoteServers,
-  ) {}
+  ) {
+    this.#userRegistry = caches.isSoleWriter ? undefined : new PolledUserRegistry(caches, ports.clock);
+  }
 
   /** The gateway's dependencies, whether or not it listens on a socket. */
   gatewayOptions(): GatewayOptions {
@@ -96,7 +102,8 @@ export class ApiServerFactory {
       turn,
       logger,
       caches,
-      accessLease: caches.isSoleWriter ? undefined : new AccessLease(caches, clock),
+      accessLease: caches.isSoleWriter ? undefined : new AccessLease(caches, clock, this.#userRegistry),
+      userRegistry: this.#userRegistry,
       client: this.clients.clientFor('gateway'),
       version: versionInfo(troupeVersion, platform(), process.versions.node),
       podBinder: awards,
@@ -131,6 +138,14 @@ export class ApiServerFactory {
     return new GatewayServer({ ...options, audited, anonymous, authorizer }, { ...tlsOf(certificates), proxies });
   }
 
+  /** Must precede the first request. */
+  async #loadRevocations(cleanups: Cleanups): Promise<void> {
+    if (this.caches.isSoleWriter) return void (await this.caches.of(USER_REGISTRY.type));
+    await retryWhileUnavailable(this.ports.clock, async () => this.#userRegistry?.refresh());
+    this.#userRegistry?.start();
+    cleanups.push(() => this.#userRegistry?.stop());
+  }
+
   /** Starts listening and creates the objects that every cluster has. Throws ListenError. */
   async serve(
     facts: ApiFacts,
@@ -140,7 +155,7 @@ export class ApiServerFactory {
     const server = this.create(facts);
     await this.apis.start();
     await authorization?.follow(this.views, this.denials);
-    await this.caches.of(USER_REGISTRY.type); // Revocations must be loaded before the first request.
+    await this.#loadRevocations(cleanups);
     const machineAddress = addressForPods();
     const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
     cleanups.push(() => server.stop());

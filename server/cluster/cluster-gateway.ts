@@ -57,7 +57,7 @@ export class ClusterGateway {
     await retryUntilAvailable(context, () => this.apis.start());
     await retryUntilAvailable(context, async () => facts.authorization?.follow(this.views, this.denials));
     const [caches, client] = [this.caches, this.clients.clientFor('gateway')];
-    await retryUntilAvailable(context, () => caches.of(USER_REGISTRY.type));
+    await retryUntilAvailable(context, () => caches.readFromStore(USER_REGISTRY.type, USER_REGISTRY.key));
     await retryUntilAvailable(context, () => assertNoOtherRange6(caches, facts.serviceRange6));
     const ensure = (objects: readonly Draft[]) =>
       retryUntilAvailable(context, () => ensureObjects(caches, client, objects).catch(markTransientIfBusy));

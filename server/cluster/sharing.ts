@@ -10,6 +10,7 @@ import type { HostLeases } from '../../runtime/shards/host-leases.js';
 import { HostMembership } from '../../runtime/shards/host-membership.js';
 import type { LeaseThread } from '../../runtime/shards/shared-lease.js';
 import { ChangeFeeds, type FeedPorts } from '../../runtime/views/change-feeds.js';
+import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { mailbox } from '../../schemas/limits.js';
 import type { Sharing } from '../wiring/wiring-ports.js';
 
@@ -30,9 +31,10 @@ export function readerSharing(ports: FeedPorts): ReaderSharing {
 }
 
 /** Stops following CRDs and change feeds. */
-export function stopFollowing(definitions: CrdWatcher, { feeds }: ReaderSharing): void {
+export function stopFollowing(definitions: CrdWatcher, { feeds, caches }: ReaderSharing): void {
   definitions.stop();
   feeds.stop();
+  caches.metadataFeeds?.stop();
 }
 
 export interface HostIdentity {
@@ -44,15 +46,20 @@ export interface HostIdentity {
   readonly isWatched: boolean;
 }
 
-export function hostSharing(ports: FeedPorts, { isWatched, ...identity }: HostIdentity): HostSharing {
+export function hostSharing(
+  ports: FeedPorts & { readonly store: SnapshotStore },
+  { isWatched, ...identity }: HostIdentity,
+): HostSharing {
   const { bus, clock, logger } = ports;
   const { feeds, caches, askOptions } = readerSharing(ports);
+  const metadataFeeds = ChangeFeeds.ofMetadata(ports);
+  bus.onGap(() => metadataFeeds.resync());
   const membership = new HostMembership({ ...ports, ...identity });
   return {
     feeds,
-    caches: isWatched ? caches : { ...caches, windowChangesMax: 0 },
+    caches: { ...caches, metadataFeeds, ...(isWatched ? {} : { windowChangesMax: 0 }) },
     askOptions: { ...askOptions, mayAct: () => membership.mayAct() },
-    onCommits: new ChangePublisher(bus, logger, feeds),
+    onCommits: new ChangePublisher(bus, logger, feeds, metadataFeeds),
     heartbeats: new SharedHeartbeats(bus, clock),
     userMessagesMax: () => (membership.isBehind ? mailbox.behindUserMessagesMax : Number.POSITIVE_INFINITY),
     recordsClock: { monotonic: () => membership.runningMs() },

@@ -30,7 +30,7 @@ export async function ensureObjects(
 async function ensure(caches: ResourceCaches, client: ResourceClient, object: Draft): Promise<void> {
   const [group, version] = object.apiVersion.includes('/') ? object.apiVersion.split('/') : ['', object.apiVersion];
   const definition = kindByGvk(group!, version!, object.kind)!;
-  const cache = await caches.of(definition.type);
+  const cache = await caches.forList(definition.type);
   const existing = cache.get(keyOf(object.metadata.namespace, object.metadata.name!))?.object;
   try {
     if (existing) await update(client, definition.type, existing, object);

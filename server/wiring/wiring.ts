@@ -168,7 +168,7 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
   const mayAct = sharing?.askOptions.mayAct;
   const { userMessagesMax, recordsClock } = sharing ?? {};
   provide(container, OwnedShards, () => new OwnedShards(store, incarnation));
-  provide(container, GroupCommit, () => new GroupCommit(store, turn, sharing?.onCommits));
+  provide(container, GroupCommit, () => new GroupCommit(store, turn, sharing?.onCommits, sharing && clock));
   provide(container, ResourceHost, () => {
     const [behaviour, commits, shards] = [
       container.resolve(ResourceActor),

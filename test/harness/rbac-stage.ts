@@ -5,6 +5,7 @@ import type { User } from '../../gateway/access/user.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { FakeCache } from '../unit/gateway/fakes.js';
 import type { ModelObject, ModelRequest } from './rbac-model.js';
+import { pinnedCaches } from './pinned-caches.js';
 
 const RBAC = 'rbac.authorization.k8s.io';
 
@@ -17,7 +18,7 @@ export class RbacStage {
     for (const object of objects) stage.put(object);
     const of = async (type: string) => stage.#cache(type);
     const loaded = (type: string) => stage.#cache(type);
-    await stage.authorizer.follow(new LiveViews({ of, loaded, converted: of as never }));
+    await stage.authorizer.follow(new LiveViews(pinnedCaches({ of, loaded })));
     return stage;
   }
 

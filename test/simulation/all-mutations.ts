@@ -1,5 +1,6 @@
 /** Lists all mutations, each with the kind of simulation that must detect it. */
 import { fullMutations } from './full/full-mutations.js';
+import { cacheMutations } from './hosts/cache-mutations.js';
 import { feedMutations } from './hosts/feed-mutations.js';
 import { hostMutations } from './hosts/host-mutations.js';
 import { jobMutations } from './job-mutations.js';
@@ -19,7 +20,7 @@ export const allMutations: readonly JudgedMutation[] = [
     ...mutation,
     by: 'clusters' as const,
   })),
-  ...[...hostMutations, ...feedMutations].map((mutation) => ({ ...mutation, by: 'hosts' as const })),
+  ...[...hostMutations, ...feedMutations, ...cacheMutations].map((mutation) => ({ ...mutation, by: 'hosts' as const })),
   ...failoverMutations.map((mutation) => ({ ...mutation, by: 'keepers' as const })),
   ...fullMutations.map((mutation) => ({ ...mutation, by: 'full' as const })),
   ...siteMutations.map((mutation) => ({ ...mutation, by: 'sites' as const })),

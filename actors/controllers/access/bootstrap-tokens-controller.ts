@@ -27,6 +27,7 @@ const SIGNATURE = 'jws-kubeconfig-';
 const infoView: ViewSpec<KubeObject> = {
   type: 'configmaps',
   concerns: (key) => key === INFO,
+  isInMetadataFeed: true,
   project: (object) => object,
 };
 

@@ -16,6 +16,7 @@ const KEY = 'kube-system/extension-apiserver-authentication';
 const trustView: ViewSpec<KubeObject> = {
   type: 'configmaps',
   concerns: (key) => key === KEY,
+  isInMetadataFeed: true,
   project: (object) => object,
 };
 

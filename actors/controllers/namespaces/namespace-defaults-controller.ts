@@ -78,6 +78,7 @@ export class NamespaceDefaultsController implements Controller {
     this.#spec = {
       type: wanted.type,
       concerns: (key) => splitKey(key).name === wanted.objectName,
+      isInMetadataFeed: wanted.objectName === ROOT_CA_CONFIG_MAP,
       project: (object) => ({ uid: object.metadata.uid, isUpToDate: wanted.isUpToDate(object) }),
     };
   }

@@ -5,6 +5,7 @@ import { GatewayCore } from '../../../gateway/gateway-server.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { ChangeFeeds } from '../../../runtime/views/change-feeds.js';
+import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';
 import { kindByType } from '../../../schemas/kind-registry.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
@@ -28,6 +29,10 @@ export interface GatewayAnswer {
 export class HostGateway {
   readonly caches: TypeCaches;
   readonly #core: GatewayCore;
+  /** The number of open watches of each cache. */
+  readonly #watches = new Map<ResourceCache | undefined, number>();
+  /** By type: the store generation of the cache that was released last. */
+  readonly #releasedAt = new Map<string, number>();
 
   constructor(
     readonly life: SimProcess,
@@ -41,7 +46,12 @@ export class HostGateway {
     const logger = loggerOf(life);
     const feeds = new ChangeFeeds({ store, clock, turn, bus: bus.of(life), random, logger });
     const windowChangesMax = world.random(`${life.name} window`).next() < 0.5 ? SMALL_WINDOW : WINDOW;
-    this.caches = new TypeCaches(kindByType, store, clock, { soleWriter: false, feeds, windowChangesMax });
+    this.caches = new TypeCaches(kindByType, store, clock, { soleWriter: false, feeds, windowChangesMax, unreadChangesMin: 1 });
+    this.caches.onRelease((cache) => {
+      world.trace.add(`${life.name} releases ${cache.type} at ${cache.resourceVersion}`);
+      this.#releasedAt.set(cache.type, cache.storeGeneration);
+      if (this.#watches.get(cache)) world.broken('a watched cache is not released', `${life.name}: ${cache.type}`);
+    });
     this.#core = new GatewayCore({
       catalog: new KindCatalog(TYPES.map((type) => kindByType(type)!)),
       clock,
@@ -61,7 +71,7 @@ export class HostGateway {
 
   /** Whether the gateway's cache of the type is on the current store generation. */
   knowsTheNewest(type: string): boolean {
-    return this.server.isCurrent(this.caches.loaded(type)?.storeGeneration);
+    return this.server.isCurrent(this.caches.loaded(type)?.storeGeneration ?? this.#releasedAt.get(type));
   }
 
   async get(target: string): Promise<GatewayAnswer> {
@@ -75,6 +85,10 @@ export class HostGateway {
   async watch(target: string, sink: ResponseSink): Promise<GatewayAnswer | undefined> {
     const response = await this.#core.server.handle(requestOf(target));
     if (!response.run) return { code: response.status, body: parsed((response as Response).body) };
+    const cache = this.caches.loaded(TYPES.find((type) => target.includes(type))!);
+    const count = (change: number) => this.#watches.set(cache, (this.#watches.get(cache) ?? 0) + change);
+    count(1);
+    sink.onClose(() => count(-1));
     response.run(sink);
     return undefined;
   }

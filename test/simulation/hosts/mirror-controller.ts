@@ -11,8 +11,9 @@ import {
   type Outcome,
 } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
+import type { ResourceCache, ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { Written } from '../../../schemas/messages/resource.js';
+import { readMetadata } from '../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 import type { World } from '../world/world.js';
@@ -31,6 +32,11 @@ const accounts: ViewSpec<string> = {
   project: ({ metadata: { namespace, uid } }) => (namespace === NAMESPACE ? uid : undefined),
 };
 
+const accountsByMetadata: ViewSpec<string> = {
+  ...accounts,
+  ofTies: ({ namespace, uid }) => (namespace === NAMESPACE ? uid : undefined),
+};
+
 export class MirrorController implements Controller {
   readonly name = 'mirror';
   readonly concurrency = 2;
@@ -42,6 +48,8 @@ export class MirrorController implements Controller {
   #configMaps!: View<string>;
   #accounts!: View<string>;
   #count = 0;
+  /** Half of the controllers see their ServiceAccounts through the metadata feed. */
+  readonly #readsMetadata: boolean;
 
   constructor(
     private readonly life: string,
@@ -52,10 +60,11 @@ export class MirrorController implements Controller {
   ) {
     this.#claimedAt = new Map([MIRRORED, MIRRORS].map((type) => [type, audit.newest(type)]));
     this.#losses = audit.losses;
+    this.#readsMetadata = chance() < 0.5;
   }
 
   async start(context: ControllerContext): Promise<void> {
-    this.#accounts = await context.views.of(accounts);
+    this.#accounts = await context.views.of(this.#readsMetadata ? accountsByMetadata : accounts);
     this.#configMaps = await context.views.of(configMaps);
     this.#mustSeeTheClaim();
     context.watch(this.#configMaps, (_, key) => [key]);
@@ -65,6 +74,7 @@ export class MirrorController implements Controller {
   async reconcile(key: string, client: ResourceClient): Promise<Outcome> {
     this.#mustSeeTheClaim();
     this.#mustSeeOwnWrites(key);
+    this.#mustMatchTheLog(key.replace('default', NAMESPACE));
     const mirror = key.replace('default', NAMESPACE);
     const [wanted, found] = [this.#configMaps.get(key), this.#accounts.get(mirror)];
     if (wanted !== undefined && found === undefined)
@@ -86,11 +96,26 @@ export class MirrorController implements Controller {
     this.#own.set(key, stored.resourceVersion);
   }
 
+  #cacheOf(type: string): ResourceCache {
+    return (type === MIRRORS && this.#readsMetadata ? this.caches.metadata! : this.caches).loaded(type)!;
+  }
+
+  /** Checks that the view has the object that the change log has at the view's revision. */
+  #mustMatchTheLog(mirror: string): void {
+    const { resourceVersion, revision } = this.#cacheOf(MIRRORS);
+    const { audit } = this;
+    if (audit.standsOn(MIRRORS, resourceVersion) === undefined || audit.isLost(MIRRORS, resourceVersion)) return;
+    const last = audit.log(MIRRORS).findLast(({ entry }) => entry.revision <= revision && entry.key === mirror)?.entry;
+    const uid = last?.kind === 'put' ? readMetadata(last.bytes!).uid : undefined;
+    if (this.#accounts.get(mirror) !== uid)
+      this.world.broken('a view is the state at its revision', `${this.life}: ${mirror} at ${resourceVersion}`);
+  }
+
   /** Checks that the caches have all commits from before the claim, unless the store has since lost writes. */
   #mustSeeTheClaim(): void {
     if (this.#losses !== this.audit.losses) return;
     for (const [type, newest] of this.#claimedAt) {
-      const { revision } = this.caches.loaded(type)!;
+      const { revision } = this.#cacheOf(type);
       if (revision < newest)
         this.world.broken(
           'a controller sees all writes before its claim',
@@ -103,7 +128,7 @@ export class MirrorController implements Controller {
     const own = this.#own.get(key);
     if (own === undefined) return;
     const { storeGeneration, revision } = decodeResourceVersion(own)!;
-    const cache = this.caches.loaded(MIRRORS)!;
+    const cache = this.#cacheOf(MIRRORS);
     if (
       cache.storeGeneration < storeGeneration ||
       (cache.storeGeneration === storeGeneration && cache.revision < revision)

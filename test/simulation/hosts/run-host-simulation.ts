@@ -36,8 +36,9 @@ export interface HostSimulationReport {
 
 const noHomes = new Map<string, string>();
 const HOSTS = 3;
-const GATEWAYS = 2;
-const USERS_PER_GATEWAY = 8;
+/** The first two follow every type all the time. The last has only clients, so it releases and reloads its caches. */
+const USERS_BY_GATEWAY = [6, 6, 4];
+const FOLLOWING_GATEWAYS = 2;
 const STORM_MIN_MS = 5_000;
 const STORM_MAX_MS = 240_000;
 const COMMITS_MIN = 200;
@@ -110,13 +111,12 @@ class HostLifeRun {
     );
     this.#chance = world.random('host story');
     for (let i = 1; i <= HOSTS; i++) this.#addHost(`host-${i}`);
-    const gateways = Array.from(
-      { length: GATEWAYS },
+    const gateways = USERS_BY_GATEWAY.map(
       (_, i) => new HostGateway(world.life(`gateway-${i + 1}`), world, this.#bus, this.#server),
     );
-    this.#gateways = gateways;
+    this.#gateways = gateways.slice(0, FOLLOWING_GATEWAYS);
     this.#lists = new ListCheck(world, this.#audit);
-    this.#watchers = gateways.map(({ life, caches }) => new HostWatcher(life, world, this.#audit, caches, this.#lists));
+    this.#watchers = this.#gateways.map(({ life, caches }) => new HostWatcher(life, world, this.#audit, caches, this.#lists));
     this.#users = gateways.flatMap((gateway, g) => this.#usersOf(gateway, g + 1));
     const isCurrent = (storeGeneration: number) => this.#server.isCurrent(storeGeneration);
     this.#watchClients = TYPES.map(
@@ -126,7 +126,7 @@ class HostLifeRun {
 
   #usersOf(gateway: HostGateway, number: number): HostUser[] {
     return Array.from(
-      { length: USERS_PER_GATEWAY },
+      { length: USERS_BY_GATEWAY[number - 1]! },
       (_, i) => new HostUser(`user${number}${i + 1}`, gateway, this.world, this.#audit, this.#bus, this.#lists),
     );
   }
@@ -254,7 +254,7 @@ class HostLifeRun {
   #cut(): void {
     const chance = this.#chance;
     if (chance.chance(0.25)) return this.#cutOff(chance.pick([...this.#hosts.keys()]));
-    const names = [...this.#hosts.keys(), 'store', 'gateway-1', 'gateway-2'];
+    const names = [...this.#hosts.keys(), 'store', 'gateway-1', 'gateway-2', 'gateway-3'];
     const [from, to] = [chance.pick([...this.#hosts.keys()]), chance.pick(names)];
     const forMs = chance.next() * chance.pick([500, 5_000]);
     this.#faults.count('link cut', 'idle', `${from} → ${to} for ${Math.round(forMs)} ms`);

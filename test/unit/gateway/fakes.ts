@@ -11,6 +11,7 @@ import type { CacheEntry, ResourceCache } from '../../../runtime/views/resource-
 import { kinds } from '../../../schemas/kind-registry.js';
 import { type KubeObject, keyOfObject } from '../../../schemas/meta/object.js';
 import { ManualClock } from '../../harness/manual-clock.js';
+import { pinnedCaches } from '../../harness/pinned-caches.js';
 
 export const ADMIN: User = authenticated({ name: 'admin', groups: ['system:masters'] });
 
@@ -208,7 +209,7 @@ export class GatewayStage {
     this.core = new GatewayCore({
       catalog: new KindCatalog(kinds),
       version: versionInfo('0.0.0', 'linux/amd64', 'v24'),
-      caches: { of: async () => this.cache, loaded: () => this.cache, converted: async () => this.cache },
+      caches: pinnedCaches({ of: async () => this.cache, loaded: () => this.cache }),
       client: own,
       clock: this.clock,
       random: { next: () => 0.5, uuid: () => 'uuid', bytes: (count) => new Uint8Array(count) },

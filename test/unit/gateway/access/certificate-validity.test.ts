@@ -10,8 +10,7 @@ const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
 function start() {
   const clock = new ManualClock(Date.UTC(2026, 5, 1));
   let entry: any;
-  const cache = { get: (key: string) => (key === 'kube-system/people' ? entry : undefined) };
-  const validity = new CertificateValidity(clock, { loaded: () => cache as never });
+  const validity = new CertificateValidity(clock, () => entry);
   const authenticator = new Authenticator({ verify: (token) => ({ name: token, groups: [] }) }, validity);
   let version = 0;
   const refuse = (name: string, beforeMs: number | undefined) => {

@@ -9,6 +9,7 @@ import type { AccessReport } from '../../../../schemas/messages/access-report.js
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { RbacStage } from '../../../harness/rbac-stage.js';
 import { FakeCache } from '../fakes.js';
+import { pinnedCaches } from '../../../harness/pinned-caches.js';
 
 const jane = { name: 'jane', groups: ['system:authenticated'] };
 const anonymous = { name: 'system:anonymous', groups: ['system:unauthenticated'] };
@@ -45,7 +46,7 @@ async function stage(isOn: boolean) {
   const book = new DenialReport(clock, async (report) => void published.push(report));
   const rights = new SwitchableAuthorizer(roles);
   const of = async () => cache;
-  await rights.follow(new LiveViews({ of, loaded: () => cache, converted: of as never }), book);
+  await rights.follow(new LiveViews(pinnedCaches({ of, loaded: () => cache })), book);
   return { rights, roles, cache, book };
 }
 

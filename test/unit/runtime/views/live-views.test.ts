@@ -1,8 +1,9 @@
 import test from 'ava';
 import type { ChangeEvent } from '../../../../runtime/views/change.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
-import type { ChangeListener, ResourceCaches } from '../../../../runtime/views/resource-cache.js';
+import type { ChangeListener } from '../../../../runtime/views/resource-cache.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
+import { pinnedCaches } from '../../../harness/pinned-caches.js';
 
 interface Item {
   readonly node: string;
@@ -23,7 +24,7 @@ function changing() {
       tell = listener;
     },
   };
-  const caches = { of: () => Promise.resolve(cache) } as unknown as ResourceCaches;
+  const caches = pinnedCaches({ of: async () => cache as never, loaded: () => cache as never });
   let revision = 0;
   const put = (key: string, nodeName: string) =>
     tell([
@@ -72,7 +73,7 @@ test('each view has the index `key`', async (t) => {
 test('an object that a view excludes by its fields is not parsed, and is removed from the view', async (t) => {
   let tell: ChangeListener = () => {};
   const cache = { list: () => [], subscribe: (listener: ChangeListener) => (tell = listener) };
-  const caches = { of: () => Promise.resolve(cache) } as unknown as ResourceCaches;
+  const caches = pinnedCaches({ of: async () => cache as never, loaded: () => cache as never });
   const bound = {
     ...spec,
     concerns: (_: unknown, fields: Readonly<Record<string, string>>) => Boolean(fields['spec.nodeName']),
@@ -108,7 +109,7 @@ test('a view does not read excluded objects, and reads only the ties if it needs
     },
   });
   const cache = { list: () => [entry('a/one'), entry('a/two')], subscribe: () => {} };
-  const caches = { of: () => Promise.resolve(cache) } as unknown as ResourceCaches;
+  const caches = pinnedCaches({ of: async () => cache as never, loaded: () => cache as never });
   const view = await new LiveViews(caches).of<string>({
     type: 'pods',
     ofTies: ({ uid }) => uid,
@@ -132,7 +133,7 @@ test('views that start together share one parse per object, up to a limit', asyn
       },
     }));
     const cache = { list: () => entries, subscribe: () => {} };
-    const views = new LiveViews({ of: () => Promise.resolve(cache) } as unknown as ResourceCaches);
+    const views = new LiveViews(pinnedCaches({ of: async () => cache as never, loaded: () => cache as never }));
     for (const own of [{ ...spec }, { ...spec }, { ...spec }])
       t.deepEqual((await views.of(own)).get('pod-4321'), { node: 'node-4321' });
     t.is(parses, expected);

@@ -2,9 +2,10 @@ import test from 'ava';
 import type { ChangeEvent } from '../../../../runtime/views/change.js';
 import { ScopedViews } from '../../../../runtime/views/scoped-views.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
-import type { ChangeListener, ResourceCaches } from '../../../../runtime/views/resource-cache.js';
+import type { ChangeListener } from '../../../../runtime/views/resource-cache.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
+import { pinnedCaches } from '../../../harness/pinned-caches.js';
 
 const names: ViewSpec<string> = { type: 'pods', project: ({ metadata }) => metadata.name };
 
@@ -18,7 +19,7 @@ function followed() {
       return () => listeners.delete(listener);
     },
   };
-  const caches = { of: () => Promise.resolve(cache), loaded: () => cache } as unknown as ResourceCaches;
+  const caches = pinnedCaches({ of: async () => cache as never, loaded: () => cache as never });
   const put = (name: string) => {
     const change = { kind: 'added', key: name, revision: 1, entry: { object: { metadata: { name } } } };
     for (const listener of listeners) listener([change as unknown as ChangeEvent]);

@@ -3,6 +3,7 @@ import type { AccessAttributes } from '../../../../../gateway/access/authorizer.
 import { LazyNodeAuthorizer } from '../../../../../gateway/access/node/lazy-node-authorizer.js';
 import { LiveViews } from '../../../../../runtime/views/live-views.js';
 import { FakeCache } from '../../fakes.js';
+import { pinnedCaches } from '../../../../harness/pinned-caches.js';
 
 const shop = (kind: string, name: string, more: object) => ({
   apiVersion: 'v1',
@@ -80,7 +81,7 @@ function start() {
     return cache;
   };
   const authorizer = new LazyNodeAuthorizer();
-  authorizer.follow(new LiveViews({ of, loaded: () => undefined, converted: of as never }));
+  authorizer.follow(new LiveViews(pinnedCaches({ of, loaded: () => undefined })));
   return { authorizer, loaded };
 }
 
