@@ -32,7 +32,10 @@ export class CacheUsage {
 
   /** Records a get, which the cache makes cheaper by as much as a few changes cost. */
   markGet(cache: Progress): void {
-    this.#keptUntil = Math.min(this.#keptUntil + limits.changesPerGet, cache.revision + this.reloadCost(cache));
+    // One object is no reason to follow a large type for long.
+    this.#keptUntil ||= cache.revision + this.unreadChangesMin;
+    const keptUntil = this.#keptUntil + limits.changesPerGet;
+    this.#keptUntil = Math.min(keptUntil, cache.revision + this.reloadCost(cache));
   }
 
   isWanted(cache: Progress): boolean {

@@ -93,24 +93,24 @@ export class TypeCaches implements ResourceCaches {
   }
 
   forList(type: string): TypeCache | Promise<TypeCache> {
+    return this.#openForRead(type, 'markRead');
+  }
+
+  #openForRead(type: string, how: 'markRead' | 'markGet'): TypeCache | Promise<TypeCache> {
     const open = this.#open(type);
-    const markRead = (cache: TypeCache) => {
-      open.usage.markRead(cache);
+    const loaded = this.#loaded.get(type);
+    if (loaded) open.usage[how](loaded);
+    const mark = (cache: TypeCache) => {
+      open.usage[how](cache);
       return cache;
     };
-    const loaded = this.#loaded.get(type);
-    return loaded ? markRead(loaded) : open.cache.then(markRead).finally(this.#hold(open));
+    return loaded ?? open.cache.then(mark).finally(this.#hold(open));
   }
 
   forGet(type: string): TypeCache | Promise<TypeCache> | undefined {
-    const loaded = this.#loaded.get(type);
-    if (loaded) {
-      const { usage } = this.#open(type);
-      if (!usage.isPinned) usage.markGet(loaded);
-      return loaded;
-    }
-    const left = this.#directGetsLeft.get(type) ?? 0;
-    if (left <= 0) return this.forList(type);
+    if (this.#loaded.has(type)) return this.#openForRead(type, 'markGet');
+    const left = this.#directGetsLeft.get(type);
+    if (!left) return this.#openForRead(type, left === undefined ? 'markGet' : 'markRead');
     this.#directGetsLeft.set(type, left - 1);
     return undefined;
   }

@@ -30,8 +30,9 @@ export async function ensureObjects(
 async function ensure(caches: ResourceCaches, client: ResourceClient, object: Draft): Promise<void> {
   const [group, version] = object.apiVersion.includes('/') ? object.apiVersion.split('/') : ['', object.apiVersion];
   const definition = kindByGvk(group!, version!, object.kind)!;
-  const cache = await caches.forList(definition.type);
-  const existing = cache.get(keyOf(object.metadata.namespace, object.metadata.name!))?.object;
+  const cache = await caches.forGet(definition.type);
+  const key = keyOf(object.metadata.namespace, object.metadata.name!);
+  const existing = (cache ? cache.get(key) : await caches.readFromStore(definition.type, key))?.object;
   try {
     if (existing) await update(client, definition.type, existing, object);
     else await client.create(definition.type, object);

@@ -7,6 +7,7 @@ import type { ObjectKey, OwnerReference, OwnershipInfo } from '../../../schemas/
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
+import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
 import { inBatches } from '../in-batches.js';
 import { objectsView } from '../object-view.js';
@@ -34,6 +35,7 @@ const queueKey = (type: string, key: ObjectKey): string => `${type}|${key}`;
 
 export class GarbageCollector implements Controller {
   readonly name = 'generic-garbage-collector';
+  readonly home = podsHome;
   readonly concurrency = 64;
   readonly #views = new Map<string, View<OwnershipInfo>>();
   readonly #states: OwnerStates;

@@ -79,6 +79,13 @@ export class FullGateway {
     this.#core = undefined;
   }
 
+  /** Opens a watch that lasts as long as the gateway, and calls `onEvents` with each chunk. */
+  async watch(target: string, onEvents: (bytes: Uint8Array) => void): Promise<void> {
+    const response = await this.#core!.server.handle(requestOf('GET', target, undefined, ''));
+    const write = (bytes: Uint8Array) => (onEvents(bytes), true);
+    response.run!({ queuedBytes: 0, write, end() {}, abort() {}, onDrain() {}, onClose() {} });
+  }
+
   async request(method: string, target: string, body?: object, contentType = 'application/json'): Promise<Answer> {
     const [life, core] = [this.#life, this.#core];
     if (!life?.isAlive || !core) return { kind: 'refused' };

@@ -46,7 +46,12 @@ export class HostGateway {
     const logger = loggerOf(life);
     const feeds = new ChangeFeeds({ store, clock, turn, bus: bus.of(life), random, logger });
     const windowChangesMax = world.random(`${life.name} window`).next() < 0.5 ? SMALL_WINDOW : WINDOW;
-    this.caches = new TypeCaches(kindByType, store, clock, { soleWriter: false, feeds, windowChangesMax, unreadChangesMin: 1 });
+    this.caches = new TypeCaches(kindByType, store, clock, {
+      soleWriter: false,
+      feeds,
+      windowChangesMax,
+      unreadChangesMin: 1,
+    });
     this.caches.onRelease((cache) => {
       world.trace.add(`${life.name} releases ${cache.type} at ${cache.resourceVersion}`);
       this.#releasedAt.set(cache.type, cache.storeGeneration);

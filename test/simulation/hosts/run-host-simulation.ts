@@ -116,7 +116,9 @@ class HostLifeRun {
     );
     this.#gateways = gateways.slice(0, FOLLOWING_GATEWAYS);
     this.#lists = new ListCheck(world, this.#audit);
-    this.#watchers = this.#gateways.map(({ life, caches }) => new HostWatcher(life, world, this.#audit, caches, this.#lists));
+    this.#watchers = this.#gateways.map(
+      ({ life, caches }) => new HostWatcher(life, world, this.#audit, caches, this.#lists),
+    );
     this.#users = gateways.flatMap((gateway, g) => this.#usersOf(gateway, g + 1));
     const isCurrent = (storeGeneration: number) => this.#server.isCurrent(storeGeneration);
     this.#watchClients = TYPES.map(

@@ -66,6 +66,8 @@ interface PastServer {
 }
 
 export class StoreServer {
+  /** The number of commit batches received. Redis runs one script for each. */
+  batches = 0;
   readonly leases: MemoryHostLeases;
   /** The highest generation that any incarnation of the server has started. */
   generation = 0;
@@ -258,6 +260,7 @@ export class StoreServer {
     };
     const commitAll = (batches: ReadonlyMap<string, readonly CommitEntry[]>): Promise<Outcomes> => {
       this.#judgeLeases(life, batches);
+      this.batches += batches.size;
       return connection
         .call('commitAll', () => this.#commit(batches))
         .catch((error: Error) => new Map([...batches.keys()].map((type) => [type, error])));

@@ -55,6 +55,9 @@ export class FaultyBus {
   readonly #lastArrival = new WeakMap<SimProcess, WeakMap<SimProcess, number>>();
   readonly #received = new WeakMap<SimProcess, number>();
 
+  /** Called for each copy of a request, reply or event that is sent to another process. */
+  onDelivery: ((subject: string, message: unknown) => void) | undefined;
+
   constructor(private readonly faults: LinkFaults) {}
 
   /** Returns the bus as seen by one process. */
@@ -137,6 +140,8 @@ export class FaultyBus {
         fn();
       };
       for (const member of served) {
+        const onDelivery = member.life === from ? undefined : this.onDelivery;
+        onDelivery?.(subject, ask);
         this.#send(from, member.life, () => {
           // The server delivers to the subscribers at the time of sending. One that has since unsubscribed rejects the
           // ask.
@@ -144,7 +149,10 @@ export class FaultyBus {
             ? member.handler(ask)
             : Promise.reject(new NotServedHereError(`${ask.address} is not served here`));
           answer.then(
-            (value) => this.#send(member.life, from, () => settle(() => resolve(value))),
+            (value) => {
+              onDelivery?.('reply', value);
+              this.#send(member.life, from, () => settle(() => resolve(value)));
+            },
             (error: Error) => this.#send(member.life, from, () => settle(() => reject(error))),
           );
         });
@@ -178,7 +186,10 @@ export class FaultyBus {
     for (const { life, handler, pattern, seenFromMs } of Array.from(this.#subscribers)) {
       if (!matchesSubject(pattern, subject)) continue;
       if (life === from) handler(message, subject);
-      else if (seenFromMs <= nowMs) this.#send(from, life, () => handler(message, subject), subject);
+      else if (seenFromMs <= nowMs) {
+        this.onDelivery?.(subject, message);
+        this.#send(from, life, () => handler(message, subject), subject);
+      }
     }
   }
 
