@@ -87,6 +87,8 @@ export class CpuQuota {
   #limit(cores: number): void {
     const periodMicros = Math.max(PERIOD_MICROS, Math.ceil(QUOTA_MIN_MICROS / cores));
     const quotaMicros = Math.round(cores * periodMicros);
+    // The highest weight: a process gets its quota even while other work competes for the machine.
+    write(this.directory, this.#isV2 ? 'cpu.weight' : 'cpu.shares', this.#isV2 ? 10_000 : 262_144);
     if (this.#isV2) return write(this.directory, 'cpu.max', `${quotaMicros} ${periodMicros}`);
     write(this.directory, 'cpu.cfs_period_us', periodMicros);
     write(this.directory, 'cpu.cfs_quota_us', quotaMicros);
