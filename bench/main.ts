@@ -24,8 +24,12 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   bus: async () => (await import('./benchmarks/bus.js')).bus,
   redis: async () => (await import('./benchmarks/redis.js')).redis,
   cluster: async () => (await import('./benchmarks/cluster.js')).cluster,
+  overload: async () => (await import('./benchmarks/overload.js')).overload,
   reconnect: async () => (await import('./benchmarks/reconnect.js')).reconnect,
+  capacity: async () => (await import('./benchmarks/capacity.js')).capacity,
 };
+/** These need most of a machine's memory, and run only when they are named. */
+const optional = new Set(['capacity']);
 
 interface Options {
   readonly write?: true;
@@ -35,7 +39,10 @@ interface Options {
 
 const command: Command = new Command('npm run bench --')
   .description('Measure Troupe and a baseline in the same run, and print a table of the results')
-  .argument('[names...]', `Benchmarks to run (default: all): ${Object.keys(benchmarks).join(', ')}`)
+  .argument(
+    '[names...]',
+    `Benchmarks to run (default: all but ${[...optional].join(', ')}): ${Object.keys(benchmarks).join(', ')}`,
+  )
   .option('--write', 'Also replace the table in docs/development/benchmarks.md')
   .option('--beside <commit>', 'Compare with another commit or a built checkout; this mode has its own benchmark names')
   .option('--limit <percent>', 'With --beside, fail if a figure is more than this much worse', parsePercent)
@@ -87,7 +94,7 @@ async function runBenchmarks(names: readonly string[], shouldWrite: boolean): Pr
   rejectUnknown(names, benchmarks);
   if (shouldWrite) splitPage(resultsPage); // Fails before the run instead of after it.
   const results = new Map<string, readonly Figure[]>();
-  for (const name of names.length > 0 ? names : Object.keys(benchmarks)) {
+  for (const name of names.length > 0 ? names : Object.keys(benchmarks).filter((one) => !optional.has(one))) {
     process.stderr.write(`${name} …\n`);
     const benchmark = await benchmarks[name]!();
     try {

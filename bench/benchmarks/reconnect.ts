@@ -3,12 +3,12 @@
  * at the same moment. It fails unless all nodes and pods become Ready again, with no host lease lost and no pod evicted.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Operator } from '../../cli/commands/actors/operator.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Node, Pod } from '../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
 import { targetOf } from '../harness/kubeconfig.js';
+import { countLostLeases } from '../harness/lost-leases.js';
 import { cpuMs, memoryOf } from '../harness/process-facts.js';
 import { type Figure, ms } from '../harness/report.js';
 import { Subprocess } from '../harness/subprocess.js';
@@ -18,6 +18,8 @@ import { answerOf, post } from '../load/request.js';
 
 const agents = Number(process.env['BENCH_NODES'] ?? 2_000);
 const PODS_PER_NODE = 2;
+/** Each agent takes three sockets of its process, which may be limited to 20,000 open files. */
+const AGENTS_PER_PROCESS = 5_000;
 /** The number of concurrent creates. */
 const TOGETHER = 50;
 /** One outage is shorter than the grace period. The other lasts until every node and pod is reported as not ready. */
@@ -30,8 +32,7 @@ const PODS = '/api/v1/namespaces/default/pods';
 interface Run {
   readonly processes: ClusterProcesses;
   readonly connection: H2Connection;
-  readonly operator: Operator;
-  command(command: AgentsCommand): Promise<AgentCounts>;
+  readonly loads: readonly Subprocess[];
 }
 
 export async function reconnect(say: (text: string) => void): Promise<readonly Figure[]> {
@@ -41,14 +42,12 @@ export async function reconnect(say: (text: string) => void): Promise<readonly F
     return [];
   }
   const processes = await ClusterProcesses.start({ hosts: 1 });
-  const load = Subprocess.start('load/reconnecting-agents');
-  const closers: (() => unknown)[] = [];
+  const length = Math.ceil(agents / AGENTS_PER_PROCESS);
+  const loads = Array.from({ length }, () => Subprocess.start('load/reconnecting-agents'));
+  let connection: H2Connection | undefined;
   try {
-    const connection = await H2Connection.open(targetOf(processes.kubeconfig));
-    closers.push(() => connection.close());
-    const operator = await Operator.connect({ bus: processes.nats.url, cluster: 'troupe' });
-    closers.push(() => operator.close());
-    const run: Run = { processes, connection, operator, command: (command) => load.ask(command) };
+    connection = await H2Connection.open(targetOf(processes.kubeconfig));
+    const run: Run = { processes, connection, loads };
     const emptyMb = memoryMbOf(processes);
     await populate(run);
     say(`${agents} nodes and their pods are Ready`);
@@ -58,14 +57,18 @@ export async function reconnect(say: (text: string) => void): Promise<readonly F
     const long = await storm(run, 'a long outage', () => waitForReady(run, 0));
     return [idle, ...short, ...long, memoryFigure('Memory per agent after both storms', emptyMb, processes)];
   } finally {
-    await Promise.all([load.stop(), ...closers.map(async (close) => close())]);
+    connection?.close();
+    await Promise.all(loads.map((load) => load.stop()));
     await processes.stop();
   }
 }
 
 async function populate(run: Run): Promise<void> {
   const names = Array.from({ length: agents }, (_, i) => `edge-${i}`);
-  await run.command({ kind: 'start', natsPort: run.processes.nats.port, names });
+  for (const [i, load] of run.loads.entries()) {
+    const own = names.slice(i * AGENTS_PER_PROCESS, (i + 1) * AGENTS_PER_PROCESS);
+    await load.ask({ kind: 'start', natsPort: run.processes.nats.port, names: own } satisfies AgentsCommand);
+  }
   const pods = names.flatMap((nodeName) =>
     Array.from({ length: PODS_PER_NODE }, (_, i) => ({
       apiVersion: 'v1',
@@ -79,20 +82,32 @@ async function populate(run: Run): Promise<void> {
   await waitForReady(run, agents);
 }
 
+/** Sends the command to all load processes at once, and adds up their counts. */
+async function command({ loads }: Run, kind: 'cut' | 'restore' | 'count'): Promise<AgentCounts> {
+  const all = await Promise.all(loads.map((load) => load.ask<AgentCounts>({ kind } satisfies AgentsCommand)));
+  const sum = (field: keyof AgentCounts): number => all.reduce((total, counts) => total + counts[field], 0);
+  return {
+    bytes: sum('bytes'),
+    connected: sum('connected'),
+    registrations: sum('registrations'),
+    deferred: sum('deferred'),
+  };
+}
+
 async function storm(run: Run, name: string, outage: () => Promise<void>): Promise<Figure[]> {
   const { processes } = run;
-  const leasesLost = await countLostLeases(run);
-  await run.command({ kind: 'cut' });
+  const leasesLost = await countLostLeases(processes);
+  await command(run, 'cut');
   await outage();
   const [cpuBefore, revisionBefore] = [cpuOf(processes), await nodesRevision(run)];
   const startedMs = performance.now();
-  await run.command({ kind: 'restore' });
-  await until('all agents to reconnect', async () => (await run.command({ kind: 'count' })).connected === agents);
+  await command(run, 'restore');
+  await until('all agents to reconnect', async () => (await command(run, 'count')).connected === agents);
   await waitForReady(run, agents);
   const elapsedMs = performance.now() - startedMs;
   const [host, nats, redis] = cpuOf(processes).map((spent, i) => (spent - cpuBefore[i]!) / agents);
-  const { bytes, registrations, deferred } = await run.command({ kind: 'count' });
-  const lost = (await countLostLeases(run)) - leasesLost;
+  const { bytes, registrations, deferred } = await command(run, 'count');
+  const lost = (await countLostLeases(processes)) - leasesLost;
   if (lost > 0) throw new Error(`the host lost its lease ${lost} times after ${name}`);
   const writes = (await nodesRevision(run)) - revisionBefore;
   return [
@@ -128,11 +143,6 @@ async function until(what: string, holds: () => Promise<boolean>): Promise<void>
 async function nodesRevision({ connection }: Run): Promise<number> {
   const list = (await answerOf(connection, '/api/v1/nodes?limit=1')) as { metadata: { resourceVersion: string } };
   return decodeResourceVersion(list.metadata.resourceVersion)!.revision;
-}
-
-async function countLostLeases({ operator }: Run): Promise<number> {
-  const { reports } = await operator.hosts(DEADLINE_MS);
-  return reports.reduce((sum, { leasesLost }) => sum + leasesLost, 0);
 }
 
 const cpuOf = ({ hosts, nats, redis }: ClusterProcesses): number[] =>

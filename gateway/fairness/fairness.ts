@@ -10,13 +10,14 @@ import type { AccessAttributes } from '../access/authorizer.js';
 import type { Query } from '../query.js';
 import { estimateSeats } from './estimate-seats.js';
 import { Classifier, type Flow } from './classifier.js';
+import { ExemptWrites } from './exempt-writes.js';
 import { FairSeats } from './fair-seats.js';
 import { FlowCounts } from './flow-counts.js';
 import { type LevelLimits, type PriorityLevel, seatLimits } from './seat-limits.js';
 import { FlowTicket } from './flow-ticket.js';
 
 export interface FairnessDependencies {
-  readonly caches: ResourceCaches;
+  readonly caches: ResourceCaches & { readonly isSoleWriter?: boolean };
   readonly clock: Clock;
   readonly turn: Turn;
 }
@@ -28,6 +29,8 @@ const SEATS_MAX = 600;
 
 export class Fairness {
   readonly seats: FairSeats;
+  /** Absent in an embedded cluster, where a busy process simply reads fewer requests. */
+  readonly exemptWrites: ExemptWrites | undefined;
   readonly counts = new FlowCounts();
   #classifier: Classifier | undefined;
   #limits: ReadonlyMap<string, LevelLimits> = new Map();
@@ -38,6 +41,7 @@ export class Fairness {
     private readonly seatsMax = SEATS_MAX,
   ) {
     this.seats = new FairSeats(deps.clock);
+    this.exemptWrites = deps.caches.isSoleWriter ? undefined : new ExemptWrites(deps.clock);
   }
 
   /** Call once per request. */

@@ -4,6 +4,7 @@ import type { ApiResponse } from '../api-request.js';
 import { TooManyWaitingError } from '../http-errors.js';
 import type { Query } from '../query.js';
 import { isLongRunning } from './estimate-seats.js';
+import { queueNameOf } from './exempt-writes.js';
 import type { Flow } from './classifier.js';
 import type { Fairness } from './fairness.js';
 import type { RejectionReason } from './flow-counts.js';
@@ -11,11 +12,15 @@ import type { SeatRequest } from './waiting-queues.js';
 
 /** The longest that a response to a slow client holds its seats. */
 const HELD_MS_MAX = 60_000;
+/** One instance for all rejections, because a stack trace costs more than the rest of a rejection. */
+const rejectionError = new TooManyWaitingError();
 
 export class FlowTicket implements SeatRequest {
   seats = 0;
   #flow: Flow | undefined;
   #distinguisher = '';
+  /** Set while an exempt write waits or is in progress. */
+  #exemptQueue: string | undefined;
   #decide: ((rejection: 'time-out' | undefined) => void) | undefined;
 
   constructor(private readonly fairness: Fairness) {}
@@ -34,7 +39,7 @@ export class FlowTicket implements SeatRequest {
     const flow = this.fairness.flowOf(attributes);
     if (!flow) return this.fairness.load().then((isLoaded) => (isLoaded ? this.enter(attributes, query) : undefined));
     this.#flow = flow;
-    if (flow.isExempt) return void flow.count.dispatched++;
+    if (flow.isExempt) return this.#enterExempt(attributes, flow);
     const { distinguisher } = flow;
     if (distinguisher)
       this.#distinguisher = distinguisher === 'ByUser' ? attributes.user.name : (attributes.namespace ?? '');
@@ -56,6 +61,7 @@ export class FlowTicket implements SeatRequest {
    */
   release(response: ApiResponse): ApiResponse {
     const flow = this.#flow;
+    if (this.#exemptQueue !== undefined) this.fairness.exemptWrites!.leave(this.#exemptQueue, response.status < 400);
     if (!flow || flow.isExempt) return response;
     const flowHeaders = flow.headers;
     if (this.seats <= 1) {
@@ -67,6 +73,14 @@ export class FlowTicket implements SeatRequest {
     return { ...response, flowHeaders, onSent: free };
   }
 
+  #enterExempt(attributes: AccessAttributes, flow: Flow): void | Promise<void> {
+    const { exemptWrites } = this.fairness;
+    this.#exemptQueue = exemptWrites && queueNameOf(attributes);
+    const answer = this.#exemptQueue === undefined ? 'go' : exemptWrites!.enter(this.#exemptQueue, this);
+    if (answer === 'go') return void flow.count.dispatched++;
+    return answer === 'wait' ? this.#wait(flow) : this.#reject(flow, 'queue-full');
+  }
+
   async #wait(flow: Flow): Promise<void> {
     const rejection = await new Promise((resolve) => (this.#decide = resolve));
     if (rejection) this.#reject(flow, 'time-out');
@@ -75,8 +89,9 @@ export class FlowTicket implements SeatRequest {
 
   #reject({ count }: Flow, reason: RejectionReason): never {
     this.seats = 0;
+    this.#exemptQueue = undefined;
     count.refused.set(reason, (count.refused.get(reason) ?? 0) + 1);
-    throw new TooManyWaitingError();
+    throw rejectionError;
   }
 
   /** Frees the seats one turn later, so that other requests can run between two large lists. */

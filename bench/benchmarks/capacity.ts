@@ -1,0 +1,143 @@
+/**
+ * Fills a cluster with 300,000 pods on 20,000 simulated nodes, and measures each process's memory and the API's latency.
+ * It fails if a pod or node is not ready at the end, or if a host has lost its lease.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { conditionOf } from '../../schemas/meta/conditions.js';
+import type { Node } from '../../schemas/meta/object.js';
+import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
+import { noUpstream } from '../../test/harness/troupe-process.js';
+import { distributionOf } from '../harness/distribution.js';
+import { targetOf } from '../harness/kubeconfig.js';
+import { countLostLeases } from '../harness/lost-leases.js';
+import { cpuMs, memoryOf } from '../harness/process-facts.js';
+import { type Figure, ms } from '../harness/report.js';
+import { type ApiLatencies, measureApiLatencies } from '../load/api-latencies.js';
+import { H2Connection } from '../load/h2-connection.js';
+import { answerOf, post } from '../load/request.js';
+import { deployment } from './rollout.js';
+
+const nodes = Number(process.env['BENCH_NODES'] ?? 20_000);
+const pods = Number(process.env['BENCH_PODS']?.split(',').at(-1) ?? 300_000);
+const HOSTS = 2;
+const NODES_PER_AGENT = 2_500;
+/** Each Deployment has its own namespace. */
+const PODS_PER_DEPLOYMENT = 1_000;
+const ROLLOUTS_AT_ONCE = 2;
+const ROLLOUT_DEADLINE_MS = 300_000;
+const POLL_MS = 250;
+
+const namespaces = Array.from({ length: Math.ceil(pods / PODS_PER_DEPLOYMENT) }, (_, i) => `team-${i}`);
+const replicasIn = (index: number): number => Math.min(PODS_PER_DEPLOYMENT, pods - index * PODS_PER_DEPLOYMENT);
+const deploymentsIn = (namespace: string): string => `/apis/apps/v1/namespaces/${namespace}/deployments`;
+
+export async function capacity(say: (text: string) => void): Promise<readonly Figure[]> {
+  const why = whyNoCluster();
+  if (why !== undefined) {
+    say(why);
+    return [];
+  }
+  const processes = await ClusterProcesses.start({ hosts: HOSTS, nodes: Math.min(nodes, NODES_PER_AGENT) });
+  const connection = await H2Connection.open(targetOf(processes.kubeconfig));
+  try {
+    await rollOut(connection, 0);
+    const baseline = await measureApiLatencies(connection, namespaces[0]!);
+    await addAgents(processes, say);
+    const startedMs = performance.now();
+    await fill(connection, say);
+    const fillSeconds = (performance.now() - startedMs) / 1_000;
+    const usage = startUsage(processes);
+    const full = await measureApiLatencies(connection, namespaces[0]!);
+    const figures = [...usage(), ...latencyFigures(full, baseline)];
+    await verify(connection, processes);
+    return [{ name: `${pods} pods ready on ${nodes} nodes`, value: `${fillSeconds.toFixed(0)} s` }, ...figures];
+  } finally {
+    connection.close();
+    await processes.stop();
+  }
+}
+
+async function addAgents(processes: ClusterProcesses, say: (text: string) => void): Promise<void> {
+  for (let started = NODES_PER_AGENT; started < nodes; started += NODES_PER_AGENT) {
+    const count = Math.min(NODES_PER_AGENT, nodes - started);
+    const flags = ['--runtime', 'simulated', '--nodes', String(count), ...noUpstream];
+    const agent = processes.role('node', `node-${processes.nodes.length + 1}`, flags);
+    processes.nodes.push(agent);
+    await agent.prints(/ ready after/);
+    say(`${started + count} nodes have registered`);
+  }
+}
+
+async function fill(connection: H2Connection, say: (text: string) => void): Promise<void> {
+  let [next, ready] = [1, 1];
+  const work = async (): Promise<void> => {
+    while (next < namespaces.length) {
+      await rollOut(connection, next++);
+      if (++ready % 10 === 0) say(`${ready} of ${namespaces.length} Deployments are ready`);
+    }
+  };
+  await Promise.all(Array.from({ length: ROLLOUTS_AT_ONCE }, work));
+}
+
+async function rollOut(connection: H2Connection, index: number): Promise<void> {
+  const name = namespaces[index]!;
+  await post(connection, '/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+  await post(connection, deploymentsIn(name), deployment('web', replicasIn(index)));
+  for (const endMs = performance.now() + ROLLOUT_DEADLINE_MS; !(await isReady(connection, index)); await pause(POLL_MS))
+    if (performance.now() > endMs) throw new Error(`the Deployment in ${name} did not become ready`);
+}
+
+async function isReady(connection: H2Connection, index: number): Promise<boolean> {
+  const answer = await answerOf(connection, `${deploymentsIn(namespaces[index]!)}/web`);
+  return (answer as { status?: { readyReplicas?: number } }).status?.readyReplicas === replicasIn(index);
+}
+
+async function verify(connection: H2Connection, processes: ClusterProcesses): Promise<void> {
+  for (const [index, name] of namespaces.entries())
+    if (!(await isReady(connection, index))) throw new Error(`the Deployment in ${name} is no longer ready`);
+  let [ready, token] = [0, ''];
+  do {
+    const page = (await answerOf(connection, `/api/v1/nodes?limit=1000&continue=${encodeURIComponent(token)}`)) as List;
+    ready += page.items.filter(({ status }) => conditionOf(status?.conditions, 'Ready')?.status === 'True').length;
+    token = page.metadata.continue ?? '';
+  } while (token !== '');
+  if (ready !== nodes) throw new Error(`${ready} of ${nodes} nodes are Ready`);
+  const lost = await countLostLeases(processes);
+  if (lost > 0) throw new Error(`hosts lost their leases ${lost} times`);
+}
+
+interface List {
+  readonly items: readonly Node[];
+  readonly metadata: { readonly continue?: string };
+}
+
+/** Returns a function that reports each process's memory, and its CPU usage since this call. */
+function startUsage({ hosts, gateway, nats, redis, nodes: agents }: ClusterProcesses): () => Figure[] {
+  const named: (readonly [string, number])[] = [
+    ...hosts.map(({ pid }, i) => [`host ${i + 1}`, pid] as const),
+    ['the gateway', gateway.pid],
+    ['NATS', nats.pid],
+    ['Redis', redis.pid],
+    ...agents.map(({ pid }, i) => [`simulated agent ${i + 1}`, pid] as const),
+  ];
+  const [sinceMs, before] = [performance.now(), named.map(([, pid]) => cpuMs(pid))];
+  return () =>
+    named.map(([name, pid], i) => ({
+      name: `Memory of ${name} with ${pods} pods`,
+      value: `${Math.round(memoryOf(pid).rssMb)} MB`,
+      note: `RSS; ${((cpuMs(pid) - before[i]!) / (performance.now() - sinceMs)).toFixed(2)} cores`,
+    }));
+}
+
+function latencyFigures(full: ApiLatencies, baseline: ApiLatencies): Figure[] {
+  return [...full].map(([request, latenciesMs]) => {
+    const [{ p50, p99 }, small] = [distributionOf(latenciesMs), distributionOf(baseline.get(request)!)];
+    return {
+      name: `${request} with ${pods} pods`,
+      value: ms(p99),
+      limit: `${ms(small.p99)} (p99 with ${replicasIn(0)} pods)`,
+      p50: ms(p50),
+      p99: ms(p99),
+    };
+  });
+}
