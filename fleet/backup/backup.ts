@@ -2,7 +2,7 @@
 import { closeSync, existsSync, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
-import { localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { describeWrongRole, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { runRedisCommand } from '../store/redis-command.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { describeLostAddress } from '../state/own-address.js';
@@ -19,8 +19,7 @@ export interface BackupOptions {
 export async function backup(name: string, options: BackupOptions): Promise<void> {
   const directory = new FleetDirectory(options.fleet);
   const fleet = directory.read();
-  if (!localControlPlaneNode(fleet))
-    throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
+  if (!localControlPlaneNode(fleet)) throw new Error(describeWrongRole(fleet));
   const file = path.resolve(name);
   if (existsSync(file) && !isBackup(file))
     throw new Error(`${file} already exists and is not a backup: specify another file`);

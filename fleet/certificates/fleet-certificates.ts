@@ -1,7 +1,7 @@
 /** Collects the certificates that the servers on all control-plane nodes present. */
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import type { Fleet } from '../../schemas/fleet/machines.js';
+import { type Fleet, runsControlPlane } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { ObservedCertificate } from './certificate-status.js';
 import { type TlsEndpoint, fetchServerCertificate } from './server-certificate.js';
@@ -10,7 +10,13 @@ const renewedByNode = 'its node, after two thirds of its lifetime';
 
 export async function fleetCertificates(directory: FleetDirectory): Promise<readonly ObservedCertificate[]> {
   const fleet = directory.read();
-  const servers = fleet.controlMachines.flatMap((machine) => serversOf(machine, fleet));
+  const records = runsControlPlane(fleet) ? directory.readMachines() : [];
+  const servers = [
+    ...fleet.controlMachines.flatMap((machine) => serversOf(machine, fleet, true)),
+    ...records.flatMap(({ name, nonVoting }) =>
+      nonVoting && !nonVoting.isLeaving ? serversOf({ name, address: nonVoting.address }, fleet, false) : [],
+    ),
+  ];
   const seen = servers.map(async ({ what, place }) => ({
     what,
     where: `${place.host}:${place.port}`,
@@ -34,11 +40,12 @@ function notYetValidOnDisk(directory: FleetDirectory): readonly ObservedCertific
   return [{ what: 'this machine', where, renewedBy: 'its node, at the next start', seen }];
 }
 
-function serversOf({ name, address: host }: Fleet['controlMachines'][0], { ports }: Fleet) {
+function serversOf({ name, address: host }: Fleet['controlMachines'][0], { ports }: Fleet, isVoting: boolean) {
   const on = (what: string, endpoint: Omit<TlsEndpoint, 'host'>) => ({
     what: `${what} on ${name}`,
     place: { host, ...endpoint },
   });
+  if (!isVoting) return [on('API server', { port: ports.api }), on('settings', { port: ports.join })];
   return [
     on('API server', { port: ports.api }),
     on('NATS', { port: ports.nats, sendsGreeting: true }),

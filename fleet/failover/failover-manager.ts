@@ -24,6 +24,8 @@ export interface FailoverDependencies {
   readonly addresses: VirtualIps;
   /** Whether this node's gateway responds. */
   readonly isApiAlive: () => boolean;
+  /** Whether it is shutting down, and still serves connections that moving the virtual IP would break. */
+  readonly isApiDraining?: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -85,9 +87,10 @@ export class FailoverManager {
 
   #observe(view: FleetView | undefined, server: StoreServerState | undefined): Observation {
     const ages = this.#ages;
-    const { me, machines, isLeaving = () => false, isApiAlive } = this.deps;
-    if (isApiAlive()) ages.renew('api server');
+    const { me, machines, isLeaving = () => false, isApiAlive, isApiDraining } = this.deps;
     const { store, api } = view ?? {};
+    const isApiServed = isApiAlive() || (api?.owner === me && isApiDraining?.() === true);
+    if (isApiServed) ages.renew('api server');
     const ofStore = store?.kind === 'reign' ? `${store.owner} ${store.beat}` : '';
     return {
       me,
@@ -96,7 +99,7 @@ export class FailoverManager {
       server,
       isServing: this.#held.has('store'),
       serverSilentMs: ages.last('server'),
-      apiSilentMs: isApiAlive() ? 0 : ages.last('api server'),
+      apiSilentMs: isApiServed ? 0 : ages.last('api server'),
       storeStaleMs: ages.changed('store', `${view?.number} ${ofStore}`),
       apiStaleMs: ages.changed('api', `${api?.owner} ${api?.beat}`),
       // A term's view number is one higher than that of its election.

@@ -26,8 +26,8 @@ export const failoverTimings = {
   silentMaxMs: 1_500,
   /** The API's virtual IP is released if the local gateway has not responded for this long. */
   apiSilentMaxMs: 3_000,
-  /** The same on a draining node, whose gateway has been stopped: the time for requests in flight to finish. */
-  apiLeavesMs: 1_000,
+  /** The same on a draining node, whose gateway has closed its connections: the time for its last packets. */
+  apiLeavesMs: 300,
   /**
    * No owner can send heartbeats while etcd is unavailable, so etcd must be back for this long before a silent owner is
    * replaced.

@@ -5,7 +5,8 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { Fleet, fleetSecretFiles } from '../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 
-const POLL_INTERVAL_MS = 2_000;
+/** Short, because new API connections wait until a leaving node has released the virtual IP. */
+const POLL_INTERVAL_MS = 500;
 
 export class FleetFile {
   readonly #directory: FleetDirectory;

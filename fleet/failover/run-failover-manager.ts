@@ -2,7 +2,7 @@
  * `troupe keeper`: runs this control-plane node's failover manager, which manages the Redis primary and the virtual
  * IPs.
  */
-import { LeasedAddresses } from '../../node-agent/network/leased-addresses/leased-addresses.js';
+import { type LeasedAddress, LeasedAddresses } from '../../node-agent/network/leased-addresses/leased-addresses.js';
 import type { AddressName, VirtualIps } from './virtual-ips.js';
 import { FailoverManager } from './failover-manager.js';
 import { failoverTimings } from './failover-timings.js';
@@ -10,6 +10,7 @@ import { RedisStoreServer } from './redis-store-server.js';
 import { runUntilSignal } from '../../server/cluster/process-lifecycle.js';
 import { type ControlPlaneNode, localControlPlaneNode, type VirtualIp } from '../../schemas/fleet/machines.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
+import { cidrOf } from '../state/own-address.js';
 import { ApiProbe } from './api-probe.js';
 import { FleetFile } from './fleet-file.js';
 import { restoreResets, suppressResets } from './suppress-resets.js';
@@ -34,7 +35,7 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
     throw new Error('the fleet file has no storeAddress, the virtual IP that the failover manager requires');
   const addresses = new LeasedAddresses({ clock, logger });
   const server = new RedisStoreServer({ ...redisOf(file, own), machines: () => redisEndpoints(file), clock });
-  const api = apiAddress && new ApiProbe('127.0.0.1', ports.api, clock);
+  const api = apiAddress && new ApiProbe(apiAddress.address, ports.api, clock);
   if (apiAddress) {
     await suppressResets(apiAddress.address, ports.api).catch((error: Error) =>
       logger.warn(
@@ -47,11 +48,13 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
   const running = new FailoverManager({
     me: machine,
     machines: () => file.fleet.controlMachines.map(({ name }) => name),
-    isLeaving: () => localControlPlaneNode(file.fleet)?.isLeaving === true,
+    // The Redis primary moves after the gateway has stopped, whose last requests would otherwise wait for the store.
+    isLeaving: () => localControlPlaneNode(file.fleet)?.isLeaving === true && !api?.isAlive && !api?.isDraining,
     register: createEtcdRegister(file, clock),
     server,
-    addresses: byName(addresses, { store: storeAddress, api: apiAddress }),
+    addresses: byName(addresses, { store: storeAddress, api: apiAddress && inSubnetOf(own, apiAddress) }),
     isApiAlive: () => api?.isAlive ?? false,
+    isApiDraining: () => api?.isDraining ?? false,
     clock,
     logger,
   });
@@ -66,7 +69,16 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
   await Promise.race([finished, addresses.exited.then((reason) => Promise.reject(new Error(reason)))]);
 }
 
-function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, VirtualIp | undefined>>): VirtualIps {
+/**
+ * Makes the virtual IP a secondary address of the node's subnet. Clients on this machine then connect to it from the
+ * node's own address, instead of from the virtual IP, with which they would get no reply once it has moved.
+ */
+function inSubnetOf({ address }: ControlPlaneNode, shared: VirtualIp): LeasedAddress {
+  const [, prefixLength = '32'] = cidrOf(address).split('/');
+  return { ...shared, prefixLength: Number(prefixLength) };
+}
+
+function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, LeasedAddress | undefined>>): VirtualIps {
   return {
     renew: async (name, untilMs) =>
       all[name] !== undefined && leased.hold(all[name], untilMs + failoverTimings.addressLeaseMs),

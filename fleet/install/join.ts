@@ -1,10 +1,11 @@
 /** `troupe join TOKEN`: adds this machine to a cluster. */
-import { hostname } from 'node:os';
+import { availableParallelism, hostname } from 'node:os';
 import { type ProxyVariables, proxyVariablesOf } from '../../bus/nats/https-proxy.js';
 import { type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
 import {
   type Fleet,
   hasFailoverManagers,
+  HOSTS_PER_MACHINE_MAX,
   localControlPlaneNode,
   type VirtualIp,
 } from '../../schemas/fleet/machines.js';
@@ -34,11 +35,15 @@ interface JoinOptions extends MachineSetupOptions, SettingOptions {
   /** Replaces the proxy variables of the environment. */
   readonly proxy?: ProxyVariables | undefined;
   readonly hardware?: string;
+  /** The number of hosts on a non-voting control-plane node. */
+  readonly hosts?: number;
 }
 
 export async function join(text: string, options: JoinOptions): Promise<void> {
   const progress = new Progress();
   const token = parseJoinToken(text);
+  if (options.hosts !== undefined && !token.isNonVoting)
+    throw new Error(`--hosts requires a token from \`${commandLine('machines', ['token', '--non-voting'])}\``);
   const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();
   const directory = new FleetDirectory(options.fleet);
   const given = embedFiles(options.settings ?? {});
@@ -52,6 +57,11 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   if (isWorkerOf(token, directory)) {
     const change = commandLine('settings', ['set', '--machine', directory.read().machine]);
     if (options.settings) assertNoProblems([`this machine has already joined: change its settings with \`${change}\``]);
+    const { nonVoting } = directory.read();
+    if (nonVoting && target.tunnel)
+      assertNoProblems(['a control-plane node cannot connect through a public endpoint or a proxy']);
+    if (nonVoting && (options.hosts ?? nonVoting.hosts) !== nonVoting.hosts)
+      assertNoProblems(['this machine has already joined: to change --hosts, remove it, reset it and join again']);
     assertNoProblems(findRejoinProblems(token, directory.read(), target.facts.fleet));
     if (token.hasSite) progress.print('This machine has already joined, so the token does not change its site.');
     if (!options.dryRun) return rejoin(target, directory, progress);
@@ -62,12 +72,16 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   const { ports, cluster, storeAddress } = target.facts.fleet;
   const { isControl, id, secret } = token;
   const own = ownAddress(options.address ?? target.localAddress);
+  const hosts = options.hosts ?? Math.min(availableParallelism(), HOSTS_PER_MACHINE_MAX);
+  const nonVoting = token.isNonVoting ? { address: own, hosts } : undefined;
+  const runsHosts = isControl || nonVoting !== undefined;
   const plan = await planMachine({
     ...options,
     directory: directory.directory,
     name: machine,
     ports,
     isControl,
+    isNonVoting: token.isNonVoting,
     hasVoter: storeAddress !== undefined,
   });
   assertNoProblems([...plan.problems, ...(await addressProblems(target.facts.fleet, own, token))]);
@@ -79,8 +93,8 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   await prepareMachine(plan, directory.directory, progress);
   const risk = isControl ? natsClusteringWarning(natsVersion()) : undefined;
   if (risk !== undefined) progress.print(risk);
-  const address = isControl ? { address: own } : {};
-  const processes = ensureProcessKeys(directory.directory, isControl, options.runtime);
+  const address = isControl ? { address: own } : nonVoting && { nonVoting };
+  const processes = ensureProcessKeys(directory.directory, runsHosts, options.runtime);
   const answer = await requestJoin(target, {
     id,
     secret,
@@ -93,6 +107,7 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   const here = (shared: VirtualIp | undefined) => shared && { ...shared, interface: device };
   const fleet: Fleet = {
     ...answer.fleet,
+    ...(nonVoting && { format: 2, nonVoting }),
     machine,
     data: options.data,
     joinsVoters: answer.joinsVoters,
@@ -104,15 +119,18 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   if (answer.settings) directory.writeSettings(answer.settings);
   directory.writeProxy(target.proxy);
   directory.writeSecret('ca', answer.authorityPem);
-  directory.write(fleet); // From here on, a worker counts as joined.
   if (answer.secrets) {
     const { machines, audit, ...secrets } = answer.secrets;
     directory.writeMachines(machines);
     if (!answer.settings) directory.writeAudit(audit);
     for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) directory.writeSecret(name, secrets[name]);
   }
-  await startMachine({ ...options, progress }, isControl);
-  progress.print(`${machine} joined cluster ${cluster}${isControl ? ' as a control-plane node' : ''}.`);
+  directory.write(fleet); // From here on, the machine counts as joined.
+  await startMachine({ ...options, progress }, runsHosts);
+  const role = nonVoting
+    ? ` as a non-voting control-plane node with ${hosts} ${hosts === 1 ? 'host' : 'hosts'}`
+    : ' as a control-plane node';
+  progress.print(`${machine} joined cluster ${cluster}${runsHosts ? role : ''}.`);
 }
 
 /** A control-plane node must be able to hold the virtual IPs, and no machine may use one as its own address. */
@@ -123,7 +141,7 @@ async function addressProblems(cluster: Fleet, own: string, { isControl }: JoinT
   return problems.map((problem) => `the cluster's ${problem}`);
 }
 
-/** Whether this is a worker of the token's cluster, which may have been restored at other addresses. */
+/** Whether this is a worker or non-voting node of the token's cluster, which may have been restored at other addresses. */
 function isWorkerOf({ authority }: JoinToken, directory: FleetDirectory): boolean {
   return (
     directory.exists && !localControlPlaneNode(directory.read()) && hashCaKey(directory.secret('ca')) === authority
@@ -135,13 +153,14 @@ function isWorkerOf({ authority }: JoinToken, directory: FleetDirectory): boolea
  * addresses and the way to them. Pure.
  */
 export function findRejoinProblems(
-  token: Pick<JoinToken, 'isControl' | 'isReplacing'>,
+  token: Pick<JoinToken, 'isControl' | 'isNonVoting' | 'isReplacing'>,
   own: Fleet,
   theirs: Fleet,
 ): readonly string[] {
   if (eraOf(theirs) < eraOf(own))
     return [`the token was issued by ${theirs.machine}, which is no longer part of the cluster`];
-  if (!token.isControl && !token.isReplacing) return [];
+  const isOtherRole = token.isControl || (token.isNonVoting && !own.nonVoting);
+  if (!isOtherRole && !token.isReplacing) return [];
   const purpose = token.isReplacing ? 'a replacement machine' : 'a control-plane node';
   return [
     `the token is for ${purpose}, but ${own.machine} is already in the cluster: first run \`${commandLine('reset')}\` here and \`${commandLine('machines', ['remove', own.machine])}\` on a control-plane node`,

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
-import { localControlPlaneNode, servesApi } from '../../schemas/fleet/machines.js';
+import { runsControlPlane, troupeProcesses } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { installDebianPackages, runVisibly } from '../../server/process/debian-install.js';
 import type { Progress } from '../../server/process/progress.js';
@@ -66,9 +66,7 @@ export async function startMachine(
     spawn(process.execPath, line, { detached: true, stdio: ['ignore', log, log] }).unref();
     closeSync(log);
   }
-  const processes = isControlPlane
-    ? ['host', ...(servesApi(new FleetDirectory(fleet).read()) ? ['gateway'] : []), 'node']
-    : ['node'];
+  const processes = isControlPlane ? troupeProcesses(new FleetDirectory(fleet).read()) : ['node'];
   const kubeconfig = isControlPlane ? [new FleetDirectory(fleet).kubeconfig] : [];
   await progress.step(`Starting ${processes.join(', ')}`, () => waitUntilReady(data, processes, kubeconfig));
 }
@@ -86,7 +84,7 @@ export async function restartMachine(
   await stopMachineProcesses(data);
   clearProcessStatus(data);
   meanwhile();
-  await startMachine({ fleet: directory.file, data, runtime, progress }, localControlPlaneNode(fleet) !== undefined);
+  await startMachine({ fleet: directory.file, data, runtime, progress }, runsControlPlane(fleet));
 }
 
 /** Resolves when all of the machine's processes have exited. */

@@ -27,6 +27,8 @@ export interface PlanOptions {
   readonly data: string;
   readonly ports: FleetPorts;
   readonly isControl: boolean;
+  /** A non-voting control-plane node needs no servers. `isControl` is then false. */
+  readonly isNonVoting?: boolean | undefined;
   /** Whether the machine needs etcd, because the cluster is or may become highly available. */
   readonly hasVoter: boolean;
   readonly runtime: string;
@@ -67,11 +69,12 @@ export function missingPackages(
 }
 
 export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
-  const { directory, data, isControl, newFleet } = options;
+  const { directory, data, isControl, isNonVoting, newFleet } = options;
   const packages = missingPackages(options, onPath);
-  const users = isControl ? Object.values(serviceUsers).filter((name) => !userExists(name)) : [];
+  const needed = isControl ? Object.values(serviceUsers) : isNonVoting ? [serviceUsers.host, serviceUsers.gateway] : [];
+  const users = needed.filter((name) => !userExists(name));
   const units = hasSystemd() ? [unitFile] : [];
-  const ports = isControl ? portsOf(options.ports) : {};
+  const ports = isControl ? portsOf(options.ports) : isNonVoting ? nonVotingPortsOf(options.ports) : {};
   const earlier = readInstallManifest(directory)?.folders ?? [];
   const existing = [directory, data].filter((candidate) => existsSync(candidate) && !earlier.includes(candidate));
   const addressProblems = newFleet ? await sharedAddressProblems(newFleet, newFleet.controlMachines[0]!.address) : [];
@@ -89,8 +92,10 @@ const portsOf = ({ api, join, nats, redis }: FleetPorts) => ({
   Redis: redis,
 });
 
+const nonVotingPortsOf = ({ api, join }: FleetPorts) => ({ 'Kubernetes API': api, settings: join });
+
 function findProblems(
-  { fleet, directory, data, name, isControl }: PlanOptions,
+  { fleet, directory, data, name, isControl, isNonVoting = false }: PlanOptions,
   packages: readonly string[],
 ): readonly string[] {
   const reset = commandLine('reset');
@@ -104,7 +109,7 @@ function findProblems(
       : !readInstallManifest(directory) && entriesIn(directory).length > 0
         ? `${directory} contains files that Troupe did not create: choose another directory with --fleet /etc/NAME/fleet.json`
         : undefined,
-    dataDirectoryProblem(data, isControl),
+    dataDirectoryProblem(data, isControl || isNonVoting),
     isMachineName(name)
       ? undefined
       : `${JSON.stringify(name)} is not a valid machine name: use --name with lowercase letters, digits and dashes, such as m1`,

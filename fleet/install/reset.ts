@@ -31,7 +31,8 @@ type Attempt = (what: string, work: () => Promise<unknown>) => Promise<boolean>;
 
 /** The entries that `troupe run` creates in the data directory. Each may itself be a mount point or a symlink. */
 const dataEntries = ['redis', 'nats', 'voter', 'keeper', 'host', 'gateway', 'node', 'machine', 'programs'];
-const isOwnEntry = (name: string): boolean => dataEntries.includes(name) || name.startsWith('run.log');
+const isOwnEntry = (name: string): boolean =>
+  dataEntries.includes(name) || name.startsWith('run.log') || /^host-\d+$/.test(name);
 
 /** Removes the keys even if another step fails, then throws with a list of what remains. Idempotent. */
 export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {

@@ -7,7 +7,7 @@ import {
   machineSecretName,
   tokenSecretName,
 } from '../../schemas/fleet/machine-record.js';
-import { CONTROL_PLANE_NODES_MAX, type Fleet } from '../../schemas/fleet/machines.js';
+import { CONTROL_PLANE_NODES_MAX, type Fleet, NON_VOTING_NODES_MAX } from '../../schemas/fleet/machines.js';
 import { findSettingsMismatch } from '../settings/join-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { type FleetRecords, nextJoinTime } from '../state/fleet-records.js';
@@ -43,14 +43,18 @@ export async function admitMachine(
   const token = await records.read<TokenRecord>(name);
   const problem = findTokenProblem(token?.value, request, deps.clock.now());
   if (problem !== undefined || token === undefined) throw new JoinRejectedError(problem);
-  const { isControl, replaces } = token.value;
-  if (isControl && request.usesTunnel)
+  const { isControl, isNonVoting = false, replaces } = token.value;
+  if (isNonVoting && !request.machine.nonVoting)
+    throw new JoinConflictError(
+      'this version of Troupe cannot join as a non-voting control-plane node: install the version that the cluster runs',
+    );
+  if ((isControl || isNonVoting) && request.usesTunnel)
     throw new JoinRejectedError('a control-plane node cannot join through a public endpoint or a proxy');
   const { value: all } = await records.machines();
   // A replacement stays in the site, even if an earlier release created its token.
   const site = token.value.site ?? all.find((other) => other.name === replaces)?.site;
-  const machine = recordOf(request, isControl, nextJoinTime(isControl ? all : [], deps.clock.now()), site);
-  const mismatch = findSettingsMismatch(request, isControl, deps.directory.readSettings(), deps.fleet());
+  const machine = recordOf(request, token.value, nextJoinTime(isControl ? all : [], deps.clock.now()), site);
+  const mismatch = findSettingsMismatch(request, isControl || isNonVoting, deps.directory.readSettings(), deps.fleet());
   if (mismatch !== undefined) throw new JoinConflictError(mismatch);
   const existing = await records.read<MachineRecord>(machineSecretName(machine.name));
   if (existing) {
@@ -60,7 +64,7 @@ export async function admitMachine(
           `machine ${machine.name} already exists, and the token is not for its site: run \`troupe machines remove ${machine.name}\` on a control-plane node before you move it`,
         );
       // The machine is retrying an interrupted join, possibly with different settings.
-      const again = { ...existing.value, settings: machine.settings };
+      const again = { ...existing.value, settings: machine.settings, nonVoting: machine.nonVoting };
       const isStored = await records.replace(machineSecretName(machine.name), 'machine', again, existing.version);
       return isStored ? { isControl, replaces, machine } : admitMachine(records, request, deps);
     }
@@ -78,7 +82,11 @@ export async function admitMachine(
   const others = all.filter(({ name }) => name !== replaces);
   if (isControl && others.filter(({ address }) => address !== undefined).length >= CONTROL_PLANE_NODES_MAX)
     throw new JoinRejectedError(
-      `the cluster already has the maximum of ${CONTROL_PLANE_NODES_MAX} control-plane nodes: run \`troupe machines replace NAME\` to replace a failed one`,
+      `the cluster already has the maximum of ${CONTROL_PLANE_NODES_MAX} control-plane nodes: run \`troupe machines replace NAME\` to replace a failed one, or add capacity with \`troupe machines token --non-voting\``,
+    );
+  if (isNonVoting && others.filter(({ nonVoting }) => nonVoting).length >= NON_VOTING_NODES_MAX)
+    throw new JoinConflictError(
+      `the cluster already has the maximum of ${NON_VOTING_NODES_MAX} non-voting control-plane nodes: remove one first`,
     );
   if (others.some((other) => isNodeOf(other, machine.name) || isNodeOf(machine, other.name)))
     throw new JoinRejectedError(
@@ -108,12 +116,18 @@ function isNodeOf(machine: MachineRecord, name: string): boolean {
 }
 
 /** Builds the record with only the keys that the token's role allows. */
-function recordOf({ machine }: JoinRequest, isControlPlane: boolean, since: string, site?: string): MachineRecord {
-  const { name, address, simulated, settings, keys } = machine;
+function recordOf({ machine }: JoinRequest, token: TokenRecord, since: string, site?: string): MachineRecord {
+  const { name, address, nonVoting, simulated, settings, keys } = machine;
   const agents = { name, since, ...(simulated !== undefined && { simulated }), ...(settings && { settings }) };
-  const record = isControlPlane
+  const record = token.isControl
     ? { ...agents, address, keys }
-    : { ...agents, ...(site && { site }), keys: { agent: keys?.agent } };
+    : token.isNonVoting
+      ? {
+          ...agents,
+          nonVoting: { address: nonVoting?.address, hosts: nonVoting?.hosts },
+          keys,
+        }
+      : { ...agents, ...(site && { site }), keys: { agent: keys?.agent } };
   if (!isMachineRecord(record as MachineRecord))
     throw new JoinRejectedError('invalid join request: the machine name or its keys are missing or invalid');
   return record as MachineRecord;

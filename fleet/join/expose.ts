@@ -1,7 +1,7 @@
 /** `troupe machines expose`: opens or closes the public endpoint of this control-plane node. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
-import { type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { describeWrongRole, type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import type { PublicEndpoint } from '../../schemas/fleet/public-endpoint.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { commandLine } from '../../server/process/command-line.js';
@@ -27,7 +27,7 @@ export async function expose(options: ExposeOptions): Promise<string> {
   const directory = new FleetDirectory(options.fleet);
   const fleet = directory.read();
   const own = localControlPlaneNode(fleet);
-  if (!own) throw new Error(`${fleet.machine} is a worker: run this command on a control-plane node`);
+  if (!own) throw new Error(describeWrongRole(fleet, 'worker'));
   if (options.off && (options.port ?? options.publicAddress) !== undefined)
     throw new Error('--off cannot be combined with --port or --public-address');
   const { port = DEFAULT_PORT, publicAddress: address } = options;

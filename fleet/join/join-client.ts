@@ -50,7 +50,9 @@ export interface JoinTarget extends Route {
  * Public endpoints are dialed as the proxy variables specify. A worker with another token uses the proxy only if it has
  * no direct route, because machines next to the control plane often have HTTPS_PROXY set for other purposes.
  */
-function routesOf({ places, isPublic, isControl }: JoinToken, proxy: ProxyVariables | undefined): readonly Route[] {
+function routesOf(token: JoinToken, proxy: ProxyVariables | undefined): readonly Route[] {
+  const { places, isPublic } = token;
+  const isControl = token.isControl || token.isNonVoting;
   if (isPublic) return places.map((address) => ({ address, tunnel: 'public', proxy }));
   const direct = places.map((address) => ({ address, tunnel: undefined, proxy: undefined }));
   const proxied = proxy && !isControl ? places.map((address): Route => ({ address, tunnel: 'join', proxy })) : [];
@@ -83,6 +85,8 @@ export async function findJoinServer(token: JoinToken, nowMs: number, variables?
       throw new Error(
         `${address} runs a version that cannot be used through a proxy: run \`troupe upgrade\` there first`,
       );
+    if (token.isNonVoting && !facts.hasNonVoting)
+      throw new Error(`${address} runs a version without non-voting nodes: run \`troupe upgrade\` there first`);
     return { ...route, facts, localAddress: response.localAddress };
   }
   throw new Error(

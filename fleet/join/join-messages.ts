@@ -15,6 +15,10 @@ export interface FleetFacts {
   readonly hasSettings?: boolean;
   /** Whether the node forwards WebSocket connections to NATS. */
   readonly hasTunnel?: boolean;
+  /** Whether the node admits non-voting control-plane nodes. */
+  readonly hasNonVoting?: boolean;
+  /** Set by a drained non-voting node once its hosts and its gateway have stopped. */
+  readonly isDrained?: boolean;
 }
 
 /** One line of a worker's update stream. */
@@ -71,6 +75,8 @@ export interface TokenRecord {
   /** The hash of the secret, in hex. See `hashSecret`. */
   readonly hash: string;
   readonly isControl: boolean;
+  /** Set for a non-voting control-plane node. `isControl` is then false. */
+  readonly isNonVoting?: boolean | undefined;
   readonly untilMs: number;
   /** The number of machines that can still use it. */
   readonly usesLeft: number;

@@ -34,6 +34,8 @@ export interface JoinServerDependencies {
   readonly joined: () => Promise<void>;
   readonly settings: Pick<SettingsFollower, 'status' | 'accept'>;
   readonly rollouts?: Pick<RolloutWatch, 'server'>;
+  /** Whether this non-voting node has stopped its hosts and its gateway. */
+  readonly isDrained?: () => boolean;
   /** The address to listen on. By default, all. */
   readonly host?: string;
   readonly clock: Clock;
@@ -110,7 +112,7 @@ export class JoinServer {
       }
       if (!isPublic && url?.startsWith('/settings'))
         return void respond(...(await handleSettingsRequest(request, directory, settings, rollout)));
-      if (method !== 'POST' || url !== '/join')
+      if (method !== 'POST' || url !== '/join' || this.deps.fleet().nonVoting)
         return void respond(404, { message: 'not found: this port serves `troupe join`' });
       const wanted = await readJoinRequest(request);
       if (isPublic && !wanted.usesTunnel)
@@ -143,6 +145,8 @@ export class JoinServer {
       fleet: this.deps.fleet(),
       hasSettings: true,
       hasTunnel: true,
+      hasNonVoting: true,
+      ...(this.deps.isDrained?.() && { isDrained: true }),
     };
   }
 
@@ -165,7 +169,7 @@ export class JoinServer {
     if (joinsVoters) await addEtcdMember(machine.name, this.deps);
     logger.info({ machine: machine.name, token: request.id, isControl }, 'machine joined');
     const settings = directory.readSettings();
-    if (!isControl)
+    if (!isControl && !machine.nonVoting)
       return {
         ...this.#facts(),
         site: machine.site,

@@ -19,6 +19,7 @@ const EXPIRED_KEPT_MS = 7 * 24 * 3_600_000;
 
 export interface TokenOptions {
   readonly isControl: boolean;
+  readonly isNonVoting?: boolean | undefined;
   readonly uses: number;
   readonly hours: number;
   readonly replaces?: string;
@@ -56,10 +57,10 @@ async function removeExpiredTokens(records: FleetRecords, nowMs: number): Promis
 
 export async function createJoinToken(wanted: TokenOptions, context: TokenContext, nowMs: number): Promise<string> {
   const { fleet, caHash, records, random } = context;
-  const { isControl, uses, hours, replaces, site, enrolment } = wanted;
+  const { isControl, isNonVoting, uses, hours, replaces, site, enrolment } = wanted;
   const isPublic = wanted.public ?? (site !== undefined && publicAddresses(fleet).length > 0);
   const places = joinAddresses({ ...fleet, tunnel: isPublic ? 'public' : undefined });
-  if (isPublic && isControl)
+  if (isPublic && (isControl || isNonVoting))
     throw new Error('a control-plane node cannot connect through a public endpoint: omit --public');
   if (places.length === 0)
     throw new Error(
@@ -68,8 +69,9 @@ export async function createJoinToken(wanted: TokenOptions, context: TokenContex
   const hex = (bytes: number) => Buffer.from(random.bytes(bytes)).toString('hex');
   const [id, secret, untilMs] = [hex(6), hex(16), nowMs + hours * 3_600_000];
   const record: TokenRecord = {
-    hash: hashSecret(secret, site),
+    hash: hashSecret(secret, wanted),
     isControl,
+    ...(isNonVoting && { isNonVoting }),
     untilMs,
     usesLeft: uses,
     usedBy: [],
@@ -81,6 +83,7 @@ export async function createJoinToken(wanted: TokenOptions, context: TokenContex
   await records.add(tokenSecretName(id), 'token', record);
   return encodeJoinToken({
     isControl,
+    isNonVoting,
     isReplacing: replaces !== undefined,
     isPublic,
     hasSite: site !== undefined,

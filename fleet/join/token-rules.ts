@@ -13,11 +13,13 @@ const ENROLLED_REMEMBERED_MAX = 20;
 export const hashOf = (secret: string): string => createHash('sha256').update(secret).digest('hex');
 
 /**
- * Tokens for a site use another algorithm. A control-plane node of a release without sites therefore rejects them,
- * instead of admitting the machine outside its site.
+ * Tokens for a site and for a non-voting node are hashed differently. A control-plane node of a release that does not
+ * know them therefore rejects them, instead of admitting the machine as an ordinary worker.
  */
-export const hashSecret = (secret: string, site: string | undefined): string =>
-  site === undefined ? hashOf(secret) : createHash('sha512-256').update(secret).digest('hex');
+export function hashSecret(secret: string, { site, isNonVoting }: Pick<TokenRecord, 'site' | 'isNonVoting'>): string {
+  if (isNonVoting) return createHash('sha3-256').update(secret).digest('hex');
+  return site === undefined ? hashOf(secret) : createHash('sha512-256').update(secret).digest('hex');
+}
 
 export function findTokenProblem(
   token: TokenRecord | undefined,
@@ -25,7 +27,7 @@ export function findTokenProblem(
   nowMs: number,
 ): string | undefined {
   const isKnown =
-    token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashSecret(secret, token.site)));
+    token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashSecret(secret, token)));
   if (!isKnown) return 'unknown token: it was revoked or belongs to another cluster';
   if (token.untilMs <= nowMs) return describeExpiry(token.untilMs, nowMs);
   if (token.untilMs > nowMs + (token.enrolment ? enrolmentLifetimeMaxMs : lifetimeMaxMs))

@@ -10,6 +10,7 @@ import type { FleetRecords } from '../state/fleet-records.js';
 import { getMachine, type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { assertCanDrain, handOver, waitForReplication, setLeaving } from './handover.js';
 import { type ControlPlaneMembers, isFixedPrimary } from './quorum-rules.js';
+import { setNonVotingLeaving, waitUntilDrained } from './drain-non-voting.js';
 import { readControlPlane } from './control-plane-members.js';
 
 const pollIntervalMs = 500;
@@ -22,8 +23,13 @@ export interface DrainOptions extends MachinesOptions {
 /** Idempotent, even after an interruption. */
 export async function drainMachine(name: string, options: DrainOptions): Promise<void> {
   const progress = new Progress();
-  const controlPlane = await withCluster(options, async (records, client) => {
+  const directory = new FleetDirectory(options.fleet);
+  const { controlPlane, nonVoting } = await withCluster(options, async (records, client) => {
     const machine = await getMachine(name, records);
+    if (machine.nonVoting && !directory.exists)
+      throw new Error(
+        `cannot drain the control-plane node ${name} from outside the cluster: run this on one of its machines`,
+      );
     const around = await getControlPlaneOf(machine, records, options);
     if (around?.hasFailover) await assertCanDrain(name, options);
     const nodes = nodesOf(machine);
@@ -32,8 +38,12 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
       throw new Error(`cannot drain pods without a controller: ${bare.join(', ')}. Use --force to delete them`);
     await setCordoned(nodes, true, client);
     await progress.step(`Evicting pods from ${name}`, () => evictAllPods(nodes, client, progress));
-    return around;
+    await setNonVotingLeaving(name, true, records);
+    return { controlPlane: around, nonVoting: machine.nonVoting };
   });
+  const stop = () => waitUntilDrained(name, nonVoting!.address, directory);
+  if (nonVoting && !(await progress.step('Stopping the hosts and the gateway', stop)))
+    progress.print(`Warning: ${name} does not respond at ${nonVoting.address}, so it may still run hosts.`);
   // The handover checks the other nodes again, because eviction may have taken hours.
   if (controlPlane?.hasFailover) await progress.step('Handing over control-plane roles', () => handOver(name, options));
   const verdict =
@@ -51,11 +61,12 @@ export async function uncordonMachine(name: string, options: MachinesOptions): P
   if (controlPlane?.hasFailover) await waitForReplication(name, new FleetDirectory(options.fleet));
   await withCluster(options, async (records, client) => {
     await setLeaving(name, false, records);
+    await setNonVotingLeaving(name, false, records);
     await setCordoned(nodesOf(await getMachine(name, records)), false, client);
   });
 }
 
-/** Undefined for a worker node. */
+/** Undefined for a machine that does not vote. */
 async function getControlPlaneOf(
   { address }: MachineRecord,
   records: FleetRecords,

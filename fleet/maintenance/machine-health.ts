@@ -1,5 +1,5 @@
 /** What `troupe status` and `troupe doctor` report about the processes of this machine. */
-import { type Fleet, localControlPlaneNode, servesApi } from '../../schemas/fleet/machines.js';
+import { type Fleet, troupeProcesses } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { hasSystemd } from '../install/machine-plan.js';
 import { describeLostAddress } from '../state/own-address.js';
@@ -15,9 +15,6 @@ export function machineProblems(fleet: Fleet): readonly string[] {
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) return [lostAddress];
   const { ready, last } = readProcessStatus(fleet.data);
-  const processes = localControlPlaneNode(fleet)
-    ? ['host', ...(servesApi(fleet) ? ['gateway'] : []), 'node']
-    : ['node'];
-  const pending = processes.filter((name) => !ready.includes(name));
+  const pending = troupeProcesses(fleet).filter((name) => !ready.includes(name));
   return pending.map((name) => `the ${name} process is not ready: ${last[name] ?? 'no output yet'}`);
 }

@@ -58,7 +58,7 @@ export function findRecoveryBlocker(fleet: Fleet, answers: ReadonlyMap<string, F
   const { machine } = fleet;
   const controlPlane = controlPlaneOf(fleet);
   if (!localControlPlaneNode(fleet))
-    return `${machine} is a worker node: run this command on a surviving control-plane node`;
+    return `${machine} is a ${fleet.nonVoting ? 'non-voting' : 'worker'} node: run this command on a surviving control-plane node`;
   if (controlPlane.names.length === 1)
     return `${machine} is already the only control-plane node: there is nothing to recover`;
   const ahead = findExcludingPeer(fleet, answers);

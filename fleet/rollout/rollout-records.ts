@@ -32,7 +32,7 @@ export async function updateRollout(records: FleetRecords, change: (rollout: Rol
 
 /** Machines that join later are not covered, or a rollout that succeeded long ago would change their version. */
 export const coveredBy = (id: number, machines: readonly MachineRecord[]): readonly MachineRecord[] =>
-  machines.filter(({ address, since }) => address === undefined && Date.parse(since) <= id);
+  machines.filter(({ address, nonVoting, since }) => address === undefined && !nonVoting && Date.parse(since) <= id);
 
 export async function readWorkers(records: FleetRecords, machines: readonly MachineRecord[]): Promise<Worker[]> {
   const statuses = new Map((await records.nodes()).map(({ metadata, status }) => [metadata.name, status]));

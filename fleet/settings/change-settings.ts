@@ -58,7 +58,7 @@ async function changeClusterSettings(
   const progress = new Progress();
   const directory = new FleetDirectory(options.fleet);
   const states = await nodeStates(directory);
-  const all = states.flatMap(({ status }) => status?.settings ?? []);
+  const all = states.flatMap(({ status, isNonVoting }) => (status && !isNonVoting ? status.settings : []));
   const before = all.reduce(
     (newest, candidate) => (isNewer(candidate, newest) ? candidate : newest),
     directory.readSettings(),
@@ -91,8 +91,8 @@ async function changeClusterSettings(
 }
 
 /**
- * Requiring a majority ensures that each change sees the previous one. Encryption changes need every node, because a
- * node that missed a new key could not read the store.
+ * Requiring a majority of the voting nodes ensures that each change sees the previous one. Encryption changes need
+ * every node, because a node that missed a new key could not read the store.
  */
 function availabilityProblems(states: readonly NodeState[], changed: readonly string[]): readonly string[] {
   const outdated = states.filter(
@@ -100,9 +100,11 @@ function availabilityProblems(states: readonly NodeState[], changed: readonly st
   );
   if (outdated.length > 0)
     return outdated.map(({ name }) => `${name} runs a version without this setting: run \`troupe upgrade\` there`);
-  const unavailable = states.filter(({ status }) => !status);
-  const needed = changed.includes(ENCRYPTION_FLAG) ? states.length : Math.floor(states.length / 2) + 1;
-  if (states.length - unavailable.length >= needed) return [];
+  const needsAll = changed.includes(ENCRYPTION_FLAG);
+  const counted = states.filter(({ isNonVoting }) => needsAll || !isNonVoting);
+  const unavailable = counted.filter(({ status }) => !status);
+  const needed = needsAll ? counted.length : Math.floor(counted.length / 2) + 1;
+  if (counted.length - unavailable.length >= needed) return [];
   const causes = unavailable.map(({ name, error }) => `${name} (${error})`).join(' and ');
-  return [`this change needs ${needed} of ${states.length} control-plane nodes: start ${causes}`];
+  return [`this change needs ${needed} of ${counted.length} control-plane nodes: start ${causes}`];
 }

@@ -1,11 +1,12 @@
 /** Fetches the settings revision that each control-plane node runs. */
-import { localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { describeWrongRole, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { fetchStatus, SettingsNotServedError, type SettingsStatus } from './settings-client.js';
 
 export interface NodeState {
   readonly name: string;
   readonly address: string;
+  readonly isNonVoting?: boolean;
   /** Absent if the node did not respond. */
   readonly status?: SettingsStatus;
   readonly error?: string;
@@ -13,15 +14,19 @@ export interface NodeState {
   readonly isOutdated?: boolean;
 }
 
-/** The state of each control-plane node, this one first. Throws on a worker. */
+/** The state of each control-plane node, this one first and the non-voting ones last. Throws unless this one votes. */
 export function nodeStates(directory: FleetDirectory): Promise<readonly NodeState[]> {
   const fleet = directory.read();
   const own = localControlPlaneNode(fleet);
-  if (!own) throw new Error(`${fleet.machine} is a worker: run this command on a control-plane node`);
-  const states = [own, ...fleet.controlMachines.filter((member) => member !== own)].map(({ name, address }) =>
-    fetchStatus(directory, address).then(
-      (status): NodeState => ({ name, address, status }),
-      (error: Error) => ({ name, address, error: error.message, isOutdated: error instanceof SettingsNotServedError }),
+  if (!own) throw new Error(describeWrongRole(fleet, 'worker'));
+  const voting = [own, ...fleet.controlMachines.filter((member) => member !== own)];
+  const others = directory
+    .readMachines()
+    .flatMap(({ name, nonVoting }) => (nonVoting ? { name, address: nonVoting.address, isNonVoting: true } : []));
+  const states = [...voting.map(({ name, address }) => ({ name, address })), ...others].map((node) =>
+    fetchStatus(directory, node.address).then(
+      (status): NodeState => ({ ...node, status }),
+      (error: Error) => ({ ...node, error: error.message, isOutdated: error instanceof SettingsNotServedError }),
     ),
   );
   return Promise.all(states);

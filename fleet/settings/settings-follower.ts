@@ -1,9 +1,9 @@
 /** Keeps this machine's settings current: fetches them from the control-plane nodes, and restarts what they affect. */
 import { sleep } from '../../runtime/process/clock.js';
-import { localControlPlaneNode, servesApi, usesUpdateStream } from '../../schemas/fleet/machines.js';
+import { runsControlPlane, troupeProcesses, usesUpdateStream } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings, isNewer } from '../../schemas/fleet/settings.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import { processRoles, settingCatalog } from './setting-flags.js';
+import { settingCatalog } from './setting-flags.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import type { UpgradeOffer } from '../rollout/rollout.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
@@ -42,20 +42,24 @@ export class SettingsFollower {
     const fleet = this.directory.read();
     const processStatus = readProcessStatus(fleet.data);
     const isRestarting = this.#applying > 0;
-    const roles = processRoles.filter((role) => role !== 'gateway' || servesApi(fleet));
-    const pending = roles.filter((role) => isRestarting || !processStatus.ready.includes(role));
+    const pending = troupeProcesses(fleet).filter((name) => isRestarting || !processStatus.ready.includes(name));
+    const failed = Object.entries(isRestarting ? {} : (processStatus.failed ?? {}));
     return {
       settings: this.directory.readSettings(),
       era: fleet.era ?? 0,
       knownFlags: [...settingCatalog().keys()],
-      pending: Object.fromEntries(pending.map((role) => [role, processStatus.last[role] ?? 'no output'])),
-      failed: isRestarting ? {} : (processStatus.failed ?? {}),
+      pending: Object.fromEntries(pending.map((name) => [roleOf(name), processStatus.last[name] ?? 'no output'])),
+      failed: Object.fromEntries(failed.map(([name, error]) => [roleOf(name), error])),
     };
   }
 
   /** Stores settings from another control-plane node if they are newer. Returns before the processes have restarted. */
   accept(settings: FleetSettings): void {
-    if (isNewer(settings, this.directory.readSettings())) this.#adopt(settings);
+    const own = this.directory.readSettings();
+    const { nonVoting, era = 0 } = this.directory.read();
+    // A non-voting node outlives a restore, which may lower the revision.
+    const isRestored = nonVoting !== undefined && (own.era ?? 0) !== era;
+    if (isRestored || isNewer(settings, own)) this.#adopt(nonVoting ? { ...settings, era } : settings);
   }
 
   /** Stores the settings that a control-plane node has sent to this worker. Returns false if they are out of date. */
@@ -91,7 +95,7 @@ export class SettingsFollower {
   async #poll(): Promise<void> {
     try {
       const fleet = this.directory.read();
-      const isControlPlane = localControlPlaneNode(fleet) !== undefined;
+      const isControlPlane = runsControlPlane(fleet);
       const others = fleet.controlMachines.filter(({ name }) => name !== fleet.machine).map(({ address }) => address);
       if (isControlPlane) await Promise.allSettled(others.map((address) => this.#pollPeer(address, fleet.era ?? 0)));
       else await this.#pollAsWorker(others);
@@ -114,6 +118,9 @@ export class SettingsFollower {
     }
   }
 }
+
+/** The role of a process such as `host-2`. */
+const roleOf = (name: string): string => name.replace(/-\d+$/, '');
 
 function isOutdated(theirs: FleetSettings, own: FleetSettings): boolean {
   const [theirEra, ownEra] = [theirs.era ?? 0, own.era ?? 0];

@@ -16,7 +16,7 @@ import {
 } from '../../gateway/access/certificate-lifetime.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
-import { type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { controlPlaneAddress, type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from './fleet-directory.js';
 
 interface Ports {
@@ -78,7 +78,7 @@ const storedPem = (directory: FleetDirectory, name: 'ca' | 'certificate'): strin
 /** Every node's certificate includes the virtual IPs, because they can move to any node at any time. */
 function namesOf(fleet: Fleet) {
   const shared = [fleet.storeAddress, fleet.apiAddress].flatMap((entry) => entry?.address ?? []);
-  const own = localControlPlaneNode(fleet)?.address ?? [];
+  const own = controlPlaneAddress(fleet) ?? [];
   const publicHosts = [localControlPlaneNode(fleet)?.publicEndpoint?.address?.split(':')[0] ?? []].flat();
   return {
     dnsNames: [...new Set(['localhost', fleet.machine, ...publicHosts.filter((host) => !isIP(host))])],

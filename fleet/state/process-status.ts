@@ -18,7 +18,7 @@ export interface ProcessStatus {
 export const STARTING = 'starting';
 
 /** Matches the output lines of the processes that report readiness. */
-const statusLinePattern = /^(host|gateway|node): (.*\S)/;
+const statusLinePattern = /^(host(?:-\d+)?|gateway|node): (.*\S)/;
 
 /** Version 0.1.0 sends no readiness notification, only this line. */
 const releasedReadyLine = / ready after /;

@@ -5,7 +5,7 @@
 import { silentLogger } from '../../runtime/process/logger.js';
 import { ClusterFormat } from '../../runtime/snapshots/redis/cluster-format.js';
 import type { RedisAccess } from '../../runtime/snapshots/redis/redis-link.js';
-import { type Fleet, hasFailoverManagers, localControlPlaneNode, storeHost } from '../../schemas/fleet/machines.js';
+import { type Fleet, hasFailoverManagers, runsControlPlane, storeHost } from '../../schemas/fleet/machines.js';
 import { assertClusterName, storeSettings } from '../../server/cluster/settings.js';
 import { processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
@@ -41,7 +41,7 @@ export function storeAccess(options: StoreOptions): StoreAccess {
   if (!directory.exists)
     throw new Error('this machine is not part of a fleet: specify the store with --store redis://troupe.admin@HOST');
   const fleet = directory.read();
-  if (!localControlPlaneNode(fleet))
+  if (!runsControlPlane(fleet))
     throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
   return {
     url: `rediss://${hostIn(adminStoreHost(fleet))}:${fleet.ports.redis}`,

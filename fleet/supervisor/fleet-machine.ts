@@ -14,6 +14,7 @@ import {
   hasFailoverManagers,
   isSameMachine,
   localControlPlaneNode,
+  runsControlPlane,
   servesApi,
   storeHost,
   usesUpdateStream,
@@ -56,6 +57,7 @@ export class FleetMachine {
   #queue: Promise<void> = Promise.resolve();
   #isStopping = false;
   #isExcluded = false;
+  #isDrained = false;
 
   constructor(
     private readonly directory: FleetDirectory,
@@ -64,7 +66,7 @@ export class FleetMachine {
     private readonly context: ProcessContext,
   ) {
     this.#fleet = directory.read();
-    this.#machines = localControlPlaneNode(this.#fleet) ? directory.readMachines() : [];
+    this.#machines = runsControlPlane(this.#fleet) ? directory.readMachines() : [];
   }
 
   /** Resolves when the machine's processes have been started. */
@@ -87,7 +89,8 @@ export class FleetMachine {
     void this.#watchClockAndAddress();
     this.#watchPodLease();
     if (usesUpdateStream(this.#fleet)) return this.#followUpdates(settings);
-    if (!localControlPlaneNode(this.#fleet)) return void this.#watchControlPlane();
+    if (!localControlPlaneNode(this.#fleet)) void this.#watchControlPlane();
+    if (!runsControlPlane(this.#fleet)) return;
     const { clock, logger } = context;
     const joined = async () => void (await this.#withRecords((records) => this.#syncRecords(records)));
     const records = <T>(work: (stored: FleetRecords) => Promise<T>) => this.#withRecords(work);
@@ -100,6 +103,7 @@ export class FleetMachine {
       joined,
       settings,
       rollouts,
+      isDrained: () => this.#isDrained,
       clock,
       logger,
     });
@@ -109,7 +113,7 @@ export class FleetMachine {
     void this.#watchKubeconfig();
     const stop = new AbortController();
     context.cleanups.push(() => stop.abort());
-    void rollouts.run(stop.signal);
+    if (!this.#fleet.nonVoting) void rollouts.run(stop.signal);
   }
 
   readonly #onOffer = (offer: UpgradeOffer | undefined): void => {
@@ -134,7 +138,7 @@ export class FleetMachine {
   /** Reconciles certificates, files and processes with the current fleet state. */
   #reconcile(): Promise<void> {
     return this.#enqueue(async () => {
-      const isControlPlane = localControlPlaneNode(this.#fleet) !== undefined;
+      const isControlPlane = runsControlPlane(this.#fleet);
       const isInvalidated = isControlPlane && hasInvalidCertificate(this.directory, this.context.clock.now());
       if (isControlPlane && ensureFleetCertificates(this.directory, this.#fleet, this.context))
         this.#joinServer?.reloadCertificate();
@@ -147,7 +151,10 @@ export class FleetMachine {
         await this.supervisor.stop();
       }
       if (this.#isExcluded) return this.supervisor.stop();
-      await this.supervisor.run(buildProcessSpecs(this.directory, this.#fleet, this.#machines, this.runtime));
+      const fleet = this.#fleet;
+      this.#isDrained &&= fleet.nonVoting?.isLeaving === true;
+      await this.supervisor.run(buildProcessSpecs(this.directory, fleet, this.#machines, this.runtime));
+      this.#isDrained = fleet.nonVoting?.isLeaving === true;
     });
   }
 
@@ -233,7 +240,7 @@ export class FleetMachine {
       try {
         const lostAddress = describeLostAddress(this.#fleet);
         if (lostAddress !== undefined) progress.print(`troupe: ${lostAddress}`);
-        if (localControlPlaneNode(this.#fleet) && hasInvalidCertificate(this.directory, clock.now()))
+        if (runsControlPlane(this.#fleet) && hasInvalidCertificate(this.directory, clock.now()))
           await this.#reconcile();
         const address = machineAddress();
         if (address === undefined || address === agentAddress) continue;
@@ -287,6 +294,7 @@ export class FleetMachine {
       this.directory.isAuthoritative = false;
     }
     const found = await records.machines();
+    if (this.#fleet.nonVoting) return this.#applyOwnRecord(found.value).then(() => found);
     if (found.value.length === 0) {
       // The cluster is new, or its store has lost the records.
       let isNew = false;
@@ -302,6 +310,24 @@ export class FleetMachine {
     else if (!isMoving)
       this.context.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
     return found;
+  }
+
+  /** A non-voting node learns of the voting ones from them, as a worker does, because that works without the store. */
+  async #applyOwnRecord(machines: readonly MachineRecord[]): Promise<void> {
+    const { directory } = this;
+    const fleet = directory.read();
+    const record = machines.find(({ name }) => name === fleet.machine);
+    if (!record?.nonVoting)
+      return this.context.logger.warn(
+        {},
+        'this machine was removed from its cluster: run `troupe reset` to clean it up',
+      );
+    if (JSON.stringify(machines) === JSON.stringify(this.#machines)) return this.#queue;
+    this.#fleet = { ...fleet, nonVoting: record.nonVoting };
+    directory.write(this.#fleet);
+    this.#machines = machines;
+    directory.writeMachines(machines);
+    await this.#reconcile();
   }
 
   async #applyRecords({ value: machines, version }: Versioned<readonly MachineRecord[]>): Promise<void> {
@@ -351,7 +377,7 @@ export class FleetMachine {
   #publishKubeconfig(own: string): void {
     const { apiAddress, ports } = this.#fleet;
     const shared = hasFailoverManagers(this.#fleet) ? apiAddress : undefined;
-    const { address } = shared ?? localControlPlaneNode(this.#fleet)!;
+    const { address } = shared ?? localControlPlaneNode(this.#fleet) ?? this.#fleet.controlMachines[0]!;
     const server = `server: https://${hostIn(address)}:${ports.api}`;
     const text = readFileSync(own, 'utf8').replace(/server: https:\S+/, server);
     const file = this.directory.kubeconfig;

@@ -17,6 +17,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { isReadyNotification, READY_FD_VARIABLE } from '../../server/process/readiness.js';
+import { holdConnections, releaseConnections } from '../failover/hold-connections.js';
 import type { Launcher, ProcessSpec, RunningProcess } from './supervisor.js';
 import { STARTING } from '../state/process-status.js';
 
@@ -74,7 +75,14 @@ export class ProcessLauncher implements Launcher {
       exited: waitForExit(child),
       kill: (signal) => void child.kill(signal),
       reload: (changed) => reload(child, changed),
+      prepareStop: spec.virtualIp && (() => this.#holdConnections(spec.name, spec.virtualIp!)),
     };
+  }
+
+  async #holdConnections(name: string, { address, port }: NonNullable<ProcessSpec['virtualIp']>) {
+    const warn = (error: Error) => this.log(`failed to hold new connections while the ${name} stops: ${error.message}`);
+    await holdConnections(address, port).catch(warn);
+    return () => releaseConnections().catch(() => {}); // The hold also expires.
   }
 }
 

@@ -6,7 +6,9 @@ import type { MachineRecord, MachineRole } from '../../schemas/fleet/machine-rec
 import {
   type Fleet,
   hasFailoverManagers,
+  hostProcesses,
   localControlPlaneNode,
+  runsControlPlane,
   servesApi,
   storeHost,
 } from '../../schemas/fleet/machines.js';
@@ -48,19 +50,31 @@ export function buildProcessSpecs(
   const settings = settingsInEffect(directory, fleet, machines);
   const troupe = (role: TroupeRole, more: readonly string[]) => troupeSpec(directory, fleet, role, more, settings);
   const agentFlags = [...(runtime ? ['--runtime', runtime] : []), '--yes'];
-  if (!localControlPlaneNode(fleet)) return [troupe('agent', agentFlags)];
+  if (!runsControlPlane(fleet)) return [troupe('agent', agentFlags)];
   const api = ['--api', `0.0.0.0:${fleet.ports.api}`];
   const years = fleet.certificateYears ? ['--certificate-years', String(fleet.certificateYears)] : [];
   const durability = hasFailoverManagers(fleet) ? ['--durability', 'replicated', '--replicas', '1'] : [];
+  const { nonVoting, apiAddress, ports } = fleet;
+  const virtualIp = !nonVoting && apiAddress ? { address: apiAddress.address, port: ports.api } : undefined;
+  // Hosts that stop together do not hand their shards over to each other.
+  const hostSpec = (name: string): ProcessSpec => ({
+    ...troupeSpec(directory, fleet, 'host', [...durability, ...years], settings, name),
+    group: 'host',
+  });
   return [
-    redisSpec(directory, fleet, machines),
-    natsSpec(directory, fleet, machines),
-    ...(hasFailoverManagers(fleet) ? [etcdSpec(directory, fleet), failoverManagerSpec(directory, fleet)] : []),
-    troupe('host', [...durability, ...years]),
-    ...(servesApi(fleet) ? [troupe('gateway', [...api, ...years])] : []),
+    ...(nonVoting ? [] : serverSpecs(directory, fleet, machines)),
+    ...hostProcesses(fleet).map(hostSpec),
+    ...(servesApi(fleet) ? [{ ...troupe('gateway', [...api, ...years]), virtualIp }] : []),
     troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]),
   ];
 }
+
+/** The servers of a voting control-plane node. */
+const serverSpecs = (directory: FleetDirectory, fleet: Fleet, machines: readonly MachineRecord[]): ProcessSpec[] => [
+  redisSpec(directory, fleet, machines),
+  natsSpec(directory, fleet, machines),
+  ...(hasFailoverManagers(fleet) ? [etcdSpec(directory, fleet), failoverManagerSpec(directory, fleet)] : []),
+];
 
 /** The cluster's settings, overridden by this machine's own. */
 export function settingsInEffect(
@@ -69,7 +83,7 @@ export function settingsInEffect(
   machines: readonly MachineRecord[],
 ): SettingValues {
   const cluster = directory.readSettings();
-  const own = localControlPlaneNode(fleet)
+  const own = runsControlPlane(fleet)
     ? machines.find(({ name }) => name === fleet.machine)?.settings
     : cluster.machineFlags;
   return mergeSettings(cluster, pickSettings(withoutFiles(own), isNodeSetting));
@@ -179,15 +193,19 @@ function proxyEnvironment(directory: FleetDirectory): Readonly<Record<string, st
 
 type TroupeRole = Exclude<MachineRole, 'operator'>;
 
+const commandOf = (role: TroupeRole) => (role === 'agent' ? 'node' : role);
+
+/** The hosts of one machine share their credentials. `name` distinguishes their processes and directories. */
 function troupeSpec(
   directory: FleetDirectory,
   fleet: Fleet,
   role: TroupeRole,
   more: readonly string[],
   all: SettingValues,
+  name: string = commandOf(role),
 ): ProcessSpec {
   const { cluster, machine, ports, controlMachines, data } = fleet;
-  const name = role === 'agent' ? 'node' : role;
+  const command = commandOf(role);
   const location = path.join(data, name);
   const keys = keyFilesOf(directory.directory, role);
   // A control-plane process connects to its local NATS server and discovers the others from it, so it needs no restart
@@ -207,14 +225,15 @@ function troupeSpec(
   };
   const flags = {
     cluster,
-    name: machine,
+    // The process host-2 on m4 is the host m4.2. No machine has a dot in its name.
+    name: machine + name.slice(command.length).replace('-', '.'),
     data: location,
     bus,
     'bus-nkey-file': file('bus.nkey'),
     'ca-file': file(tlsFiles.ca),
     ...(isAgent ? {} : toStore),
   };
-  const settings = processSettings(withApiAddress(all, fleet), name, location);
+  const settings = processSettings(withApiAddress(all, fleet), command, location);
   const flagArgs = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);
   return {
     name,
@@ -223,7 +242,7 @@ function troupeSpec(
       ...process.execArgv,
       ...(fleet.site ? SITE_NODE_FLAGS : []),
       process.argv[1]!,
-      name,
+      command,
       ...flagArgs,
       ...more,
       ...settings.args,
@@ -234,6 +253,8 @@ function troupeSpec(
       [tlsFiles.ca]: `${directory.secret('ca')}\n`,
       'bus.nkey': readFileSync(keys.bus, 'utf8'),
       ...(isAgent ? {} : { 'store.password': readFileSync(keys.store, 'utf8') }),
+      // A restore or recovery restarts the processes, as it does on the voting nodes.
+      ...(fleet.nonVoting && !isAgent && { era: `${fleet.era ?? 0}\n` }),
       ...settings.files,
     },
   };

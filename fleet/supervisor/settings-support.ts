@@ -1,5 +1,5 @@
 /** Checks that another version of Troupe would apply this machine's settings. */
-import { localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { runsControlPlane } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { unsupportedFlags } from '../settings/join-settings.js';
 import { isRemembered } from '../settings/setting-changes.js';
@@ -14,7 +14,7 @@ export function assertSupportsSettings(
   versions: InstalledVersions,
 ): readonly string[] {
   const fleet = directory.read();
-  const { flags } = settingsInEffect(directory, fleet, localControlPlaneNode(fleet) ? directory.readMachines() : []);
+  const { flags } = settingsInEffect(directory, fleet, runsControlPlane(fleet) ? directory.readMachines() : []);
   const unknown = unsupportedFlags(flags, fleet, versions.knownFlagsOf(name));
   // A setting that its process persists cannot be unset, so rejecting it would block rollback permanently.
   const ignored = unknown.filter((flag) => !isRemembered(flag));

@@ -14,6 +14,10 @@ export interface ProcessSpec {
   /** The user to run as. Defaults to root. */
   readonly user?: string;
   readonly stopSignal?: NodeJS.Signals;
+  /** The virtual IP on which the process serves. New connections to it wait while the process shuts down. */
+  readonly virtualIp?: { readonly address: string; readonly port: number };
+  /** Processes of one group are stopped together when they are no longer wanted. */
+  readonly group?: string;
   /** File contents by name, written to the process's directory. */
   readonly files: Readonly<Record<string, string>>;
   /** How to make the running process reload changed files. Without it, the process is restarted. */
@@ -24,6 +28,8 @@ export interface RunningProcess {
   /** Resolves with the exit code or signal. */
   readonly exited: Promise<string>;
   kill(signal: NodeJS.Signals): void;
+  /** Prepares a graceful stop, and resolves with the function to call after the exit. Neither rejects. */
+  readonly prepareStop?: (() => Promise<() => Promise<void>>) | undefined;
   /** Rejects with one line. */
   reload(spec: ProcessSpec): Promise<void>;
 }
@@ -56,10 +62,10 @@ export class Supervisor {
   /** Makes these the only running processes. Resolves when the changed ones have been reloaded or restarted. */
   async run(specs: readonly ProcessSpec[]): Promise<void> {
     const names = new Set(specs.map(({ name }) => name));
-    for (const [name, supervised] of [...this.#processes].reverse()) {
-      if (names.has(name)) continue;
-      this.#processes.delete(name);
-      await supervised.stop();
+    const unwanted = [...this.#processes].filter(([name]) => !names.has(name)).toReversed();
+    for (const group of Map.groupBy(unwanted, ([name, { spec }]) => spec.group ?? name).values()) {
+      for (const [name] of group) this.#processes.delete(name);
+      await Promise.all(group.map(([, supervised]) => supervised.stop()));
     }
     for (const spec of specs) {
       const supervised = this.#processes.get(spec.name);
@@ -89,7 +95,7 @@ class SupervisedProcess {
   #restartTimer: Timer | undefined;
 
   constructor(
-    private spec: ProcessSpec,
+    public spec: ProcessSpec,
     private readonly ports: Ports,
   ) {
     this.#start();
@@ -121,10 +127,12 @@ class SupervisedProcess {
     const running = this.#running;
     this.#running = undefined;
     if (!running) return;
+    const finishStop = running.prepareStop && (await running.prepareStop());
     running.kill(this.spec.stopSignal ?? 'SIGTERM');
     const killTimer = this.ports.clock.after(stopDeadlineMs, () => running.kill('SIGKILL'));
     await running.exited;
     killTimer.cancel();
+    await finishStop?.();
   }
 
   #start(): void {

@@ -2,7 +2,12 @@
  * `troupe upgrade`: switches this machine's processes to the installed version, or back to the previous one. Pods keep
  * running.
  */
-import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import {
+  type Fleet,
+  hasFailoverManagers,
+  localControlPlaneNode,
+  runsControlPlane,
+} from '../../schemas/fleet/machines.js';
 import { type Release, findFormatMismatch } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
@@ -37,7 +42,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   if (to === from) return progress.print(`${fleet.machine} already runs ${from}.`);
   const unknown = assertSupportsSettings(directory, to, versions);
   if (unknown.length > 0) progress.print(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
-  if (localControlPlaneNode(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
+  if (runsControlPlane(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
   if (localControlPlaneNode(fleet) && hasFailoverManagers(fleet)) await handOver(fleet.machine, options);
   const run = async (choose: () => void) => {
     await restartMachine(directory, progress, choose);

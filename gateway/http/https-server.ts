@@ -7,7 +7,8 @@ import {
   type ServerHttp2Session,
   type ServerHttp2Stream,
 } from 'node:http2';
-import type { AddressInfo, Socket } from 'node:net';
+import { type AddressInfo, Server, type Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { isSignedByOneOf, removesTrustedCa } from '../access/stored-ca.js';
 import type { ProxyClient, TrustedProxies } from '../access/trusted-proxies.js';
@@ -55,6 +56,12 @@ const TIMEOUTS = { headersTimeout: 30_000, requestTimeout: 60_000, connectionsCh
 const ENDLESS_GRACE_MS = 1000;
 /** The slowest request takes ten seconds and may have a large response. Service managers kill after thirty seconds. */
 const REQUESTS_GRACE_MS = 20_000;
+/** How long a connection that was accepted before the shutdown may take for its handshake and its first request. */
+const FIRST_REQUEST_GRACE_MS = 3_000;
+/** How long an HTTP/1.1 connection stays open after a response, because its next request may already be on the way. */
+const NEXT_REQUEST_GRACE_MS = 250;
+/** The kernel's queue of connections that have not been accepted yet. */
+const BACKLOG = 1024;
 const IDLE_CHECK_MS = 50;
 
 /** A one-line error for a failed `listen`. `code` is the system's error code. */
@@ -105,6 +112,9 @@ export class HttpsServer {
   readonly #busy = new Map<object, ServerResponse | undefined>();
   /** All TCP connections, including those that never completed the TLS handshake. */
   readonly #connections = new Set<Socket>();
+  /** HTTP/1.1 connections and HTTP/2 sessions that have not sent a request yet. */
+  readonly #unused = new WeakSet<object>();
+  #acceptedCount = 0;
   #isStopping = false;
 
   constructor(
@@ -137,7 +147,7 @@ export class HttpsServer {
       const server = this.#server;
       const failed = (error: NodeJS.ErrnoException) => reject(new ListenError(error.code ?? '', host, port, error));
       server.once('error', failed);
-      server.listen(port, host, 1024, () => {
+      server.listen(port, host, BACKLOG, () => {
         server.off('error', failed);
         server.on('error', ignore);
         resolve((server.address() as AddressInfo).port);
@@ -165,31 +175,44 @@ export class HttpsServer {
   }
 
   /**
-   * Stops accepting connections and tells clients to reconnect. Running requests may finish within the grace period,
-   * and long-running responses are closed after a second.
+   * Stops accepting connections and tells clients to reconnect. Every connection that was established may still send
+   * a request. Running requests may finish within the grace period, and long-running responses are closed after a
+   * second.
    */
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.#isStopping = true;
-    return new Promise((resolve) => {
-      const timers = [
-        setTimeout(() => this.#endless.destroyAll(), ENDLESS_GRACE_MS),
-        setTimeout(() => this.#destroyAll(), REQUESTS_GRACE_MS),
-        setInterval(() => this.#destroyIdle(), IDLE_CHECK_MS),
-      ];
-      this.#server.close(() => {
-        for (const timer of timers) clearTimeout(timer);
-        resolve();
-      });
-      for (const session of this.#sessions) session.close();
-      for (const response of this.#busy.values())
-        if (response && !response.headersSent) response.shouldKeepAlive = false;
-      this.#destroyIdle();
-    });
+    for (const response of this.#busy.values()) if (response && !response.headersSent) response.shouldKeepAlive = false;
+    for (const session of this.#sessions) if (!this.#unused.has(session)) session.close();
+    const startMs = performance.now();
+    const timer = setInterval(() => this.#closeOverdue(performance.now() - startMs), IDLE_CHECK_MS);
+    await this.#acceptQueued();
+    // The HTTP server's own `close` would also destroy idle connections at once.
+    await new Promise((resolve) => Server.prototype.close.call(this.#server, resolve));
+    await Promise.all([...this.#connections].map((socket) => new Promise((resolve) => socket.once('close', resolve))));
+    clearInterval(timer);
+    this.#server.close();
   }
 
-  /** HTTP/2 sessions close by themselves after their last response. */
-  #destroyIdle(): void {
-    for (const socket of this.#sockets) if (!this.#busy.has(socket) && socket.alpnProtocol !== 'h2') socket.destroy();
+  /** Closing the listener would reset the connections in its queue, and each event loop turn accepts only one. */
+  async #acceptQueued(): Promise<void> {
+    await nextTurn();
+    for (let turns = 0, before = -1; turns < BACKLOG && before !== this.#acceptedCount; turns++) {
+      before = this.#acceptedCount;
+      await nextTurn();
+    }
+  }
+
+  /** HTTP/2 sessions that have been used close by themselves after their last response. */
+  #closeOverdue(elapsedMs: number): void {
+    if (elapsedMs >= REQUESTS_GRACE_MS) return this.#destroyAll();
+    if (elapsedMs >= ENDLESS_GRACE_MS) this.#endless.destroyAll();
+    if (elapsedMs >= FIRST_REQUEST_GRACE_MS) for (const session of this.#sessions) session.close();
+    for (const socket of this.#sockets) {
+      const graceMs = this.#unused.has(socket) ? FIRST_REQUEST_GRACE_MS : NEXT_REQUEST_GRACE_MS;
+      if (elapsedMs >= graceMs && !this.#busy.has(socket) && socket.alpnProtocol !== 'h2') socket.destroy();
+    }
+    // What remains has not even completed a TLS handshake.
+    if (elapsedMs >= FIRST_REQUEST_GRACE_MS && this.#sockets.size === 0) this.#destroyAll();
   }
 
   #destroyAll(): void {
@@ -200,6 +223,7 @@ export class HttpsServer {
   #listen(): void {
     const server = this.#server;
     server.on('connection', (socket: Socket) => {
+      this.#acceptedCount++;
       this.#connections.add(socket);
       socket.once('close', () => this.#connections.delete(socket));
     });
@@ -209,6 +233,7 @@ export class HttpsServer {
       const socket = message.socket as TLSSocket;
       const target = response as unknown as ServerResponse;
       this.#busy.set(socket, target);
+      this.#unused.delete(socket);
       target.once('close', () => this.#busy.delete(socket));
       if (this.#isStopping) target.shouldKeepAlive = false;
       const request = message as unknown as IncomingMessage;
@@ -221,6 +246,7 @@ export class HttpsServer {
     server.on('stream', (stream: ServerHttp2Stream, given: IncomingHttpHeaders, flags: number, raw: string[]) => {
       const { session } = stream;
       if (!session) return;
+      if (this.#unused.delete(session) && this.#isStopping) session.close();
       const user = this.#userOf(session, given, raw);
       exchangeH2(this.#coreFor(session.socket), stream, withOwnLines(given, raw), flags, user, this.#endless);
     });
@@ -257,6 +283,7 @@ export class HttpsServer {
   #connected(socket: TLSSocket): void {
     socket.setNoDelay(true);
     this.#sockets.add(socket);
+    this.#unused.add(socket);
     socket.on('error', ignore);
     socket.on('close', () => {
       this.#sockets.delete(socket);
@@ -268,6 +295,7 @@ export class HttpsServer {
 
   #handleSession(session: ServerHttp2Session): void {
     this.#sessions.add(session);
+    this.#unused.add(session);
     session.on('error', ignore);
     session.on('close', () => this.#sessions.delete(session));
     session.setLocalWindowSize(SESSION_WINDOW_BYTES);

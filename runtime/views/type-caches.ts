@@ -17,6 +17,7 @@ import { ConvertedCache, type VersionConverter } from './converted-cache.js';
 import { toStubDefinition } from './metadata-feed.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
 import { PastLists } from './past-lists.js';
+import { retryWhileUnavailable } from './retry-while-unavailable.js';
 import { type TypeCacheDependencies, TypeCache } from './type-cache.js';
 
 export interface CacheOptions {
@@ -33,6 +34,8 @@ export interface CacheOptions {
    * process that serves neither.
    */
   readonly windowChangesMax?: number;
+  /** Whether a load waits for a failover of the store, as reads do. Set it where requests depend on loads. */
+  readonly waitsForStore?: boolean;
   /** Overrides the limit in schemas/limits.ts. */
   readonly unreadChangesMin?: number;
 }
@@ -230,8 +233,13 @@ export class TypeCaches implements ResourceCaches {
     if (!definition) throw new UnservedTypeError(type);
     await this.options.beforeLoad?.(type);
     const freshness = this.isSoleWriter ? this.#cacheDependencies.freshness : { fresh };
-    const cache = new TypeCache(definition, { ...this.#cacheDependencies, freshness });
-    await (this.options.feeds?.follow(cache) ?? cache.load());
+    const load = async () => {
+      const loading = new TypeCache(definition, { ...this.#cacheDependencies, freshness });
+      await (this.options.feeds?.follow(loading) ?? loading.load());
+      return loading;
+    };
+    const { clock } = this.#cacheDependencies;
+    const cache = await (this.options.waitsForStore ? retryWhileUnavailable(clock, load) : load());
     const current = this.kindByType(type);
     if (!current) throw new UnservedTypeError(type);
     if (current !== definition) cache.redefine(current);

@@ -6,6 +6,8 @@ import { crc32 } from 'node:zlib';
 
 export interface JoinToken {
   readonly isControl: boolean;
+  /** Whether the token is for a non-voting control-plane node. `isControl` is then false. */
+  readonly isNonVoting?: boolean;
   /** Whether the joining machine replaces an existing one. */
   readonly isReplacing: boolean;
   /** Whether `places` are public endpoints, through which the machine also reaches NATS. */
@@ -35,6 +37,7 @@ const REPLACING = 2;
 const PUBLIC = 4;
 const SITE = 8;
 const ENROLMENT = 16;
+const NON_VOTING = 32;
 
 /** The message is a single line. */
 export class JoinTokenError extends Error {
@@ -49,7 +52,8 @@ export function encodeJoinToken(token: JoinToken): string {
       (isReplacing ? REPLACING : 0) |
       (isPublic ? PUBLIC : 0) |
       (hasSite ? SITE : 0) |
-      (isEnrolment ? ENROLMENT : 0),
+      (isEnrolment ? ENROLMENT : 0) |
+      (token.isNonVoting ? NON_VOTING : 0),
   );
   head.writeUInt32BE(Math.floor(untilMs / 1000), 1);
   const secrets = [id, secret, authority].map((text) => Buffer.from(text, 'hex'));
@@ -71,6 +75,7 @@ export function parseJoinToken(text: string): JoinToken {
     ...((body.readUInt8(0) & PUBLIC) !== 0 && { isPublic: true }),
     ...((body.readUInt8(0) & SITE) !== 0 && { hasSite: true }),
     ...((body.readUInt8(0) & ENROLMENT) !== 0 && { isEnrolment: true }),
+    ...((body.readUInt8(0) & NON_VOTING) !== 0 && { isNonVoting: true }),
     untilMs: body.readUInt32BE(1) * 1000,
     id: hex(5, 11),
     secret: hex(11, 27),

@@ -4,6 +4,7 @@
  * admits a machine to the cluster.
  */
 import { isIP } from 'node:net';
+import { HOSTS_PER_MACHINE_MAX, type NonVotingNode } from './machines.js';
 import { isPublicEndpoint, type PublicEndpoint } from './public-endpoint.js';
 import { isSettingFlags, type SettingFlags } from './settings.js';
 
@@ -17,8 +18,10 @@ export interface ProcessKeys {
 
 export interface MachineRecord {
   readonly name: string;
-  /** IP address; set for control-plane nodes. */
+  /** IP address; set for voting control-plane nodes. */
   readonly address?: string;
+  /** Set for non-voting control-plane nodes. They have no `address`, so that no release counts them for a quorum. */
+  readonly nonVoting?: NonVotingNode | undefined;
   /** Set on a control-plane node by `troupe machines expose`. */
   readonly publicEndpoint?: PublicEndpoint | undefined;
   /** When the machine joined, in RFC 3339 format. */
@@ -64,6 +67,13 @@ const SIMULATED_MAX = 1_000;
 const isBusKey = (key: unknown): boolean => typeof key === 'string' && /^U[A-Z2-7]{55}$/.test(key);
 const isHash = (hash: unknown): boolean => typeof hash === 'string' && /^[0-9a-f]{64}$/.test(hash);
 
+const isNonVotingNode = (node: NonVotingNode | null): boolean =>
+  typeof node?.address === 'string' &&
+  isIP(node.address) > 0 &&
+  Number.isInteger(node.hosts) &&
+  node.hosts > 0 &&
+  node.hosts <= HOSTS_PER_MACHINE_MAX;
+
 /**
  * Validates every field, because records come from untrusted clients and are written into the servers' configuration
  * files.
@@ -76,6 +86,7 @@ export function isMachineRecord(value: MachineRecord): boolean {
     isMachineName(name) &&
     (address === undefined || isIP(address) > 0) &&
     (site === undefined || (isSiteName(site) && address === undefined)) &&
+    (value.nonVoting === undefined || (isNonVotingNode(value.nonVoting) && (address ?? site) === undefined)) &&
     (value.publicEndpoint === undefined || isPublicEndpoint(value.publicEndpoint)) &&
     Date.parse(since) > 0 &&
     Number.isInteger(simulated) &&

@@ -19,7 +19,7 @@ export interface FleetSettings extends SettingValues {
   readonly revision: number;
   /** The machine on which the change was made. It orders two changes that were made at the same time. */
   readonly changedOn?: string | undefined;
-  /** On a worker: the era of the control-plane node that sent the settings. A restore may lower the revision. */
+  /** On a worker or non-voting node: the era of the node that sent the settings. A restore may lower the revision. */
   readonly era?: number | undefined;
   /** On a worker: the settings of its machine record, which it cannot read itself. */
   readonly machineFlags?: SettingFlags | undefined;

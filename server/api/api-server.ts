@@ -34,7 +34,7 @@ import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
 import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { joinHostPort, localHostOf } from '../../schemas/addresses/listen-address.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
-import { reconcileApiEndpoints } from './api-endpoint-reconciler.js';
+import { reconcileApiEndpoints, withdrawApiEndpoint } from './api-endpoint-reconciler.js';
 import { type ApiServiceReconciler, reconcileApiService } from './api-service-reconciler.js';
 import type { Authorization } from '../auth/authorization.js';
 import { reconcileFlowControl } from './flow-control-reconciler.js';
@@ -171,7 +171,8 @@ export class ApiServerFactory {
     const reconcilerDeps = { ...this.ports, caches: this.caches, ensure };
     const apiService = await reconcileApiService(reconcilerDeps, known);
     cleanups.push(() => apiService.stop(), await reconcileFlowControl(reconcilerDeps));
-    if (!reconcilerDeps.caches.isSoleWriter) cleanups.push(reconcileApiEndpoints(reconcilerDeps, known));
+    if (!reconcilerDeps.caches.isSoleWriter)
+      cleanups.push(() => withdrawApiEndpoint(reconcilerDeps, known), reconcileApiEndpoints(reconcilerDeps, known));
     return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };
   }
 }

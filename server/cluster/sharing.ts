@@ -27,7 +27,8 @@ export interface HostSharing extends ReaderSharing {
 export function readerSharing(ports: FeedPorts): ReaderSharing {
   const feeds = new ChangeFeeds(ports);
   ports.bus.onGap(() => feeds.resync());
-  return { feeds, caches: { soleWriter: false, feeds }, askOptions: { newId: createAskIdGenerator(ports.random) } };
+  const caches = { soleWriter: false, feeds, waitsForStore: true };
+  return { feeds, caches, askOptions: { newId: createAskIdGenerator(ports.random) } };
 }
 
 /** Stops following CRDs and change feeds. */
@@ -57,7 +58,7 @@ export function hostSharing(
   const membership = new HostMembership({ ...ports, ...identity });
   return {
     feeds,
-    caches: { ...caches, metadataFeeds, ...(isWatched ? {} : { windowChangesMax: 0 }) },
+    caches: { ...caches, metadataFeeds, ...(isWatched ? {} : { windowChangesMax: 0, waitsForStore: false }) },
     askOptions: { ...askOptions, mayAct: () => membership.mayAct() },
     onCommits: new ChangePublisher(bus, logger, feeds, metadataFeeds),
     heartbeats: new SharedHeartbeats(bus, clock),

@@ -2,7 +2,10 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { Agent, get } from 'node:https';
+import { connect as connectTcp } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
+import { connect as connectTls } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
 import type { ApiResponse, ResponseSink } from '../../gateway/api-request.js';
 import type { ApiServer } from '../../gateway/core.js';
@@ -78,4 +81,44 @@ test('an endless response does not keep a server from stopping', async (t) => {
   await Promise.all([server.stop(), once(watch, 'close')]);
   const tookMs = performance.now() - beganMs;
   t.true(tookMs > 500 && tookMs < promptMs, `it stopped after ${tookMs} ms`);
+});
+
+const REQUEST = 'GET /fast HTTP/1.1\r\nHost: api\r\n\r\n';
+const LAST_RESPONSE = /^HTTP\/1.1 200 .*Connection: close.*\/fast$/s;
+
+test('connections that have not sent a request when the server stops are still served once', async (t) => {
+  const { server, port } = await aServer(t);
+  const options = { host: '127.0.0.1', port, rejectUnauthorized: false };
+  const plain = connectTcp(options);
+  const secure = connectTls(options);
+  const session = connect(`https://127.0.0.1:${port}`, options);
+  await Promise.all([once(plain, 'connect'), once(secure, 'secureConnect'), once(session, 'remoteSettings')]);
+  const stopped = server.stop();
+  await pause(400);
+  for (const socket of [secure, connectTls({ ...options, socket: plain })]) {
+    socket.write(REQUEST);
+    t.regex(await text(socket), LAST_RESPONSE);
+  }
+  const goneAway = once(session, 'goaway');
+  t.is(await text(session.request({ ':path': '/fast' })), '/fast');
+  await Promise.all([goneAway, stopped]);
+});
+
+test('a request that is on its way on a persistent connection when the server stops is served', async (t) => {
+  const { server, port } = await aServer(t);
+  const socket = connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false });
+  socket.write(REQUEST);
+  await once(socket, 'data');
+  socket.write(REQUEST);
+  const [response] = await Promise.all([text(socket), server.stop()]);
+  t.regex(response, LAST_RESPONSE);
+});
+
+test('connections that the kernel has queued when the server stops are served', async (t) => {
+  const { server, port } = await aServer(t);
+  const sockets = Array.from({ length: 10 }, () => connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false }));
+  for (const socket of sockets) socket.write(REQUEST);
+  await new Promise((resolve) => process.nextTick(resolve)); // The sockets connect, but the server gets no turn.
+  const [responses] = await Promise.all([Promise.all(sockets.map((socket) => text(socket))), server.stop()]);
+  for (const response of responses) t.regex(response, LAST_RESPONSE);
 });

@@ -1,29 +1,29 @@
-/**
- * A process that continuously creates ConfigMaps and reads those that other clients created. Like kubectl, it opens a
- * new connection for each request.
- */
-import { type RawOptions, rawApi } from '../harness/raw-api.js';
+/** A process that continuously creates ConfigMaps and reads those that other clients created. */
 import type { RequestRecord, ClientUpdate } from './lifecycle-clients.js';
+import { createTransport, type TransportName } from './transports.js';
 
-const [me = '', kubeconfig = '', everyMs = ''] = process.argv.slice(2);
+const [me = '', kubeconfig = '', everyMs = '', transport = ''] = process.argv.slice(2);
 const PATH = '/api/v1/namespaces/default/configmaps';
 const ANSWER_MAX_MS = 20_000;
 const WAITING_MAX = 200;
 
-const api = rawApi(kubeconfig);
+const send = createTransport(transport as TransportName, kubeconfig);
 /** Keeps names unique when the client restarts after its machine was powered off. */
 const life = Date.now().toString(36);
 let told: ClientUpdate = { step: 0 };
 let count = 0;
-let waiting = 0;
-process.on('message', (news: ClientUpdate) => {
-  told = news;
+const waiting = new Set<Promise<string>>();
+process.on('message', (news: ClientUpdate | 'settle') => {
+  if (news === 'settle') void Promise.all(waiting).then(() => setImmediate(() => process.send?.('settled')));
+  else told = news;
 });
 process.on('disconnect', () => process.exit());
 setInterval(() => void write(), Number(everyMs));
 setInterval(() => void read(), Number(everyMs));
 
 const nowMs = () => Number(process.hrtime.bigint() / 1_000n) / 1_000;
+
+const messageIn = (status: string): string => /"message":"(.*?)","/.exec(status)?.[1] ?? status;
 
 async function write(): Promise<void> {
   const name = `life-${me}-${life}-${++count}`;
@@ -42,15 +42,15 @@ async function asked(
   name: string,
   what: () => readonly [string, string, string?],
 ): Promise<void> {
-  if (waiting >= WAITING_MAX) return;
-  waiting++;
+  if (waiting.size >= WAITING_MAX) return;
   const [method, path, body] = what();
   const [{ step }, fromMs] = [told, nowMs()];
-  const options: RawOptions = { signal: AbortSignal.timeout(ANSWER_MAX_MS) };
-  const answer = await api(method, path, body, options).then(
-    ({ status, body }) => (status < 500 ? String(status) : `${status} ${String(body?.message).replaceAll(name, '…')}`),
+  const pending = send({ method, path, body, signal: AbortSignal.timeout(ANSWER_MAX_MS) }).then(
+    ({ status, body }) => (status < 500 ? String(status) : `${status} ${messageIn(body).replaceAll(name, '…')}`),
     (error: Error & { code?: string }) => error.code ?? error.message,
   );
-  waiting--;
+  waiting.add(pending);
+  const answer = await pending;
+  waiting.delete(pending);
   process.send?.({ kind, by: me, step, name, answer, fromMs, toMs: nowMs() } satisfies RequestRecord);
 }

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterClient } from '../../client/cluster-client.js';
+import type { TransportName } from './transports.js';
 
 /**
  * One request and its result: an HTTP status (with the message for a server error), or the code of a connection error.
@@ -29,6 +30,8 @@ export interface ClientLocation {
   readonly name: string;
   /** Returns the current command prefix to enter the location, or undefined while it is down. */
   readonly way: () => readonly string[] | undefined;
+  /** Defaults to a connection per request. */
+  readonly transport?: TransportName;
 }
 
 export interface StepVerdict {
@@ -41,7 +44,9 @@ export interface StepVerdict {
   readonly pauseMs: number;
   /** The slowest acknowledged write of the external client. */
   readonly slowestMs: number;
-  /** Counts of the external client's failed writes, by result. */
+  /** The number of requests of all clients. */
+  readonly requests: number;
+  /** Counts of their failed requests, by client, kind and result. */
   readonly failed: ReadonlyMap<string, number>;
 }
 
@@ -61,13 +66,16 @@ export class LifecycleClients {
   #expected = new Set<string>();
   #lastMs: number | undefined;
   #isEnding = false;
+  readonly #others: readonly ClientLocation[];
 
   /** `outside` enters the network that connects the machines. */
   constructor(
     private readonly kubeconfig: string,
     outside: ClientLocation['way'],
-    private readonly inside: readonly ClientLocation[],
+    inside: readonly ClientLocation[],
   ) {
+    const persistent = (['keep-alive', 'http2'] as const).map((name) => ({ name, way: outside, transport: name }));
+    this.#others = [...inside, ...persistent];
     this.#start({ name: OUTSIDE, way: outside }, OUTSIDE_EVERY_MS);
     this.#revive();
   }
@@ -75,18 +83,21 @@ export class LifecycleClients {
   /** Restarts clients that died with their machine. */
   #revive(): void {
     if (this.#isEnding) return;
-    for (const place of this.inside) if (!this.#living.has(place.name)) this.#start(place, INSIDE_EVERY_MS);
+    for (const place of this.#others) if (!this.#living.has(place.name)) this.#start(place, INSIDE_EVERY_MS);
     setTimeout(() => this.#revive(), 500).unref();
   }
 
-  #start({ name, way }: ClientLocation, everyMs: number): void {
+  #start({ name, way, transport = 'connections' }: ClientLocation, everyMs: number): void {
     const words = way();
     if (!words) return;
     const program = path.join(import.meta.dirname, 'client.js');
-    const line = [...words, process.execPath, program, name, this.kubeconfig, String(everyMs)];
+    const line = [...words, process.execPath, program, name, this.kubeconfig, String(everyMs), transport];
     const child = spawn(line[0]!, line.slice(1), { stdio: ['ignore', 'inherit', 'ignore', 'ipc'] });
     this.#living.set(name, child);
-    child.on('error', () => {}).on('message', (asked: RequestRecord) => this.#hear(asked));
+    child.on('error', () => {});
+    child.on('message', (asked: RequestRecord | 'settled') =>
+      asked === 'settled' ? child.emit('settled') : this.#hear(asked),
+    );
     child.once('exit', () => this.#living.delete(name));
     child.send(this.#told);
   }
@@ -127,6 +138,13 @@ export class LifecycleClients {
     this.#asked = [];
   }
 
+  /** Resolves when every request that has been sent so far has a result. */
+  async settle(): Promise<void> {
+    const settled = (child: ChildProcess) =>
+      new Promise((resolve) => child.once('settled', resolve).once('exit', resolve).send('settle'));
+    await Promise.all([...this.#living.values()].map(settled));
+  }
+
   /** Evaluates all requests since `next`, after waiting for a new write of the external client to be acknowledged. */
   async judge(client: ClusterClient): Promise<StepVerdict> {
     await this.#acknowledged();
@@ -138,10 +156,9 @@ export class LifecycleClients {
     for (const name of lost) this.#expected.delete(name);
     const outside = this.#outside();
     const times = [this.#lastMs ?? [], outside.map(({ toMs }) => toMs)].flat().toSorted((a, b) => a - b);
-    const failed = asked.filter(
-      ({ kind, by, step, answer }) =>
-        kind === 'write' && by === OUTSIDE && step === this.#told.step && answer !== '201',
-    );
+    const own = asked.filter(({ step }) => step === this.#told.step);
+    const failed = own.filter(({ kind, answer }) => answer !== (kind === 'write' ? '201' : '200'));
+    const byResult = Map.groupBy(failed, ({ by, kind, answer }) => `${by} ${kind} ${answer}`);
     return {
       written: written.length,
       lost,
@@ -151,7 +168,8 @@ export class LifecycleClients {
       ).length,
       pauseMs: Math.max(0, ...times.slice(1).map((toMs, i) => toMs - times[i]!)),
       slowestMs: Math.max(...outside.map(({ fromMs, toMs }) => toMs - fromMs)),
-      failed: new Map([...Map.groupBy(failed, ({ answer }) => answer)].map(([answer, all]) => [answer, all.length])),
+      requests: own.length,
+      failed: new Map([...byResult].map(([answer, all]) => [answer, all.length])),
     };
   }
 

@@ -20,11 +20,11 @@ export interface LifecycleOrders {
   /** Only steps whose names match are run. */
   readonly only: RegExp;
   readonly nodesReady: () => Promise<void>;
-  /** Called for a write pause that needs investigation. */
+  /** Called for a write pause or a failed request that needs investigation. */
   readonly onLongPause: (verdict: StepVerdict) => void;
 }
 
-/** Returns true if no write was lost and no read was stale. */
+/** Returns true if no write was lost, no read was stale and no upgrade failed a request. */
 export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
   const { cluster, client, kubeconfig, progress, orders, seed, only, nodesReady, onLongPause } = story;
   const outside = () => ['nsenter', `--net=/proc/${cluster.lab.network.pid}/ns/net`];
@@ -34,6 +34,7 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
   }));
   const clients = new LifecycleClients(kubeconfig, outside, inside);
   const verdicts: StepVerdict[] = [];
+  let hasFailedRequest = false;
   try {
     for (let order = 0; order < orders; order++) {
       progress.print(`Sequence ${order + 1} of ${orders}, seed ${seed + order}`);
@@ -44,10 +45,13 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
         progress.print(`  ${step.name} …`);
         await step.take(clients);
         await wellAgain(cluster.control);
+        if (step.failsNoRequest) await clients.settle();
         const verdict = await clients.judge(client);
         verdicts.push(verdict);
         progress.print(`    ${saidOf(verdict)}`);
-        if (verdict.pauseMs > PAUSE_MAX_MS) onLongPause(verdict);
+        const isFailed = step.failsNoRequest === true && verdict.failed.size > 0;
+        hasFailedRequest ||= isFailed;
+        if (isFailed || verdict.pauseMs > PAUSE_MAX_MS) onLongPause(verdict);
         await nodesReady();
       }
     }
@@ -55,18 +59,20 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
     await clients.end();
   }
   progress.print(summaryOf(verdicts));
-  return verdicts.length > 0 && verdicts.every(({ lost, stale }) => lost.length === 0 && stale === 0);
+  return (
+    verdicts.length > 0 && !hasFailedRequest && verdicts.every(({ lost, stale }) => lost.length === 0 && stale === 0)
+  );
 }
 
-function saidOf({ written, lost, stale, pauseMs, slowestMs, failed }: StepVerdict): string {
+function saidOf({ requests, written, lost, stale, pauseMs, slowestMs, failed }: StepVerdict): string {
   const refused = [...failed].map(([answer, count]) => `${answer} × ${count}`).join(', ');
   const slow = `writes paused for ${Math.round(pauseMs)} ms, the slowest took ${Math.round(slowestMs)} ms`;
-  return `${written} writes acknowledged, ${lost.length} lost, ${stale} stale reads; ${slow}${refused && `; failed: ${refused}`}`;
+  return `${requests} requests, ${written} writes acknowledged, ${lost.length} lost, ${stale} stale reads; ${slow}${refused && `; failed: ${refused}`}`;
 }
 
 function summaryOf(verdicts: readonly StepVerdict[]): string {
   const pauses = verdicts.map(({ pauseMs }) => Math.round(pauseMs)).toSorted((a, b) => a - b);
   const sum = (of: (verdict: StepVerdict) => number) => verdicts.reduce((total, verdict) => total + of(verdict), 0);
   const [median, longest] = [pauses[Math.floor(pauses.length / 2)], pauses.at(-1)];
-  return `${verdicts.length} steps, ${sum(({ written }) => written)} writes acknowledged, ${sum(({ lost }) => lost.length)} lost, ${sum(({ stale }) => stale)} stale reads; write pauses: median ${median} ms, longest ${longest} ms`;
+  return `${verdicts.length} steps, ${sum(({ requests }) => requests)} requests, ${sum(({ failed }) => [...failed.values()].reduce((a, b) => a + b, 0))} failed, ${sum(({ written }) => written)} writes acknowledged, ${sum(({ lost }) => lost.length)} lost, ${sum(({ stale }) => stale)} stale reads; write pauses: median ${median} ms, longest ${longest} ms`;
 }

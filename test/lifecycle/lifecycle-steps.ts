@@ -29,6 +29,8 @@ export interface Cluster {
 
 export interface LifecycleStep {
   readonly name: string;
+  /** Whether every request must succeed during the step. */
+  readonly failsNoRequest?: boolean;
   take(clients: LifecycleClients): Promise<void>;
 }
 
@@ -68,6 +70,7 @@ function upgradeAndBack({ agent, next }: Cluster, order: readonly LabMachine[]):
   const machines = [...order, agent];
   return {
     name: `upgrade of ${namesOf(machines)}, and back`,
+    failsNoRequest: true,
     async take() {
       for (const machine of machines) {
         const { code, stderr } = await runVersionOn(next, machine, 'upgrade');

@@ -18,6 +18,7 @@ import { manual } from './manual.js';
 import { movingIn } from './moving-in.js';
 import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
+import { nonVoting } from './non-voting.js';
 import { recovery } from './recovery.js';
 import { releasedBackup } from './released-backup.js';
 import { settings, settingsOfThree } from './settings.js';
@@ -40,6 +41,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'moving-volumes': movingVolumes,
   'new-address': newAddress,
   'new-address-of-three': newAddressOfThree,
+  'non-voting': nonVoting,
   recovery,
   'released-backup': releasedBackup,
   settings,

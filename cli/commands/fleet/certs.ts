@@ -1,7 +1,7 @@
 /** `troupe certs`: shows when the certificates in use expire, and what renews them. */
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { localControlPlaneNode } from '../../../schemas/fleet/machines.js';
+import { runsControlPlane } from '../../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeLostAddress } from '../../../fleet/state/own-address.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
@@ -44,7 +44,7 @@ async function collectCertificates(options: CertsOptions): Promise<readonly Obse
   const fleet = directory.read();
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) process.stderr.write(`${lostAddress}\n`);
-  const isControlPlane = localControlPlaneNode(fleet) !== undefined;
+  const isControlPlane = runsControlPlane(fleet);
   return [
     ...(isControlPlane ? await collectApiCertificates({ kubeconfig: directory.kubeconfig }) : []),
     ...(await fleetCertificates(directory)),

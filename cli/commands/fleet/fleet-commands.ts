@@ -3,7 +3,7 @@ import { isIPv4 } from 'node:net';
 import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { ENROLMENT_DAYS_MAX, isSiteName } from '../../../schemas/fleet/machine-record.js';
-import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { FLEET_FILE, HOSTS_PER_MACHINE_MAX } from '../../../schemas/fleet/machines.js';
 import { isPublicAddress } from '../../../schemas/fleet/public-endpoint.js';
 import { examples } from '../../../server/process/command-line.js';
 import { addEncryptionFlag } from '../../../server/flags/encryption-flag.js';
@@ -43,6 +43,11 @@ export function addFleet(program: Command): void {
   withSettings(withSetupFlags(program.command('join').addOption(configOption())), ({ flag }) => isNodeSetting(flag))
     .description('Join this machine to a cluster')
     .argument('<token>', 'Join token, printed by `troupe init` or `troupe machines token`')
+    .option(
+      '--hosts <count>',
+      'Number of hosts on a non-voting control-plane node (default: one per CPU core)',
+      integerUpTo(HOSTS_PER_MACHINE_MAX),
+    )
     .action(async (token, options) => (await import('../../../fleet/install/join.js')).join(token, options));
   withFleetFlag(program.command('run'))
     .description("Run this machine's processes in the foreground, as its systemd unit or container does")
@@ -178,6 +183,7 @@ function addMachines(program: Command): void {
       'Join as a control-plane node, which also runs a host, a gateway, NATS and a store replica',
       false,
     )
+    .option('--non-voting', 'Join as a control-plane node that runs hosts and a gateway, but no servers')
     .option('--hours <count>', 'Hours until the token expires', integerUpTo(hoursMax), 1)
     .option('--uses <count>', 'Number of machines that can use the token', integerUpTo(usesMax), 1)
     .option('--site <name>', 'Site that the joining machines belong to; they cannot change it', parseSiteName)

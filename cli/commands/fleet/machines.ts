@@ -29,32 +29,40 @@ export async function listMachines(options: MachinesOptions): Promise<void> {
   process.stdout.write(`${lines.join('\n')}\n`);
 }
 
-function rowOf({ name, address, since, simulated, site, publicEndpoint }: MachineRecord, nodes: readonly ApiObject[]) {
+function rowOf(machine: MachineRecord, nodes: readonly ApiObject[]) {
+  const { name, address, nonVoting, since, simulated, site, publicEndpoint } = machine;
   const own = simulated === undefined ? name : `${name}-1`;
   const node = nodes.find(({ metadata }) => metadata.name === own);
   const ready = node?.status?.conditions?.find(({ type }: { type: string }) => type === 'Ready')?.status;
   const internal = node?.status?.addresses?.find(({ type }: { type: string }) => type === 'InternalIP')?.address;
   return {
     name,
-    role: address === undefined ? 'pods' : 'control',
-    address: address ?? internal ?? '<unknown>',
+    role: nonVoting ? 'non-voting' : address === undefined ? 'pods' : 'control',
+    address: address ?? nonVoting?.address ?? internal ?? '<unknown>',
     node: ready === 'True' ? 'Ready' : node ? 'NotReady' : '<none>',
     version: /\+troupe\.(.+)/.exec(node?.status?.nodeInfo?.kubeletVersion ?? '')?.[1] ?? '<unknown>',
     since,
     site,
     publicEndpoint,
+    hosts: nonVoting?.hosts,
   };
 }
 
 export async function printJoinToken(
-  options: MachinesOptions & Pick<TokenOptions, 'hours' | 'uses' | 'site' | 'public'> & { readonly control: boolean },
+  options: MachinesOptions &
+    Pick<TokenOptions, 'hours' | 'uses' | 'site' | 'public'> & {
+      readonly control: boolean;
+      readonly nonVoting?: boolean;
+    },
 ): Promise<void> {
   if (options.control && options.site !== undefined)
     throw new Error('a control-plane node cannot belong to a site: omit --site or --control');
-  const wanted = { ...options, isControl: options.control };
+  if (options.nonVoting && options.site !== undefined)
+    throw new Error('a control-plane node cannot belong to a site: omit --site or --non-voting');
+  const isControl = options.control && !options.nonVoting;
+  const wanted = { ...options, isControl, isNonVoting: options.nonVoting };
   process.stdout.write(`${await withCluster(options, (records) => createJoinCommand(records, options, wanted))}\n`);
-  const warning =
-    options.control && availabilityWarning(new FleetDirectory(options.fleet).read(), CONTROL_PLANE_NODES_MAX);
+  const warning = isControl && availabilityWarning(new FleetDirectory(options.fleet).read(), CONTROL_PLANE_NODES_MAX);
   if (warning) process.stderr.write(`Warning: ${warning}.\n`);
 }
 
@@ -69,12 +77,13 @@ export async function replaceMachine(
   options: MachinesOptions & Pick<TokenOptions, 'public'>,
 ): Promise<void> {
   const line = await withCluster(options, async (records) => {
-    const { address, site } = await getMachine(name, records);
+    const { address, nonVoting, site } = await getMachine(name, records);
     const reason =
       address === undefined ? undefined : findReplaceBlocker(name, await readControlPlane(records, options));
     if (reason !== undefined) throw new Error(reason);
     return createJoinCommand(records, options, {
       isControl: address !== undefined,
+      isNonVoting: nonVoting !== undefined,
       uses: 1,
       hours: 1,
       replaces: name,

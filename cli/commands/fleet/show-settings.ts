@@ -1,5 +1,5 @@
 /** `troupe settings` and `troupe settings get`. */
-import { localControlPlaneNode } from '../../../schemas/fleet/machines.js';
+import { localControlPlaneNode, runsControlPlane } from '../../../schemas/fleet/machines.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { columnsOf } from '../../output/table.js';
@@ -14,7 +14,9 @@ export async function listSettings(options: MachinesOptions): Promise<void> {
   const fleet = directory.read();
   const { revision, flags, files, machineFlags } = directory.readSettings();
   const isControlPlane = localControlPlaneNode(fleet) !== undefined;
-  const records = isControlPlane ? directory.readMachines() : [{ name: fleet.machine, settings: machineFlags }];
+  const records = runsControlPlane(fleet)
+    ? directory.readMachines()
+    : [{ name: fleet.machine, settings: machineFlags }];
   const machines = Object.fromEntries(records.flatMap(({ name, settings }) => (settings ? [[name, settings]] : [])));
   const states = isControlPlane ? await nodeStates(directory) : [];
   const controlPlane = Object.fromEntries(states.map((state) => [state.name, describe(state)]));

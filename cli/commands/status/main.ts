@@ -27,7 +27,7 @@ interface ClusterStatus {
     readonly cluster: string;
     readonly machine: string;
     /** As `troupe machines` prints it. */
-    readonly role: 'control' | 'pods';
+    readonly role: 'control' | 'non-voting' | 'pods';
     readonly problems: readonly string[];
   };
 }
@@ -60,7 +60,9 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
   ]);
   const notes = clusters.flatMap(({ fleet }) => {
     if (!fleet) return [];
-    const role = fleet.role === 'control' ? 'a control-plane node' : 'a worker';
+    const role = { control: 'a control-plane node', 'non-voting': 'a non-voting control-plane node', pods: 'a worker' }[
+      fleet.role
+    ];
     return [
       '',
       `${fleet.machine} is ${role} in cluster ${fleet.cluster}.`,
@@ -81,7 +83,8 @@ function stoppedFleet(wanted: string | undefined): string[] {
 
 async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningFleet): Promise<ClusterStatus> {
   const { cluster, machine, data, ports } = fleet;
-  const own = localControlPlaneNode(fleet);
+  const own = fleet.nonVoting ?? localControlPlaneNode(fleet);
+  const role = fleet.nonVoting ? 'non-voting' : own ? 'control' : 'pods';
   const { address } = (hasFailoverManagers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
   const nodes = own && (await countNodesWithTimeout({ kubeconfig: directory.kubeconfig }));
   return {
@@ -91,7 +94,7 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
     runtime,
     since: since.toISOString(),
     process: pid,
-    fleet: { cluster, machine, role: own ? 'control' : 'pods', problems: isRoot() ? machineProblems(fleet) : [] },
+    fleet: { cluster, machine, role, problems: isRoot() ? machineProblems(fleet) : [] },
   };
 }
 

@@ -12,6 +12,11 @@ import type { VirtualIp } from '../../../schemas/fleet/machines.js';
 import { findExecutable } from '../executables.js';
 import { addressScript } from './address-script.js';
 
+export interface LeasedAddress extends VirtualIp {
+  /** Defaults to 32. */
+  readonly prefixLength?: number;
+}
+
 interface Lease {
   readonly expiresAtMs: number;
   readonly announcements: number;
@@ -54,7 +59,7 @@ export class LeasedAddresses {
    * Holds the address for the whole seconds that remain until `expiresAtMs` (monotonic time). Returns false and does
    * nothing if less than a second remains.
    */
-  async hold(shared: VirtualIp, expiresAtMs: number): Promise<boolean> {
+  async hold(shared: LeasedAddress, expiresAtMs: number): Promise<boolean> {
     const { clock, logger } = this.ports;
     const { address } = shared;
     const kernelMs = Number(process.hrtime.bigint()) / 1e6;
@@ -76,7 +81,7 @@ export class LeasedAddresses {
   }
 
   /** Resolves once the address is no longer assigned to this machine. */
-  async releaseAddress(shared: VirtualIp): Promise<void> {
+  async releaseAddress(shared: LeasedAddress): Promise<void> {
     this.#leases.delete(shared.address);
     const answer = await this.#sendCommand('drop', shared, 0);
     if (answer !== '0' && answer !== NOT_FOUND)
@@ -88,11 +93,15 @@ export class LeasedAddresses {
     this.#perl.kill();
   }
 
-  #sendCommand(what: string, { interface: device, address }: VirtualIp, endMs: number): Promise<string> {
+  #sendCommand(
+    what: string,
+    { interface: device, address, prefixLength = 32 }: LeasedAddress,
+    endMs: number,
+  ): Promise<string> {
     if (this.#isGone) return Promise.resolve(GONE);
     return new Promise((resolve) => {
       this.#waiting.push(resolve);
-      this.#perl.stdin.write(`${what} ${device} ${address} ${endMs.toFixed(3)}\n`);
+      this.#perl.stdin.write(`${what} ${device} ${address} ${endMs.toFixed(3)} ${prefixLength}\n`);
     });
   }
 }

@@ -1,7 +1,8 @@
 # Adds IPv4 addresses that the kernel removes at a deadline, and removes them earlier on request.
 #
-# The argument is the number of the clock_gettime system call. Each input line is `COMMAND DEVICE ADDRESS DEADLINE`,
-# with the deadline in milliseconds of CLOCK_MONOTONIC. The commands are:
+# The argument is the number of the clock_gettime system call. Each input line is
+# `COMMAND DEVICE ADDRESS DEADLINE [PREFIX_LENGTH]`, with the deadline in milliseconds of CLOCK_MONOTONIC. The commands
+# are:
 #   hold   Adds or renews the address.
 #   tell   Also sends a gratuitous ARP, without which neighbours would keep sending to the previous holder.
 #   drop   Removes the address.
@@ -75,11 +76,12 @@ sub request {
 }
 
 sub execute {
-  my ($command, $device, $address, $deadline_ms) = @_;
+  my ($command, $device, $address, $deadline_ms, $prefix) = @_;
+  $prefix //= HOST_PREFIX;
   my $index = eval { unpack('i', query_device($device, SIOCGIFINDEX)) };
   return $command eq 'drop' ? EADDRNOTAVAIL : ENODEV unless defined $index;
   my $ip = inet_aton($address);
-  my $body = pack('C4 L', AF_INET, HOST_PREFIX, 0, 0, $index) . attribute(IFA_ADDRESS, $ip) . attribute(IFA_LOCAL, $ip);
+  my $body = pack('C4 L', AF_INET, $prefix, 0, 0, $index) . attribute(IFA_ADDRESS, $ip) . attribute(IFA_LOCAL, $ip);
   return request(RTM_DELADDR, 0, $body) if $command eq 'drop';
 
   my $valid_seconds = int(($deadline_ms - now_ms()) / 1e3);

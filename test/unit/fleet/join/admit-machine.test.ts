@@ -127,3 +127,40 @@ test('a full approval queue refuses machines until an entry is a day old', async
   await t.throwsAsync(join(image, 'late'), { message: /is waiting/ });
   t.is(recordOf(image).enrolment?.applicants?.length, APPLICANTS_MAX);
 });
+
+const nonVoting = { address: '10.0.0.4', hosts: 8 };
+const store = hashOf('password');
+const keys = { agent: { bus: keyOf('n1') }, host: { bus: keyOf('h'), store }, gateway: { bus: keyOf('g'), store } };
+
+test('a non-voting node gets the keys of hosts and no address, so no release counts it as a voter', async (t) => {
+  const { token, join } = createCluster();
+  const claims = { keys, address: '10.0.0.4', nonVoting: { ...nonVoting, isLeaving: true } };
+  const record = await join(await token({ isNonVoting: true }), 'n1', 'n1', claims);
+  t.deepEqual([record.address, record.nonVoting, record.keys], [undefined, nonVoting, keys]);
+});
+
+test("a worker's token does not admit a non-voting node", async (t) => {
+  const { token, join } = createCluster();
+  const record = await join(await token({}), 'n1', 'n1', { keys, nonVoting });
+  t.deepEqual([record.nonVoting, Object.keys(record.keys)], [undefined, ['agent']]);
+});
+
+test('releases without non-voting nodes can neither verify their token nor join with it', async (t) => {
+  const { token, join, recordOf } = createCluster();
+  const created = await token({ isNonVoting: true });
+  t.like(created, { isNonVoting: true, isControl: false });
+  t.not(recordOf(created).hash, hashOf(created.secret));
+  await t.throwsAsync(join(created, 'old'), { message: /cannot join as a non-voting control-plane node/ });
+  t.is(recordOf(created).usesLeft, 1);
+});
+
+test('a non-voting node with an invalid address or number of hosts is rejected', async (t) => {
+  const { token, join } = createCluster();
+  for (const invalid of [{ hosts: 0 }, { hosts: 65 }, { hosts: '2' }, { address: 'm4\n' }, { address: undefined }]) {
+    const joined = join(await token({ isNonVoting: true }), 'n1', 'n1', {
+      keys,
+      nonVoting: { ...nonVoting, ...invalid },
+    });
+    await t.throwsAsync(joined, { message: /invalid join request/ });
+  }
+});

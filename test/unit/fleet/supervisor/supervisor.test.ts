@@ -9,7 +9,7 @@ function aStage() {
   const crash = new Map<string, () => void>();
   const launcher = {
     writeFiles: ({ name }: ProcessSpec) => void done.push(`files ${name}`),
-    start({ name }: ProcessSpec) {
+    start({ name, virtualIp }: ProcessSpec) {
       done.push(`start ${name}`);
       let end: (how: string) => void = () => {};
       const exited = new Promise<string>((resolve) => (end = resolve));
@@ -20,6 +20,12 @@ function aStage() {
           done.push(`${signal} ${name}`);
           end(signal);
         },
+        prepareStop:
+          virtualIp &&
+          (async () => {
+            done.push(`hold ${name}`);
+            return async () => void done.push(`release ${name}`);
+          }),
         reload: async () => void done.push(`reload ${name}`),
       };
     },
@@ -75,5 +81,21 @@ test('a change restarts only the affected process, or reloads it if it can rerea
   await supervisor.run([{ ...nats, files: { conf: 'b' } }, program('host', { args: ['--new'] })]);
   t.deepEqual(taken(), ['SIGTERM host', 'start host']);
   await supervisor.run([program('host', { args: ['--new'] })]);
+  t.deepEqual(taken(), ['SIGTERM nats']);
+});
+
+test('new connections are held from before a server is signalled until it has exited', async (t) => {
+  const { supervisor, taken } = aStage();
+  await supervisor.run([program('gateway', { virtualIp: { address: '192.0.2.1', port: 6443 } })]);
+  await supervisor.restart('gateway');
+  t.deepEqual(taken().slice(1), ['hold gateway', 'SIGTERM gateway', 'release gateway', 'start gateway']);
+});
+
+test('the processes of a group are signalled together', async (t) => {
+  const { supervisor, taken } = aStage();
+  await supervisor.run([program('nats'), program('host', { group: 'host' }), program('host-2', { group: 'host' })]);
+  const stopped = supervisor.stop();
+  t.deepEqual(taken().slice(3), ['SIGTERM host-2', 'SIGTERM host']);
+  await stopped;
   t.deepEqual(taken(), ['SIGTERM nats']);
 });

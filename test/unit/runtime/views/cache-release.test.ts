@@ -128,3 +128,16 @@ test('the user registry is current after each renewal of the access lease, and w
   t.is(registry.entry?.resourceVersion, '2');
   registry.stop();
 });
+
+test('the first read of a type waits during a store failover', async (t) => {
+  const stage = new FeedStage();
+  await (await stage.writer()).put('a');
+  const newest = stage.store.newest.bind(stage.store);
+  stage.store.newest = () => Promise.reject(new StoreUnavailableError('it has no address now'));
+  const answer = new Reader(stage, 0.5).get(`${LIST}/a`);
+  for (let i = 0; i < 30; i++) {
+    if (i === 20) stage.store.newest = newest;
+    await settle().then(() => stage.clock.advance(100));
+  }
+  t.is((await answer).status, 200);
+});

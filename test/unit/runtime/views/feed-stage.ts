@@ -167,7 +167,11 @@ export class Reader {
     const turn = new SystemTurn();
     const random = { next: () => chance, uuid: () => 'uuid', bytes: (count: number) => new Uint8Array(count) };
     this.feeds = new ChangeFeeds({ store, bus, clock, random, turn, logger: silentLogger });
-    this.caches = new TypeCaches(kindByType, store, clock, { soleWriter: false, feeds: this.feeds });
+    this.caches = new TypeCaches(kindByType, store, clock, {
+      soleWriter: false,
+      feeds: this.feeds,
+      waitsForStore: true,
+    });
     const client = { as: () => client } as any;
     const version = versionInfo('0.0.0', 'linux/amd64', 'v24');
     this.core = new GatewayCore({

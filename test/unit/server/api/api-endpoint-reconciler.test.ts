@@ -1,7 +1,8 @@
 import test, { type ExecutionContext } from 'ava';
-import { reconcileApiEndpoints } from '../../../../server/api/api-endpoint-reconciler.js';
+import { reconcileApiEndpoints, withdrawApiEndpoint } from '../../../../server/api/api-endpoint-reconciler.js';
 import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
+import { readyEndpointsOf } from '../../../../schemas/kinds/core/api-service-objects.js';
 import { bootstrapObjects } from '../../../../schemas/kinds/core/bootstrap-objects.js';
 import { settle } from '../../../harness/manual-clock.js';
 import { startStage } from '../../../harness/stage.js';
@@ -41,7 +42,16 @@ async function aCluster(t: ExecutionContext) {
     t.deepEqual(entry('endpoints').object['subsets'], [{ addresses: addresses.map((ip) => ({ ip })), ports }]);
     return addresses.map((address) => `${address}:${ports[0].port}`);
   };
-  return { startGateway, afterChecks, version: () => entry('endpoints').resourceVersion };
+  /** Returns the endpoints at the time when the gateway would stop listening. */
+  const withdraw = async (apiHost: string) => {
+    const facts = { caCertificatePem: 'PEM', serviceAddress: '10.96.0.1', apiHost, apiPort: 6443 };
+    const done = withdrawApiEndpoint({ caches, clock, logger: silentLogger, ensure }, facts);
+    for (let i = 0; i < 30; i++) await settle();
+    await clock.advance(1_000);
+    await done;
+    return readyEndpointsOf(entry('endpointslices.discovery.k8s.io').object).addresses;
+  };
+  return { startGateway, afterChecks, withdraw, version: () => entry('endpoints').resourceVersion };
 }
 
 test('the endpoints list every live gateway, and nothing is written while that stays true', async (t) => {
@@ -71,4 +81,13 @@ test('a gateway on the loopback address does not displace one that pods can reac
   await startGateway('192.0.2.1');
   await startGateway('127.0.0.1');
   t.deepEqual(await afterChecks(), ['192.0.2.1:6443']);
+});
+
+test('a gateway leaves the endpoints before it stops listening, unless it is the last one', async (t) => {
+  const { startGateway, afterChecks, withdraw } = await aCluster(t);
+  await startGateway('192.0.2.1');
+  await startGateway('192.0.2.2');
+  await afterChecks();
+  t.deepEqual(await withdraw('192.0.2.1'), ['192.0.2.2']);
+  t.deepEqual(await withdraw('192.0.2.2'), ['192.0.2.2']);
 });
