@@ -1,5 +1,7 @@
 /** `troupe upgrade workers start`: signs the installed version, and creates the record that rolls it out. */
+import type { Clock } from '../../runtime/process/clock.js';
 import { ROLLOUT_SECRET } from '../../schemas/fleet/machine-record.js';
+import { describeWrongRole } from '../../schemas/fleet/machines.js';
 import { findAgentVersionSkew, release } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
@@ -23,13 +25,16 @@ export interface StartRolloutOptions extends MachinesOptions {
 }
 
 /** Returns the text for the user, and throws one line. */
-export async function startRollout(options: StartRolloutOptions): Promise<string> {
+export async function startRollout(options: StartRolloutOptions, clock: Pick<Clock, 'now'>): Promise<string> {
   const { stage: stages = [[REST]], maxUnavailable, timeout, allowDowngrade, nodeBinary } = options;
   const refuse = (reason: string | undefined) => {
     if (reason !== undefined) throw new Error(`cannot start the rollout: ${reason}`);
   };
   const directory = new FleetDirectory(options.fleet);
-  const { data } = directory.read();
+  const fleet = directory.read();
+  // Only voting nodes serve the package to workers.
+  if (fleet.nonVoting) refuse(describeWrongRole(fleet));
+  const { data } = fleet;
   refuse(findHostProblem(await withFormat(storeAccess(options), (store) => store.clients())));
   const previous = await withCluster(options, async (records) => {
     const stored = await records.read<Rollout>(ROLLOUT_SECRET);
@@ -39,7 +44,7 @@ export async function startRollout(options: StartRolloutOptions): Promise<string
     refuse(findStageProblem(stages, await readWorkers(records, machines)));
     return stored;
   });
-  const id = Math.max(Date.now(), previous ? manifestOf(previous.value).id + 1 : 0);
+  const id = Math.max(clock.now(), previous ? manifestOf(previous.value).id + 1 : 0);
   const manifest = buildPackage(data, { id, timeoutMs: timeout * 1000, allowsDowngrade: allowDowngrade }, nodeBinary);
   const signed = signManifest(manifest, directory.secret('caKey'));
   const rollout: Rollout = { package: signed, stages, maxUnavailable, phase: 'Running', succeeded: 0, machines: {} };

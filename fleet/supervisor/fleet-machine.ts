@@ -20,7 +20,7 @@ import {
   usesUpdateStream,
 } from '../../schemas/fleet/machines.js';
 import { CA_POLL_MS } from '../../server/cluster/ca-watcher.js';
-import { readUnnoticedExpiryMs } from '../../server/node/machine-site.js';
+import { readUnnoticedExpiryMs, waitForLeaseFile } from '../../server/node/machine-site.js';
 import { machineAddress } from '../../server/process/machine-address.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import { runRedisCommand } from '../store/redis-command.js';
@@ -224,12 +224,15 @@ export class FleetMachine {
     const { clock, cleanups, progress } = this.context;
     const stop = new AbortController();
     cleanups.push(() => stop.abort());
-    const readOverdueMs = () => readUnnoticedExpiryMs(path.join(this.#fleet.data, 'node'));
+    const data = path.join(this.#fleet.data, 'node');
+    const readOverdueMs = () => readUnnoticedExpiryMs(data);
+    // A label can put any node in a site, so the fleet file does not show whether it needs a lease.
+    const waitForLease = (signal: AbortSignal) => waitForLeaseFile(data, signal);
     const killAgent = () => {
       progress.print('The node agent has not reacted to the expiry of its pod lease: killing it.');
       this.supervisor.kill('node');
     };
-    void watchPodLease({ readOverdueMs, killAgent, clock }, stop.signal);
+    void watchPodLease({ readOverdueMs, waitForLease, killAgent, clock }, stop.signal);
   }
 
   /** Polls for changes that raise no event: jumps of the machine's clock and a new IP address. */

@@ -11,6 +11,8 @@ const TOLERANCE_MS = 5_000;
 export interface LeaseWatchdogDependencies {
   /** Returns how long ago the lease expired, unless there is none or the agent has recorded the expiry. */
   readonly readOverdueMs: () => Promise<number | undefined>;
+  /** Resolves when the agent may have saved a lease, or on abort. Most nodes never have one. Never rejects. */
+  readonly waitForLease: (signal: AbortSignal) => Promise<void>;
   readonly killAgent: () => void;
   readonly clock: Clock;
 }
@@ -19,6 +21,8 @@ export interface LeaseWatchdogDependencies {
 export async function watchPodLease(deps: LeaseWatchdogDependencies, signal: AbortSignal): Promise<void> {
   let wasOverdue = false;
   while (!signal.aborted) {
+    await deps.waitForLease(signal);
+    if (signal.aborted) return;
     const isOverdue = ((await deps.readOverdueMs()) ?? 0) > TOLERANCE_MS;
     if (isOverdue && !wasOverdue) deps.killAgent();
     wasOverdue = isOverdue;

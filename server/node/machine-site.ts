@@ -1,4 +1,5 @@
 /** The files in which the agent keeps its site's settings and its pod lease. */
+import { existsSync, watch } from 'node:fs';
 import { uptime } from 'node:os';
 import path from 'node:path';
 import { SavedInFile, type SiteStore } from '../../node-agent/node/site-store.js';
@@ -51,4 +52,20 @@ export function openSiteStore(dataDirectory: string, reportDamage: ReportDamage,
 export async function readUnnoticedExpiryMs(dataDirectory: string, boot?: BootClock): Promise<number | undefined> {
   const saved = await new SavedInFile<LeaseFile>(path.join(dataDirectory, LEASE_FILE), () => {}).load();
   return typeof saved === 'object' && !saved.isExpired ? -leftMsOf(saved, boot ?? systemBootClock()) : undefined;
+}
+
+/**
+ * Resolves when the lease file exists, or on abort. It also resolves if the directory cannot be watched or is removed,
+ * so that the caller falls back to polling. Never rejects.
+ */
+export async function waitForLeaseFile(dataDirectory: string, signal: AbortSignal): Promise<void> {
+  const isSaved = () => existsSync(path.join(dataDirectory, LEASE_FILE));
+  if (isSaved() || signal.aborted) return;
+  await new Promise((resolve) => {
+    const watcher = watch(dataDirectory, { persistent: false, signal }, (_, name) => {
+      if (name === null || name === LEASE_FILE || name === path.basename(dataDirectory)) watcher.close();
+    });
+    watcher.once('error', resolve).once('close', () => resolve(undefined));
+    if (isSaved()) watcher.close();
+  }).catch(() => {});
 }

@@ -41,7 +41,13 @@ export function addRollout(upgrade: Command, withAdminFlags: (command: Command) 
       'after',
       examples('upgrade', ['workers start --stage shop-1,shop-2 --stage :rest --max-unavailable 5']),
     )
-    .action(run(async (options) => (await import('../../../fleet/rollout/start-rollout.js')).startRollout(options)));
+    .action(
+      run(async (options) => {
+        const { startRollout } = await import('../../../fleet/rollout/start-rollout.js');
+        const { SystemClock } = await import('../../../runtime/process/clock.js');
+        return startRollout(options, new SystemClock());
+      }),
+    );
   withAdminFlags(workers.command('pause'))
     .description('Stop upgrading further workers until the rollout is resumed')
     .action(run(async (options) => (await load()).changeRollout('pause', options)));
