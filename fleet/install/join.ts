@@ -18,7 +18,7 @@ import { hashCaKey } from '../state/fleet-ca.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
 import { settingHashes } from '../settings/join-settings.js';
-import { interfaceOf, ownAddress } from '../state/own-address.js';
+import { describeRejoin, interfaceOf, ownAddress } from '../state/own-address.js';
 import { ensureProcessKeys } from '../state/own-keys.js';
 import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
@@ -61,7 +61,7 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
     if (nonVoting && target.tunnel)
       assertNoProblems(['a control-plane node cannot connect through a public endpoint or a proxy']);
     if (nonVoting && (options.hosts ?? nonVoting.hosts) !== nonVoting.hosts)
-      assertNoProblems(['this machine has already joined: to change --hosts, remove it, reset it and join again']);
+      assertNoProblems([`this machine has already joined: to change --hosts, ${describeRejoin(directory.read())}`]);
     assertNoProblems(findRejoinProblems(token, directory.read(), target.facts.fleet));
     if (token.hasSite) progress.print('This machine has already joined, so the token does not change its site.');
     if (!options.dryRun) return rejoin(target, directory, progress);

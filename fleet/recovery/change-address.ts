@@ -23,7 +23,7 @@ import { fetchFleetFacts } from '../join/join-client.js';
 import { restartMachine } from '../install/machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { queryPeers, eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
-import { cidrOf, describeLostAddress, interfaceOf, ownAddress } from '../state/own-address.js';
+import { cidrOf, describeLostAddress, describeRejoin, interfaceOf, ownAddress } from '../state/own-address.js';
 import { publishAddress } from './publish-address.js';
 import { hostIn } from '../state/url-host.js';
 import { poolProblems } from '../settings/pool-problems.js';
@@ -55,6 +55,8 @@ export async function changeAddress(given: string | undefined, options: ChangeAd
     await followOtherNode(node, given, directory, progress);
     return '';
   }
+  if (fleet.nonVoting)
+    throw new Error(`cannot change the address of the non-voting node ${node}: ${describeRejoin(fleet)}`);
   const follow = commandLine('change-address', [given ?? 'ADDRESS', '--node', fleet.controlMachines[0]!.name]);
   const advice = `${node} is a worker, which detects its own address. If a control-plane node moved, run \`${follow}\``;
   if (given !== undefined && given !== machineAddress()) throw new Error(advice);
@@ -140,7 +142,7 @@ async function followOtherNode(
     isControlPlane
       ? directory.write(withAddress(directory.read(), node, address))
       : void applyFleetFacts(directory, facts);
-  if (describeLostAddress(fleet) === undefined) {
+  if (!isControlPlane || describeLostAddress(fleet) === undefined) {
     await restartMachine(directory, progress, write);
     return progress.print(`${fleet.machine} now reaches ${node} at ${address}.`);
   }

@@ -1,6 +1,6 @@
 /** Determines this machine's address and interface on the fleet's network. */
 import { networkInterfaces } from 'node:os';
-import { type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { controlPlaneAddress, type Fleet } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { machineAddress } from '../../server/process/machine-address.js';
 
@@ -23,11 +23,17 @@ export function ownAddress(given: string | undefined): string {
 
 /** One line with the cause and the fix if this is a control-plane node that no longer has its address. */
 export function describeLostAddress(fleet: Fleet): string | undefined {
-  const own = localControlPlaneNode(fleet)?.address;
+  const own = controlPlaneAddress(fleet);
   if (own === undefined || localAddresses().some(({ address }) => address === own)) return undefined;
+  if (fleet.nonVoting)
+    return `the other control-plane nodes cannot reach ${fleet.machine} because it no longer has its IP address ${own}: restore that address, or ${describeRejoin(fleet)}`;
   const command = commandLine('change-address', [machineAddress() ?? 'ADDRESS']);
   return `the control plane on ${fleet.machine} cannot run because this machine no longer has its IP address ${own}: restore that address, or run \`${command}\``;
 }
+
+/** How a non-voting node gets another address or number of hosts. It stores no cluster data. */
+export const describeRejoin = ({ machine }: Fleet): string =>
+  `run \`${commandLine('machines', ['remove', machine])}\` on a voting node, then \`${commandLine('reset')}\` here, and join again`;
 
 /** An address of this machine with its prefix length. */
 export const cidrOf = (own: string): string => localAddresses().find(({ address }) => address === own)?.cidr ?? own;

@@ -53,6 +53,8 @@ export const nonVoting: Scenario = async (lab, progress) => {
     assert.match(await mustRunOn(m2, 'status'), /m2 is a non-voting control-plane node in cluster troupe\.\n$/);
     assert.match(await mustRunOn(m1, 'certs'), /API server on m2/);
     await assertRefused(m2, /m2 is a non-voting control-plane node: run this command on m1/, 'backup', `/${BACKUP}`);
+    await assertRefused(m2, /cannot change the address of the non-voting node m2/, 'change-address');
+    await assertRefused(m2, /cannot start the rollout: m2 is a non-voting/, 'upgrade', 'workers', 'start');
     await mustRunOn(m1, 'backup', `/${BACKUP}`);
   });
   await progress.step('settings', async () => {
