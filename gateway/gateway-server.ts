@@ -149,8 +149,8 @@ export class GatewayServer {
   }
 
   /** Closes watches cleanly, waits for running requests, then closes the servers. */
-  async stop(): Promise<void> {
+  async stop(idleGraceMs = 0): Promise<void> {
     this.core.beginShutdown();
-    await Promise.all([this.#https, ...this.#others].map((server) => server.stop()));
+    await Promise.all([this.#https, ...this.#others].map((server) => server.stop(idleGraceMs)));
   }
 }

@@ -1,12 +1,16 @@
 /** Probes this machine's gateway. A machine whose gateway is down must not get the API's virtual IP. */
 import { readFile } from 'node:fs/promises';
-import { request } from 'node:https';
+import { Agent, request } from 'node:https';
 import type { Clock } from '../../runtime/process/clock.js';
 
 const PROBE_INTERVAL_MS = 500;
 /** New connections wait while a gateway drains, so its end should be noticed soon. */
 const DRAINING_INTERVAL_MS = 50;
-const PROBE_TIMEOUT_MS = 1_000;
+/** After this time the gateway counts as silent. A later response still shows that it is only busy. */
+const SLOW_MS = 1_000;
+const PROBE_TIMEOUT_MS = 10_000;
+/** A new connection about once a minute detects a gateway that can no longer accept any. */
+const PROBES_PER_CONNECTION = 120;
 
 /** Whether a process holds a TCP connection at this local address. `table` is the content of /proc/net/tcp. Pure. */
 export function hasOpenConnection(table: string, address: string, port: number): boolean {
@@ -16,9 +20,16 @@ export function hasOpenConnection(table: string, address: string, port: number):
   return new RegExp(`^ *\\d+: ${local} \\S+ 0[18] `, 'm').test(table);
 }
 
+/** `slow`: a probe is still waiting. `down`: the gateway does not accept connections. */
+type GatewayState = 'alive' | 'slow' | 'down';
+
 export class ApiProbe {
-  #isAlive = false;
-  #isDraining = false;
+  /** A busy gateway serves an open connection long before a new one, which waits in its queue. */
+  readonly #agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
+  #state: GatewayState = 'down';
+  #hasConnections = false;
+  #probes = 0;
+  #records = 0;
 
   constructor(
     private readonly virtualIp: string,
@@ -29,12 +40,15 @@ export class ApiProbe {
   }
 
   get isAlive(): boolean {
-    return this.#isAlive;
+    return this.#state === 'alive';
   }
 
-  /** Whether the gateway has stopped listening, but still serves connections to the virtual IP. */
-  get isDraining(): boolean {
-    return this.#isDraining;
+  /**
+   * Whether the gateway is shutting down, and still serves connections to the virtual IP. A slow gateway may be hung
+   * instead, so it counts only on a leaving node, whose supervisor stops it within a deadline.
+   */
+  isDraining(isLeaving: boolean): boolean {
+    return this.#hasConnections && (this.#state === 'down' || isLeaving);
   }
 
   /**
@@ -43,27 +57,32 @@ export class ApiProbe {
    */
   #probe(): void {
     const { port, clock } = this;
-    const options = { host: '127.0.0.1', port, path: '/livez', rejectUnauthorized: false, agent: false };
-    let [isAlive, isRefused] = [false, false];
-    const outgoing = request(options, (response) => {
-      isAlive = true;
+    const headers = ++this.#probes % PROBES_PER_CONNECTION === 0 ? { connection: 'close' } : {};
+    let state: GatewayState = 'down';
+    const outgoing = request({ host: '127.0.0.1', port, path: '/livez', headers, agent: this.#agent }, (response) => {
+      state = 'alive';
       response.resume();
     });
-    const timer = clock.after(PROBE_TIMEOUT_MS, () => outgoing.destroy(new Error('request timed out')));
-    outgoing.on('error', ({ code }: NodeJS.ErrnoException) => {
-      isRefused = code === 'ECONNREFUSED' || code === 'ECONNRESET';
-    });
+    const giveUp = () => {
+      state = 'slow';
+      outgoing.destroy();
+    };
+    const timers = [clock.after(SLOW_MS, () => void this.#record('slow')), clock.after(PROBE_TIMEOUT_MS, giveUp)];
+    outgoing.on('error', () => {}); // `close` follows.
     outgoing.on('close', () => {
-      timer.cancel();
-      void this.#record(isAlive, isRefused);
+      for (const timer of timers) timer.cancel();
+      void this.#record(state).then(() =>
+        clock.after(this.isDraining(false) ? DRAINING_INTERVAL_MS : PROBE_INTERVAL_MS, () => this.#probe()),
+      );
     });
     outgoing.end();
   }
 
-  async #record(isAlive: boolean, isRefused: boolean): Promise<void> {
-    const table = isRefused ? await readFile('/proc/net/tcp', 'utf8').catch(() => '') : '';
-    this.#isDraining = hasOpenConnection(table, this.virtualIp, this.port);
-    this.#isAlive = isAlive;
-    this.clock.after(this.#isDraining ? DRAINING_INTERVAL_MS : PROBE_INTERVAL_MS, () => this.#probe());
+  async #record(state: GatewayState): Promise<void> {
+    const number = ++this.#records;
+    const table = state === 'alive' ? '' : await readFile('/proc/net/tcp', 'utf8').catch(() => '');
+    if (number !== this.#records) return; // The response arrived meanwhile.
+    this.#hasConnections = hasOpenConnection(table, this.virtualIp, this.port);
+    this.#state = state;
   }
 }

@@ -128,10 +128,12 @@ export class FailoverManager {
 
   /** An address lease is renewed only after a successful etcd write that started moments ago. */
   async #commit({ version, view: before }: ReadView, view: FleetView, { holds }: Step): Promise<void> {
-    const { clock, register, addresses, logger } = this.deps;
+    const { me, clock, register, addresses, logger } = this.deps;
     const untilMs = clock.monotonic() + failoverTimings.renewWithinMs;
     if (!(await register.swap(version, view))) return;
     this.#ages.renew('beat');
+    if (before?.api?.owner === me && view.api === undefined)
+      logger.info({}, "released the API's virtual IP, because the local gateway has stopped or does not respond");
     if (view.number !== before?.number) logger.info({ view }, 'fleet view changed');
     for (const name of holds) {
       this.#held.add(name);

@@ -45,16 +45,17 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
     );
     cleanups.push(() => restoreResets().catch(() => {}));
   }
+  const isLeaving = () => localControlPlaneNode(file.fleet)?.isLeaving === true;
   const running = new FailoverManager({
     me: machine,
     machines: () => file.fleet.controlMachines.map(({ name }) => name),
     // The Redis primary moves after the gateway has stopped, whose last requests would otherwise wait for the store.
-    isLeaving: () => localControlPlaneNode(file.fleet)?.isLeaving === true && !api?.isAlive && !api?.isDraining,
+    isLeaving: () => isLeaving() && !api?.isAlive && !api?.isDraining(true),
     register: createEtcdRegister(file, clock),
     server,
     addresses: byName(addresses, { store: storeAddress, api: apiAddress && inSubnetOf(own, apiAddress) }),
     isApiAlive: () => api?.isAlive ?? false,
-    isApiDraining: () => api?.isDraining ?? false,
+    isApiDraining: () => api?.isDraining(isLeaving()) ?? false,
     clock,
     logger,
   });

@@ -55,7 +55,8 @@ export function buildProcessSpecs(
   const years = fleet.certificateYears ? ['--certificate-years', String(fleet.certificateYears)] : [];
   const durability = hasFailoverManagers(fleet) ? ['--durability', 'replicated', '--replicas', '1'] : [];
   const { nonVoting, apiAddress, ports } = fleet;
-  const virtualIp = !nonVoting && apiAddress ? { address: apiAddress.address, port: ports.api } : undefined;
+  const mayHoldApi = !nonVoting && hasFailoverManagers(fleet);
+  const virtualIp = mayHoldApi && apiAddress ? { address: apiAddress.address, port: ports.api } : undefined;
   // Hosts that stop together do not hand their shards over to each other.
   const hostSpec = (name: string): ProcessSpec => ({
     ...troupeSpec(directory, fleet, 'host', [...durability, ...years], settings, name),

@@ -58,8 +58,6 @@ const ENDLESS_GRACE_MS = 1000;
 const REQUESTS_GRACE_MS = 20_000;
 /** How long a connection that was accepted before the shutdown may take for its handshake and its first request. */
 const FIRST_REQUEST_GRACE_MS = 3_000;
-/** How long an HTTP/1.1 connection stays open after a response, because its next request may already be on the way. */
-const NEXT_REQUEST_GRACE_MS = 250;
 /** The kernel's queue of connections that have not been accepted yet. */
 const BACKLOG = 1024;
 const IDLE_CHECK_MS = 50;
@@ -177,14 +175,15 @@ export class HttpsServer {
   /**
    * Stops accepting connections and tells clients to reconnect. Every connection that was established may still send
    * a request. Running requests may finish within the grace period, and long-running responses are closed after a
-   * second.
+   * second. Idle HTTP/1.1 connections stay open for `idleGraceMs`: a client that is told to reconnect in a response
+   * loses no request, whereas one whose request crosses the closing of the connection does.
    */
-  async stop(): Promise<void> {
+  async stop(idleGraceMs = 0): Promise<void> {
     this.#isStopping = true;
     for (const response of this.#busy.values()) if (response && !response.headersSent) response.shouldKeepAlive = false;
     for (const session of this.#sessions) if (!this.#unused.has(session)) session.close();
     const startMs = performance.now();
-    const timer = setInterval(() => this.#closeOverdue(performance.now() - startMs), IDLE_CHECK_MS);
+    const timer = setInterval(() => this.#closeOverdue(performance.now() - startMs, idleGraceMs), IDLE_CHECK_MS);
     await this.#acceptQueued();
     // The HTTP server's own `close` would also destroy idle connections at once.
     await new Promise((resolve) => Server.prototype.close.call(this.#server, resolve));
@@ -203,12 +202,12 @@ export class HttpsServer {
   }
 
   /** HTTP/2 sessions that have been used close by themselves after their last response. */
-  #closeOverdue(elapsedMs: number): void {
+  #closeOverdue(elapsedMs: number, idleGraceMs: number): void {
     if (elapsedMs >= REQUESTS_GRACE_MS) return this.#destroyAll();
     if (elapsedMs >= ENDLESS_GRACE_MS) this.#endless.destroyAll();
     if (elapsedMs >= FIRST_REQUEST_GRACE_MS) for (const session of this.#sessions) session.close();
     for (const socket of this.#sockets) {
-      const graceMs = this.#unused.has(socket) ? FIRST_REQUEST_GRACE_MS : NEXT_REQUEST_GRACE_MS;
+      const graceMs = this.#unused.has(socket) ? FIRST_REQUEST_GRACE_MS : idleGraceMs;
       if (elapsedMs >= graceMs && !this.#busy.has(socket) && socket.alpnProtocol !== 'h2') socket.destroy();
     }
     // What remains has not even completed a TLS handshake.

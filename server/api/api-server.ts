@@ -67,6 +67,8 @@ export interface ApiFacts extends ApiAccess {
 
 /** A node link replies from memory. This leaves time for its shard to move to another host. */
 const LINK_REPORT_MS = 5_000;
+/** How long a stopping gateway waits for one more request on idle connections, if other gateways may take over. */
+const IDLE_GRACE_MS = 1_000;
 
 @injectable()
 export class ApiServerFactory {
@@ -158,7 +160,7 @@ export class ApiServerFactory {
     await this.#loadRevocations(cleanups);
     const machineAddress = addressForPods();
     const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
-    cleanups.push(() => server.stop());
+    cleanups.push(() => server.stop(this.caches.isSoleWriter ? 0 : IDLE_GRACE_MS));
     const caCertificatePem = trustedPem(certificates.ca);
     const location = {
       apiHost: host,

@@ -48,6 +48,8 @@ export interface StepVerdict {
   readonly requests: number;
   /** Counts of their failed requests, by client, kind and result. */
   readonly failed: ReadonlyMap<string, number>;
+  /** When the first failed request was sent, to find it in the logs. */
+  readonly failedAt: Date | undefined;
 }
 
 const OUTSIDE = 'outside';
@@ -169,6 +171,7 @@ export class LifecycleClients {
       pauseMs: Math.max(0, ...times.slice(1).map((toMs, i) => toMs - times[i]!)),
       slowestMs: Math.max(...outside.map(({ fromMs, toMs }) => toMs - fromMs)),
       requests: own.length,
+      failedAt: failed[0] && new Date(Date.now() - Number(process.hrtime.bigint()) / 1e6 + failed[0].fromMs),
       failed: new Map([...byResult].map(([answer, all]) => [answer, all.length])),
     };
   }

@@ -3,7 +3,7 @@ import type { ClusterClient } from '../../client/cluster-client.js';
 import type { Progress } from '../../server/process/progress.js';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
 import { LifecycleClients, type StepVerdict } from './lifecycle-clients.js';
-import { type Cluster, stepsOf } from './lifecycle-steps.js';
+import { type Cluster, type LifecycleStep } from './lifecycle-steps.js';
 import { wellAgain } from './machine-faults.js';
 
 /** The longest write pause that Troupe guarantees. */
@@ -17,8 +17,8 @@ export interface LifecycleOrders {
   readonly progress: Progress;
   readonly orders: number;
   readonly seed: number;
-  /** Only steps whose names match are run. */
-  readonly only: RegExp;
+  /** The steps of one sequence. */
+  readonly steps: (random: SeededRandom, order: number) => readonly LifecycleStep[];
   readonly nodesReady: () => Promise<void>;
   /** Called for a write pause or a failed request that needs investigation. */
   readonly onLongPause: (verdict: StepVerdict) => void;
@@ -26,7 +26,7 @@ export interface LifecycleOrders {
 
 /** Returns true if no write was lost, no read was stale and no upgrade failed a request. */
 export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
-  const { cluster, client, kubeconfig, progress, orders, seed, only, nodesReady, onLongPause } = story;
+  const { cluster, client, kubeconfig, progress, orders, seed, steps, nodesReady, onLongPause } = story;
   const outside = () => ['nsenter', `--net=/proc/${cluster.lab.network.pid}/ns/net`];
   const inside = cluster.control.map((machine) => ({
     name: machine.plan.name,
@@ -38,8 +38,7 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
   try {
     for (let order = 0; order < orders; order++) {
       progress.print(`Sequence ${order + 1} of ${orders}, seed ${seed + order}`);
-      for (const step of stepsOf(cluster, new SeededRandom(seed + order, 'life'))) {
-        if (!only.test(step.name)) continue;
+      for (const step of steps(new SeededRandom(seed + order, 'life'), order)) {
         await wellAgain(cluster.control);
         await clients.next();
         progress.print(`  ${step.name} …`);
@@ -64,10 +63,10 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
   );
 }
 
-function saidOf({ requests, written, lost, stale, pauseMs, slowestMs, failed }: StepVerdict): string {
+function saidOf({ requests, written, lost, stale, pauseMs, slowestMs, failed, failedAt }: StepVerdict): string {
   const refused = [...failed].map(([answer, count]) => `${answer} × ${count}`).join(', ');
   const slow = `writes paused for ${Math.round(pauseMs)} ms, the slowest took ${Math.round(slowestMs)} ms`;
-  return `${requests} requests, ${written} writes acknowledged, ${lost.length} lost, ${stale} stale reads; ${slow}${refused && `; failed: ${refused}`}`;
+  return `${requests} requests, ${written} writes acknowledged, ${lost.length} lost, ${stale} stale reads; ${slow}; ${refused ? `failed, first at ${failedAt?.toISOString()}: ${refused}` : 'none failed'}`;
 }
 
 function summaryOf(verdicts: readonly StepVerdict[]): string {

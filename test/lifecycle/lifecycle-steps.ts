@@ -12,6 +12,7 @@ import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { until } from '../harness/kubectl-session.js';
 import { mustRunOn, parseJoinToken, runOn, runVersionOn } from '../harness/machine-commands.js';
+import { root } from '../harness/source-rules.js';
 import type { SeededRandom } from '../simulation/world/seeded-random.js';
 import type { LifecycleClients } from './lifecycle-clients.js';
 import { type MachineFault, machineFaults, wellAgain } from './machine-faults.js';
@@ -77,6 +78,22 @@ function upgradeAndBack({ agent, next }: Cluster, order: readonly LabMachine[]):
         assert.equal(code, 0, stderr);
       }
       for (const machine of machines.toReversed()) await mustRunOn(machine, 'upgrade', 'back');
+    },
+  };
+}
+
+/** One upgrade of all machines, in a random order. Even rounds go to the newer build, odd ones to the first again. */
+export function fleetUpgrade({ control, agent, next }: Cluster, random: SeededRandom, round: number): LifecycleStep {
+  const machines = [...shuffled(control, random), agent];
+  return {
+    name: `upgrade of ${namesOf(machines)}`,
+    failsNoRequest: true,
+    async take() {
+      for (const machine of machines) {
+        const { code, stdout, stderr } = await runVersionOn(round % 2 === 0 ? next : root, machine, 'upgrade');
+        assert.equal(code, 0, stderr);
+        assert.doesNotMatch(stdout, /already runs/);
+      }
     },
   };
 }

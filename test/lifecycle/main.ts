@@ -2,6 +2,7 @@
  * `npm run check:life -- 3` tests the lifecycle of a cluster on four lab machines, under writes: `init`, two
  * control-plane joins, one join with the command that `init` printed, the steps of lifecycle-steps.ts in that many
  * random orders, and `reset`. After each step, every acknowledged write must exist and all nodes must be ready.
+ * With `--upgrades`, each sequence is one upgrade of the fleet, during which no request may fail.
  */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +18,8 @@ import { ensureServer } from '../../tools/test-runner/test-servers.js';
 import { anotherVersion } from '../harness/another-version.js';
 import { until } from '../harness/kubectl-session.js';
 import { mustRunOn, parseJoinToken } from '../harness/machine-commands.js';
-import { runStepOrders } from './lifecycle-orders.js';
+import { type LifecycleOrders, runStepOrders } from './lifecycle-orders.js';
+import { fleetUpgrade, stepsOf } from './lifecycle-steps.js';
 import { tracesOn } from './machine-traces.js';
 import { Writer } from './writer.js';
 
@@ -29,10 +31,14 @@ const command = new Command('npm run check:life --')
   .argument('[orders]', 'Number of random sequences of the steps', Number, 3)
   .option('--seed <number>', 'Seed of the first sequence', Number, 1)
   .option('--only <pattern>', 'Run only the steps whose names match, such as upgrade|restore', '')
+  .option('--upgrades', 'Make each sequence one upgrade of all machines to the other of two builds')
+  .option('--non-voting', 'Join the fourth machine as a non-voting control-plane node instead of a worker')
   .option('--simulated', 'Simulate containers instead of starting a Docker Engine per machine')
   .parse();
 const [orders] = command.processedArgs as [number];
-const { seed, only, simulated } = command.opts<{ seed: number; only: string; simulated?: true }>();
+const { seed, only, upgrades, nonVoting, simulated } = command.opts<
+  { seed: number; only: string } & Partial<Record<'upgrades' | 'nonVoting' | 'simulated', true>>
+>();
 
 interface NodeList {
   readonly items: readonly { readonly status: { readonly conditions: readonly { type: string; status: string }[] } }[];
@@ -87,16 +93,21 @@ async function live(lab: BareLab): Promise<boolean> {
   const token = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control', '--uses', '2'));
   await step('join on m2', () => mustRunOn(m2, 'join', token, ...runtime), 2);
   await step('join on m3', () => mustRunOn(m3, 'join', token, ...runtime), 3);
+  const last = nonVoting ? await mustRunOn(m1, 'machines', 'token', '--non-voting') : printed;
   await step(
-    'join on m4, with the command that init printed',
-    () => mustRunOn(m4, 'join', parseJoinToken(printed), ...runtime),
+    `join on m4, ${nonVoting ? 'as a non-voting node' : 'with the command that init printed'}`,
+    () => mustRunOn(m4, 'join', parseJoinToken(last), ...runtime),
     4,
   );
   await writer.end();
   const kubeconfig = path.join(lab.directory, 'shared.kubeconfig');
   cpSync(await namingShared(m1.fileIn('etc/troupe/admin.kubeconfig')), kubeconfig);
   const cluster = { lab, control: [m1, m2, m3], agent: m4, runtime, next: anotherVersion() };
-  const story = { cluster, client, kubeconfig, progress, orders, seed, only: new RegExp(only) };
+  const steps: LifecycleOrders['steps'] = (random, order) =>
+    upgrades
+      ? [fleetUpgrade(cluster, random, order)]
+      : stepsOf(cluster, random).filter(({ name }) => new RegExp(only).test(name));
+  const story = { cluster, client, kubeconfig, progress, orders, seed, steps };
   results.push(
     await runStepOrders({ ...story, nodesReady: () => allReady(client, 4), onLongPause: () => keepLogs(lab) }),
   );
