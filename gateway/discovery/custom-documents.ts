@@ -36,6 +36,8 @@ interface Whole {
 export class CustomDocuments {
   /** By path. */
   readonly #documents = new Map<string, CachedDocument>();
+  /** Each kind is encoded once. Helm requests the whole document for every release. */
+  readonly #protobufs = new WeakMap<KindDefinition, OpenApiDocument>();
   #whole: Whole | undefined;
   #shared: Json | undefined;
 
@@ -84,12 +86,18 @@ export class CustomDocuments {
     const base = openApiDocument('v2.protobuf');
     const custom = this.catalog.kinds.filter((kind) => kind.custom);
     if (!base || (custom.length === 0 && others.length === 0)) return base;
-    const more = Buffer.concat([contentsOf(custom, 2), ...others].map(documentProtobuf));
+    const parts = [base, ...custom.map((kind) => this.#protobufOf(kind)), ...others.map(toProtobuf)];
     return {
-      gzipped: Buffer.concat([base.gzipped, gzipSync(more, fast)]),
-      hash: hashOf(base.hash, more),
-      size: base.size + more.length,
+      gzipped: Buffer.concat(parts.map(({ gzipped }) => gzipped)),
+      hash: hashOf(...parts.map(({ hash }) => hash)),
+      size: parts.reduce((sum, { size }) => sum + size, 0),
     };
+  }
+
+  #protobufOf(kind: KindDefinition): OpenApiDocument {
+    const part = this.#protobufs.get(kind) ?? toProtobuf(contentsOf([kind], 2));
+    this.#protobufs.set(kind, part);
+    return part;
   }
 
   #groupVersions(): readonly GroupVersion[] {
@@ -99,8 +107,7 @@ export class CustomDocuments {
   #build({ kinds }: GroupVersion): OpenApiDocument {
     const { paths, definitions } = contentsOf(kinds, 3);
     const schemas = { ...this.#sharedSchemas(), ...definitions };
-    const content = Buffer.from(JSON.stringify({ openapi: '3.0.0', info, paths, components: { schemas } }));
-    return { gzipped: gzipSync(content, fast), hash: hashOf(content), size: content.length };
+    return toDocument(Buffer.from(JSON.stringify({ openapi: '3.0.0', info, paths, components: { schemas } })));
   }
 
   /** The built-in schemas that custom documents refer to, taken from the `apps/v1` document, which has them all. */
@@ -129,6 +136,12 @@ function contentsOf(kinds: readonly KindDefinition[], dialect: Dialect): Documen
     definitions: Object.assign({}, ...kinds.map((kind) => customSchemas(kind, dialect))) as Json,
   };
 }
+
+function toDocument(content: Buffer): OpenApiDocument {
+  return { gzipped: gzipSync(content, fast), hash: hashOf(content), size: content.length };
+}
+
+const toProtobuf = (part: DocumentPart): OpenApiDocument => toDocument(documentProtobuf(part));
 
 function hashOf(...parts: (string | Buffer)[]): string {
   const hash = createHash('sha512');

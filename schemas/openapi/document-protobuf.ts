@@ -1,11 +1,13 @@
 /**
  * Encodes the v2 document as protobuf (gnostic's `openapi.v2.Document`), which kubectl requests when it validates a
- * `kind: List`. Build step only.
+ * `kind: List`, and Helm before most operations.
  */
 
 // biome-ignore lint/suspicious/noExplicitAny: a document as parsed from JSON
 type Value = any;
-type Encode = (value: Value) => Buffer;
+/** Bytes as a Latin-1 string. A large CRD has a million pieces, and a buffer for each costs seconds. */
+type Bytes = string;
+type Encode = (value: Value) => Bytes;
 /** The field number and encoder of each JSON property. */
 type Plan = Readonly<Record<string, readonly [field: number, encode: Encode]>>;
 
@@ -15,11 +17,12 @@ const LENGTH_DELIMITED = 2;
 export function documentProtobuf(document: Value): Buffer {
   const info = message({ title: [1, text], version: [2, text] });
   const about: Plan = { swagger: [1, text], info: [2, info], parameters: [10, sharedParameters] };
-  return members({ ...about, paths: [8, paths], definitions: [9, schemas] }, document);
+  return Buffer.from(members({ ...about, paths: [8, paths], definitions: [9, schemas] }, document), 'latin1');
 }
 
-const text: Encode = (value: string) => field(Buffer.from(value));
-const flag: Encode = (value: boolean) => Buffer.from([value ? 1 : 0]);
+const text: Encode = (value: string) =>
+  field(Buffer.byteLength(value) === value.length ? value : Buffer.from(value).toString('latin1'));
+const flag: Encode = (value: boolean) => varint(value ? 1 : 0);
 /** Untyped values are encoded as YAML, of which JSON is a subset. */
 const any: Encode = (value) => field(encodeField(2, text(JSON.stringify(value))));
 
@@ -27,7 +30,7 @@ function message(plan: Plan, extensions?: number): Encode {
   return (value) => field(members(plan, value, extensions));
 }
 
-function members(plan: Plan, value: Value, extensions?: number): Buffer {
+function members(plan: Plan, value: Value, extensions?: number): Bytes {
   const parts = Object.entries(value).flatMap(([name, member]) => {
     const [number, encode] = Object.hasOwn(plan, name) ? plan[name]! : [];
     if (number !== undefined && encode)
@@ -38,21 +41,21 @@ function members(plan: Plan, value: Value, extensions?: number): Buffer {
       ? [encodeField(extensions, encodeNamed(name, any(member)))]
       : [];
   });
-  return Buffer.concat(parts);
+  return parts.join('');
 }
 
 /** A map is encoded as a list of (name, value) pairs. */
-function encodeNamed(name: string, value: Buffer): Buffer {
-  return field(Buffer.concat([encodeField(1, text(name)), encodeField(2, value)]));
+function encodeNamed(name: string, value: Bytes): Bytes {
+  return field(encodeField(1, text(name)) + encodeField(2, value));
 }
 
 const mapOf =
   (number: number, encode: Encode): Encode =>
   (value) =>
     field(
-      Buffer.concat(
-        Object.entries(value).map(([name, member]) => encodeField(number, encodeNamed(name, encode(member)))),
-      ),
+      Object.entries(value)
+        .map(([name, member]) => encodeField(number, encodeNamed(name, encode(member))))
+        .join(''),
     );
 
 const wrapped =
@@ -114,22 +117,18 @@ const pathItem = message(
 );
 const paths = mapOf(2, pathItem);
 
-function encodeField(number: number, content: Buffer): Buffer {
-  return Buffer.concat([varint((number << 3) | LENGTH_DELIMITED), content]);
+function encodeField(number: number, content: Bytes): Bytes {
+  return varint((number << 3) | LENGTH_DELIMITED) + content;
 }
 
-function boolean(number: number, value: boolean): Buffer {
-  return Buffer.concat([varint(number << 3), flag(value)]);
+function boolean(number: number, value: boolean): Bytes {
+  return varint(number << 3) + flag(value);
 }
 
-function field(content: Buffer): Buffer {
-  return Buffer.concat([varint(content.length), content]);
+function field(content: Bytes): Bytes {
+  return varint(content.length) + content;
 }
 
-function varint(value: number): Buffer {
-  const bytes: number[] = [];
-  for (let rest = value; ; rest = Math.floor(rest / 128)) {
-    if (rest < 128) return Buffer.from([...bytes, rest]);
-    bytes.push((rest % 128) | 128);
-  }
+function varint(value: number): Bytes {
+  return value < 128 ? String.fromCharCode(value) : String.fromCharCode((value % 128) | 128) + varint(value >>> 7);
 }

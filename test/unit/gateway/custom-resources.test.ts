@@ -1,4 +1,6 @@
+import { gunzipSync } from 'node:zlib';
 import test from 'ava';
+import { CustomDocuments } from '../../../gateway/discovery/custom-documents.js';
 import { ApiStage } from '../../harness/api-stage.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -203,6 +205,30 @@ test('discovery and OpenAPI list a CRD as soon as it is established, and drop it
   await api.until(async () => !(await groups()).includes('market.example.com'));
   t.false((await documents()).includes(path));
   t.is((await api.request('GET', SHOPS)).status, 404);
+});
+
+test('the protobuf of OpenAPI v2 follows the changes and the deletion of a CRD', async (t) => {
+  const api = await started(t, shops());
+  const documents = new CustomDocuments(api.core.server.deps.catalog);
+  const read = () => {
+    const { gzipped, size, hash } = documents.v2Protobuf([])!;
+    const bytes = gunzipSync(gzipped);
+    t.is(bytes.length, size);
+    return { hash, has: (text: string) => bytes.includes(text) };
+  };
+  const first = read();
+  t.true(first.has('com.example.market.v1.Shop') && first.has('io.k8s.api.core.v1.Pod'));
+  t.is(read().hash, first.hash);
+  const definition = `${DEFINITIONS}/shops.market.example.com`;
+  const { metadata } = await api.ok('GET', definition);
+  const described = aVersion('v1', { schema: { openAPIV3Schema: { ...schema, description: 'A café' } } });
+  await api.ok('PUT', definition, { ...shops([described]), metadata });
+  const changed = read();
+  t.true(changed.has('A café'));
+  t.not(changed.hash, first.hash);
+  await api.ok('DELETE', definition);
+  await api.until(async () => (await api.request('GET', definition)).status === 404);
+  t.false(read().has('com.example.market.v1.Shop'));
 });
 
 test('a pattern may contain redundant escapes, as in Go', async (t) => {

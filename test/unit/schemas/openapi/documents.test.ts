@@ -1,6 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 import test from 'ava';
 import { kinds } from '../../../../schemas/kind-registry.js';
+import { documentProtobuf } from '../../../../schemas/openapi/document-protobuf.js';
 import { openApiDocument, openApiIndex } from '../../../../schemas/openapi/documents.js';
 
 type Json = Record<string, any>;
@@ -73,4 +74,10 @@ test('the protobuf of v2 names every definition and the extensions that clients 
   for (const name of Object.keys(read('v2').definitions as Json)) t.true(bytes.includes(name), name);
   t.true(bytes.startsWith('\n\x032.0'));
   t.true(bytes.includes('x-kubernetes-patch-merge-key'));
+});
+
+test('protobuf lengths count the bytes of UTF-8, in as many bytes as they need', (t) => {
+  const title = `é→😀${'x'.repeat(200)}`;
+  const expected = Buffer.concat([Buffer.from([0x12, 0xd4, 0x01, 0x0a, 0xd1, 0x01]), Buffer.from(title)]);
+  t.deepEqual(documentProtobuf({ info: { title } }), expected);
 });
