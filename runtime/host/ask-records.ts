@@ -14,6 +14,8 @@ const retentionMs = 60_000;
  * derive their ids deterministically, and a rejected request may have become valid.
  */
 const rejectionRetentionMs = 5_000;
+/** V8 finds a Map's first entry by scanning past all deleted ones, so a sweep for each request would be quadratic. */
+const sweepIntervalMs = 500;
 
 /** The deduplication records of one shard, for the duration of one claim. */
 export class AskRecords {
@@ -92,10 +94,7 @@ export class RejectedAsks {
   getRejection(id: string): StatusError | undefined {
     const nowMs = this.clock.monotonic();
     const recent = this.#recent.get(id, nowMs);
-    if (recent) {
-      this.#recent.delete(id);
-      this.#recent.set(id, recent, nowMs);
-    }
+    if (recent) this.#recent.set(id, recent, nowMs);
     return this.#crashing.get(id, nowMs) ?? recent;
   }
 
@@ -110,6 +109,7 @@ export class RejectedAsks {
 /** A map whose entries all have the same time to live, so that they expire in insertion order. */
 class ExpiringMap<T> {
   readonly #entries = new Map<string, { value: T; readonly untilMs: number }>();
+  #nextSweepMs = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly retentionMs: number) {}
 
@@ -119,11 +119,17 @@ class ExpiringMap<T> {
   }
 
   set(id: string, value: T, nowMs: number): void {
-    for (const [other, { untilMs }] of this.#entries) {
-      if (untilMs > nowMs) break;
-      this.#entries.delete(other);
-    }
+    if (nowMs >= this.#nextSweepMs) this.#sweep(nowMs);
+    this.#entries.delete(id); // Otherwise an existing entry would keep its position, and block later sweeps.
     this.#entries.set(id, { value, untilMs: nowMs + this.retentionMs });
+  }
+
+  #sweep(nowMs: number): void {
+    this.#nextSweepMs = nowMs + sweepIntervalMs;
+    for (const [id, { untilMs }] of this.#entries) {
+      if (untilMs > nowMs) break;
+      this.#entries.delete(id);
+    }
   }
 
   /** Replaces a value without extending its lifetime. */
