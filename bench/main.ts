@@ -25,11 +25,12 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   redis: async () => (await import('./benchmarks/redis.js')).redis,
   cluster: async () => (await import('./benchmarks/cluster.js')).cluster,
   overload: async () => (await import('./benchmarks/overload.js')).overload,
+  'scale-out': async () => (await import('./benchmarks/scale-out.js')).scaleOut,
   reconnect: async () => (await import('./benchmarks/reconnect.js')).reconnect,
   capacity: async () => (await import('./benchmarks/capacity.js')).capacity,
 };
-/** These need most of a machine's memory, and run only when they are named. */
-const optional = new Set(['capacity']);
+/** These need most of a machine's memory or CPU, and run only when they are named. */
+const optional = new Set(['capacity', 'scale-out']);
 
 interface Options {
   readonly write?: true;

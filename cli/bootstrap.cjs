@@ -68,6 +68,7 @@ function main([command = 'up', ...rest]) {
     'check-nfs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'nfs'],
     'check-csi': [path.join(root, 'build', 'test', 'csi', 'main.js')],
     'check-edge-fleets': [path.join(root, 'build', 'test', 'edge-fleets', 'main.js')],
+    'check-fan-out': [path.join(root, 'build', 'bench', 'scale-out', 'check-fan-out.js')],
     'check-life': [path.join(root, 'build', 'test', 'lifecycle', 'main.js')],
     'check-operations': [path.join(root, 'build', 'test', 'operations', 'main.js')],
     'check-packages': [path.join(root, 'build', 'test', 'packages', 'main.js')],

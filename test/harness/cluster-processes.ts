@@ -102,6 +102,10 @@ export class RoleProcess {
 
 export interface ClusterOptions extends TroupeOptions {
   readonly hosts?: number;
+  /** Additional configuration of nats-server. */
+  readonly natsConfig?: string;
+  /** Flags for Node.js itself, in every process. */
+  readonly execArgv?: readonly string[];
   /** Additional flags for the hosts. */
   readonly hostFlags?: readonly string[];
   /** Additional flags for the gateway. */
@@ -132,12 +136,22 @@ export class ClusterProcesses {
     readonly redis: RedisServer,
     private readonly flags: readonly string[],
     private readonly storeFlags: readonly string[],
+    private readonly execArgv: readonly string[],
   ) {}
 
   /** Starts all processes at once. Resolves when each is ready. */
   static async start(options: ClusterOptions = {}): Promise<ClusterProcesses> {
-    const [nats, redis] = await Promise.all([NatsServer.start(), RedisServer.start()]);
-    const cluster = new ClusterProcesses(nats, redis, options.flags ?? [], options.storeFlags ?? []);
+    const [nats, redis] = await Promise.all([
+      NatsServer.start({ config: options.natsConfig ?? '' }),
+      RedisServer.start(),
+    ]);
+    const cluster = new ClusterProcesses(
+      nats,
+      redis,
+      options.flags ?? [],
+      options.storeFlags ?? [],
+      options.execArgv ?? [],
+    );
     try {
       await cluster.#begin(options);
     } catch (error) {
@@ -161,7 +175,7 @@ export class ClusterProcesses {
   role(role: RoleName, name: string, flags: readonly string[] = []): RoleProcess {
     const store = role === 'node' ? [] : ['--store', this.redis.url, ...this.storeFlags];
     const own = ['--bus', this.nats.url, ...store, '--name', name, ...this.flags, ...flags];
-    return new RoleProcess(role, path.join(this.dataDirectory, name), own);
+    return new RoleProcess(role, path.join(this.dataDirectory, name), own, this.execArgv);
   }
 
   async ready(): Promise<void> {
