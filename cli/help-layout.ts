@@ -18,6 +18,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'sites',
     'settings',
     'upgrade',
+    'shards',
     'change-address',
     'run',
     'reset',

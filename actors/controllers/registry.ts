@@ -104,6 +104,8 @@ export interface ControllerRegistryDependencies {
   readonly imagePullsMax?: number | undefined;
 }
 
+const byNamespace = (create: ControllerShard['create']): ControllerShard => new ControllerShard(create, true);
+
 /** Each controller has its own shard, except for those that must run together. */
 export function controllerShards(dependencies: ControllerRegistryDependencies): readonly ControllerShard[] {
   const { namespaceGuards, heartbeats, directories, usage, records, tokens, nodeGraceMs } = dependencies;
@@ -111,14 +113,14 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
   const { sites, explainPlacement, imagePullsMax } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
-    new ControllerShard(() => [new WorkloadController(replicaSetWorkload)]),
-    new ControllerShard(() => [new WorkloadController(replicationControllerWorkload)]),
+    byNamespace(() => [new WorkloadController(replicaSetWorkload)]),
+    byNamespace(() => [new WorkloadController(replicationControllerWorkload)]),
     new ControllerShard(() => [new WorkloadController(daemonSetWorkload), new PullSlotController(imagePullsMax)]),
-    new ControllerShard(() => [new WorkloadController(statefulSetWorkload)]),
-    new ControllerShard(() => [new WorkloadController(jobWorkload), new JobOrphansController()]),
-    new ControllerShard(() => [new TtlAfterFinishedController()]),
+    byNamespace(() => [new WorkloadController(statefulSetWorkload)]),
+    byNamespace(() => [new WorkloadController(jobWorkload), new JobOrphansController()]),
+    byNamespace(() => [new TtlAfterFinishedController()]),
     new ControllerShard(() => [new CronJobController()]),
-    new ControllerShard(() => [new DeploymentController()]),
+    byNamespace(() => [new DeploymentController()]),
     new ControllerShard(() => [new NamespaceController(namespaceGuards, kinds, new RemoteContent(apis, servers))]),
     new ControllerShard(() => [new NamespaceDefaultsController(defaultServiceAccounts)]),
     new ControllerShard(() => [new NamespaceDefaultsController(rootCaConfigMaps(dependencies.caCertificatePem))]),
@@ -135,12 +137,12 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       ];
     }),
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
-    new ControllerShard(() => [new DisruptionController(kinds)]),
-    new ControllerShard(() => [new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds))]),
+    byNamespace(() => [new DisruptionController(kinds)]),
+    byNamespace(() => [new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds))]),
     new ControllerShard(() => [new CustomNamesController()]),
     new ControllerShard(() => [new CustomCleanupController(namespaceGuards)]),
     new ControllerShard(() => [new ReservationController(namespaceGuards)]),
-    new ControllerShard(() => [new ClaimProtectionController()]),
+    byNamespace(() => [new ClaimProtectionController()]),
     new ControllerShard(() => [new VolumeProtectionController()]),
     new ControllerShard(() => [new ServiceCidrController()]),
     new ControllerShard(() => [balancerController(balancerPool)]),
@@ -148,13 +150,13 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new GatewayController(kinds, records, balancerPool === 'off' ? [] : balancerPool)]),
     new ControllerShard(() => [new VolumeBindingController()]),
     new ControllerShard(() => [new AttachDetachController()]),
-    new ControllerShard(() => [new EphemeralClaimsController()]),
+    byNamespace(() => [new EphemeralClaimsController()]),
     new ControllerShard(() => [new DefaultClassController(records)]),
     new ControllerShard(() => [new DirectoryProvisioner(directories)]),
-    new ControllerShard(() => [new EndpointSliceController()]),
-    new ControllerShard(() => [new EndpointsController()]),
-    new ControllerShard(() => [new MirroringController()]),
-    new ControllerShard(() => [new QuotaController(kinds)]),
+    byNamespace(() => [new EndpointSliceController()]),
+    byNamespace(() => [new EndpointsController()]),
+    byNamespace(() => [new MirroringController()]),
+    byNamespace(() => [new QuotaController(kinds)]),
     new ControllerShard(() => [new SecretTokensController(tokens, dependencies.caCertificatePem)]),
     new ControllerShard(() => [new UnusedTokensController()]),
     new ControllerShard(() => [new AggregationController()]),

@@ -39,6 +39,7 @@ export class PodFeed {
   readonly #sent = new Map<string, SentPod>();
   readonly #recent = new SparseSet<string>();
   #stopped = false;
+  #release: (() => void) | undefined;
 
   constructor(
     private readonly self: ActorContext,
@@ -60,13 +61,20 @@ export class PodFeed {
   }
 
   async start(): Promise<void> {
-    await this.pods.cache();
+    if (this.#stopped) return;
+    const { loaded, release } = this.pods.hold(this.self.name);
+    this.#release = release;
+    await loaded.catch((error: unknown) => {
+      release(); // An actor that fails to start is not stopped.
+      throw error;
+    });
     this.pods.listen(this.self.name, this.#listener);
   }
 
   stop(): void {
     this.#stopped = true;
     this.pods.unlisten(this.self.name, this.#listener);
+    this.#release?.();
     this.config.stop();
   }
 

@@ -10,10 +10,11 @@ import {
 import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { NodeUpProtocol, PodReport, ReportOutcome } from '../../schemas/messages/node-link.js';
 import { mergePodStatus } from '../../schemas/messages/pod-status-merge.js';
-import { keyOf, type ObjectKey, type Pod } from '../../schemas/meta/object.js';
+import { keyOf, splitKey, type ObjectKey, type Pod } from '../../schemas/meta/object.js';
 import { aboutObject, checkBound } from './agent-bounds.js';
 import type { PodsByNode } from './pods-by-node.js';
 import type { ReportOrder } from './report-order.js';
+import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 
 /** Shorter than the agent's timeout for a report. */
 const TAKE_BACK_MS = 8_000;
@@ -92,13 +93,20 @@ export class PodReports {
    */
   async #restoreLostBind(key: ObjectKey, uid: string): Promise<void> {
     const cache = await this.pods.cache();
-    const entry = cache.get(key);
-    if (cache.storeGeneration === 0 || entry?.uid !== uid || entry.fields?.['spec.nodeName']) return;
+    if (cache.storeGeneration === 0 || !(await this.#isUnbound(cache, key, uid))) return;
     const auctioneer = this.self.directory.ref<AuctioneerProtocol>('auctioneer', 'main');
     const { storeGeneration } = cache;
     const outcome = await auctioneer.takeBack({ key, uid, node: this.self.name, storeGeneration }, TAKE_BACK_MS);
-    if (outcome.kind === 'refused') throw new ForbiddenError(aboutObject('pods', entry.name), outcome.why);
+    if (outcome.kind === 'refused') throw new ForbiddenError(aboutObject('pods', splitKey(key).name), outcome.why);
     if (outcome.kind === 'bound') await cache.fresh();
+  }
+
+  /** An unbound pod is on no node's route, so the cache may lack it. */
+  async #isUnbound(cache: ResourceCache, key: ObjectKey, uid: string): Promise<boolean> {
+    const entry = cache.get(key);
+    if (entry) return entry.uid === uid && !entry.fields?.['spec.nodeName'];
+    const pod = (await this.self.client.read('pods', key))?.object as Pod | undefined;
+    return pod?.metadata.uid === uid && !pod.spec.nodeName;
   }
 
   /** Deletes a pod from the API once nothing of it remains on the machine. Idempotent. */

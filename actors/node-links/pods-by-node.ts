@@ -1,5 +1,6 @@
 /** Indexes pod keys by node for all node-links of a process, with a single subscription to the pod cache. */
 import type { ChangeEvent } from '../../runtime/views/change.js';
+import { NO_ROUTES, nodeRoute } from '../../runtime/views/pod-routes.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 
@@ -12,6 +13,10 @@ export interface NodeListener {
 
 const nodeOf = (entry: CacheEntry | undefined): string | undefined => entry?.fields?.['spec.nodeName'] || undefined;
 
+/** Returns the nodes that a reload's differences concern. A pod may have been replaced by one on another node. */
+const nodesOf = (changes: readonly ChangeEvent[]): ReadonlySet<string> =>
+  new Set(changes.flatMap(({ entry, previous }) => [nodeOf(entry) ?? '', previous?.fields?.['spec.nodeName'] ?? '']));
+
 export class PodsByNode {
   readonly #keys = new Map<string, Set<ObjectKey>>();
   readonly #listeners = new Map<string, NodeListener>();
@@ -19,7 +24,14 @@ export class PodsByNode {
 
   constructor(private readonly caches: ResourceCaches) {}
 
-  /** Returns the pod cache, loading and indexing it on first use. */
+  /** Keeps the node's pods in the cache until `release`. They are there once `loaded` resolves. */
+  hold(node: string): { readonly loaded: Promise<unknown>; release(): void } {
+    if (!this.caches.isRouted?.('pods')) return { loaded: this.cache(), release: () => {} };
+    const { cache, release } = this.caches.borrow('pods', nodeRoute(node));
+    return { loaded: Promise.all([cache, this.cache()]), release };
+  }
+
+  /** Returns the pod cache, loading and indexing it on first use. It may lack the pods of nodes that are not held. */
   cache(): Promise<ResourceCache> {
     this.#cache ??= this.#load().catch((error: unknown) => {
       this.#cache = undefined; // The store was unavailable. The next call retries.
@@ -48,12 +60,20 @@ export class PodsByNode {
   }
 
   async #load(): Promise<ResourceCache> {
-    const cache = await this.caches.of('pods');
+    const borrowed = this.caches.borrow('pods', NO_ROUTES);
+    const cache = await borrowed.cache.catch((error: unknown) => {
+      borrowed.release();
+      throw error;
+    });
+    let { storeGeneration } = cache;
     for (const entry of cache.list()) this.#add(nodeOf(entry), entry.key);
     cache.subscribe((changes, isReload) => {
       const byNode = this.#fold(changes);
-      if (isReload) for (const listener of this.#listeners.values()) listener.onReloaded();
-      else for (const [node, own] of byNode) this.#listeners.get(node)?.changed(own);
+      if (!isReload) for (const [node, own] of byNode) this.#listeners.get(node)?.changed(own);
+      else if (cache.storeGeneration !== storeGeneration)
+        for (const listener of this.#listeners.values()) listener.onReloaded();
+      else for (const node of nodesOf(changes)) this.#listeners.get(node)?.onReloaded();
+      if (isReload) ({ storeGeneration } = cache);
     });
     return cache;
   }

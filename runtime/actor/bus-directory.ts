@@ -16,7 +16,8 @@ import { BackOff } from '../../schemas/back-off.js';
 import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
 import { ask as limits } from '../../schemas/limits.js';
 import { type Clock, sleep } from '../process/clock.js';
-import { slotOf, slotsOf } from '../snapshots/slots.js';
+import type { ShardLayout } from '../shards/shard-layout.js';
+import { slotOf } from '../snapshots/slots.js';
 import { Directory, type Ref } from './actor.js';
 import { unknownOutcome } from './unknown-outcome.js';
 
@@ -38,15 +39,19 @@ export interface AskParameters {
   readonly isSuperseded?: (() => boolean) | undefined;
 }
 
+type ActorName = Pick<AskParameters, 'type' | 'name'>;
+
 export interface DirectoryOptions {
   /** Generates an id for each request that has none. Needed on a bus that can lose messages. */
   readonly newId?: () => string;
   /** Returns false while this process must not send, because its lease may have expired. */
   readonly mayAct?: () => boolean;
+  /** Absent if shard counts cannot change. */
+  readonly layout?: Pick<ShardLayout, 'slotOf'> | undefined;
 }
 
 export class BusDirectory extends Directory {
-  readonly #subjects = new Map<string, readonly string[]>();
+  readonly #subjects = new Map<string, string[]>();
 
   constructor(
     private readonly bus: Bus,
@@ -69,15 +74,14 @@ export class BusDirectory extends Directory {
    * nothing.
    */
   ask(parameters: AskParameters): Promise<unknown> {
-    const subject = this.#subjectOf(parameters.type, parameters.name);
     const ask = this.#createAsk(parameters);
     const { isSuperseded } = parameters;
     if (isSuperseded?.()) return neverSettle();
     if (ask.id === '')
       return this.bus
-        .ask(subject, ask)
-        .catch((error: unknown) => new Attempts(this, subject, ask, isSuperseded).retry(error));
-    return new Attempts(this, subject, ask, isSuperseded).begin();
+        .ask(this.#subjectOf(parameters), ask)
+        .catch((error: unknown) => new Attempts(this, parameters, ask, isSuperseded).retry(error));
+    return new Attempts(this, parameters, ask, isSuperseded).begin();
   }
 
   #createAsk({ type, name, method, message, from, budgetMs, id }: AskParameters): Ask {
@@ -93,11 +97,11 @@ export class BusDirectory extends Directory {
   }
 
   /** Makes a single attempt. */
-  send(subject: string, ask: Ask, waitMs: number | undefined): Promise<unknown> {
+  send(actor: ActorName, ask: Ask, waitMs: number | undefined): Promise<unknown> {
     const { mayAct } = this.options;
     if (mayAct && !mayAct())
       return Promise.reject(new NoResponderError('this process has lost contact with the store'));
-    return this.bus.ask(subject, ask, waitMs === undefined ? undefined : { waitMs });
+    return this.bus.ask(this.#subjectOf(actor), ask, waitMs === undefined ? undefined : { waitMs });
   }
 
   monotonic(): number {
@@ -108,13 +112,14 @@ export class BusDirectory extends Directory {
     return sleep(this.clock, ms);
   }
 
-  #subjectOf(type: string, name: string): string {
+  #subjectOf({ type, name }: ActorName): string {
     let subjects = this.#subjects.get(type);
     if (!subjects) {
-      subjects = Array.from({ length: slotsOf(type) }, (_, slot) => askSubject(type, slot));
+      subjects = [];
       this.#subjects.set(type, subjects);
     }
-    return subjects[slotOf(type, name)]!;
+    const slot = this.options.layout?.slotOf(type, name) ?? slotOf(type, name);
+    return (subjects[slot] ??= askSubject(type, slot));
   }
 }
 
@@ -134,7 +139,7 @@ class Attempts {
 
   constructor(
     private readonly directory: BusDirectory,
-    private readonly subject: string,
+    private readonly actor: ActorName,
     private readonly ask: Ask,
     private readonly isSuperseded: AskParameters['isSuperseded'],
   ) {
@@ -166,7 +171,7 @@ class Attempts {
 
   #attempt(): Promise<unknown> {
     const budgetMs = this.#deadlineMs - this.directory.monotonic();
-    return this.directory.send(this.subject, { ...this.ask, budgetMs }, this.#replyTimeout?.delayMs);
+    return this.directory.send(this.actor, { ...this.ask, budgetMs }, this.#replyTimeout?.delayMs);
   }
 
   /** Waits until the request may be retried, or throws the final error. */

@@ -6,12 +6,12 @@ import type {
   ShardReport,
   TypeReport,
 } from '../../schemas/messages/admin.js';
-import { controllerType, slotOf, slotsOf } from '../snapshots/slots.js';
+import { controllerType } from '../snapshots/slots.js';
 import type { OwnerToken } from '../snapshots/snapshot-store.js';
 import { OwnedStates } from './owned-states.js';
 import type { RunningHost } from './start-host.js';
 
-export type ReportedHost = Pick<RunningHost, 'shards' | 'membership' | 'resources' | 'actors' | 'controllers'>;
+export type ReportedHost = Pick<RunningHost, 'shards' | 'membership' | 'resources' | 'actors' | 'controllers' | 'placement'>;
 
 /** The maximum number of active actors listed in one host's report. */
 const listedActorsMax = 200;
@@ -37,7 +37,7 @@ export class AdminReports {
         this.#type(type, 'interleaving', (slot) => summarizeShard(this.#activeActors(type, slot), limited)),
       ),
       ...controllers.types.map((type) =>
-        this.#type(type, 'controller', () => summarizeShard(this.#workers(type), limited)),
+        this.#type(type, 'controller', (slot) => summarizeShard(this.#workers(type, slot), limited)),
       ),
       ...this.resourceTypes().map((type) =>
         this.#type(type, 'resource', (slot) => this.#resources(type, slot, failures.get(`${type}#${slot}`) ?? 0)),
@@ -52,7 +52,7 @@ export class AdminReports {
     const slash = address.indexOf('/');
     const [type, name] = [address.slice(0, slash), address.slice(slash + 1)];
     if (slash < 1 || name === '') return { kind: 'elsewhere' };
-    const slot = slotOf(type, name);
+    const slot = this.host.placement.slotOf(type, name);
     const token = this.host.shards.token(type, slot);
     if (!token) return { kind: 'elsewhere' };
     if (this.host.actors.types.includes(type)) return this.#interleaving(address, type, slot, token);
@@ -73,7 +73,7 @@ export class AdminReports {
 
   #type(type: string, kind: TypeReport['kind'], getStats: (slot: number) => ShardStats): TypeReport {
     const shards: ShardReport[] = [];
-    const slots = slotsOf(type);
+    const slots = this.host.placement.slotsOf(type);
     for (let slot = 0; slot < slots; slot++) {
       const token = this.host.shards.token(type, slot);
       if (token) shards.push({ slot, ...tokenFields(token), ...getStats(slot) });
@@ -93,7 +93,7 @@ export class AdminReports {
     for (const [address, { count }] of this.host.resources.failures) {
       const slash = address.indexOf('/');
       const type = address.slice(0, slash);
-      const shard = `${type}#${slotOf(type, address.slice(slash + 1))}`;
+      const shard = `${type}#${this.host.placement.slotOf(type, address.slice(slash + 1))}`;
       counts.set(shard, (counts.get(shard) ?? 0) + count);
     }
     return counts;
@@ -105,21 +105,22 @@ export class AdminReports {
       .map(({ address, pending, crashes, lastError }) => ({ address, waiting: pending, restarts: crashes, lastError }));
   }
 
-  #workers(type: string): RunningActorReport[] {
+  #workers(type: string, slot: number): RunningActorReport[] {
     const { controllers } = this.host;
     const restarts = controllers.restartCount(type);
     return controllers
-      .stats(type)
+      .stats(type, slot)
       .map(({ name, depth, lastError }) => ({ address: name, waiting: depth, restarts, lastError }));
   }
 
   #controller(address: string): ActorReport | undefined {
     const type = this.controllerShard(address);
     if (!type) return undefined;
+    // Of a controller with several shards, the owner of the first one reports.
     const token = this.host.shards.token(type, 0);
     if (!token) return { kind: 'elsewhere' };
     const name = address.replace(/^controller-/, '');
-    const worker = this.#workers(type).find((candidate) => candidate.address === name);
+    const worker = this.#workers(type, 0).find((candidate) => candidate.address === name);
     return { kind: 'controller', ...this.#owned(name, type, 0, token), ...actorStatusFields(worker) };
   }
 

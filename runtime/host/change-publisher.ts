@@ -3,12 +3,14 @@
  * process receive the changes directly.
  */
 import type { Bus } from '../../bus/bus.js';
-import { changesSubject, metadataSubject } from '../../bus/subjects.js';
+import { changesSubject, metadataSubject, routedSubject } from '../../bus/subjects.js';
 import { feed as limits } from '../../schemas/limits.js';
-import type { ChangeEntry, ChangesMessage, MetadataMessage } from '../../schemas/messages/changes.js';
+import type { ChangeEntry, ChangesMessage, MetadataMessage, RoutedMessage } from '../../schemas/messages/changes.js';
 import type { Logger } from '../process/logger.js';
+import type { HostMembership } from '../shards/host-membership.js';
 import type { ChangeFeeds } from '../views/change-feeds.js';
 import { fromMetadataEntry, hasMetadataFeed, toMetadataEntry } from '../views/metadata-feed.js';
+import { isOnRoutes, ROUTED_TYPE } from '../views/pod-routes.js';
 import type { Committed } from '../views/type-cache.js';
 import type { CommitListener, PublishedCommit } from './group-commit.js';
 
@@ -20,6 +22,8 @@ export class ChangePublisher implements CommitListener {
     private readonly localFeeds?: Pick<ChangeFeeds, 'offer'>,
     /** Its metadata feeds. Only a host that has them publishes metadata. */
     private readonly metadataFeeds?: Pick<ChangeFeeds, 'offer' | 'isFollowing'>,
+    /** Tells which hosts follow only some routes of pods. */
+    private readonly membership?: Pick<HostMembership, 'peers'>,
   ) {}
 
   /** Never throws, because a reader that misses an event finds the commit in the change log. */
@@ -28,8 +32,15 @@ export class ChangePublisher implements CommitListener {
     if (this.localFeeds)
       for (const run of splitByGeneration(commits))
         this.localFeeds.offer(type, run[0]!.storeGeneration, run.map(toCommitted));
-    for (const message of splitIntoMessages(type, commits))
+    for (const message of splitIntoMessages(type, commits)) {
       this.#publish(type, changesSubject(type), message, () => withoutBytes(message));
+      if (type !== ROUTED_TYPE) continue;
+      for (const { host, podRoutes } of this.membership?.peers() ?? []) {
+        if (podRoutes === undefined) continue;
+        const routed = toRoutedMessage(message, podRoutes);
+        this.#publish(type, routedSubject(host), routed, () => withoutBytes(routed));
+      }
+    }
     if (this.metadataFeeds && hasMetadataFeed(type))
       for (const run of splitByGeneration(commits)) this.#publishMetadata(type, run);
   }
@@ -82,6 +93,17 @@ function toMessage(type: string, commits: readonly PublishedCommit[]): ChangesMe
   return { type, storeGeneration, first: first.revision, last: last.revision, entries: commits.map(toChangeEntry) };
 }
 
+/** Keeps the changes on a reader's routes, and only the revisions of the others. */
+function toRoutedMessage({ storeGeneration, entries: all }: ChangesMessage, routes: string): RoutedMessage {
+  const mask = BigInt(routes);
+  const entries: ChangeEntry[] = [];
+  const skipped: number[] = [];
+  for (const entry of all)
+    if (isOnRoutes(mask, entry)) entries.push(entry);
+    else skipped.push(entry.revision);
+  return { storeGeneration, routes, entries, skipped };
+}
+
 function toChangeEntry(commit: PublishedCommit): ChangeEntry {
   const { key, expected, selectables } = commit.entry;
   const { revision } = commit;
@@ -110,7 +132,7 @@ const bytesOf = ({ entry }: PublishedCommit): Uint8Array | undefined =>
   'bytes' in entry.write ? entry.write.bytes : undefined;
 
 /** The fallback for a message that is too large. Readers fetch the omitted objects from the change log. */
-const withoutBytes = ({ entries, ...message }: ChangesMessage): ChangesMessage => ({
+const withoutBytes = ({ entries, ...message }: ChangesMessage | RoutedMessage): ChangesMessage | RoutedMessage => ({
   ...message,
   entries: entries.map(({ revision, kind, key, previousRevision }) => ({ revision, kind, key, previousRevision })),
 });

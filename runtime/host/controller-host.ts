@@ -6,6 +6,7 @@ import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Controller } from '../reconcile/controller.js';
 import type { ControllerShard } from '../reconcile/controller-shard.js';
+import { NamespaceShard } from '../reconcile/namespace-shard.js';
 import type { ShardServer } from '../shards/shard-server.js';
 import { controllerType } from '../snapshots/slots.js';
 
@@ -32,7 +33,9 @@ export interface ControllerHostDependencies {
   /** All controller shards in the cluster. */
   readonly shards: readonly ControllerShard[];
   /** Wraps newly created controllers without starting them. */
-  readonly run: (controllers: readonly Controller[]) => RunningController;
+  readonly run: (controllers: readonly Controller[], shard?: NamespaceShard) => RunningController;
+  /** Returns a controller's current number of shards. The default is 1. */
+  readonly slotsOf?: (type: string) => number;
 }
 
 const restartMs = 1_000;
@@ -40,22 +43,29 @@ const restartMs = 1_000;
 export class ControllerHost implements ShardServer {
   readonly types: readonly string[];
   readonly #shards: ReadonlyMap<string, ControllerShard>;
-  readonly #running = new Map<string, RunningController>();
+  /** By type, then by slot. */
+  readonly #running: ReadonlyMap<string, Map<number, RunningController>>;
   readonly #restarts = new Map<string, number>();
 
   constructor(private readonly dependencies: ControllerHostDependencies) {
     this.#shards = new Map(dependencies.shards.map((shard) => [controllerType(shard.name), shard]));
     this.types = [...this.#shards.keys()];
+    this.#running = new Map(this.types.map((type) => [type, new Map()]));
   }
 
-  /** The names of the controller shards that run on this host. */
+  /** The names of the controllers that have a shard on this host. */
   get running(): string[] {
-    return [...this.#running.keys()].map((type) => this.#shards.get(type)!.name);
+    return this.types.filter((type) => this.slots(type).length > 0).map((type) => this.#shards.get(type)!.name);
+  }
+
+  /** Returns the slots of a controller that run on this host. */
+  slots(type: string): number[] {
+    return [...(this.#running.get(type)?.keys() ?? [])];
   }
 
   /** Returns statistics for the controllers of one shard, or none if this host does not own it. */
-  stats(type: string): readonly ControllerStats[] {
-    return this.#running.get(type)?.stats?.() ?? [];
+  stats(type: string, slot = this.slots(type)[0] ?? 0): readonly ControllerStats[] {
+    return this.#running.get(type)?.get(slot)?.stats?.() ?? [];
   }
 
   /** Returns the number of restarts since this process started. */
@@ -63,29 +73,31 @@ export class ControllerHost implements ShardServer {
     return this.#restarts.get(type) ?? 0;
   }
 
-  /** Replaces the running instance with a new one. Returns false if none is running here. */
+  /** Replaces the running instances with new ones. Returns false if none is running here. */
   restart(type: string): boolean {
-    if (!this.#running.has(type)) return false;
+    const slots = this.slots(type);
+    if (slots.length === 0) return false;
     this.#restarts.set(type, this.restartCount(type) + 1);
-    this.drop(type);
-    void this.#start(type);
+    for (const slot of slots) void this.#start(type, slot);
     return true;
   }
 
-  async open(type: string): Promise<void> {
-    this.drop(type);
-    void this.#start(type);
+  /** Without `tokens`, starts the controller's first shard. */
+  async open(type: string, tokens?: ReadonlyMap<number, unknown>): Promise<void> {
+    for (const slot of tokens?.keys() ?? [0]) void this.#start(type, slot);
   }
 
-  async #start(type: string): Promise<void> {
+  async #start(type: string, slot: number): Promise<void> {
+    this.drop(type, slot);
     const { name, create } = this.#shards.get(type)!;
-    const controller = this.dependencies.run(create());
-    this.#running.set(type, controller);
+    const count = this.dependencies.slotsOf?.(type) ?? 1;
+    const controller = this.dependencies.run(create(), count > 1 ? new NamespaceShard(slot, count) : undefined);
+    const running = this.#running.get(type)!.set(slot, controller);
     try {
       await controller.start();
-      if (this.#running.get(type) !== controller) controller.stop(); // The shard was dropped during the start.
+      if (running.get(slot) !== controller) controller.stop(); // The shard was dropped during the start.
     } catch (error) {
-      if (this.#running.get(type) !== controller) return;
+      if (running.get(slot) !== controller) return;
       this.dependencies.logger.warn(
         { controller: name, error: (error as Error).message },
         'failed to start controller',
@@ -93,23 +105,25 @@ export class ControllerHost implements ShardServer {
       controller.stop();
       this.#restarts.set(type, this.restartCount(type) + 1);
       this.dependencies.clock.after(restartMs, () => {
-        if (this.#running.get(type) === controller) void this.#start(type);
+        if (running.get(slot) !== controller) return;
+        running.delete(slot);
+        void this.#start(type, slot);
       });
     }
   }
 
-  drop(type: string): void {
-    const controller = this.#running.get(type);
-    this.#running.delete(type);
+  drop(type: string, slot = 0): void {
+    const controller = this.#running.get(type)?.get(slot);
+    this.#running.get(type)?.delete(slot);
     controller?.stop();
   }
 
   /** Stops the controller without waiting. No work is lost, because its successor reconciles everything. */
-  async drain(type: string): Promise<void> {
-    this.drop(type);
+  async drain(type: string, slot = 0): Promise<void> {
+    this.drop(type, slot);
   }
 
   stop(): void {
-    for (const type of this.types) this.drop(type);
+    for (const type of this.types) for (const slot of this.slots(type)) this.drop(type, slot);
   }
 }

@@ -109,13 +109,17 @@ function isSameRevision(
   return a !== undefined && a.revision === b.revision && a.storeGeneration === b.storeGeneration;
 }
 
-/** Loads several shards of one type in a single pass. Rejects if the store becomes unavailable. */
+/**
+ * Loads several shards of one type in a single pass. `slotOf` replaces the slots that are stored with the objects.
+ * Rejects if the store becomes unavailable.
+ */
 export async function loadShards(
   type: string,
   shards: ReadonlyMap<number, OwnedStates>,
   store: SnapshotStore,
+  slotOf?: (key: ObjectKey) => number,
 ): Promise<void> {
-  for await (const page of store.load(type, [...shards.keys()]))
-    for (const snapshot of page) shards.get(snapshot.slot)?.addLoaded(snapshot);
+  for await (const page of store.load(type, slotOf ? undefined : [...shards.keys()]))
+    for (const snapshot of page) shards.get(slotOf?.(snapshot.key) ?? snapshot.slot)?.addLoaded(snapshot);
   for (const states of shards.values()) states.markLoaded();
 }

@@ -31,6 +31,7 @@ import type { ActorStates } from './actor-states.js';
 import { AskRecords, RejectedAsks } from './ask-records.js';
 import type { GroupCommit } from './group-commit.js';
 import { LiveResourceContext, MovedError, StaleStateError } from './live-resource-context.js';
+import type { ShardLayout } from '../shards/shard-layout.js';
 
 /** One version of an object. */
 export type ObjectVersion = Pick<CacheEntry, 'uid' | 'resourceVersion' | 'bytes' | 'object'>;
@@ -111,6 +112,8 @@ export interface ResourceHostDependencies {
   readonly mayAct?: () => boolean;
   /** The number of in-flight asks from users above which their writes are shed. Absent in embedded mode. */
   readonly userMessagesMax?: (() => number) | undefined;
+  /** Absent if shard counts cannot change. */
+  readonly layout?: Pick<ShardLayout, 'slotOf'> | undefined;
   /** The clock by which records of asks expire, if it is not `clock`. */
   readonly recordsClock?: Pick<Clock, 'monotonic'> | undefined;
 }
@@ -243,8 +246,10 @@ export class ResourceHost {
   }
 
   #admit(shard: ServedShard, ask: Ask): Promise<unknown> {
-    const { mayAct } = this.dependencies;
-    if (!shard.isOwned || (mayAct && !mayAct())) return Promise.reject(new MovedError(ask.address));
+    const { mayAct, layout } = this.dependencies;
+    // The caller may assume another shard count.
+    const isElsewhere = layout && layout.slotOf(shard.states.type, keyOfAsk(shard.states, ask)) !== shard.slot;
+    if (!shard.isOwned || isElsewhere || (mayAct && !mayAct())) return Promise.reject(new MovedError(ask.address));
     const answer = (ask.id ? this.#replayIfRetry(shard, ask) : undefined) ?? this.#begin(shard, ask);
     // Withhold the reply if the process was paused for longer than its lease. It stays recorded for a retry.
     return mayAct ? answer.finally(() => assertMayAct(ask, mayAct)) : answer;

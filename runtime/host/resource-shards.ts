@@ -7,7 +7,8 @@ import type { KindCatalog } from '../kinds/kind-catalog.js';
 import type { Logger } from '../process/logger.js';
 import type { OwnedShards } from '../shards/owned-shards.js';
 import type { ShardServer } from '../shards/shard-server.js';
-import { slotOf, slotsOf } from '../snapshots/slots.js';
+import type { Placement } from '../shards/placement.js';
+import { ALL_SLOTS, SHARDS_GUARD } from '../shards/resharding.js';
 import type { OwnerToken, SnapshotStore } from '../snapshots/snapshot-store.js';
 import type { ResourceCache, ResourceCaches } from '../views/resource-cache.js';
 import { RecentlyParsed } from './owned-entry.js';
@@ -20,11 +21,13 @@ export interface ResourceShardsDependencies {
   readonly host: ResourceHost;
   readonly logger: Logger;
   readonly kinds: KindCatalog;
+  readonly placement: Placement;
   /** This process's caches, if it has any. */
   readonly caches?: ResourceCaches;
 }
 
 export class ResourceShards implements ShardServer {
+  readonly isReshardable = true;
   readonly #states: OwnedStatesDependencies;
   readonly #sharing = new WeakSet<ResourceCache>();
 
@@ -42,16 +45,21 @@ export class ResourceShards implements ShardServer {
   #updateDefinition(type: string): void {
     const definition = this.dependencies.kinds.byType(type);
     if (!definition) return;
-    for (let slot = 0; slot < slotsOf(type); slot++) {
+    for (let slot = 0; slot < this.dependencies.placement.slotsOf(type); slot++) {
       const states = this.dependencies.host.states(type, slot);
       if (states instanceof OwnedStates) states.definition = definition;
     }
   }
 
   async open(type: string, tokens: ReadonlyMap<number, OwnerToken>): Promise<void> {
-    const { store, host } = this.dependencies;
-    const slots = [...tokens.keys()];
-    const asks = Map.groupBy(await store.asks(type, slots), ({ slot }) => slot);
+    const { store, host, placement } = this.dependencies;
+    // The slots that are stored with objects and asks may be those of an earlier shard count.
+    const [records, isResharded] = await Promise.all([
+      store.asks(type, ALL_SLOTS),
+      placement.layout !== undefined && store.guard(type, SHARDS_GUARD).then((count) => count !== null),
+    ]);
+    const slotOf = isResharded ? (key: string) => placement.slotOf(type, key) : undefined;
+    const asks = Map.groupBy(records, ({ slot, key }) => slotOf?.(key) ?? slot);
     const definition = this.dependencies.kinds.byType(type);
     if (!definition) throw new Error(`${type} is no longer defined`);
     const loading = new Map<number, OwnedStates>();
@@ -62,7 +70,7 @@ export class ResourceShards implements ShardServer {
       loading.set(slot, states);
       host.open(states, slot, token, asks.get(slot));
     }
-    void this.#load(type, loading, tokens);
+    void this.#load(type, loading, tokens, slotOf);
   }
 
   drop(type: string, slot: number): void {
@@ -77,9 +85,10 @@ export class ResourceShards implements ShardServer {
     type: string,
     loading: ReadonlyMap<number, OwnedStates>,
     tokens: ReadonlyMap<number, OwnerToken>,
+    slotOf: ((key: string) => number) | undefined,
   ): Promise<void> {
     try {
-      await loadShards(type, loading, this.dependencies.store);
+      await loadShards(type, loading, this.dependencies.store, slotOf);
     } catch (error) {
       this.dependencies.logger.warn(
         { type, error: (error as Error).message },
@@ -103,7 +112,7 @@ export class ResourceShards implements ShardServer {
   }
 
   #statesOf(type: string, key: string): OwnedStates | undefined {
-    const states = this.dependencies.host.states(type, slotOf(type, key));
+    const states = this.dependencies.host.states(type, this.dependencies.placement.slotOf(type, key));
     return states instanceof OwnedStates ? states : undefined;
   }
 }

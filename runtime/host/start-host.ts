@@ -8,7 +8,7 @@ import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { HostMembership } from '../shards/host-membership.js';
 import type { OwnedShards } from '../shards/owned-shards.js';
-import type { Homes } from '../shards/ranking.js';
+import type { Placement } from '../shards/placement.js';
 import { ShardClaims } from '../shards/shard-claims.js';
 import type { ShardServer } from '../shards/shard-server.js';
 import type { SnapshotStore } from '../snapshots/snapshot-store.js';
@@ -30,7 +30,7 @@ interface HostComponents {
   /** Its actor types must already be defined. */
   readonly actors: ActorHost;
   readonly controllers: ControllerHost;
-  readonly homes: Homes;
+  readonly placement: Placement;
 }
 
 export interface StartHostDependencies extends HostComponents {
@@ -55,11 +55,11 @@ export interface RunningHost extends HostComponents {
  * fix.
  */
 export async function startHost(dependencies: StartHostDependencies): Promise<RunningHost> {
-  const { membership, shards, commits, resources, actors, controllers, homes } = dependencies;
+  const { membership, shards, commits, resources, actors, controllers, placement } = dependencies;
   const { bus, store, clock, logger, kinds, caches, markers } = dependencies;
-  const resourceShards = new ResourceShards({ store, shards, host: resources, logger, kinds, caches });
+  const resourceShards = new ResourceShards({ store, shards, host: resources, logger, kinds, caches, placement });
   const servers: readonly ShardServer[] = [resourceShards, actors, controllers];
-  const claims = new ShardClaims({ store, bus, clock, logger, membership, shards, servers, homes });
+  const claims = new ShardClaims({ store, bus, clock, logger, membership, shards, servers, placement });
   kinds.onChange(() => claims.requestRound());
   const ownedTypes = () => resourceShards.types.filter((type) => shards.token(type, 0) !== undefined);
   const heads = new HeadPublisher({
@@ -80,5 +80,5 @@ export async function startHost(dependencies: StartHostDependencies): Promise<Ru
     for (const component of [actors, controllers]) component.stop();
     await membership.stop();
   };
-  return { membership, shards, commits, resources, actors, controllers, homes, claims, leave };
+  return { membership, shards, commits, resources, actors, controllers, placement, claims, leave };
 }

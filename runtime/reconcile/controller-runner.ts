@@ -18,6 +18,7 @@ import type { View, ViewChange, Views } from '../views/view.js';
 import type { Controller, ControllerContext } from './controller.js';
 import { ControllerEvents } from './controller-events.js';
 import { FreshViews } from './fresh-views.js';
+import { type NamespaceShard, NamespaceShardViews } from './namespace-shard.js';
 import { WorkQueue } from './work-queue.js';
 
 export interface ControllerDependencies {
@@ -30,6 +31,8 @@ export interface ControllerDependencies {
   readonly random: Random;
   readonly turn: Turn;
   readonly logger: Logger;
+  /** The namespaces whose keys this instance reconciles. Absent if it reconciles all. */
+  readonly shard?: NamespaceShard | undefined;
 }
 
 const viewWaitMs = 30_000;
@@ -50,7 +53,7 @@ export class ControllerRunner {
     readonly controller: Controller,
     private readonly deps: ControllerDependencies,
   ) {
-    this.#views = new FreshViews(deps.views);
+    this.#views = new FreshViews(deps.shard ? new NamespaceShardViews(deps.views, deps.shard) : deps.views);
     this.#queue = new WorkQueue(deps.clock, deps.turn, controller.concurrency, (key) => this.#run(key));
   }
 
@@ -121,6 +124,7 @@ export class ControllerRunner {
   });
 
   async #run(key: ObjectKey): Promise<void> {
+    if (this.deps.shard?.has(key) === false) return;
     this.#runs++;
     const seen: RevisionsSeen = new Map();
     try {

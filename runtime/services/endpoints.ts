@@ -5,6 +5,7 @@
 import type { EndpointSlice } from '../../schemas/kinds/networking/endpoint-slice.js';
 import { keyOf, type Pod, type Service } from '../../schemas/meta/object.js';
 import type { Random } from '../process/random.js';
+import { namespaceRoute } from '../views/pod-routes.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from '../views/resource-cache.js';
 import type { Destination } from './destination.js';
 
@@ -97,7 +98,10 @@ export async function resolveEndpoints(
   if (spec?.type === 'ExternalName') return [{ address: spec.externalName ?? '', port }];
   const served = spec?.ports?.find((servicePort) => servicePort.port === port);
   if (!served) throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
-  const endpoints = await endpointsOf(service, served, (type) => caches.of(type));
+  // Like `of`, this keeps the namespace's route for good, so that the next call need not load it.
+  const cacheOf: CacheOf = (type) =>
+    caches.isRouted?.(type) ? caches.borrow(type, namespaceRoute(namespace)).cache : caches.of(type);
+  const endpoints = await endpointsOf(service, served, cacheOf);
   const destinations = endpoints.flatMap((endpoint) =>
     endpoint.pod ? (podDestination(endpoint.pod, endpoint.port) ?? []) : endpoint,
   );

@@ -38,6 +38,8 @@ export class HostMembership {
   /** By host: when its lease or its announcement was last seen. */
   readonly #seenMs = new Map<string, number>();
   readonly #announced = new Map<string, HostAnnouncement & { readonly atMs: number }>();
+  /** By host: its last announcement, which is kept for as long as it holds a lease. */
+  readonly #peers = new Map<string, HostAnnouncement>();
   readonly #onLeaseLost: (() => void)[] = [];
   readonly #onRound: (() => void)[] = [];
   readonly #onStoreRecovered: (() => void)[] = [];
@@ -60,6 +62,9 @@ export class HostMembership {
   moving = 0;
   /** The highest store generation that this host has seen, directly or in another host's announcement. */
   seenGeneration = 0;
+  /** These two are announced to the others. See HostAnnouncement. */
+  controllerShards = 1;
+  podRoutes: string | undefined;
 
   constructor(private readonly dependencies: HostMembershipDependencies) {
     this.#busProbe = new BusProbe(dependencies.bus, dependencies.clock);
@@ -122,6 +127,11 @@ export class HostMembership {
       .map(({ host }) => host);
   }
 
+  /** Returns the last announcement of each other host. */
+  peers(): Iterable<HostAnnouncement> {
+    return this.#peers.values();
+  }
+
   /** Calls `listener` when the lease is lost or withdrawn, before the next incarnation starts. */
   onLeaseLost(listener: () => void): void {
     this.#onLeaseLost.push(listener);
@@ -170,6 +180,7 @@ export class HostMembership {
     if (message.kind !== 'announced' || message.host === this.host) return;
     const atMs = this.dependencies.clock.monotonic();
     this.#announced.set(message.host, { ...message, atMs });
+    this.#peers.set(message.host, message);
     this.seenGeneration = Math.max(this.seenGeneration, message.storeGeneration);
     if (!message.isLeaving) this.#seenMs.set(message.host, atMs);
   }
@@ -315,6 +326,8 @@ export class HostMembership {
     for (const host of this.#liveHosts) this.#seenMs.set(host, nowMs);
     // Expire old announcements. Otherwise a host that left and came back could stay marked as leaving forever.
     for (const [host, { atMs }] of this.#announced) if (nowMs - atMs > limits.leaseTtlMs) this.#announced.delete(host);
+    for (const [host, { incarnation }] of this.#peers)
+      if (!incarnations.includes(incarnation) && !this.#announced.has(host)) this.#peers.delete(host);
   }
 
   /** Publishes this host's announcement now. Every renewal publishes one too. */
@@ -328,6 +341,8 @@ export class HostMembership {
       isLeaving: this.#isLeaving,
       moving,
       storeGeneration,
+      controllerShards: this.controllerShards,
+      podRoutes: this.podRoutes,
     };
     this.dependencies.bus.publish(hostsSubject, message);
   }

@@ -50,6 +50,22 @@ export function firstRanked(hosts: Iterable<string>, type: string, slot: number,
   return first;
 }
 
+/**
+ * Returns a host for each of `count` shards, so that no host has two more than another. Each shard goes to the host that
+ * ranks first among those with room.
+ */
+export function spreadEvenly(hosts: readonly string[], family: string, count: number): readonly string[] {
+  const loads = new Map(hosts.map((host) => [host, 0]));
+  const evenly = count - (count % hosts.length);
+  return Array.from({ length: hosts.length === 0 ? 0 : count }, (_, slot) => {
+    const loadMax = evenly / hosts.length + (slot < evenly ? 0 : 1);
+    const withRoom = hosts.filter((host) => loads.get(host)! < loadMax);
+    const host = firstRanked(withRoom, family, slot, new Map())!;
+    loads.set(host, loads.get(host)! + 1);
+    return host;
+  });
+}
+
 /** FNV-1a with a finalizer that mixes the last characters into all bits, so that adjacent slots rank independently. */
 function scoreOf(text: string): number {
   let hash = 0x811c9dc5;

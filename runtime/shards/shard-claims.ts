@@ -22,11 +22,11 @@ import {
   StoreUnavailableError,
   UnknownOutcomeError,
 } from '../snapshots/snapshot-store.js';
-import { slotsOf } from '../snapshots/slots.js';
 import { hostOf } from '../snapshots/incarnation.js';
 import type { HostMembership } from './host-membership.js';
 import type { LossReason, OwnedShards } from './owned-shards.js';
-import { firstRanked, type Homes } from './ranking.js';
+import type { Placement } from './placement.js';
+import { ShardCountChanges } from './shard-count-changes.js';
 import { ShardHandovers } from './shard-handovers.js';
 import type { ShardServer } from './shard-server.js';
 
@@ -43,12 +43,13 @@ export interface ShardClaimsDependencies {
   readonly membership: HostMembership;
   readonly shards: OwnedShards;
   readonly servers: readonly ShardServer[];
-  readonly homes: Homes;
+  readonly placement: Placement;
 }
 
 export class ShardClaims {
   #servers: ReadonlyMap<string, ShardServer>;
   readonly #handovers: ShardHandovers;
+  readonly #counts: ShardCountChanges;
   readonly #subscriptions: Subscription[] = [];
   readonly #onServed: ((type: string, slots: readonly number[]) => void)[] = [];
   #graceUntilMs = 0;
@@ -70,6 +71,7 @@ export class ShardClaims {
   constructor(private readonly dependencies: ShardClaimsDependencies) {
     this.#servers = byType(dependencies.servers);
     this.#handovers = new ShardHandovers(dependencies, (type) => this.#servers.get(type)!);
+    this.#counts = new ShardCountChanges(dependencies, () => this.requestRound());
   }
 
   /** The number of shards claimed so far, for metrics. */
@@ -168,12 +170,13 @@ export class ShardClaims {
     await this.#verify();
     const incarnation = membership.incarnation;
     const wanted = this.#findWantedSlots();
+    const changes = this.#counts.changes;
     const moving: ShardName[] = [];
     // Claim in the order of the servers, so that pending writes do not wait for controllers to start.
     for (const { types } of this.dependencies.servers) {
       const claims = types.flatMap((type) => {
         const slots = wanted.get(type);
-        return slots ? [this.#claimType(type, slots, incarnation)] : [];
+        return slots ? [this.#claimType(type, slots, incarnation, changes)] : [];
       });
       moving.push(...(await Promise.all(claims)).flat());
     }
@@ -235,20 +238,21 @@ export class ShardClaims {
 
   /** Returns the slots, by type, for which this host ranks first but which it does not own. */
   #findWantedSlots(): Map<string, number[]> {
-    const { membership, shards, homes } = this.dependencies;
+    const { membership, shards, placement } = this.dependencies;
     const ranked = membership.eligibleHosts();
     const wanted = new Map<string, number[]>();
     for (const type of this.#servers.keys()) {
+      if (this.#counts.mustWait(type)) continue;
       const slots: number[] = [];
-      for (let slot = 0; slot < slotsOf(type); slot++)
-        if (!shards.token(type, slot) && firstRanked(ranked, type, slot, homes) === membership.host) slots.push(slot);
+      for (let slot = 0; slot < placement.slotsOf(type); slot++)
+        if (!shards.token(type, slot) && placement.hostOf(ranked, type, slot) === membership.host) slots.push(slot);
       if (slots.length > 0) wanted.set(type, slots);
     }
     return wanted;
   }
 
   /** Claims the free shards, and returns those that a live owner holds. */
-  async #claimType(type: string, slots: readonly number[], incarnation: string): Promise<ShardName[]> {
+  async #claimType(type: string, slots: readonly number[], incarnation: string, changes: number): Promise<ShardName[]> {
     const { store, membership } = this.dependencies;
     const owners = await Promise.all(slots.map((slot) => this.#ownerOf(type, slot)));
     const seen = new Map<number, OwnerToken | undefined>();
@@ -263,6 +267,9 @@ export class ShardClaims {
     const granted = await store.claim(type, [...seen.keys()], incarnation, seen, membership.seenGeneration);
     // The store grants nothing if it is not the recorded server process.
     if (granted.size === 0) this.requestGenerationBump();
+    else if (this.#servers.get(type)?.isReshardable && !(await this.#counts.confirm(type, granted))) return moving;
+    // If the shard counts changed meanwhile, the next round claims again.
+    if (this.#counts.changes !== changes) return moving;
     // If the incarnation changed meanwhile, its lease is gone and any host may replace these tokens.
     if (membership.incarnation === incarnation && granted.size > 0) await this.#open(type, granted);
     return moving;
@@ -276,12 +283,13 @@ export class ShardClaims {
     const { membership, clock } = this.dependencies;
     if (clock.monotonic() >= this.#graceUntilMs) return true;
     if (last !== undefined && hostOf(last) === membership.host) return true;
-    return firstRanked(membership.recentHosts(), type, slot, this.dependencies.homes) === membership.host;
+    return this.dependencies.placement.hostOf(membership.recentHosts(), type, slot) === membership.host;
   }
 
   async #open(type: string, granted: ReadonlyMap<number, OwnerToken>): Promise<void> {
     const { shards } = this.dependencies;
     this.#claimed += granted.size;
+    this.#counts.recordServed(type);
     for (const [slot, token] of granted) {
       this.#recordGeneration(token.storeGeneration);
       shards.add(type, slot, token);

@@ -11,7 +11,7 @@ import type { Logger } from '../process/logger.js';
 import type { SnapshotStore } from '../snapshots/snapshot-store.js';
 import type { HostMembership } from './host-membership.js';
 import type { OwnedShards } from './owned-shards.js';
-import { firstRanked, type Homes } from './ranking.js';
+import type { Placement } from './placement.js';
 import type { ShardServer } from './shard-server.js';
 
 export interface ShardHandoversDependencies {
@@ -21,7 +21,7 @@ export interface ShardHandoversDependencies {
   readonly logger: Logger;
   readonly membership: HostMembership;
   readonly shards: OwnedShards;
-  readonly homes: Homes;
+  readonly placement: Placement;
 }
 
 const nameOf = ({ type, slot }: ShardName): string => `${type}#${slot}`;
@@ -50,10 +50,10 @@ export class ShardHandovers {
 
   /** Handles another host's request by releasing those shards for which that host ranks first. */
   async handleRequest({ host, shards }: ShardsWanted): Promise<void> {
-    const { membership, homes } = this.dependencies;
+    const { membership, placement } = this.dependencies;
     if (!membership.mayAct()) return;
     const ranked = membership.eligibleHosts();
-    const due = shards.filter(({ type, slot }) => firstRanked(ranked, type, slot, homes) === host);
+    const due = shards.filter(({ type, slot }) => placement.hostOf(ranked, type, slot) === host);
     await this.#releaseAgain(due);
     await this.#release(due);
   }

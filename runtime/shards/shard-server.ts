@@ -4,6 +4,8 @@ import type { OwnerToken } from '../snapshots/snapshot-store.js';
 export interface ShardServer {
   /** The types that it serves. The list can change at run time. */
   readonly types: readonly string[];
+  /** Whether the store records the shard counts of its types (resharding.ts). */
+  readonly isReshardable?: boolean;
 
   /**
    * Starts serving newly claimed shards. Resolves once they accept requests, which may be before their state is loaded.

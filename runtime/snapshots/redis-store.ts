@@ -33,6 +33,7 @@ import {
 } from './redis/redis-rows.js';
 import type { RedisScript } from './redis/redis-script.js';
 import { Replicas } from './redis/replicas.js';
+import { readShardCounts } from './redis/shard-counts.js';
 import type { ServerInfo } from './redis/server-info.js';
 import {
   type AskRecord,
@@ -344,6 +345,11 @@ export class RedisStore implements SnapshotStore {
   /** Returns the cluster's current storage format. */
   async format(): Promise<number> {
     return Number(await (await this.#links.reader()).call('HGET', `${clusterTag(this.#cluster)}:cluster`, 'format'));
+  }
+
+  /** Returns the shard counts that have been set, by name. */
+  async shardCounts(): Promise<ReadonlyMap<string, number>> {
+    return readShardCounts(await this.#links.reader(), this.#cluster);
   }
 
   async getRecord(name: string): Promise<Uint8Array | undefined> {

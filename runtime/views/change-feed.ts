@@ -64,9 +64,13 @@ export class ChangeFeed {
 
   /**
    * Loads the cache, buffering the changes that arrive meanwhile. Throws ServiceUnavailableError, including when the
-   * store is unavailable.
+   * store is unavailable. Call it again to reload; `prepare` then runs between the last read and the new load.
    */
-  async start(): Promise<void> {
+  async start(prepare?: () => void): Promise<void> {
+    while (this.#work) await this.#work.catch(() => {});
+    if (this.#isStopped) throw this.#behindError();
+    prepare?.();
+    this.#buffer.clear();
     // Catch-ups wait for this load. If two loads ran concurrently, the older one could finish last.
     this.#work = this.#load().finally(() => {
       this.#work = undefined;
@@ -76,8 +80,9 @@ export class ChangeFeed {
     } catch (error) {
       if (error instanceof GenerationBumpPendingError) this.dependencies.requestGenerationBump(this.cache.type);
       throw error instanceof StoreUnavailableError ? new ServiceUnavailableError(error.message) : error;
+    } finally {
+      if (this.#syncedGeneration >= 0) this.#drain();
     }
-    this.#drain();
   }
 
   stop(): void {

@@ -4,6 +4,7 @@
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { changesSubject, headsSubject, generationBumpSubject, metadataSubject } from '../../bus/subjects.js';
+import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { feed as limits } from '../../schemas/limits.js';
 import type { HeadsMessage, GenerationBumpMessage } from '../../schemas/messages/changes.js';
 import type { Clock } from '../process/clock.js';
@@ -16,6 +17,9 @@ import type { Freshness } from './freshness.js';
 import { decodeChangesMessage, decodeMetadataMessage, type FeedStore, reduceToMetadata } from './metadata-feed.js';
 import { NewestReader } from './newest-reader.js';
 import { retryWhileUnavailable } from './retry-while-unavailable.js';
+import { ROUTED_TYPE } from './pod-routes.js';
+import type { RoutedPods } from './routed-pods.js';
+import { limitToRoutes } from './routed-store.js';
 import type { Committed, TypeCache } from './type-cache.js';
 
 export interface FeedPorts {
@@ -50,9 +54,16 @@ export class ChangeFeeds implements Freshness {
     return new ChangeFeeds({ ...ports, store: reduceToMetadata(ports.store) }, METADATA);
   }
 
+  /** Creates feeds that deliver only the routes of pods that `pods` currently has. */
+  static withRoutes(ports: FeedPorts, pods: RoutedPods): ChangeFeeds {
+    return new ChangeFeeds({ ...ports, store: limitToRoutes(ports.store, pods) }, OBJECTS, pods);
+  }
+
   constructor(
     private readonly ports: FeedPorts,
     private readonly channel = OBJECTS,
+    /** Given if this process follows only the routes of pods that it needs. */
+    readonly routedPods?: RoutedPods,
   ) {
     const { store, clock, random, turn, logger } = ports;
     this.store = store;
@@ -78,7 +89,10 @@ export class ChangeFeeds implements Freshness {
     const feed = new ChangeFeed(cache, this.#feedDependencies);
     this.#feeds.set(type, feed);
     this.#subscribeOnce(headsSubject, (message) => this.#handleHeads(message as HeadsMessage));
-    this.#subscribeOnce(this.channel.subjectOf(type), (message) => this.offer(type, ...this.channel.decode(message)));
+    const subject = this.channel.subjectOf(type);
+    const handler = (message: unknown) => this.#feeds.get(type)?.offer(...this.channel.decode(message));
+    if (this.routedPods && type === ROUTED_TYPE) this.#subscriptions.set(subject, this.routedPods.follow(handler));
+    else this.#subscribeOnce(subject, handler);
     try {
       await feed.start();
     } catch (error) {
@@ -98,7 +112,14 @@ export class ChangeFeeds implements Freshness {
 
   /** Accepts this process's own commits directly, without waiting for the bus. */
   offer(type: string, storeGeneration: number, commits: readonly Committed[]): void {
-    this.#feeds.get(type)?.offer(storeGeneration, commits);
+    const routed = type === ROUTED_TYPE ? this.routedPods : undefined;
+    this.#feeds.get(type)?.offer(storeGeneration, routed?.mask(commits) ?? commits);
+  }
+
+  /** See ChangeFeed.start. */
+  reload(type: string, prepare: () => void): Promise<void> {
+    const feed = this.#feeds.get(type);
+    return feed?.start(prepare) ?? Promise.reject(new ServiceUnavailableError(`this process no longer follows ${type}`));
   }
 
   isFollowing(type: string): boolean {

@@ -4,6 +4,7 @@ import type { Clock, Timer } from '../process/clock.js';
 import type { ChangeEvent } from './change.js';
 import { InitialParseCache, type ObjectOf, ownObject } from './initial-parse-cache.js';
 import { hasMetadataFeed } from './metadata-feed.js';
+import { NO_ROUTES, type Routes } from './pod-routes.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
 import { type View, type ViewChange, Views, type ViewSpec } from './view.js';
 
@@ -28,6 +29,8 @@ interface OpenView {
 /** A counted reference to a view. */
 export interface ViewHandle {
   readonly view: Promise<View<unknown>>;
+  /** If present, the view may lack items of the borrower until this resolves. */
+  readonly complete: Promise<unknown> | undefined;
   /** Releases the reference. Call it only once. */
   release(): void;
 }
@@ -47,17 +50,21 @@ export class LiveViews extends Views {
   of<P>(spec: ViewSpec<P>): Promise<View<P>> {
     const open = this.#getOrOpen(spec as ViewSpec<unknown>);
     open.isPermanent = true;
-    return open.view as Promise<View<unknown>> as Promise<View<P>>;
+    const view = open.view as Promise<View<unknown>> as Promise<View<P>>;
+    return this.#isRouted(spec as ViewSpec<unknown>) ? Promise.all([view, this.caches.of(spec.type)]).then(() => view) : view;
   }
 
-  /** Borrows a view. It is closed some time after the last borrower releases it. */
-  acquire<P>(spec: ViewSpec<P>): ViewHandle {
+  /** Borrows a view. It is closed some time after the last borrower releases it. `routes` limits the pods it needs. */
+  acquire<P>(spec: ViewSpec<P>, routes?: Routes): ViewHandle {
+    const routed = this.#isRouted(spec as ViewSpec<unknown>) ? this.caches.borrow(spec.type, routes) : undefined;
     const open = this.#getOrOpen(spec as ViewSpec<unknown>);
     open.refCount++;
     open.closeTimer?.cancel();
     return {
       view: open.view,
+      complete: routed?.cache,
       release: () => {
+        routed?.release();
         if (--open.refCount > 0 || open.isPermanent) return;
         open.closeTimer = this.clock?.after(unusedMs, () => this.#close(spec as ViewSpec<unknown>, open));
       },
@@ -82,8 +89,12 @@ export class LiveViews extends Views {
     return (needsOnlyMetadata ? this.caches.metadata : undefined) ?? this.caches;
   }
 
+  #isRouted(spec: ViewSpec<unknown>): boolean {
+    return this.#cachesFor(spec).isRouted?.(spec.type) ?? false;
+  }
+
   #open(spec: ViewSpec<unknown>): OpenView {
-    const borrowed = this.#cachesFor(spec).borrow(spec.type);
+    const borrowed = this.#cachesFor(spec).borrow(spec.type, NO_ROUTES); // Its readers hold the routes.
     const view = borrowed.cache.then((cache) => {
       open.cache = cache;
       return new LiveView(spec, cache, this.#initialParses.parserFor(cache));

@@ -7,6 +7,7 @@ import type { KubeObject, ObjectKey, OwnershipInfo } from '../../schemas/meta/ob
 import type { ChangeEvent } from './change.js';
 import type { VersionConverter } from './converted-cache.js';
 import type { Position } from './lineage.js';
+import type { Routes } from './pod-routes.js';
 
 /** One state of an object. Entries are immutable; a change creates a new one. */
 export interface CacheEntry {
@@ -110,8 +111,13 @@ export interface ResourceCaches {
   readonly metadata?: ResourceCaches | undefined;
   /** Returns the cache of a type, loading it on first use. The process follows the type from then on. */
   of(type: string): Promise<ResourceCache>;
-  /** Like `of`, but the cache may be released after `release`, which is idempotent. */
-  borrow(type: string): { readonly cache: Promise<ResourceCache>; release(): void };
+  /**
+   * Like `of`, but the cache may be released after `release`, which is idempotent. With `routes`, a cache of pods may
+   * lack those on other routes.
+   */
+  borrow(type: string, routes?: Routes): { readonly cache: Promise<ResourceCache>; release(): void };
+  /** Whether the type's cache holds only the routes that its readers need. */
+  isRouted?(type: string): boolean;
   /** Returns the cache for one list or watch. It is released if the type keeps changing and nobody reads it. */
   forList(type: string): ResourceCache | Promise<ResourceCache>;
   /** Like `forList`, for one object. Returns undefined if reading that object alone is cheaper than a cache. */
@@ -122,7 +128,7 @@ export interface ResourceCaches {
   onRelease(listener: (cache: ResourceCache) => void): void;
   /** A consistent read of one object that needs no cache. Throws ServiceUnavailableError. */
   readFromStore(type: string, key: ObjectKey): Promise<CacheEntry | undefined>;
-  /** Returns the cache of a type if it is loaded. This does not keep it from being released. */
+  /** Returns the cache of a type if it is loaded. This neither keeps it nor makes a routed one complete. */
   loaded(type: string): ResourceCache | undefined;
   /**
    * Returns the cache of a type in a version other than the storage version, converting it on first use. `onEnd` is

@@ -18,6 +18,8 @@ import { toStubDefinition } from './metadata-feed.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
 import { PastLists } from './past-lists.js';
 import { retryWhileUnavailable } from './retry-while-unavailable.js';
+import { ALL_ROUTES, ROUTED_TYPE } from './pod-routes.js';
+import type { RoutedPods } from './routed-pods.js';
 import { type TypeCacheDependencies, TypeCache } from './type-cache.js';
 
 export interface CacheOptions {
@@ -66,7 +68,7 @@ export class TypeCaches implements ResourceCaches {
     if (!options.soleWriter && !options.feeds)
       throw new Error('a process that is not the only writer requires change feeds');
     this.#cacheDependencies = {
-      store,
+      store: options.feeds?.routedPods ? options.feeds.store : store,
       clock,
       parsed: new ParsedObjects(limits.parsedObjectsMax, limits.parsedCreatedMax),
       pastLists: new PastLists(clock),
@@ -85,14 +87,33 @@ export class TypeCaches implements ResourceCaches {
   }
 
   of(type: string): Promise<TypeCache> {
+    const routed = this.#routed(type);
+    routed?.pin(ALL_ROUTES);
     const { cache, usage } = this.#open(type);
     usage.isPinned = true;
-    return cache;
+    return routed ? cache.then((loaded) => routed.load(ALL_ROUTES).then(() => loaded)) : cache;
   }
 
-  borrow(type: string): { readonly cache: Promise<TypeCache>; release(): void } {
+  borrow(type: string, routes = ALL_ROUTES): { readonly cache: Promise<TypeCache>; release(): void } {
+    const routed = this.#routed(type);
+    const releaseRoutes = routed?.hold(routes);
     const open = this.#open(type);
-    return { cache: open.cache, release: this.#hold(open) };
+    const releaseCache = this.#hold(open);
+    return {
+      cache: routed ? open.cache.then((loaded) => routed.load(routes).then(() => loaded)) : open.cache,
+      release: () => {
+        releaseRoutes?.();
+        releaseCache();
+      },
+    };
+  }
+
+  isRouted(type: string): boolean {
+    return this.#routed(type) !== undefined;
+  }
+
+  #routed(type: string): RoutedPods | undefined {
+    return type === ROUTED_TYPE ? this.options.feeds?.routedPods : undefined;
   }
 
   forList(type: string): TypeCache | Promise<TypeCache> {

@@ -20,6 +20,10 @@ export interface HostAnnouncement {
   readonly storeGeneration: number;
   /** Number of shards that the host is waiting to take over from live owners. Joining hosts use it to take turns. */
   readonly moving: number;
+  /** The number of shards that the host's namespaced controllers assume. Absent from earlier releases, which have 1. */
+  readonly controllerShards?: number;
+  /** The routes whose pod changes the host needs, as a decimal bit mask. Absent if it follows all pods, or none. */
+  readonly podRoutes?: string | undefined;
 }
 
 /** A joining host asks the current owners to release the shards for which it ranks first. */

@@ -13,7 +13,7 @@ import { parseServiceRangeFlag, loadServiceRange } from '../control-plane/servic
 import type { WiringPorts } from '../wiring/wiring-ports.js';
 import { loadGatewayCertificates, openServiceAccountTokens } from './cluster-certificates.js';
 import { openBus, retryUntilAvailable } from './connections.js';
-import { followFormat, openStore } from './store-connections.js';
+import { followFormat, followLayout, openStore } from './store-connections.js';
 import { BoundObjectChecker } from '../auth/bound-objects.js';
 import { takeReadinessNotifier } from '../process/readiness.js';
 import { createContainer } from '../wiring/wiring.js';
@@ -63,6 +63,7 @@ export async function startGateway(
   const store = await openStore(options, { incarnation: name, readOnly: true }, context);
   context.cleanups.push(() => store.close());
   const format = await followFormat(store, context);
+  const layout = await followLayout(store, format, context);
   const { host, port } = options.api ?? defaultApi;
   const moreNames = options.apiserverCertExtraSans?.split(',').flatMap((name) => name.trim() || []);
   const certificates = await loadGatewayCertificates(store, host, context, moreNames, options.certificateYears);
@@ -72,7 +73,7 @@ export async function startGateway(
   const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
   const plugins = [...(authorization?.plugins ?? []), ...(context.plugins ?? [])];
   const { pluginSelection, auditedClient } = controls;
-  const ports = { ...context, bus, store, format, incarnation: name, plugins, pluginSelection, auditedClient };
+  const ports = { ...context, bus, store, format, layout, incarnation: name, plugins, pluginSelection, auditedClient };
   const sharing = readerSharing(ports);
   const container = createContainer(ports, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));

@@ -36,7 +36,7 @@ import { ensureHostCertificates, openServiceAccountTokens } from './cluster-cert
 import { ClusterGateway } from './cluster-gateway.js';
 import { ClusterHostFactory } from './cluster-host.js';
 import { openBus, retryUntilAvailable } from './connections.js';
-import { followFormat, openLeases, openStore, startLeaseThread } from './store-connections.js';
+import { followFormat, followLayout, openLeases, openStore, startLeaseThread } from './store-connections.js';
 import { publishCa, onCaChange } from './ca-watcher.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { hostSharing, stopFollowing } from './sharing.js';
@@ -112,6 +112,7 @@ export async function startHostProcess(
   const store = await openStore(options, { incarnation }, context);
   context.cleanups.push(() => store.close());
   const format = await followFormat(store, context);
+  const layout = await followLayout(store, format, context);
   await retryUntilAvailable(context, () => recordChaos(store, options));
   const leases = await openLeases(options, context);
   context.cleanups.push(() => leases.close());
@@ -122,7 +123,7 @@ export async function startHostProcess(
   const serviceRange = await retryUntilAvailable(context, () => ensureServiceRange(rangeRequest));
   const certificates = await ensureHostCertificates(store, context, options.certificateYears);
   let { ca } = certificates;
-  const ports = { ...context, bus, store, format, incarnation };
+  const ports = { ...context, bus, store, format, layout, incarnation };
   const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched });
   const container = createContainer(ports, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));

@@ -13,6 +13,9 @@ import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import type { HostMembership } from '../../runtime/shards/host-membership.js';
 import { OwnedShards } from '../../runtime/shards/owned-shards.js';
+import type { NamespaceShard } from '../../runtime/reconcile/namespace-shard.js';
+import { Placement } from '../../runtime/shards/placement.js';
+import { controllerType } from '../../runtime/snapshots/slots.js';
 import { collectHomes } from '../../runtime/shards/ranking.js';
 import { ScopedViews } from '../../runtime/views/scoped-views.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
@@ -43,13 +46,19 @@ export class ShardHost {
 
   join(membership: HostMembership, { actors, controllers }: HostWorkloads): Promise<RunningHost> {
     for (const definition of actors) this.actors.define(definition);
-    const run = (some: readonly Controller[]) => this.#runShardControllers(some);
+    const run = (some: readonly Controller[], shard?: NamespaceShard) => this.#runShardControllers(some, shard);
+    const placement = new Placement(collectHomes(actors, controllers), this.ports.layout, {
+      byNamespace: new Set(controllers.filter((one) => one.isByNamespace).map(({ name }) => controllerType(name))),
+      spread: new Set(['node-link']),
+      withAllPods: new Set(['bidder']),
+    });
+    const slotsOf = (type: string) => placement.slotsOf(type);
     return startHost({
       ...this.ports,
       membership,
-      homes: collectHomes(actors, controllers),
+      placement,
       actors: this.actors,
-      controllers: new ControllerHost({ ...this.ports, shards: controllers, run }),
+      controllers: new ControllerHost({ ...this.ports, shards: controllers, run, slotsOf }),
       kinds: this.kinds,
       caches: this.caches,
       shards: this.shards,
@@ -60,9 +69,9 @@ export class ShardHost {
   }
 
   /** Runs the controllers of one shard. Their views are released when they stop. */
-  #runShardControllers(controllers: readonly Controller[]): RunningController {
-    const views = new ScopedViews(this.views);
-    const runners = controllers.map((controller) => this.runners.create(controller, views));
+  #runShardControllers(controllers: readonly Controller[], shard: NamespaceShard | undefined): RunningController {
+    const views = new ScopedViews(this.views, shard?.routes);
+    const runners = controllers.map((controller) => this.runners.create(controller, views, shard));
     return {
       async start() {
         for (const runner of runners) await runner.start();

@@ -9,6 +9,9 @@ import type { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import type { HostLeases } from '../../runtime/shards/host-leases.js';
 import { HostMembership } from '../../runtime/shards/host-membership.js';
 import type { LeaseThread } from '../../runtime/shards/shared-lease.js';
+import type { ShardLayout } from '../../runtime/shards/shard-layout.js';
+import { ROUTED_TYPE } from '../../runtime/views/pod-routes.js';
+import { RoutedPods } from '../../runtime/views/routed-pods.js';
 import { ChangeFeeds, type FeedPorts } from '../../runtime/views/change-feeds.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { mailbox } from '../../schemas/limits.js';
@@ -24,8 +27,7 @@ export interface HostSharing extends ReaderSharing {
 }
 
 /** For a gateway, which owns no shards. */
-export function readerSharing(ports: FeedPorts): ReaderSharing {
-  const feeds = new ChangeFeeds(ports);
+export function readerSharing(ports: FeedPorts, feeds = new ChangeFeeds(ports)): ReaderSharing {
   ports.bus.onGap(() => feeds.resync());
   const caches = { soleWriter: false, feeds, waitsForStore: true };
   return { feeds, caches, askOptions: { newId: createAskIdGenerator(ports.random) } };
@@ -43,27 +45,44 @@ export interface HostIdentity {
   readonly host: string;
   readonly leases: HostLeases;
   readonly leaseThread: LeaseThread;
-  /** Whether API clients watch through this process. Only then do its caches keep past changes. */
+  /** Whether API clients watch through this process. Only then do its caches keep past changes, and all pods. */
   readonly isWatched: boolean;
 }
 
 export function hostSharing(
-  ports: FeedPorts & { readonly store: SnapshotStore },
+  ports: FeedPorts & { readonly store: SnapshotStore; readonly layout?: ShardLayout | undefined },
   { isWatched, ...identity }: HostIdentity,
 ): HostSharing {
-  const { bus, clock, logger } = ports;
-  const { feeds, caches, askOptions } = readerSharing(ports);
+  const { bus, clock, logger, layout } = ports;
+  const membership = new HostMembership({ ...ports, ...identity });
+  // A gateway in the same process lists all pods.
+  const routed = layout && !isWatched ? routedFeeds(ports, layout, membership) : undefined;
+  const { feeds, caches, askOptions } = readerSharing(ports, routed);
   const metadataFeeds = ChangeFeeds.ofMetadata(ports);
   bus.onGap(() => metadataFeeds.resync());
-  const membership = new HostMembership({ ...ports, ...identity });
   return {
     feeds,
     caches: { ...caches, metadataFeeds, ...(isWatched ? {} : { windowChangesMax: 0, waitsForStore: false }) },
     askOptions: { ...askOptions, mayAct: () => membership.mayAct() },
-    onCommits: new ChangePublisher(bus, logger, feeds, metadataFeeds),
+    onCommits: new ChangePublisher(bus, logger, feeds, metadataFeeds, membership),
     heartbeats: new SharedHeartbeats(bus, clock),
     userMessagesMax: () => (membership.isBehind ? mailbox.behindUserMessagesMax : Number.POSITIVE_INFINITY),
     recordsClock: { monotonic: () => membership.runningMs() },
     membership,
   };
+}
+
+function routedFeeds(ports: FeedPorts, layout: ShardLayout, membership: HostMembership): ChangeFeeds {
+  const pods = new RoutedPods({
+    ...ports,
+    layout,
+    host: membership.host,
+    announce(routes) {
+      membership.podRoutes = routes?.toString();
+      membership.announce();
+    },
+    reload: (prepare) => feeds.reload(ROUTED_TYPE, prepare),
+  });
+  const feeds: ChangeFeeds = ChangeFeeds.withRoutes(ports, pods);
+  return feeds;
 }

@@ -1,5 +1,6 @@
 /** Connects a host or a gateway to Redis. Agents do not load this file, and so not the Redis client. */
 import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
+import { ShardLayout } from '../../runtime/shards/shard-layout.js';
 import { WorkerLeaseThread } from '../../runtime/shards/worker-lease-thread.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { StorageFormat } from '../../runtime/snapshots/storage-format.js';
@@ -34,6 +35,15 @@ export async function followFormat(store: RedisStore, context: ProcessContext): 
   const format = await retryUntilAvailable(context, () => StorageFormat.follow(() => store.format(), context.clock));
   context.cleanups.push(() => format.stop());
   return format;
+}
+
+/** Reads the cluster's shard counts, and follows them until the process stops. */
+export async function followLayout(store: RedisStore, format: StorageFormat, context: ProcessContext): Promise<ShardLayout> {
+  const layout = new ShardLayout(() => store.shardCounts(), format);
+  await retryUntilAvailable(context, () => layout.refresh());
+  layout.follow(context.clock);
+  context.cleanups.push(() => layout.stop());
+  return layout;
 }
 
 export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promise<RedisHostLeases> {

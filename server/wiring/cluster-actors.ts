@@ -14,6 +14,7 @@ import { schedulerDefinitions } from '../../actors/scheduler/definitions.js';
 import { defaultConfiguration, type SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import type { ActorDefinition } from '../../runtime/actor/actor.js';
 import type { FrontProxy } from '../../runtime/aggregation/remote-servers.js';
+import { NO_ROUTES } from '../../runtime/views/pod-routes.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
@@ -54,7 +55,10 @@ export class ClusterActors {
   definitions(facts: ClusterFacts): readonly ActorDefinition[] {
     const { tokens, scheduler = defaultConfiguration, holdAfterGenerationBumpMs: holdMs = 0 } = facts;
     const { caches, heartbeats, sites } = this;
-    const podsGeneration = async () => (await caches.of('pods')).storeGeneration;
+    const podsGeneration = async () => {
+      const { cache, release } = caches.borrow('pods', NO_ROUTES);
+      return (await cache.finally(release)).storeGeneration;
+    };
     return [
       ...schedulerDefinitions({ holdMs, podsGeneration }, scheduler),
       ...nodeLinkDefinitions({

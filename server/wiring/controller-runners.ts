@@ -11,6 +11,7 @@ import type { Views } from '../../runtime/views/view.js';
 import { ComponentClients } from './component-clients.js';
 import type { WiringPorts } from './wiring-ports.js';
 import { PORTS } from './wiring-ports.js';
+import type { NamespaceShard } from '../../runtime/reconcile/namespace-shard.js';
 
 @injectable()
 export class ControllerRunners {
@@ -23,10 +24,10 @@ export class ControllerRunners {
   ) {}
 
   /** Creates a runner without starting it. */
-  create(controller: Controller, views: Views = this.views): ControllerRunner {
+  create(controller: Controller, views: Views = this.views, shard?: NamespaceShard): ControllerRunner {
     const { ports, clients, caches } = this;
     const events = this.events.by(clients.clientFor(controller.name));
     const clientFor = (name: string, seen?: RevisionsSeen) => clients.clientFor(name, seen);
-    return new ControllerRunner(controller, { ...ports, clientFor, caches, views, events });
+    return new ControllerRunner(controller, { ...ports, clientFor, caches, views, events, shard });
   }
 }

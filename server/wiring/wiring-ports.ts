@@ -11,6 +11,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
+import type { ShardLayout } from '../../runtime/shards/shard-layout.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { StorageFormat } from '../../runtime/snapshots/storage-format.js';
 import type { CacheOptions } from '../../runtime/views/type-caches.js';
@@ -30,6 +31,8 @@ export interface WiringPorts {
   readonly logger: Logger;
   /** Absent if the cluster always has the newest format, as an embedded one does. */
   readonly format?: StorageFormat | undefined;
+  /** Absent if shard counts cannot change, as in an embedded cluster. */
+  readonly layout?: ShardLayout | undefined;
   /** A random ID for this run of the process. */
   readonly incarnation: string;
   /** Admission plugins that run after the built-in ones. */

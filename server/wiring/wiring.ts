@@ -107,7 +107,7 @@ function registerAggregation(container: DependencyContainer, ports: WiringPorts)
 /** The write path, shared by all originators. */
 function registerWriting(container: DependencyContainer, ports: WiringPorts, sharing?: Sharing): void {
   const { bus, clock, random, turn, plugins = [], pluginSelection: choice } = ports;
-  provide(container, BusDirectory, () => new BusDirectory(bus, clock, sharing?.askOptions));
+  provide(container, BusDirectory, () => new BusDirectory(bus, clock, { ...sharing?.askOptions, layout: ports.layout }));
   provide(container, UsageReader, () => new UsageReader(container.resolve(BusDirectory)));
   provide(container, ResourceActor, () => new ResourceActor(clock, random));
   provide(container, Admission, () => {
@@ -175,7 +175,7 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
       container.resolve(GroupCommit),
       container.resolve(OwnedShards),
     ];
-    const deps = { bus, store, commits, shards, behaviour, logger, clock };
+    const deps = { bus, store, commits, shards, behaviour, logger, clock, layout: ports.layout };
     return new ResourceHost({ ...deps, mayAct, userMessagesMax, recordsClock });
   });
   provide(container, ActorHost, () => {

@@ -70,6 +70,7 @@ export function addFleet(program: Command): void {
   addSettings(program);
   addBackup(program);
   addUpgrade(program);
+  addShards(program);
   const store = program.command('store').description('Recover the store after losing quorum').helpCommand(false);
   withFleetFlag(store.command('recover'))
     .description(
@@ -129,6 +130,21 @@ function addUpgrade(program: Command): void {
       return (await import('../../../fleet/upgrade/upgrade.js')).upgrade(step === 'back', options);
     });
   addRollout(upgrade, withAdminFlags);
+}
+
+function addShards(program: Command): void {
+  const commands = () => import('./shards.js');
+  const shards = program.command('shards').description('Show or change how many shards controllers and types have');
+  withStoreFlags(shards.command('list', { isDefault: true }))
+    .description('List the shard counts')
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
+    .action(async (options) => printResult((await commands()).listShards(options)));
+  withStoreFlags(shards.command('set'))
+    .description('Change a shard count while the cluster runs')
+    .argument('<name>', '`controllers`, or a resource type such as configmaps or widgets.example.com')
+    .argument('<count>', '1, 2, 4, 8, 16, 32 or 64')
+    .addHelpText('after', examples('shards', ['set controllers 16', 'set certificates.cert-manager.io 8']))
+    .action(async (name, count, options) => printResult((await commands()).setShards(name, count, options)));
 }
 
 const withStoreFlags = (command: Command): Command =>

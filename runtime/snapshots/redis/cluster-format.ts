@@ -1,9 +1,10 @@
-/** Lets a Redis administrator read and upgrade a cluster's data format version. */
+/** Lets a Redis administrator read and upgrade a cluster's storage format, and set its shard counts. */
 import { StoreUnusableError } from '../snapshot-store.js';
 import { type StoreClient, parseStoreClients } from './connection-names.js';
 import { clusterTag } from './redis-keys.js';
 import { type LinkOptions, RedisLink } from './redis-link.js';
 import { redisScript } from './redis-script.js';
+import { readShardCounts, shardCountsKey } from './shard-counts.js';
 
 /** KEYS[1]: the cluster's tag. ARGV: format. Never lowers the format. */
 const BUMP_FORMAT = redisScript(
@@ -49,6 +50,19 @@ export class ClusterFormat {
   /** Upgrades the format, unless it is already at least `format`. */
   async upgradeTo(format: number): Promise<void> {
     await this.link.run(BUMP_FORMAT, clusterTag(this.cluster), [format]);
+  }
+
+  /** Returns every type that a host has claimed, including those of actors and controllers. */
+  async types(): Promise<readonly string[]> {
+    return (await this.link.call('SMEMBERS', `${clusterTag(this.cluster)}:types`)) as string[];
+  }
+
+  shardCounts(): Promise<ReadonlyMap<string, number>> {
+    return readShardCounts(this.link, this.cluster);
+  }
+
+  async setShardCount(name: string, count: number): Promise<void> {
+    await this.link.call('HSET', shardCountsKey(this.cluster), name, count);
   }
 
   close(): Promise<void> {

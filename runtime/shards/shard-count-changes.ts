@@ -1,0 +1,80 @@
+/** What a host does when shard counts change (docs/concepts/protocol.md, Shard counts). */
+import { hosts as limits } from '../../schemas/limits.js';
+import type { Clock } from '../process/clock.js';
+import type { OwnerToken, SnapshotStore } from '../snapshots/snapshot-store.js';
+import type { HostMembership } from './host-membership.js';
+import type { OwnedShards } from './owned-shards.js';
+import type { Placement } from './placement.js';
+import { hasShardCount, reshard } from './resharding.js';
+
+export interface ShardCountChangesDependencies {
+  readonly store: SnapshotStore;
+  readonly clock: Clock;
+  readonly membership: HostMembership;
+  readonly shards: OwnedShards;
+  readonly placement: Placement;
+}
+
+export class ShardCountChanges {
+  /** By type: the count under which its shards are served. */
+  readonly #served = new Map<string, number>();
+  readonly #startedMs: number;
+  #changes = 0;
+
+  constructor(
+    private readonly dependencies: ShardCountChangesDependencies,
+    private readonly requestRound: () => void,
+  ) {
+    const { placement, membership, clock } = dependencies;
+    this.#startedMs = clock.monotonic();
+    membership.controllerShards = placement.layout?.controllerShards ?? 1;
+    placement.layout?.onChange(() => this.#handleChange());
+  }
+
+  /** How often the layout has changed. A claim that began before a change must not be served after it. */
+  get changes(): number {
+    return this.#changes;
+  }
+
+  recordServed(type: string): void {
+    this.#served.set(type, this.dependencies.placement.slotsOf(type));
+  }
+
+  /** Whether another host may still run this controller under a different count, and so for the same namespaces. */
+  mustWait(type: string): boolean {
+    const { placement, membership, clock } = this.dependencies;
+    if (!placement.layout || !placement.isByNamespace(type)) return false;
+    const peers = [...membership.peers()];
+    if (peers.some(({ controllerShards = 1 }) => controllerShards !== membership.controllerShards)) return true;
+    const hasJustStarted = clock.monotonic() - this.#startedMs < 2 * limits.renewIntervalMs;
+    return hasJustStarted && peers.length < membership.eligibleHosts().length - 1;
+  }
+
+  /**
+   * Whether newly claimed shards of a resource type may be served. If the store records another count, either this host
+   * learns of it or, as the claimant of slot 0, it reshards the type.
+   */
+  async confirm(type: string, granted: ReadonlyMap<number, OwnerToken>): Promise<boolean> {
+    const { store, placement } = this.dependencies;
+    const count = placement.slotsOf(type);
+    if (!placement.layout || (await hasShardCount(store, type, count))) return true;
+    await placement.layout.refresh();
+    const first = granted.get(0);
+    if (first && placement.slotsOf(type) === count) {
+      await reshard(store, type, count, first);
+      this.requestRound();
+    }
+    return false;
+  }
+
+  #handleChange(): void {
+    const { shards, placement, membership } = this.dependencies;
+    this.#changes++;
+    for (const [type, slot, token] of shards.all())
+      if (this.#served.get(type) !== placement.slotsOf(type)) shards.markLost(type, slot, token, 'unknown');
+    // Announce the new count only now that the old instances have stopped.
+    membership.controllerShards = placement.layout!.controllerShards;
+    membership.announce();
+    this.requestRound();
+  }
+}

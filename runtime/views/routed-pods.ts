@@ -1,0 +1,151 @@
+/**
+ * Limits a host's cache of pods to the routes that its readers hold (docs/concepts/protocol.md, Routes). A change on
+ * another route reaches the cache as a marker, so revisions stay gapless and the ordinary change feed finds and repairs
+ * gaps. When the routes change, the cache is reloaded.
+ */
+import type { Bus, EventHandler, Subscription } from '../../bus/bus.js';
+import { changesSubject, routedSubject } from '../../bus/subjects.js';
+import type { ChangeEntry, ChangesMessage, RoutedMessage } from '../../schemas/messages/changes.js';
+import type { Clock, Timer } from '../process/clock.js';
+import type { ShardLayout } from '../shards/shard-layout.js';
+import { ALL_ROUTES, covers, isOnRoutes, NO_ROUTES, normalize, ROUTED_TYPE, type RoutedState, type Routes } from './pod-routes.js';
+
+export interface RoutedPodsDependencies {
+  readonly bus: Pick<Bus, 'subscribe'>;
+  readonly clock: Clock;
+  readonly layout: ShardLayout;
+  readonly host: string;
+  /** Tells the other hosts which routes to send. Undefined if this host needs no routed messages. */
+  readonly announce: (routes: Routes | undefined) => void;
+  /** Reloads the cache. Calls `prepare` first, at a moment when nothing is being read for it. */
+  readonly reload: (prepare: () => void) => Promise<void>;
+}
+
+/** How long routes stay after their last reader, which may only be restarting. */
+const UNUSED_MS = 10_000;
+
+export class RoutedPods {
+  /** The number of readers of each set of routes. */
+  readonly #holds = new Map<Routes, number>();
+  /** The routes whose changes are applied to the cache. */
+  #current = ALL_ROUTES;
+  /** The routes of which the cache has every pod. Fewer than the current ones until a reload has succeeded. */
+  #complete = ALL_ROUTES;
+  /** Whether a failed reload may have left pods in the cache that are no longer updated. */
+  #isDirty = false;
+  #handler: EventHandler | undefined;
+  #subscription: Subscription | undefined;
+  #reloading: Promise<void> | undefined;
+  #narrowTimer: Timer | undefined;
+
+  constructor(private readonly dependencies: RoutedPodsDependencies) {
+    dependencies.layout.onChange(() => this.#narrowLater());
+  }
+
+  get current(): Routes {
+    return this.#current;
+  }
+
+  /** Keeps routes in the cache until the returned function is called, which is idempotent. */
+  hold(routes: Routes): () => void {
+    this.#holds.set(routes, (this.#holds.get(routes) ?? 0) + 1);
+    let isHeld = true;
+    return () => {
+      if (!isHeld) return;
+      isHeld = false;
+      const left = this.#holds.get(routes)! - 1;
+      if (left > 0) return void this.#holds.set(routes, left);
+      this.#holds.delete(routes);
+      this.#narrowLater();
+    };
+  }
+
+  /** Keeps routes in the cache for good. Idempotent. */
+  pin(routes: Routes): void {
+    this.#holds.set(routes, Number.POSITIVE_INFINITY);
+  }
+
+  /** Resolves when the loaded cache has every pod of routes that are held. Throws ServiceUnavailableError. */
+  async load(routes: Routes): Promise<void> {
+    while (!covers(this.#complete, routes) && this.#holds.has(routes)) await this.#reload();
+  }
+
+  /** Delivers the cache's changes as ChangesMessages. Call it right before the cache's first load. */
+  follow(handler: EventHandler): Subscription {
+    this.#handler = handler;
+    this.#switchTo(this.#wanted());
+    this.#complete = this.#current;
+    return {
+      unsubscribe: () => {
+        this.#handler = undefined;
+        this.#narrowTimer?.cancel();
+        this.#narrowTimer = undefined;
+        this.#switchTo(ALL_ROUTES);
+      },
+    };
+  }
+
+  /** Replaces the changes on other routes with markers. */
+  mask<T extends RoutedState & { readonly kind: ChangeEntry['kind'] }>(changes: readonly T[]): readonly T[] {
+    const routes = this.#current;
+    if (routes === ALL_ROUTES) return changes;
+    const marker = { kind: 'marker', key: undefined, bytes: undefined, object: undefined };
+    return changes.map((change) => (isOnRoutes(routes, change) ? change : { ...change, ...marker }));
+  }
+
+  #wanted(): Routes {
+    if (!this.dependencies.layout.isScaledOut) return ALL_ROUTES;
+    return normalize([...this.#holds.keys()].reduce((all, routes) => all | routes, NO_ROUTES));
+  }
+
+  #narrowLater(): void {
+    if (!this.#handler) return;
+    this.#narrowTimer ??= this.dependencies.clock.after(UNUSED_MS, () => {
+      this.#narrowTimer = undefined;
+      if (this.#isDirty || this.#wanted() !== this.#current) this.#reload().catch(() => {}); // It is retried.
+    });
+  }
+
+  #reload(): Promise<void> {
+    this.#reloading ??= this.#reloadNow().finally(() => {
+      this.#reloading = undefined;
+      if (this.#isDirty || this.#wanted() !== this.#current) this.#narrowLater();
+    });
+    return this.#reloading;
+  }
+
+  async #reloadNow(): Promise<void> {
+    const handler = this.#handler;
+    await this.dependencies.reload(() => {
+      this.#switchTo(this.#wanted());
+      this.#complete &= this.#current;
+      this.#isDirty = true;
+    });
+    if (this.#handler !== handler) return; // The cache was released meanwhile.
+    this.#complete = this.#current;
+    this.#isDirty = false;
+  }
+
+  #switchTo(routes: Routes): void {
+    const { bus, host, announce } = this.dependencies;
+    const handler = this.#handler;
+    this.#current = routes;
+    this.#subscription?.unsubscribe();
+    this.#subscription =
+      handler &&
+      (routes === ALL_ROUTES
+        ? bus.subscribe(changesSubject(ROUTED_TYPE), handler)
+        : bus.subscribe(routedSubject(host), (message, subject) =>
+            handler(this.#decode(message as RoutedMessage), subject),
+          ));
+    announce(routes === ALL_ROUTES ? undefined : routes);
+  }
+
+  #decode(message: RoutedMessage): Pick<ChangesMessage, 'type' | 'storeGeneration' | 'entries'> {
+    // A sender that has not heard of the current routes yet may have skipped changes on them.
+    const skipped = covers(BigInt(message.routes), this.#current) ? message.skipped : [];
+    const markers = skipped.map((revision): ChangeEntry => ({ kind: 'marker', revision, previousRevision: 0 }));
+    const entries = [...this.mask(message.entries), ...markers];
+    return { type: ROUTED_TYPE, storeGeneration: message.storeGeneration, entries };
+  }
+}
