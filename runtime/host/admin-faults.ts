@@ -29,10 +29,16 @@ export class AdminFaults {
     if (type) return this.#done(this.host.controllers.restart(type), address, 'restarted');
     const slash = address.indexOf('/');
     const [kind, name] = [address.slice(0, slash), address.slice(slash + 1)];
-    if (slash < 1 || !this.host.shards.token(kind, this.host.placement.slotOf(kind, name))) return this.#done(false, address);
+    if (slash < 1 || !this.host.shards.token(kind, this.host.placement.slotOf(kind, name)))
+      return this.#done(false, address);
     if (this.host.actors.types.includes(kind))
       return this.#done(this.host.actors.crash(kind, name, new InjectedFaultError()), address, 'killed');
-    const isPresent = await this.host.resources.crash(kind, this.host.placement.slotOf(kind, name), name, new InjectedFaultError());
+    const isPresent = await this.host.resources.crash(
+      kind,
+      this.host.placement.slotOf(kind, name),
+      name,
+      new InjectedFaultError(),
+    );
     return this.#done(isPresent, address, 'killed, and its state reloaded');
   }
 

@@ -11,7 +11,10 @@ import type { OwnerToken } from '../snapshots/snapshot-store.js';
 import { OwnedStates } from './owned-states.js';
 import type { RunningHost } from './start-host.js';
 
-export type ReportedHost = Pick<RunningHost, 'shards' | 'membership' | 'resources' | 'actors' | 'controllers' | 'placement'>;
+export type ReportedHost = Pick<
+  RunningHost,
+  'shards' | 'membership' | 'resources' | 'actors' | 'controllers' | 'placement'
+>;
 
 /** The maximum number of active actors listed in one host's report. */
 const listedActorsMax = 200;

@@ -12,7 +12,10 @@ export class ControllerShard {
    * that they run and restart together. `isByNamespace` lets several instances run, each for its own namespaces: the
    * controllers' keys are then `namespace/name`, and reconciling one reads no pod of another namespace.
    */
-  constructor(readonly create: () => readonly [Controller, ...Controller[]], readonly isByNamespace = false) {
+  constructor(
+    readonly create: () => readonly [Controller, ...Controller[]],
+    readonly isByNamespace = false,
+  ) {
     const [first, ...others] = create();
     this.name = first.name;
     this.home = first.home;

@@ -15,20 +15,23 @@ export const CONTROLLERS = 'controllers';
 export const DEFAULT_CONTROLLER_SHARDS = 8;
 export const SHARDS_MAX = 64;
 
-export const isShardCount = (count: number): boolean => Number.isInteger(count) && count > 0 && SHARDS_MAX % count === 0;
+export const isShardCount = (count: number): boolean =>
+  Number.isInteger(count) && count > 0 && SHARDS_MAX % count === 0;
 
 const POLL_EVERY_MS = 1_000;
 
 export class ShardLayout {
   readonly #listeners: (() => void)[] = [];
-  #counts: ShardCounts = new Map();
+  #counts: ShardCounts;
   #reading: Promise<void> | undefined;
   #timer: Timer | undefined;
 
   constructor(
     private readonly read: () => Promise<ShardCounts>,
     private readonly format: StorageFormat,
+    counts: ShardCounts = new Map(),
   ) {
+    this.#counts = counts;
     format.onChange(() => this.#notify());
   }
 

@@ -119,7 +119,9 @@ export class ChangeFeeds implements Freshness {
   /** See ChangeFeed.start. */
   reload(type: string, prepare: () => void): Promise<void> {
     const feed = this.#feeds.get(type);
-    return feed?.start(prepare) ?? Promise.reject(new ServiceUnavailableError(`this process no longer follows ${type}`));
+    return (
+      feed?.start(prepare) ?? Promise.reject(new ServiceUnavailableError(`this process no longer follows ${type}`))
+    );
   }
 
   isFollowing(type: string): boolean {

@@ -51,7 +51,9 @@ export class LiveViews extends Views {
     const open = this.#getOrOpen(spec as ViewSpec<unknown>);
     open.isPermanent = true;
     const view = open.view as Promise<View<unknown>> as Promise<View<P>>;
-    return this.#isRouted(spec as ViewSpec<unknown>) ? Promise.all([view, this.caches.of(spec.type)]).then(() => view) : view;
+    return this.#isRouted(spec as ViewSpec<unknown>)
+      ? Promise.all([view, this.caches.of(spec.type)]).then(() => view)
+      : view;
   }
 
   /** Borrows a view. It is closed some time after the last borrower releases it. `routes` limits the pods it needs. */

@@ -8,7 +8,16 @@ import { changesSubject, routedSubject } from '../../bus/subjects.js';
 import type { ChangeEntry, ChangesMessage, RoutedMessage } from '../../schemas/messages/changes.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { ShardLayout } from '../shards/shard-layout.js';
-import { ALL_ROUTES, covers, isOnRoutes, NO_ROUTES, normalize, ROUTED_TYPE, type RoutedState, type Routes } from './pod-routes.js';
+import {
+  ALL_ROUTES,
+  covers,
+  isOnRoutes,
+  NO_ROUTES,
+  normalize,
+  ROUTED_TYPE,
+  type RoutedState,
+  type Routes,
+} from './pod-routes.js';
 
 export interface RoutedPodsDependencies {
   readonly bus: Pick<Bus, 'subscribe'>;

@@ -11,7 +11,10 @@ export class ScopedViews extends Views {
   #isClosed = false;
 
   /** Without `routes`, views of pods hold all pods. */
-  constructor(private readonly views: LiveViews, private readonly routes?: Routes) {
+  constructor(
+    private readonly views: LiveViews,
+    private readonly routes?: Routes,
+  ) {
     super();
   }
 

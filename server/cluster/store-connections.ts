@@ -38,7 +38,11 @@ export async function followFormat(store: RedisStore, context: ProcessContext): 
 }
 
 /** Reads the cluster's shard counts, and follows them until the process stops. */
-export async function followLayout(store: RedisStore, format: StorageFormat, context: ProcessContext): Promise<ShardLayout> {
+export async function followLayout(
+  store: RedisStore,
+  format: StorageFormat,
+  context: ProcessContext,
+): Promise<ShardLayout> {
   const layout = new ShardLayout(() => store.shardCounts(), format);
   await retryUntilAvailable(context, () => layout.refresh());
   layout.follow(context.clock);

@@ -107,7 +107,11 @@ function registerAggregation(container: DependencyContainer, ports: WiringPorts)
 /** The write path, shared by all originators. */
 function registerWriting(container: DependencyContainer, ports: WiringPorts, sharing?: Sharing): void {
   const { bus, clock, random, turn, plugins = [], pluginSelection: choice } = ports;
-  provide(container, BusDirectory, () => new BusDirectory(bus, clock, { ...sharing?.askOptions, layout: ports.layout }));
+  provide(
+    container,
+    BusDirectory,
+    () => new BusDirectory(bus, clock, { ...sharing?.askOptions, layout: ports.layout }),
+  );
   provide(container, UsageReader, () => new UsageReader(container.resolve(BusDirectory)));
   provide(container, ResourceActor, () => new ResourceActor(clock, random));
   provide(container, Admission, () => {

@@ -2,7 +2,7 @@
  * `npm run check:chaos…` injects faults into a cluster of real processes under client load, prints a report, and exits
  * with 1 if the run failed. Arguments: `[SCENARIO] [FAULT…]`. Environment: TROUPE_CHAOS_SEED, TROUPE_CHAOS_MINUTES
  * (30), TROUPE_CHAOS_PAIRS (0.25, the share of faults that overlap with a second one) and TROUPE_CHAOS_COUNT (100
- * kills, 20 restarts or 2000 pods).
+ * kills, 20 restarts, 12 changes of shard counts or 2000 pods).
  */
 import { chaosRun } from './chaos-run.js';
 import { isGood, reportOf } from './report/report.js';
@@ -10,6 +10,7 @@ import { outages } from './scenarios/outages.js';
 import { randomFaults } from './scenarios/random-faults.js';
 import { kills } from './scenarios/kills.js';
 import { lostTail } from './scenarios/lost-tail.js';
+import { reshard } from './scenarios/reshard.js';
 import { rollout } from './scenarios/rollout.js';
 import { rolls } from './scenarios/rolls.js';
 import { silence } from './scenarios/silence.js';
@@ -30,6 +31,7 @@ const scenarios: Readonly<Record<string, () => Scenario>> = {
   kills: () => kills(count(100)),
   rolls: () => rolls(count(20)),
   rollout: () => rollout(count(2_000)),
+  reshard: () => reshard(count(12)),
   silence: () => silence(30_000),
   away: () => outages(30_000),
   'lost-tail': () => lostTail,

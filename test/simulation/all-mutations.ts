@@ -10,6 +10,8 @@ import { mutations, type Mutation } from './mutations.js';
 import { quotaMutations } from './quota-mutations.js';
 import { scalerMutations } from './scaler-mutations.js';
 import { siteMutations } from './sites/site-mutations.js';
+import { reshardingMutations } from './hosts/resharding-mutations.js';
+import { routingMutations } from './full/routing-mutations.js';
 
 export interface JudgedMutation extends Mutation {
   readonly by: SimulationKind;
@@ -20,8 +22,11 @@ export const allMutations: readonly JudgedMutation[] = [
     ...mutation,
     by: 'clusters' as const,
   })),
-  ...[...hostMutations, ...feedMutations, ...cacheMutations].map((mutation) => ({ ...mutation, by: 'hosts' as const })),
+  ...[...hostMutations, ...feedMutations, ...cacheMutations, ...reshardingMutations].map((mutation) => ({
+    ...mutation,
+    by: 'hosts' as const,
+  })),
   ...failoverMutations.map((mutation) => ({ ...mutation, by: 'keepers' as const })),
-  ...fullMutations.map((mutation) => ({ ...mutation, by: 'full' as const })),
+  ...[...fullMutations, ...routingMutations].map((mutation) => ({ ...mutation, by: 'full' as const })),
   ...siteMutations.map((mutation) => ({ ...mutation, by: 'sites' as const })),
 ];

@@ -21,10 +21,23 @@ export class ShardCensus {
   /** Every shard that has ever had an owner, and so must have one again. */
   readonly #known = new Set<string>();
 
+  /** By a part of their claims' key: the types whose shard counts were set. */
+  readonly #counts = new Map<string, number>();
+
   constructor(private readonly cluster: { readonly redis: RedisServer }) {}
 
   get shards(): number {
     return this.#known.size;
+  }
+
+  /** Records the shard count of the controllers or of a core type. The claims of higher slots stay in Redis. */
+  setCount(name: string, count: number): void {
+    this.#counts.set(name === 'controllers' ? '//controller-' : `//${name}}`, count);
+    this.#known.clear();
+  }
+
+  #exists(key: string, slot: number): boolean {
+    return [...this.#counts].every(([part, count]) => slot < count || !key.includes(part));
   }
 
   async take(): Promise<Census> {
@@ -37,7 +50,7 @@ export class ShardCensus {
     const owners = new Map<string, string>();
     this.#claimKeys.forEach((key, i) => {
       for (const [slot, token] of Object.entries(claims[i]!))
-        if (token) owners.set(`${key}#${slot}`, incarnationIn(token));
+        if (token && this.#exists(key, Number(slot))) owners.set(`${key}#${slot}`, incarnationIn(token));
     });
     for (const shard of owners.keys()) this.#known.add(shard);
     return { owners, living };

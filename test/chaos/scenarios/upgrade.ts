@@ -1,5 +1,5 @@
 /**
- * Upgrades a cluster from a released version, rolls it back and upgrades it again under load. No request may fail. `npm
+ * Upgrades a cluster from a released version, rolls it back, upgrades it again and finishes, under load. No request may fail. `npm
  * run check:chaos-upgrade`.
  */
 import path from 'node:path';
@@ -8,6 +8,7 @@ import { buildOf } from '../../harness/checkout.js';
 import type { RunScene } from '../chaos-run.js';
 import { unitEntryPointIn } from '../cluster/older-installation.js';
 import { type Scenario, usualSize, usualTraffic } from './scenario.js';
+import { createDeployments, runOnStore, scaleDeployments, setShardCounts, untilReady } from './reshard.js';
 
 const recoveryMs = 2_000;
 const ownProgram = unitEntryPointIn(path.resolve(import.meta.dirname, '../../../..'));
@@ -16,17 +17,39 @@ const ownProgram = unitEntryPointIn(path.resolve(import.meta.dirname, '../../../
 export function upgrade(from: string, say: (text: string) => void): Scenario {
   const root = buildOf(from, say);
   return {
-    about: `a rolling upgrade from ${from} (with its ACLs and unit commands) to this version, a rollback and a second upgrade, without a failed request`,
+    about: `a rolling upgrade from ${from} (with its ACLs and unit commands) to this version, a rollback, a second upgrade, its finish and new shard counts, without a failed request`,
     size: { ...usualSize, olderRoot: root },
     traffic: usualTraffic,
     async act(scene) {
-      await roll(scene, 'upgraded', ownProgram);
-      await roll(scene, 'rolled back', unitEntryPointIn(root));
-      await roll(scene, 'upgraded', ownProgram);
+      await createDeployments(scene);
+      const steps = [
+        () => roll(scene, 'upgraded', ownProgram),
+        () => roll(scene, 'rolled back', unitEntryPointIn(root)),
+        () => roll(scene, 'upgraded', ownProgram),
+        () => finish(scene),
+        () => setShardCounts(scene, 4),
+      ];
+      for (const [done, step] of steps.entries()) {
+        await step();
+        await scaleDeployments(scene, done + 1);
+        await untilReady(scene, done + 1);
+      }
       for (const [what, times] of scene.diary.answers)
         if (!/^\d+$/.test(what)) scene.verdict.broken('an upgrade fails no request', `${what}: ${times} times`);
     },
   };
+}
+
+async function finish(scene: RunScene): Promise<void> {
+  const { cluster, census, diary, verdict } = scene;
+  const before = census.shards;
+  await diary.during('the upgrade is finished', async () => {
+    await runOnStore(scene, 'upgrade', 'finish');
+    await pause(recoveryMs);
+    await census.untilSettled(cluster.hosts.length);
+  });
+  diary.tell(`${before} shards have become ${census.shards}`);
+  if (census.shards <= before) verdict.broken('finishing the upgrade shards the controllers', `${before} shards`);
 }
 
 /** Upgrades hosts, then gateways, then agents. A rollback uses the reverse order. */

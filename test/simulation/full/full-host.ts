@@ -16,6 +16,7 @@ import type { FaultyBus } from '../world/faulty-bus.js';
 import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import { notice, type Noticed } from './reservations.js';
+import { nodeUpSubject } from '../../../bus/subjects.js';
 
 export const CA = 'simulated';
 
@@ -23,6 +24,7 @@ export class FullHost {
   #life: SimProcess | undefined;
   #lives = 0;
   #host: ClusterHost | undefined;
+  #caches: TypeCaches | undefined;
 
   constructor(
     readonly name: string,
@@ -40,6 +42,17 @@ export class FullHost {
     return this.life && this.#host?.running;
   }
 
+  get caches(): TypeCaches | undefined {
+    return this.life && this.#caches;
+  }
+
+  /** The nodes whose agents this host answers. */
+  get servedNodes(): ReadonlySet<string> {
+    const { life } = this;
+    const nodes = this.running?.actors.names('node-link') ?? [];
+    return new Set(nodes.filter((node) => life && this.bus.isServedBy(life, nodeUpSubject(node))));
+  }
+
   start(): void {
     if (this.life) return;
     const life = this.world.life(`${this.name}#${++this.#lives}`);
@@ -52,6 +65,7 @@ export class FullHost {
     notice(life.clock, (what) => this.onNoticed(this, what));
     this.world.trace.add(`${life.name} begins`);
     const container = createContainer(ports, sharing);
+    this.#caches = container.resolve(TypeCaches);
     judgeControllers(container, this.world);
     container
       .resolve(ClusterHostFactory)
@@ -84,7 +98,7 @@ export class FullHost {
 function judgeControllers(container: DependencyContainer, world: World): void {
   const [runners, caches] = [container.resolve(ControllerRunners), container.resolve(TypeCaches)];
   const create = runners.create.bind(runners);
-  runners.create = (controller, views) => create(judged(controller, caches, world), views);
+  runners.create = (controller, ...scope) => create(judged(controller, caches, world), ...scope);
   container.registerInstance(ControllerRunners, runners);
 }
 
@@ -103,13 +117,15 @@ export function freezeProcess(life: SimProcess | undefined, forMs: number): void
 export function portsOf(life: SimProcess, bus: FaultyBus, server: StoreServer): WiringPorts {
   const { clock, turn, world, name } = life;
   const random = world.random(`${name} chance`);
+  const store = server.storeOf(life);
   return {
     clock,
     turn,
     random,
     logger: loggerOf(life),
     bus: bus.of(life),
-    store: server.storeOf(life),
+    store,
+    layout: server.layout?.followedBy(life, store),
     incarnation: name,
   };
 }

@@ -3,8 +3,8 @@
  * one bus.
  */
 import { SimulatedNetwork } from '../../../node-agent/containers/simulated-network.js';
-import { controllerType, slotsOf } from '../../../runtime/snapshots/slots.js';
-import { firstRanked } from '../../../runtime/shards/ranking.js';
+import { controllerType } from '../../../runtime/snapshots/slots.js';
+import { Placement } from '../../../runtime/shards/placement.js';
 import { storedKinds } from '../../../schemas/kind-registry.js';
 import { actorTypes } from '../../../server/wiring/cluster-actors.js';
 import type { Phase } from '../hosts/host-faults.js';
@@ -19,6 +19,8 @@ import { FullGateway } from './full-gateway.js';
 import { FullHost } from './full-host.js';
 import { FullMachine } from './full-machine.js';
 import { type Noticed, reservationsOf } from './reservations.js';
+import { StoredLayout } from '../hosts/stored-layout.js';
+import { checkRoutedCaches } from './routing-audit.js';
 
 /** Longer than the response to a bind takes without faults. */
 const RESERVED_MS = 1_000;
@@ -50,6 +52,7 @@ export class FullWorld {
     this.faults = new FullFaults(world);
     this.bus = new FaultyBus(this.faults);
     this.server = new StoreServer(world, this.faults, this.audit, (life, phase) => this.onPhase(life, phase));
+    this.server.layout = new StoredLayout();
     for (let i = 1; i <= hosts; i++) {
       const host = new FullHost(`host-${i}`, world, this.bus, this.server, (one, what) => this.#noticed(one, what));
       this.hosts.set(host.name, host);
@@ -94,13 +97,13 @@ export class FullWorld {
   async misplaced(): Promise<string[]> {
     const { running } = [...this.hosts.values()][0]!;
     const controllers = running?.controllers.types ?? [controllerType('none')];
-    const homes = running?.homes ?? new Map();
+    const placement = running?.placement ?? new Placement(new Map());
     const names = [...this.hosts.keys()];
     const problems: string[] = [];
     for (const type of [...storedKinds.map((kind) => kind.type), ...actorTypes, ...controllers]) {
-      for (let slot = 0; slot < slotsOf(type); slot++) {
+      for (let slot = 0; slot < placement.slotsOf(type); slot++) {
         const { token } = await this.server.truth.owner(type, slot);
-        const wanted = firstRanked(names, type, slot, homes)!;
+        const wanted = placement.hostOf(names, type, slot)!;
         const held = this.hosts.get(wanted)?.running?.shards.token(type, slot);
         if (!token || hostOf(token.incarnation) !== wanted || held?.epoch !== token.epoch)
           problems.push(`${type}#${slot}: ${token?.incarnation ?? 'nobody'} for ${wanted}`);
@@ -131,6 +134,7 @@ export class FullWorld {
 
   #look(): void {
     for (const machine of this.machines.values()) machine.look();
+    checkRoutedCaches(this);
     this.world.schedule(this.world.nature, LOOK_MS, () => this.#look());
   }
 }

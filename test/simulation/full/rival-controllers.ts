@@ -9,6 +9,8 @@ import type { SeededRandom } from '../world/seeded-random.js';
 import { hostOf } from '../../../runtime/snapshots/incarnation.js';
 import type { FullUser } from './full-user.js';
 import type { FullWorld } from './full-world.js';
+import { CONTROLLERS, DEFAULT_CONTROLLER_SHARDS } from '../../../runtime/shards/shard-layout.js';
+import { namespaceShard } from '../../../runtime/views/pod-routes.js';
 
 const JOBS = '/apis/batch/v1/namespaces/default/jobs';
 const NAME = 'sum-of-rivals';
@@ -27,7 +29,8 @@ export async function rivalControllers(cluster: FullWorld, user: FullUser, chanc
     await user.request('PATCH', `${JOBS}/${NAME}`, { spec: { parallelism } }, 'application/merge-patch+json');
   }
   await cluster.sleep(APART_MS * (2 + chance.next()));
-  const { token } = await cluster.server.truth.owner(controllerType('job-controller'), 0);
+  const slot = namespaceShard('default', cluster.server.layout!.counts.get(CONTROLLERS) ?? DEFAULT_CONTROLLER_SHARDS);
+  const { token } = await cluster.server.truth.owner(controllerType('job-controller'), slot);
   if (!token) return;
   const host = hostOf(token.incarnation);
   cluster.faults.count('lease ends early', 'idle', host);

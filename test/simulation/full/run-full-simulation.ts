@@ -10,6 +10,9 @@ import { Forger } from './forger.js';
 import { FullUser } from './full-user.js';
 import { FullWorld } from './full-world.js';
 import { rivalControllers } from './rival-controllers.js';
+import { CONTROLLERS } from '../../../runtime/shards/shard-layout.js';
+import { SCALE_OUT_FORMAT } from '../../../schemas/release.js';
+import { reshardControllers } from './routing-audit.js';
 
 export interface FullSimulationReport {
   readonly seed: number;
@@ -73,6 +76,8 @@ class FullLifeRun {
     this.#chance = world.random('full story');
     const sizes = { hosts: this.#chance.between(2, 3), gateways: 1, machines: this.#chance.between(3, 4) };
     const cluster = (this.#cluster = new FullWorld(world, sizes));
+    // Some clusters finish an upgrade during the faults.
+    if (world.seed % 4 === 0) cluster.server.layout!.format = SCALE_OUT_FORMAT - 1;
     this.#accidents = new Accidents(cluster);
     const nodes = () => [...cluster.machines.keys()];
     this.#users = Array.from(
@@ -107,6 +112,7 @@ class FullLifeRun {
     await this.#users[0]!.createDeployment('api', 4);
     await this.#storm();
     await this.#calm();
+    await reshardControllers(cluster, this.#chance);
     await rivalControllers(cluster, this.#users[0]!, this.#chance);
     await this.#users[0]!.makeRoom();
     await this.#calm();
@@ -122,6 +128,7 @@ class FullLifeRun {
     faults.isStorm = true;
     let isOn = true;
     const users = this.#users.map((user) => user.run(() => isOn));
+    void this.#changeLayout();
     await this.#scene('accidents');
     for (let i = 0; i < 2; i++) await this.#scene(chance.pick(SCENES));
     isOn = false;
@@ -130,6 +137,20 @@ class FullLifeRun {
     for (const { life } of this.#cluster.hosts.values()) if (life) life.clockOffsetMs = 0;
     this.#wellSinceMs = this.world.nowMs + CLOCK_LOOK_MS;
     await Promise.all(users);
+  }
+
+  /** Changes the format and shard counts during the first scene. */
+  async #changeLayout(): Promise<void> {
+    const { server, faults } = this.#cluster;
+    const chance = this.world.random('layout');
+    await this.#cluster.sleep(chance.next() * 5_000);
+    server.layout!.format = SCALE_OUT_FORMAT;
+    for (const name of [CONTROLLERS, 'pods']) {
+      await this.#cluster.sleep(chance.next() * 3_000);
+      const count = chance.pick([2, 4, 8]);
+      faults.count('reshard', 'idle', `${name} to ${count}`);
+      server.layout!.counts.set(name, count);
+    }
   }
 
   #mend(): void {

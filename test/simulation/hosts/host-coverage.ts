@@ -17,6 +17,7 @@ const others = [
   'stall',
   'backlog',
   'join',
+  'reshard',
   'clock jump',
 ];
 

@@ -43,6 +43,7 @@ export type HostFault =
   | 'subscription unseen'
   | 'clock jump'
   | 'join'
+  | 'reshard'
   | 'leave';
 
 export class HostFaults implements StoreFaults, LinkFaults {

@@ -15,6 +15,7 @@ import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import { TYPES } from './sim-host.js';
 import type { StoreServer } from './store-server.js';
+import type { ShardLayout } from '../../../runtime/shards/shard-layout.js';
 
 const ADMIN = { name: 'kubernetes-admin', groups: ['system:masters', 'system:authenticated'] };
 
@@ -28,6 +29,7 @@ export interface GatewayAnswer {
 
 export class HostGateway {
   readonly caches: TypeCaches;
+  readonly layout: ShardLayout | undefined;
   readonly #core: GatewayCore;
   /** The number of open watches of each cache. */
   readonly #watches = new Map<ResourceCache | undefined, number>();
@@ -42,6 +44,7 @@ export class HostGateway {
   ) {
     const { clock, turn } = life;
     const store = server.readerOf(life);
+    this.layout = server.layout?.followedBy(life, server.storeOf(life));
     const random = world.random(`${life.name} feeds`);
     const logger = loggerOf(life);
     const feeds = new ChangeFeeds({ store, clock, turn, bus: bus.of(life), random, logger });

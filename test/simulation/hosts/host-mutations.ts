@@ -17,7 +17,7 @@ export const hostMutations: readonly Mutation[] = [
   {
     name: 'a new owner responds before it has loaded the committed asks',
     module: 'runtime/host/resource-shards.js',
-    find: 'await store.asks(type, slots)',
+    find: 'store.asks(type, ALL_SLOTS)',
     replace: '[]',
   },
   {

@@ -51,7 +51,7 @@ export class HostUser {
   ) {
     const { life } = gateway;
     this.#life = life;
-    this.#directory = new BusDirectory(bus.of(life), life.clock);
+    this.#directory = new BusDirectory(bus.of(life), life.clock, { layout: gateway.layout });
     this.#random = world.random(name);
   }
 

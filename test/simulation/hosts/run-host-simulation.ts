@@ -4,7 +4,7 @@
  */
 import { feed } from '../../../schemas/limits.js';
 import { firstRanked } from '../../../runtime/shards/ranking.js';
-import { slotOf, slotsOf } from '../../../runtime/snapshots/slots.js';
+import { hashOf, slotsOf } from '../../../runtime/snapshots/slots.js';
 import { FaultyBus } from '../world/faulty-bus.js';
 import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
@@ -20,6 +20,7 @@ import { ListCheck } from './list-check.js';
 import { checkOverload } from './overload-check.js';
 import { ALL_TYPES, SimHost, TYPES } from './sim-host.js';
 import { StoreServer } from './store-server.js';
+import { StoredLayout } from './stored-layout.js';
 
 export interface HostSimulationReport {
   readonly seed: number;
@@ -36,6 +37,8 @@ export interface HostSimulationReport {
 
 const noHomes = new Map<string, string>();
 const HOSTS = 3;
+/** In every third seed, shard counts change during the faults. */
+const RESHARDED_EVERY = 3;
 /** The first two follow every type all the time. The last has only clients, so it releases and reloads its caches. */
 const USERS_BY_GATEWAY = [6, 6, 4];
 const FOLLOWING_GATEWAYS = 2;
@@ -109,6 +112,7 @@ class HostLifeRun {
       (life, phase) => this.#onPhase(life, phase),
       () => this.#knowTheGeneration(),
     );
+    if (world.seed % RESHARDED_EVERY === 0) this.#server.layout = new StoredLayout();
     this.#chance = world.random('host story');
     for (let i = 1; i <= HOSTS; i++) this.#addHost(`host-${i}`);
     const gateways = USERS_BY_GATEWAY.map(
@@ -182,6 +186,7 @@ class HostLifeRun {
     while (isOn()) {
       await this.#sleep(this.#chance.next() * 900);
       this.#accident();
+      if (this.#server.layout && this.#chance.chance(0.3)) this.#reshard(this.#server.layout);
       if (this.#chance.chance(0.15)) this.#overload(this.#chance.pick([...this.#hosts.values()]));
     }
     this.#faults.isStorm = false;
@@ -216,6 +221,16 @@ class HostLifeRun {
       this.#faults.count('clock jump', 'idle', host.name);
       host.life.clockOffsetMs += (chance.next() - 0.5) * 7_200_000;
     }
+  }
+
+  #reshard({ counts }: StoredLayout): void {
+    const [type, count] = [this.#chance.pick(TYPES), this.#chance.pick([1, 2, 4, 8, 16])];
+    this.#faults.count('reshard', 'idle', `${type} to ${count}`);
+    counts.set(type, count);
+  }
+
+  #slotsOf(type: string): number {
+    return this.#server.layout?.slotsOf(type) ?? slotsOf(type);
   }
 
   #onPhase(life: SimProcess, phase: Phase): void {
@@ -316,7 +331,7 @@ class HostLifeRun {
     const problems = [...this.#watchers, ...this.#watchClients].flatMap((watcher) => watcher.missing());
     const names = [...this.#hosts.keys()];
     for (const type of ALL_TYPES) {
-      for (let slot = 0; slot < slotsOf(type); slot++) {
+      for (let slot = 0; slot < this.#slotsOf(type); slot++) {
         const { token } = await this.#server.truth.owner(type, slot);
         const wanted = firstRanked(names, type, slot, noHomes)!;
         const owner = this.#hosts.get(wanted)?.running;
@@ -338,7 +353,7 @@ class HostLifeRun {
   async #lastWord(): Promise<void> {
     const type = this.#chance.pick(TYPES);
     const owner = this.#hosts.get(firstRanked([...this.#hosts.keys()], type, 0, noHomes)!)!;
-    const key = KEYS.map((name) => `default/${name}`).find((each) => slotOf(type, each) === 0);
+    const key = KEYS.map((name) => `default/${name}`).find((each) => (hashOf(each) >>> 0) % this.#slotsOf(type) === 0);
     if (key === undefined) return;
     const user = this.#users[0]!;
     const exists = (await user.read(type, key)) !== undefined;

@@ -58,12 +58,14 @@ export class SimHost {
     this.running = undefined;
     const { clock, turn } = life;
     const random = this.world.random(`${life.name} chance`);
+    const store = this.server.storeOf(life);
     const ports = {
       clock,
       turn,
       random,
       bus: this.bus.of(life),
-      store: this.server.storeOf(life),
+      store,
+      layout: this.server.layout?.followedBy(life, store),
       logger: loggerOf(life),
       incarnation: life.name,
     };

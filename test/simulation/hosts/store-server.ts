@@ -18,6 +18,9 @@ import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
 import type { AuditMark, HostAudit } from './host-audit.js';
 import { type HostFaults, hostNameOf, type Phase } from './host-faults.js';
+import { SHARDS_GUARD } from '../../../runtime/shards/resharding.js';
+import { hashOf, slotsOf } from '../../../runtime/snapshots/slots.js';
+import type { StoredLayout } from './stored-layout.js';
 
 type Outcomes = ReadonlyMap<string, readonly CommitOutcome[] | Error>;
 
@@ -68,6 +71,8 @@ interface PastServer {
 export class StoreServer {
   /** The number of commit batches received. Redis runs one script for each. */
   batches = 0;
+  /** Absent in a run whose shard counts are fixed. Set it before any process starts. */
+  layout: StoredLayout | undefined;
   readonly leases: MemoryHostLeases;
   /** The highest generation that any incarnation of the server has started. */
   generation = 0;
@@ -269,8 +274,9 @@ export class StoreServer {
       connection.call('claim', async () => {
         const granted = this.#store.claim(type, slots, incarnation, ...seen);
         void granted.then((tokens) => {
+          // Only resharding claims without comparing tokens, and it replaces live owners.
           for (const [slot, token] of tokens)
-            this.audit.granted(type, slot, token, (other) => this.leases.isAlive(other));
+            this.audit.granted(type, slot, token, (other) => seen.length > 0 && this.leases.isAlive(other));
         });
         return granted;
       });
@@ -346,14 +352,19 @@ export class StoreServer {
   }
 
   async #commit(batches: ReadonlyMap<string, readonly CommitEntry[]>): Promise<Outcomes> {
+    const counts = this.layout && Promise.all([...batches.keys()].map((type) => this.#store.guard(type, SHARDS_GUARD)));
     const deciding = this.#store.commitAll(batches);
     const outcomes = await deciding;
+    const recorded = counts && (await counts.catch(() => undefined));
     for (const [type, entries] of batches) {
+      const count = recorded && Number(recorded.shift() ?? slotsOf(type));
       const decided = outcomes.get(type);
       if (decided instanceof Error || !decided) continue;
       entries.forEach((entry, i) => {
         const outcome = decided[i]!;
         if (outcome.kind === 'committed') this.audit.accepted(type, entry, outcome);
+        if (outcome.kind === 'committed' && count && entry.key && (hashOf(entry.key) >>> 0) % count !== entry.slot)
+          this.world.broken('only its shard writes an object', `${type}#${entry.slot} of ${count}: ${entry.key}`);
       });
     }
     return outcomes;

@@ -60,6 +60,10 @@ export class FaultyBus {
 
   constructor(private readonly faults: LinkFaults) {}
 
+  isServedBy(life: SimProcess, subject: string): boolean {
+    return [...(this.#servers.get(subject) ?? [])].some((member) => member.life === life);
+  }
+
   /** Returns the bus as seen by one process. */
   of(life: SimProcess): Bus {
     const unused = () => Promise.reject(new Error('not part of this simulation'));

@@ -1,0 +1,97 @@
+/** Rolls out a Deployment in each of 100 namespaces on 8 hosts, and counts each host's share of the pods. */
+import { slotOf } from '../../../runtime/snapshots/slots.js';
+import type { Deployment } from '../../../schemas/meta/object.js';
+import { World } from '../world/world.js';
+import { FullWorld } from './full-world.js';
+
+const HOSTS = 8;
+const NAMESPACES = Array.from({ length: 100 }, (_, i) => `team-${i}`);
+const REPLICAS = 2;
+const MACHINES = 16;
+
+/** Fractions of all pod changes, and of all pods. */
+export interface PodShare {
+  readonly host: string;
+  readonly hasAuctioneer: boolean;
+  /** The changes that reached the host's cache with their object. */
+  readonly followed: number;
+  /** The changes that the host followed or, as the owner of the pod's shard, committed. */
+  readonly followedOrCommitted: number;
+  readonly cached: number;
+}
+
+export async function countPodShares(): Promise<readonly PodShare[]> {
+  const world = new World(1);
+  const cluster = new FullWorld(world, { hosts: HOSTS, gateways: 1, machines: MACHINES });
+  let shares: readonly PodShare[] | undefined;
+  story(cluster).then(
+    (counted) => (shares = counted),
+    (error: Error) => world.fail(error),
+  );
+  await world.run(() => shares !== undefined);
+  if (!shares || world.failure) throw world.failure ?? new Error('the simulation stopped early');
+  return shares;
+}
+
+async function story(cluster: FullWorld): Promise<readonly PodShare[]> {
+  const { history } = cluster.audit;
+  cluster.faults.isQuiet = true;
+  cluster.startAll();
+  await until(cluster, async () => history.current('nodes').size === MACHINES && !(await cluster.misplaced()).length);
+  await inEachNamespace(cluster, (name) => ['POST', '/api/v1/namespaces', { metadata: { name } }]);
+  await cluster.sleep(11_000); // Hosts keep the routes of shards that they have handed over for 10 s.
+  const hosts = [...cluster.hosts.values()].map((host) => {
+    const followed = new Set<number>();
+    host.caches!.loaded('pods')!.subscribe((changes) => {
+      for (const { kind, revision } of changes) if (kind !== 'marker') followed.add(revision);
+    });
+    return { host, followed };
+  });
+  const keys = new Map<number, string>();
+  const auctioneer = hosts.find(({ host }) => host.running!.actors.names('auctioneer').length > 0)!.host;
+  auctioneer.caches!.loaded('pods')!.subscribe((changes) => {
+    for (const { revision, key } of changes) keys.set(revision, key);
+  });
+  await rollOut(cluster, 'POST', 1);
+  await rollOut(cluster, 'PUT', 2);
+  return hosts.map(({ host, followed }) => {
+    const isOwn = (key: string) => host.running!.shards.token('pods', slotOf('pods', key)) !== undefined;
+    return {
+      host: host.name,
+      hasAuctioneer: host === auctioneer,
+      followed: followed.size / keys.size,
+      followedOrCommitted: [...keys].filter(([at, key]) => followed.has(at) || isOwn(key)).length / keys.size,
+      cached: host.caches!.loaded('pods')!.size / history.current('pods').size,
+    };
+  });
+}
+
+async function rollOut(cluster: FullWorld, method: 'POST' | 'PUT', version: number): Promise<void> {
+  const labels = { app: 'web' };
+  const containers = [{ name: 'main', image: 'demo:1', env: [{ name: 'VERSION', value: String(version) }] }];
+  const template = { metadata: { labels }, spec: { containers, terminationGracePeriodSeconds: 1 } };
+  const body = { metadata: { name: 'web' }, spec: { replicas: REPLICAS, selector: { matchLabels: labels }, template } };
+  const path = (namespace: string) => `/apis/apps/v1/namespaces/${namespace}/deployments`;
+  await inEachNamespace(cluster, (name) => [method, method === 'PUT' ? `${path(name)}/web` : path(name), body]);
+  const { history } = cluster.audit;
+  const isComplete = ({ status }: Deployment) =>
+    status?.observedGeneration === version && status.updatedReplicas === REPLICAS && status.readyReplicas === REPLICAS;
+  await until(
+    cluster,
+    () =>
+      [...history.current('deployments.apps').values()].every(({ object }) => isComplete(object as Deployment)) &&
+      history.current('pods').size === REPLICAS * NAMESPACES.length,
+  );
+}
+
+async function inEachNamespace(cluster: FullWorld, request: (name: string) => [string, string, object]) {
+  for (const answer of await Promise.all(NAMESPACES.map((name) => cluster.gateways[0]!.request(...request(name)))))
+    if (answer.kind !== 'answered' || answer.code >= 300) throw new Error(`request failed: ${JSON.stringify(answer)}`);
+}
+
+async function until(cluster: FullWorld, isTrue: () => boolean | Promise<boolean>): Promise<void> {
+  for (let waitedMs = 0; !(await isTrue()); waitedMs += 500) {
+    if (waitedMs > 60_000) throw new Error(`not within 60 s: ${String(isTrue)}`);
+    await cluster.sleep(500);
+  }
+}
