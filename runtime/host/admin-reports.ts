@@ -110,7 +110,7 @@ export class AdminReports {
 
   #workers(type: string, slot: number): RunningActorReport[] {
     const { controllers } = this.host;
-    const restarts = controllers.restartCount(type);
+    const restarts = controllers.restartCount(type, slot);
     return controllers
       .stats(type, slot)
       .map(({ name, depth, lastError }) => ({ address: name, waiting: depth, restarts, lastError }));

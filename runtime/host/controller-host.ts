@@ -68,18 +68,23 @@ export class ControllerHost implements ShardServer {
     return this.#running.get(type)?.get(slot)?.stats?.() ?? [];
   }
 
-  /** Returns the number of restarts since this process started. */
-  restartCount(type: string): number {
-    return this.#restarts.get(type) ?? 0;
+  /** Returns the number of a shard's restarts since this process started. */
+  restartCount(type: string, slot = 0): number {
+    return this.#restarts.get(`${type}#${slot}`) ?? 0;
+  }
+
+  #countRestart(type: string, slot: number): void {
+    this.#restarts.set(`${type}#${slot}`, this.restartCount(type, slot) + 1);
   }
 
   /** Replaces the running instances with new ones. Returns false if none is running here. */
   restart(type: string): boolean {
     const slots = this.slots(type);
-    if (slots.length === 0) return false;
-    this.#restarts.set(type, this.restartCount(type) + 1);
-    for (const slot of slots) void this.#start(type, slot);
-    return true;
+    for (const slot of slots) {
+      this.#countRestart(type, slot);
+      void this.#start(type, slot);
+    }
+    return slots.length > 0;
   }
 
   /** Without `tokens`, starts the controller's first shard. */
@@ -103,7 +108,7 @@ export class ControllerHost implements ShardServer {
         'failed to start controller',
       );
       controller.stop();
-      this.#restarts.set(type, this.restartCount(type) + 1);
+      this.#countRestart(type, slot);
       this.dependencies.clock.after(restartMs, () => {
         if (running.get(slot) !== controller) return;
         running.delete(slot);

@@ -45,7 +45,7 @@ export interface Controller {
   readonly component?: string;
   /**
    * Controllers and actors with the same home run on the same host. A controller that opens a view that parses pods
-   * must use `podsHome` (runtime/shards/ranking.ts).
+   * must use `podsHome` (runtime/shards/ranking.ts). A controller with several shards ignores its home.
    */
   readonly home?: string;
   /** The maximum number of keys reconciled concurrently. */

@@ -1,7 +1,7 @@
 /**
  * Changes the number of shards of a resource type (docs/concepts/protocol.md, Shard counts). A guard of the type records
- * the count under which it may be served, and a host reads it after each claim. Every step can be repeated, so whoever
- * claims slot 0 next completes a change that a crash interrupted.
+ * the count under which it may be served, and a host reads it after each claim. Every step can be repeated, so a later
+ * claimant completes a change that a crash interrupted.
  */
 import { slotsOf } from '../snapshots/slots.js';
 import { formatToken, type OwnerToken, type SnapshotStore } from '../snapshots/snapshot-store.js';
@@ -18,12 +18,17 @@ export async function hasShardCount(store: SnapshotStore, type: string, count: n
 }
 
 /**
- * Records a new count and fences every earlier owner. `token` is the caller's claim of slot 0, which is void afterwards.
+ * Records a new count and fences every earlier owner. The caller's claim identifies the attempt, and is void afterwards.
  * If the change is overtaken by another one, it has no effect.
  */
-export async function reshard(store: SnapshotStore, type: string, count: number, token: OwnerToken): Promise<void> {
+export async function reshard(
+  store: SnapshotStore,
+  type: string,
+  count: number,
+  [slot, token]: readonly [number, OwnerToken],
+): Promise<void> {
   const guard = (value: string) => new Map([[SHARDS_GUARD, value]]);
-  const changing = guard(`changing ${formatToken(token)}`);
+  const changing = guard(`changing ${slot} ${formatToken(token)}`);
   // From here on, no claim is served. The claims from before are replaced next.
   await store.setGuards(type, changing);
   const fenced = await store.claim(type, ALL_SLOTS, token.incarnation);

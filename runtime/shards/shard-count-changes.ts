@@ -15,9 +15,14 @@ export interface ShardCountChangesDependencies {
   readonly placement: Placement;
 }
 
+/** How long other claimants leave resharding to the claimant of slot 0. It may have to wait for a lease to expire. */
+const TAKE_OVER_AFTER_MS = 2 * limits.leaseTtlMs;
+
 export class ShardCountChanges {
   /** By type: the count under which its shards are served. */
   readonly #served = new Map<string, number>();
+  /** By type: since when the store has recorded another count than this host's. */
+  readonly #mismatchedMs = new Map<string, number>();
   readonly #startedMs: number;
   #changes = 0;
 
@@ -52,16 +57,23 @@ export class ShardCountChanges {
 
   /**
    * Whether newly claimed shards of a resource type may be served. If the store records another count, either this host
-   * learns of it or, as the claimant of slot 0, it reshards the type.
+   * learns of it or it reshards the type: at once as the claimant of slot 0, and otherwise after a while, because the
+   * owner of slot 0 does not notice an attempt that a former owner began late and never completed.
    */
   async confirm(type: string, granted: ReadonlyMap<number, OwnerToken>): Promise<boolean> {
-    const { store, placement } = this.dependencies;
+    const { store, placement, clock } = this.dependencies;
     const count = placement.slotsOf(type);
-    if (!placement.layout || (await hasShardCount(store, type, count))) return true;
+    if (!placement.layout || (await hasShardCount(store, type, count))) {
+      this.#mismatchedMs.delete(type);
+      return true;
+    }
     await placement.layout.refresh();
-    const first = granted.get(0);
-    if (first && placement.slotsOf(type) === count) {
-      await reshard(store, type, count, first);
+    if (placement.slotsOf(type) !== count) return false;
+    const sinceMs = this.#mismatchedMs.get(type) ?? clock.monotonic();
+    this.#mismatchedMs.set(type, sinceMs);
+    if (granted.has(0) || clock.monotonic() - sinceMs >= TAKE_OVER_AFTER_MS) {
+      await reshard(store, type, count, [...granted][0]!);
+      this.#mismatchedMs.delete(type);
       this.requestRound();
     }
     return false;
@@ -70,6 +82,7 @@ export class ShardCountChanges {
   #handleChange(): void {
     const { shards, placement, membership } = this.dependencies;
     this.#changes++;
+    this.#mismatchedMs.clear();
     for (const [type, slot, token] of shards.all())
       if (this.#served.get(type) !== placement.slotsOf(type)) shards.markLost(type, slot, token, 'unknown');
     // Announce the new count only now that the old instances have stopped.

@@ -1,13 +1,13 @@
 /**
- * Maps a key to one of its type's slots. A slot of a type is a shard, the unit of ownership. The slot counts are
- * recorded in the store at the first start and never change for a cluster.
+ * Maps a key to one of its type's slots. A slot of a type is a shard, the unit of ownership. These are the default
+ * counts. They are recorded in the store at the first start and must never change; a ShardLayout overrides them.
  */
 const manySlots = 64;
 const fewSlots = 8;
 const busyTypes = new Set(['pods', 'events', 'leases.coordination.k8s.io']);
 const controllerPrefix = 'controller-';
 
-/** Returns the actor type of a controller. It has a single shard, because a controller needs all of its objects. */
+/** Returns the actor type of a controller. It has one shard, unless it is sharded by namespace (Placement). */
 export const controllerType = (name: string): string => controllerPrefix + name;
 
 export function slotsOf(type: string): number {

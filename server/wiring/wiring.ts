@@ -191,7 +191,9 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
   provide(container, NodeSites, () => new NodeSites(container.resolve(TypeCaches)));
   provide(container, BatchingEventRecorder, () => {
     const shards = container.resolve(OwnedShards);
-    const isNear = (slot: number) => shards.token('events', slot) !== undefined;
+    // The recorder's slots are those of the default count, which every other count divides.
+    const isNear = (slot: number) =>
+      shards.token('events', ports.layout ? slot % ports.layout.slotsOf('events') : slot) !== undefined;
     return new BatchingEventRecorder(clock, isNear);
   });
   provide(container, Markers, () => {

@@ -20,7 +20,7 @@ import { runOfMutants } from './without-fence.js';
 
 const [name = 'by-chance', ...names] = process.argv.slice(2);
 /** The latest released version. */
-const released = '531b6ce';
+const released = 'cc81587';
 const setting = (variable: string, otherwise: number) => Number(process.env[variable] ?? otherwise);
 const count = (otherwise: number) => setting('TROUPE_CHAOS_COUNT', otherwise);
 const seed = setting('TROUPE_CHAOS_SEED', Math.floor(Math.random() * 1_000_000));

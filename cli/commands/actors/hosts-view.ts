@@ -90,8 +90,9 @@ function typeRow(type: string, slots: number, shards: readonly OwnedShard[], isP
 
 /** Lists bidders, auctioneers, node-links and controllers, sorted by restarts and then by queue length. */
 function activeActorLines(shards: readonly OwnedShard[]): string[] {
-  const live = shards
-    .flatMap(({ host, epoch, living: here }) => here.map((actor) => ({ ...actor, host, epoch })))
+  const all = shards.flatMap(({ host, epoch, living: here }) => here.map((actor) => ({ ...actor, host, epoch })));
+  const live = [...Map.groupBy(all, ({ address, host }) => `${address} ${host}`).values()]
+    .map((instances) => instances.reduce(mergeInstances))
     .sort((a, b) => b.restarts - a.restarts || b.waiting - a.waiting || (a.address < b.address ? -1 : 1));
   if (live.length === 0) return [];
   const rows = live.slice(0, activeShownMax).map(activeActorRow);
@@ -103,14 +104,18 @@ function activeActorLines(shards: readonly OwnedShard[]): string[] {
   ];
 }
 
-function activeActorRow({
-  address,
-  host,
-  epoch,
-  waiting,
-  restarts,
-  lastError,
-}: RunningActorReport & { host: string; epoch: number }) {
+type ActiveActor = RunningActorReport & { readonly host: string; readonly epoch: number };
+
+/** A controller gets one row for all its shards on a host. */
+const mergeInstances = (a: ActiveActor, b: ActiveActor): ActiveActor => ({
+  ...a,
+  epoch: Math.max(a.epoch, b.epoch),
+  waiting: a.waiting + b.waiting,
+  restarts: Math.max(a.restarts, b.restarts),
+  lastError: a.lastError ?? b.lastError,
+});
+
+function activeActorRow({ address, host, epoch, waiting, restarts, lastError }: ActiveActor): string[] {
   const error = lastError?.split('\n')[0] ?? '<none>';
   return [address, host, String(epoch), String(waiting), String(restarts), error.slice(0, 100)];
 }
