@@ -7,6 +7,7 @@ import anyTest, { type TestFn } from 'ava';
 import type { RunReport } from '../../cli/commands/chaos/report.js';
 import { ClusterProcesses, RoleProcess, whyNoCluster } from '../harness/cluster-processes.js';
 import { deadlineFor, waitFor } from '../harness/deadlines.js';
+import { rawApi } from '../harness/raw-api.js';
 import { runTroupe, troupeEntryPoint } from '../harness/troupe-process.js';
 
 const test = anyTest as TestFn<{ cluster: ClusterProcesses }>;
@@ -71,6 +72,35 @@ real('actors lists each host with its shards, and shows an actor on any host', a
     (await runTroupe(['actors']).catch((error: Error) => error.message)) as string,
     /--bus is required, for example --bus nats/,
   );
+});
+
+real('a custom type keeps its objects when its shard count changes, and bad counts are refused', async (t) => {
+  const { cluster } = t.context;
+  const api = rawApi(cluster.kubeconfig);
+  const shards = (...args: string[]) => runTroupe(['shards', ...args, '--store', cluster.redis.url]);
+  const [type, widgets] = ['widgets.example.com', '/apis/example.com/v1/namespaces/default/widgets'];
+  const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }];
+  const spec = { group: 'example.com', scope: 'Namespaced', names: { plural: 'widgets', kind: 'Widget' }, versions };
+  const definition = JSON.stringify({ metadata: { name: type }, spec });
+  t.is((await api('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition)).status, 201);
+  await prints(/200/, async () => String((await api('GET', widgets)).status));
+  const names = Array.from({ length: 8 }, (_, i) => `w-${i}`);
+  for (const name of names) {
+    const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name } };
+    t.is((await api('POST', widgets, JSON.stringify(widget))).status, 201);
+  }
+  for (const count of [4, 2]) {
+    t.regex((await shards('set', type, String(count))).stdout, new RegExp(`of ${type} from \\d to ${count}\\.`));
+    const patch = JSON.stringify({ metadata: { labels: { count: String(count) } } });
+    const isOwned = new RegExp(`${type} +${count}/${count} `);
+    t.regex(await prints(isOwned, () => troupe(cluster, 'actors')), isOwned);
+    for (const name of names)
+      t.is((await api('PATCH', `${widgets}/${name}`, patch, { type: 'application/merge-patch+json' })).status, 200);
+    t.is((await api('GET', `${widgets}?labelSelector=count%3D${count}`)).body.items.length, names.length);
+  }
+  t.regex((await shards()).stdout, /^NAME +SHARDS +DEFAULT\ncontrollers +8 +8\n[^]*widgets.example.com +2 +1\n/);
+  await t.throwsAsync(shards('set', type, '3'), { message: /"3" is not a valid shard count/ });
+  await t.throwsAsync(shards('set', 'widgets', '4'), { message: /the cluster has no type "widgets"/ });
 });
 
 real('a killed actor and shard recover, with a restart count and a newer epoch', async (t) => {

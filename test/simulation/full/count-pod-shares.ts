@@ -6,8 +6,9 @@ import { FullWorld } from './full-world.js';
 
 const HOSTS = 8;
 const NAMESPACES = Array.from({ length: 100 }, (_, i) => `team-${i}`);
-const REPLICAS = 2;
-const MACHINES = 16;
+const REPLICAS = 1;
+/** Enough for the old and the new pods at once. */
+const MACHINES = 24;
 
 /** Fractions of all pod changes, and of all pods. */
 export interface PodShare {
