@@ -11,6 +11,7 @@ import { SystemTurn } from '../../../../runtime/process/turn.js';
 import type { Controller } from '../../../../runtime/reconcile/controller.js';
 import { ControllerShard } from '../../../../runtime/reconcile/controller-shard.js';
 import { OwnedShards } from '../../../../runtime/shards/owned-shards.js';
+import { Placement } from '../../../../runtime/shards/placement.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import type { HostReport, OwnedActorReport } from '../../../../schemas/messages/admin.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
@@ -37,6 +38,7 @@ async function aHost() {
   await controllers.open('controller-job-controller');
   const commits = { commits: 0 };
   const host = {
+    placement: new Placement(new Map()),
     shards,
     actors,
     controllers,
