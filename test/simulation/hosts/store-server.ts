@@ -355,17 +355,23 @@ export class StoreServer {
     const counts = this.layout && Promise.all([...batches.keys()].map((type) => this.#store.guard(type, SHARDS_GUARD)));
     const deciding = this.#store.commitAll(batches);
     const outcomes = await deciding;
-    const recorded = counts && (await counts.catch(() => undefined));
-    for (const [type, entries] of batches) {
-      const count = recorded && Number(recorded.shift() ?? slotsOf(type));
+    // Audit before any other await, or a later claim in the same flush would be recorded first.
+    const committed = [...batches].map(([type, entries]) => {
       const decided = outcomes.get(type);
-      if (decided instanceof Error || !decided) continue;
-      entries.forEach((entry, i) => {
+      if (decided instanceof Error || !decided) return { type, entries: [] };
+      const accepted = entries.filter((entry, i) => {
         const outcome = decided[i]!;
         if (outcome.kind === 'committed') this.audit.accepted(type, entry, outcome);
-        if (outcome.kind === 'committed' && count && entry.key && (hashOf(entry.key) >>> 0) % count !== entry.slot)
-          this.world.broken('only its shard writes an object', `${type}#${entry.slot} of ${count}: ${entry.key}`);
+        return outcome.kind === 'committed';
       });
+      return { type, entries: accepted };
+    });
+    const recorded = counts && (await counts.catch(() => undefined));
+    for (const [i, { type, entries }] of committed.entries()) {
+      const count = recorded && Number(recorded[i] ?? slotsOf(type));
+      for (const { key, slot } of entries)
+        if (count && key && (hashOf(key) >>> 0) % count !== slot)
+          this.world.broken('only its shard writes an object', `${type}#${slot} of ${count}: ${key}`);
     }
     return outcomes;
   }
