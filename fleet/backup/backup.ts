@@ -1,7 +1,9 @@
 /** `troupe backup FILE`: writes the state of a running cluster to one file. */
-import { closeSync, existsSync, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
+import { clusterTag } from '../../runtime/snapshots/redis/redis-keys.js';
+import { STORE_MAP_RECORD } from '../../runtime/snapshots/servers/route-when-needed.js';
 import { describeWrongRole, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { runRedisCommand } from '../store/redis-command.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -10,6 +12,7 @@ import { adminStoreHost, storeAccess, withFormat } from '../store/store-access.j
 import { Progress } from '../../server/process/progress.js';
 import { troupeVersion } from '../../server/process/version.js';
 import { writeBackup } from './backup-file.js';
+import { createPrivateDirectory } from './private-directory.js';
 
 export interface BackupOptions {
   readonly fleet: string;
@@ -30,8 +33,7 @@ export async function backup(name: string, options: BackupOptions): Promise<void
   try {
     const copy = path.join(own, 'store.rdb');
     const made = new Date().toISOString();
-    // A replication snapshot, which includes every write acknowledged so far.
-    await progress.step('Copying the store', () => runRedisCommand(directory, adminStoreHost(fleet), ['--rdb', copy]));
+    await progress.step('Copying the store', () => copyStore(directory, options, copy));
     const secrets = {
       ca: directory.secret('ca'),
       caKey: directory.secret('caKey'),
@@ -54,13 +56,15 @@ export async function backup(name: string, options: BackupOptions): Promise<void
   );
 }
 
-/** Creates a temporary directory with mode 0700 next to `file`. */
-function createPrivateDirectory(file: string): string {
-  try {
-    return mkdtempSync(`${file}.`);
-  } catch (error) {
-    throw new Error(`failed to create a file in ${path.dirname(file)}: ${(error as Error).message}`);
-  }
+/** Writes an RDB file that includes every write acknowledged so far. */
+async function copyStore(directory: FleetDirectory, options: BackupOptions, file: string): Promise<void> {
+  const fleet = directory.read();
+  const redis = (...args: string[]) => runRedisCommand(directory, adminStoreHost(fleet), args);
+  const hasMap = async () =>
+    (await redis('HEXISTS', `${clusterTag(fleet.cluster)}:records`, STORE_MAP_RECORD)).trim() === '1';
+  if (!(await hasMap())) await redis('--rdb', file);
+  // Checked again, because a type may have moved before the snapshot began.
+  if (await hasMap()) await (await import('./merge-servers.js')).mergeServers(options, file);
 }
 
 function isBackup(file: string): boolean {

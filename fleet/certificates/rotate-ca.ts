@@ -7,6 +7,8 @@ import { issueCertificate, lifetimesOf } from '../../gateway/access/certificate-
 import type { StoredCa } from '../../gateway/access/stored-ca.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
+import { routeRedis } from '../../runtime/snapshots/redis/redis-server.js';
+import { routeWhenNeeded } from '../../runtime/snapshots/servers/route-when-needed.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { hasFailoverManagers } from '../../schemas/fleet/machines.js';
 import { CA_POLL_MS, CA_RECORD } from '../../server/cluster/ca-watcher.js';
@@ -88,10 +90,12 @@ async function withRecords<T>(
   // If a failover lost this write, certificates already signed with the new key would become invalid.
   const durability: Durability =
     access.fleet && hasFailoverManagers(access.fleet) ? { level: 'replicated', replicas: 1 } : { level: 'memory' };
-  const clear = await RedisStore.open({ ...access, ...ports, incarnation: 'rotate-ca~1', durability });
-  let store = clear;
+  const opening = { ...access, ...ports, incarnation: 'rotate-ca~1', durability };
+  const home = await RedisStore.open(opening);
+  let store = home;
   try {
-    store = await encryption.wrap(clear, ports);
+    store = await routeWhenNeeded(home, () => routeRedis(home, opening));
+    store = await encryption.wrap(store, ports);
     return await work(store);
   } finally {
     await store.close();

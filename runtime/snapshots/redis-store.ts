@@ -91,7 +91,7 @@ export class RedisStore implements SnapshotStore {
     this.#logger = options.logger;
     this.#limits = { ...STORE_LIMITS, ...options.limits };
     this.#links = new RedisLinks(opened, options.cluster);
-    this.#owners = new OwnerReads(options.cluster, () => this.#links.reader());
+    this.#owners = new OwnerReads(options.cluster, () => this.#links.reader(), options.added?.home);
     this.#replicas = new Replicas(options.durability, this.#links.main, options.clock, options.logger);
     this.#shares = new LogShares(this.#limits.logBytesMax);
     this.#memory = new MemoryWatch(options.clock, options.logger);
@@ -118,6 +118,16 @@ export class RedisStore implements SnapshotStore {
    */
   onConnection(listener: (event: LinkEvent) => void): () => void {
     return this.#links.main.listen(listener);
+  }
+
+  /** Returns the read connection, for operations beyond the store port. Throws StoreUnavailableError. */
+  reader(): Promise<RedisLink> {
+    return this.#links.reader();
+  }
+
+  /** Runs a write script beyond the store port. Resolves when its effect is as durable as configured. */
+  async run(script: RedisScript, tag: string, args: readonly Argument[]): Promise<unknown> {
+    return this.#runReplicated(await this.#writer(), script, tag, args);
   }
 
   async commit(type: StoreType, entries: readonly CommitEntry[]): Promise<readonly CommitOutcome[]> {

@@ -3,6 +3,7 @@ import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
 import { ShardLayout } from '../../runtime/shards/shard-layout.js';
 import { WorkerLeaseThread } from '../../runtime/shards/worker-lease-thread.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
+import { routeWhenNeeded } from '../../runtime/snapshots/servers/route-when-needed.js';
 import { StorageFormat } from '../../runtime/snapshots/storage-format.js';
 import { loadEncryption } from '../control-plane/encryption.js';
 import type { ProcessContext, ProcessPorts } from '../process/process-ports.js';
@@ -20,9 +21,12 @@ export async function openStore(
   const encryption = await loadEncryption(options);
   const { limits } = encryption;
   const opening = { ...settings, ...context, limits, cluster: options.cluster, clock, random, logger };
-  const store = await retryUntilAvailable(ports, () => RedisStore.open(opening));
+  const home = await retryUntilAvailable(ports, () => RedisStore.open(opening));
+  const route = async () => (await import('../../runtime/snapshots/redis/redis-server.js')).routeRedis(home, opening);
   const { readOnly = false } = context;
+  let store = home;
   try {
+    store = await retryUntilAvailable(ports, () => routeWhenNeeded(home, route));
     return await retryUntilAvailable(ports, () => encryption.wrap(store, { clock, random, logger, readOnly }));
   } catch (error) {
     await store.close();

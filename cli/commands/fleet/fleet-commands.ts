@@ -12,6 +12,7 @@ import { isNodeSetting, processCommands, withSettings } from '../../../fleet/set
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 import { parseDirectory, integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
 import { addRollout } from './rollout-commands.js';
+import { addStoreServers } from './store-commands.js';
 
 const defaultDataDirectory = '/var/lib/troupe-machine';
 const hoursMax = 24 * 7;
@@ -71,7 +72,11 @@ export function addFleet(program: Command): void {
   addBackup(program);
   addUpgrade(program);
   addShards(program);
-  const store = program.command('store').description('Recover the store after losing quorum').helpCommand(false);
+  const store = program
+    .command('store')
+    .description('Spread the store over Redis servers, or recover it')
+    .helpCommand(false);
+  addStoreServers(store, withStoreFlags);
   withFleetFlag(store.command('recover'))
     .description(
       'Continue with only this control-plane node after the others are permanently lost; first shows which data may be missing',

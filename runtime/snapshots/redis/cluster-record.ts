@@ -86,6 +86,10 @@ async function read(link: RedisLink, cluster: string): Promise<Fields | undefine
 
 function validateRecord(link: RedisLink, cluster: string, fields: Fields, wanted: string): ClusterRecord {
   const [format, slots, originRunId] = fields;
+  if (format === null && slots === null && originRunId)
+    throw new StoreUnusableError(
+      `${link.where} was added to cluster ${cluster} with \`troupe store add\`: specify the cluster's home server`,
+    );
   if (!/^\d+$/.test(format ?? '') || !slots || !originRunId)
     throw foreignDataError(link, `${clusterTag(cluster)}:cluster`);
   const problem = findFormatMismatch(Number(format));

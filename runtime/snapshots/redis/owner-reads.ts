@@ -23,6 +23,8 @@ export class OwnerReads {
   constructor(
     private readonly cluster: string,
     private readonly reader: () => Promise<RedisLink>,
+    /** The connection to the server that holds the leases, if that is another one. */
+    private readonly leaseReader?: () => Promise<RedisLink>,
   ) {}
 
   /** Throws StoreUnavailableError. */
@@ -54,7 +56,7 @@ export class OwnerReads {
     await Promise.all([...slots].map(readType));
     // Read the leases after the claims. Otherwise a lease that expired in between would count as valid.
     const live = await this.#readLiveLeases(
-      reader,
+      this.leaseReader ? await this.leaseReader() : reader,
       new Set([...claims.values()].map(({ token }) => token.incarnation)),
     );
     return (type, slot) => {

@@ -7,6 +7,18 @@
 import { LOG_HEADER, NOW_FUNCTION } from './commit-script.js';
 import { redisScript } from './redis-script.js';
 
+/** The run id of a type that is being moved, or has moved to another server (move-scripts.ts). */
+export const CLOSED_RUN = 'closed';
+
+export const VOID_CLAIMS_FUNCTION = `
+local function voidClaims(tag)
+  local claims = redis.call('HGETALL', tag .. ':claims')
+  for i = 1, #claims, 2 do
+    if string.sub(claims[i + 1], 1, 1) ~= '-' then redis.call('HSET', tag .. ':claims', claims[i], '-' .. claims[i + 1]) end
+  end
+end
+`;
+
 /**
  * Initializes a new type. On any server process but the cluster's original one, the type may have existed in lost
  * commits, so it starts at a new generation to avoid reusing resourceVersions.
@@ -130,9 +142,10 @@ export const BUMP_GENERATION = redisScript(
   `
 ${NOW_FUNCTION}
 ${INIT_TYPE_FUNCTION}
+${VOID_CLAIMS_FUNCTION}
 local tag = KEYS[1]
 local known = redis.call('HMGET', tag .. ':meta', 'run', 'gen', 'rev')
-if known[1] == ARGV[1] then return 0 end
+if known[1] == ARGV[1] or known[1] == '${CLOSED_RUN}' then return 0 end
 local seen = tonumber(ARGV[2])
 if not known[1] then
   if ARGV[4] == '1' then birth(tag, ARGV[1], true, seen) end
@@ -140,10 +153,7 @@ if not known[1] then
 end
 local gen = math.max(math.max(tonumber(known[2]), seen) + 1, minutes())
 redis.call('HSET', tag .. ':meta', 'run', ARGV[1], 'gen', string.format('%.0f', gen))
-local claims = redis.call('HGETALL', tag .. ':claims')
-for i = 1, #claims, 2 do
-  if string.sub(claims[i + 1], 1, 1) ~= '-' then redis.call('HSET', tag .. ':claims', claims[i], '-' .. claims[i + 1]) end
-end
+voidClaims(tag)
 for _, name in ipairs(redis.call('HKEYS', tag .. ':guards')) do
   if string.sub(name, 1, 5) == 'node/' or string.sub(name, 1, 11) == 'auctioneer/' then
     redis.call('HDEL', tag .. ':guards', name)

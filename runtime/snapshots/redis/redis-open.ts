@@ -6,7 +6,13 @@ import type { Random } from '../../process/random.js';
 import { slotsOf } from '../slots.js';
 import { StoreUnavailableError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
 import type { StoreLimits } from '../store-limits.js';
-import { type ClusterRecord, readOrCreateClusterRecord, CREATE_CLUSTER, type SlotsOfTypes } from './cluster-record.js';
+import {
+  assertSameCluster,
+  type ClusterRecord,
+  readOrCreateClusterRecord,
+  CREATE_CLUSTER,
+  type SlotsOfTypes,
+} from './cluster-record.js';
 import { COMMIT, COMMIT_ABOVE_LIMIT, TRIM } from './commit-script.js';
 import { connectionName } from './connection-names.js';
 import type { Durability } from './durability.js';
@@ -30,6 +36,8 @@ export interface RedisStoreOptions extends RedisAccess {
   readonly readOnly?: boolean;
   /** The slot counts. They are recorded when the cluster is created, and all processes must use the same. */
   readonly slots?: SlotsOfTypes;
+  /** Set for a server that `troupe store add` added: its id, and the connection to the home server. */
+  readonly added?: { readonly id: string; readonly home: () => Promise<RedisLink> };
   readonly limits?: Partial<StoreLimits>;
   /** If a reply takes longer than this, the connection is considered lost. The default is 5 seconds. */
   readonly answerMaxMs?: number;
@@ -94,6 +102,10 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
       );
     }
     const writes = readOnly ? undefined : await open(WRITE_SCRIPTS, 'writes');
+    if (options.added) {
+      await assertSameCluster(reads, cluster, options.added.id);
+      return { reads, writes, record: { originRunId: options.added.id } };
+    }
     const record = await readOrCreateClusterRecord(writes ?? reads, cluster, options.slots ?? SLOTS, !readOnly);
     return { reads, writes, record };
   } catch (error) {

@@ -1,0 +1,53 @@
+/** `troupe store list`. */
+import { hasSameUsers } from '../../../fleet/store/server-users.js';
+import type { StoreOptions } from '../../../fleet/store/store-access.js';
+import { type StoreSession, withStoreSession } from '../../../fleet/store/store-session.js';
+import { HOME } from '../../../runtime/snapshots/servers/store-map.js';
+import { commandLine } from '../../../server/process/command-line.js';
+import { columnsOf } from '../../output/table.js';
+
+interface ServerStatus {
+  readonly name: string;
+  readonly url: string;
+  readonly status: 'Ready' | 'UsersDiffer' | 'Unavailable';
+  readonly message?: string;
+  readonly usedBytes?: number;
+  /** The types that were moved to the server. */
+  readonly types: readonly string[];
+}
+
+export function listServers(flags: StoreOptions & { readonly output?: 'json' }): Promise<string> {
+  return withStoreSession(flags, async (session) => {
+    const { map, options } = session;
+    const all = [{ name: HOME, url: options.url }, ...map.servers];
+    const servers = await Promise.all(all.map(({ name, url }) => readStatus(session, name, url)));
+    const move = map.move && { type: map.move.type, from: map.move.from, to: map.move.to, phase: map.move.phase };
+    if (flags.output === 'json') return `${JSON.stringify({ servers, move }, undefined, 2)}\n`;
+    const rows = servers.map(({ name, url, status, usedBytes, types }) => [
+      name,
+      url,
+      status,
+      usedBytes === undefined ? '<unknown>' : `${Math.ceil(usedBytes / 1_048_576)}Mi`,
+      name === HOME ? '<all others>' : types.join(',') || '<none>',
+    ]);
+    const lines = [
+      ...columnsOf([['NAME', 'ADDRESS', 'STATUS', 'MEMORY', 'TYPES'], ...rows]),
+      ...servers.flatMap(({ name, message }) => (message ? `${name}: ${message}` : [])),
+      ...(move ? [`A move of ${move.type} from ${move.from} to ${move.to} is in progress (${move.phase}).`] : []),
+    ];
+    return `${lines.join('\n')}\n`;
+  });
+}
+
+async function readStatus({ home, map, server }: StoreSession, name: string, url: string): Promise<ServerStatus> {
+  const types = map.types.flatMap(([type, holder]) => (holder === name ? type : [])).sort();
+  try {
+    const link = await server(name).store.reader();
+    const facts = { name, url, types, usedBytes: (await link.probe()).usedBytes };
+    if (await hasSameUsers(await home.store.reader(), link, home.cluster)) return { ...facts, status: 'Ready' };
+    const message = `its users differ from the home server's: run \`${commandLine('store', ['sync'])}\``;
+    return { ...facts, status: 'UsersDiffer', message };
+  } catch (error) {
+    return { name, url, types, status: 'Unavailable', message: (error as Error).message };
+  }
+}

@@ -1,0 +1,69 @@
+/** `troupe store move TYPE --to SERVER`. */
+import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { RedisTypeCopy } from '../../runtime/snapshots/redis/redis-type-copy.js';
+import { isMovable } from '../../runtime/snapshots/servers/movable-types.js';
+import { moveType } from '../../runtime/snapshots/servers/move-type.js';
+import { ABANDONED_AFTER_MS, settleMove } from '../../runtime/snapshots/servers/settle-move.js';
+import { type Move, readMap, serverOf } from '../../runtime/snapshots/servers/store-map.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { Progress } from '../../server/process/progress.js';
+import { copyUsers } from './server-users.js';
+import type { StoreOptions } from './store-access.js';
+import { type StoreSession, withStoreSession } from './store-session.js';
+
+const POLL_MS = 500;
+
+/** Idempotent. Returns the text to print. */
+export function moveToServer(name: string, flags: StoreOptions & { readonly to: string }): Promise<string> {
+  return withStoreSession(flags, async (session) => {
+    const { home, server, options } = session;
+    const { to } = flags;
+    const progress = new Progress();
+    const target = server(to);
+    if (session.map.move)
+      await progress.step('Waiting for an earlier move', () => endEarlierMove(session, options.clock));
+    const map = await readMap(home);
+    const type = resolveType(name, [...map.types.map(([each]) => each), ...(await home.store.types())]);
+    const from = serverOf(map, type);
+    if (from === to) return `${type} is already on ${to}.\n`;
+    server(from); // Throws before anything is changed.
+    if (target !== home) await copyUsers(await home.store.reader(), await target.store.reader(), home.cluster);
+    const openCopy = (move: Move, start: number): RedisTypeCopy =>
+      new RedisTypeCopy(server(move.from), target, move, start);
+    await progress
+      .step(`Moving ${type} from ${from} to ${to}`, () =>
+        moveType({ servers: server, clock: options.clock, openCopy }, type, to),
+      )
+      .catch((error: Error) => {
+        throw new Error(
+          `failed to move ${type} to ${to}: ${error.message}. Hosts complete or undo an interrupted move; check with \`${commandLine('store', ['list'])}\``,
+        );
+      });
+    return `${type} is now on ${to}.\n`;
+  });
+}
+
+/** Ends the move in progress, unless it shows signs of life. */
+async function endEarlierMove({ home, map, server }: StoreSession, clock: Clock): Promise<void> {
+  const untilMs = clock.monotonic() + ABANDONED_AFTER_MS;
+  for (let now = map; now.move; now = await readMap(home)) {
+    const { phase, number, type, to } = now.move;
+    if (phase !== 'copying' || clock.monotonic() > untilMs) return settleMove(server, number);
+    if (now.version !== map.version) throw new Error(`${type} is being moved to ${to}: wait until that has ended`);
+    await sleep(clock, POLL_MS);
+  }
+}
+
+/** Accepts a plural resource name, with its group where that is ambiguous. */
+function resolveType(name: string, types: readonly string[]): string {
+  const matches = types.includes(name) ? [name] : [...new Set(types)].filter((type) => type.startsWith(`${name}.`));
+  const [type] = matches;
+  if (type === undefined)
+    throw new Error(
+      `the store has no type ${JSON.stringify(name)}: use a plural name from \`kubectl api-resources -o name\``,
+    );
+  if (matches.length > 1) throw new Error(`${name} is ambiguous: use one of ${matches.sort().join(', ')}`);
+  if (!isMovable(type))
+    throw new Error(`${type} must stay on the home server, with the types that it must be consistent with`);
+  return type;
+}
