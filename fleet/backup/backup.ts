@@ -2,9 +2,8 @@
 import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
-import { clusterTag } from '../../runtime/snapshots/redis/redis-keys.js';
-import { STORE_MAP_RECORD } from '../../runtime/snapshots/servers/route-when-needed.js';
 import { describeWrongRole, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { readStoreMap } from '../store/read-store-map.js';
 import { runRedisCommand } from '../store/redis-command.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { describeLostAddress } from '../state/own-address.js';
@@ -58,13 +57,13 @@ export async function backup(name: string, options: BackupOptions): Promise<void
 
 /** Writes an RDB file that includes every write acknowledged so far. */
 async function copyStore(directory: FleetDirectory, options: BackupOptions, file: string): Promise<void> {
-  const fleet = directory.read();
-  const redis = (...args: string[]) => runRedisCommand(directory, adminStoreHost(fleet), args);
-  const hasMap = async () =>
-    (await redis('HEXISTS', `${clusterTag(fleet.cluster)}:records`, STORE_MAP_RECORD)).trim() === '1';
-  if (!(await hasMap())) await redis('--rdb', file);
-  // Checked again, because a type may have moved before the snapshot began.
-  if (await hasMap()) await (await import('./merge-servers.js')).mergeServers(options, file);
+  const before = await readStoreMap(directory);
+  if (before.servers.length === 0) {
+    await runRedisCommand(directory, adminStoreHost(directory.read()), ['--rdb', file]);
+    // Otherwise a type may have left the server before the snapshot began.
+    if ((await readStoreMap(directory)).version === before.version) return;
+  }
+  await (await import('./merge-servers.js')).mergeServers(options, file);
 }
 
 function isBackup(file: string): boolean {

@@ -31,7 +31,7 @@ type Holders = ReadonlyMap<RedisServer, readonly string[]>;
 
 /** `file` must be in a private directory. Needs as much memory as all servers use for the cluster. */
 export function mergeServers(flags: StoreOptions, file: string): Promise<void> {
-  return withStoreSession(flags, async (session) => {
+  const merge = async (session: StoreSession): Promise<void> => {
     const { map, options } = session;
     if (map.move) throw new Error(`${map.move.type} is being moved to ${map.move.to}: try again when that has ended`);
     const executable = findExecutable('redis-server');
@@ -46,7 +46,8 @@ export function mergeServers(flags: StoreOptions, file: string): Promise<void> {
     });
     chmodSync(path.join(directory, 'dump.rdb'), 0o600);
     renameSync(path.join(directory, 'dump.rdb'), file);
-  });
+  };
+  return withStoreSession(flags, merge, { readOnly: true });
 }
 
 async function listHolders({ home, map, server }: StoreSession): Promise<Holders> {
@@ -74,6 +75,7 @@ async function copyTypes(session: StoreSession, target: RedisServer): Promise<vo
   for (const [type, copy] of copies) {
     copy.upTo = cut.get(type)!.revision;
     await catchUp(copy);
+    await copy.copyMeta();
     await target.swapMark(type, INCOMING, UNMARKED);
   }
   const after = await readNewest(holders);
@@ -117,7 +119,7 @@ async function readWhilePaused(holders: Holders, clock: Clock): Promise<Readonly
 async function copyRecords(home: RedisServer, target: RedisServer): Promise<void> {
   const [from, to] = [await home.store.reader(), await target.store.reader()];
   const tag = clusterTag(home.cluster);
-  for (const key of [`${tag}:records`, `${tag}:cluster`]) {
+  for (const key of [`${tag}:records`, `${tag}:cluster`, `${tag}:shards`]) {
     const fields = (await from.callBuffer('HGETALL', key)) as Buffer[];
     await to.call('DEL', key);
     if (fields.length > 0) await to.call('HSET', key, ...fields);

@@ -94,7 +94,7 @@ async function withRecords<T>(
   const home = await RedisStore.open(opening);
   let store = home;
   try {
-    store = await routeWhenNeeded(home, () => routeRedis(home, opening));
+    store = await routeWhenNeeded(home, () => routeRedis(home, opening), ports.clock);
     store = await encryption.wrap(store, ports);
     return await work(store);
   } finally {

@@ -4,6 +4,8 @@ import type { RedisLink } from '../../runtime/snapshots/redis/redis-link.js';
 /** Each user's ACL rules, which contain only hashes of passwords. */
 type Users = ReadonlyMap<string, readonly string[]>;
 
+const COPY_ROUNDS_MAX = 3;
+
 async function readUsers(link: RedisLink): Promise<Users> {
   const lines = ((await link.call('ACL', 'LIST')) as string[]).map((line) => line.split(' '));
   return new Map(lines.map(([, name = '', ...rules]) => [name, rules]));
@@ -36,13 +38,19 @@ export async function hasSameUsers(home: RedisLink, added: RedisLink, cluster: s
 
 /** Throws one line if the server is open to anyone while the home server is not, or cannot save its users. */
 export async function copyUsers(home: RedisLink, added: RedisLink, cluster: string): Promise<void> {
+  // Compared again, because this copy may have overwritten a concurrent one that read newer users.
+  for (let round = 0; round < COPY_ROUNDS_MAX && (await copyDifferent(home, added, cluster)); round++);
+}
+
+/** Returns whether anything differed. */
+async function copyDifferent(home: RedisLink, added: RedisLink, cluster: string): Promise<boolean> {
   const [wanted, found] = [await readUsers(home), await readUsers(added)];
   if (isOpen(found) && !isOpen(wanted))
     throw new Error(
       `${added.where} accepts clients without a password, but the home server does not: give it a copy of the home server's users.acl`,
     );
   const different = findDifferent(wanted, found, cluster);
-  if (different.length === 0) return;
+  if (different.length === 0) return false;
   const save = (): Promise<unknown> =>
     added.call('ACL', 'SAVE').catch(() => {
       throw new Error(
@@ -55,4 +63,5 @@ export async function copyUsers(home: RedisLink, added: RedisLink, cluster: stri
     await (rules ? added.call('ACL', 'SETUSER', name, 'reset', ...rules) : added.call('ACL', 'DELUSER', name));
   }
   await save();
+  return true;
 }

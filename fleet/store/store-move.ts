@@ -7,6 +7,7 @@ import { ABANDONED_AFTER_MS, settleMove } from '../../runtime/snapshots/servers/
 import { type Move, readMap, serverOf } from '../../runtime/snapshots/servers/store-map.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
+import { waitForProcesses } from './connected-processes.js';
 import { copyUsers } from './server-users.js';
 import type { StoreOptions } from './store-access.js';
 import { type StoreSession, withStoreSession } from './store-session.js';
@@ -27,7 +28,10 @@ export function moveToServer(name: string, flags: StoreOptions & { readonly to: 
     const from = serverOf(map, type);
     if (from === to) return `${type} is already on ${to}.\n`;
     server(from); // Throws before anything is changed.
-    if (target !== home) await copyUsers(await home.store.reader(), await target.store.reader(), home.cluster);
+    if (target !== home) {
+      await copyUsers(await home.store.reader(), await target.store.reader(), home.cluster);
+      await waitForProcesses(home, target, options.clock);
+    }
     const openCopy = (move: Move, start: number): RedisTypeCopy =>
       new RedisTypeCopy(server(move.from), target, move, start);
     await progress

@@ -32,7 +32,11 @@ export async function addServer(
       throw new Error(`the cluster's upgrade is not finished: run \`${commandLine('upgrade', ['finish'])}\` first`);
     assertSameTransport(options.url, url);
     const server = { name, url, ca, id: await enrol(session, url, ca) };
-    await (await openAddedServer(home.store, options, server)).store.close(); // Checks its settings.
+    const { store } = await openAddedServer(home.store, options, server); // Checks its settings.
+    const [held] = await store.types().finally(() => store.close());
+    // A cluster that was restored from a backup must not overwrite the data of the original, which may still run.
+    if (held !== undefined && !session.map.servers.some(({ id }) => id === server.id))
+      throw new Error(`${url} holds ${held} of another copy of this cluster: empty it, or specify another server`);
     await updateMap(home, (map) => withServer(map, server));
     return `Store server ${name} is at ${url}. Move a type to it with \`${commandLine('store', ['move', 'events', '--to', name])}\`.\n`;
   });

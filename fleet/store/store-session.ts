@@ -10,6 +10,9 @@ import { processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
 import { storeAccess, type StoreOptions } from './store-access.js';
 
+/** The name under which commands appear in Redis' client list. */
+export const COMMAND_INCARNATION = 'store-command';
+
 export interface StoreSession {
   readonly home: RedisServer;
   readonly options: RedisStoreOptions;
@@ -19,12 +22,13 @@ export interface StoreSession {
   readonly server: (name: string) => RedisServer;
 }
 
-/** Opens every server that responds, and closes them after `work`. */
+/** Opens every server that responds, and closes them after `work`. A session that only reads accepts any durability. */
 export async function withStoreSession<T>(
   flags: StoreOptions,
   work: (session: StoreSession) => Promise<T>,
+  { readOnly = false } = {},
 ): Promise<T> {
-  const options = await resolveOptions(flags);
+  const options = await resolveOptions(flags, readOnly);
   const home = new RedisServer(await RedisStore.open(options), options.cluster);
   const opened = new Map<string, RedisServer | Error>([[HOME, home]]);
   const server = (name: string): RedisServer => {
@@ -45,8 +49,9 @@ export async function withStoreSession<T>(
 }
 
 /** Writes are as durable as the home server demands of the hosts, and so every server must support that. */
-async function resolveOptions(flags: StoreOptions): Promise<RedisStoreOptions> {
+async function resolveOptions(flags: StoreOptions, readOnly: boolean): Promise<RedisStoreOptions> {
   const access = { ...storeAccess(flags), ...processPorts(silentLogger, new Progress()) };
+  if (readOnly) return { ...access, readOnly, durability: { level: 'memory' }, incarnation: COMMAND_INCARNATION };
   const link = await RedisLink.open({ ...access, scripts: [], name: 'troupe.store' });
   try {
     const setting = await link.call('CONFIG', 'GET', 'min-replicas-to-write').catch((error: Error) => {
@@ -56,7 +61,7 @@ async function resolveOptions(flags: StoreOptions): Promise<RedisStoreOptions> {
     });
     const replicas = access.fleet ? Number(hasFailoverManagers(access.fleet)) : Number((setting as string[])[1]);
     const durability: Durability = replicas > 0 ? { level: 'replicated', replicas } : { level: 'fsync' };
-    const options = { ...access, durability, incarnation: 'store-command' };
+    const options = { ...access, durability, incarnation: COMMAND_INCARNATION };
     await (await RedisStore.open({ ...options, readOnly: true })).close(); // A mistyped name must not create a cluster.
     return options;
   } finally {

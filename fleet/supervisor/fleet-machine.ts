@@ -38,6 +38,7 @@ import { SettingsFollower } from '../settings/settings-follower.js';
 import type { UpgradeOffer } from '../rollout/rollout.js';
 import { RolloutWatch } from '../rollout/rollout-watch.js';
 import type { WorkerUpgrader } from '../rollout/worker-upgrader.js';
+import { StoreUserSync } from './store-user-sync.js';
 import type { Supervisor } from './supervisor.js';
 import { isTrial } from './trial-mode.js';
 import { followUpdates } from './update-stream.js';
@@ -58,6 +59,7 @@ export class FleetMachine {
   #isStopping = false;
   #isExcluded = false;
   #isDrained = false;
+  readonly #storeUsers: StoreUserSync;
 
   constructor(
     private readonly directory: FleetDirectory,
@@ -65,6 +67,7 @@ export class FleetMachine {
     private readonly runtime: string | undefined,
     private readonly context: ProcessContext,
   ) {
+    this.#storeUsers = new StoreUserSync(directory, context);
     this.#fleet = directory.read();
     this.#machines = runsControlPlane(this.#fleet) ? directory.readMachines() : [];
   }
@@ -74,6 +77,7 @@ export class FleetMachine {
     const { context, directory } = this;
     context.cleanups.push(async () => {
       this.#isStopping = true;
+      this.#storeUsers.stop();
       await this.#queue;
       await this.supervisor.stop();
     });
@@ -153,8 +157,11 @@ export class FleetMachine {
       if (this.#isExcluded) return this.supervisor.stop();
       const fleet = this.#fleet;
       this.#isDrained &&= fleet.nonVoting?.isLeaving === true;
-      await this.supervisor.run(buildProcessSpecs(this.directory, fleet, this.#machines, this.runtime));
+      const specs = buildProcessSpecs(this.directory, fleet, this.#machines, this.runtime);
+      await this.supervisor.run(specs);
       this.#isDrained = fleet.nonVoting?.isLeaving === true;
+      const users = specs.find(({ name }) => name === 'redis')?.files?.['users.acl'];
+      if (users !== undefined) this.#storeUsers.update(users);
     });
   }
 

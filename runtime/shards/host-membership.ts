@@ -5,7 +5,8 @@
  * renew in time, the lease thread does (shared-lease.ts).
  *
  * A host that is cut off from the bus releases its lease if another host is still connected, because requests to its
- * shards would only time out. If all hosts are cut off, the bus itself is down and moving shards would not help.
+ * shards would only time out. If all hosts are cut off, the bus itself is down and moving shards would not help. The
+ * same applies to a host that is cut off from one of several store servers.
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
@@ -15,6 +16,7 @@ import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
 import { hostOf } from '../snapshots/incarnation.js';
+import type { SnapshotStore } from '../snapshots/snapshot-store.js';
 import { BusProbe } from './bus-probe.js';
 import { type HostLeases, formatIncarnation } from './host-leases.js';
 import { type LeaseThread, SharedLease } from './shared-lease.js';
@@ -23,6 +25,7 @@ export interface HostMembershipDependencies {
   readonly leases: HostLeases;
   readonly leaseThread: LeaseThread;
   readonly bus: Bus;
+  readonly store?: Pick<SnapshotStore, 'unreachableServers'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -195,9 +198,9 @@ export class HostMembership {
     this.#isBusy = true;
     try {
       if (this.#incarnation !== '') await this.#renew();
-      else if (!this.#isWithdrawn || !this.#busProbe.isDisconnected()) await this.#acquireLease();
+      else if (!this.#isWithdrawn || this.#mayRejoin()) await this.#acquireLease();
       this.#recordLeases(await this.dependencies.leases.listLive());
-      await this.#checkBusConnectivity();
+      await this.#checkConnectivity();
       if (this.#storeFailed) for (const listener of this.#onStoreRecovered) listener();
       this.#storeFailed = false;
     } catch (error) {
@@ -269,9 +272,22 @@ export class HostMembership {
     this.#disconnectedRenewals = 0;
   }
 
-  /** Records in the store that this host is cut off from the bus, and withdraws it if another host is not. */
-  async #checkBusConnectivity(): Promise<void> {
-    if (!this.#busProbe.isDisconnected() || this.#incarnation === '' || this.#isLeaving) {
+  #unreachableServers(): readonly string[] {
+    return this.dependencies.store?.unreachableServers?.() ?? [];
+  }
+
+  #isCutOff(): boolean {
+    return this.#busProbe.isDisconnected() || this.#unreachableServers().length > 0;
+  }
+
+  /** If no other host is left, one that lacks a store server can still serve the types of the others. */
+  #mayRejoin(): boolean {
+    return !this.#isCutOff() || (this.#incarnations.length === 0 && !this.#busProbe.isDisconnected());
+  }
+
+  /** Records in the store that this host is cut off, and withdraws it if another host is not. */
+  async #checkConnectivity(): Promise<void> {
+    if (!this.#isCutOff() || this.#incarnation === '' || this.#isLeaving) {
       this.#disconnectedRenewals = 0;
       return;
     }
@@ -281,15 +297,16 @@ export class HostMembership {
     const disconnected = await leases.listDisconnected();
     const isConnectedPeer = (incarnation: string) =>
       incarnation !== this.#incarnation && !disconnected.includes(incarnation);
-    if (this.#busProbe.isDisconnected() && this.#incarnations.some(isConnectedPeer)) await this.#withdraw();
+    if (this.#isCutOff() && this.#incarnations.some(isConnectedPeer)) await this.#withdraw();
   }
 
   async #withdraw(): Promise<void> {
     const incarnation = this.#incarnation;
     this.#isWithdrawn = true;
+    const [server] = this.#unreachableServers();
     this.dependencies.logger.warn(
       { host: this.host },
-      'releasing the host lease because only this host cannot reach the bus',
+      `releasing the host lease because only this host cannot reach ${server ? `store server ${server}` : 'the bus'}`,
     );
     this.#drop();
     await this.dependencies.leases.release(incarnation).catch(() => {}); // If this fails, the lease expires anyway.

@@ -167,6 +167,8 @@ export interface Newest {
    * true for a new type.
    */
   readonly raiseDue?: boolean;
+  /** Set, with `raiseDue`, if the type's server is one of several and is unavailable. One line for users. */
+  readonly problem?: string;
 }
 
 export interface AskRecord {
@@ -285,6 +287,9 @@ export interface SnapshotStore {
    * encryption.
    */
   kmsError?(): string | undefined;
+
+  /** Returns the servers that hold types but that this process cannot reach. Absent if there can be only one server. */
+  unreachableServers?(): readonly string[];
 
   /** Returns at most `entriesMax` durable log entries after revision `from`, in order. */
   readLog(type: StoreType, from: number, entriesMax: number): Promise<LogRead>;

@@ -18,6 +18,12 @@ interface Read {
 
 const NEVER_WRITTEN: Newest = { runId: '', storeGeneration: 0, revision: 0 };
 
+/** Throws ServiceUnavailableError if the type's own server is unavailable. */
+export function assertAvailable(newest: Newest): Newest {
+  if (newest.problem !== undefined) throw new ServiceUnavailableError(newest.problem);
+  return newest;
+}
+
 export class NewestReader {
   #collecting: Read | undefined;
   #inFlight = 0;
@@ -37,7 +43,7 @@ export class NewestReader {
     let shared = read.shared.get(type);
     if (!shared) {
       read.types.add(type);
-      shared = read.answer.then((newest) => newest.get(type) ?? NEVER_WRITTEN);
+      shared = read.answer.then((newest) => assertAvailable(newest.get(type) ?? NEVER_WRITTEN));
       read.shared.set(type, shared);
     }
     return shared;

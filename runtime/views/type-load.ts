@@ -14,6 +14,7 @@ import { ServiceUnavailableError } from '../../schemas/errors.js';
 import type { LazyByteSource, SlabEntry } from './cache-entry.js';
 import type { EntryFactory } from './entry-factory.js';
 import type { Position } from './lineage.js';
+import { assertAvailable } from './newest-reader.js';
 
 /** A type's objects as of `revision`. */
 export interface LoadedType {
@@ -110,7 +111,7 @@ class TypeLoad {
 
   async #newest() {
     const newest = (await this.store.newest([this.type])).get(this.type);
-    if (newest?.raiseDue) throw new GenerationBumpPendingError(this.type);
+    if (newest && assertAvailable(newest).raiseDue) throw new GenerationBumpPendingError(this.type);
     return newest ?? { runId: '', storeGeneration: 0, revision: 0 };
   }
 

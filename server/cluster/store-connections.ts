@@ -26,7 +26,7 @@ export async function openStore(
   const { readOnly = false } = context;
   let store = home;
   try {
-    store = await retryUntilAvailable(ports, () => routeWhenNeeded(home, route));
+    store = await retryUntilAvailable(ports, () => routeWhenNeeded(home, route, clock));
     return await retryUntilAvailable(ports, () => encryption.wrap(store, { clock, random, logger, readOnly }));
   } catch (error) {
     await store.close();

@@ -17,7 +17,7 @@ interface ServerStatus {
 }
 
 export function listServers(flags: StoreOptions & { readonly output?: 'json' }): Promise<string> {
-  return withStoreSession(flags, async (session) => {
+  const list = async (session: StoreSession): Promise<string> => {
     const { map, options } = session;
     const all = [{ name: HOME, url: options.url }, ...map.servers];
     const servers = await Promise.all(all.map(({ name, url }) => readStatus(session, name, url)));
@@ -36,7 +36,8 @@ export function listServers(flags: StoreOptions & { readonly output?: 'json' }):
       ...(move ? [`A move of ${move.type} from ${move.from} to ${move.to} is in progress (${move.phase}).`] : []),
     ];
     return `${lines.join('\n')}\n`;
-  });
+  };
+  return withStoreSession(flags, list, { readOnly: true });
 }
 
 async function readStatus({ home, map, server }: StoreSession, name: string, url: string): Promise<ServerStatus> {

@@ -40,9 +40,11 @@ return 1
 export const REQUIRE_BUMP = redisScript(
   'require-bump',
   'frees',
-  `
+  `${VOID_CLAIMS_FUNCTION}
 local run = redis.call('HGET', KEYS[1] .. ':meta', 'run')
-if run and run ~= '${CLOSED_RUN}' then redis.call('HSET', KEYS[1] .. ':meta', 'run', '${DUE_RUN}') end
+if not run or run == '${CLOSED_RUN}' then return 0 end
+redis.call('HSET', KEYS[1] .. ':meta', 'run', '${DUE_RUN}')
+voidClaims(KEYS[1])
 return 0
 `,
 );

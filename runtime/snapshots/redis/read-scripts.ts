@@ -5,6 +5,11 @@
 import { HEAD, LOG_HEADER, NOW_FUNCTION } from './commit-script.js';
 import { redisScript } from './redis-script.js';
 
+/** Fails if the type has moved away (move-scripts.ts). Otherwise a process with an outdated map would see it as empty. */
+const UNLESS_MOVED = `
+local state = redis.call('HGET', KEYS[1] .. ':meta', 'state')
+if state == 'gone' or state == 'incoming' then return redis.error_reply('TRYAGAIN the type has moved to another server') end`;
+
 /**
  * KEYS[1]: the type's tag. ARGV: the cursor in the first bucket, the page's limits on entries and bytes, buckets.
  * Returns [buckets finished, cursor in the next, [bucket, [key, body, …], [head, …]], …]. A key may appear twice if its
@@ -13,7 +18,7 @@ import { redisScript } from './redis-script.js';
 export const PAGE = redisScript(
   'page',
   'reads',
-  `
+  `${UNLESS_MOVED}
 local cursor, entriesMax, bytesMax = ARGV[1], tonumber(ARGV[2]), tonumber(ARGV[3])
 local done, entries, bytes = 0, 0, 0
 local answer = {0, '0'}
@@ -51,7 +56,7 @@ return answer
 export const READ_LOG = redisScript(
   'read-log',
   'reads',
-  `
+  `${UNLESS_MOVED}
 local known = redis.call('HMGET', KEYS[1] .. ':meta', 'rev', 'first')
 if not known[1] then return {0, 0} end
 local from, left, bytesLeft = tonumber(ARGV[1]), tonumber(ARGV[2]), tonumber(ARGV[3])
@@ -85,7 +90,7 @@ return answer
 export const READ_PAST = redisScript(
   'read-past',
   'reads',
-  `
+  `${UNLESS_MOVED}
 local known = redis.call('HMGET', KEYS[1] .. ':meta', 'rev', 'first')
 if not known[1] then return {0, 0, 0} end
 local at, from, left, bytesLeft = tonumber(ARGV[1]), tonumber(ARGV[2]), tonumber(ARGV[3]), tonumber(ARGV[4])
@@ -130,7 +135,7 @@ return answer
 export const READ_ASKS = redisScript(
   'read-asks',
   'reads',
-  `
+  `${UNLESS_MOVED}
 ${NOW_FUNCTION}
 local since = ARGV[1] ~= '' and '(' .. ARGV[1] or string.format('%.0f', now() - tonumber(ARGV[2]))
 return redis.call('XRANGE', KEYS[1] .. ':asks', since, '+', 'COUNT', ARGV[3])

@@ -13,6 +13,10 @@ export class RedisServer implements StoreServer {
     readonly cluster: string,
   ) {}
 
+  get isConnected(): boolean {
+    return this.store.connected;
+  }
+
   async mark(type: StoreType): Promise<MoveMark> {
     const meta = `${typeTag(this.cluster, type)}:meta`;
     const [move, state] = (await (await this.store.reader()).call('HMGET', meta, 'move', 'state')) as (string | null)[];

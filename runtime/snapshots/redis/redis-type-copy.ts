@@ -86,16 +86,21 @@ export class RedisTypeCopy implements TypeCopy {
   async copyFences(): Promise<void> {
     const reader = await this.from.store.reader();
     const generations = (await reader.call('LRANGE', `${this.#tag}:gens`, 0, -1)) as string[];
-    const meta = (await reader.call('HGETALL', `${this.#tag}:meta`)) as string[];
     await this.#fill(FILL, [
       ...command('DEL', ':gens'),
       ...command('DEL', ':claims'),
       ...generations.flatMap((record) => command('RPUSH', ':gens', record)),
-      ...meta.flatMap((field, i) =>
-        i % 2 === 0 && !FIELDS_OF_SERVER.has(field) ? command('HSET', ':meta', field, meta[i + 1]!) : [],
-      ),
     ]);
+    await this.copyMeta();
     for (const suffix of [':claims', ':guards']) await this.#copyHash(suffix);
+  }
+
+  /** Copies the store generation, and what commits have recorded about the type. */
+  async copyMeta(): Promise<void> {
+    const meta = (await (await this.from.store.reader()).call('HGETALL', `${this.#tag}:meta`)) as string[];
+    const set = (field: string, i: number): Argument[] =>
+      i % 2 === 0 && !FIELDS_OF_SERVER.has(field) ? command('HSET', ':meta', field, meta[i + 1]!) : [];
+    await this.#fill(FILL, meta.flatMap(set));
   }
 
   async #copyHash(suffix: string): Promise<void> {

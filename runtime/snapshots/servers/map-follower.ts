@@ -53,6 +53,11 @@ export class MapFollower {
     return [HOME, ...this.#connections.keys()];
   }
 
+  /** The servers that hold types, and to which this process has no connection. */
+  get unreachable(): readonly string[] {
+    return [...new Set(this.#assigned.values())].filter((name) => !this.#connections.get(name)?.server?.isConnected);
+  }
+
   nameOf(type: StoreType): string {
     return this.#assigned.get(type) ?? HOME;
   }

@@ -1,11 +1,14 @@
 /**
  * Lets a running process start to use several store servers. Until the cluster has a map of servers, every call goes to
- * the home server and no routing code is loaded. A type that leaves the home server reports `raiseDue` there, so the
- * map is looked for only then, before a generation bump, and at the start.
+ * the home server and no routing code is loaded. Noticing the map late is safe, because the home server refuses a type
+ * that has left it.
  */
+import type { Clock, Timer } from '../../process/clock.js';
 import type { SnapshotStore } from '../snapshot-store.js';
 
 export const STORE_MAP_RECORD = 'store-map';
+
+const LOOK_EVERY_MS = 2_000;
 
 type Method = (...args: unknown[]) => unknown;
 
@@ -13,30 +16,34 @@ type Method = (...args: unknown[]) => unknown;
 export async function routeWhenNeeded<S extends SnapshotStore>(
   home: S,
   route: () => Promise<SnapshotStore>,
+  clock: Clock,
 ): Promise<S> {
   let current: SnapshotStore = home;
-  let routing: Promise<void> | undefined;
-  const lookForMap = async (): Promise<void> => {
-    if (current !== home || !(await home.getRecord(STORE_MAP_RECORD))) return;
-    routing ??= route()
-      .then((routed) => void (current = routed))
-      .finally(() => (routing = undefined));
-    await routing;
+  let looking: Promise<void> | undefined;
+  let timer: Timer | undefined;
+  let isClosed = false;
+  const look = async (): Promise<void> => {
+    if (current === home && (await home.getRecord(STORE_MAP_RECORD))) current = await route();
   };
-  const overrides: Pick<SnapshotStore, 'newest' | 'bumpGeneration'> = {
-    async newest(types) {
-      const asked = current;
-      const found = await asked.newest(types);
-      if (asked !== home || !found.values().some(({ raiseDue }) => raiseDue)) return found;
-      await lookForMap();
-      return current === home ? found : current.newest(types);
-    },
+  const lookForMap = (): Promise<void> => (looking ??= look().finally(() => (looking = undefined)));
+  const poll = (): void => {
+    if (current === home && !isClosed) timer = clock.after(LOOK_EVERY_MS, () => void lookForMap().then(poll, poll));
+  };
+  const overrides: Pick<SnapshotStore, 'bumpGeneration' | 'unreachableServers' | 'close'> = {
     async bumpGeneration(types, seenGeneration) {
       await lookForMap();
       return current.bumpGeneration(types, seenGeneration);
     },
+    unreachableServers: () => current.unreachableServers?.() ?? [],
+    async close() {
+      isClosed = true;
+      timer?.cancel();
+      await looking?.catch(() => {});
+      await current.close();
+    },
   };
   await lookForMap();
+  poll();
   const methods = new Map<PropertyKey, unknown>(Object.entries(overrides));
   return new Proxy(home, {
     get(target, name) {

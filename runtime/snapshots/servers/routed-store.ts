@@ -16,18 +16,26 @@ import type {
   StoredSnapshot,
   StoreType,
 } from '../snapshot-store.js';
+import { StoreUnavailableError, UnknownOutcomeError } from '../snapshot-store.js';
 import { MapFollower, type MapFollowerDependencies } from './map-follower.js';
-import { isActorType } from './movable-types.js';
+import { bumpOnServers } from './routed-bump.js';
 import { HOME } from './store-map.js';
 
 type Outcomes = readonly CommitOutcome[] | Error;
 type Guards = ReadonlyMap<string, string | null>;
 
-/** Reported for the types of a server that does not reply, so that the other types of the same read are served. */
-const UNAVAILABLE: Newest = { runId: '', storeGeneration: 0, revision: 0, raiseDue: true };
+/** Reported instead of an error, so that the other types of the same read are served. */
+const unavailable = (problem: string): Newest => ({
+  runId: '',
+  storeGeneration: 0,
+  revision: 0,
+  raiseDue: true,
+  problem,
+});
 
 export class RoutedStore implements SnapshotStore {
-  #refreshing: Promise<void> | undefined;
+  #isRefreshing = false;
+  #lastCommit: Promise<unknown> = Promise.resolve();
 
   static async open(dependencies: MapFollowerDependencies): Promise<RoutedStore> {
     const servers = new MapFollower(dependencies);
@@ -64,56 +72,42 @@ export class RoutedStore implements SnapshotStore {
     return this.#of(type).commit(type, entries);
   }
 
+  /** Resolves in the order of the calls, as one server does, so that callers apply results in revision order. */
   commitAll(batches: ReadonlyMap<StoreType, readonly CommitEntry[]>): Promise<ReadonlyMap<StoreType, Outcomes>> {
-    return this.#gather<Outcomes>(
+    const outcomes = this.#gather<Outcomes>(
       batches.keys(),
       (store, types) => store.commitAll(new Map(types.map((type) => [type, batches.get(type)!]))),
       (error) => error,
     );
+    const inOrder = this.#lastCommit.then(() => outcomes);
+    this.#lastCommit = inOrder;
+    return inOrder;
   }
 
   async newest(types: readonly StoreType[]): Promise<ReadonlyMap<StoreType, Newest>> {
     const found = await this.#gather(
       types,
-      (store, some) => store.newest(some),
-      () => UNAVAILABLE,
+      async (store, some) => (store === this.home ? store.newest(some) : markMissing(await store.newest(some))),
+      ({ message }) => unavailable(message),
     );
-    if (found.values().some(({ raiseDue }) => raiseDue))
-      this.#refreshing ??= this.servers
-        .refresh()
-        .catch(() => {})
-        .finally(() => (this.#refreshing = undefined));
+    if (found.values().some(({ raiseDue }) => raiseDue)) void this.#refreshMap();
     return found;
   }
 
-  /**
-   * Skips the types that are being moved or whose server does not reply. Actors and controllers rely on being restarted
-   * whenever a resource type is bumped, as they are with one server. Their bump is therefore recorded as due first, so
-   * that it also happens if this process dies.
-   */
-  async bumpGeneration(types: readonly StoreType[], seenGeneration: number): Promise<void> {
-    await this.servers.refresh();
-    const actors = types.filter(isActorType);
-    const due = await this.#findDue(types.filter((type) => !isActorType(type)));
-    if (due.length > 0) await this.servers.server(HOME).requireBump(actors);
-    await Promise.all(
-      [...Map.groupBy(due, ([, store]) => store)].map(([store, some]) =>
-        store.bumpGeneration(
-          some.map(([type]) => type),
-          seenGeneration,
-        ),
-      ),
-    );
-    await this.home.bumpGeneration(actors, seenGeneration);
+  async #refreshMap(): Promise<void> {
+    if (this.#isRefreshing) return;
+    this.#isRefreshing = true;
+    await this.servers.refresh().catch(() => {}); // It is read again within a second.
+    this.#isRefreshing = false;
   }
 
-  async #findDue(types: readonly StoreType[]): Promise<(readonly [StoreType, SnapshotStore])[]> {
-    const checks = [...(await this.newest(types))].map(async ([type, newest]) => {
-      if (newest === UNAVAILABLE || !newest.raiseDue) return [];
-      const server = this.servers.server(this.servers.nameOf(type));
-      return (await server.mark(type)).state === 'serving' ? [[type, server.store] as const] : [];
-    });
-    return (await Promise.all(checks)).flat();
+  async bumpGeneration(types: readonly StoreType[], seenGeneration: number): Promise<void> {
+    await this.servers.refresh();
+    await bumpOnServers(this.servers, await this.newest(types), seenGeneration);
+  }
+
+  unreachableServers(): readonly string[] {
+    return this.servers.unreachable;
   }
 
   async types(): Promise<readonly StoreType[]> {
@@ -127,8 +121,19 @@ export class RoutedStore implements SnapshotStore {
     return this.#of(type).owner(type, slot);
   }
 
+  /** Grants nothing if an added server fails, so that the host goes on to claim the other types. */
   async claim(...args: Parameters<SnapshotStore['claim']>): Promise<ReadonlyMap<number, OwnerToken>> {
-    return this.#of(args[0]).claim(...args);
+    const [type] = args;
+    if (this.servers.nameOf(type) === HOME) return this.home.claim(...args);
+    try {
+      const store = this.#of(type);
+      // A claim would create an empty type on a server that has lost it.
+      const isMissing = (await store.newest([type])).get(type)!.revision === 0;
+      return isMissing ? new Map() : await store.claim(...args);
+    } catch (error) {
+      if (error instanceof StoreUnavailableError || error instanceof UnknownOutcomeError) return new Map();
+      throw error;
+    }
   }
 
   async release(type: StoreType, slots: readonly number[], incarnation: string): Promise<void> {
@@ -186,4 +191,11 @@ export class RoutedStore implements SnapshotStore {
   async close(): Promise<void> {
     await Promise.all([this.servers.stop(), this.home.close()]);
   }
+}
+
+/** Types reach an added server only by a move, so one that has no revision there was lost. */
+function markMissing(found: ReadonlyMap<StoreType, Newest>): ReadonlyMap<StoreType, Newest> {
+  const isMissing = ({ revision, raiseDue }: Newest): boolean => revision === 0 && !raiseDue;
+  const lost = (type: StoreType): Newest => unavailable(`the store server of ${type} has lost them: restore a backup`);
+  return new Map([...found].map(([type, newest]) => [type, isMissing(newest) ? lost(type) : newest]));
 }

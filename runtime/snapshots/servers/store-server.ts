@@ -3,7 +3,7 @@ import type { SnapshotStore, StoreType } from '../snapshot-store.js';
 
 /**
  * The state of a server's copy of a type. Only a `serving` copy accepts writes and generation bumps; the others report
- * `raiseDue`.
+ * `raiseDue`. Reading the log or the pages of an `incoming` or `gone` copy throws StoreUnavailableError.
  * - `incoming`: being filled by a move. `copied`: filled completely.
  * - `frozen`: the source of a move, complete and unchanging.
  * - `gone`: deleted. The mark remains, so that a process with an outdated map cannot recreate the type.
@@ -19,13 +19,14 @@ export interface MoveMark {
 /** All writes resolve when they are as durable as commits. */
 export interface StoreServer {
   readonly store: SnapshotStore;
+  readonly isConnected: boolean;
   mark(type: StoreType): Promise<MoveMark>;
   /**
    * Replaces the mark if it is still `seen`. `incoming` and `gone` delete the objects and the log. `frozen` voids the
    * claims, so that every owner notices. A copy that becomes `serving` needs a generation bump.
    */
   swapMark(type: StoreType, seen: MoveMark, next: MoveMark): Promise<boolean>;
-  /** Makes the types that exist need a generation bump, as after a restart of the server. */
+  /** Voids the claims of the types that exist, and makes them need a generation bump. */
   requireBump(types: readonly StoreType[]): Promise<void>;
   /** Writes a record if its value is still `seen`. */
   swapRecord(name: string, seen: Uint8Array | undefined, next: Uint8Array): Promise<boolean>;

@@ -94,3 +94,24 @@ test('a host whose probes time out is behind, and is disconnected only once noth
     [true, true],
   ]);
 });
+
+test('a host that cannot reach a store server withdraws only while another host can', async (t) => {
+  const clock = new ManualClock();
+  const [leases, bus] = [new MemoryHostLeases(clock), new MemoryBus()];
+  const cutOff = new Set<string>();
+  const [a, b] = ['a', 'b'].map((host) => {
+    const store = { unreachableServers: () => (cutOff.has(host) ? ['second'] : []) };
+    const ports = { clock, random: new SystemRandom(), logger: silentLogger, leaseThread: { watch() {} } };
+    return new HostMembership({ ...ports, leases, bus, store, host });
+  }) as [HostMembership, HostMembership];
+  const actingAfter = async (change: () => unknown) => {
+    await change();
+    await clock.advance(5 * limits.leaseTtlMs);
+    return [a.mayAct(), b.mayAct()];
+  };
+  t.deepEqual(await actingAfter(() => Promise.all([a.start(), b.start()])), [true, true]);
+  t.deepEqual(await actingAfter(() => cutOff.add('a').add('b')), [true, true]);
+  t.deepEqual(await actingAfter(() => cutOff.delete('b')), [false, true]);
+  t.deepEqual(await actingAfter(() => b.stop()), [true, false]);
+  await a.stop();
+});
