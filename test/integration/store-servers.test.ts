@@ -25,7 +25,7 @@ import { loadedRedis } from '../released/stores.js';
 
 const { commitOne, del, loadAll, logAfter, owned, pastAt, put, revisionOf, TYPE } = entries;
 const why = whyNoRedis();
-const real = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;
+const real = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test.serial;
 
 async function asAdmin(server: RedisServer, command: string, ...args: string[]): Promise<unknown> {
   const redis = new Redis(adminUrl(server), { protocol: 2 });
@@ -81,16 +81,16 @@ real('every write that is acknowledged during moves is kept, in a log without ga
     }
   };
   await moveToServer(TYPE, { ...flags, to: 'second' });
-  const writing = write();
+  const move = async () => {
   for (const to of ['home', 'second', 'home']) {
     const newest = Math.max(0, ...acknowledged.values());
     await waitFor(() => Math.max(0, ...acknowledged.values()) > newest + 20);
     await moveToServer(TYPE, { ...flags, to });
   }
-  isMoving = false;
-  await writing;
+};
+  await Promise.all([write(), move().finally(() => (isMoving = false))]);
   await reclaim(host);
-  t.deepEqual(new Map((await loadAll(host)).map(({ key, revision }) => [key, revision])), acknowledged);
+  t.deepEqual(Object.fromEntries((await loadAll(host)).map(({ key, revision }) => [key, revision])), Object.fromEntries(acknowledged));
   t.true((await logAfter(host, 0)).every(({ revision }, i) => revision === i + 1));
 });
 
@@ -149,7 +149,8 @@ real('a server that is down, rejects writes or has lost a type affects only its 
   t.regex(await listServers(flags), /second .* Unavailable .* pods\n/);
   await assertOthersWork('ns/down');
 
-  await second.start();
+  await second.start(); // With its original users.
+  await syncUsers(flags);
   await asAdmin(second, 'CONFIG', 'SET', 'min-replicas-to-write', '1');
   await waitFor(() => (host as SnapshotStore).unreachableServers!().length === 0);
   await assertOthersWork('ns/read-only');
@@ -239,7 +240,7 @@ real('a move waits for every process to connect, and users follow the home serve
   await asAdmin(home, 'ACL', 'DELUSER', 'test.gateway');
   t.regex(await listServers(flags), /UsersDiffer/);
   await syncUsers(flags);
-  await second.restart();
+  await asAdmin(second, 'ACL', 'LOAD'); // Shows that they were saved.
   t.deepEqual(await asAdmin(second, 'ACL', 'USERS'), ['default', 'test.host', 'troupe.admin', 'troupe.replica']);
   t.notRegex(await listServers(flags), /UsersDiffer/);
 });

@@ -12,6 +12,7 @@ import { scalerMutations } from './scaler-mutations.js';
 import { siteMutations } from './sites/site-mutations.js';
 import { reshardingMutations } from './hosts/resharding-mutations.js';
 import { routingMutations } from './full/routing-mutations.js';
+import { storeMutations } from './stores/store-mutations.js';
 
 export interface JudgedMutation extends Mutation {
   readonly by: SimulationKind;
@@ -29,4 +30,5 @@ export const allMutations: readonly JudgedMutation[] = [
   ...failoverMutations.map((mutation) => ({ ...mutation, by: 'keepers' as const })),
   ...[...fullMutations, ...routingMutations].map((mutation) => ({ ...mutation, by: 'full' as const })),
   ...siteMutations.map((mutation) => ({ ...mutation, by: 'sites' as const })),
+  ...storeMutations.map((mutation) => ({ ...mutation, by: 'stores' as const })),
 ];

@@ -23,8 +23,9 @@ export interface SeedReport {
  * - `full`: like `hosts`, with complete control planes, gateways and nodes.
  * - `keepers`: Redis failover on three control-plane nodes.
  * - `sites`: a single-process cluster with a site that loses its link.
+ * - `stores`: like `hosts`, with types that move between two store servers.
  */
-export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites';
+export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites' | 'stores';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
@@ -32,6 +33,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   full: runFullSimulation,
   keepers: runFailoverSimulation,
   sites: runSiteSimulation,
+  stores: (seed) => runHostSimulation(seed, true),
 };
 
 /** The flag of `npm run simulate` that selects this kind. */

@@ -5,6 +5,7 @@
 import { feed } from '../../../schemas/limits.js';
 import { firstRanked } from '../../../runtime/shards/ranking.js';
 import { hashOf, slotsOf } from '../../../runtime/snapshots/slots.js';
+import { SeveralServers } from '../stores/several-servers.js';
 import { FaultyBus } from '../world/faulty-bus.js';
 import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
@@ -67,12 +68,13 @@ const ARMED_PHASES: readonly Phase[] = [
   'raise',
 ];
 
-export async function runHostSimulation(seed: number): Promise<HostSimulationReport> {
+/** With `hasSeveralServers`, types move between two store servers during the faults. */
+export async function runHostSimulation(seed: number, hasSeveralServers = false): Promise<HostSimulationReport> {
   const world = new World(seed);
   const onUnhandled = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
   process.on('unhandledRejection', onUnhandled);
   try {
-    return await new HostLifeRun(world).run();
+    return await new HostLifeRun(world, hasSeveralServers).run();
   } finally {
     process.off('unhandledRejection', onUnhandled);
   }
@@ -101,18 +103,15 @@ class HostLifeRun {
   #armed: Armed | undefined;
   #isOver = false;
 
-  constructor(private readonly world: World) {
+  constructor(private readonly world: World, hasSeveralServers: boolean) {
     this.#audit = new HostAudit(world);
     this.#faults = new HostFaults(world);
     this.#bus = new FaultyBus(this.#faults);
-    this.#server = new StoreServer(
-      world,
-      this.#faults,
-      this.#audit,
-      (life, phase) => this.#onPhase(life, phase),
-      () => this.#knowTheGeneration(),
-    );
-    if (world.seed % RESHARDED_EVERY === 0) this.#server.layout = new StoredLayout();
+    const onPhase = (life: SimProcess, phase: Phase) => this.#onPhase(life, phase);
+    this.#server = hasSeveralServers
+      ? new SeveralServers({ world, faults: this.#faults, audit: this.#audit }, onPhase)
+      : new StoreServer(world, this.#faults, this.#audit, onPhase, () => this.#knowTheGeneration());
+    if (!hasSeveralServers && world.seed % RESHARDED_EVERY === 0) this.#server.layout = new StoredLayout();
     this.#chance = world.random('host story');
     for (let i = 1; i <= HOSTS; i++) this.#addHost(`host-${i}`);
     const gateways = USERS_BY_GATEWAY.map(
@@ -329,6 +328,7 @@ class HostLifeRun {
 
   async #problems(): Promise<string[]> {
     const problems = [...this.#watchers, ...this.#watchClients].flatMap((watcher) => watcher.missing());
+    problems.unshift(...this.#server.problems());
     const names = [...this.#hosts.keys()];
     for (const type of ALL_TYPES) {
       for (let slot = 0; slot < this.#slotsOf(type); slot++) {

@@ -235,6 +235,11 @@ export class StoreServer {
     this.#backups = [...this.#backups.slice(-3), kept];
   }
 
+  /** Lists what has not recovered yet, beyond shards and caches. */
+  problems(): string[] {
+    return [];
+  }
+
   /** Direct access to the store, without faults. */
   get truth(): MemoryStore {
     return this.#store;
@@ -401,7 +406,7 @@ interface Packet {
 }
 
 /** One host's connection: calls arrive in the order in which they were made. */
-class Connection {
+export class Connection {
   #lastArrivalMs = 0;
   #calls: Packet | undefined;
   #answers: Packet | undefined;

@@ -17,7 +17,7 @@ import { connect, type ServerClient } from './server-client.js';
 import { SimAdministrator } from './sim-administrator.js';
 import { SimServer } from './sim-server.js';
 
-export const SECOND = 'second';
+const SECOND = 'second';
 
 /** The base class provides the leases, which are on the home server. */
 export class SeveralServers extends StoreServer {

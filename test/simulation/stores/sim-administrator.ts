@@ -50,8 +50,8 @@ export class SimAdministrator {
     const type = this.#random.pick(TYPES);
     if (this.#random.chance(0.5)) this.servers.rememberState(type);
     if (this.#random.chance(0.05)) this.#cutHost();
-    if (!map.move) this.#move(type, SERVERS.find((name) => name !== serverOf(map, type))!);
-    else if (this.#random.chance(0.5)) this.#settle(map.move);
+    if (map.move && this.#random.chance(0.5)) this.#settle(map.move);
+    else this.#move(type, SERVERS.find((name) => name !== serverOf(map, type))!);
   }
 
   #cutHost(): void {
