@@ -13,7 +13,7 @@ const NAMES_SHOWN_MAX = 5;
 export async function waitForProcesses(home: RedisServer, added: RedisServer, clock: Clock): Promise<void> {
   for (const untilMs = clock.monotonic() + CONNECTED_WITHIN_MS; ; await sleep(clock, POLL_MS)) {
     const [all, connected] = [await listProcesses(home), await listProcesses(added)];
-    const missing = [...all.difference(connected)];
+    const missing = [...all].filter((name) => !connected.has(name));
     if (missing.length === 0) return;
     if (clock.monotonic() < untilMs) continue;
     const more = missing.length > NAMES_SHOWN_MAX ? ` and ${missing.length - NAMES_SHOWN_MAX} more` : '';

@@ -15,6 +15,7 @@ import { rollout } from './scenarios/rollout.js';
 import { rolls } from './scenarios/rolls.js';
 import { silence } from './scenarios/silence.js';
 import type { Scenario } from './scenarios/scenario.js';
+import { storeMoves } from './scenarios/store-moves.js';
 import { upgrade } from './scenarios/upgrade.js';
 import { runOfMutants } from './without-fence.js';
 
@@ -35,6 +36,7 @@ const scenarios: Readonly<Record<string, () => Scenario>> = {
   silence: () => silence(30_000),
   away: () => outages(30_000),
   'lost-tail': () => lostTail,
+  'store-moves': () => storeMoves(count(12)),
   upgrade: () => upgrade(names[0] ?? released, say),
 };
 

@@ -17,7 +17,15 @@ import { settleMove } from '../../runtime/snapshots/servers/settle-move.js';
 import type { Move } from '../../runtime/snapshots/servers/store-map.js';
 import { type SnapshotStore, StoreUnavailableError } from '../../runtime/snapshots/snapshot-store.js';
 import { openStore, startRedis } from '../contract/redis-stage.js';
-import { adminFlags, adminUrl, CLUSTER, openAs, reclaim, SERVER_USERS, startSeveral } from '../contract/several-redis-stage.js';
+import {
+  adminFlags,
+  adminUrl,
+  CLUSTER,
+  openAs,
+  reclaim,
+  SERVER_USERS,
+  startSeveral,
+} from '../contract/several-redis-stage.js';
 import * as entries from '../contract/store-entries.js';
 import { waitFor } from '../harness/deadlines.js';
 import { type RedisServer, whyNoRedis } from '../harness/redis-server.js';
@@ -82,15 +90,18 @@ real('every write that is acknowledged during moves is kept, in a log without ga
   };
   await moveToServer(TYPE, { ...flags, to: 'second' });
   const move = async () => {
-  for (const to of ['home', 'second', 'home']) {
-    const newest = Math.max(0, ...acknowledged.values());
-    await waitFor(() => Math.max(0, ...acknowledged.values()) > newest + 20);
-    await moveToServer(TYPE, { ...flags, to });
-  }
-};
+    for (const to of ['home', 'second', 'home']) {
+      const newest = Math.max(0, ...acknowledged.values());
+      await waitFor(() => Math.max(0, ...acknowledged.values()) > newest + 20);
+      await moveToServer(TYPE, { ...flags, to });
+    }
+  };
   await Promise.all([write(), move().finally(() => (isMoving = false))]);
   await reclaim(host);
-  t.deepEqual(Object.fromEntries((await loadAll(host)).map(({ key, revision }) => [key, revision])), Object.fromEntries(acknowledged));
+  t.deepEqual(
+    Object.fromEntries((await loadAll(host)).map(({ key, revision }) => [key, revision])),
+    Object.fromEntries(acknowledged),
+  );
   t.true((await logAfter(host, 0)).every(({ revision }, i) => revision === i + 1));
 });
 

@@ -24,6 +24,7 @@ import { releasedBackup } from './released-backup.js';
 import { settings, settingsOfThree } from './settings.js';
 import { sharedAddresses } from './shared-addresses.js';
 import { status } from './status.js';
+import { storeServers } from './store-servers.js';
 import type { Scenario } from './scenario.js';
 import { upgrades } from './upgrades.js';
 import { wrongClock } from './wrong-clock.js';
@@ -48,6 +49,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'settings-of-three': settingsOfThree,
   'shared-addresses': sharedAddresses,
   status,
+  'store-servers': storeServers,
   upgrades,
   'wrong-clock': wrongClock,
 };

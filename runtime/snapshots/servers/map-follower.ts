@@ -45,7 +45,7 @@ export class MapFollower {
   /** Resolves after the first attempt to connect to each server. Throws if the map cannot be read. */
   async start(): Promise<void> {
     await this.refresh();
-    await Promise.all(this.#connections.values().map(({ opening }) => Promise.resolve(opening)));
+    await Promise.all([...this.#connections.values()].map(({ opening }) => Promise.resolve(opening)));
     this.#scheduleTick();
   }
 

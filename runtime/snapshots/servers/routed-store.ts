@@ -90,7 +90,7 @@ export class RoutedStore implements SnapshotStore {
       async (store, some) => (store === this.home ? store.newest(some) : markMissing(await store.newest(some))),
       ({ message }) => unavailable(message),
     );
-    if (found.values().some(({ raiseDue }) => raiseDue)) void this.#refreshMap();
+    if ([...found.values()].some(({ raiseDue }) => raiseDue)) void this.#refreshMap();
     return found;
   }
 

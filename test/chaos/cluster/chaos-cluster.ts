@@ -45,6 +45,9 @@ export class ChaosCluster {
   /** Members that were killed permanently. */
   readonly retired: Member[] = [];
 
+  /** The Redis servers of `troupe store add`. They are stopped with the cluster. */
+  readonly addedRedis: RedisServer[] = [];
+
   /** Redis servers that were replaced in a failover. */
   readonly #former: RedisServer[] = [];
 
@@ -155,7 +158,7 @@ export class ChaosCluster {
     await Promise.all(this.members.map(({ process }) => process.kill()));
     await Promise.all(this.members.map(({ links }) => links.end()));
     await this.way.end();
-    const stores = [...this.#former, this.store];
+    const stores = [...this.#former, ...this.addedRedis, this.store];
     await Promise.all([...this.natsServers.map((server) => server.remove()), ...stores.map((server) => server.end())]);
     rmSync(this.folder, { recursive: true, force: true });
   }

@@ -24,7 +24,9 @@ export class ShardCensus {
   /** By a part of their claims' key: the types whose shard counts were set. */
   readonly #counts = new Map<string, number>();
 
-  constructor(private readonly cluster: { readonly redis: RedisServer }) {}
+  constructor(
+    private readonly cluster: { readonly redis: RedisServer; readonly addedRedis?: readonly RedisServer[] },
+  ) {}
 
   get shards(): number {
     return this.#known.size;
@@ -41,12 +43,8 @@ export class ShardCensus {
   }
 
   async take(): Promise<Census> {
-    const { control } = this.cluster.redis;
     if (this.#claimKeys.length === 0) this.#claimKeys = await this.#keys(`${clusterPattern(clusterName)}:claims`);
-    const [living, ...claims] = await Promise.all([
-      this.#living(),
-      ...this.#claimKeys.map((key) => control.hgetall(key)),
-    ]);
+    const [living, ...claims] = await Promise.all([this.#living(), ...this.#claimKeys.map((key) => this.#claims(key))]);
     const owners = new Map<string, string>();
     this.#claimKeys.forEach((key, i) => {
       for (const [slot, token] of Object.entries(claims[i]!))
@@ -111,6 +109,17 @@ export class ShardCensus {
     const { owners, living } = await this.take();
     const isServed = (owner: string | undefined) => owner !== undefined && living.has(owner) && !except.includes(owner);
     return [...this.#known].filter((shard) => !isServed(owners.get(shard)));
+  }
+
+  /** Reads from the server that currently serves the type. During a move, there may be none. */
+  async #claims(key: string): Promise<Record<string, string>> {
+    const { redis, addedRedis = [] } = this.cluster;
+    if (addedRedis.length === 0) return redis.control.hgetall(key);
+    for (const { control } of [redis, ...addedRedis]) {
+      const state = await control.hget(key.replace(/:claims$/, ':meta'), 'state');
+      if (state === 'serving' || (state === null && control === redis.control)) return control.hgetall(key);
+    }
+    return {};
   }
 
   async #living(): Promise<Set<string>> {

@@ -3,7 +3,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import type { Logger } from '../../../runtime/process/logger.js';
+import { routeRedis } from '../../../runtime/snapshots/redis/redis-server.js';
 import { RedisStore } from '../../../runtime/snapshots/redis-store.js';
+import { routeWhenNeeded } from '../../../runtime/snapshots/servers/route-when-needed.js';
 import type { LogEntry } from '../../../runtime/snapshots/snapshot-store.js';
 import { encodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 import { deadlineFor } from '../../harness/deadlines.js';
@@ -90,19 +92,15 @@ export class LogFollower {
     history.append(commitOf(entry));
   }
 
-  #open(): Promise<RedisStore> {
+  async #open(): Promise<RedisStore> {
     const [clock, random] = [new SystemClock(), new SystemRandom()];
     const { url, cluster } = this;
     const durability = { level: 'fsync' } as const;
-    return RedisStore.open({
-      url,
-      cluster,
-      durability,
-      incarnation: 'history',
-      readOnly: true,
-      clock,
-      random,
-      logger: silent,
+    const options = { url, cluster, durability, incarnation: 'history', readOnly: true, clock, random, logger: silent };
+    const home = await RedisStore.open(options);
+    return routeWhenNeeded(home, () => routeRedis(home, options), clock).catch(async (error: Error) => {
+      await home.close();
+      throw error;
     });
   }
 }

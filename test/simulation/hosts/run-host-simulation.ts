@@ -103,7 +103,10 @@ class HostLifeRun {
   #armed: Armed | undefined;
   #isOver = false;
 
-  constructor(private readonly world: World, hasSeveralServers: boolean) {
+  constructor(
+    private readonly world: World,
+    hasSeveralServers: boolean,
+  ) {
     this.#audit = new HostAudit(world);
     this.#faults = new HostFaults(world);
     this.#bus = new FaultyBus(this.#faults);
