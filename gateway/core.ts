@@ -9,6 +9,7 @@ import type { RemoteApi } from '../runtime/aggregation/remote-api.js';
 import type { Authenticator } from './access/authenticator.js';
 import type { AccessAttributes } from './access/authorizer.js';
 import { pathAttributes, resourceAttributes, requestAttributes } from './access/request-attributes.js';
+import { findQueryRoute } from './access/query-permissions.js';
 import { RequestAccess } from './access/request-access.js';
 import type { User } from './access/user.js';
 import type { Aggregator } from './aggregation/aggregator.js';
@@ -19,6 +20,7 @@ import type { RequestMetrics } from './discovery/request-metrics.js';
 import type { FlowTicket } from './fairness/flow-ticket.js';
 import { MethodNotAllowedError, NoPageError, UnknownPathError } from './http-errors.js';
 import { Query, queryOf, splitTarget } from './query.js';
+import { queryRoutes } from './node-queries/query-routes.js';
 import { wantsPretty } from './negotiation.js';
 import type { GatewayDependencies, ResourceCall } from './resource-call.js';
 import { parseResourcePath, type ResourcePath } from './resource-path.js';
@@ -136,6 +138,13 @@ export class ApiServer implements RequestHandler {
   }
 
   async #handleOther(request: ApiRequest, path: string, query: string, visit?: FlowTicket): Promise<ApiResponse> {
+    const route = findQueryRoute(request.method, path);
+    const run = route && queryRoutes[route];
+    if (run) {
+      const attributes = requestAttributes(await this.#access.userOf(request), request.method, path, query);
+      await visit?.enter(attributes);
+      return run({ deps: this.deps, request, query: new Query(query), attributes });
+    }
     if (this.deps.anonymous || !isPublic(request.method, path)) {
       const attributes = pathAttributes(await this.#access.userOf(request), request.method, path);
       await visit?.enter(attributes);

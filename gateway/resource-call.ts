@@ -20,6 +20,7 @@ import type { LinkReport } from '../schemas/sites/site-report.js';
 import type { ApiRequest, ApiResponse } from './api-request.js';
 import type { Fairness } from './fairness/fairness.js';
 import type { PostJson } from '../runtime/webhooks/post-json.js';
+import type { Bus } from '../bus/bus.js';
 import type { OfferedTypes } from './offered/offered-types.js';
 import type { PlacementExplainer, PodBinder, PodStreams } from './pod-ports.js';
 import type { RequestProxy } from './proxy-port.js';
@@ -61,6 +62,8 @@ export interface GatewayDependencies {
   readonly placements?: PlacementExplainer | undefined;
   /** GET sites/report, which is Troupe's own; 404 without. Rejects if the node's link does not respond. */
   readonly readLinkReport?: ((node: string) => Promise<LinkReport>) | undefined;
+  /** Reaches nodes for the queries below `/troupe/v1`; 404 without. */
+  readonly nodeStreams?: Pick<Bus, 'openStream'> | undefined;
   /** metrics.k8s.io; 503 without. */
   readonly usage?: UsageReader | undefined;
   /** POST serviceaccounts/token; 501 without. */

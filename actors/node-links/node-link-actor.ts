@@ -77,7 +77,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const order = new ReportOrder();
     this.#node = new NodeObject(self, deps.caches, deps.sites);
     this.#pods = new PodFeed(self, deps.pods, deps.configs, order);
-    this.#reports = new PodReports(self, deps.pods, order);
+    this.#reports = new PodReports(self, deps.pods, order, deps.caches);
     this.#volumes = new VolumeObjects(self, deps, () => this.#pods.notify('Volumes'));
     this.#reads = new PodReads(self, deps, this.#pods.config, this.#volumes);
     this.#usages = new NodeUsages(self);

@@ -1,5 +1,6 @@
 /** Commits an agent's reports about its pods: their status, and that a pod has been fully removed. */
 import type { ActorContext } from '../../runtime/actor/actor.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import {
   ForbiddenError,
   InternalError,
@@ -25,6 +26,7 @@ export class PodReports {
     private readonly self: ActorContext,
     private readonly pods: PodsByNode,
     private readonly order: ReportOrder,
+    private readonly caches: Pick<ResourceCaches, 'of'>,
   ) {}
 
   stop(): void {
@@ -54,8 +56,10 @@ export class PodReports {
 
   async #commit(report: PodReport, isNewest: () => boolean): Promise<ReportOutcome> {
     try {
+      // Read first: if the pod still exists afterwards, this is not the UID of a later namespace with the same name.
+      const namespaceUid = report.wantsNamespaceUid && (await this.#namespaceUidOf(report.namespace));
       await this.#write(report, isNewest);
-      return { kind: 'ok' };
+      return namespaceUid && isNewest() ? { kind: 'ok', namespaceUid } : { kind: 'ok' };
     } catch (error) {
       if (error instanceof NotFoundError || (error instanceof StatusError && error.code === 404))
         return { kind: 'gone' };
@@ -63,6 +67,13 @@ export class PodReports {
       const { code, reason, message, details } = known;
       return { kind: 'refused', code, reason, message, ...(details ? { details } : {}) };
     }
+  }
+
+  async #namespaceUidOf(name: string): Promise<string | undefined> {
+    const cache = await this.caches.of('namespaces');
+    const cached = cache.get(name);
+    if (!cached || cached.ties.deletionTimestamp) await cache.fresh();
+    return cache.get(name)?.uid;
   }
 
   async #write({ namespace, name, uid, status }: PodReport, isNewest: () => boolean): Promise<void> {

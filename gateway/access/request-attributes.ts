@@ -3,6 +3,7 @@ import { Query } from '../query.js';
 import { parseResourcePath, type ResourcePath } from '../resource-path.js';
 import { selectedName } from '../selection.js';
 import type { AccessAttributes } from './authorizer.js';
+import { findQueryRoute, queryPermissions } from './query-permissions.js';
 import type { User } from './user.js';
 import { verbName } from './verb-name.js';
 
@@ -43,7 +44,11 @@ export const pathAttributes = (user: User, method: string, path: string): Access
 /** Returns the attributes of a resource or non-resource request, depending on the path. */
 export function requestAttributes(user: User, method: string, path: string, queryText: string): AccessAttributes {
   const resourcePath = parseResourcePath(path);
-  return resourcePath
-    ? resourceAttributes(user, method, resourcePath, new Query(queryText))
-    : pathAttributes(user, method, path);
+  if (resourcePath) return resourceAttributes(user, method, resourcePath, new Query(queryText));
+  const route = findQueryRoute(method, path);
+  if (!route) return pathAttributes(user, method, path);
+  const query = new Query(queryText);
+  const permission = queryPermissions[route](query);
+  const namespace = permission.resource === 'nodes' ? undefined : query.get('namespace') || undefined;
+  return { user, ...permission, namespace, name: undefined };
 }

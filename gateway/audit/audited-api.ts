@@ -1,10 +1,9 @@
 /** Wraps the API and records each request in the audit log. A response is sent only after its event is written. */
 import type { Duplex } from 'node:stream';
-import { pathAttributes, resourceAttributes } from '../access/request-attributes.js';
+import { requestAttributes } from '../access/request-attributes.js';
 import type { ApiRequest, ApiResponse, RequestHandler, StreamResponse } from '../api-request.js';
 import { auditIdOf } from '../http/audit-id.js';
-import { Query, splitTarget } from '../query.js';
-import { parseResourcePath } from '../resource-path.js';
+import { splitTarget } from '../query.js';
 import { errorResponse } from '../respond.js';
 import { AuditedRequest, type AuditDependencies } from './audited-request.js';
 import type { AuditAttributes } from './find-audit-rule.js';
@@ -14,10 +13,7 @@ const NOBODY = { name: '', groups: [] };
 
 function auditAttributesOf({ method, target }: ApiRequest): AuditAttributes {
   const { path, query } = splitTarget(target);
-  const resource = parseResourcePath(path);
-  return resource
-    ? resourceAttributes(NOBODY, method, resource, new Query(query))
-    : pathAttributes(NOBODY, method, path);
+  return requestAttributes(NOBODY, method, path, query);
 }
 
 export class AuditedApi implements RequestHandler {

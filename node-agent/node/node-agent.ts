@@ -22,6 +22,7 @@ import { OwnHeartbeat } from './heartbeat-schedule.js';
 import { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import { LazyHousekeeping } from './lazy-housekeeping.js';
 import { Machine } from './machine.js';
+import { NamespaceUids } from './namespace-uids.js';
 import { handleNodeRequest } from './node-requests.js';
 import { NodePods } from './node-pods.js';
 import { NodeStreams } from './node-streams.js';
@@ -107,10 +108,12 @@ export class NodeAgent {
     const saver = (this.#saver = new StateSaver(deps, desired));
     const recordsNodeEvents = this.#options.nodeEvents !== false;
     const events = (this.#events = new AgentEvents({ ...deps, link, machine, site, recordsNodeEvents }));
+    const namespaceUids = new NamespaceUids(() => {});
     const reporter = (this.#reporter = new StatusReporter({
       clock,
       turn,
       logger,
+      namespaceUids,
       report: (message) => this.#sync.report(message),
       onLost: () => registration.lost(),
     }));
@@ -155,7 +158,8 @@ export class NodeAgent {
     this.#sync = new PodSync({ ...shared, incarnation, link, desired, saver, reporter, registration });
     this.#runtime = new RuntimeConnection({ ...deps, ...shared, connected: () => this.#connected() });
     this.#shares = new PodCgroupSync({ ...deps, machine, pods: () => pods.all() });
-    this.#streams = new NodeStreams({ ...deps, machine, site, pods: () => pods.all() });
+    const queries = {};
+    this.#streams = new NodeStreams({ ...deps, machine, site, queries, pods: () => pods.all() });
     const housekeepingDeps = { ...deps, machine, pods: () => pods.all(), event: events.recordNodeEvent.bind(events) };
     this.#housekeeping = deps.loadHousekeeping && new LazyHousekeeping(deps.loadHousekeeping, housekeepingDeps);
   }

@@ -13,6 +13,7 @@ import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { AgentEndpoints } from '../kubelet-api/agent-endpoints.js';
 import type { UsageReader } from '../cgroups/usage.js';
 import type { Machine } from './machine.js';
+import { type NodeQueryHandler, serveQuery } from './node-queries.js';
 import type { SiteMembership } from './site-membership.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import { serveStream } from '../pod/pod-streams.js';
@@ -47,6 +48,8 @@ export interface NodeStreamsDependencies {
   readonly host?: HostAccess | undefined;
   readonly machine: Machine;
   readonly site: Pick<SiteMembership, 'settings'>;
+  /** The handlers of gateways' queries, by name. */
+  readonly queries: Readonly<Record<string, NodeQueryHandler | undefined>>;
   pods(): Iterable<PodWorker>;
 }
 
@@ -59,6 +62,7 @@ export class NodeStreams {
   async serve(open: StreamOpen, stream: BusStream): Promise<void> {
     try {
       if (open.kind === 'nodeHttp') (await this.#loaded()).serve(stream);
+      else if (open.kind === 'query') await serveQuery(this.deps.queries, open, stream);
       else if (open.kind === 'api') await this.#joinApi(open.id, stream);
       else if (open.kind === 'nodePort') await this.#forwardPort(open.port, stream);
       else await this.#toPod(open, stream);

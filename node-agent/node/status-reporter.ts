@@ -12,12 +12,14 @@ import type { PodStatus } from '../../schemas/meta/object.js';
 import { SparseSet } from '../../schemas/meta/sparse.js';
 import { agentLimits } from '../agent-limits.js';
 import type { PodWorker } from '../pod/pod-worker.js';
+import type { NamespaceUids } from './namespace-uids.js';
 
 export interface StatusReporterOptions {
   readonly clock: Clock;
   readonly turn: Turn;
   readonly logger: Logger;
   report(message: Parameters<NodeUpProtocol['report']>[0]): Promise<{ outcomes: ReportOutcome[] }>;
+  readonly namespaceUids?: NamespaceUids;
   /** Called when a request has failed. The reports are retried after `resume`. */
   onLost(error: Error): void;
 }
@@ -116,7 +118,9 @@ export class StatusReporter {
         continue;
       }
       const { namespace = '', name, uid } = actor.pod.metadata;
-      batch.push({ actor, report: { namespace, name, uid, status } });
+      const { namespaceUids } = this.options;
+      const isUnknown = namespaceUids !== undefined && namespaceUids.of(actor) === undefined;
+      batch.push({ actor, report: { namespace, name, uid, status, ...(isUnknown && { wantsNamespaceUid: true }) } });
     }
     return batch;
   }
@@ -156,6 +160,7 @@ export class StatusReporter {
       });
       return;
     }
+    if (outcome?.kind === 'ok' && outcome.namespaceUid) this.options.namespaceUids?.set(actor, outcome.namespaceUid);
     this.#acknowledged.set(actor, report.status);
     actor.markReported(report.status);
   }

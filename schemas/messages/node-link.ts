@@ -10,6 +10,7 @@ import type { FeedDifference, FeedSnapshot } from './node-link-feeds.js';
 import type { LinkReport } from '../sites/site-report.js';
 import type { PodLeaseReply, PodLeaseRequest } from '../sites/pod-lease.js';
 import type { SiteUpdate } from '../sites/site-update.js';
+import type { NodeQueryOpen } from './node-queries.js';
 import type { NodeUsage, UsageSample } from './node-usage.js';
 
 /** A pod's status as its agent sees it. It is committed with the uid as a precondition. */
@@ -18,6 +19,8 @@ export interface PodReport {
   name: string;
   uid: string;
   status: PodStatus;
+  /** Asks for the UID of the pod's namespace in the outcome. Hosts of earlier releases ignore it. */
+  wantsNamespaceUid?: true;
 }
 
 /** An Event about one of the agent's pods or its node, which the control plane's recorder writes. */
@@ -36,7 +39,7 @@ export interface ReportSerial {
 }
 
 export type ReportOutcome =
-  | { kind: 'ok' }
+  | { kind: 'ok'; namespaceUid?: string }
   | { kind: 'gone' }
   | { kind: 'refused'; code: number; reason: string; message: string; details?: StatusDetails };
 
@@ -264,7 +267,7 @@ export interface NodePong {
 }
 
 /** The message that opens a stream to a node. Frames then flow in both directions on `BusStream` channels. */
-export type StreamOpen = PodStreamOpen | NodeStreamOpen;
+export type StreamOpen = PodStreamOpen | NodeStreamOpen | NodeQueryOpen;
 
 /**
  * A bidirectional byte stream: to the agent's HTTP server, to a port of the machine, or to a pod that is connecting to

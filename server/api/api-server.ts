@@ -103,6 +103,7 @@ export class ApiServerFactory {
       placements: awards,
       readLinkReport: (node) => this.directory.ref<NodeLinkProtocol>('node-link', node).describe({}, LINK_REPORT_MS),
       usage: this.usage,
+      nodeStreams: this.ports.bus,
     };
   }
 

@@ -1,0 +1,35 @@
+/**
+ * The permissions that Troupe's own paths below `/troupe/v1` stand for. Audit policies, priority and fairness, and
+ * impersonation treat such a request as one for that resource. The handlers are in node-queries/query-routes.ts.
+ */
+import type { Query } from '../query.js';
+import type { AccessAttributes } from './authorizer.js';
+
+export type Permission = Pick<AccessAttributes, 'verb' | 'group' | 'version' | 'resource' | 'subresource'>;
+
+const core = (verb: string, resource: string, subresource?: string): Permission => ({
+  verb,
+  group: '',
+  version: 'v1',
+  resource,
+  subresource,
+});
+
+function logPermission(query: Query): Permission {
+  const source = query.get('source');
+  if (source === 'events') return core('list', 'events');
+  return core('get', source === 'system' ? 'nodes' : 'pods', 'log');
+}
+
+/** Keyed by method and path. */
+export const queryPermissions = {
+  'GET /troupe/v1/logs': logPermission,
+  'DELETE /troupe/v1/logs': () => core('delete', 'nodes', 'log'),
+} satisfies Record<string, (query: Query) => Permission>;
+
+export type QueryRoute = keyof typeof queryPermissions;
+
+export function findQueryRoute(method: string, path: string): QueryRoute | undefined {
+  const key = `${method} ${path}`;
+  return Object.hasOwn(queryPermissions, key) ? (key as QueryRoute) : undefined;
+}

@@ -1,0 +1,9 @@
+/**
+ * The handlers of Troupe's own paths below `/troupe/v1`, which query the nodes. Each handler authorizes its request
+ * (pod-scope.ts), because a user may be entitled to a part of the answer.
+ */
+import type { QueryRoute } from '../access/query-permissions.js';
+import type { ApiResponse } from '../api-request.js';
+import type { QueryCall } from './query-call.js';
+
+export const queryRoutes: Partial<Record<QueryRoute, (call: QueryCall) => Promise<ApiResponse>>> = {};
