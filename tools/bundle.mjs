@@ -37,6 +37,19 @@ const omitUnused = {
   },
 };
 
+/** Leaves out the parts of prom-client that Troupe does not use, which every process would otherwise load. */
+const trimPromClient = {
+  name: 'trim-prom-client',
+  setup({ onLoad }) {
+    onLoad(
+      { filter: /\/prom-client\/lib\/(cluster|defaultMetrics|metricAggregators|pushgateway|summary)\.js$/ },
+      () => ({
+        contents: 'module.exports = {};',
+      }),
+    );
+  },
+};
+
 /**
  * Loads `node:http` with `require`. An `import` evaluates every export of the module, including the getter
  * `WebSocket`, which loads all of Node's `fetch`.
@@ -73,7 +86,7 @@ const { metafile } = await build({
   minifyWhitespace: true,
   sourcemap: false,
   logLevel: 'warning',
-  plugins: [omitUnused, requireHttp],
+  plugins: [omitUnused, trimPromClient, requireHttp],
   alias: { 'readable-stream': 'node:stream' }, // That package is a copy of Node's streams.
   banner: { js: defineRequire },
   external: ['lmdb'], // Native code.

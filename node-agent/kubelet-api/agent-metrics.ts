@@ -1,7 +1,7 @@
 /** Renders `/metrics` and `/metrics/probes`: the node agent's own metrics, under the kubelet's names. Pure. */
 import type { ProbeCount } from '../probes/probe-counts.js';
 import type { KnownPod } from './node-sample.js';
-import { type Family, type Labels, labelText, metricsText, type Point } from './prometheus-text.js';
+import { type Family, type Labels, labelText, metricsText, type Point } from '../../runtime/metrics/prometheus-text.js';
 import type { DiskUsage } from '../cgroups/usage.js';
 import type { ClaimedVolume } from './volume-usage.js';
 

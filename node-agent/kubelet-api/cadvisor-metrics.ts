@@ -12,7 +12,14 @@ import { containerCgroupPath, podCgroupPath } from '../cgroups/cgroup-paths.js';
 import { computeFamilies } from './compute-families.js';
 import type { Measured, MeasuredFamily } from './measured-family.js';
 import type { MachineFacts, NodeSample, PodSample } from './node-sample.js';
-import { type Family, familyText, type Labels, labelText, metricsText, type Point } from './prometheus-text.js';
+import {
+  type Family,
+  familyText,
+  type Labels,
+  labelText,
+  metricsText,
+  type Point,
+} from '../../runtime/metrics/prometheus-text.js';
 import { trafficFamilies } from './traffic-families.js';
 
 /**

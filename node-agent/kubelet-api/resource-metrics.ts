@@ -1,6 +1,6 @@
 /** Renders `/metrics/resource`, which metrics-server scrapes. Pure. */
 import type { NodeSample, PodSample, Sampled } from './node-sample.js';
-import { type Family, labelText, metricsText, type Point } from './prometheus-text.js';
+import { type Family, labelText, metricsText, type Point } from '../../runtime/metrics/prometheus-text.js';
 
 type Measure = (sampled: Sampled) => number;
 

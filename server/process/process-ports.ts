@@ -1,4 +1,5 @@
-/** The ports that every process has: system clock, randomness, event loop turns, the log, and console output. */
+/** The ports that every process has: system clock, randomness, event loop turns, the log, console output and metrics. */
+import { ProcessMetrics } from '../../runtime/metrics/metrics-registry.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
@@ -11,10 +12,12 @@ export interface ProcessPorts {
   readonly turn: SystemTurn;
   readonly logger: Logger;
   readonly progress: Progress;
+  readonly metrics: ProcessMetrics;
 }
 
 export function processPorts(logger: Logger, progress: Progress): ProcessPorts {
-  return { clock: new SystemClock(), random: new SystemRandom(), turn: new SystemTurn(), logger, progress };
+  const metrics = new ProcessMetrics();
+  return { metrics, clock: new SystemClock(), random: new SystemRandom(), turn: new SystemTurn(), logger, progress };
 }
 
 /** The context of a running process. Each component that starts adds its cleanup function to it. */

@@ -7,6 +7,7 @@ import type { PluginSelection } from '../../admission/plugin-selection.js';
 import type { Originator, ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { CommitListener } from '../../runtime/host/group-commit.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import type { ProcessMetrics } from '../../runtime/metrics/metrics-registry.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -27,6 +28,8 @@ export interface WiringPorts {
   readonly bus: Bus;
   readonly store: SnapshotStore;
   readonly logger: Logger;
+  /** Absent in the simulation. */
+  readonly metrics?: ProcessMetrics | undefined;
   /** A random ID for this run of the process. */
   readonly incarnation: string;
   /** Admission plugins that run after the built-in ones. */

@@ -3,7 +3,7 @@
  * working.
  */
 import type { ProxyAction, VirtualHost, RoutingTable } from '../../../networking/proxy/routing-table.js';
-import { type Labels, labelText, metricsText, type Point } from '../../kubelet-api/prometheus-text.js';
+import { type Labels, labelText, metricsText, type Point } from '../../../runtime/metrics/prometheus-text.js';
 import { BOUNDS, type RequestCounts, type RuleTimes } from './request-counts.js';
 
 const PREFIX = 'nginx_ingress_controller';

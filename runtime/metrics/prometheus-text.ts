@@ -33,3 +33,19 @@ export function familyText({ name, help, type, points, timeMs }: Family): string
 }
 
 export const metricsText = (families: readonly Family[]): string => families.map(familyText).join('');
+
+export const point = (value: number, labels: Labels = {}): Point => ({ labels: labelText(labels), value });
+
+export const gauge = (name: string, help: string, points: readonly Point[]): Family => ({
+  name,
+  help,
+  type: 'gauge',
+  points,
+});
+
+export const counter = (name: string, help: string, points: readonly Point[]): Family => ({
+  name,
+  help,
+  type: 'counter',
+  points,
+});
