@@ -1,0 +1,83 @@
+/** The response of `GET /troupe/v1/problems`, which is computed on request and never stored. */
+
+export type Severity = 'critical' | 'warning';
+
+/** Each reason's alert name, which is the Kubernetes mixin's where it has one, and its severity. */
+export const problemReasons = {
+  NodeNotReady: ['KubeNodeNotReady', 'critical'],
+  NodePressure: ['KubeNodePressure', 'critical'],
+  NodeNetworkUnavailable: ['KubeNodeNetworkUnavailable', 'critical'],
+  IngressProxyDown: ['IngressProxyDown', 'critical'],
+  OOMKilled: ['KubeContainerOOMKilled', 'critical'],
+  CrashLoop: ['KubePodCrashLooping', 'critical'],
+  ImagePullFailed: ['KubeContainerWaiting', 'critical'],
+  ContainerConfigError: ['KubeContainerWaiting', 'critical'],
+  Unschedulable: ['KubePodUnschedulable', 'critical'],
+  StartBlocked: ['KubeContainerWaiting', 'critical'],
+  CreateFailed: ['KubeDeploymentReplicasMismatch', 'critical'],
+  NotReady: ['KubePodNotReady', 'warning'],
+  PodFailed: ['KubePodNotReady', 'warning'],
+  RolloutStuck: ['KubeDeploymentRolloutStuck', 'warning'],
+  JobFailed: ['KubeJobFailed', 'warning'],
+  ClaimPending: ['KubePersistentVolumeClaimPending', 'warning'],
+  VolumeFailed: ['KubePersistentVolumeErrors', 'critical'],
+  VolumeFillingUp: ['KubePersistentVolumeFillingUp', 'warning'],
+  AutoscalerFailing: ['KubeHpaScalingInactive', 'warning'],
+  AutoscalerAtMaximum: ['KubeHpaMaxedOut', 'warning'],
+  LoadBalancerPending: ['KubeLoadBalancerPending', 'warning'],
+  CertificateExpiring: ['CertificateExpiring', 'warning'],
+  APIServiceDown: ['KubeAggregatedAPIDown', 'warning'],
+  DeletionStuck: ['KubeDeletionStuck', 'warning'],
+  LogSinkFailing: ['LogSinkFailing', 'warning'],
+  LogSinkLagging: ['LogSinkLagging', 'warning'],
+  AlertReceiverFailing: ['AlertReceiverFailing', 'warning'],
+} as const satisfies Record<string, readonly [string, Severity]>;
+
+export type ProblemReason = keyof typeof problemReasons;
+
+export interface ProblemObject {
+  readonly kind: string;
+  readonly namespace?: string | undefined;
+  readonly name: string;
+}
+
+/** One run of a container. */
+export interface LogSource {
+  readonly node: string;
+  readonly pod: string;
+  readonly podUid: string;
+  readonly container: string;
+  readonly attempt: number;
+}
+
+/** One thing that is wrong with one owner. Texts may contain anything that users and their programs wrote. */
+export interface Problem {
+  /** The top-level controller of the affected objects, or the object itself. */
+  readonly owner: ProblemObject;
+  readonly reason: ProblemReason;
+  readonly alert: string;
+  readonly severity: Severity;
+  /** RFC 3339. */
+  readonly since: string;
+  readonly cause: string;
+  /** The latest Event that explains the cause. */
+  readonly event?: string | undefined;
+  readonly advice: string;
+  /** A command that shows more or fixes the problem. */
+  readonly command: string;
+  /** The first few of `count` affected objects. `cause` describes the first. */
+  readonly objects: readonly ProblemObject[];
+  readonly count: number;
+  /** Absent if the user may not read the log, or the node did not reply. */
+  readonly log?: (LogSource & { readonly lines: readonly string[] }) | undefined;
+}
+
+export interface ProblemList {
+  readonly time: string;
+  /** Sorted by urgency, with the problems of an owner next to each other. */
+  readonly problems: readonly Problem[];
+  /** The number of further problems that were left out. */
+  readonly omitted: number;
+  /** The resources that the user may list in no namespace of the query. Their problems are missing. */
+  readonly forbidden: readonly string[];
+}
