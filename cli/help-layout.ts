@@ -9,7 +9,7 @@ const FLAG_WIDTH_MAX = 32;
 
 const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Single-node cluster commands:': ['up', 'down', 'status'],
-  'Workload commands:': ['k'],
+  'Workload commands:': ['k', 'logs'],
   'Multi-node cluster commands:': [
     'init',
     'join',
@@ -32,7 +32,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
 /** For the server processes. Flags that match no pattern are the everyday ones, which are listed first. */
 const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'Node options:':
-    /^(node-(shapes|labels|taints)|allowed-unsafe|no-seccomp|system-reserved|image-|max-concurrent-image-|eviction-|shutdown-)/,
+    /^(node-(shapes|labels|taints)|allowed-unsafe|no-seccomp|system-reserved|image-|max-concurrent-image-|eviction-|shutdown-|log-)/,
   'Scheduling options:': /^(scheduler-|rebalance|node-monitor-)/,
   'Network options:': /^(network|dns|service-(cidr|driver)|load-balancer|(cluster|node)-cidr)/,
   'Ingress proxy options:': /^edge/,

@@ -13,6 +13,7 @@ import { addDoctor } from './commands/doctor/doctor-command.js';
 import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
 import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
 import { addFailoverManager } from './commands/fleet/failover-manager-command.js';
+import { addLogs } from './commands/logs/logs-command.js';
 import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
 import { addRoles, addUp } from './commands/process-commands.js';
@@ -83,6 +84,7 @@ function commandsFor(word: string): Command {
   addFleet(program);
   addSites(program);
   addClient(program);
+  addLogs(program);
   addRoles(program);
   addFailoverManager(program);
   addPermissions(program);

@@ -22,8 +22,8 @@ import { type Release, release, DEFAULT_FORMAT } from '../../schemas/release.js'
 import { settingCatalog } from '../settings/setting-flags.js';
 
 const bundle = path.join('build', 'bundle');
-/** The bundle's entry points: the main process, its child process and a host's lease thread. */
-const entries = ['main.js', 'root-worker.js', 'lease-worker.js'];
+/** The bundle's entry points: the main process, its child process, a host's lease thread and the log archive's thread. */
+const entries = ['main.js', 'root-worker.js', 'lease-worker.js', 'log-worker.js'];
 const extraPaths = [path.join('build', 'schemas', 'openapi', 'generated')];
 
 interface VersionSelection {

@@ -6,4 +6,7 @@ import type { QueryRoute } from '../access/query-permissions.js';
 import type { ApiResponse } from '../api-request.js';
 import type { QueryCall } from './query-call.js';
 
-export const queryRoutes: Partial<Record<QueryRoute, (call: QueryCall) => Promise<ApiResponse>>> = {};
+export const queryRoutes: Partial<Record<QueryRoute, (call: QueryCall) => Promise<ApiResponse>>> = {
+  'GET /troupe/v1/logs': async (call) => (await import('./logs/search-logs.js')).searchLogs(call),
+  'DELETE /troupe/v1/logs': async (call) => (await import('./logs/purge-logs.js')).purgeLogs(call),
+};

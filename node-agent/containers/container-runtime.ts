@@ -188,6 +188,27 @@ export interface RuntimeEvent {
   readonly pod: PodIdentity;
 }
 
+/** A log file that its writer rotates by renaming it to `FILE.1`, `FILE.2` and so on. */
+export interface LogFile {
+  readonly path: string;
+  /** `json-lines` are Troupe's own logs: objects whose field `time` has milliseconds since the epoch. */
+  readonly format: 'docker-json' | 'json-lines';
+  readonly rotatedMax: number;
+}
+
+export interface LogRange {
+  /** Inclusive. */
+  readonly since?: string | undefined;
+  /** Continues until the container exits. */
+  readonly follow: boolean;
+}
+
+/** Lets the agent save a container's log, which is deleted with the container. Neither hook may throw. */
+export interface RemovalHooks {
+  before(id: string): Promise<void>;
+  after(id: string): void;
+}
+
 /**
  * An error that the agent maps to a reason by its kind, such as `image-not-found` to ErrImagePull and `invalid` to
  * CreateContainerError.
@@ -292,11 +313,15 @@ export interface ContainerRuntime {
     options: { stdin: boolean; stdout: boolean; stderr: boolean; tty: boolean },
     stream: BusStream,
   ): Promise<void>;
+  /** Returns a container's log file, or undefined if the agent cannot read it. */
+  logFile?(id: string): LogFile | undefined;
   /**
-   * Returns the local path of a container's log file, or the directory of all logs for an empty ID. Undefined if logs
-   * are not on this machine.
+   * Yields a container's log as whole lines in the CRI format, with nine fractional digits in UTC. The log archive uses
+   * it where there is no `logFile`. Absent if containers are only simulated.
    */
-  logFile?(id: string): string | undefined;
+  readLog?(id: string, range: LogRange, signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /** Sets the hooks that `removeContainer` calls. */
+  onRemoval?(hooks: RemovalHooks): void;
   /**
    * Writes log lines to the stream's data channel. With `follow`, continues until the container exits or the stream
    * closes.

@@ -6,7 +6,6 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import type { DockerAddress } from './docker-address.js';
 import { Engine } from './docker/engine.js';
-import type { DockerInfo } from './docker/host-info.js';
 import { labels } from './docker/identity.js';
 import { needsCgroupRemoval } from '../cgroups/pod-cgroup.js';
 import { removeForcibly } from './docker/remove.js';
@@ -22,12 +21,6 @@ export async function nodesInDocker(docker: DockerAddress, clusterId: string, cl
   const filters = { label: [`${labels.cluster}=${clusterId}`] };
   const found = await new Engine(docker, clock).call((engine) => engine.listContainers({ filters }));
   return [...new Set(found.flatMap(({ Labels }) => Labels[labels.node] ?? []))];
-}
-
-/** Returns the directory in which the engine stores container logs. Throws RuntimeError. */
-export async function getLogDirectory(docker: DockerAddress, clock: Clock): Promise<string | undefined> {
-  const { DockerRootDir }: DockerInfo = await new Engine(docker, clock).call((engine) => engine.info());
-  return DockerRootDir && `${DockerRootDir}/containers`;
 }
 
 /**

@@ -5,6 +5,7 @@
 import { hostname, release } from 'node:os';
 import path from 'node:path';
 import type Docker from 'dockerode';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import type { ContainerInfo } from 'dockerode';
@@ -17,7 +18,10 @@ import {
   type ContainerRuntime,
   type ContainerSpec,
   type ContainerState,
+  type LogFile,
+  type LogRange,
   type RegistryAuth,
+  type RemovalHooks,
   type RuntimeEvent,
   type RuntimeInfo,
   type Sandbox,
@@ -29,6 +33,8 @@ import type { PodCgroup } from '../cgroups/cgroup-shares.js';
 import type { DockerAddress } from './docker-address.js';
 import type { StartAsRoot } from './docker-root-process.js';
 import { DockerContainers } from './docker/containers.js';
+import { LOG_FILES } from './docker/container-options.js';
+import { readCriLog } from './docker/cri-log.js';
 import { Engine } from './docker/engine.js';
 import { DockerEvents } from './docker/events.js';
 import { DockerExec } from './docker/exec.js';
@@ -96,7 +102,8 @@ export class DockerRuntime implements ContainerRuntime {
   private readonly execs: DockerExec;
   private readonly stopper: Stopper;
   private readonly watches = new Set<DockerEvents>();
-  /** Undefined until the engine has reported it. */
+  private removalHooks: RemovalHooks | undefined;
+  /** Undefined until the engine has reported it, and if the agent cannot read it. */
   private logDirectory: string | undefined;
   /** The pod cgroup settings that were last applied. */
   private shared = '';
@@ -129,7 +136,9 @@ export class DockerRuntime implements ContainerRuntime {
     this.sandboxes.prepare().catch(() => {}); // Prepare early. Creating the first sandbox reports any failure.
     const info: DockerInfo = await this.engine.call((docker) => docker.info());
     const here = { name: hostname(), kernel: release() };
-    this.logDirectory = logDirectoryOf(info, here);
+    const directory = this.options.isRootless ? undefined : logDirectoryOf(info, here);
+    // An agent in a container may not see the engine's files.
+    this.logDirectory = directory !== undefined && existsSync(directory) ? directory : undefined;
     return runtimeInfo(info, here);
   }
 
@@ -246,8 +255,14 @@ export class DockerRuntime implements ContainerRuntime {
     return this.stopper.stop(id, graceSeconds);
   }
 
-  removeContainer(id: string): Promise<void> {
-    return this.containers.remove(id);
+  async removeContainer(id: string): Promise<void> {
+    await this.removalHooks?.before(id);
+    await this.containers.remove(id);
+    this.removalHooks?.after(id);
+  }
+
+  onRemoval(hooks: RemovalHooks): void {
+    this.removalHooks = hooks;
   }
 
   image(reference: string) {
@@ -298,8 +313,14 @@ export class DockerRuntime implements ContainerRuntime {
     return new DockerLogs(this.engine, this.options.clock).write(id, options, stream);
   }
 
-  logFile(id: string): string | undefined {
-    return this.logDirectory && path.join(this.logDirectory, id, id && `${id}-json.log`);
+  logFile(id: string): LogFile | undefined {
+    if (!this.logDirectory) return undefined;
+    const file = path.join(this.logDirectory, id, `${id}-json.log`);
+    return { path: file, format: 'docker-json', rotatedMax: LOG_FILES - 1 };
+  }
+
+  readLog(id: string, range: LogRange, signal: AbortSignal): AsyncIterable<Uint8Array> {
+    return readCriLog(this.engine, id, range, signal);
   }
 
   /** Returns a container's resource usage, or undefined if the container is gone. */

@@ -47,7 +47,7 @@ export class Evictor {
     const { agent, hasImageDisk } = this.deps;
     const { resource } = shortage;
     agent.event('Warning', 'EvictionThresholdMet', `Attempting to reclaim ${resource}`);
-    if (await this.#reclaimUnused(shortage)) return [];
+    if ((await this.#reclaimUnused(shortage)) || (await this.#reclaimLogs(shortage))) return [];
     const meter = await this.#getMeter();
     const measured = resource === 'inodes' ? 'inodes' : resource === 'ephemeral-storage' ? 'disk' : 'memory';
     const using = [];
@@ -75,6 +75,20 @@ export class Evictor {
     if (agent.machine.isInSite && (await shortages()).length > 0)
       await free(images.removeUnused({ includesRetained: true }));
     return (await shortages()).length === 0;
+  }
+
+  /** Deletes archived logs, the largest writer's first. Returns whether that resolved all shortages. */
+  async #reclaimLogs({ resource, signal }: Shortage): Promise<boolean> {
+    const { agent, hasImageDisk, shortages } = this.deps;
+    const isDisk = resource === 'ephemeral-storage' || resource === 'inodes';
+    if (!agent.shrinkLogs || !isDisk || (hasImageDisk() && !signal.startsWith('nodefs'))) return false;
+    for (const fraction of [0.5, 0.5, 0]) {
+      await agent
+        .shrinkLogs(fraction)
+        .catch((error: Error) => agent.logger.warn({ error: error.message }, 'failed to reclaim disk space'));
+      if ((await shortages()).length === 0) return true;
+    }
+    return false;
   }
 
   #getMeter(): Promise<PodMeter> {

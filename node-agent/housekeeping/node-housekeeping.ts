@@ -11,7 +11,6 @@ import type { Evictor } from './evictor.js';
 import type { GracefulShutdown } from './graceful-shutdown.js';
 import type { ImageManager } from './image-manager.js';
 import { FileText, type PersistedText } from './persisted-text.js';
-import type { LogLinker, LogLinkerDependencies } from './log-linker.js';
 import { LinuxGauge, type MachineGauge } from './machine-gauge.js';
 import { hasStorageLimit } from './storage-limits.js';
 import { type Shortage, shortagesOf, type Threshold } from './thresholds.js';
@@ -22,8 +21,8 @@ export interface HousekeepingOptions {
   readonly dataDirectory: string;
   readonly images: ImageGcPolicy;
   readonly thresholds: readonly Threshold[];
-  /** Where to link container logs, and how to print notices. */
-  readonly logs: Pick<LogLinkerDependencies, 'roots' | 'print'>;
+  /** Prints a line for the user. */
+  readonly print: (line: string) => void;
   /** How long a shutdown waits for pods. Undefined disables graceful node shutdown. */
   readonly shutdownSeconds?: number | undefined;
   readonly gauge?: MachineGauge;
@@ -49,11 +48,7 @@ export class NodeHousekeeping implements Housekeeping {
   readonly #pressures = new Map<Pressure, number>();
   #images: Promise<ImageManager> | undefined;
   #evictor: Promise<Evictor> | undefined;
-  #logs: Promise<LogLinker> | undefined;
   #shutdown: GracefulShutdown | undefined;
-  #syncing: Promise<void> = Promise.resolve();
-  /** The last logged error about log links, to avoid repeating it. */
-  #logsFailure: string | undefined;
   #evicting: { readonly actors: readonly PodWorker[]; readonly untilMs: number } | undefined;
 
   constructor(
@@ -70,18 +65,6 @@ export class NodeHousekeeping implements Housekeeping {
 
   async requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined> {
     return this.#hasImages ? (await this.#getImageManager()).requiredCredentials(name, id) : undefined;
-  }
-
-  /** Calls are serialized. */
-  syncPods(): Promise<void> {
-    this.#syncing = this.#syncing
-      .then(async () => (await this.#getLogLinker()).sync())
-      .catch(({ message }: Error) => {
-        if (message === this.#logsFailure) return;
-        this.#logsFailure = message;
-        this.agent.logger.warn({ error: message }, 'failed to link container logs for log collectors');
-      });
-    return this.#syncing;
   }
 
   stop(): void {
@@ -146,17 +129,10 @@ export class NodeHousekeeping implements Housekeeping {
     ]);
     this.#shutdown = new Shutdown({ agent: this.agent, locks: new Logind(), seconds });
     await this.#shutdown.start().catch(({ message }: Error) => {
-      this.options.logs.print(
+      this.options.print(
         `Graceful node shutdown is disabled: failed to configure the shutdown delay in systemd (${message.trim()})`,
       );
     });
-  }
-
-  #getLogLinker(): Promise<LogLinker> {
-    const { agent, options } = this;
-    return (this.#logs ??= import('./log-linker.js').then(
-      ({ LogLinker: Keeper }) => new Keeper({ agent, ...options.logs }),
-    ));
   }
 
   #getImageManager(): Promise<ImageManager> {

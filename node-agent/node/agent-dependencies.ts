@@ -6,6 +6,7 @@ import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
+import type { ArchiveOpener } from '../logs/node-logs.js';
 import type { ClusterDns } from '../network/resolv-conf.js';
 import type { OfflineCache } from '../offline/cache-directory.js';
 import type { ProbeTransport } from '../probes/probe-transport.js';
@@ -64,5 +65,7 @@ export interface NodeAgentDependencies {
   readonly host?: HostAccess;
   /** Loads the node's housekeeping. Absent for simulated nodes. */
   readonly loadHousekeeping?: LoadHousekeeping;
+  /** Opens the log archive. Absent for simulated nodes, except the one that archives its process's own logs. */
+  readonly logArchive?: ArchiveOpener | undefined;
   readonly options?: NodeAgentOptions;
 }

@@ -15,6 +15,8 @@ export interface HousekeepingContext {
   readonly machine: Machine;
   readonly host?: HostAccess | undefined;
   readonly pods: () => Iterable<PodWorker>;
+  /** Deletes archived logs until this fraction of them is left. */
+  readonly shrinkLogs?: (fraction: number) => Promise<void>;
   /** Records an Event about the node. */
   readonly event: (type: 'Normal' | 'Warning', reason: string, message: string) => void;
 }
@@ -24,8 +26,6 @@ export interface Housekeeping {
   stop(): void;
   /** Runs one housekeeping pass and returns the delay until the next, in milliseconds. Never rejects. */
   runOnce(): Promise<number>;
-  /** Called after pods or their containers have been added or removed. Never rejects. */
-  syncPods(): Promise<void>;
   /**
    * Records an image pull. `isNew` means that no image had this name before. Rejects if the record cannot be persisted.
    */
@@ -41,14 +41,12 @@ export type LoadHousekeeping = (agent: HousekeepingContext) => Promise<Housekeep
 
 /** Delays the first pass so that it does not compete with startup. */
 const FIRST_RUN_MS = 2_000;
-const SYNC_DELAY_MS = 500;
 /** The retry delay after the module failed to load. */
 const RETRY_MS = 60_000;
 
 export class LazyHousekeeping {
   #housekeeping: Promise<Housekeeping> | undefined;
   #timer: Timer | undefined;
-  #syncTimer: Timer | undefined;
   #stopped = false;
 
   constructor(
@@ -63,19 +61,7 @@ export class LazyHousekeeping {
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
-    this.#syncTimer?.cancel();
     this.#housekeeping?.then((housekeeping) => housekeeping.stop()).catch(() => {});
-  }
-
-  /** Schedules a sync. Changes that happen together are batched. */
-  changed(): void {
-    if (this.#stopped) return;
-    this.#syncTimer ??= this.agent.clock.after(SYNC_DELAY_MS, () => {
-      this.#syncTimer = undefined;
-      this.#loaded()
-        .then((housekeeping) => housekeeping.syncPods())
-        .catch(() => {}); // The next pass logs the error.
-    });
   }
 
   async recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void> {

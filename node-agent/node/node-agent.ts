@@ -9,6 +9,7 @@ import type { Timer } from '../../runtime/process/clock.js';
 import type { DesiredPods, NodeDownProtocol, NodeUpProtocol, StreamOpen } from '../../schemas/messages/node-link.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
 import type { ConfigSource } from '../ingress-proxy/read-config.js';
+import { NodeLogs } from '../logs/node-logs.js';
 import { Connectivity } from '../offline/connectivity.js';
 import { LocalEndpoints } from '../offline/local-endpoints.js';
 import { ExecSlots } from '../probes/exec-slots.js';
@@ -49,6 +50,8 @@ export class NodeAgent {
   readonly ingressSecrets: ConfigSource<Secret>;
   /** Reads the ConfigMaps with CA certificates that Gateways reference. */
   readonly ingressCaBundles: ConfigSource<ConfigMap>;
+  /** The node's log archive. */
+  readonly logs: NodeLogs;
   readonly #config: ConfigCache;
   readonly #connectivity: Connectivity;
   /** Undefined on simulated nodes. */
@@ -108,7 +111,8 @@ export class NodeAgent {
     const saver = (this.#saver = new StateSaver(deps, desired));
     const recordsNodeEvents = this.#options.nodeEvents !== false;
     const events = (this.#events = new AgentEvents({ ...deps, link, machine, site, recordsNodeEvents }));
-    const namespaceUids = new NamespaceUids(() => {});
+    const namespaceUids = new NamespaceUids((worker) => logs.podChanged(worker));
+    const logs: NodeLogs = (this.logs = new NodeLogs({ ...deps, namespaceUids, pods: () => pods.all() }));
     const reporter = (this.#reporter = new StatusReporter({
       clock,
       turn,
@@ -158,9 +162,16 @@ export class NodeAgent {
     this.#sync = new PodSync({ ...shared, incarnation, link, desired, saver, reporter, registration });
     this.#runtime = new RuntimeConnection({ ...deps, ...shared, connected: () => this.#connected() });
     this.#shares = new PodCgroupSync({ ...deps, machine, pods: () => pods.all() });
-    const queries = {};
+    const queries = { ...logs.queries };
     this.#streams = new NodeStreams({ ...deps, machine, site, queries, pods: () => pods.all() });
-    const housekeepingDeps = { ...deps, machine, pods: () => pods.all(), event: events.recordNodeEvent.bind(events) };
+    const shrinkLogs = (fraction: number) => logs.shrink(fraction);
+    const housekeepingDeps = {
+      ...deps,
+      machine,
+      shrinkLogs,
+      pods: () => pods.all(),
+      event: events.recordNodeEvent.bind(events),
+    };
     this.#housekeeping = deps.loadHousekeeping && new LazyHousekeeping(deps.loadHousekeeping, housekeepingDeps);
   }
 
@@ -211,6 +222,7 @@ export class NodeAgent {
         void this.#streams.serve(open as StreamOpen, stream);
       }),
     );
+    this.logs.start();
     this.#runtime.watch();
     await this.site.load();
     await this.#lease.start();
@@ -239,7 +251,7 @@ export class NodeAgent {
     this.#pods.stop();
     this.#shares.stop();
     this.#housekeeping?.stop();
-    await this.#saver.stop();
+    await Promise.all([this.#saver.stop(), this.logs.stop()]);
   }
 
   #servicesOf(config: ConfigCache): PodServices {
@@ -261,12 +273,12 @@ export class NodeAgent {
       applyPodCgroups: () => this.#shares.apply(),
       changed: (actor) => {
         this.#shares.changed();
-        this.#housekeeping?.changed();
+        this.logs.podChanged(actor);
         this.#endpoints?.podChanged();
         this.#pods.changed(actor);
       },
       onRemoved: (actor) => {
-        this.#housekeeping?.changed();
+        this.logs.podRemoved(actor);
         void this.#pods.onRemoved(actor);
       },
     };
@@ -274,6 +286,7 @@ export class NodeAgent {
 
   /** Called when the container runtime has listed the node's containers. */
   #connected(): void {
+    void this.logs.releaseMissing();
     if (this.#registration.isRegistered) this.#pods.removeOrphans();
     this.#sync.resume();
     this.#pods.applyLease();

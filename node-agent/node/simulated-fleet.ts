@@ -7,6 +7,7 @@ import type { Turn } from '../../runtime/process/turn.js';
 import { SimulatedNetwork } from '../containers/simulated-network.js';
 import { SimulatedRuntime, type SimulatedRuntimeOptions } from '../containers/simulated-runtime.js';
 import { SimulatedTransport } from '../containers/simulated-transport.js';
+import type { ArchiveOpener } from '../logs/node-logs.js';
 import { SimulatedVolumes } from '../volumes/simulated-volumes.js';
 import { type AgentState, MemoryAgentState } from './agent-state.js';
 import { SharedHeartbeat } from './heartbeat-schedule.js';
@@ -28,6 +29,8 @@ export interface SimulatedFleetDependencies {
   /** Housekeeping for all nodes. Simulated nodes never run out of resources by themselves. */
   readonly loadHousekeeping?: LoadHousekeeping | undefined;
   readonly machine?: MachineOptions;
+  /** For the first node, which archives this process's Events and own logs. */
+  readonly logArchive?: ArchiveOpener | undefined;
 }
 
 /** The settings in which one node differs from the rest of its fleet. */
@@ -121,6 +124,7 @@ export class SimulatedFleet {
       logger,
       dataStore: state,
       ...(loadHousekeeping && { loadHousekeeping }),
+      logArchive: name === (this.machines.keys().next().value ?? name) ? this.deps.logArchive : undefined,
       heartbeats: this.#heartbeats,
       resume: (pods) => runtime.resume(pods),
       options: {

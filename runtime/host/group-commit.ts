@@ -54,6 +54,8 @@ export class GroupCommit {
     private readonly store: SnapshotStore,
     private readonly turn: Turn,
     private readonly listener?: CommitListener,
+    /** Receives each created or updated Event. */
+    private readonly onEvent?: (event: KubeObject) => void,
   ) {}
 
   /** The number of revisions committed so far, for metrics. */
@@ -124,6 +126,11 @@ export class GroupCommit {
         pending[0]!.states.type,
         [...entries.keys()].map((i) => toPublished(pending[i]!, outcomes[i]!)),
       );
+    if (this.onEvent && pending[0]?.states.type === 'events')
+      for (const i of entries.keys()) {
+        const { entry, object } = pending[i]!;
+        if (object && entry.write.kind !== 'delete') this.onEvent(object);
+      }
     pending.forEach(({ resolve }, i) => resolve({ outcome: outcomes[i]!, entry: entries.get(i) }));
   }
 }

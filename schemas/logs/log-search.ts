@@ -32,6 +32,7 @@ export type LogQuery = LogSelection & {
   readonly tail?: number | undefined;
   /** With `history`, the reply leaves the newest lines to a second query with `live`, which never ends. */
   readonly follow?: 'history' | 'live' | undefined;
+  readonly timeoutMs: number;
 };
 
 interface Origin {

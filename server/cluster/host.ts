@@ -30,6 +30,7 @@ import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags
 import { ChaosServer } from '../process/chaos-server.js';
 import { takeReadinessNotifier } from '../process/readiness.js';
 import { ComponentClients } from '../wiring/component-clients.js';
+import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
 import { recordChaos } from './chaos-permission.js';
 import { ensureHostCertificates, openServiceAccountTokens } from './cluster-certificates.js';
@@ -123,7 +124,7 @@ export async function startHostProcess(
   let { ca } = certificates;
   const ports = { ...context, bus, store, incarnation };
   const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched });
-  const container = createContainer(ports, sharing);
+  const container = createContainer({ ...ports, eventLog: new EventLog(context) }, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
   const caches = container.resolve(TypeCaches);
   const tokens = await openServiceAccountTokens(

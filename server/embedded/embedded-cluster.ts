@@ -45,6 +45,7 @@ import { runCleanups, type ProcessContext, processPorts } from '../process/proce
 import { resolvePolicyEnforcement } from '../control-plane/policy-switch.js';
 import type { Progress } from '../process/progress.js';
 import { maintainCertificates, whenInvalid } from '../auth/served-certificates.js';
+import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
 
 export interface EmbeddedOptions extends EncryptionOptions {
@@ -115,7 +116,14 @@ async function startComponents(
   const plugins = [...(authorization?.plugins ?? []), ...(options.plugins ?? [])];
   const { pluginSelection, auditedClient } = controls;
   const writing = { plugins, pluginSelection, auditedClient };
-  const container = createContainer({ ...context, bus, store, incarnation, ...writing });
+  const container = createContainer({
+    ...context,
+    eventLog: new EventLog(context),
+    bus,
+    store,
+    incarnation,
+    ...writing,
+  });
   const controlPlane = container.resolve(ControlPlane);
   await startControlPlane(controlPlane, context);
   const { caches } = controlPlane;

@@ -8,6 +8,7 @@ import { withBalancerPool } from './balancer-pool-flag.js';
 import { withIngressProxyFlags } from './ingress-proxy-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
 import { withImagePulls } from './image-pulls-flag.js';
+import { withLogArchiveFlags } from './log-archive-flags.js';
 import { withNodeGrace } from './node-grace-flag.js';
 import { withNodeRegistration } from './node-registration-flags.js';
 import { withPodRangeFlags } from './pod-range-flags.js';
@@ -113,7 +114,9 @@ export function defineUp(program: Command): Command {
       ]),
     );
   // Added last, because the help lists flags in this order.
-  return addEncryptionFlag(withIngressProxyFlags(withBalancerPool(withImagePulls(withNodeGrace(withAccessFlags(up))))));
+  return addEncryptionFlag(
+    withIngressProxyFlags(withBalancerPool(withImagePulls(withNodeGrace(withAccessFlags(withLogArchiveFlags(up)))))),
+  );
 }
 
 /** Named as in kube-apiserver. */
@@ -198,7 +201,9 @@ export function defineGateway(program: Command): Command {
 
 /** Defines `node` without an action. */
 export function defineNode(program: Command): Command {
-  return withNodeRegistration(withIngressProxyFlags(withClusterFlags(program.command('node'), false)))
+  return withLogArchiveFlags(
+    withNodeRegistration(withIngressProxyFlags(withClusterFlags(program.command('node'), false))),
+  )
     .description("Run the node agent, which runs this machine's pods")
     .option(
       '--data-dir, --data <dir>',

@@ -14,7 +14,7 @@ import { knownClusterId } from '../node/cluster-id.js';
 import { displayPath } from '../process/command-line.js';
 import { findEngineProblem } from '../node/docker-engine.js';
 import { readPersistedMachine } from '../node/persisted-machine.js';
-import { removeLogLinks } from '../node/log-roots.js';
+import { removeCollectorLogs } from '../node/log-roots.js';
 import { uninstallIngressProxy } from '../node/machine-ingress-proxy.js';
 import { removeNetworkOf } from '../node/machine-network.js';
 import type { Progress } from '../process/progress.js';
@@ -73,7 +73,7 @@ export class DockerCleanup {
     );
     await uninstallIngressProxy(this.dataDirectory);
     await removeNetworkOf(this.dataDirectory, clusterId);
-    await removeLogLinks(docker, this.dataDirectory, clock);
+    await removeCollectorLogs(docker, this.dataDirectory);
     const counts = Object.entries(removed).filter(([, count]) => count > 0);
     if (counts.length > 0) progress.print(`Removed ${counts.map(([what, count]) => `${count} ${what}`).join(', ')}.`);
   }

@@ -4,7 +4,11 @@
  */
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { logsDirectory, pulledImagesFile } from '../../node-agent/housekeeping/housekeeping-files.js';
+import {
+  logArchiveDirectory,
+  logsDirectory,
+  pulledImagesFile,
+} from '../../node-agent/housekeeping/housekeeping-files.js';
 import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
@@ -30,10 +34,12 @@ const clusterFiles = [
   ingressProxyFile,
   ingressProxyDirectory,
   'store',
+  logArchiveDirectory,
   ...ofAgent,
 ];
 
-export const isClusterFile = (name: string): boolean => clusterFiles.includes(name) || /\.(log|new|next)$/.test(name);
+export const isClusterFile = (name: string): boolean =>
+  clusterFiles.includes(name) || /\.(log(\.\d)?|new|next)$/.test(name);
 
 /**
  * Creates the directory with mode 0700. Returns false and changes nothing if it already exists. Throws a one-line Error

@@ -25,6 +25,8 @@ import { LocalApiSwitch } from './local-api-switch.js';
 import { openCaches } from './machine-caches.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
+import { createArchiveOpener } from './machine-logs.js';
+import { logRootsOf } from './log-roots.js';
 import { openSiteStore } from './machine-site.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
 import { openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
@@ -171,7 +173,8 @@ export async function startDocker(
       },
       tunnel && ((id, stream) => tunnel.join(id, stream)),
     ),
-    loadHousekeeping: createHousekeeping(docker, deps, { thresholds, shutdownSeconds }),
+    logArchive: createArchiveOpener(deps, machine.logs, logRootsOf(docker, deps.dataDirectory)),
+    loadHousekeeping: createHousekeeping(deps, { thresholds, shutdownSeconds }),
     options,
   });
   damage.sendTo(agent);

@@ -5,9 +5,7 @@
 import type { LoadHousekeeping } from '../../node-agent/node/lazy-housekeeping.js';
 import type { HousekeepingOptions } from '../../node-agent/housekeeping/node-housekeeping.js';
 import { type Threshold, parseThresholds } from '../../node-agent/housekeeping/thresholds.js';
-import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { evictionDefaults } from '../flags/eviction-defaults.js';
-import { logRootsOf } from './log-roots.js';
 import type { Progress } from '../process/progress.js';
 
 /** A laptop's disk is often nearly full. */
@@ -24,14 +22,13 @@ export interface HousekeepingContext {
 
 /** The housekeeping code is loaded lazily. */
 export function createHousekeeping(
-  docker: DockerAddress,
   { dataDirectory, isControlPlane, progress }: HousekeepingContext,
   more: Pick<HousekeepingOptions, 'thresholds' | 'shutdownSeconds'>,
 ): LoadHousekeeping {
   const images = { highPercent: 85, lowPercent: 80, ...(isControlPlane && { freeBytes: LAPTOP_FREE_BYTES }) };
-  const logs = { roots: logRootsOf(docker, dataDirectory), print: progress.print.bind(progress) };
+  const print = progress.print.bind(progress);
   return async (agent) => {
     const { NodeHousekeeping } = await import('../../node-agent/housekeeping/node-housekeeping.js');
-    return new NodeHousekeeping({ dataDirectory, images, logs, ...more }, agent);
+    return new NodeHousekeeping({ dataDirectory, images, print, ...more }, agent);
   };
 }

@@ -16,6 +16,8 @@ import { FLAG_LABELS_ANNOTATION } from '../../schemas/kinds/core/node-labels.js'
 import { STANDS_IN_FOR } from '../../schemas/kinds/storage/directory-volumes.js';
 import { dns1123Subdomain, labelValue } from '../../schemas/meta/names.js';
 import type { IngressProxyFlags } from '../flags/ingress-proxy-flags.js';
+import type { LogArchiveLimits } from '../flags/log-archive-flags.js';
+import { createArchiveOpener } from './machine-logs.js';
 import type { NetworkSwitch } from './machine-network.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import type { DnsChoice } from './node-dns.js';
@@ -23,7 +25,7 @@ import type { OpenKubeletPort } from '../api/kubelet-port.js';
 import type { OpenPodsApi } from '../api/pods-api.js';
 import type { Progress } from '../process/progress.js';
 
-export type MachineOptions =
+export type MachineOptions = { readonly logs?: LogArchiveLimits } & (
   | {
       readonly runtime: 'docker';
       readonly docker: DockerAddress;
@@ -49,7 +51,8 @@ export type MachineOptions =
       readonly shapesFile?: string;
       /** Simulated only as a fallback, because there is no Docker Engine. */
       readonly isStandIn?: boolean;
-    };
+    }
+);
 
 export interface MachineDependencies {
   readonly progress: Pick<Progress, 'print'>;
@@ -171,13 +174,22 @@ export async function loadMachine({ runtime }: MachineOptions): Promise<unknown>
 }
 
 async function startSimulated(
-  { shapes }: Extract<MachineOptions, { runtime: 'simulated' }>,
+  { shapes, logs }: Extract<MachineOptions, { runtime: 'simulated' }>,
   nodeNames: readonly string[],
-  { bus, clock, random, turn, logger }: MachineDependencies,
+  deps: MachineDependencies,
   options: NodeAgentOptions,
 ): Promise<Machine> {
+  const { bus, clock, random, turn, logger } = deps;
   const { SimulatedFleet } = await import('../../node-agent/node/simulated-fleet.js');
-  const fleet = new SimulatedFleet({ bus, clock, random, turn, logger, options });
+  const fleet = new SimulatedFleet({
+    bus,
+    clock,
+    random,
+    turn,
+    logger,
+    options,
+    logArchive: createArchiveOpener(deps, logs),
+  });
   const registered = fleet.start(nodeNames, shapes && ((index) => shapes[index]!));
   return { nodeNames, registered, stop: () => fleet.stop() };
 }

@@ -6,6 +6,7 @@ import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import type { ServiceDriver } from '../../node-agent/network/services/service-driver.js';
 import { resolveDockerAddress } from './docker-address.js';
 import { type IngressProxyFlags, pickIngressProxyFlags } from '../flags/ingress-proxy-flags.js';
+import { type LogArchiveFlags, logArchiveLimitsOf } from '../flags/log-archive-flags.js';
 import { ensureEngine } from './docker-engine.js';
 import { type PersistedMachine, readPersistedMachine, withPersistedDefaults } from './persisted-machine.js';
 import type { MachineOptions } from './machine.js';
@@ -13,7 +14,7 @@ import type { DnsChoice } from './node-dns.js';
 import { parseSystemReserved } from './reserved-resources.js';
 import type { Progress } from '../process/progress.js';
 
-export interface MachineChoice extends IngressProxyFlags {
+export interface MachineChoice extends IngressProxyFlags, LogArchiveFlags {
   readonly runtime?: 'docker' | 'simulated';
   /** The number of simulated nodes. Defaults to one, or to the total in the shapes file. */
   readonly nodes?: number;
@@ -42,6 +43,14 @@ export interface MachineChoice extends IngressProxyFlags {
  * ShapesError.
  */
 export async function resolveMachineOptions(
+  choice: MachineChoice,
+  dataDirectory: string,
+  progress: Progress,
+): Promise<MachineOptions> {
+  return { ...(await resolveRuntime(choice, dataDirectory, progress)), logs: logArchiveLimitsOf(choice) };
+}
+
+async function resolveRuntime(
   choice: MachineChoice,
   dataDirectory: string,
   progress: Progress,

@@ -6,7 +6,7 @@ export interface LogLimits {
   readonly oldFilesMax: number;
 }
 
-const LIMITS: LogLimits = { bytesMax: 10 * 1024 * 1024, oldFilesMax: 3 };
+export const ownLogLimits: LogLimits = { bytesMax: 10 * 1024 * 1024, oldFilesMax: 3 };
 const CHECK_EVERY_MS = 30_000;
 
 /** False for symlinks and devices, which the administrator manages. */
@@ -21,7 +21,7 @@ function shiftOldFiles(file: string, { oldFilesMax }: LogLimits): void {
 }
 
 /** For a file that is opened by name for each line. Never throws: the next line tries again. */
-export function rotateLog(file: string, limits = LIMITS): void {
+export function rotateLog(file: string, limits = ownLogLimits): void {
   try {
     if (!isFull(file, limits)) return;
     shiftOldFiles(file, limits);
@@ -35,7 +35,7 @@ export function rotateLog(file: string, limits = LIMITS): void {
  * For a file that a process holds open in append mode as its standard output: it is copied and truncated, so a line
  * that is written in between is lost. Never throws.
  */
-export function rotateOutput(file: string, limits = LIMITS): void {
+export function rotateOutput(file: string, limits = ownLogLimits): void {
   try {
     if (!isFull(file, limits)) return;
     shiftOldFiles(file, limits);

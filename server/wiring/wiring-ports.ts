@@ -14,6 +14,7 @@ import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { CacheOptions } from '../../runtime/views/type-caches.js';
+import type { EventLog } from '../process/event-log.js';
 
 /** The injection token of the process's WiringPorts. */
 export const PORTS = Symbol('ports');
@@ -30,6 +31,8 @@ export interface WiringPorts {
   readonly logger: Logger;
   /** Absent in the simulation. */
   readonly metrics?: ProcessMetrics | undefined;
+  /** Keeps Events for the log archive. Absent in the simulation and in gateways. */
+  readonly eventLog?: Pick<EventLog, 'record'> | undefined;
   /** A random ID for this run of the process. */
   readonly incarnation: string;
   /** Admission plugins that run after the built-in ones. */

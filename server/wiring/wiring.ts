@@ -41,6 +41,7 @@ import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import { hiddenKinds, kinds } from '../../schemas/kind-registry.js';
+import type { Event, KubeObject } from '../../schemas/meta/object.js';
 import { ActorContexts } from './actor-contexts.js';
 import { ComponentClients } from './component-clients.js';
 import { createRbacAuthorizer } from './rbac-authorizer-loader.js';
@@ -168,7 +169,12 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
   const mayAct = sharing?.askOptions.mayAct;
   const { userMessagesMax, recordsClock } = sharing ?? {};
   provide(container, OwnedShards, () => new OwnedShards(store, incarnation));
-  provide(container, GroupCommit, () => new GroupCommit(store, turn, sharing?.onCommits));
+  provide(container, GroupCommit, () => {
+    const [{ eventLog }, caches] = [container.resolve<WiringPorts>(PORTS), container.resolve(TypeCaches)];
+    const uidOf = ({ metadata }: KubeObject) => caches.loaded('namespaces')?.get(metadata.namespace ?? '')?.uid;
+    const onEvent = eventLog && ((event: KubeObject) => eventLog.record(event as Event, uidOf(event)));
+    return new GroupCommit(store, turn, sharing?.onCommits, onEvent);
+  });
   provide(container, ResourceHost, () => {
     const [behaviour, commits, shards] = [
       container.resolve(ResourceActor),

@@ -99,7 +99,6 @@ asRoot(
     await controlPlane.run(nodeLinkDefinitions({ caches: controlPlane.caches, heartbeats: new Heartbeats(clock) }), []);
 
     const dataDirectory = join(disk, 'agent');
-    const logDirectory = join(disk, 'log');
     const runtime = new DockerRuntime({
       asRoot: performRootTask,
       docker: engine.docker,
@@ -125,14 +124,13 @@ asRoot(
       loadHousekeeping: async (cared) => {
         const thresholds = parseThresholds('nodefs.available<20%,imagefs.available<20%');
         const images = { highPercent: 25, lowPercent: 10 };
-        const logs = { roots: [logDirectory, logDirectory], print: () => {} } as const;
-        const upkeep = new NodeHousekeeping({ dataDirectory, thresholds, images, logs }, cared);
+        const print = () => {};
+        const upkeep = new NodeHousekeeping({ dataDirectory, thresholds, images, print }, cared);
         care.resolve(upkeep);
         // The test triggers each housekeeping run itself.
         return {
           stop: () => {},
           runOnce: async () => 3_600_000,
-          syncPods: () => upkeep.syncPods(),
           recordPull: (...pulled) => upkeep.recordPull(...pulled),
           requiredCredentials: (...image) => upkeep.requiredCredentials(...image),
         };

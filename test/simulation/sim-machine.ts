@@ -155,19 +155,18 @@ export class SimMachine {
       thresholds: THRESHOLDS,
       images: { highPercent: 85, lowPercent: 80 },
     };
-    const logs = { roots: ['', ''], print: () => {} } as const;
+    const print = () => {};
     const usage = new SimulatedUsage(agent.clock);
     const host = { usage: async () => usage, forwardPort: async () => {} };
     const { imageList } = this.disk;
     const pods = () => this.#evictions.hear(agent.pods());
     const upkeep = new NodeHousekeeping(
-      { ...options, logs, gauge, imageList, pressureTransitionMs: TOLD_MS },
+      { ...options, print, gauge, imageList, pressureTransitionMs: TOLD_MS },
       { ...agent, host, pods },
     );
     return {
       runOnce: () => upkeep.runOnce(),
       stop: () => upkeep.stop(),
-      syncPods: async () => {},
       recordPull: (...image) => upkeep.recordPull(...image),
       requiredCredentials: (...image) => upkeep.requiredCredentials(...image),
     };

@@ -10,8 +10,8 @@ import { build } from 'esbuild';
 
 const run = promisify(execFile);
 const bundle = path.join('build', 'bundle');
-/** The main entry point, and those of the child process and the thread that it starts. */
-const entries = ['main.js', 'root-worker.js', 'lease-worker.js'];
+/** The main entry point, and those of the child process and the threads that it starts. */
+const entries = ['main.js', 'root-worker.js', 'lease-worker.js', 'log-worker.js'];
 /** troupe.sh looks for Node in this directory. */
 const nodeDirectory = path.join('node_modules', 'troupe');
 const nativeModule = 'lmdb';

@@ -16,7 +16,7 @@ const developmentCommands = [
 ];
 
 /** Commands of the built-in client, which kubectl users may type without the `k`. */
-const clientCommands = ['get', 'describe', 'apply', 'delete', 'logs', 'exec', 'scale', 'rollout', 'wait'];
+const clientCommands = ['get', 'describe', 'apply', 'delete', 'exec', 'scale', 'rollout', 'wait'];
 
 /** Commands that only kubectl has. */
 const kubectlCommands = [

@@ -27,6 +27,8 @@ function flagsOf(options: UpOptions): Flags {
     '--image-credential-provider-bin-dir': options.imageCredentialProviderBinDir,
     '--eviction-hard': options.evictionHard,
     '--shutdown-grace-period': options.shutdownGracePeriod,
+    '--log-archive-size': options.logArchiveSize,
+    '--log-retention': options.logRetention,
     '--dns': options.dns,
     '--dns-upstream': options.dnsUpstream,
     '--bus': options.bus,

@@ -13,8 +13,12 @@ export interface SandboxNamespaces {
   readonly runtimeHandler?: string | undefined;
 }
 
-/** The kubelet's log rotation defaults: five files of 10 MiB. */
-const LOG_CONFIG = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '5' } };
+/**
+ * Twice the kubelet's five files of 10 MB. Docker's JSON is larger than CRI text, and the files must outlast a restart
+ * of the agent while a container writes 5 MB/s.
+ */
+export const LOG_FILES = 10;
+const LOG_CONFIG = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': `${LOG_FILES}`, compress: 'false' } };
 /**
  * `None` is left to Docker, which also defaults to private but would reject an explicit `rprivate` for parents of its
  * own data directory.

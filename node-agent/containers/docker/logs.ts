@@ -37,7 +37,7 @@ function sinceMsOf({ sinceSeconds, sinceTime }: LogOptions, now: number): number
 const dockerTime = (ms: number) => `${new Date(ms).toISOString().slice(0, 23)}000000Z`;
 
 /** `2026-01-02T03:04:05.000000006Z` → `1767323045.000000006`. */
-function unixTimeOf(timestamp: string): string {
+export function unixTimeOf(timestamp: string): string {
   return `${Math.floor(Date.parse(timestamp) / 1000)}.${timestamp.slice(20, 29)}`;
 }
 

@@ -18,6 +18,7 @@ test.serial('an installed version is world-readable regardless of the umask, and
     'bundle/main.js',
     'bundle/root-worker.js',
     'bundle/lease-worker.js',
+    'bundle/log-worker.js',
     'schemas/openapi/generated/types.json',
   ]) {
     const file = path.join(installed, 'build', name);

@@ -21,7 +21,6 @@ test('node shutdown terminates pods, critical ones last, and rejects new pods un
       const nothing = async () => undefined;
       return {
         runOnce: async () => 1e6,
-        syncPods: nothing,
         recordPull: nothing,
         requiredCredentials: nothing,
         stop: () => shutdown.stop(),

@@ -36,11 +36,11 @@ async function startMachine(t: ExecutionContext): Promise<Machine> {
     },
   } as unknown as UsageReader;
   const options = { dataDirectory, gauge, thresholds: parseThresholds('memory.available<100') };
-  const logs = { roots: [dataDirectory, dataDirectory], print: () => {} } as const;
+  const print = () => {};
   const images = { highPercent: 85, lowPercent: 80 };
   const stage = await startLinkStage({
     care: async (agent) =>
-      new NodeHousekeeping({ ...options, images, logs }, { ...agent, host: { usage: async () => reader } as never }),
+      new NodeHousekeeping({ ...options, images, print }, { ...agent, host: { usage: async () => reader } as never }),
   });
   return Object.assign(machine, { stage });
 }

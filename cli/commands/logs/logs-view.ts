@@ -1,0 +1,58 @@
+/** Formats the results of a log search. Everything in them is untrusted. Pure. */
+import type { ArchivedEvent, GapReason } from '../../../schemas/logs/log-run.js';
+import type { FoundGap, FoundLine } from '../../../schemas/logs/log-search.js';
+import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
+import { printable } from '../../output/printable.js';
+import type { LogsOptions } from './search-parameters.js';
+
+const CAUSES: Readonly<Record<GapReason, string>> = {
+  rotated: 'deleted before the node agent could read them',
+  budget: 'deleted to keep the archive within its size',
+  retention: 'deleted because of their age',
+  'disk-pressure': 'deleted under disk pressure',
+  purged: 'purged by an administrator',
+  damaged: 'unreadable on disk',
+};
+
+/** Sequences that only set colors. They are dropped, because showing them would make colored logs unreadable. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character is the subject
+const COLORS = /\x1b\[[0-9;]{0,40}m/g; // oxlint-disable-line no-control-regex
+
+function originOf(item: FoundLine | FoundGap, { allNamespaces, events, system }: LogsOptions): string {
+  if (system || events) return `${item.node} ${item.container}`;
+  const pod =
+    item.pod === '' ? 'deleted pods' : `${item.pod} ${item.container}${item.attempt > 0 ? `#${item.attempt}` : ''}`;
+  return allNamespaces ? `${item.namespace}/${pod}` : pod;
+}
+
+export function lineText(line: FoundLine, options: LogsOptions): string {
+  const time = options.timestamps ? `${line.time} ` : '';
+  if (options.events) return printable(`${time || `${line.time.slice(0, 19)}Z `}${eventText(line.text, options)}`);
+  const prefix = options.prefix ? `[${originOf(line, options)}] ` : '';
+  return printable(`${time}${prefix}${line.text.replace(/\r$/, '').replace(COLORS, '')}`);
+}
+
+function eventText(text: string, { allNamespaces }: LogsOptions): string {
+  const { namespace, object, type, reason, message, count } = JSON.parse(text) as ArchivedEvent;
+  const about = `${allNamespaces ? `${namespace}/` : ''}${object.kind.toLowerCase()}/${object.name}`;
+  return `[${about}] ${type} ${reason}: ${message}${count > 1 ? ` (x${count})` : ''}`;
+}
+
+export function gapText(gap: FoundGap, options: LogsOptions): string {
+  const lines = gap.lines === undefined ? 'lines' : gap.lines === 1 ? '1 line' : `${gap.lines} lines`;
+  const range = `from ${gap.since.slice(0, 19)}Z to ${gap.until.slice(0, 19)}Z`;
+  return printable(`Gap: [${originOf(gap, options)}] ${lines} ${range}: ${CAUSES[gap.reason] ?? gap.reason}`);
+}
+
+const NODES_NAMED_MAX = 20;
+
+/** One line for each cause. */
+export function failureLines(failures: readonly NodeFailure[]): string[] {
+  return [...Map.groupBy(failures, ({ message }) => message)].map(([message, group]) => {
+    const names = group.slice(0, NODES_NAMED_MAX).map(({ node }) => node);
+    const more = group.length > names.length ? ` and ${group.length - names.length} more (-o json lists all)` : '';
+    return printable(
+      `No complete reply from ${group.length === 1 ? 'node' : 'nodes'} ${names.join(', ')}${more}: ${message}`,
+    );
+  });
+}

@@ -1,0 +1,39 @@
+/**
+ * Bounds the searches that a gateway runs at once, in all and per user. Like other requests for logs, they take no
+ * seats in priority and fairness.
+ */
+import { TooManyRequestsError } from '../../../schemas/errors.js';
+
+export class SearchSlots {
+  readonly #byUser = new Map<string, number>();
+  #taken = 0;
+
+  constructor(
+    private readonly totalMax: number,
+    private readonly perUserMax: number,
+  ) {}
+
+  /** Throws TooManyRequestsError. */
+  check(user: string): void {
+    if (this.#taken >= this.totalMax || (this.#byUser.get(user) ?? 0) >= this.perUserMax)
+      throw new TooManyRequestsError('too many log searches are running, please try again later');
+  }
+
+  /** Returns a function that frees the slot, which is idempotent. Throws TooManyRequestsError. */
+  take(user: string): () => void {
+    this.check(user);
+    this.#count(user, 1);
+    let isFree = false;
+    return () => {
+      if (!isFree) this.#count(user, -1);
+      isFree = true;
+    };
+  }
+
+  #count(user: string, change: number): void {
+    const count = (this.#byUser.get(user) ?? 0) + change;
+    this.#taken += change;
+    if (count > 0) this.#byUser.set(user, count);
+    else this.#byUser.delete(user);
+  }
+}
