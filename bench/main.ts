@@ -21,6 +21,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   start: async () => (await import('./benchmarks/start.js')).start,
   objects: async () => (await import('./benchmarks/objects.js')).manyObjects,
   definitions: async () => (await import('./benchmarks/definitions.js')).manyDefinitions,
+  logs: async () => (await import('./benchmarks/logs.js')).logs,
   bus: async () => (await import('./benchmarks/bus.js')).bus,
   redis: async () => (await import('./benchmarks/redis.js')).redis,
   cluster: async () => (await import('./benchmarks/cluster.js')).cluster,

@@ -66,6 +66,7 @@ function main([command = 'up', ...rest]) {
     'check-dial-out': [path.join(root, 'build', 'test', 'dial-out', 'main.js')],
     'check-ipvs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'ipvs'],
     'check-nfs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'nfs'],
+    'check-logs': [path.join(root, 'build', 'test', 'logs', 'main.js')],
     'check-csi': [path.join(root, 'build', 'test', 'csi', 'main.js')],
     'check-edge-fleets': [path.join(root, 'build', 'test', 'edge-fleets', 'main.js')],
     'check-life': [path.join(root, 'build', 'test', 'lifecycle', 'main.js')],

@@ -127,6 +127,8 @@ const textMap: Check = (value, path) => {
     Object.entries(value).map(([key, element]) => [key, anyText(element, `${path}.${key.slice(0, 80)}`)]),
   );
 };
+const isSet: Check = (value, path) => value === true || refuse(path, 'must be true or absent');
+
 const podStatus = typed('io.k8s.api.core.v1.PodStatus');
 const nodeStatus = typed('io.k8s.api.core.v1.NodeStatus');
 const nodeSpec = typed('io.k8s.api.core.v1.NodeSpec');
@@ -185,7 +187,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     site: optional(uid),
   }),
   report: object({
-    reports: list(object({ ...named, uid, status: podStatus }), reportsMax),
+    reports: list(object({ ...named, uid, status: podStatus, wantsNamespaceUid: optional(isSet) }), reportsMax),
     serial: optional(object({ incarnation: uid, number: nonNegativeInteger })),
     storeGeneration: optional(nonNegativeInteger),
   }),

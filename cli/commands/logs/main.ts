@@ -82,7 +82,7 @@ async function* batchesOf(response: Readable): AsyncGenerator<SearchItem[]> {
       const lines = chunk.split('\n');
       lines[0] = rest + lines[0];
       rest = lines.pop()!;
-      yield lines.map((line) => JSON.parse(line) as SearchItem);
+      yield lines.filter(Boolean).map((line) => JSON.parse(line) as SearchItem);
     }
   } catch (error) {
     throw new Error(`the connection to the API server was interrupted: ${(error as Error).message}`);

@@ -16,6 +16,9 @@ const createSlots = () => ({ searching: new SearchSlots(32, 8), following: new S
 const slotsByGateway = new WeakMap<GatewayDependencies, ReturnType<typeof createSlots>>();
 /** How long after the deadline a client that does not read keeps its results. */
 const SEND_MS_MAX = 300_000;
+/** Load balancers close connections that are silent for a minute. */
+const KEEP_ALIVE_MS = 25_000;
+const EMPTY_LINE = Buffer.from('\n');
 
 const HEADERS = { 'content-type': 'application/x-ndjson', 'x-content-type-options': 'nosniff' };
 
@@ -43,6 +46,13 @@ export async function searchLogs(call: QueryCall): Promise<ApiResponse> {
     };
     const search = { querier, query, signal: closed.signal, write: writerOf(sink, closed.signal) };
     const follower = new LogFollower(search, deps.clock);
+    const keepAlive = () => {
+      if (closed.signal.aborted) return;
+      if (sink.queuedBytes === 0) sink.write(EMPTY_LINE);
+      idle = deps.clock.after(KEEP_ALIVE_MS, keepAlive);
+    };
+    let idle = deps.clock.after(KEEP_ALIVE_MS, keepAlive);
+    closed.signal.addEventListener('abort', () => idle.cancel());
     const startTime = logTimeOf(deps.clock.now());
     try {
       const [freeSearching] = kinds.map(take);

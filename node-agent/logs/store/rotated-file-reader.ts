@@ -39,6 +39,7 @@ export class RotatedFileReader {
   /** Oldest first. */
   #files: HeldFile[] = [];
   #offset = 0;
+  #previousEnd: FilePosition | undefined;
   /** The size of the newest file when it was last checked. */
   #newestBytes = 0;
   /** The reader continues exactly at the position that it was given. */
@@ -63,9 +64,11 @@ export class RotatedFileReader {
     return this.#files.length > 0;
   }
 
+  /** The start of a file has no bytes to check, so it is given as the end of the file before. */
   get position(): FilePosition | undefined {
     const [current] = this.#files;
-    return current && { inode: String(current.inode), offset: this.#offset, mark: markOf(current.fd, this.#offset) };
+    if (!current || this.#offset === 0) return this.#previousEnd;
+    return { inode: String(current.inode), offset: this.#offset, mark: markOf(current.fd, this.#offset) };
   }
 
   /** Looks for new data and new files. Returns whether there may be something to read. */
@@ -106,6 +109,7 @@ export class RotatedFileReader {
   }
 
   #closeOldest(): void {
+    this.#previousEnd = this.position;
     const { fd, followsGap } = this.#files.shift()!;
     closeSync(fd);
     this.#offset = 0;

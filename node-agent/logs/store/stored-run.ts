@@ -149,7 +149,13 @@ export class StoredRun {
 
   /** Records that lines before `until` never reached the archive. Call after `seal`. */
   addGap(reason: GapReason, until: string, lines?: number): void {
-    const gap = { offset: this.sealedOffset++, reason, since: earlier(this.lastTime ?? until, until), until, lines };
+    const gap = {
+      offset: this.sealedOffset++,
+      reason,
+      since: earlier(this.lastTime ?? until, until),
+      until,
+      ...(lines && { lines }),
+    };
     const gaps = [...this.metadata.gaps, gap];
     if (gaps.length > GAPS_MAX) gaps.splice(0, 2, { ...gaps[0]!, until: gaps[1]!.until, lines: undefined });
     this.lastTime = later(this.lastTime ?? '', until);
