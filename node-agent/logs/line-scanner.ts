@@ -46,9 +46,10 @@ export function compileScanner(selection: LogSelection | undefined): LineScanner
       const time = timeAt(bytes, start);
       if ((since && time < since) || (until && time >= until)) continue;
       const text = bytes.toString('utf8', start + HEADER_BYTES, end - 1);
+      // Before the pattern, whose cost would reveal something about other namespaces' Events.
+      if (isVisible && !isVisible(text)) continue;
       // A terminal ends its lines with CR LF, and `$` must match there too.
       if (pattern && !pattern.test(text.endsWith('\r') ? text.slice(0, -1) : text, meter)) continue;
-      if (isVisible && !isVisible(text)) continue;
       const record: LogRecord = { offset: offset + start, time, stream, text };
       records.push(bytes[start + TAG_AT] === PARTIAL ? { ...record, isPartial: true } : record);
     }

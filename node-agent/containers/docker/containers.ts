@@ -128,7 +128,8 @@ export class DockerContainers {
     if (!answer) return undefined;
     const { SizeRw = 0, LogPath = '' }: { SizeRw?: number; LogPath?: string } = JSON.parse(await text(answer));
     const files = await readdir(dirname(LogPath)).catch(() => []);
-    const logs = files.filter((file) => file.startsWith(basename(LogPath)));
+    // Older files are kept for the log archive. A pod must not be evicted for more logs than a kubelet would keep.
+    const logs = files.filter((file) => file.startsWith(basename(LogPath)) && !/\.[5-9]$/.test(file));
     const sizes = await Promise.all(logs.map((file) => stat(join(dirname(LogPath), file)).catch(() => ({ size: 0 }))));
     return { layerBytes: SizeRw, logBytes: sizes.reduce((sum, { size }) => sum + size, 0) };
   }

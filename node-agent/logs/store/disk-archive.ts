@@ -59,8 +59,7 @@ export class DiskArchive implements LogArchive {
     const stored = known ?? this.#catalog.create(run, file);
     this.#inherited.delete(stored);
     const before = stored.metadata;
-    // A restarted agent learns the namespace's UID again only later.
-    const merged = { ...before.run, ...run, namespaceUid: before.run.namespaceUid ?? run.namespaceUid };
+    const merged = { ...before.run, ...run, namespaceUid: before.run.namespaceUid ?? this.#shareNamespaceUid(run) };
     const hasCollectorFile = known ? before.hasCollectorFile : run.source === 'container';
     if (before.file?.path !== file?.path) this.#captures.reset(stored);
     try {
@@ -162,6 +161,18 @@ export class DiskArchive implements LogArchive {
   async close(): Promise<void> {
     this.#timer.cancel();
     this.#captures.close();
+  }
+
+  /** An agent that restarts offline does not know the UID, but the pod's other runs do, or learn it later. */
+  #shareNamespaceUid({ id, podUid, namespaceUid }: LogRun): string | undefined {
+    if (podUid === '') return undefined;
+    const others = [...this.#catalog.runs.values()].filter(
+      (other) => other.metadata.run.podUid === podUid && other.id !== id,
+    );
+    if (namespaceUid === undefined) return others.map(({ metadata }) => metadata.run.namespaceUid).find(Boolean);
+    for (const other of others)
+      if (!other.metadata.run.namespaceUid) other.update({ run: { ...other.metadata.run, namespaceUid } });
+    return namespaceUid;
   }
 
   #select(which?: readonly string[] | RunSelector): StoredRun[] {

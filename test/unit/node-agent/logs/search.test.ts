@@ -83,3 +83,17 @@ test('a search stops at its deadline', async (t) => {
   stage.clock.jump(1_001);
   await t.throwsAsync(search, { message: /deadline/ });
 });
+
+test("the runs of a pod share its namespace's UID, whichever learns it first", async (t) => {
+  const stage = startArchive(t);
+  const attempt = (id: string, namespaceUid?: string) => stage.start(aRun(id, { podUid: 'web', namespaceUid }));
+  const visible = async () =>
+    (await stage.archive.runs({ source: 'container', scope: { grants: [{ namespace: 'shop', uid: 'uid' }] } })).map(
+      ({ id }) => id,
+    );
+  await attempt('first');
+  t.deepEqual(await visible(), []);
+  await attempt('second', 'uid');
+  await attempt('third');
+  t.deepEqual(await visible(), ['first', 'second', 'third']);
+});
