@@ -3,6 +3,7 @@
  * (test/contract/bus.ts). Messages are plain read-only data; MemoryBus passes them by reference. A bus buffers nothing
  * while it is disconnected.
  */
+import type { TraceParents } from '../schemas/messages/traces.js';
 import type { BusStream } from './stream.js';
 
 /** A request to one actor. `address` is `<type>/<key>`, and `method` names a method of the actor's protocol. */
@@ -15,6 +16,8 @@ export interface Ask {
   readonly budgetMs: number;
   /** The priority class in the actor's mailbox. Requests from users may fill at most half of it. */
   readonly from: 'system' | 'user';
+  /** Present only if the request is traced. */
+  readonly traceParents?: TraceParents;
 }
 
 export interface AskOptions {

@@ -64,3 +64,6 @@ export const apiCallsSubject = queueSubject('api-calls');
 
 /** Host → hosts: the nodes from which it recently received heartbeats (schemas/messages/node-link.ts). */
 export const heartbeatsSubject = 'heartbeats';
+
+/** Host → hosts: the result of each batch for a LogSink, for its status (schemas/log-sinks/log-batch.ts). */
+export const sinkReportsSubject = 'log-sinks';

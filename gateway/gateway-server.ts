@@ -31,6 +31,8 @@ export interface GatewayOptions extends Omit<GatewayDependencies, 'watches' | 'a
   readonly metrics?: RequestMetrics;
   /** Wraps the API with audit logging. */
   readonly audited?: ((core: GatewayCore) => RequestHandler) | undefined;
+  /** Wraps the API with tracing. */
+  readonly traced?: ((api: RequestHandler) => RequestHandler) | undefined;
 }
 
 const noWebhooks: PostJson = async () => {
@@ -103,7 +105,8 @@ export class GatewayServer {
   constructor(options: GatewayOptions, tls: TlsFiles) {
     this.#tls = tls;
     this.core = new GatewayCore(options);
-    this.#api = options.audited?.(this.core) ?? this.core.server;
+    const api = options.audited?.(this.core) ?? this.core.server;
+    this.#api = options.traced?.(api) ?? api;
     this.#https = new HttpsServer(this.#api, tls);
     tls.proxies?.onChange(() => this.renewCertificates(this.#tls));
   }

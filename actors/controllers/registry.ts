@@ -70,6 +70,8 @@ import { TaintEvictionController } from './nodes/taint-eviction-controller.js';
 import { WorkloadController } from './workloads/workload-controller.js';
 import { AttachDetachController } from './storage/attach-detach-controller.js';
 import { VolumeBindingController } from './storage/volume-binding-controller.js';
+import type { SinkLookup } from '../../runtime/log-sinks/sink-lookup.js';
+import { LogSinkController } from './log-sinks/log-sink-controller.js';
 
 export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
@@ -102,6 +104,8 @@ export interface ControllerRegistryDependencies {
   readonly nodeGraceMs?: number | undefined;
   /** How many pods in sites may pull images in advance at once. */
   readonly imagePullsMax?: number | undefined;
+  /** Without it, LogSinks get neither Events nor a status. */
+  readonly logSinks?: SinkLookup;
 }
 
 /** Each controller has its own shard, except for those that must run together. */
@@ -116,7 +120,11 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new WorkloadController(daemonSetWorkload), new PullSlotController(imagePullsMax)]),
     new ControllerShard(() => [new WorkloadController(statefulSetWorkload)]),
     new ControllerShard(() => [new WorkloadController(jobWorkload), new JobOrphansController()]),
-    new ControllerShard(() => [new TtlAfterFinishedController()]),
+    // Shared, so that hosts of earlier releases agree on the list of shards.
+    new ControllerShard(() => [
+      new TtlAfterFinishedController(),
+      ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
+    ]),
     new ControllerShard(() => [new CronJobController()]),
     new ControllerShard(() => [new DeploymentController()]),
     new ControllerShard(() => [new NamespaceController(namespaceGuards, kinds, new RemoteContent(apis, servers))]),

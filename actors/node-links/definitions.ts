@@ -8,7 +8,7 @@ import { ConfigWatch } from './config-watch.js';
 import { IngressProxySecrets } from './ingress-proxy-secrets.js';
 import { SharedFeeds } from './feeds/shared-feeds.js';
 import type { Heartbeats } from './heartbeats.js';
-import { NodeLinkActor } from './node-link-actor.js';
+import { NodeLinkActor, type NodeLinkActorDependencies } from './node-link-actor.js';
 import { NodeLinkActivator } from './node-link-activator.js';
 import { PolicyFeeds } from './policies/policy-feeds.js';
 import { PodsByNode } from './pods-by-node.js';
@@ -16,7 +16,7 @@ import { RegistrationAdmission } from './registration-admission.js';
 import { NodeSites } from './sites/node-sites.js';
 import type { TokenIssuer } from './token-issuer.js';
 
-export interface NodeLinkDependencies {
+export interface NodeLinkDependencies extends Pick<NodeLinkActorDependencies, 'logSinks' | 'recordSpans'> {
   readonly caches: ResourceCaches;
   readonly heartbeats: Heartbeats;
   /** The process's instance, if controllers share it. */
@@ -57,6 +57,8 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
     serviceRange,
     sites,
     pods,
+    logSinks: dependencies.logSinks,
+    recordSpans: dependencies.recordSpans,
     hasMachineRecords: dependencies.hasMachineRecords ?? false,
     configs: new ConfigWatch(caches),
     ...(tokens ? { tokens } : {}),

@@ -29,6 +29,7 @@ import { recordAgentEvent } from './agent-events.js';
 import type { SharedFeeds } from './feeds/shared-feeds.js';
 import type { Heartbeats } from './heartbeats.js';
 import { LastHeartbeat } from './last-heartbeat.js';
+import type { LogSinks } from './log-sinks/log-sinks.js';
 import { NodeObject } from './node-object.js';
 import { NodeUsages } from './node-usages.js';
 import { PodFeed } from './pod-feed.js';
@@ -48,6 +49,8 @@ export interface NodeLinkActorDependencies extends PodReadsDependencies, SiteLin
   readonly feeds: SharedFeeds;
   readonly policies: PolicyFeeds;
   readonly serviceRange: string;
+  readonly logSinks?: LogSinks | undefined;
+  readonly recordSpans?: ((node: string, spans: Message<'spans'>['spans']) => void) | undefined;
 }
 
 type Message<M extends keyof NodeLinkProtocol> = Parameters<NodeLinkProtocol[M]>[0];
@@ -206,12 +209,14 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     if (policies !== undefined) await this.deps.policies.handleHeartbeat(this.self.name, policies);
     const settings = await this.#site.repair(site);
     const { configSerial } = this.#pods;
+    const logSinks = this.deps.logSinks?.digest();
     return {
       resend,
       configSerial,
       ...settings,
       ...(wantStatus ? { wantStatus } : {}),
       ...(followed ? { feeds: followed } : {}),
+      ...(logSinks ? { logSinks } : {}),
     };
   }
 
@@ -274,6 +279,23 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   async serviceRange(): Promise<string> {
     return this.deps.serviceRange;
+  }
+
+  async logSinks(): Promise<Reply<'logSinks'>> {
+    return this.#logSinks().forNodes();
+  }
+
+  async shipLogs(message: Message<'shipLogs'>): Promise<Reply<'shipLogs'>> {
+    return this.#logSinks().ship(this.self.name, message);
+  }
+
+  #logSinks(): LogSinks {
+    if (!this.deps.logSinks) throw new ServiceUnavailableError('this host does not serve log sinks');
+    return this.deps.logSinks;
+  }
+
+  async spans({ spans }: Message<'spans'>): Promise<void> {
+    this.deps.recordSpans?.(this.self.name, spans);
   }
 
   async connectApi({ id }: Message<'connectApi'>): Promise<void> {

@@ -3,6 +3,7 @@
  * version can append more. Messages are validated before they reach a handler.
  */
 import type { Ask } from '../bus.js';
+import type { TraceParents } from '../../schemas/messages/traces.js';
 import { exactJsonBytes, parseWritten } from '../../schemas/meta/json-bytes.js';
 import { decode, encode, MalformedMessageError } from '../codec.js';
 import type { ErrorRecord } from '../error-record.js';
@@ -26,10 +27,10 @@ export const kinds = {
 } as const;
 
 /**
- * `[number, id, address, method, message, budgetMs, from, isJson]`. The requester assigns the number to match the
+ * `[number, id, address, method, message, budgetMs, from, isJson, traceParents?]`. The requester assigns the number to match the
  * reply. The message is sent as JSON text if possible, because V8 parses API objects twice as fast as msgpackr.
  */
-export type AskRecord = readonly [number, string, string, string, unknown, number, 0 | 1, 0 | 1];
+export type AskRecord = readonly [number, string, string, string, unknown, number, 0 | 1, 0 | 1, TraceParents?];
 /**
  * Encodes a request batch. One for a home subject also lists each request's shard subject (home-cache.ts). One from an
  * agent names its session, which announces that it accepts paced transfers (paced-sender.ts).
@@ -87,7 +88,17 @@ export function decodeEnvelope(bytes: Uint8Array): Envelope {
 export function toAskRecord(number: number, ask: Ask, budgetMs: number): AskRecord {
   const json = ask.message === undefined ? undefined : exactJsonBytes(ask.message);
   const from = ask.from === 'user' ? 1 : 0;
-  return [number, ask.id, ask.address, ask.method, json ?? ask.message, Math.max(0, budgetMs), from, json ? 1 : 0];
+  const record = [
+    number,
+    ask.id,
+    ask.address,
+    ask.method,
+    json ?? ask.message,
+    Math.max(0, budgetMs),
+    from,
+    json ? 1 : 0,
+  ] as const;
+  return ask.traceParents ? [...record, ask.traceParents] : record;
 }
 
 /**
@@ -103,7 +114,7 @@ export const toAgentAskRecord = (number: number, ask: Ask, budgetMs: number): As
  */
 export function parseAsk(record: unknown, elapsedMs: number): { number: number; ask: Ask } {
   if (!Array.isArray(record)) throw new MalformedMessageError('the request record is not an array');
-  const [number, id, address, method, sent, budgetMs, from, isJson] = record as unknown[];
+  const [number, id, address, method, sent, budgetMs, from, isJson, traceParents] = record as unknown[];
   if (
     !isNumber(number) ||
     typeof id !== 'string' ||
@@ -115,7 +126,9 @@ export function parseAsk(record: unknown, elapsedMs: number): { number: number; 
     throw new MalformedMessageError('the request record has invalid fields');
   const left = Math.max(0, budgetMs - elapsedMs);
   const message = isJson === 1 ? parseJsonMessage(sent) : sent;
-  return { number, ask: { id, address, method, message, budgetMs: left, from: from === 1 ? 'user' : 'system' } };
+  const ask: Ask = { id, address, method, message, budgetMs: left, from: from === 1 ? 'user' : 'system' };
+  if (typeof traceParents !== 'object' || traceParents === null) return { number, ask };
+  return { number, ask: { ...ask, traceParents: traceParents as TraceParents } }; // The tracer validates each value.
 }
 
 function parseJsonMessage(bytes: unknown): unknown {

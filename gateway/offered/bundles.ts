@@ -2,6 +2,7 @@
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
+import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { siteDefinition } from '../../schemas/sites/site-definition.js';
@@ -41,11 +42,13 @@ const gatewayApi: Bundle = {
   },
 };
 
-const sites: Bundle = {
-  title: 'the Site API',
-  names: [siteDefinition],
+const ownDefinitions = [siteDefinition, logSinkDefinition];
+
+const troupe: Bundle = {
+  title: 'the API group troupe.dev',
+  names: ownDefinitions,
   isOurs: () => true,
-  load: async () => [structuredClone(siteDefinition)],
+  load: async () => structuredClone(ownDefinitions),
 };
 
-export const bundles: readonly Bundle[] = [gatewayApi, sites];
+export const bundles: readonly Bundle[] = [gatewayApi, troupe];

@@ -18,6 +18,7 @@ import type { NodeOptions } from './node-status.js';
 import type { PodServices } from '../pod/pod-services.js';
 import type { SiteStore } from './site-store.js';
 import type { HostAccess } from './node-streams.js';
+import type { LogShippingDependencies } from '../log-shipping/log-shipping.js';
 
 export interface NodeAgentOptions extends NodeOptions {
   readonly clusterDomain?: string;
@@ -32,7 +33,7 @@ export interface NodeAgentOptions extends NodeOptions {
   readonly onRegistrationError?: (error: Error) => void;
 }
 
-export interface NodeAgentDependencies {
+export interface NodeAgentDependencies extends Pick<LogShippingDependencies, 'sinkCursors' | 'connectEngine'> {
   readonly nodeName: string;
   readonly bus: Bus;
   readonly runtime: ContainerRuntime;

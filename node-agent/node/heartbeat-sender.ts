@@ -29,6 +29,8 @@ export interface HeartbeatSenderDependencies {
   onSent(status: NonNullable<Node['status']>): void;
   /** Called after each heartbeat with the `configSerial` of the last reply. */
   onConfigSerial?(serial: number | undefined): void;
+  /** Called after each heartbeat with the `logSinks` of the last reply. */
+  onLogSinks?(digest: string | undefined): void;
 }
 
 /** Ticks are never exactly one period apart. */
@@ -37,6 +39,7 @@ const TICK_TOLERANCE_MS = 500;
 export class HeartbeatSender {
   readonly #startedMs: number;
   #isSending = false;
+  #logSinks: string | undefined;
   /** The next tick must send a heartbeat, whatever the interval. */
   #isRequested = false;
   #sentMs = Number.NEGATIVE_INFINITY;
@@ -95,6 +98,8 @@ export class HeartbeatSender {
       if (reply) site.receive(reply);
       if (reply) this.#configSerial = reply.configSerial;
       this.deps.onConfigSerial?.(this.#configSerial);
+      if (reply) this.#logSinks = reply.logSinks;
+      this.deps.onLogSinks?.(this.#logSinks);
       if (reply) feeds.setFollowed(reply.feeds);
       feeds.markAcknowledged(sentMs);
       if (status) this.deps.onSent(status);

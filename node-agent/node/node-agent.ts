@@ -7,8 +7,9 @@ import type { Subscription } from '../../bus/bus.js';
 import { nodeAskSubject, nodeDownSubject, nodeStreamSubject } from '../../bus/subjects.js';
 import type { Timer } from '../../runtime/process/clock.js';
 import type { DesiredPods, NodeDownProtocol, NodeUpProtocol, StreamOpen } from '../../schemas/messages/node-link.js';
-import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
+import type { ConfigMap, Pod, Secret } from '../../schemas/meta/object.js';
 import type { ConfigSource } from '../ingress-proxy/read-config.js';
+import { LogShipping } from '../log-shipping/log-shipping.js';
 import { NodeLogs } from '../logs/node-logs.js';
 import { Connectivity } from '../offline/connectivity.js';
 import { LocalEndpoints } from '../offline/local-endpoints.js';
@@ -38,6 +39,8 @@ import { SiteMembership } from './site-membership.js';
 import { StateSaver } from './state-saver.js';
 import { StatusReporter } from './status-reporter.js';
 import { UpLink } from './up-link.js';
+import type { PodTraces } from './pod-traces.js';
+import type { TraceParents } from '../../schemas/messages/traces.js';
 
 export class NodeAgent {
   readonly #deps: NodeAgentDependencies;
@@ -56,6 +59,7 @@ export class NodeAgent {
   readonly #connectivity: Connectivity;
   /** Undefined on simulated nodes. */
   readonly #endpoints: LocalEndpoints | undefined;
+  readonly #shipping: LogShipping;
   readonly #events: AgentEvents;
   readonly #reporter: StatusReporter;
   readonly #desired = new DesiredState();
@@ -73,6 +77,8 @@ export class NodeAgent {
   /** Undefined on simulated nodes. */
   readonly #housekeeping: LazyHousekeeping | undefined;
   readonly #subscriptions: Subscription[] = [];
+  /** Loaded with the first pod that has a trace context. */
+  #traces: Promise<PodTraces> | undefined;
   #stopped = false;
   #heartbeat: Timer | undefined;
 
@@ -113,6 +119,7 @@ export class NodeAgent {
     const events = (this.#events = new AgentEvents({ ...deps, link, machine, site, recordsNodeEvents }));
     const namespaceUids = new NamespaceUids((worker) => logs.podChanged(worker));
     const logs: NodeLogs = (this.logs = new NodeLogs({ ...deps, namespaceUids, pods: () => pods.all() }));
+    this.#shipping = new LogShipping({ ...deps, link, logs });
     const reporter = (this.#reporter = new StatusReporter({
       clock,
       turn,
@@ -155,6 +162,7 @@ export class NodeAgent {
         connectivity.set('offline');
       },
       onConfigSerial: (serial) => config.handleSerial(serial),
+      onLogSinks: (digest) => this.#shipping.handleDigest(digest),
       onSent: (status) => events.nodeStatusSent(status),
       onRegistrationError: this.#options.onRegistrationError,
     }));
@@ -185,7 +193,18 @@ export class NodeAgent {
     this.#events.recordNodeEvent(type, reason, message);
   }
 
-  readonly recordPodEvent: PodServices['event'] = (...event) => this.#events.recordPodEvent(...event);
+  readonly recordPodEvent: PodServices['event'] = (pod, type, reason, message, container) => {
+    this.#events.recordPodEvent(pod, type, reason, message, container);
+    if (!this.#traces) return;
+    const event = {
+      uid: pod.metadata.uid,
+      isWarning: type === 'Warning',
+      reason,
+      container,
+      atMs: this.#deps.clock.now(),
+    };
+    void this.#traces.then((traces) => traces.record(event));
+  };
 
   /** Sends a changed node status without waiting for the next heartbeat. */
   statusChanged(): void {
@@ -251,7 +270,8 @@ export class NodeAgent {
     this.#pods.stop();
     this.#shares.stop();
     this.#housekeeping?.stop();
-    await Promise.all([this.#saver.stop(), this.logs.stop()]);
+    void this.#traces?.then((traces) => traces.stop());
+    await Promise.all([this.#saver.stop(), this.#shipping.stop(), this.logs.stop()]);
   }
 
   #servicesOf(config: ConfigCache): PodServices {
@@ -323,10 +343,19 @@ export class NodeAgent {
     else if (configCache) for (const worker of this.#pods.all()) worker.configChanged();
   }
 
+  #traceNewPods(pods: readonly Pod[], traceParents: TraceParents): void {
+    const [added, atMs] = [pods.filter(({ metadata }) => !this.#pods.get(metadata.uid)), this.#deps.clock.now()];
+    this.#traces ??= import('./pod-traces.js').then(
+      (module) => new module.PodTraces({ ...this.#deps, link: this.#link }),
+    );
+    void this.#traces.then((traces) => traces.begin(added, traceParents, atMs));
+  }
+
   #onMessage(message: unknown): void {
     if (this.#stopped) return;
     const down = message as { [M in keyof NodeDownProtocol]?: Parameters<NodeDownProtocol[M]>[0] };
     this.site.receive(down);
+    if (down.traceParents) this.#traceNewPods((down.changed ?? down.desired)?.pods ?? [], down.traceParents);
     if (down.desired) this.#replace(down.desired, false);
     if (down.changed) this.#sync.change(down.changed);
     if (down.configChanged) this.#config.handleNotification(down.configChanged);

@@ -13,7 +13,7 @@ import { parseRequestUrl } from './request-url.js';
 export type TlsIdentity = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized'>;
 
 export interface HttpsCall {
-  readonly method: 'GET' | 'POST' | 'DELETE';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /**
    * The configured URL, which error messages show. The server's certificate is verified against its host, even if `to`
    * is a different address.

@@ -2,6 +2,7 @@
  * Change events that hosts publish to all readers of a type. They are only hints: revisions provide ordering and reveal
  * gaps, and lost events are read from the type's change log.
  */
+import type { TraceParents } from './traces.js';
 
 interface Selectables {
   readonly labels?: Readonly<Record<string, string>>;
@@ -18,6 +19,8 @@ export interface ChangesMessage {
   readonly first: number;
   readonly last: number;
   readonly entries: readonly ChangeEntry[];
+  /** The spans of the commits that are traced. */
+  readonly traceParents?: TraceParents;
 }
 
 export interface ChangeEntry {

@@ -7,6 +7,7 @@ import { BadRequestError } from '../errors.js';
 import { normalizeObject } from '../openapi/structural.js';
 import type { NodeUpProtocol } from './node-link.js';
 import type { UsageSample } from './node-usage.js';
+import { failureReasons, type LogSource } from '../log-sinks/log-batch.js';
 
 export type UpMethod = keyof NodeUpProtocol;
 export type UpMessage<M extends UpMethod> = Parameters<NodeUpProtocol[M]>[0];
@@ -156,6 +157,40 @@ const traffic: Check = (value, path) => {
   return trafficCounts(value, path);
 };
 
+const bytes: Check = (value, path) => {
+  if (!(value instanceof Uint8Array)) refuse(path, 'must be bytes');
+  return value;
+};
+
+const counts = (...names: readonly string[]): Shape =>
+  Object.fromEntries(names.map((key) => [key, nonNegativeInteger]));
+const delivered = object({
+  kind: oneOf('delivered'),
+  ...counts('lines', 'simplified', 'rejected'),
+  lastRejection: optional(anyText),
+});
+const failed = object({ kind: oneOf('failed'), reason: oneOf(...failureReasons), message: anyText });
+const sendResult: Check = (value, path) =>
+  ((value as { kind?: unknown }).kind === 'failed' ? failed : delivered)(value, path);
+
+const spanId = text(/^[\da-f]{16}$/, 16);
+const shortText = text(/^/, 256);
+const spanAttributes = ['k8s.namespace.name', 'k8s.pod.name', 'k8s.pod.uid', 'k8s.container.name'];
+const timeMs: Check = (value, path) => {
+  if ((amount(value, path) as number) > Number.MAX_SAFE_INTEGER) refuse(path, 'must be a time');
+  return value;
+};
+const span = object({
+  traceId: text(/^[\da-f]{32}$/, 32),
+  spanId,
+  parentId: spanId,
+  name: shortText,
+  startMs: timeMs,
+  endMs: timeMs,
+  attributes: object(Object.fromEntries(spanAttributes.map((key) => [key, optional(shortText)]))),
+  error: optional(shortText),
+});
+
 const messages: Readonly<Record<UpMethod, Check>> = {
   register: object({
     node: object({
@@ -221,6 +256,14 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   renewPodLease: object({ seconds: nonNegativeInteger, waiting: optional(list(uid, podsMax)) }),
   serviceRange: object({}),
   connectApi: object({ id: uid }),
+  logSinks: object({}),
+  shipLogs: object({
+    sink: uid,
+    backlog: object(counts('lagMs', 'batchBytes', 'remainingBytes', 'gaps')),
+    streams: optional(bytes),
+    result: optional(sendResult),
+  }),
+  spans: object({ spans: list(span, eventsMax) }),
 };
 
 /** Returns the method if agents are allowed to call it. */
@@ -231,6 +274,21 @@ export function parseUpMethod(method: string): UpMethod | undefined {
 /** Returns the message with only the fields that the protocol defines. Throws BadRequestError. */
 export function validateUpMessage<M extends UpMethod>(method: M, message: unknown): UpMessage<M> {
   return messages[method](message, method) as UpMessage<M>;
+}
+
+const logSource = object({
+  kind: oneOf('container', 'system'),
+  id: anyText,
+  ...Object.fromEntries(
+    ['namespace', 'namespaceUid', 'pod', 'podUid', 'container', 'image'].map((key) => [key, optional(anyText)]),
+  ),
+  labels: optional(textMap),
+  owner: optional(object({ kind: anyText, name: anyText })),
+});
+
+/** Validates the description of a log stream that an agent sends. Throws BadRequestError. */
+export function validateLogSource(source: unknown): LogSource {
+  return logSource(source, 'source') as LogSource;
 }
 
 const totals = { startedAtMs: amount, cpuSeconds: amount, workingSetBytes: amount };

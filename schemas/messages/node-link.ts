@@ -12,6 +12,8 @@ import type { PodLeaseReply, PodLeaseRequest } from '../sites/pod-lease.js';
 import type { SiteUpdate } from '../sites/site-update.js';
 import type { NodeQueryOpen } from './node-queries.js';
 import type { NodeUsage, UsageSample } from './node-usage.js';
+import type { NodeSink, ShipLogs, ShipLogsReply } from '../log-sinks/log-batch.js';
+import type { SpanRecord, TraceParents } from './traces.js';
 
 /** A pod's status as its agent sees it. It is committed with the uid as a precondition. */
 export interface PodReport {
@@ -78,6 +80,8 @@ export interface HeartbeatReply extends SiteUpdate {
   configSerial?: number;
   /** The host accepts the heartbeat's digest in `keepalive`. */
   isRemembered?: boolean;
+  /** Identifies the reply to `logSinks`. Absent if there are no sinks. */
+  logSinks?: string;
 }
 
 export interface KeepaliveReply {
@@ -164,6 +168,12 @@ export interface NodeUpProtocol {
   serviceRange(message: Record<string, never>): Promise<string>;
   /** A pod is connecting to the API. Asks a gateway to open a stream with this id, and fails if none does. */
   connectApi(message: { id: string }): Promise<void>;
+  /** Returns the sinks that nodes send to, and the UIDs of all sinks. Called only after a heartbeat reply announces any. */
+  logSinks(message: Record<string, never>): Promise<{ digest: string; sinks: NodeSink[]; uids: string[] }>;
+  /** Resolves once the sink's engine has answered. */
+  shipLogs(message: ShipLogs): Promise<ShipLogsReply>;
+  /** Exports the spans of pods that arrived with a trace context. */
+  spans(message: { spans: readonly SpanRecord[] }): Promise<void>;
 }
 
 /**
@@ -237,6 +247,8 @@ export interface NodeDownProtocol {
   feed(message: FeedSnapshot | FeedDifference): void;
   /** The node's site or its settings have changed. Null if the node no longer has a site. */
   site(message: Required<SiteUpdate>['site']): void;
+  /** Accompanies `desired` or `changed` if the last change of any of their pods is traced. */
+  traceParents(message: TraceParents): void;
 }
 
 /** Requests from hosts to the agent, on the agent's own subject. Agents of earlier releases support only `ping`. */

@@ -129,7 +129,11 @@ export class ApiServerFactory {
     const offered = new OfferedTypes(deps);
     const options = { ...deps, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
     const { audited, anonymous, proxies } = controls ?? {};
-    return new GatewayServer({ ...options, audited, anonymous, authorizer }, { ...tlsOf(certificates), proxies });
+    const traced = this.ports.tracing?.traceApi;
+    return new GatewayServer(
+      { ...options, traced, audited, anonymous, authorizer },
+      { ...tlsOf(certificates), proxies },
+    );
   }
 
   /** Starts listening and creates the objects that every cluster has. Throws ListenError. */

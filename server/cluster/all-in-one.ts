@@ -22,12 +22,14 @@ import { ensureAgentId } from './agent-id.js';
 import { type ServiceRangeFlag, startHostProcess } from './host.js';
 import { createProcessContext } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
+import type { TracingFlags } from '../flags/tracing-flags.js';
 
 export interface AllInOneOptions
   extends ClusterOptions,
     BalancerPoolFlag,
     NodeGraceFlag,
     ImagePullsFlag,
+    TracingFlags,
     IngressProxyFlag,
     ServiceRangeFlag {
   readonly api: { readonly host: string; readonly ports: readonly number[] };

@@ -22,8 +22,10 @@ import type { ServedApi } from './cluster-gateway.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
 import { readerSharing, stopFollowing } from './sharing.js';
+import type { TracingFlags } from '../flags/tracing-flags.js';
+import { loadTracing } from '../process/tracing.js';
 
-export interface GatewayOptions extends ClusterOptions, AccessFlags {
+export interface GatewayOptions extends ClusterOptions, AccessFlags, TracingFlags {
   readonly data: string;
   readonly api?: { readonly host: string; readonly port: number };
   readonly serviceCidr?: string;
@@ -56,10 +58,12 @@ export async function startGateway(
   const controls = await loadAccessControls(options, context);
   const name = processName(options);
   const identity = { role: 'gateway', name } as const;
+  const tracing = await loadTracing(options, { service: 'troupe-gateway', name }, context);
   const nats = await openBus(options, identity, context);
   context.cleanups.push(() => nats.close());
   const chaos = options.allowChaos ? new ChaosServer(nats, identity, context) : undefined;
-  const bus = chaos?.bus ?? nats;
+  const untraced = chaos?.bus ?? nats;
+  const bus = tracing?.traceBus(untraced) ?? untraced;
   const store = await openStore(options, { incarnation: name, readOnly: true }, context);
   context.cleanups.push(() => store.close());
   const { host, port } = options.api ?? defaultApi;
@@ -71,7 +75,7 @@ export async function startGateway(
   const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
   const plugins = [...(authorization?.plugins ?? []), ...(context.plugins ?? [])];
   const { pluginSelection, auditedClient } = controls;
-  const ports = { ...context, bus, store, incarnation: name, plugins, pluginSelection, auditedClient };
+  const ports = { ...context, bus, store, incarnation: name, plugins, pluginSelection, auditedClient, tracing };
   const sharing = readerSharing(ports);
   const container = createContainer(ports, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));

@@ -42,6 +42,8 @@ import { publishCa, onCaChange } from './ca-watcher.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { hostSharing, stopFollowing } from './sharing.js';
 import { type ClusterOptions, processName } from './settings.js';
+import type { TracingFlags } from '../flags/tracing-flags.js';
+import { loadTracing } from '../process/tracing.js';
 
 export interface ServiceRangeFlag {
   readonly serviceCidr?: string;
@@ -53,6 +55,7 @@ export interface HostOptions
     SchedulingOptions,
     NodeGraceFlag,
     ImagePullsFlag,
+    TracingFlags,
     PodRangeFlags,
     AdmissionFlags,
     AuditFlags,
@@ -88,6 +91,7 @@ export async function startHostProcess(
     BalancerPoolFlag &
     NodeGraceFlag &
     ImagePullsFlag &
+    TracingFlags &
     IngressProxyFlag &
     ServiceRangeFlag,
   name: string,
@@ -105,10 +109,12 @@ export async function startHostProcess(
   ];
   const requestedRange = parseServiceRangeFlag(options.serviceCidr)?.range;
   const identity = { role: 'host', name } as const;
+  const tracing = await loadTracing(options, { service: 'troupe-host', name }, context);
   const nats = await openBus(options, identity, context);
   context.cleanups.push(() => nats.close());
   const chaos = options.allowChaos ? new ChaosServer(nats, identity, context) : undefined;
-  const bus = chaos?.bus ?? nats;
+  const untraced = chaos?.bus ?? nats;
+  const bus = tracing?.traceBus(untraced) ?? untraced;
   const incarnation = formatIncarnation(name, Buffer.from(context.random.bytes(8)).toString('hex'));
   const store = await openStore(options, { incarnation }, context);
   context.cleanups.push(() => store.close());
@@ -122,7 +128,7 @@ export async function startHostProcess(
   const serviceRange = await retryUntilAvailable(context, () => ensureServiceRange(rangeRequest));
   const certificates = await ensureHostCertificates(store, context, options.certificateYears);
   let { ca } = certificates;
-  const ports = { ...context, bus, store, incarnation };
+  const ports = { ...context, bus, store, incarnation, tracing };
   const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched });
   const container = createContainer({ ...ports, eventLog: new EventLog(context) }, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
@@ -167,7 +173,7 @@ export async function startHostProcess(
   chaos?.openHost(new AdminFaults(clusterHost.running));
   context.cleanups.push(() => clusterHost.leave());
   return {
-    bus,
+    bus: untraced,
     caches,
     store,
     tokens,

@@ -47,8 +47,10 @@ import type { Progress } from '../process/progress.js';
 import { maintainCertificates, whenInvalid } from '../auth/served-certificates.js';
 import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
+import type { TracingFlags } from '../flags/tracing-flags.js';
+import { loadTracing } from '../process/tracing.js';
 
-export interface EmbeddedOptions extends EncryptionOptions {
+export interface EmbeddedOptions extends EncryptionOptions, TracingFlags {
   readonly dataDirectory: string;
   readonly apiHost: string;
   /** Tried in order; 0 picks a free one. */
@@ -103,6 +105,7 @@ async function startComponents(
   const { clock, random, cleanups } = context;
   const { apiHost: host, apiPorts: ports, scheduler } = options;
   const controls = await loadAccessControls(options.access ?? {}, context);
+  const tracing = await loadTracing(options, { service: 'troupe', name: options.cluster ?? 'troupe' }, context);
   const [bus, incarnation] = [new MemoryBus(), random.uuid()];
   const store = await openStore(options, context, incarnation);
   loadMachine(options.machine).catch(() => undefined); // startMachine reports any failure.
@@ -119,7 +122,8 @@ async function startComponents(
   const container = createContainer({
     ...context,
     eventLog: new EventLog(context),
-    bus,
+    bus: tracing?.traceBus(bus) ?? bus,
+    tracing,
     store,
     incarnation,
     ...writing,

@@ -13,6 +13,7 @@ import { withNodeGrace } from './node-grace-flag.js';
 import { withNodeRegistration } from './node-registration-flags.js';
 import { withPodRangeFlags } from './pod-range-flags.js';
 import { parseDirectory, integerUpTo, withCertificateYears } from './shared-flags.js';
+import { withTracing, withTracingEndpoint } from './tracing-flags.js';
 
 const seccompHelp = 'Run containers that specify no seccomp profile unconfined, as the kubelet does by default';
 const sysctlsHelp = 'Unsafe sysctls that pods may set, e.g. net.core.somaxconn,kernel.msg*';
@@ -115,7 +116,7 @@ export function defineUp(program: Command): Command {
     );
   // Added last, because the help lists flags in this order.
   return addEncryptionFlag(
-    withIngressProxyFlags(withBalancerPool(withImagePulls(withNodeGrace(withAccessFlags(withLogArchiveFlags(up)))))),
+    withIngressProxyFlags(withBalancerPool(withImagePulls(withNodeGrace(withTracing(withAccessFlags(withLogArchiveFlags(up))))))),
   );
 }
 
@@ -168,7 +169,7 @@ export function defineHost(program: Command): Command {
   const host = withBalancerPool(
     withImagePulls(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true)))),
   );
-  return withAuditFlags(withTokenFlags(withAdmissionFlags(host)))
+  return withAuditFlags(withTokenFlags(withAdmissionFlags(withTracingEndpoint(host))))
     .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')
     .option('--data-dir, --data <dir>', 'Directory for the log', parseDirectory, './.troupe/host')
     .option('--scheduler-config <file>', `${schedulerConfigHelp}; must match on all hosts`)
@@ -183,7 +184,7 @@ export function defineHost(program: Command): Command {
 
 /** Defines `gateway` without an action. */
 export function defineGateway(program: Command): Command {
-  return withAccessFlags(withClusterFlags(program.command('gateway'), true))
+  return withAccessFlags(withTracing(withClusterFlags(program.command('gateway'), true)))
     .description('Run a stateless Kubernetes API server')
     .option('--data-dir, --data <dir>', 'Directory for the log and the kubeconfig', parseDirectory, './.troupe/gateway')
     .option('--api <host:port>', 'API listen address (default: 127.0.0.1:6443)', parseHostAndPort)

@@ -18,6 +18,7 @@ import { siteFiles } from './machine-site.js';
 import { machineFiles } from './persisted-machine.js';
 import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
+import { sinkCursorsFile } from './sink-cursors-file.js';
 
 /**
  * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
@@ -28,6 +29,7 @@ const clusterFiles = [
   ...markerFiles,
   ...machineFiles,
   ...siteFiles,
+  sinkCursorsFile,
   networkFile,
   policyCheckpointFile,
   cacheDirectory,

@@ -32,6 +32,7 @@ import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
 import { openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
+import { openSinkCursors } from './sink-cursors-file.js';
 
 type DockerOptions = Extract<MachineOptions, { runtime: 'docker' }>;
 
@@ -158,6 +159,7 @@ export async function startDocker(
     dataStore,
     ...caches,
     localApi,
+    sinkCursors: openSinkCursors(deps.dataDirectory, damage.report),
     siteStore: openSiteStore(deps.dataDirectory, damage.report),
     devices: () => plugins?.devices,
     isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),

@@ -8,6 +8,7 @@ import type { CertificateAuthority } from '../../actors/controllers/access/certi
 import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
+import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import type { TokenIssuer } from '../../actors/node-links/token-issuer.js';
 import { schedulerDefinitions } from '../../actors/scheduler/definitions.js';
@@ -17,6 +18,7 @@ import type { FrontProxy } from '../../runtime/aggregation/remote-servers.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
+import { PORTS, type WiringPorts } from './wiring-ports.js';
 
 export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper'];
 
@@ -48,6 +50,8 @@ export class ClusterActors {
     @inject(TypeCaches) private readonly caches: TypeCaches,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
     @inject(NodeSites) private readonly sites: NodeSites,
+    @inject(LogSinks) private readonly logSinks: LogSinks,
+    @inject(PORTS) private readonly ports: WiringPorts,
   ) {}
 
   /** Returns the interleaving actors, in start order. */
@@ -64,6 +68,8 @@ export class ClusterActors {
         hasMachineRecords: !caches.isSoleWriter,
         tokens,
         serviceRange: facts.serviceRange,
+        logSinks: this.logSinks,
+        recordSpans: this.ports.tracing?.recordNodeSpans,
       }),
     ];
   }

@@ -3,6 +3,7 @@ import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import { controllerShards } from '../../actors/controllers/registry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
+import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
@@ -27,6 +28,7 @@ export class ClusterControllers {
     @inject(KindCatalog) private readonly kinds: KindCatalog,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
     @inject(NodeSites) private readonly sites: NodeSites,
+    @inject(LogSinks) private readonly logSinks: LogSinks,
     @inject(BusDirectory) private readonly directory: BusDirectory,
     @inject(UsageReader) private readonly usage: UsageReader,
     @inject(RemoteApis) private readonly apis: RemoteApis,
@@ -39,6 +41,7 @@ export class ClusterControllers {
       kinds: this.kinds,
       heartbeats: this.heartbeats,
       sites: this.sites,
+      logSinks: this.logSinks,
       explainPlacement: (key) =>
         this.directory.ref<AuctioneerProtocol>('auctioneer', 'main').explain({ key }, DRY_RUN_MS),
       directories: new NodeDirectories(this.ports.bus),

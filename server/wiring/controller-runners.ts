@@ -27,6 +27,12 @@ export class ControllerRunners {
     const { ports, clients, caches } = this;
     const events = this.events.by(clients.clientFor(controller.name));
     const clientFor = (name: string, seen?: RevisionsSeen) => clients.clientFor(name, seen);
-    return new ControllerRunner(controller, { ...ports, clientFor, caches, views, events });
+    return new ControllerRunner(ports.tracing?.traceController(controller) ?? controller, {
+      ...ports,
+      clientFor,
+      caches,
+      views,
+      events,
+    });
   }
 }

@@ -15,6 +15,8 @@ import type { Turn } from '../../runtime/process/turn.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { CacheOptions } from '../../runtime/views/type-caches.js';
 import type { EventLog } from '../process/event-log.js';
+import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
+import type { Tracing } from '../process/tracing.js';
 
 /** The injection token of the process's WiringPorts. */
 export const PORTS = Symbol('ports');
@@ -39,6 +41,10 @@ export interface WiringPorts {
   readonly plugins?: readonly AdmissionPlugin[] | undefined;
   /** The administrator's selection of built-in admission plugins. */
   readonly pluginSelection?: PluginSelection | undefined;
+  /** Absent if tracing is off. `bus` is already traced. */
+  readonly tracing?: Tracing | undefined;
+  /** Replaces the connections to LogSinks in the simulation. */
+  readonly connectEngine?: ConnectEngine | undefined;
   /** Absent if audit logging is off. */
   readonly auditedClient?: AuditedClientOf | undefined;
 }

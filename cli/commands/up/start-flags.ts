@@ -39,6 +39,8 @@ function flagsOf(options: UpOptions): Flags {
     '--scheduler-config': options.schedulerConfig,
     '--node-monitor-grace-period': options.nodeMonitorGracePeriod,
     '--max-concurrent-image-pulls': options.maxConcurrentImagePulls,
+    '--tracing-endpoint': options.tracingEndpoint,
+    '--tracing-sample-ratio': options.tracingSampleRatio,
     '--rebalance': options.rebalance,
     '--authorization-mode': options.authorizationMode,
     ...accessFlagValues(options),

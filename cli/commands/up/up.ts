@@ -26,8 +26,15 @@ import { effectiveFlags } from './start-flags.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { holdDataDirectoryOpen } from '../../../server/lifecycle/running-clusters.js';
 import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
+import type { TracingFlags } from '../../../server/flags/tracing-flags.js';
 
-export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag, NodeGraceFlag, ImagePullsFlag {
+export interface UpOptions
+  extends MachineChoice,
+    AccessFlags,
+    BalancerPoolFlag,
+    NodeGraceFlag,
+    ImagePullsFlag,
+    TracingFlags {
   readonly config?: string;
   readonly data: string;
   readonly api?: { readonly host: string; readonly port: number };
@@ -168,6 +175,8 @@ async function startCluster(
         ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
         nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
         maxConcurrentImagePulls: options.maxConcurrentImagePulls,
+        tracingEndpoint: options.tracingEndpoint,
+        tracingSampleRatio: options.tracingSampleRatio,
         ...(encryptionConfig !== undefined && { encryptionConfig }),
         api: { host: apiHost, ports: apiPorts },
       },
@@ -196,6 +205,8 @@ async function startCluster(
     balancerPool: parseBalancerFlags(options),
     nodeGraceMs: parseNodeGraceMs(options),
     imagePullsMax: options.maxConcurrentImagePulls,
+    tracingEndpoint: options.tracingEndpoint,
+    tracingSampleRatio: options.tracingSampleRatio,
     serviceRanges: parseServiceRangeFlag(options.serviceCidr),
     apiHost,
     apiPorts,

@@ -25,6 +25,10 @@ ingress-controller
   patch,update networking.k8s.io:ingresses/status
   read :nodes,secrets,services
   record events
+log-sink-controller
+  read troupe.dev:logsinks
+  patch,update troupe.dev:logsinks/status
+  read :events
 `;
 
 /** The CronJob controller uses its service account's creation time to determine since when CronJobs have been run. */

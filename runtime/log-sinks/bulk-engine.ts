@@ -1,0 +1,144 @@
+/** Sends logs with the bulk API of Elasticsearch and OpenSearch. Document IDs make a repeated batch harmless. */
+import type { Delivered, LogBatch, SendResult, ShippedLine } from '../../schemas/log-sinks/log-batch.js';
+import type { SinkTarget } from '../../schemas/log-sinks/log-sink.js';
+import type { Clock } from '../process/clock.js';
+import { EcsDocuments, indexTemplateOf } from './ecs-documents.js';
+import {
+  addResults,
+  bodyText,
+  type Engine,
+  type EngineHttp,
+  nothingDelivered,
+  sendHalves,
+  SinkError,
+  statusError,
+  toExcerpt,
+  toFailure,
+} from './engine.js';
+
+/** Every document repeats its pod's labels, so a batch can grow to many times its size. */
+const REQUEST_LENGTH_MAX = 4 * 1024 * 1024;
+/** An engine that has lost the template would create an index with dynamic mappings. */
+const TEMPLATE_CHECK_MS = 60_000;
+const RESPONSE_FILTER = 'filter_path=items.*.status,items.*.error.type,items.*.error.reason,error.type,error.reason';
+
+type Item = readonly [documents: EcsDocuments, line: ShippedLine];
+
+interface ItemResult {
+  readonly status?: number;
+  readonly error?: { readonly type?: string; readonly reason?: string };
+}
+
+const describe = ({ error }: ItemResult): string => toExcerpt(`${error?.type}: ${error?.reason}`);
+
+/** An ID that exists is from an earlier attempt. */
+const isStored = ({ status }: ItemResult): boolean => status === 201 || status === 200 || status === 409;
+
+/** Other errors with the status 400, such as a closed index or too many shards, are not the document's fault. */
+const isBadDocument = ({ status, error }: ItemResult): boolean =>
+  status === 400 && (/pars|mapp/.test(error?.type ?? '') || /mapp|immense term|total fields/.test(error?.reason ?? ''));
+
+export class BulkEngine implements Engine {
+  readonly #base: string;
+  #template: { readonly atMs: number; readonly checked: Promise<void> } | undefined;
+
+  constructor(
+    private readonly target: SinkTarget,
+    private readonly http: EngineHttp,
+    private readonly clock: Pick<Clock, 'monotonic'>,
+  ) {
+    this.#base = target.url.replace(/\/+$/, '');
+  }
+
+  async send({ node, streams }: LogBatch): Promise<SendResult> {
+    const items = streams.flatMap(({ source, lines }) => {
+      const documents = new EcsDocuments(this.target, node, source);
+      return lines.map((line): Item => [documents, line]);
+    });
+    try {
+      if (this.target.bulk?.installTemplate !== false) await this.#ensureTemplate(items.length === 0);
+      else if (items.length === 0) await this.#checkConnection();
+      return await this.#sendItems(items, false);
+    } catch (error) {
+      this.#template = undefined;
+      return toFailure(error);
+    }
+  }
+
+  async #checkConnection(): Promise<void> {
+    const response = await this.http({ method: 'GET', url: `${this.#base}/` });
+    // A user who may only write is authenticated, but may not read this page.
+    if (![200, 403].includes(response.status)) throw statusError('GET /', response.status, bodyText(response));
+  }
+
+  #ensureTemplate(isForced: boolean): Promise<void> {
+    const atMs = this.clock.monotonic();
+    if (isForced || !this.#template || atMs - this.#template.atMs > TEMPLATE_CHECK_MS)
+      this.#template = { atMs, checked: this.#installTemplate() };
+    return this.#template.checked;
+  }
+
+  /** An existing template is left alone, because an administrator may have edited it. */
+  async #installTemplate(): Promise<void> {
+    const url = `${this.#base}/_index_template/troupe-${this.target.clusterName}`;
+    let response = await this.http({ method: 'GET', url: `${url}?filter_path=index_templates.name,error` });
+    if (response.status === 404) {
+      const bytes = Buffer.from(JSON.stringify(indexTemplateOf(this.target)));
+      response = await this.http({ method: 'PUT', url, body: { type: 'application/json', bytes } });
+    }
+    if (response.status !== 200)
+      throw statusError('installing the index template', response.status, errorOf(response.body));
+  }
+
+  async #sendItems(items: readonly Item[], isPlain: boolean): Promise<Delivered> {
+    let total = nothingDelivered;
+    for (let first = 0; first < items.length; ) {
+      let body = '';
+      let end = first;
+      for (; end < items.length && body.length < REQUEST_LENGTH_MAX; end++) {
+        const [documents, line] = items[end]!;
+        body += documents.encode(line, isPlain);
+      }
+      total = addResults(total, await this.#post(items.slice(first, end), body, isPlain));
+      first = end;
+    }
+    return total;
+  }
+
+  async #post(items: readonly Item[], text: string, isPlain: boolean): Promise<Delivered> {
+    const body = { type: 'application/x-ndjson', bytes: Buffer.from(text) };
+    const response = await this.http({ method: 'POST', url: `${this.#base}/_bulk?${RESPONSE_FILTER}`, body });
+    if (response.status === 413) return sendHalves(items, (half) => this.#sendItems(half, isPlain));
+    if (response.status !== 200) throw statusError('the bulk request', response.status, errorOf(response.body));
+    const results = parseItems(response.body, items.length);
+    const failed = results.find((result) => !isStored(result) && !isBadDocument(result));
+    if (failed) throw statusError('storing a document', failed.status ?? 0, describe(failed));
+    const refused = items.filter((_, i) => !isStored(results[i]!));
+    const lines = items.length - refused.length;
+    const stored = { ...nothingDelivered, lines, simplified: isPlain ? lines : 0 };
+    if (refused.length === 0) return stored;
+    const explained = { ...stored, lastRejection: describe(results.findLast(isBadDocument)!) };
+    return addResults(explained, isPlain ? { rejected: refused.length } : await this.#sendItems(refused, true));
+  }
+}
+
+/** A status 200 without a result for each item, such as a proxy's login page, acknowledges nothing. */
+function parseItems(body: Buffer, count: number): ItemResult[] {
+  const items = parseBody<{ items?: readonly ({ create?: ItemResult } | null)[] }>(body)?.items;
+  if (!Array.isArray(items) || items.length !== count)
+    throw new SinkError('EngineError', 'the response is not that of a bulk request; check spec.url and spec.type');
+  return items.map((item: { create?: ItemResult } | null) => item?.create ?? {});
+}
+
+function errorOf(body: Buffer): string {
+  const parsed = parseBody<ItemResult>(body);
+  return parsed?.error?.reason ? describe(parsed) : bodyText({ status: 0, body });
+}
+
+function parseBody<T>(body: Buffer): T | undefined {
+  try {
+    return (JSON.parse(body.toString()) as T | null) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
