@@ -69,6 +69,7 @@ function main([command = 'up', ...rest]) {
     'check-logs': [path.join(root, 'build', 'test', 'logs', 'main.js')],
     'check-csi': [path.join(root, 'build', 'test', 'csi', 'main.js')],
     'check-edge-fleets': [path.join(root, 'build', 'test', 'edge-fleets', 'main.js')],
+    'check-log-sinks': [path.join(root, 'build', 'test', 'log-sinks', 'main.js')],
     'check-life': [path.join(root, 'build', 'test', 'lifecycle', 'main.js')],
     'check-operations': [path.join(root, 'build', 'test', 'operations', 'main.js')],
     'check-packages': [path.join(root, 'build', 'test', 'packages', 'main.js')],

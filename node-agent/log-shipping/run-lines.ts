@@ -19,7 +19,7 @@ export interface RunLines {
   readonly lines: readonly ShippedLine[];
   readonly bytes: number;
   readonly gaps: number;
-  /** The cursor after these lines. */
+  /** The cursor after these lines, or 0 if everything is held back. */
   readonly next: number;
   /** The last record is held back, because it may be a stack trace that continues. */
   readonly isHeld: boolean;
@@ -62,6 +62,7 @@ export function takeLines(run: ArchivedRun, read: LogBatch, { bytesMax, linesMax
     lines.push(line);
     bytes += Buffer.byteLength(line[3]) + LINE_OVERHEAD_BYTES;
   }
+  if (isHeld && lines.length === 0) return { lines, bytes, gaps: 0, next: 0, isHeld };
   const rest = groups[lines.length]?.[0]?.offset;
   const gaps = read.gaps.filter(({ offset }) => rest === undefined || offset < rest);
   const taken = { bytes, gaps: gaps.length, next: rest ?? read.next, isHeld: isHeld && lines.length === available };

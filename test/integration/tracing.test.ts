@@ -20,9 +20,9 @@ const deployment = (name: string) => ({
 
 /** Applies two Deployments at once, and returns the path to one of their containers. */
 async function traceApply(t: ExecutionContext, kubectl: KubectlSession, spans: readonly ReceivedSpan[]) {
-  await waitFor('the default service account', async () => (await kubectl.run('get serviceaccount default')).code === 0);
+  await waitFor(async () => (await kubectl.run('get serviceaccount default')).code === 0);
   await kubectl.apply(deployment('web'), deployment('db'));
-  await waitFor('the traces of four containers', () => pathsToContainers(spans).length === 4).catch((error: unknown) => {
+  await waitFor(() => pathsToContainers(spans).length === 4).catch((error: unknown) => {
     t.log(spans.map(({ service, name, spanId, parentId }) => `${service} ${name} ${spanId} ${parentId}`).join('\n'));
     throw error;
   });
@@ -37,18 +37,19 @@ async function traceApply(t: ExecutionContext, kubectl: KubectlSession, spans: r
   return paths[0]!;
 }
 
-const kubectl = findKubectl();
+const found = findKubectl();
+const whyNoKubectl = 'why' in found ? found.why : undefined;
 const testIf = (reason: string | undefined, title: string, run: (t: ExecutionContext) => Promise<void>) =>
   reason === undefined ? test.serial(title, run) : test.serial.skip(`${title} (${reason})`, run);
 
-testIf(kubectl.why, 'one trace leads from kubectl apply to each started container', async (t) => {
+testIf(whyNoKubectl, 'one trace leads from kubectl apply to each started container', async (t) => {
   const receiver = await startOtlpReceiver();
   t.teardown(receiver.close);
   const troupe = await startTroupe(t, { flags: ['--tracing-endpoint', receiver.url] });
   await traceApply(t, troupe.kubectl, receiver.spans);
 });
 
-testIf(kubectl.why ?? whyNoCluster(), 'a trace continues across a gateway, two hosts and an agent', async (t) => {
+testIf(whyNoKubectl ?? whyNoCluster(), 'a trace continues across a gateway, two hosts and an agent', async (t) => {
   const receiver = await startOtlpReceiver();
   t.teardown(receiver.close);
   const cluster = await ClusterProcesses.start({ storeFlags: ['--tracing-endpoint', receiver.url] });

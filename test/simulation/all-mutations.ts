@@ -9,6 +9,7 @@ import { mutations, type Mutation } from './mutations.js';
 import { quotaMutations } from './quota-mutations.js';
 import { scalerMutations } from './scaler-mutations.js';
 import { siteMutations } from './sites/site-mutations.js';
+import { sinkMutations } from './sinks/sink-mutations.js';
 
 export interface JudgedMutation extends Mutation {
   readonly by: SimulationKind;
@@ -23,4 +24,5 @@ export const allMutations: readonly JudgedMutation[] = [
   ...failoverMutations.map((mutation) => ({ ...mutation, by: 'keepers' as const })),
   ...fullMutations.map((mutation) => ({ ...mutation, by: 'full' as const })),
   ...siteMutations.map((mutation) => ({ ...mutation, by: 'sites' as const })),
+  ...sinkMutations.map((mutation) => ({ ...mutation, by: 'sinks' as const })),
 ];

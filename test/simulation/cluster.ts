@@ -13,6 +13,7 @@ import type { SimProcess } from './world/sim-process.js';
 import type { SeededRandom } from './world/seeded-random.js';
 import { SimBus } from './world/sim-bus.js';
 import type { World } from './world/world.js';
+import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 
 /** The point at which the control-plane process will crash, and on which occurrence of that point. */
 interface ArmedCrash {
@@ -33,6 +34,8 @@ export class Cluster {
   readonly faults: Faults;
   readonly places: PodIdentityAudit;
   readonly machines = new Map<string, SimMachine>();
+  /** Connects the control plane to the engines of LogSinks. */
+  connectEngine: ConnectEngine | undefined;
   readonly #bus: SimBus;
   readonly #store: MemoryStore;
   readonly #operator: SimProcess;
@@ -84,6 +87,7 @@ export class Cluster {
       bus: this.#bus,
       store: this.#store,
       diesAt,
+      connectEngine: this.connectEngine,
       onUnknown: () => this.#die('flush failed'),
       isDiskBroken: () => this.faults.isDiskBroken,
     });

@@ -16,6 +16,7 @@ import { frontProxy } from '../harness/remote-servers.js';
 import { judged } from './controller-judge.js';
 import type { SimProcess } from './world/sim-process.js';
 import type { SimBus } from './world/sim-bus.js';
+import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 
 const CA = 'simulated';
 
@@ -26,6 +27,7 @@ export interface ControlPlaneDependencies {
   readonly life: SimProcess;
   readonly bus: SimBus;
   readonly store: SnapshotStore;
+  readonly connectEngine?: ConnectEngine | undefined;
   /** Called at each crash point. Returns true if the process crashes there. */
   readonly diesAt: (point: CrashPoint) => boolean;
   /** Called when a commit's outcome is unknown. With the embedded store, the process must then exit. */
@@ -58,6 +60,7 @@ export class SimControlPlane {
       logger,
       bus: bus.of(life),
       incarnation: random.uuid(),
+      connectEngine: this.parts.connectEngine,
     };
     const container = createContainer(ports);
     const controlPlane = container.resolve(ControlPlane);

@@ -20,6 +20,7 @@ interface Options {
   readonly full?: true;
   readonly keepers?: true;
   readonly sites?: true;
+  readonly sinks?: true;
 }
 
 function wholeNumber(text: string): number {
@@ -39,6 +40,7 @@ const values = new Command('npm run simulate --')
   .option('--full', 'Like --hosts, with complete control planes, gateways and nodes')
   .option('--keepers', 'Simulate Redis failover on three control-plane nodes')
   .option('--sites', 'Simulate a site with long partitions, offline reboots and wrong clocks')
+  .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
   .option('--lines <n>', 'Number of trace lines to print for a failed seed', wholeNumber, 40)
   .option('--about <text>', 'Print the trace lines that contain this text, even if the seed passes')
   .option('--stop', 'Stop at the first failure')
@@ -63,7 +65,7 @@ Examples:
 
 const MANY_SEEDS = 1_000;
 const kind: SimulationKind =
-  (['full', 'hosts', 'keepers', 'sites'] as const).find((flag) => values[flag]) ?? 'clusters';
+  (['full', 'hosts', 'keepers', 'sites', 'sinks'] as const).find((flag) => values[flag]) ?? 'clusters';
 const first = values.seed ?? values.from;
 const count = values.seed === undefined ? (values.seeds ?? 100) : 1;
 const isMany = count >= MANY_SEEDS;

@@ -4,6 +4,7 @@ import { runHostSimulation } from './hosts/run-host-simulation.js';
 import { runFailoverSimulation } from './failover/run-failover-simulation.js';
 import { runClusterSimulation } from './run-cluster-simulation.js';
 import { runSiteSimulation } from './sites/run-site-simulation.js';
+import { runSinkSimulation } from './sinks/run-sink-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -23,8 +24,9 @@ export interface SeedReport {
  * - `full`: like `hosts`, with complete control planes, gateways and nodes.
  * - `keepers`: Redis failover on three control-plane nodes.
  * - `sites`: a single-process cluster with a site that loses its link.
+ * - `sinks`: a single-process cluster that ships logs to faulty engines.
  */
-export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites';
+export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites' | 'sinks';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
@@ -32,6 +34,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   full: runFullSimulation,
   keepers: runFailoverSimulation,
   sites: runSiteSimulation,
+  sinks: runSinkSimulation,
 };
 
 /** The flag of `npm run simulate` that selects this kind. */

@@ -4,6 +4,7 @@ import { SimulatedNetwork } from '../../../node-agent/containers/simulated-netwo
 import { SimulatedRuntime } from '../../../node-agent/containers/simulated-runtime.js';
 import { SimulatedTransport } from '../../../node-agent/containers/simulated-transport.js';
 import { MemoryAgentState } from '../../../node-agent/node/agent-state.js';
+import type { NodeAgentDependencies } from '../../../node-agent/node/agent-dependencies.js';
 import { NodeAgent } from '../../../node-agent/node/node-agent.js';
 import type { SiteStore } from '../../../node-agent/node/site-store.js';
 import { SimulatedVolumes } from '../../../node-agent/volumes/simulated-volumes.js';
@@ -41,6 +42,11 @@ export class SiteMachine {
     this.runtime = new SimulatedRuntime({ clock, random, network: this.#network, cpuCores: shape.cpuCores });
   }
 
+  /** Lets a subclass create the agent differently. */
+  protected createAgent(deps: NodeAgentDependencies, _life: SimProcess): NodeAgent {
+    return new NodeAgent(deps);
+  }
+
   startAgent(): void {
     if (this.#life?.isAlive) return;
     const { world } = this.cluster;
@@ -51,7 +57,7 @@ export class SiteMachine {
       monotonic: () => life.clock.monotonic() * rate,
       after: (ms, fn) => life.clock.after(ms / rate, fn),
     };
-    const agent = new NodeAgent({
+    const deps: NodeAgentDependencies = {
       nodeName: this.name,
       bus: this.#link(this.cluster.busOf(life), clock),
       runtime: life.scoped(this.runtime),
@@ -64,7 +70,8 @@ export class SiteMachine {
       random: world.random(`${life.name} chance`),
       logger: loggerOf(life),
       options: { apiService: { host: '10.96.0.1', port: 443 } },
-    });
+    };
+    const agent = this.createAgent(deps, life);
     if (this.isLegacy) agent.site.receive = () => {};
     agent.start().catch((error: Error) => world.fail(error));
   }

@@ -1,0 +1,25 @@
+/**
+ * `npm run check:log-sinks` installs OpenSearch from conda-forge, builds the OpenTelemetry Collector if Go is present,
+ * and runs the tests that use them. Further arguments go to ava.
+ */
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { onPath } from '../../server/node/docker-engine.js';
+import { goProgram } from '../harness/go-program.js';
+
+const buildDirectory = path.resolve(import.meta.dirname, '..', '..');
+const opensearch = path.join(buildDirectory, 'opensearch');
+const collector = path.join(buildDirectory, 'otel-collector');
+
+if (!existsSync(path.join(opensearch, 'bin', 'opensearch'))) {
+  if (!onPath('micromamba')) {
+    process.stderr.write('troupe: this check requires micromamba, which installs OpenSearch\n');
+    process.exit(1);
+  }
+  execFileSync('micromamba', ['create', '-y', '-p', opensearch, '-c', 'conda-forge', 'opensearch=3.5.0'], { stdio: 'inherit' });
+}
+const hasCollector = existsSync(collector) || goProgram('otel-collector', 'test/log-sinks/collector') !== undefined;
+const env = { ...process.env, TROUPE_OPENSEARCH: opensearch, ...(hasCollector && { TROUPE_OTEL_COLLECTOR: collector }) };
+const runner = path.join(buildDirectory, 'tools', 'test-runner', 'run-tests.js');
+execFileSync(process.execPath, [runner, '--timeout=20m', ...process.argv.slice(2), 'test/log-sinks'], { stdio: 'inherit', env });
