@@ -120,11 +120,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new WorkloadController(daemonSetWorkload), new PullSlotController(imagePullsMax)]),
     new ControllerShard(() => [new WorkloadController(statefulSetWorkload)]),
     new ControllerShard(() => [new WorkloadController(jobWorkload), new JobOrphansController()]),
-    // Shared, so that hosts of earlier releases agree on the list of shards.
-    new ControllerShard(() => [
-      new TtlAfterFinishedController(),
-      ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
-    ]),
+    new ControllerShard(() => [new TtlAfterFinishedController()]),
     new ControllerShard(() => [new CronJobController()]),
     new ControllerShard(() => [new DeploymentController()]),
     new ControllerShard(() => [new NamespaceController(namespaceGuards, kinds, new RemoteContent(apis, servers))]),
@@ -170,7 +166,11 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new BootstrapTokensController()]),
     new ControllerShard(() => [new ClusterAuthenticationController(dependencies.caCertificatePem, frontProxy)]),
     new ControllerShard(() => [new AvailabilityController(servers)]),
-    new ControllerShard(() => [new PolicyStatusController(kinds)]),
+    // Shared, so that hosts of earlier releases agree on the list of shards.
+    new ControllerShard(() => [
+      new PolicyStatusController(kinds),
+      ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
+    ]),
   ];
 }
 

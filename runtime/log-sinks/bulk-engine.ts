@@ -20,9 +20,16 @@ import {
 const REQUEST_LENGTH_MAX = 4 * 1024 * 1024;
 /** An engine that has lost the template would create an index with dynamic mappings. */
 const TEMPLATE_CHECK_MS = 60_000;
+const ITEM_RETRIES_MAX = 2;
 const RESPONSE_FILTER = 'filter_path=items.*.status,items.*.error.type,items.*.error.reason,error.type,error.reason';
 
 type Item = readonly [documents: EcsDocuments, line: ShippedLine];
+
+interface Attempt {
+  /** The documents have neither labels nor parsed JSON. */
+  readonly isPlain: boolean;
+  readonly retries: number;
+}
 
 interface ItemResult {
   readonly status?: number;
@@ -33,6 +40,9 @@ const describe = ({ error }: ItemResult): string => toExcerpt(`${error?.type}: $
 
 /** An ID that exists is from an earlier attempt. */
 const isStored = ({ status }: ItemResult): boolean => status === 201 || status === 200 || status === 409;
+
+/** Engines have bugs that unusual JSON triggers, and a line that always fails would block its container's log. */
+const mayBeBadDocument = ({ status }: ItemResult): boolean => status === 400 || status === 500;
 
 /** Other errors with the status 400, such as a closed index or too many shards, are not the document's fault. */
 const isBadDocument = ({ status, error }: ItemResult): boolean =>
@@ -58,7 +68,7 @@ export class BulkEngine implements Engine {
     try {
       if (this.target.bulk?.installTemplate !== false) await this.#ensureTemplate(items.length === 0);
       else if (items.length === 0) await this.#checkConnection();
-      return await this.#sendItems(items, false);
+      return await this.#sendItems(items, { isPlain: false, retries: 0 });
     } catch (error) {
       this.#template = undefined;
       return toFailure(error);
@@ -90,35 +100,41 @@ export class BulkEngine implements Engine {
       throw statusError('installing the index template', response.status, errorOf(response.body));
   }
 
-  async #sendItems(items: readonly Item[], isPlain: boolean): Promise<Delivered> {
+  async #sendItems(items: readonly Item[], attempt: Attempt): Promise<Delivered> {
     let total = nothingDelivered;
     for (let first = 0; first < items.length; ) {
       let body = '';
       let end = first;
       for (; end < items.length && body.length < REQUEST_LENGTH_MAX; end++) {
         const [documents, line] = items[end]!;
-        body += documents.encode(line, isPlain);
+        body += documents.encode(line, attempt.isPlain);
       }
-      total = addResults(total, await this.#post(items.slice(first, end), body, isPlain));
+      total = addResults(total, await this.#post(items.slice(first, end), body, attempt));
       first = end;
     }
     return total;
   }
 
-  async #post(items: readonly Item[], text: string, isPlain: boolean): Promise<Delivered> {
+  async #post(items: readonly Item[], text: string, attempt: Attempt): Promise<Delivered> {
+    const { isPlain, retries } = attempt;
     const body = { type: 'application/x-ndjson', bytes: Buffer.from(text) };
     const response = await this.http({ method: 'POST', url: `${this.#base}/_bulk?${RESPONSE_FILTER}`, body });
-    if (response.status === 413) return sendHalves(items, (half) => this.#sendItems(half, isPlain));
+    if (response.status === 413) return sendHalves(items, (half) => this.#sendItems(half, attempt));
     if (response.status !== 200) throw statusError('the bulk request', response.status, errorOf(response.body));
     const results = parseItems(response.body, items.length);
-    const failed = results.find((result) => !isStored(result) && !isBadDocument(result));
-    if (failed) throw statusError('storing a document', failed.status ?? 0, describe(failed));
-    const refused = items.filter((_, i) => !isStored(results[i]!));
-    const lines = items.length - refused.length;
+    const isRefused = isPlain ? isBadDocument : mayBeBadDocument;
+    const isFailed = (result: ItemResult) => !isStored(result) && !isRefused(result);
+    const [refused, failed] = [items.filter((_, i) => isRefused(results[i]!)), items.filter((_, i) => isFailed(results[i]!))];
+    const lines = items.length - refused.length - failed.length;
+    // If only some shards are overloaded, their items are sent again alone. Otherwise the sender backs off.
+    const failure = results.find(isFailed);
+    if (failure && (lines === 0 || retries === ITEM_RETRIES_MAX))
+      throw statusError('storing a document', failure.status ?? 0, describe(failure));
     const stored = { ...nothingDelivered, lines, simplified: isPlain ? lines : 0 };
-    if (refused.length === 0) return stored;
-    const explained = { ...stored, lastRejection: describe(results.findLast(isBadDocument)!) };
-    return addResults(explained, isPlain ? { rejected: refused.length } : await this.#sendItems(refused, true));
+    const total = addResults(stored, await this.#sendItems(failed, { isPlain, retries: retries + 1 }));
+    if (refused.length === 0) return total;
+    const explained = { ...total, lastRejection: describe(results.findLast(isRefused)!) };
+    return addResults(explained, isPlain ? { rejected: refused.length } : await this.#sendItems(refused, { isPlain: true, retries }));
   }
 }
 

@@ -3,7 +3,7 @@ import test, { type ExecutionContext } from 'ava';
 import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
 import { waitFor } from '../harness/deadlines.js';
 import { findKubectl } from '../harness/kubectl.js';
-import type { KubectlSession } from '../harness/kubectl-session.js';
+import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { pathsToContainers, type ReceivedSpan, startOtlpReceiver, stepsOfApply } from '../harness/otlp-receiver.js';
 import { newDataDirectory, runTroupe, startTroupe } from '../harness/troupe-process.js';
 
@@ -20,7 +20,7 @@ const deployment = (name: string) => ({
 
 /** Applies two Deployments at once, and returns the path to one of their containers. */
 async function traceApply(t: ExecutionContext, kubectl: KubectlSession, spans: readonly ReceivedSpan[]) {
-  await waitFor(async () => (await kubectl.run('get serviceaccount default')).code === 0);
+  await until(() => kubectl.run('get serviceaccount default'), ({ code }) => code === 0);
   await kubectl.apply(deployment('web'), deployment('db'));
   await waitFor(() => pathsToContainers(spans).length === 4).catch((error: unknown) => {
     t.log(spans.map(({ service, name, spanId, parentId }) => `${service} ${name} ${spanId} ${parentId}`).join('\n'));

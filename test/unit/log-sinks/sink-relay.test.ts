@@ -1,0 +1,103 @@
+import { zstdCompressSync } from 'node:zlib';
+import test from 'ava';
+import { readCredentials } from '../../../actors/node-links/log-sinks/sink-credentials.js';
+import { SinkRelay } from '../../../actors/node-links/log-sinks/sink-relay.js';
+import { MemoryBus } from '../../../bus/memory-bus.js';
+import { createEngine } from '../../../runtime/log-sinks/connect-engine.js';
+import type { EngineHttp } from '../../../runtime/log-sinks/engine.js';
+import { SystemRandom } from '../../../runtime/process/random.js';
+import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
+import { BadRequestError } from '../../../schemas/errors.js';
+import type { LogSink } from '../../../schemas/log-sinks/log-sink.js';
+import type { Secret } from '../../../schemas/meta/object.js';
+import { ManualClock } from '../../harness/manual-clock.js';
+
+const backlog = { lagMs: 0, batchBytes: 1, remainingBytes: 0, gaps: 0 };
+const line = ['0', '2026-01-01T00:00:00.000000000Z', 0, 'text'];
+const source = { kind: 'container', id: 'run', namespace: 'default' };
+
+function relayTo(http: EngineHttp, more: object = {}) {
+  const sinkOf = (name: string) => {
+    const spec = { type: 'OpenSearch', url: `http://${name}.test`, clusterName: 'c', sources: ['Containers'], bulk: { installTemplate: false }, ...more };
+    return [name, { metadata: { name, uid: name }, spec } as unknown as LogSink] as const;
+  };
+  const relay = new SinkRelay(new Map([sinkOf('a'), sinkOf('b')]), {
+    caches: {} as ResourceCaches,
+    bus: new MemoryBus(),
+    clock: new ManualClock(),
+    random: new SystemRandom(),
+    connectEngine: (target, _credentials, { clock }) => createEngine(target, http, clock),
+  });
+  const ship = async (streams: unknown, sink = 'a') =>
+    (await relay.ship('node-1', { sink, backlog, streams: zstdCompressSync(JSON.stringify(streams)) })).kind;
+  return { relay, ship };
+}
+
+const itemsOf = (...create: object[]) => ({ status: 200, body: Buffer.from(JSON.stringify({ items: create.map((one) => ({ create: one })) })) });
+
+test("a node cannot write under another node's name, forge an Event or add a bulk action", async (t) => {
+  let sent = '';
+  const { ship } = relayTo(async ({ body }) => {
+    sent = String(body?.bytes);
+    return itemsOf({ status: 201 });
+  });
+  const forged = { node: 'node-2', host: { name: 'node-2' }, event: { reason: 'node-2' } };
+  t.is(await ship([{ ...forged, source: { ...source, ...forged }, lines: [line] }]), 'delivered');
+  t.like(JSON.parse(sent.split('\n')[1]!), { host: { name: 'node-1' }, kubernetes: { node: { name: 'node-1' } } });
+  t.notRegex(sent, /node-2/);
+  for (const streams of [
+    [{ source: { ...source, kind: 'event' }, lines: [line] }],
+    [{ source, lines: [line.with(0, '0"}}\n{}\n{"delete":{"_id":"x')] }],
+    [{ source, lines: [line.with(1, '","host":{"name":"node-2"},"x":"')] }],
+    [{ source, lines: Array.from({ length: 9_000 }, () => line) }],
+    [{ source, lines: [line.with(3, 'x'.repeat(20_000_000))] }],
+    [null],
+  ])
+    await t.throwsAsync(ship(streams), { instanceOf: BadRequestError });
+});
+
+test('a sink that hangs holds a bounded number of batches, and leaves the other sink alone', async (t) => {
+  const { ship } = relayTo(({ url }) => (url.includes('a.test') ? new Promise(() => {}) : Promise.resolve(itemsOf({ status: 201 }))));
+  const batch = [{ source, lines: [line] }];
+  for (let i = 0; i < 8; i++) void ship(batch);
+  t.deepEqual([await ship(batch), await ship(batch, 'b')], ['busy', 'delivered']);
+});
+
+test('a closed index fails the batch, but a document that never fits the mapping does not block its log', async (t) => {
+  const outcomeOf = (type: string) => relayTo(async () => itemsOf({ status: 400, error: { type } })).ship([{ source, lines: [line] }]);
+  t.is(await outcomeOf('index_closed_exception'), 'failed');
+  t.is(await outcomeOf('document_parsing_exception'), 'delivered');
+});
+
+test('only the throttled items of a request are sent again', async (t) => {
+  const sizes: number[] = [];
+  const { ship } = relayTo(async ({ body }) => {
+    sizes.push(String(body?.bytes).split('\n').length >> 1);
+    return sizes.length === 1 ? itemsOf({ status: 201 }, { status: 429 }) : itemsOf({ status: 201 });
+  });
+  t.is(await ship([{ source, lines: [line, line.with(0, '1')] }]), 'delivered');
+  t.deepEqual(sizes, [2, 1]);
+});
+
+test('a sink with an invalid selector receives nothing, and nodes keep its cursors', async (t) => {
+  const podSelector = { matchExpressions: [{ key: 'app', operator: 'In' }] };
+  const { relay, ship } = relayTo(() => t.fail('a request was sent'), { podSelector });
+  t.like(await relay.forNodes(), { sinks: { length: 0 }, uids: ['a', 'b'] });
+  t.is(await ship([{ source, lines: [line] }]), 'failed');
+});
+
+const credentialsOf = (values: Record<string, string>, type = 'Opaque') => {
+  const data = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, Buffer.from(value).toString('base64')]));
+  return readCredentials('engine', { type, data } as Secret);
+};
+
+test('credentials from files with a byte order mark or a final line break mean the same as clean ones', (t) => {
+  const { headers } = credentialsOf({ username: '\ufeffann\r\n', password: 'secret\n', 'header.X-Scope-OrgID': 'shop' });
+  t.deepEqual(headers, { authorization: `Basic ${btoa('ann:secret')}`, 'x-scope-orgid': 'shop' });
+});
+
+test('a Secret that would be misread or leak a token is refused, without quoting its values', (t) => {
+  for (const values of [{ user: 'secret' }, { username: 'secret' }, { token: 'secret', apiKey: 'secret' }, { token: 'secret\r\nx: y' }, { 'header.Host': 'secret' }] as Record<string, string>[])
+    t.notRegex(t.throws(() => credentialsOf(values)).message, /secret/);
+  t.throws(() => credentialsOf({ token: 'a' }, 'kubernetes.io/service-account-token'), { message: /token for this cluster/ });
+});
