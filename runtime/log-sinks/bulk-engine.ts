@@ -124,7 +124,10 @@ export class BulkEngine implements Engine {
     const results = parseItems(response.body, items.length);
     const isRefused = isPlain ? isBadDocument : mayBeBadDocument;
     const isFailed = (result: ItemResult) => !isStored(result) && !isRefused(result);
-    const [refused, failed] = [items.filter((_, i) => isRefused(results[i]!)), items.filter((_, i) => isFailed(results[i]!))];
+    const [refused, failed] = [
+      items.filter((_, i) => isRefused(results[i]!)),
+      items.filter((_, i) => isFailed(results[i]!)),
+    ];
     const lines = items.length - refused.length - failed.length;
     // If only some shards are overloaded, their items are sent again alone. Otherwise the sender backs off.
     const failure = results.find(isFailed);
@@ -134,7 +137,10 @@ export class BulkEngine implements Engine {
     const total = addResults(stored, await this.#sendItems(failed, { isPlain, retries: retries + 1 }));
     if (refused.length === 0) return total;
     const explained = { ...total, lastRejection: describe(results.findLast(isRefused)!) };
-    return addResults(explained, isPlain ? { rejected: refused.length } : await this.#sendItems(refused, { isPlain: true, retries }));
+    return addResults(
+      explained,
+      isPlain ? { rejected: refused.length } : await this.#sendItems(refused, { isPlain: true, retries }),
+    );
   }
 }
 

@@ -20,6 +20,9 @@ interface PodsMessage {
 const toTraceParents = (spans: readonly (readonly [string, SpanContext])[]): TraceParents =>
   Object.fromEntries(spans.map(([address, span]) => [address, formatTraceParent(span)]));
 
+/** An award does not change its pod. It is remembered apart, as the cause of the pod's binding. */
+const awardOf = (pod: string): string => `award:${pod}`;
+
 export class TracingBus extends ForwardingBus {
   constructor(
     bus: Bus,
@@ -38,7 +41,7 @@ export class TracingBus extends ForwardingBus {
   #parentOf({ address, method }: Ask): SpanContext | undefined {
     // The scheduler and the Event recorder work in batches, whose active span would be that of an arbitrary item.
     if (/^(events|bidder|auctioneer|node-link)\//.test(address)) return undefined;
-    return method === 'bind' ? this.tracer.causeOf(address) : this.tracer.active;
+    return (method === 'bind' ? this.tracer.causeOf(awardOf(address)) : undefined) ?? this.tracer.active;
   }
 
   /** One award binds many pods, and each continues its own trace. */
@@ -75,7 +78,7 @@ export class TracingBus extends ForwardingBus {
       if (!parent) continue;
       const name = `${ask.address.slice(0, ask.address.indexOf('/'))} ${ask.method}`;
       const span = tracer.start(parent, { name, kind: 'server', attributes: attributesOf(address) });
-      if (isWrite) tracer.setCause(address, span);
+      if (isWrite) tracer.setCause(address === ask.address ? address : awardOf(address), span);
       spans.push(span);
     }
     if (spans.length === 0 && isWrite) tracer.setCause(ask.address, undefined);

@@ -116,7 +116,9 @@ export function defineUp(program: Command): Command {
     );
   // Added last, because the help lists flags in this order.
   return addEncryptionFlag(
-    withIngressProxyFlags(withBalancerPool(withImagePulls(withNodeGrace(withTracing(withAccessFlags(withLogArchiveFlags(up))))))),
+    withIngressProxyFlags(
+      withBalancerPool(withImagePulls(withNodeGrace(withTracing(withAccessFlags(withLogArchiveFlags(up)))))),
+    ),
   );
 }
 

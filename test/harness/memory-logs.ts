@@ -18,7 +18,14 @@ export class MemoryLogs implements LogReader {
   readonly #listeners = new Set<(ids: readonly string[]) => void>();
 
   add(run: Partial<LogRun> & { readonly id: string }): void {
-    const defaults = { source: 'container', namespace: 'default', pod: run.id, podUid: run.id, container: 'app', attempt: 0 } as const;
+    const defaults = {
+      source: 'container',
+      namespace: 'default',
+      pod: run.id,
+      podUid: run.id,
+      container: 'app',
+      attempt: 0,
+    } as const;
     this.#runs.set(run.id, { run: { ...defaults, ...run }, records: [], endOffset: 0, isComplete: false });
   }
 

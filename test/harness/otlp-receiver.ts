@@ -15,7 +15,13 @@ export interface ReceivedSpan {
 }
 
 const keyValues = list(message({ key: [1, text], value: [2, message({ text: [1, text] })] }));
-const span = message({ traceId: [1, bytes], spanId: [2, bytes], parentId: [4, bytes], name: [5, text], attributes: [9, keyValues] });
+const span = message({
+  traceId: [1, bytes],
+  spanId: [2, bytes],
+  parentId: [4, bytes],
+  name: [5, text],
+  attributes: [9, keyValues],
+});
 const resourceSpans = message({
   resource: [1, message({ attributes: [1, keyValues] })],
   scopes: [2, list(message({ spans: [2, list(span)] }))],
@@ -61,7 +67,9 @@ export function pathsToContainers(spans: readonly ReceivedSpan[]): ReceivedSpan[
     const path = pathTo(byId.get(`${last.traceId}/${last.parentId}`));
     return path && [...path, last];
   };
-  return spans.flatMap((one) => (one.name === 'start container' ? [pathTo(one) ?? []] : [])).filter(({ length }) => length > 0);
+  return spans
+    .flatMap((one) => (one.name === 'start container' ? [pathTo(one) ?? []] : []))
+    .filter(({ length }) => length > 0);
 }
 
 /** The spans between `kubectl apply` of a new Deployment and one of its containers, in order. */

@@ -20,7 +20,10 @@ const deployment = (name: string) => ({
 
 /** Applies two Deployments at once, and returns the path to one of their containers. */
 async function traceApply(t: ExecutionContext, kubectl: KubectlSession, spans: readonly ReceivedSpan[]) {
-  await until(() => kubectl.run('get serviceaccount default'), ({ code }) => code === 0);
+  await until(
+    () => kubectl.run('get serviceaccount default'),
+    ({ code }) => code === 0,
+  );
   await kubectl.apply(deployment('web'), deployment('db'));
   await waitFor(() => pathsToContainers(spans).length === 4).catch((error: unknown) => {
     t.log(spans.map(({ service, name, spanId, parentId }) => `${service} ${name} ${spanId} ${parentId}`).join('\n'));
@@ -28,7 +31,10 @@ async function traceApply(t: ExecutionContext, kubectl: KubectlSession, spans: r
   });
   const paths = pathsToContainers(spans);
   for (const path of paths) {
-    t.deepEqual(path.map(({ name }) => name), stepsOfApply);
+    t.deepEqual(
+      path.map(({ name }) => name),
+      stepsOfApply,
+    );
     const [owner, pod] = [path[1]!.attributes['troupe.object.name'], path.at(-1)!.attributes['k8s.pod.name']];
     t.regex(String(pod), new RegExp(`^${String(owner)}-`), 'each pod is in the trace of its own Deployment');
   }

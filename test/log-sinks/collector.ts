@@ -19,13 +19,21 @@ interface Export {
   readonly resourceLogs?: readonly {
     readonly resource: Attributed;
     readonly scopeLogs: readonly {
-      readonly logRecords: readonly (Attributed & { readonly timeUnixNano: string; readonly body: { stringValue?: string } })[];
+      readonly logRecords: readonly (Attributed & {
+        readonly timeUnixNano: string;
+        readonly body: { stringValue?: string };
+      })[];
     }[];
   }[];
   readonly resourceSpans?: readonly {
     readonly resource: Attributed;
     readonly scopeSpans: readonly {
-      readonly spans: readonly (Attributed & { name: string; traceId: string; spanId: string; parentSpanId?: string })[];
+      readonly spans: readonly (Attributed & {
+        name: string;
+        traceId: string;
+        spanId: string;
+        parentSpanId?: string;
+      })[];
     }[];
   }[];
 }
@@ -67,7 +75,9 @@ export class Collector {
     const config = {
       receivers: { otlp: { protocols: { http: { endpoint } } } },
       // Without a queue, the Collector acknowledges only what it has passed on, so killing it loses nothing.
-      exporters: { otlphttp: { endpoint: backend, encoding: 'json', compression: 'none', sending_queue: { enabled: false } } },
+      exporters: {
+        otlphttp: { endpoint: backend, encoding: 'json', compression: 'none', sending_queue: { enabled: false } },
+      },
       service: { telemetry: { metrics: { level: 'none' } }, pipelines: { logs: pipeline, traces: pipeline } },
     };
     writeFileSync(collector.#config, JSON.stringify(config));
@@ -98,7 +108,12 @@ export class Collector {
     for (const one of resourceLogs) {
       const resource = attributesOf(one.resource);
       for (const record of one.scopeLogs.flatMap(({ logRecords }) => logRecords))
-        this.logs.push({ text: record.body.stringValue ?? '', timeMs: Number(record.timeUnixNano) / 1e6, resource, attributes: attributesOf(record) });
+        this.logs.push({
+          text: record.body.stringValue ?? '',
+          timeMs: Number(record.timeUnixNano) / 1e6,
+          resource,
+          attributes: attributesOf(record),
+        });
     }
     for (const { resource, scopeSpans } of resourceSpans)
       for (const span of scopeSpans.flatMap(({ spans }) => spans)) {

@@ -17,9 +17,18 @@ if (!existsSync(path.join(opensearch, 'bin', 'opensearch'))) {
     process.stderr.write('troupe: this check requires micromamba, which installs OpenSearch\n');
     process.exit(1);
   }
-  execFileSync('micromamba', ['create', '-y', '-p', opensearch, '-c', 'conda-forge', 'opensearch=3.5.0'], { stdio: 'inherit' });
+  execFileSync('micromamba', ['create', '-y', '-p', opensearch, '-c', 'conda-forge', 'opensearch=3.5.0'], {
+    stdio: 'inherit',
+  });
 }
 const hasCollector = existsSync(collector) || goProgram('otel-collector', 'test/log-sinks/collector') !== undefined;
-const env = { ...process.env, TROUPE_OPENSEARCH: opensearch, ...(hasCollector && { TROUPE_OTEL_COLLECTOR: collector }) };
+const env = {
+  ...process.env,
+  TROUPE_OPENSEARCH: opensearch,
+  ...(hasCollector && { TROUPE_OTEL_COLLECTOR: collector }),
+};
 const runner = path.join(buildDirectory, 'tools', 'test-runner', 'run-tests.js');
-execFileSync(process.execPath, [runner, '--timeout=20m', ...process.argv.slice(2), 'test/log-sinks'], { stdio: 'inherit', env });
+execFileSync(process.execPath, [runner, '--timeout=20m', ...process.argv.slice(2), 'test/log-sinks'], {
+  stdio: 'inherit',
+  env,
+});

@@ -31,7 +31,11 @@ export class OpenSearch {
     const [config, port] = [path.join(directory, 'config'), await freePort()];
     mkdirSync(config);
     cpSync(path.join(home, 'config', 'log4j2.properties'), path.join(config, 'log4j2.properties'));
-    const agent = [`-javaagent:${home}/agent/opensearch-agent.jar`, '--add-opens=java.base/java.nio=ALL-UNNAMED'];
+    const agent = [
+      `-javaagent:${home}/agent/opensearch-agent.jar`,
+      `-Djava.io.tmpdir=${directory}`,
+      '--add-opens=java.base/java.nio=ALL-UNNAMED',
+    ];
     writeFileSync(path.join(config, 'jvm.options'), [...JVM_OPTIONS, ...agent].join('\n'));
     const settings = {
       'discovery.type': 'single-node',
@@ -44,16 +48,25 @@ export class OpenSearch {
     };
     writeFileSync(path.join(config, 'opensearch.yml'), JSON.stringify(settings));
     for (const one of [directory, config]) chmodSync(one, 0o777);
-    const env = { PATH: process.env['PATH'], OPENSEARCH_JAVA_HOME: path.join(prefix, 'lib', 'jvm'), OPENSEARCH_PATH_CONF: config, OPENSEARCH_TMPDIR: directory };
+    const env = {
+      PATH: process.env['PATH'],
+      OPENSEARCH_JAVA_HOME: path.join(prefix, 'lib', 'jvm'),
+      OPENSEARCH_PATH_CONF: config,
+      OPENSEARCH_TMPDIR: directory,
+    };
     const user = process.getuid?.() === 0 && { uid: NOBODY, gid: NOBODY };
     const child = spawn(path.join(home, 'bin', 'opensearch'), [], { env, cwd: directory, ...user });
     process.once('exit', () => child.kill('SIGKILL'));
     let output = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output = (output + chunk).slice(-4_000)));
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (chunk) => (output = (output + chunk).slice(-4_000)));
     const server = new OpenSearch(`http://127.0.0.1:${port}`, child, directory);
     const isUp = async () => {
       if (child.exitCode !== null) throw new Error(`OpenSearch exited: ${output}`);
-      return server.request('GET', '/_cluster/health').then(() => true, () => false);
+      return server.request('GET', '/_cluster/health').then(
+        () => true,
+        () => false,
+      );
     };
     await until(isUp, Boolean, 180_000);
     return server;
@@ -76,7 +89,12 @@ export class OpenSearch {
   async search(index: string, query: object, fields: true | readonly string[] = true): Promise<Hit[]> {
     type Page = { readonly _scroll_id?: string; readonly hits: { readonly hits: Hit[] } };
     await this.request('POST', `/${index}*/_refresh`);
-    let page = await this.request<Page>('POST', `/${index}*/_search?scroll=1m`, { query, size: PAGE, sort: '_doc', _source: fields });
+    let page = await this.request<Page>('POST', `/${index}*/_search?scroll=1m`, {
+      query,
+      size: PAGE,
+      sort: '_doc',
+      _source: fields,
+    });
     const hits = [...page.hits.hits];
     while (page.hits.hits.length === PAGE) {
       page = await this.request<Page>('POST', '/_search/scroll', { scroll: '1m', scroll_id: page._scroll_id });

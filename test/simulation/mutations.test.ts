@@ -21,7 +21,10 @@ test('the text that each mutation replaces occurs exactly once in its module', (
 });
 
 // One mutation for each kind of simulation. `npm run check:mutations` runs all of them.
-for (const kind of sized({ short: ['clusters', 'hosts'], long: ['clusters', 'hosts', 'keepers', 'full', 'sites', 'sinks'] })) {
+for (const kind of sized({
+  short: ['clusters', 'hosts'],
+  long: ['clusters', 'hosts', 'keepers', 'full', 'sites', 'sinks'],
+})) {
   const candidates = allMutations.filter(({ by }) => by === kind);
   const mutation = candidates[(testSeed - 1) % candidates.length]!;
   test.serial(`the simulation detects a mutation: ${mutation.name}`, async (t) => {

@@ -57,7 +57,8 @@ class SinkRun {
       createEngine(target, this.#engines[target.type]!.connect(credentials, clock), clock);
     this.#machines = ['node-1', 'node-2'].map((name) => new SinkMachine(name, this.#cluster));
     // Both nodes use the same IDs, which must not make an engine take their lines for duplicates.
-    for (const { logs } of this.#machines) for (const id of RUNS) logs.add({ id, namespace: id === 'private' ? id : 'default' });
+    for (const { logs } of this.#machines)
+      for (const id of RUNS) logs.add({ id, namespace: id === 'private' ? id : 'default' });
   }
 
   async run(): Promise<SeedReport> {
@@ -71,7 +72,16 @@ class SinkRun {
     if (!world.failure && !isOver) world.broken('the simulation makes progress', 'nothing is left to do');
     const { seed, steps, elapsedMs: virtualMs, failure, trace } = world;
     const commits = this.#cluster.auditor.history.count;
-    return { seed, commits, faults: this.#faults, steps, virtualMs, digest: trace.digest(), failure, lastLines: trace.lines };
+    return {
+      seed,
+      commits,
+      faults: this.#faults,
+      steps,
+      virtualMs,
+      digest: trace.digest(),
+      failure,
+      lastLines: trace.lines,
+    };
   }
 
   async #story(): Promise<void> {
@@ -98,12 +108,22 @@ class SinkRun {
   async #createSinks(delivery: string): Promise<void> {
     const definition = { ...logSinkDefinition, metadata: { name: LOG_SINK_TYPE } };
     await this.#post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
-    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'engine' }, stringData: { token: `${TOKEN}\n` } };
+    const secret = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'engine' },
+      stringData: { token: `${TOKEN}\n` },
+    };
     await this.#post('/api/v1/namespaces/kube-system/secrets', secret);
     for (const type of types) {
       const spec = { type, url: 'http://engine.test', secretName: 'engine', excludeNamespaces: ['private'], delivery };
       const metadata = { name: type.toLowerCase() };
-      await this.#post('/apis/troupe.dev/v1/logsinks', { apiVersion: 'troupe.dev/v1', kind: 'LogSink', metadata, spec });
+      await this.#post('/apis/troupe.dev/v1/logsinks', {
+        apiVersion: 'troupe.dev/v1',
+        kind: 'LogSink',
+        metadata,
+        spec,
+      });
     }
   }
 
@@ -112,14 +132,22 @@ class SinkRun {
     for (const { name, logs } of this.#machines) {
       const run = this.#random.pick(RUNS);
       const texts = Array.from({ length: this.#random.pick([1, 5, 150]) }, () =>
-        this.#random.chance(0.02) ? JSON.stringify({ [CONFLICT_KEY]: ++this.#serial, run }) : `${run} line ${++this.#serial}`,
+        this.#random.chance(0.02)
+          ? JSON.stringify({ [CONFLICT_KEY]: ++this.#serial, run })
+          : `${run} line ${++this.#serial}`,
       );
       logs.append(run, texts, this.world.nowMs);
       if (run !== 'private') for (const text of texts) this.#expected.add(`${name} ${text}`);
     }
     const name = `event-${++this.#serial}`;
     const involvedObject = { kind: 'Pod', namespace: 'default', name: 'web' };
-    await this.#post('/api/v1/namespaces/default/events', { apiVersion: 'v1', kind: 'Event', metadata: { name }, involvedObject, message: name });
+    await this.#post('/api/v1/namespaces/default/events', {
+      apiVersion: 'v1',
+      kind: 'Event',
+      metadata: { name },
+      involvedObject,
+      message: name,
+    });
     this.#expected.add(` ${name}`);
   }
 
@@ -171,7 +199,9 @@ class SinkRun {
     this.#setEngines('healthy');
     await this.#settle(types);
     for (const type of types) {
-      const hasLine = [...this.#engines[type]!.stored.keys()].some((key) => key.startsWith(`${machine.name} [troupe] lines between`));
+      const hasLine = [...this.#engines[type]!.stored.keys()].some((key) =>
+        key.startsWith(`${machine.name} [troupe] lines between`),
+      );
       if (!hasLine || !this.#sink(type).status?.gaps) this.world.broken('dropped lines show as a gap', type);
     }
   }
@@ -184,7 +214,8 @@ class SinkRun {
     }
     await this.#client.sleep(4 * STEP_MS);
     // Events about the nodes are sent meanwhile.
-    if (this.#engines['OTLP']!.received > before + 20) this.world.broken('a restarted agent continues from its cursors', 'lines were sent again');
+    if (this.#engines['OTLP']!.received > before + 20)
+      this.world.broken('a restarted agent continues from its cursors', 'lines were sent again');
   }
 
   async #settle(checked: readonly string[]): Promise<void> {
@@ -198,17 +229,20 @@ class SinkRun {
   #checkStored(type: string, invariant: string): void {
     const { stored } = this.#engines[type]!;
     const missing = [...this.#expected].filter((key) => !stored.has(key));
-    if (missing.length > 0) this.world.broken(invariant, `${type} lacks ${missing.length} lines, such as "${missing[0]}"`);
+    if (missing.length > 0)
+      this.world.broken(invariant, `${type} lacks ${missing.length} lines, such as "${missing[0]}"`);
     for (const [key, times] of stored) {
       if (key.includes('private')) this.world.broken('only selected logs are sent', `${type} has "${key}"`);
-      if (times > 1 && type !== 'OTLP' && this.#expected.has(key)) this.world.broken('a bulk engine stores each line once', key);
+      if (times > 1 && type !== 'OTLP' && this.#expected.has(key))
+        this.world.broken('a bulk engine stores each line once', key);
     }
   }
 
   #checkStatus(type: string, expected: 'True' | 'False'): void {
     const { status } = this.#sink(type);
     const found = ['Ready', 'CaughtUp'].map((name) => conditionOf(status?.conditions, name)?.status);
-    if (found.some((value) => value !== expected)) this.world.broken('the status shows failures and lag', `${type}: ${JSON.stringify(status)}`);
+    if (found.some((value) => value !== expected))
+      this.world.broken('the status shows failures and lag', `${type}: ${JSON.stringify(status)}`);
   }
 
   #sink(type: string): LogSink {

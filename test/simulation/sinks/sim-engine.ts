@@ -67,7 +67,8 @@ export class SimEngine {
   }
 
   #handle({ method, url, body }: EngineRequest): HttpsResponse {
-    if (url.includes('/_index_template/')) return respond((this.#hasTemplate ||= method === 'PUT') ? 200 : 404, {});
+    this.#hasTemplate ||= method === 'PUT';
+    if (url.includes('/_index_template/')) return respond(this.#hasTemplate ? 200 : 404, {});
     const bytes = body?.bytes ?? Buffer.alloc(0);
     if (bytes.length > REQUEST_BYTES_MAX) {
       this.count('request too large');

@@ -31,7 +31,12 @@ export class SinkMachine extends SiteMachine {
       this.hasSeenToken ||= JSON.stringify(reply ?? null).includes(TOKEN);
       return reply;
     };
-    const agent = new NodeAgent({ ...deps, bus: { ...deps.bus, ask }, sinkCursors, connectEngine: this.#connectEngine });
+    const agent = new NodeAgent({
+      ...deps,
+      bus: { ...deps.bus, ask },
+      sinkCursors,
+      connectEngine: this.#connectEngine,
+    });
     const reader: LogReader = {
       runs: (which) => life.scoped(this.logs).runs(which),
       read: (...request) => life.scoped(this.logs).read(...request),

@@ -9,13 +9,28 @@ const RELAY = 'actors/node-links/log-sinks/sink-relay.js';
 const MONITOR = 'actors/controllers/log-sinks/sink-monitor.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
-  ['cursors advance before the engine acknowledges', SHIPPER, 'const outcome =', 'batch.acknowledge(); const outcome ='],
+  [
+    'cursors advance before the engine acknowledges',
+    SHIPPER,
+    'const outcome =',
+    'batch.acknowledge(); const outcome =',
+  ],
   ['cursors are not saved', 'node-agent/log-shipping/sink-cursors.js', 'this.store?.save(saved)', 'Promise.resolve()'],
-  ['sinks share their cursors', 'node-agent/log-shipping/pending-runs.js', 'this.sink = sink;', "this.sink = { ...sink, uid: '' };"],
+  [
+    'sinks share their cursors',
+    'node-agent/log-shipping/pending-runs.js',
+    'this.sink = sink;',
+    "this.sink = { ...sink, uid: '' };",
+  ],
   ['a gap is not reported', 'node-agent/log-shipping/run-lines.js', 'read.gaps.filter(', '[].filter('],
   ['a throttled item counts as stored', BULK, 'status === 409', 'status === 409 || status === 429'],
   ['a line with a mapping conflict is dropped', BULK, 'isPlain ? { rejected', 'true ? { rejected'],
-  ['any status 200 acknowledges a bulk request', BULK, 'const results =', "if (response.body[0] === 60) return nothingDelivered; const results ="],
+  [
+    'any status 200 acknowledges a bulk request',
+    BULK,
+    'const results =',
+    'if (response.body[0] === 60) return nothingDelivered; const results =',
+  ],
   ['any status 200 acknowledges an export', OTLP, 'parsePartialSuccess(response.body)', '{ rejected: 0 }'],
   ['a request that is too large is dropped', 'runtime/log-sinks/engine.js', 'items.length <= 1', 'true'],
   ['document IDs do not include the node', DOCUMENTS, "${node ?? ''}/", ''],

@@ -18,7 +18,14 @@ const source = { kind: 'container', id: 'run', namespace: 'default' };
 
 function relayTo(http: EngineHttp, more: object = {}) {
   const sinkOf = (name: string) => {
-    const spec = { type: 'OpenSearch', url: `http://${name}.test`, clusterName: 'c', sources: ['Containers'], bulk: { installTemplate: false }, ...more };
+    const spec = {
+      type: 'OpenSearch',
+      url: `http://${name}.test`,
+      clusterName: 'c',
+      sources: ['Containers'],
+      bulk: { installTemplate: false },
+      ...more,
+    };
     return [name, { metadata: { name, uid: name }, spec } as unknown as LogSink] as const;
   };
   const relay = new SinkRelay(new Map([sinkOf('a'), sinkOf('b')]), {
@@ -33,7 +40,10 @@ function relayTo(http: EngineHttp, more: object = {}) {
   return { relay, ship };
 }
 
-const itemsOf = (...create: object[]) => ({ status: 200, body: Buffer.from(JSON.stringify({ items: create.map((one) => ({ create: one })) })) });
+const itemsOf = (...create: object[]) => ({
+  status: 200,
+  body: Buffer.from(JSON.stringify({ items: create.map((one) => ({ create: one })) })),
+});
 
 test("a node cannot write under another node's name, forge an Event or add a bulk action", async (t) => {
   let sent = '';
@@ -57,14 +67,17 @@ test("a node cannot write under another node's name, forge an Event or add a bul
 });
 
 test('a sink that hangs holds a bounded number of batches, and leaves the other sink alone', async (t) => {
-  const { ship } = relayTo(({ url }) => (url.includes('a.test') ? new Promise(() => {}) : Promise.resolve(itemsOf({ status: 201 }))));
+  const { ship } = relayTo(({ url }) =>
+    url.includes('a.test') ? new Promise(() => {}) : Promise.resolve(itemsOf({ status: 201 })),
+  );
   const batch = [{ source, lines: [line] }];
   for (let i = 0; i < 8; i++) void ship(batch);
   t.deepEqual([await ship(batch), await ship(batch, 'b')], ['busy', 'delivered']);
 });
 
 test('a closed index fails the batch, but a document that never fits the mapping does not block its log', async (t) => {
-  const outcomeOf = (type: string) => relayTo(async () => itemsOf({ status: 400, error: { type } })).ship([{ source, lines: [line] }]);
+  const outcomeOf = (type: string) =>
+    relayTo(async () => itemsOf({ status: 400, error: { type } })).ship([{ source, lines: [line] }]);
   t.is(await outcomeOf('index_closed_exception'), 'failed');
   t.is(await outcomeOf('document_parsing_exception'), 'delivered');
 });
@@ -87,17 +100,31 @@ test('a sink with an invalid selector receives nothing, and nodes keep its curso
 });
 
 const credentialsOf = (values: Record<string, string>, type = 'Opaque') => {
-  const data = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, Buffer.from(value).toString('base64')]));
+  const data = Object.fromEntries(
+    Object.entries(values).map(([key, value]) => [key, Buffer.from(value).toString('base64')]),
+  );
   return readCredentials('engine', { type, data } as Secret);
 };
 
 test('credentials from files with a byte order mark or a final line break mean the same as clean ones', (t) => {
-  const { headers } = credentialsOf({ username: '\ufeffann\r\n', password: 'secret\n', 'header.X-Scope-OrgID': 'shop' });
+  const { headers } = credentialsOf({
+    username: '\ufeffann\r\n',
+    password: 'secret\n',
+    'header.X-Scope-OrgID': 'shop',
+  });
   t.deepEqual(headers, { authorization: `Basic ${btoa('ann:secret')}`, 'x-scope-orgid': 'shop' });
 });
 
 test('a Secret that would be misread or leak a token is refused, without quoting its values', (t) => {
-  for (const values of [{ user: 'secret' }, { username: 'secret' }, { token: 'secret', apiKey: 'secret' }, { token: 'secret\r\nx: y' }, { 'header.Host': 'secret' }] as Record<string, string>[])
+  for (const values of [
+    { user: 'secret' },
+    { username: 'secret' },
+    { token: 'secret', apiKey: 'secret' },
+    { token: 'secret\r\nx: y' },
+    { 'header.Host': 'secret' },
+  ] as Record<string, string>[])
     t.notRegex(t.throws(() => credentialsOf(values)).message, /secret/);
-  t.throws(() => credentialsOf({ token: 'a' }, 'kubernetes.io/service-account-token'), { message: /token for this cluster/ });
+  t.throws(() => credentialsOf({ token: 'a' }, 'kubernetes.io/service-account-token'), {
+    message: /token for this cluster/,
+  });
 });

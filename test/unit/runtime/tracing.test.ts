@@ -22,7 +22,8 @@ test('trace context is a trailing field of a request, and absent unless the requ
 });
 
 test('a malformed traceparent is ignored', (t) => {
-  for (const value of [undefined, 7, '', `${parent}0`, parent.toUpperCase(), parent.replaceAll('a', '0')]) t.is(parseTraceParent(value), undefined);
+  for (const value of [undefined, 7, '', `${parent}0`, parent.toUpperCase(), parent.replaceAll('a', '0')])
+    t.is(parseTraceParent(value), undefined);
   t.like(parseTraceParent(parent), { isSampled: true });
 });
 
@@ -30,13 +31,18 @@ test('an untraced write ends the trace of an object, and an error exports only i
   const spans: SpanRecord[] = [];
   const tracer = new Tracer({ clock: new ManualClock(), random: new SystemRandom() }, (span) => spans.push(span));
   const bus = new TracingBus(new MemoryBus(), tracer);
-  bus.serve('ask.pods.0', async ({ id }) => (id === 'bad' ? Promise.reject(new RangeError('the value hunter2 is invalid')) : undefined));
+  bus.serve('ask.pods.0', async ({ id }) =>
+    id === 'bad' ? Promise.reject(new RangeError('the value hunter2 is invalid')) : undefined,
+  );
   await tracer.within(parseTraceParent(parent), () => bus.ask('ask.pods.0', ask));
   t.is(tracer.causeOf(ask.address)?.spanId, spans[0]!.spanId);
   await bus.ask('ask.pods.0', ask);
   t.is(tracer.causeOf(ask.address), undefined);
   await t.throwsAsync(tracer.within(parseTraceParent(parent), () => bus.ask('ask.pods.0', { ...ask, id: 'bad' })));
-  t.deepEqual(spans.map(({ error }) => error), [undefined, 'RangeError']);
+  t.deepEqual(
+    spans.map(({ error }) => error),
+    [undefined, 'RangeError'],
+  );
 });
 
 test('spans wait in a bounded queue while the receiver is down', async (t) => {
@@ -46,7 +52,10 @@ test('spans wait in a bounded queue while the receiver is down', async (t) => {
     return status;
   };
   const exporter = new SpanExporter(post, { clock: new ManualClock(), logger: silentLogger });
-  const [resource, span] = [{}, { ...parseTraceParent(parent)!, name: 'the-span', startMs: 1, endMs: 2, attributes: {} }];
+  const [resource, span] = [
+    {},
+    { ...parseTraceParent(parent)!, name: 'the-span', startMs: 1, endMs: 2, attributes: {} },
+  ];
   for (let i = 0; i < 20_000; i++) exporter.add(resource, span);
   t.false(await exporter.flush());
   status = 200;
