@@ -16,8 +16,10 @@ import { addFailoverManager } from './commands/fleet/failover-manager-command.js
 import { addLogs } from './commands/logs/logs-command.js';
 import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
+import { addProblems } from './commands/problems/problems-command.js';
 import { addRoles, addUp } from './commands/process-commands.js';
 import { addSites } from './commands/sites/sites-command.js';
+import { addTop } from './commands/top/top-command.js';
 import { addUsers } from './commands/users/user-commands.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
 import { useCompileCache } from './compile-cache.js';
@@ -85,6 +87,8 @@ function commandsFor(word: string): Command {
   addSites(program);
   addClient(program);
   addLogs(program);
+  addProblems(program);
+  addTop(program);
   addRoles(program);
   addFailoverManager(program);
   addPermissions(program);

@@ -53,6 +53,8 @@ import { NodeLifecycleController } from './nodes/node-lifecycle-controller.js';
 import { JobOrphansController } from './workloads/job/job-orphans-controller.js';
 import { jobWorkload } from './workloads/job/job-workload.js';
 import { TtlAfterFinishedController } from './workloads/ttl-after-finished-controller.js';
+import { type AlertDependencies, AlertReceiverController } from './alerts/alert-receiver-controller.js';
+import type { BuiltInMetricsDependencies } from './autoscaling/built-in/built-in-metrics.js';
 import { MetricAdapters } from './autoscaling/metric-adapters.js';
 import { PodAutoscaler } from './autoscaling/pod-autoscaler.js';
 import { PodGarbageCollector } from './cleanup/pod-garbage-collector.js';
@@ -84,6 +86,10 @@ export interface ControllerRegistryDependencies {
   readonly directories: Pick<NodeDirectories, 'create' | 'remove'>;
   /** Pod resource usage, for autoscalers. */
   readonly usage: Pick<UsageReader, 'of'>;
+  /** Without it, custom and external metrics need an adapter. */
+  readonly builtInMetrics?: BuiltInMetricsDependencies;
+  /** Without it, nothing is posted to AlertReceivers. */
+  readonly alerts?: AlertDependencies;
   /** Cluster-wide records, which mark one-time actions as done. */
   readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>;
   readonly tokens: SecretTokens;
@@ -140,7 +146,11 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     }),
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
     new ControllerShard(() => [new DisruptionController(kinds)]),
-    new ControllerShard(() => [new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds))]),
+    // Shared, so that hosts of earlier releases agree on the list of shards.
+    new ControllerShard(() => [
+      new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics)),
+      ...(dependencies.alerts ? [new AlertReceiverController(kinds, dependencies.alerts)] : []),
+    ]),
     new ControllerShard(() => [new CustomNamesController()]),
     new ControllerShard(() => [new CustomCleanupController(namespaceGuards)]),
     new ControllerShard(() => [new ReservationController(namespaceGuards)]),

@@ -15,6 +15,15 @@ const core = (verb: string, resource: string, subresource?: string): Permission 
   subresource,
 });
 
+/** What `kubectl top` needs. */
+const metrics = (resource: string): Permission => ({
+  verb: 'list',
+  group: 'metrics.k8s.io',
+  version: 'v1beta1',
+  resource,
+  subresource: undefined,
+});
+
 function logPermission(query: Query): Permission {
   const source = query.get('source');
   if (source === 'events') return core('list', 'events');
@@ -25,6 +34,9 @@ function logPermission(query: Query): Permission {
 export const queryPermissions = {
   'GET /troupe/v1/logs': logPermission,
   'DELETE /troupe/v1/logs': () => core('delete', 'nodes', 'log'),
+  'GET /troupe/v1/problems': () => core('list', 'pods'),
+  'GET /troupe/v1/history/pods': () => metrics('pods'),
+  'GET /troupe/v1/history/nodes': () => metrics('nodes'),
 } satisfies Record<string, (query: Query) => Permission>;
 
 export type QueryRoute = keyof typeof queryPermissions;

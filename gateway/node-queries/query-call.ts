@@ -1,11 +1,11 @@
 /** A request for one of the paths below `/troupe/v1`. */
+import { NodeQuerier } from '../../runtime/services/node-querier.js';
 import { NotFoundError } from '../../schemas/errors.js';
 import type { AccessAttributes } from '../access/authorizer.js';
 import type { ApiRequest } from '../api-request.js';
 import { UnknownPathError } from '../http-errors.js';
 import type { Query } from '../query.js';
 import type { GatewayDependencies } from '../resource-call.js';
-import { NodeQuerier } from './node-querier.js';
 
 /** Authenticated, but not authorized yet. */
 export interface QueryCall {

@@ -5,6 +5,8 @@ import type { CustomResourceDefinition } from '../../schemas/custom/definition.j
 import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
+import { alertReceiverDefinition } from '../../schemas/monitoring/alert-receiver.js';
+import { prometheusMetricDefinition } from '../../schemas/monitoring/prometheus-metric.js';
 import { siteDefinition } from '../../schemas/sites/site-definition.js';
 import { gatewayApiNames } from './gateway-api-names.js';
 
@@ -42,7 +44,7 @@ const gatewayApi: Bundle = {
   },
 };
 
-const ownDefinitions = [siteDefinition, logSinkDefinition];
+const ownDefinitions = [siteDefinition, logSinkDefinition, alertReceiverDefinition, prometheusMetricDefinition];
 
 const troupe: Bundle = {
   title: 'the API group troupe.dev',

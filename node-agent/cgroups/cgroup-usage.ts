@@ -6,11 +6,13 @@ import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { BlockDevices } from './block-devices.js';
 import { containerCgroupPath, podCgroupPath } from './cgroup-paths.js';
+import { readCounters, toPodCounters } from './cgroup-counters.js';
 import type { DiskCounts } from './cgroup-files.js';
 import { type QueryEngine, engineUsage } from './engine-usage.js';
 import { legacyUsage } from './legacy-cgroup.js';
 import { networkOf } from './network-devices.js';
 import { unifiedUsage } from './unified-cgroup.js';
+import type { CounterReader, PodCounters } from './usage.js';
 import type { DiskUsage, MachineUsage, MeteredPod, NetworkTraffic, PodUsage, Usage, UsageReader } from './usage.js';
 
 const MOUNT = '/sys/fs/cgroup';
@@ -24,7 +26,7 @@ function textOf(file: string): string {
   }
 }
 
-export class CgroupUsage implements UsageReader {
+export class CgroupUsage implements UsageReader, CounterReader {
   readonly #devices = new BlockDevices();
   readonly #isUnified: boolean;
   readonly #bootedAtMs = Date.now() - uptime() * 1000;
@@ -58,6 +60,19 @@ export class CgroupUsage implements UsageReader {
       containers: directories.map((directory) => this.#group(directory, withDetails)),
       network: withDetails ? this.#networkOf(directories[0]) : [],
     };
+  }
+
+  async counters(pod: MeteredPod): Promise<PodCounters> {
+    await nextTurn();
+    const directories = pod.containers.map(({ state }) => pod.cgroup && containerCgroupPath(pod.cgroup, state.id));
+    const containers = directories.map((directory) => {
+      const read = (controller: string, name: string) =>
+        textOf(path.join(this.mount, this.#isUnified ? '' : controller, directory!, name));
+      return directory ? readCounters(read, this.#isUnified) : undefined;
+    });
+    const running = containers.findIndex((counters) => counters !== undefined);
+    if (running >= 0 || !this.engine) return { containers, network: this.#networkOf(directories[running]) };
+    return toPodCounters(await engineUsage(this.engine, pod));
   }
 
   /** Returns a container's usage, or undefined if its cgroup is not on this machine. `cgroup` is the pod's cgroup. */

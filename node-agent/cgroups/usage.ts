@@ -118,3 +118,22 @@ export interface UsageReader {
   /** Returns the usage of the disk that holds a directory. Defaults to the disk with the pods' data. */
   disk(directory?: string): Promise<DiskUsage>;
 }
+
+/** The part of a container's usage that the history records. */
+export interface Counters {
+  readonly cpuSeconds: number;
+  readonly workingSetBytes: number;
+  readonly periods: number;
+  readonly throttledPeriods: number;
+}
+
+export interface PodCounters {
+  /** One entry per container, in the same order. Undefined for a container that no longer exists. */
+  readonly containers: readonly (Counters | undefined)[];
+  readonly network: readonly NetworkTraffic[];
+}
+
+/** Reads far fewer files than `UsageReader.pod` with details, so that it can run for every pod all the time. */
+export interface CounterReader {
+  counters(pod: MeteredPod): Promise<PodCounters>;
+}

@@ -5,3 +5,6 @@ export const pulledImagesFile = 'pulled-images.json';
 export const logsDirectory = 'container-logs';
 
 export const logArchiveDirectory = 'log-archive';
+
+/** The usage history's directory in the data directory. */
+export const historyDirectory = 'history';

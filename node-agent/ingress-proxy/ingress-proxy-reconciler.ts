@@ -28,7 +28,7 @@ import { HaproxyDriver } from './haproxy/haproxy-driver.js';
 import type { IngressProxyAgent, IngressProxyDependencies } from './lazy-ingress-proxy.js';
 import { GatewaySubscriptions } from './gateway-subscriptions.js';
 import { RequestLog } from './requests/request-log.js';
-import { requestMetrics } from './requests/request-metrics.js';
+import { countRequests, requestMetrics } from './requests/request-metrics.js';
 import { ownCertificate, ownUser } from './own-identity.js';
 import { ReadConfig } from './read-config.js';
 import { certificateExpiries, buildIngressProxyStatus } from './build-status.js';
@@ -139,6 +139,10 @@ export class IngressProxyReconciler {
 
   metrics(): string {
     return requestMetrics(this.#table, this.requests.counts, certificateExpiries(this.#table));
+  }
+
+  countRequests(source: string): ReadonlyMap<string, number> | undefined {
+    return countRequests(this.#table, this.requests.counts, source);
   }
 
   /** Stops reconciling. HAProxy keeps running. */

@@ -112,6 +112,10 @@ export class LazyIngressProxy {
   /** Prometheus metrics; empty until the proxy has started. */
   readonly metrics = (): string => this.#opened?.metrics() ?? '';
 
+  /** Request counts by rule; undefined if the proxy has no rule of the source. */
+  readonly countRequests = (source: string): ReadonlyMap<string, number> | undefined =>
+    this.#opened?.countRequests(source);
+
   /** The last lines of the access log; undefined until the proxy has started. */
   readonly lastRequests = async (lines: number): Promise<string | undefined> =>
     (await this.#follower)?.requests.tail(lines);

@@ -10,7 +10,7 @@ import type { BusStream } from '../../bus/stream.js';
 import { toDuplex } from '../../bus/stream-duplex.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { type LogOptions, type PodStreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
-import type { UsageSample } from '../../schemas/messages/node-usage.js';
+import type { ClaimUsage, UsageSample } from '../../schemas/messages/node-usage.js';
 import type { NodeReports } from '../node/node-streams.js';
 import { agentMetrics, probeMetrics } from './agent-metrics.js';
 import { cadvisorMetrics } from './cadvisor-metrics.js';
@@ -58,6 +58,16 @@ export class AgentEndpoints {
   /** Returns the compact numeric sample that the node-link requests. */
   async usage(): Promise<UsageSample> {
     return usageSample(await this.#sample(false));
+  }
+
+  async claimUsage(): Promise<ClaimUsage[]> {
+    const usedOf = (free: number, total: number) => (total > 0 ? 1 - free / total : 0);
+    return (await this.#volumes.of(this.deps.pods())).map(({ pod, claim, disk }) => ({
+      podUid: pod.metadata.uid,
+      claim,
+      usedFraction: usedOf(disk.availableBytes, disk.capacityBytes),
+      usedInodesFraction: usedOf(disk.inodesFree, disk.inodes),
+    }));
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {

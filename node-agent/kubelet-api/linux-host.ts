@@ -4,7 +4,7 @@ import type { BusStream } from '../../bus/stream.js';
 import type { HostAccess } from '../node/node-streams.js';
 import { forward } from '../containers/docker/port-forward.js';
 import type { QueryEngine } from '../cgroups/engine-usage.js';
-import type { UsageReader } from '../cgroups/usage.js';
+import type { CounterReader, UsageReader } from '../cgroups/usage.js';
 
 const CONNECT_MS = 5_000;
 
@@ -18,7 +18,7 @@ export class LinuxHost implements HostAccess {
     readonly joinApi?: HostAccess['joinApi'],
   ) {}
 
-  async usage(): Promise<UsageReader> {
+  async usage(): Promise<UsageReader & CounterReader> {
     const { CgroupUsage } = await import('../cgroups/cgroup-usage.js');
     return new CgroupUsage(this.dataDirectory, this.engine);
   }

@@ -1,5 +1,7 @@
 /** Reports the usage of a simulated machine. Values are computed only on request. */
 import type { Clock } from '../../runtime/process/clock.js';
+import { toPodCounters } from '../cgroups/cgroup-counters.js';
+import type { CounterReader, PodCounters } from '../cgroups/usage.js';
 import { idleLoad, loadOf, sumOf, trafficOf, usageOf } from './simulated-load.js';
 import type { DiskUsage, MachineUsage, MeteredContainer, MeteredPod, PodUsage, UsageReader } from '../cgroups/usage.js';
 
@@ -20,7 +22,7 @@ const MACHINE = '';
 
 const startOf = ({ state }: MeteredContainer): number => state.startedAtMs ?? state.createdAtMs;
 
-export class SimulatedUsage implements UsageReader {
+export class SimulatedUsage implements UsageReader, CounterReader {
   /** CPU totals by container id. They never decrease, even if an annotation lowers the load. */
   readonly #totals = new Map<string, Total>();
   readonly #startedAtMs: number;
@@ -54,6 +56,10 @@ export class SimulatedUsage implements UsageReader {
       containers: all.map((entry) => usageOf(entry.load, entry.cpuSeconds, entry.ageSeconds, withDetails)),
       network: trafficOf(ageSeconds),
     };
+  }
+
+  async counters(pod: MeteredPod): Promise<PodCounters> {
+    return toPodCounters(await this.pod(pod, true));
   }
 
   async disk(): Promise<DiskUsage> {

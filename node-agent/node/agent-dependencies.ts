@@ -68,5 +68,7 @@ export interface NodeAgentDependencies extends Pick<LogShippingDependencies, 'si
   readonly loadHousekeeping?: LoadHousekeeping;
   /** Opens the log archive. Absent for simulated nodes, except the one that archives its process's own logs. */
   readonly logArchive?: ArchiveOpener | undefined;
+  /** Where the usage history is stored. Absent for simulated nodes, which record none. */
+  readonly historyDirectory?: string;
   readonly options?: NodeAgentOptions;
 }

@@ -22,11 +22,14 @@ import { ConfigCache } from './config-cache.js';
 import { DesiredState } from './desired-state.js';
 import { OwnHeartbeat } from './heartbeat-schedule.js';
 import { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
+import { LazyCustomMetrics } from './lazy-custom-metrics.js';
+import { LazyHistory } from './lazy-history.js';
 import { LazyHousekeeping } from './lazy-housekeeping.js';
 import { Machine } from './machine.js';
 import { NamespaceUids } from './namespace-uids.js';
 import { handleNodeRequest } from './node-requests.js';
 import { NodePods } from './node-pods.js';
+import type { NodeQueryHandler } from './node-queries.js';
 import { NodeStreams } from './node-streams.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import { PodLease } from './pod-lease.js';
@@ -76,6 +79,8 @@ export class NodeAgent {
   readonly #shares: PodCgroupSync;
   /** Undefined on simulated nodes. */
   readonly #housekeeping: LazyHousekeeping | undefined;
+  /** Undefined on simulated nodes. */
+  readonly #history: LazyHistory | undefined;
   readonly #subscriptions: Subscription[] = [];
   /** Loaded with the first pod that has a trace context. */
   #traces: Promise<PodTraces> | undefined;
@@ -170,7 +175,20 @@ export class NodeAgent {
     this.#sync = new PodSync({ ...shared, incarnation, link, desired, saver, reporter, registration });
     this.#runtime = new RuntimeConnection({ ...deps, ...shared, connected: () => this.#connected() });
     this.#shares = new PodCgroupSync({ ...deps, machine, pods: () => pods.all() });
-    const queries = { ...logs.queries };
+    const { host, historyDirectory: directory } = deps;
+    const sampled = {
+      clock,
+      logger,
+      machine,
+      pods: () => pods.all(),
+      namespaceUidOf: (worker: PodWorker) => namespaceUids.of(worker),
+    };
+    this.#history = host && directory ? new LazyHistory(host, { ...sampled, directory }) : undefined;
+    const queries: Record<string, NodeQueryHandler> = {
+      ...logs.queries,
+      history: this.#history?.query ?? (async () => {}),
+      claims: async (_, send) => send(await this.#streams.claimUsage()),
+    };
     this.#streams = new NodeStreams({ ...deps, machine, site, queries, pods: () => pods.all() });
     const shrinkLogs = (fraction: number) => logs.shrink(fraction);
     const housekeepingDeps = {
@@ -231,11 +249,12 @@ export class NodeAgent {
    */
   async start(): Promise<void> {
     const { bus, nodeName, dataStore, clock, random, volumes } = this.#deps;
+    const metrics = new LazyCustomMetrics(clock, this.#deps.host, () => this.#pods.all());
     this.#subscriptions.push(
       bus.subscribe(nodeDownSubject(nodeName), (message) => this.#onMessage(message)),
       bus.serve(nodeAskSubject(nodeName), (ask) => {
         if (ask.method === 'ping') this.#registration.resumeSoon();
-        return handleNodeRequest(ask, { desired: this.#desired, volumes, streams: this.#streams });
+        return handleNodeRequest(ask, { desired: this.#desired, volumes, streams: this.#streams, metrics });
       }),
       bus.serveStreams(nodeStreamSubject(nodeName), (open, stream) => {
         void this.#streams.serve(open as StreamOpen, stream);
@@ -251,6 +270,7 @@ export class NodeAgent {
     const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
     this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));
     this.#housekeeping?.start();
+    this.#history?.start();
     this.#connectivity.start();
     await this.#registration.start();
   }
@@ -271,7 +291,7 @@ export class NodeAgent {
     this.#shares.stop();
     this.#housekeeping?.stop();
     void this.#traces?.then((traces) => traces.stop());
-    await Promise.all([this.#saver.stop(), this.#shipping.stop(), this.logs.stop()]);
+    await Promise.all([this.#saver.stop(), this.#shipping.stop(), this.#history?.stop(), this.logs.stop()]);
   }
 
   #servicesOf(config: ConfigCache): PodServices {

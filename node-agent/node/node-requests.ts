@@ -1,15 +1,18 @@
 /** Handles the requests that hosts send to the agent. */
 import type { Ask } from '../../bus/bus.js';
 import { BadRequestError, ServiceUnavailableError } from '../../schemas/errors.js';
+import type { PodMetricRequest, RequestRateRequest } from '../../schemas/messages/custom-metrics.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
 import type { DesiredState } from './desired-state.js';
+import type { LazyCustomMetrics } from './lazy-custom-metrics.js';
 import type { NodeStreams } from './node-streams.js';
 
 interface RequestHandlers {
   readonly desired: DesiredState;
   readonly volumes: PodVolumes;
   readonly streams: Pick<NodeStreams, 'usage'>;
+  readonly metrics: LazyCustomMetrics;
 }
 
 /**
@@ -17,7 +20,7 @@ interface RequestHandlers {
  * the node.
  */
 export async function handleNodeRequest({ method, message }: Ask, answerers: RequestHandlers): Promise<unknown> {
-  const { desired, volumes, streams } = answerers;
+  const { desired, volumes, streams, metrics } = answerers;
   switch (method) {
     case 'ping':
       return { storeGeneration: desired.storeGeneration, revision: desired.revision };
@@ -27,6 +30,10 @@ export async function handleNodeRequest({ method, message }: Ask, answerers: Req
       return volumes.removeDirectory(message as VolumeDirectory).catch(throwUnavailable);
     case 'usage':
       return streams.usage().catch(throwUnavailable);
+    case 'podMetric':
+      return (await metrics.load()).podMetric(message as PodMetricRequest);
+    case 'requestRate':
+      return (await metrics.load()).requestRate(message as RequestRateRequest);
     default:
       throw new BadRequestError(`the node agent does not support the request ${method}`);
   }

@@ -7,11 +7,11 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { IngressProxyStatus } from '../../networking/proxy/ingress-proxy-status.js';
 import { InternalError } from '../../schemas/errors.js';
 import type { PodStreamOpen, StreamOpen } from '../../schemas/messages/node-link.js';
-import type { UsageSample } from '../../schemas/messages/node-usage.js';
+import type { ClaimUsage, UsageSample } from '../../schemas/messages/node-usage.js';
 import type { NetworkQuery, NetworkStatus } from '../../networking/services/network-status.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { AgentEndpoints } from '../kubelet-api/agent-endpoints.js';
-import type { UsageReader } from '../cgroups/usage.js';
+import type { CounterReader, UsageReader } from '../cgroups/usage.js';
 import type { Machine } from './machine.js';
 import { type NodeQueryHandler, serveQuery } from './node-queries.js';
 import type { SiteMembership } from './site-membership.js';
@@ -26,6 +26,8 @@ export interface NodeReports {
   readonly ingressProxy?: (() => Promise<IngressProxyStatus | undefined>) | undefined;
   /** The ingress proxy's metrics, in Prometheus format. */
   readonly edgeMetrics?: (() => string) | undefined;
+  /** The ingress proxy's request counts for the rules of `Kind/namespace/name`; undefined if it has no such rule. */
+  readonly countRequests?: ((source: string) => ReadonlyMap<string, number> | undefined) | undefined;
   /** The last lines of the ingress proxy's access log. */
   readonly edgeRequests?: ((lines: number) => Promise<string | undefined>) | undefined;
 }
@@ -33,7 +35,7 @@ export interface NodeReports {
 /** Access to a real machine. Simulated nodes have none. */
 export interface HostAccess {
   /** Loads the usage reader on first use. */
-  usage(): Promise<UsageReader>;
+  usage(): Promise<UsageReader & CounterReader>;
   readonly reports?: NodeReports;
   /** Attaches a stream to a pod's pending API connection. Resolves when the connection closes. */
   joinApi?(id: string, stream: BusStream): Promise<void>;
@@ -73,6 +75,10 @@ export class NodeStreams {
 
   async usage(): Promise<UsageSample> {
     return (await this.#loaded()).usage();
+  }
+
+  async claimUsage(): Promise<ClaimUsage[]> {
+    return (await this.#loaded()).claimUsage();
   }
 
   #loaded(): Promise<AgentEndpoints> {

@@ -3,6 +3,7 @@
  * sends requests on `up`, and subscribes to `down`. All messages cross the bus, so they are plain JSON data.
  */
 import type { ConfigMap, Node, PersistentVolume, Pod, PodStatus, Secret } from '../meta/object.js';
+import type { PodMetricRequest, PodMetricValue, RequestRate, RequestRateRequest } from './custom-metrics.js';
 import type { ConfigAnswer, ConfigKind, ConfigRead } from './config-reads.js';
 import type { CsiVolumeInfo, NodeDriver } from './csi-volumes.js';
 import type { StatusDetails } from '../errors.js';
@@ -264,6 +265,10 @@ export interface NodeAskProtocol {
   removeFolder(message: VolumeDirectory): Promise<void>;
   /** Returns the cumulative resource usage of the machine and its containers. */
   usage(message: Record<string, never>): Promise<UsageSample>;
+  /** Scrapes one metric from each of the pods. */
+  podMetric(message: PodMetricRequest): Promise<PodMetricValue[]>;
+  /** Returns the ingress proxy's requests per second since the previous such request. */
+  requestRate(message: RequestRateRequest): Promise<RequestRate>;
 }
 
 /** A volume that is a directory on a node's disk: the volume's name and its claim. */

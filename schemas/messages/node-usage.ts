@@ -42,3 +42,11 @@ export interface NodeUsage extends MeasuredWindow, ResourceUsage {
   /** Only pods for which the CPU usage of every running container is known. */
   readonly pods: readonly PodUsage[];
 }
+
+/** An item of the node query `claims`: how full the file system of a mounted claim is. */
+export interface ClaimUsage {
+  readonly podUid: string;
+  readonly claim: string;
+  readonly usedFraction: number;
+  readonly usedInodesFraction: number;
+}

@@ -5,6 +5,7 @@
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import {
+  historyDirectory,
   logArchiveDirectory,
   logsDirectory,
   pulledImagesFile,
@@ -37,6 +38,7 @@ const clusterFiles = [
   ingressProxyDirectory,
   'store',
   logArchiveDirectory,
+  historyDirectory,
   ...ofAgent,
 ];
 

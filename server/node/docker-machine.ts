@@ -9,6 +9,7 @@ import type { NodePlugins, NodePluginsDependencies } from '../../node-agent/volu
 import type { ApiTunnel } from '../../node-agent/network/machines/api-tunnel.js';
 import type { ContainedRoot } from '../../node-agent/root-work/contained-root.js';
 import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
+import { historyDirectory } from '../../node-agent/housekeeping/housekeeping-files.js';
 import { addressOwnersOf } from '../../node-agent/offline/address-owners.js';
 import { DamageReports } from '../../node-agent/offline/damage-reports.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -171,11 +172,13 @@ export async function startDocker(
         network: network?.status,
         ingressProxy: ingressProxy.status,
         edgeMetrics: ingressProxy.metrics,
+        countRequests: ingressProxy.countRequests,
         edgeRequests: ingressProxy.lastRequests,
       },
       tunnel && ((id, stream) => tunnel.join(id, stream)),
     ),
     logArchive: createArchiveOpener(deps, machine.logs, logRootsOf(docker, deps.dataDirectory)),
+    historyDirectory: path.join(deps.dataDirectory, historyDirectory),
     loadHousekeeping: createHousekeeping(deps, { thresholds, shutdownSeconds }),
     options,
   });

@@ -12,8 +12,10 @@ import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import { NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
+import type { CallDestination } from '../../runtime/services/destination-call.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
+import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { ClusterFacts } from './cluster-actors.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
@@ -33,10 +35,19 @@ export class ClusterControllers {
     @inject(UsageReader) private readonly usage: UsageReader,
     @inject(RemoteApis) private readonly apis: RemoteApis,
     @inject(RemoteServers) private readonly servers: RemoteServers,
+    @inject(TypeCaches) private readonly caches: TypeCaches,
   ) {}
 
   shards(facts: ClusterFacts): readonly ControllerShard[] {
     const { rangesSeed, tokens, csrSigner, frontProxy, podRanges, balancerPool, nodeGraceMs } = facts;
+    const { kinds, caches } = this;
+    const { bus, random } = this.ports;
+    const call: CallDestination = async (to, request) =>
+      (await import('../../runtime/services/destination-call.js')).callDestination(
+        { bus, caches, random },
+        to,
+        request,
+      );
     return controllerShards({
       kinds: this.kinds,
       heartbeats: this.heartbeats,
@@ -46,6 +57,8 @@ export class ClusterControllers {
         this.directory.ref<AuctioneerProtocol>('auctioneer', 'main').explain({ key }, DRY_RUN_MS),
       directories: new NodeDirectories(this.ports.bus),
       usage: this.usage,
+      builtInMetrics: { bus, caches, kinds, callPrometheus: call },
+      alerts: { bus, caches, call },
       records: this.ports.store,
       tokens,
       ca: csrSigner,

@@ -1,4 +1,4 @@
-/** Queries the custom and external metrics adapters, which are aggregated API servers. */
+/** Queries the custom and external metrics adapters, which are aggregated API servers, or else the built-in sources. */
 import type { IMetricSpec } from 'kubernetes-models/autoscaling/v2';
 import type { RemoteApi } from '../../../runtime/aggregation/remote-api.js';
 import type { RemoteApis } from '../../../runtime/aggregation/remote-apis.js';
@@ -9,6 +9,7 @@ import { parseJson } from '../../../schemas/encoding/parse-json.js';
 import { milliOf } from '../../../schemas/meta/quantity.js';
 import { messageOf } from '../write-errors.js';
 import type { AdapterResponse } from './adapter-outcome.js';
+import type { BuiltInMetricsDependencies, MetricTarget } from './built-in/built-in-metrics.js';
 import { type QueryTarget, type MetricQuery, buildMetricQuery } from './metric-query.js';
 
 const USER = controllerUser('horizontal-pod-autoscaler');
@@ -29,12 +30,14 @@ export class MetricAdapters {
     private readonly apis: Pick<RemoteApis, 'start' | 'of'>,
     private readonly servers: Pick<RemoteServers, 'request'>,
     private readonly kinds: KindCatalog,
+    private readonly builtIn?: BuiltInMetricsDependencies,
   ) {}
 
   /** Fetches a metric's values. Never rejects: a failure is returned as `reason`. */
-  async query(metric: IMetricSpec, target: Omit<QueryTarget, 'resourceOf'>): Promise<AdapterResponse> {
+  async query(metric: IMetricSpec, target: Omit<QueryTarget, 'resourceOf'> & MetricTarget): Promise<AdapterResponse> {
     const api = metric.external ? 'external' : 'custom';
     try {
+      if (this.builtIn && !(await this.#adapterOf(api))) return await queryBuiltIn(this.builtIn, metric, target);
       const resourceOf: QueryTarget['resourceOf'] = (apiVersion, kind) => this.#resourceOf(apiVersion, kind);
       const question = buildMetricQuery(metric, { ...target, resourceOf });
       const { items = [] } = question ? await this.#request(question) : {};
@@ -71,6 +74,15 @@ export class MetricAdapters {
     const known = VERSIONS[api].flatMap((apiVersion) => this.apis.of(apiVersion) ?? []);
     return known.find(({ isAvailable }) => isAvailable) ?? known[0];
   }
+}
+
+async function queryBuiltIn(
+  deps: BuiltInMetricsDependencies,
+  metric: IMetricSpec,
+  target: MetricTarget,
+): Promise<AdapterResponse> {
+  const { readBuiltInMetric } = await import('./built-in/built-in-metrics.js');
+  return readBuiltInMetric(deps, metric, target).catch((error: unknown) => ({ reason: messageOf(error) }));
 }
 
 /** Stands in for the response of an unavailable adapter. The APIService's condition has the cause. */

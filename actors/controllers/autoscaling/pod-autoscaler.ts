@@ -160,7 +160,7 @@ export class PodAutoscaler implements Controller {
         return adapterOutcome(
           metric,
           measured,
-          await this.adapters.query(metric, { namespace, podSelector: selector }),
+          await this.adapters.query(metric, { namespace, podSelector: selector, pods, views: this.#context.views }),
         );
       }),
     );

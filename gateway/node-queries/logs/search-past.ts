@@ -3,7 +3,7 @@ import type { FoundGap, FoundLine, LogQuery, NodeSearchItem, SearchItem } from '
 import { searchLimits } from '../../../schemas/logs/log-search.js';
 import { NewestLines } from '../../../schemas/logs/newest-lines.js';
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
-import type { NodeQuerier } from '../node-querier.js';
+import type { NodeQuerier } from '../../../runtime/services/node-querier.js';
 
 export interface Search {
   readonly querier: NodeQuerier;

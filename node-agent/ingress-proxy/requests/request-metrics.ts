@@ -45,11 +45,23 @@ export function requestMetrics(
   ].join('');
 }
 
+/** Returns the number of requests for each rule of an Ingress or route, or undefined if the table has no such rule. */
+export function countRequests(
+  { listeners }: RoutingTable,
+  { times }: RequestCounts,
+  source: string,
+): ReadonlyMap<string, number> | undefined {
+  const rules = hostsOf(listeners).flatMap((host) => host.rules.filter((rule) => rule.source === source));
+  return rules.length > 0 ? new Map(rules.map(({ id }) => [id, times.get(id)?.count ?? 0])) : undefined;
+}
+
+const hostsOf = (listeners: RoutingTable['listeners']): VirtualHost[] =>
+  listeners.flatMap(({ serves }) => ('hosts' in serves ? serves.hosts : []));
+
 /** The host is `_` for a rule that several hosts share, since a request could belong to any of them. */
 function labelsByRule({ listeners, pools }: RoutingTable): ReadonlyMap<string, Labels> {
   const labels = new Map<string, Labels>([['-', NONE]]);
-  const hosts = listeners.flatMap(({ serves }): readonly VirtualHost[] => ('hosts' in serves ? serves.hosts : []));
-  for (const { name, rules } of hosts)
+  for (const { name, rules } of hostsOf(listeners))
     for (const { id, source, path, action } of rules) {
       const [, namespace = '', ingress = ''] = source.split('/');
       const service = serviceOf(pools, action);

@@ -4,6 +4,9 @@
 
 /** Roles of controllers that Kubernetes doesn't have. */
 export const OWN_CONTROLLER_ROLES = `
+alert-receiver-controller
+  read troupe.dev:alertreceivers
+  patch,update troupe.dev:alertreceivers/status
 default-storage-class-controller
   create,list,watch storage.k8s.io:storageclasses
 folder-provisioner

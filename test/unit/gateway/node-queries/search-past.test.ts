@@ -3,7 +3,7 @@ import { NoResponderError } from '../../../../bus/bus.js';
 import type { BusStream } from '../../../../bus/stream.js';
 import { LogFollower } from '../../../../gateway/node-queries/logs/follow-logs.js';
 import { searchPast } from '../../../../gateway/node-queries/logs/search-past.js';
-import { NodeQuerier } from '../../../../gateway/node-queries/node-querier.js';
+import { NodeQuerier } from '../../../../runtime/services/node-querier.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { type NodeQueryHandler, serveQuery } from '../../../../node-agent/node/node-queries.js';
 import { logTimeOf } from '../../../../schemas/logs/log-run.js';

@@ -7,7 +7,7 @@ import { noApis } from '../../../../harness/remote-servers.js';
 
 const target = { type: 'Value', value: '1' };
 const metric = { name: 'a|b', selector: { matchLabels: { x: 'y' } } };
-const asking = { namespace: 'shop', podSelector: 'app=web' };
+const asking = { namespace: 'shop', podSelector: 'app=web', pods: [], views: undefined as never };
 
 /** Creates adapters for these API versions, which respond with `body` and record the requested paths. */
 function adaptersOf(versions: Readonly<Record<string, boolean>>, body: object = {}, status = 200) {

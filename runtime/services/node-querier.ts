@@ -2,7 +2,7 @@
 import { AskTimeoutError, type Bus, NoResponderError } from '../../bus/bus.js';
 import type { BusStream } from '../../bus/stream.js';
 import { nodeStreamSubject } from '../../bus/subjects.js';
-import type { Clock } from '../../runtime/process/clock.js';
+import type { Clock } from '../process/clock.js';
 import { StatusError } from '../../schemas/errors.js';
 import type { NodeFailure, NodeQueryOpen } from '../../schemas/messages/node-queries.js';
 

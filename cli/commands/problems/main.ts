@@ -1,0 +1,33 @@
+/** `troupe problems`. */
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import type { ProblemList } from '../../../schemas/problems/problem.js';
+import { explainOldServer } from '../../output/old-server.js';
+import { problemLines } from './problems-view.js';
+
+export interface ProblemsOptions extends ConnectOptions {
+  readonly namespace?: string;
+  readonly allNamespaces?: boolean;
+  readonly tail?: string;
+  readonly output?: 'json';
+}
+
+/** Throws a one-line Error on failure. */
+export async function showProblems(options: ProblemsOptions): Promise<void> {
+  const { tail, output } = options;
+  if (tail !== undefined && !/^(\d\d?|100)$/.test(tail))
+    throw new Error(`--tail ${tail} is not a number from 0 to 100`);
+  const namespace = options.allNamespaces ? undefined : options.namespace;
+  const client = await ClusterClient.connect(options);
+  try {
+    const list = await client
+      .get<ProblemList>('/troupe/v1/problems', { namespace, logLines: tail })
+      .catch(explainOldServer('problems'));
+    const view = { namespace, width: process.stdout.columns || undefined };
+    process.stdout.write(
+      `${output === 'json' ? JSON.stringify(list, null, 2) : problemLines(list, view).join('\n')}\n`,
+    );
+    if (list.problems.length > 0) process.exitCode = 1;
+  } finally {
+    client.close();
+  }
+}
