@@ -8,6 +8,8 @@ import type { HostAccess } from './node-streams.js';
 
 /** Delays the first sample so that it does not compete with startup. */
 const FIRST_SAMPLE_MS = 3_000;
+/** A sample at the boundary of two intervals would fall into either, and leave the other empty. */
+const SAMPLE_OFFSET_MS = 2_000;
 const RECORDS_PER_REPLY = 20;
 
 export class LazyHistory {
@@ -40,9 +42,9 @@ export class LazyHistory {
     await this.#loaded()
       .then((loaded) => loaded.record())
       .catch((error: Error) => logger.debug({ error: error.message }, 'failed to sample resource usage'));
-    // Samples fall on multiples of the interval, so that each step of a query has the same number of them.
+    // Samples are aligned with the wall clock, so that each step of a query has the same number of them.
     const intervalMs = history.sampleSeconds * 1_000;
-    const remainingMs = intervalMs - (clock.now() % intervalMs);
+    const remainingMs = intervalMs - ((clock.now() - SAMPLE_OFFSET_MS) % intervalMs);
     this.start(remainingMs < intervalMs / 3 ? remainingMs + intervalMs : remainingMs);
   }
 

@@ -25,7 +25,9 @@ test.before(async () => {
   cluster.nodes.push(spare);
   await cluster.ready();
   const { items } = await cluster.kubectl.get('nodes');
-  const name = items.map((node: { metadata: { name: string } }) => node.metadata.name).find((own: string) => own.startsWith('spare'));
+  const name = items
+    .map((node: { metadata: { name: string } }) => node.metadata.name)
+    .find((own: string) => own.startsWith('spare'));
   context = {
     image: TEST_IMAGE,
     kubectl: (args, input = '') => cluster.kubectl.ok(args, { input }),
@@ -47,9 +49,13 @@ check(`nothing is listed during a normal rollout${note}`, async (t) => {
 check(`the cause of each of twelve faults is named within 30 s${note}`, async (t) => {
   const results = await Promise.allSettled(faults.map((fault) => seedAndExpectProblem(context, fault)));
   for (const [index, result] of results.entries())
-    if (result.status === 'fulfilled') console.log(`${faults[index]!.name}: ${result.value.seconds} s: ${result.value.cause}`);
+    if (result.status === 'fulfilled')
+      console.log(`${faults[index]!.name}: ${result.value.seconds} s: ${result.value.cause}`);
   console.log(await context.troupe(['problems']));
-  t.deepEqual(results.flatMap((result) => (result.status === 'rejected' ? [String(result.reason)] : [])), []);
+  t.deepEqual(
+    results.flatMap((result) => (result.status === 'rejected' ? [String(result.reason)] : [])),
+    [],
+  );
 });
 
 check(`a webhook receives an alert for each fault, and its resolution${note}`, async (t) => {
@@ -63,8 +69,13 @@ check(`a webhook receives an alert for each fault, and its resolution${note}`, a
   const spec = { type: 'Webhook', url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook` };
   await cluster.kubectl.apply({ apiVersion: 'troupe.dev/v1', kind: 'AlertReceiver', metadata: { name: 'chat' }, spec });
   const has = (status: string, { alert, namespace }: (typeof faults)[number]) =>
-    received.some((one) => one.status === status && one.labels['alertname'] === alert && one.labels['namespace'] === namespace);
-  await until(async () => faults.filter((fault) => !has('firing', fault)).map(({ name }) => name), (missing) => missing.length === 0);
+    received.some(
+      (one) => one.status === status && one.labels['alertname'] === alert && one.labels['namespace'] === namespace,
+    );
+  await until(
+    async () => faults.filter((fault) => !has('firing', fault)).map(({ name }) => name),
+    (missing) => missing.length === 0,
+  );
   const nodeDown = faults.at(-1)!;
   await nodeDown.undo(context);
   await until(async () => has('resolved', nodeDown), Boolean, 60_000);

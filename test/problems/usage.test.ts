@@ -18,17 +18,25 @@ import { whyNotLong } from './why-not-long.js';
 import { removeTroupe, runTroupe, startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
 
 const haproxy = findServer('haproxy');
-const why = whyNotLong ?? (await findSkipReason({ runtime: 'docker' })) ?? (haproxy.binary === undefined ? haproxy.why : undefined);
+const why =
+  whyNotLong ??
+  (await findSkipReason({ runtime: 'docker' })) ??
+  (haproxy.binary === undefined ? haproxy.why : undefined);
 const check = why ? test.skip : test;
 const note = why ? ` (skipped: ${why})` : '';
 const ports = { http: await freePort(), https: await freePort() };
-const SERVE = 'mkdir /www; echo "queue_length 0" > /www/metrics; httpd -p 8080 -h /www; trap "exit 0" TERM; sleep 100000 & wait';
+const SERVE =
+  'mkdir /www; echo "queue_length 0" > /www/metrics; httpd -p 8080 -h /www; trap "exit 0" TERM; sleep 100000 & wait';
 let troupe: TroupeProcess;
 
 test.before(async () => {
   if (why) return;
   const env = { PATH: `${path.dirname(haproxy.binary!)}:${process.env['PATH']}` };
-  troupe = await startTroupe(undefined, { runtime: 'docker', flags: ['--edge-ports', `${ports.http},${ports.https}`], as: { env } });
+  troupe = await startTroupe(undefined, {
+    runtime: 'docker',
+    flags: ['--edge-ports', `${ports.http},${ports.https}`],
+    as: { env },
+  });
 });
 
 test.after.always(() => troupe && removeTroupe(troupe));
@@ -58,9 +66,15 @@ async function expectReplicas(namespace: string, count: number): Promise<void> {
     pods: (await read(`/apis/apps/v1/namespaces/${namespace}/deployments/web`)).body.status,
     autoscaler: (await read(`/apis/autoscaling/v2/namespaces/${namespace}/horizontalpodautoscalers/web`)).body.status,
   });
-  const isActive = ({ type, status }: { type: string; status: string }) => type === 'ScalingActive' && status === 'True';
+  const isActive = ({ type, status }: { type: string; status: string }) =>
+    type === 'ScalingActive' && status === 'True';
   const startedMs = performance.now();
-  await until(stateOf, ({ pods, autoscaler }) => pods.replicas === count && pods.readyReplicas === count && autoscaler?.conditions?.some(isActive), 45_000);
+  await until(
+    stateOf,
+    ({ pods, autoscaler }) =>
+      pods.replicas === count && pods.readyReplicas === count && autoscaler?.conditions?.some(isActive),
+    45_000,
+  );
   console.log(`${namespace}: ${count} ready after ${Math.round((performance.now() - startedMs) / 1_000)} s`);
 }
 
@@ -70,7 +84,8 @@ check(`an autoscaler scales up and down on a pod's own metric${note}`, async (t)
   const k = await autoscale('own', { type: 'Pods', pods: { metric: { name: 'queue_length' }, target: average('10') } });
   await expectReplicas('own', 1);
   const pod = (await k.get('pods')).items[0].metadata.name;
-  const setQueue = (length: number) => k.ok(['exec', pod, '--', 'sh', '-c', `echo queue_length ${length} > /www/metrics`]);
+  const setQueue = (length: number) =>
+    k.ok(['exec', pod, '--', 'sh', '-c', `echo queue_length ${length} > /www/metrics`]);
   await setQueue(30);
   await expectReplicas('own', 3);
   await setQueue(0);
@@ -79,7 +94,7 @@ check(`an autoscaler scales up and down on a pod's own metric${note}`, async (t)
 
 check(`an autoscaler scales up and down on the requests of an Ingress${note}`, async (t) => {
   const describedObject = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', name: 'web' };
-  const object = { describedObject, metric: { name: 'requests-per-second' }, target: average('2') };
+  const object = { describedObject, metric: { name: 'requests-per-second' }, target: average('1') };
   const k = await autoscale('requests', { type: 'Object', object });
   await k.ok('expose deployment web --port 80 --target-port 8080');
   await k.ok('create ingress web --rule web.example/*=web:80');
@@ -101,13 +116,24 @@ check(`an autoscaler follows a PromQL query, and reports an empty result as an e
   }).listen(0, '127.0.0.1');
   t.teardown(() => void server.close());
   await new Promise((resolve) => server.once('listening', resolve));
-  const spec = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, query: 'sum(jobs{namespace="$namespace",$selector})' };
-  await troupe.kubectl.apply({ apiVersion: 'troupe.dev/v1', kind: 'PrometheusMetric', metadata: { name: 'waiting-jobs' }, spec });
+  const spec = {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    query: 'sum(jobs{namespace="$namespace",$selector})',
+  };
+  await troupe.kubectl.apply({
+    apiVersion: 'troupe.dev/v1',
+    kind: 'PrometheusMetric',
+    metadata: { name: 'waiting-jobs' },
+    spec,
+  });
   const metric = { name: 'waiting_jobs', selector: { matchLabels: { queue: 'mail' } } };
   const k = await autoscale('promql', { type: 'External', external: { metric, target: average('10') } });
   await expectReplicas('promql', 2);
   result = [];
-  await until(() => read('/apis/autoscaling/v2/namespaces/promql/horizontalpodautoscalers/web'), ({ body }) => JSON.stringify(body.status).includes('the query returned no series'));
+  await until(
+    () => read('/apis/autoscaling/v2/namespaces/promql/horizontalpodautoscalers/web'),
+    ({ body }) => JSON.stringify(body.status).includes('the query returned no series'),
+  );
   t.is((await k.get('deployment web')).spec.replicas, 2);
   t.deepEqual([...queries], ['sum(jobs{namespace="promql",queue="mail"})']);
 });
@@ -116,13 +142,27 @@ check(`an autoscaler follows a PromQL query, and reports an empty result as an e
 async function createTenant(namespace: string, user: string, prefix: string): Promise<void> {
   await troupe.kubectl.ok(`create namespace ${namespace}`);
   const pod = (name: string, script: string) => {
-    const container = { name: 'app', image: TEST_IMAGE, command: ['sh', '-c', script], resources: { limits: { cpu: '20m' } } };
-    return { apiVersion: 'v1', kind: 'Pod', metadata: { name: `${prefix}-${name}` }, spec: { terminationGracePeriodSeconds: 1, containers: [container] } };
+    const container = {
+      name: 'app',
+      image: TEST_IMAGE,
+      command: ['sh', '-c', script],
+      resources: { limits: { cpu: '20m' } },
+    };
+    return {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: `${prefix}-${name}` },
+      spec: { terminationGracePeriodSeconds: 1, containers: [container] },
+    };
   };
   const k = troupe.kubectl.in(namespace);
   await k.ok(`create rolebinding view --clusterrole view --user ${user}`);
   await k.apply(pod('busy', 'while :; do :; done'), pod('crash', `echo ${prefix}-secret; exit 1`));
-  await until(() => findings(user), (found) => found.includes(`${prefix}-secret`) && found.includes(`${prefix}-busy`), 45_000);
+  await until(
+    () => findings(user),
+    (found) => found.includes(`${prefix}-secret`) && found.includes(`${prefix}-busy`),
+    45_000,
+  );
 }
 
 const PATHS = ['/troupe/v1/problems', '/troupe/v1/history/pods'];
@@ -131,20 +171,32 @@ async function findings(user: string | undefined, query = ''): Promise<string> {
   return JSON.stringify(await Promise.all(PATHS.map(async (url) => (await read(url + query, user)).body)));
 }
 
-check(`a user finds no problem or history of another namespace, nor of an earlier one with the same name${note}`, async (t) => {
-  await Promise.all([createTenant('shop', 'ann', 'earlier'), createTenant('bank', 'bob', 'other')]);
-  t.notRegex(await findings('ann'), /other-|bank/);
-  for (const url of [...PATHS.map((own) => `${own}?namespace=bank`), '/troupe/v1/history/nodes']) t.is((await read(url, 'ann')).status, 403, url);
-  await troupe.kubectl.ok('delete namespace shop');
-  await createTenant('shop', 'eve', 'later');
-  for (const query of ['', '?namespace=shop', '?namespace=shop&pod=earlier-busy']) t.notRegex(await findings('eve', query), /earlier-|other-/);
-  for (const url of PATHS) t.is((await read(url, 'ann')).status, 403);
-  t.regex(await findings(undefined, '?namespace=shop'), /earlier-busy/, 'an administrator still has the history');
-  const { problems }: ProblemList = (await read(PATHS[0]!, 'eve')).body;
-  t.deepEqual(problems.map(({ owner, reason }) => `${owner.name} ${reason}`), ['later-crash CrashLoop']);
-  const { items }: UsageHistoryList = (await read(`${PATHS[1]}?namespace=bank&pod=other-busy`, 'bob')).body;
-  const { cpuCores, throttledFraction = 0 } = items[0]!.total!;
-  t.true(cpuCores > 0.005 && cpuCores < 0.04 && throttledFraction > 0.2, JSON.stringify(items[0]));
-  for (const args of [['-A', '--since', '3m'], ['nodes', '--since', '7d'], ['deploy/web', '-n', 'own', '--containers']])
-    console.log((await runTroupe(['top', ...args, '--kubeconfig', troupe.kubeconfig])).stdout);
-});
+check(
+  `a user finds no problem or history of another namespace, nor of an earlier one with the same name${note}`,
+  async (t) => {
+    await Promise.all([createTenant('shop', 'ann', 'earlier'), createTenant('bank', 'bob', 'other')]);
+    t.notRegex(await findings('ann'), /other-|bank/);
+    for (const url of [...PATHS.map((own) => `${own}?namespace=bank`), '/troupe/v1/history/nodes'])
+      t.is((await read(url, 'ann')).status, 403, url);
+    await troupe.kubectl.ok('delete namespace shop');
+    await createTenant('shop', 'eve', 'later');
+    for (const query of ['', '?namespace=shop', '?namespace=shop&pod=earlier-busy'])
+      t.notRegex(await findings('eve', query), /earlier-|other-/);
+    for (const url of PATHS) t.is((await read(url, 'ann')).status, 403);
+    t.regex(await findings(undefined, '?namespace=shop'), /earlier-busy/, 'an administrator still has the history');
+    const { problems }: ProblemList = (await read(PATHS[0]!, 'eve')).body;
+    t.deepEqual(
+      problems.map(({ owner, reason }) => `${owner.name} ${reason}`),
+      ['later-crash CrashLoop'],
+    );
+    const { items }: UsageHistoryList = (await read(`${PATHS[1]}?namespace=bank&pod=other-busy`, 'bob')).body;
+    const { cpuCores, throttledFraction = 0 } = items[0]!.total!;
+    t.true(cpuCores > 0.005 && cpuCores < 0.04 && throttledFraction > 0.2, JSON.stringify(items[0]));
+    for (const args of [
+      ['-A', '--since', '3m'],
+      ['nodes', '--since', '7d'],
+      ['deploy/web', '-n', 'own', '--containers'],
+    ])
+      console.log((await runTroupe(['top', ...args, '--kubeconfig', troupe.kubeconfig])).stdout);
+  },
+);

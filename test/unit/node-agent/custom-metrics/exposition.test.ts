@@ -20,7 +20,10 @@ const read = (...args: [string, Parameters<typeof readMetric>[2]]) => {
 test('a gauge is found by its name, and a counter also by the name of its rate', (t) => {
   t.deepEqual(read('queue_length', all), [false, 3]);
   for (const name of ['http_requests', 'http-requests-per-second']) t.deepEqual(read(name, all), [true, 7, 20]);
-  t.deepEqual(read('http_requests', (labels) => labels?.['code'] === '500'), [true, 20]);
+  t.deepEqual(
+    read('http_requests', (labels) => labels?.['code'] === '500'),
+    [true, 20],
+  );
 });
 
 test('missing data is an error, not zero', (t) => {

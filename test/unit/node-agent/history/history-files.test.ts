@@ -15,7 +15,14 @@ function newDirectory(t: ExecutionContext): string {
 }
 
 const sample = (end: number, kib = 100): UsagePoint => [end, 15, 1_000, 67, kib, kib, 0, 0, 10, 20];
-const recordOf = (...points: UsagePoint[]): UsageRecord => ({ uid: 'u', namespace: 'n', pod: 'p', points, containers: [], restarts: [] });
+const recordOf = (...points: UsagePoint[]): UsageRecord => ({
+  uid: 'u',
+  namespace: 'n',
+  pod: 'p',
+  points,
+  containers: [],
+  restarts: [],
+});
 
 async function pointsOf(files: HistoryFiles): Promise<UsagePoint[]> {
   const points: UsagePoint[] = [];
