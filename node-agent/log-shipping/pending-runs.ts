@@ -47,6 +47,8 @@ export class PendingRuns {
   #listedMs = Number.NEGATIVE_INFINITY;
   /** Runs that disappeared with undelivered lines, since the last acknowledged batch. */
   #vanished = 0;
+  /** Every line that was archived before this time has been delivered. */
+  #deliveredUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly sink: NodeSink,
@@ -63,6 +65,7 @@ export class PendingRuns {
 
   /** Reads about `bytesMax` of undelivered text, each run's oldest first. Rejects if the archive cannot be listed. */
   async read(bytesMax: number): Promise<PendingBatch> {
+    const startedMs = this.deps.clock.now();
     await this.#refresh();
     const shareBytes = Math.max(SHARE_BYTES_MIN, Math.ceil(bytesMax / this.#pending.size));
     const taken = new Map<string, RunLines>();
@@ -85,6 +88,7 @@ export class PendingRuns {
     const acknowledge = () => {
       this.#vanished -= vanished;
       for (const [id, part] of taken) this.#advance(id, part);
+      if (this.#pending.size === 0) this.#deliveredUntilMs = startedMs;
     };
     return { streams, backlog, isProgress: backlog.batchBytes > 0, acknowledge };
   }
@@ -106,6 +110,9 @@ export class PendingRuns {
   }
 
   #consider(run: ArchivedRun): void {
+    // A run without a pod is the gap that stands for deleted runs. This sink lacks nothing if it had received them.
+    if (run.source === 'container' && run.pod === '' && parseTime(run.lastTime ?? '') < this.#deliveredUntilMs)
+      this.deps.cursors.set(this.sink.uid, run.id, run.endOffset);
     const source = sourceOf(run);
     if (!source || !isSelected(this.sink, source) || this.#cursorOf(run.id) >= run.endOffset)
       return void this.#pending.delete(run.id);

@@ -44,9 +44,12 @@ const isStored = ({ status }: ItemResult): boolean => status === 201 || status =
 /** Engines have bugs that unusual JSON triggers, and a line that always fails would block its container's log. */
 const mayBeBadDocument = ({ status }: ItemResult): boolean => status === 400 || status === 500;
 
-/** Other errors with the status 400, such as a closed index or too many shards, are not the document's fault. */
+/**
+ * Plain documents all have the same shape, so only the length of a line can be at fault. Any other error, such as a
+ * closed index or `host` mapped as a keyword, would hit every line. Those wait in the archive until it is fixed.
+ */
 const isBadDocument = ({ status, error }: ItemResult): boolean =>
-  status === 400 && (/pars|mapp/.test(error?.type ?? '') || /mapp|immense term|total fields/.test(error?.reason ?? ''));
+  status === 400 && (error?.reason ?? '').includes('immense term');
 
 export class BulkEngine implements Engine {
   readonly #base: string;

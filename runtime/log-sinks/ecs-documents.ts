@@ -32,7 +32,8 @@ export class EcsDocuments {
     const stream = this.source.kind === 'container' ? `,"stream":"${isStderr ? 'stderr' : 'stdout'}"` : '';
     const json = isPlain || this.target.bulk?.parseJson === false ? '' : encodeJsonField(text);
     const message = JSON.stringify(text.toWellFormed());
-    return `${this.#action}${id}"}}\n{"@timestamp":"${time}","message":${message}${stream}${json},${fields}}\n`;
+    // Offsets start again if a node loses its archive, so the ID also has the line's minutes and seconds.
+    return `${this.#action}${id}-${time.slice(14, -1)}"}}\n{"@timestamp":"${time}","message":${message}${stream}${json},${fields}}\n`;
   }
 
   #encodeFields(labels: LogSource['labels']): string {

@@ -58,7 +58,7 @@ export const addResults = (a: Delivered, b: Partial<Delivered>): Delivered => ({
   lastRejection: b.lastRejection ?? a.lastRejection,
 });
 
-/** Handles the status 413: sends each half in turn, and rejects a single item. */
+/** Sends each half in turn. A single item is rejected as too large (status 413). */
 export async function sendHalves<T>(
   items: readonly T[],
   send: (half: readonly T[]) => Promise<Delivered>,

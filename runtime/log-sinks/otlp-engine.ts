@@ -11,6 +11,7 @@ import {
 } from '../otlp/otlp.js';
 import { ProtoWriter } from '../otlp/proto-writer.js';
 import {
+  addResults,
   bodyText,
   type Engine,
   type EngineHttp,
@@ -24,6 +25,17 @@ import {
 
 type Item = readonly [source: LogSource, line: ShippedLine];
 
+/** One batch on its way to the receiver. */
+interface Delivery {
+  readonly node: string | undefined;
+  /** How many more times the lines of one source may be split to find those that the receiver refuses. */
+  splitsLeft: number;
+  probe?: Promise<Delivered>;
+}
+
+/** Enough to isolate two lines in the largest batch. */
+const SPLITS_MAX = 26;
+
 const severities = { Normal: [9, 'INFO'], Warning: [13, 'WARN'] } as const;
 
 export class OtlpEngine implements Engine {
@@ -34,30 +46,43 @@ export class OtlpEngine implements Engine {
 
   send({ node, streams }: LogBatch): Promise<SendResult> {
     const items = streams.flatMap(({ source, lines }) => lines.map((line): Item => [source, line]));
-    return this.#post(node, items).catch(toFailure);
+    return this.#post({ node, splitsLeft: SPLITS_MAX }, items).catch(toFailure);
   }
 
-  async #post(node: string | undefined, items: readonly Item[]): Promise<Delivered> {
+  async #post(delivery: Delivery, items: readonly Item[]): Promise<Delivered> {
     const writer = new ProtoWriter();
     for (const [source, lines] of Map.groupBy(items, ([of]) => of))
-      writeResource(writer, resourceOf(source, node, this.target.clusterName), () => {
+      writeResource(writer, resourceOf(source, delivery.node, this.target.clusterName), () => {
         for (const [, line] of lines) writer.message(2, () => writeRecord(writer, source, line));
       });
     const body = { type: OTLP_CONTENT_TYPE, bytes: writer.bytes };
     const response = await this.http({ method: 'POST', url: signalUrl(this.target.url, 'logs'), body });
     const { status } = response;
-    if (status === 413) return sendHalves(items, (half) => this.#post(node, half));
+    if (status === 413) return sendHalves(items, (half) => this.#post(delivery, half));
     // Loki answers a request without records with 422.
     if (items.length === 0 && status === 422) return nothingDelivered;
     // Only 400 blames the data. The cause of any other status can be fixed, and the archive keeps the lines until then.
-    if (status === 400 && items.length > 0)
-      return { ...nothingDelivered, rejected: items.length, lastRejection: toExcerpt(bodyText(response)) };
+    if (status === 400 && items.length > 0) return this.#isolate(delivery, items, toExcerpt(bodyText(response)));
     if (status < 200 || status > 299) throw statusError('the export', status, bodyText(response));
     const partial = parsePartialSuccess(response.body);
     if (!partial) throw new SinkError('EngineError', 'the response is not that of an OTLP receiver; check spec.url');
     const rejected = Math.min(partial.rejected, items.length);
     const lastRejection = rejected > 0 ? toExcerpt(partial.message) : undefined;
     return { ...nothingDelivered, lines: items.length - rejected, rejected, lastRejection };
+  }
+
+  /** Handles the status 400, so that a bad line takes few others with it, and none of another source. */
+  async #isolate(delivery: Delivery, items: readonly Item[], lastRejection: string): Promise<Delivered> {
+    const groups = [...Map.groupBy(items, ([source]) => source).values()];
+    if (groups.length > 1) {
+      const middle = groups.length >> 1;
+      const first = await this.#post(delivery, groups.slice(0, middle).flat());
+      return addResults(first, await this.#post(delivery, groups.slice(middle).flat()));
+    }
+    // A server that refuses an empty request too, as a TLS port does for plain HTTP, says nothing about the lines.
+    await (delivery.probe ??= this.#post(delivery, []));
+    if (items.length > 1 && delivery.splitsLeft-- > 0) return sendHalves(items, (half) => this.#post(delivery, half));
+    return { ...nothingDelivered, rejected: items.length, lastRejection };
   }
 }
 

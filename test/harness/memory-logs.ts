@@ -50,7 +50,12 @@ export class MemoryLogs implements LogReader {
 
   async runs(which?: Parameters<LogReader['runs']>[0]): Promise<readonly ArchivedRun[]> {
     const found = [...this.#runs.values()].filter(({ run }) => !Array.isArray(which) || which.includes(run.id));
-    return found.map(({ run, endOffset, isComplete }) => ({ ...run, endOffset, isComplete }));
+    return found.map(({ run, endOffset, isComplete, records, dropped }) => ({
+      ...run,
+      endOffset,
+      isComplete,
+      lastTime: records.at(-1)?.time ?? dropped?.until,
+    }));
   }
 
   async read(id: string, from: number, { bytesMax = 1 << 20 }: ReadOptions = {}): Promise<LogBatch | undefined> {

@@ -9,8 +9,11 @@ import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { findSkipReason } from '../harness/on-cluster.js';
 import { pathsToContainers, stepsOfApply } from '../harness/otlp-receiver.js';
+import { TcpProxy } from '../harness/tcp-proxy.js';
+import { noUpstream } from '../harness/troupe-process.js';
 import { Collector } from './collector.js';
 import { OpenSearch } from './opensearch.js';
+import { startSecureProxy } from './secure-proxy.js';
 
 const { TROUPE_OPENSEARCH: prefix, TROUPE_OTEL_COLLECTOR: collectorProgram } = process.env;
 const why = prefix ? await findSkipReason({ runtime: 'docker' }) : 'run npm run check:log-sinks';
@@ -20,7 +23,8 @@ const whyNoCollector = why ?? (collectorProgram ? undefined : 'building the Coll
 
 const CONTAINERS = 'logs-troupe.container-default';
 const FLOOD_LINES = 200_000;
-const WAIT_MS = 90_000;
+/** `until` allows four times as long. */
+const WAIT_MS = 45_000;
 
 let engine: OpenSearch;
 let collector: Collector | undefined;
@@ -297,6 +301,35 @@ check("no line is lost when an administrator's template causes mapping conflicts
 });
 
 check(
+  'lines wait while the password is wrong or the mapping fits none of them, and arrive after the fix',
+  async (t) => {
+    const proxy = await startSecureProxy(engine.url, 'troupe:right');
+    t.teardown(proxy.close);
+    const secretWith = (password: string) => ({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'engine', namespace: 'kube-system' },
+      stringData: { username: 'troupe', password, 'ca.crt': proxy.caPem },
+    });
+    const template = { index_patterns: ['logs-troupe.*-strict'], data_stream: {} };
+    const mappings = { properties: { host: { type: 'keyword' } } };
+    await engine.request('PUT', '/_index_template/troupe-strict', { ...template, template: { mappings } });
+    const selection = { sources: ['Containers'], podSelector: { matchLabels: { conflict: 'yes' } } };
+    const spec = { type: 'OpenSearch', url: proxy.url, secretName: 'engine', clusterName: 'strict', ...selection };
+    await k.apply(secretWith('wrong'), sinkOf('strict', spec));
+    await statusWith('strict', 'Ready', 'Unauthorized');
+    await k.apply(secretWith('right\n'));
+    const { conditions } = await statusWith('strict', 'Ready', 'EngineError');
+    t.regex(conditionOf(conditions, 'Ready')!.message, /failed to parse field \[host\]/);
+    await engine.request('PUT', '/_index_template/troupe-strict', template);
+    await engine.request('POST', '/logs-troupe.container-strict/_rollover');
+    t.like(await statusWith('strict', 'Ready', 'Connected'), { rejectedLines: 0 });
+    t.is(await engine.count('logs-troupe.container-strict', ofPod('conflict')), 3);
+    await k.ok('delete logsink strict');
+  },
+);
+
+check(
   'an engine that hangs for minutes delays neither pods, heartbeats nor another sink, and then gets every line',
   async (t) => {
     engine.signal('SIGSTOP');
@@ -326,6 +359,31 @@ check(
   },
 );
 
+check('a node that is cut off keeps sending directly, and sends the rest when it is back', async (t) => {
+  const link = await TcpProxy.start(cluster.nats.port);
+  await cluster.nodes[0]!.stop();
+  const flags = ['--bus', `nats://127.0.0.1:${link.port}`, '--runtime', 'docker', ...noUpstream];
+  cluster.nodes[0] = cluster.role('node', 'node', flags);
+  await cluster.ready();
+  const count = await startWriter('offline', 40);
+  const countIn = (index: string) => engine.count(index, ofPod('offline'));
+  await until(() => countIn(CONTAINERS), Boolean);
+  link.hold();
+  try {
+    await until(
+      () => countIn('logs-troupe.container-direct'),
+      (stored) => stored === count,
+      WAIT_MS,
+    );
+    const relayed = await countIn(CONTAINERS);
+    t.true(relayed < count);
+    t.log(`${count - relayed} lines waited on the node`);
+  } finally {
+    link.leadTo(cluster.nats.port);
+  }
+  await assertDelivered(t, 'offline', count);
+});
+
 check('an archived flood is shipped whole, and its cost is reported', async (t) => {
   const line =
     'level=info method=GET path=/api/v1/orders/& status=200 duration=&us trace=4bf92f3577b34da6& msg="request served"';
@@ -346,11 +404,11 @@ check('an archived flood is shipped whole, and its cost is reported', async (t) 
       podSelector: { matchLabels: { flood: 'yes' } },
     }),
   );
-  while (
-    ((await engine.request<{ count: number }>('GET', '/logs-troupe.container-flood*/_count').catch(() => undefined))
-      ?.count ?? 0) < FLOOD_LINES
-  )
+  const countStored = async () => {
     await pause(1_000);
+    return engine.count('logs-troupe.container-flood', ofPod('flood')).catch(() => 0);
+  };
+  await until(countStored, (stored) => stored >= FLOOD_LINES, WAIT_MS);
   const [agent = 0, ...hosts] = processes.map((process, i) => cpuSeconds(process) - before[i]!);
   const total = hosts.reduce((sum, seconds) => sum + seconds, agent);
   t.log(

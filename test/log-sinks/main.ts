@@ -2,7 +2,7 @@
  * `npm run check:log-sinks` installs OpenSearch from conda-forge, builds the OpenTelemetry Collector if Go is present,
  * and runs the tests that use them. Further arguments go to ava.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { onPath } from '../../server/node/docker-engine.js';
@@ -28,7 +28,5 @@ const env = {
   ...(hasCollector && { TROUPE_OTEL_COLLECTOR: collector }),
 };
 const runner = path.join(buildDirectory, 'tools', 'test-runner', 'run-tests.js');
-execFileSync(process.execPath, [runner, '--timeout=20m', ...process.argv.slice(2), 'test/log-sinks'], {
-  stdio: 'inherit',
-  env,
-});
+const line = [runner, '--timeout=20m', ...process.argv.slice(2), 'test/log-sinks'];
+process.exitCode = spawnSync(process.execPath, line, { stdio: 'inherit', env }).status ?? 1;

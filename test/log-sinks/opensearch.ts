@@ -30,6 +30,7 @@ export class OpenSearch {
     const directory = mkdtempSync(path.join(tmpdir(), 'troupe-opensearch-'));
     const [config, port] = [path.join(directory, 'config'), await freePort()];
     mkdirSync(config);
+    mkdirSync(path.join(home, 'plugins'), { recursive: true }); // The package omits it, because it is empty.
     cpSync(path.join(home, 'config', 'log4j2.properties'), path.join(config, 'log4j2.properties'));
     const agent = [
       `-javaagent:${home}/agent/opensearch-agent.jar`,

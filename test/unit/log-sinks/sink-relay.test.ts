@@ -75,11 +75,40 @@ test('a sink that hangs holds a bounded number of batches, and leaves the other 
   t.deepEqual([await ship(batch), await ship(batch, 'b')], ['busy', 'delivered']);
 });
 
-test('a closed index fails the batch, but a document that never fits the mapping does not block its log', async (t) => {
-  const outcomeOf = (type: string) =>
-    relayTo(async () => itemsOf({ status: 400, error: { type } })).ship([{ source, lines: [line] }]);
+test('an index that takes no document fails the batch, but a line that never fits does not block its log', async (t) => {
+  const outcomeOf = (type: string, reason = '') =>
+    relayTo(async () => itemsOf({ status: 400, error: { type, reason } })).ship([{ source, lines: [line] }]);
   t.is(await outcomeOf('index_closed_exception'), 'failed');
-  t.is(await outcomeOf('document_parsing_exception'), 'delivered');
+  t.is(await outcomeOf('document_parsing_exception', 'failed to parse field [host] of type [keyword]'), 'failed');
+  t.is(await outcomeOf('illegal_argument_exception', 'Document contains at least one immense term'), 'delivered');
+});
+
+test("an OTLP receiver's status 400 loses no line of another container, and none if it refuses every request", async (t) => {
+  const streamOf = (id: string, texts: readonly string[]) => ({
+    source: { ...source, id },
+    lines: texts.map((text, i) => [String(i), line[1], 0, text]),
+  });
+  const sendThrough = async (streams: unknown) => {
+    const stored: string[] = [];
+    let requests = 0;
+    const http: EngineHttp = async ({ body }) => {
+      const isRefused = String(body?.bytes).includes('refused');
+      requests++;
+      if (!isRefused) stored.push(...(String(body?.bytes).match(/good-[a-z]/g) ?? []));
+      return { status: isRefused ? 400 : 200, body: Buffer.alloc(0) };
+    };
+    t.is(await relayTo(http, { type: 'OTLP' }).ship(streams), 'delivered');
+    t.true(requests < 100);
+    return stored;
+  };
+  t.deepEqual(await sendThrough([streamOf('a', ['good-a', 'refused', 'good-b'])]), ['good-a', 'good-b']);
+  const flood = streamOf(
+    'a',
+    Array.from({ length: 1_000 }, () => 'refused'),
+  );
+  t.deepEqual(await sendThrough([flood, streamOf('b', ['good-c'])]), ['good-c']);
+  const { ship } = relayTo(async () => ({ status: 400, body: Buffer.alloc(0) }), { type: 'OTLP' });
+  t.is(await ship([streamOf('a', ['good-a'])]), 'failed');
 });
 
 test('only the throttled items of a request are sent again', async (t) => {
