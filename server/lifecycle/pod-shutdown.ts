@@ -1,4 +1,5 @@
 /** `troupe down`: gracefully terminates a cluster's pods after its process has stopped. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { KillerServices } from '../../node-agent/pod/container-killer.js';
@@ -11,6 +12,7 @@ import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import type { Progress } from '../process/progress.js';
+import { archiveLastLogs } from './archive-last-logs.js';
 
 export interface PodShutdownOptions {
   readonly docker: DockerAddress;
@@ -25,7 +27,10 @@ export interface PodShutdownOptions {
 const reportEveryMs = 5_000;
 const namedMax = 5;
 
-/** Prints the longest possible wait, and every few seconds the pods that remain. Throws RuntimeError. */
+/**
+ * Prints the longest possible wait, and every few seconds the pods that remain. Then archives their last log lines.
+ * Throws RuntimeError.
+ */
 export async function terminatePods(options: PodShutdownOptions): Promise<void> {
   const { docker, clusterId, clock, asRoot, dataDirectory, progress } = options;
   const known = (await new FileAgentState(path.join(dataDirectory, 'agent.json')).load())?.pods ?? [];
@@ -33,10 +38,15 @@ export async function terminatePods(options: PodShutdownOptions): Promise<void> 
   const event: KillerServices['event'] = ({ metadata: { namespace, name } }, type, _reason, message, container) => {
     if (type === 'Warning') progress.print(`${namespace}/${name}, container ${container}: ${message}`);
   };
-  for (const nodeName of await nodesInDocker(docker, clusterId, clock)) {
+  const nodeNames = await nodesInDocker(docker, clusterId, clock);
+  // In a directory of `troupe node`, an agent may still have the archive open.
+  const ownsArchive = existsSync(path.join(dataDirectory, 'admin.kubeconfig'));
+  for (const nodeName of nodeNames) {
     const runtime = new DockerRuntime({ docker, nodeName, clusterId, clock, logger, asRoot });
     const services = { runtime, clock, logger, transport: new NetworkProbeTransport(), event };
     await runWithProgress(await NodeShutdown.of(services, known), progress);
+    if (ownsArchive && nodeName === nodeNames.at(-1))
+      await archiveLastLogs({ dataDirectory, runtime, clock, print: (line) => progress.print(line) });
     await runtime.close();
   }
 }

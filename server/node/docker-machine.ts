@@ -27,7 +27,7 @@ import { openCaches } from './machine-caches.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
 import { createArchiveOpener } from './machine-logs.js';
-import { logRootsOf } from './log-roots.js';
+import { createCollectorDirectories, logRootsOf } from './log-roots.js';
 import { openSiteStore } from './machine-site.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
 import { openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
@@ -87,6 +87,8 @@ export async function startDocker(
   const privileges = { asRoot: root?.run ?? performRootTask, isRootless: root !== undefined };
   const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
   const hostPorts = await openHostPorts(deps, network);
+  const logRoots = logRootsOf(docker, deps.dataDirectory);
+  createCollectorDirectories(logRoots[0]);
   const runtime = new DockerRuntime({
     docker,
     nodeName,
@@ -177,7 +179,7 @@ export async function startDocker(
       },
       tunnel && ((id, stream) => tunnel.join(id, stream)),
     ),
-    logArchive: createArchiveOpener(deps, machine.logs, logRootsOf(docker, deps.dataDirectory)),
+    logArchive: createArchiveOpener(deps, machine.logs, logRoots),
     historyDirectory: path.join(deps.dataDirectory, historyDirectory),
     loadHousekeeping: createHousekeeping(deps, { thresholds, shutdownSeconds }),
     options,

@@ -1,7 +1,8 @@
 /**
- * Chooses where container logs are written for collectors. `/var/log`, where log collectors look, is used only with the system's Docker
- * Engine.
+ * Chooses where container logs are written for collectors. `/var/log`, where they look, is used only with the system's
+ * Docker Engine.
  */
+import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { logsDirectory } from '../../node-agent/housekeeping/housekeeping-files.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
@@ -13,6 +14,15 @@ export function logRootsOf(docker: DockerAddress, dataDirectory: string): readon
   const spare = path.resolve(dataDirectory, logsDirectory);
   const isMachines = 'socketPath' in docker && machinesSocket.test(docker.socketPath) && process.geteuid?.() === 0;
   return [isMachines ? '/var/log' : spare, spare];
+}
+
+/** A collector may be the node's first pod, and its hostPath volumes may require the directories. Never throws. */
+export function createCollectorDirectories(root: string): void {
+  try {
+    for (const name of ['pods', 'containers']) mkdirSync(path.join(root, name), { recursive: true, mode: 0o755 });
+  } catch {
+    // The archive tries again with the first container, and logs the failure.
+  }
 }
 
 /** Removes the files that the agent with this data directory has written for log collectors. */

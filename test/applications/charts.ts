@@ -67,7 +67,7 @@ export async function checkLogCollector(k: KubectlSession, { machines }: Lab): P
   await install(k, 'log-collector', {
     image: CURL_IMAGE,
     asksApi: true,
-    logDirectory: `${OWN_FOLDER}/docker/containers`,
+    logFolder: `${OWN_FOLDER}/docker/containers`,
     linkFolder: `${OWN_FOLDER}/node/container-logs/containers`,
     stateFolder: `${OWN_FOLDER}/collector`,
   });

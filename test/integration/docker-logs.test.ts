@@ -1,4 +1,5 @@
 /** The log archive with real containers. `npm run check:logs` adds load, outages and an agent without root. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { aPod } from '../harness/a-workload.js';
@@ -14,9 +15,10 @@ const why = await findSkipReason({ runtime: 'docker' });
   `a crashed and deleted pod's lines are found, and a collector reads them in the CRI format${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const troupe = await startTroupe(t, { runtime: 'docker' });
+    // The tests' engine is not the machine's own, so the files are in the data directory.
+    const hostPath = { path: path.join(troupe.dataDirectory, 'container-logs', 'pods'), type: 'Directory' };
+    t.true(existsSync(hostPath.path), 'a collector may be the first pod');
     await checkOddOutput(t, troupe, async () => {
-      // The tests' engine is not the machine's own, so the files are in the data directory.
-      const hostPath = { path: path.join(troupe.dataDirectory, 'container-logs', 'pods') };
       const collector = aPod('collector', {
         image: TEST_IMAGE,
         command: ['sh', '-c', 'cat /var/log/pods/default_odd_*/app/0.log'],

@@ -182,7 +182,7 @@ test.serial('only an administrator can purge, and the command shows the gap', as
   t.is((await request('alice', 'namespace=mine', 'DELETE')).status, 403);
   for (const query of ['', 'namespace=mine&pod=', 'namespace=mine&pattern=a'])
     t.is((await request(undefined, query, 'DELETE')).status, 400);
-  t.is((await logs('db', '--purge', '--yes')).stdout, 'Purged 3 lines of 1 logs.\n');
+  t.is((await logs('db', '--purge', '--yes')).stdout, 'Purged 3 lines of 1 log.\n');
   const { stdout, stderr } = await logs('--grep', 'IMAGE', '-i', '--since', '1d');
   t.is(stdout, '[web app] image app:1, attempt 0\n');
   t.regex(stderr, /^Gap: \[db app\] 3 lines from \S+ to \S+: purged by an administrator\n$/);

@@ -14,7 +14,7 @@ import { until } from '../harness/kubectl-session.js';
 import { findSkipReason } from '../harness/on-cluster.js';
 import { rawApi } from '../harness/raw-api.js';
 import { newDataDirectory, noUpstream, startTroupe, troupeEntryPoint } from '../harness/troupe-process.js';
-import { checkOddOutput } from './odd-output.js';
+import { checkOddOutput, checkShutdownOutput } from './odd-output.js';
 
 const pods = Number(process.env['TROUPE_LOG_PODS'] ?? 0);
 const check = (title: string, body: (t: ExecutionContext) => Promise<void>) =>
@@ -142,6 +142,8 @@ check(`${pods} short-lived pods and a pod that writes 5 MB/s lose no line while 
   for (let [done, killMs] = [0, Date.now() + 2_000]; done < pods; await pause(1_000)) {
     if (Date.now() >= killMs) {
       outages.push(await killAgent(() => pause(4_000)));
+      // A search waits for the archive to catch up. On a busy machine, the outages would otherwise add up to a long one.
+      await api('GET', '/troupe/v1/logs?namespace=default&pod=steady&tail=1&timeoutSeconds=300');
       killMs = Date.now() + (outages.length < 3 ? 10_000 : 120_000);
     }
     await api('DELETE', `${PODS}?labelSelector=job-name&fieldSelector=status.phase%3DSucceeded`);
@@ -219,5 +221,11 @@ check("an agent without root archives through the engine's API", async (t) => {
   for (const directory of [home, data]) chownSync(directory, user.uid, user.gid);
   await engineForGroup(t, socket, user.gid);
   const as = { ...user, env: { DOCKER_HOST: `unix://${socket}`, HOME: home } };
-  await checkOddOutput(t, await startTroupe(t, { runtime: 'docker', data, as }));
+  const troupe = await startTroupe(t, { runtime: 'docker', data, as });
+  await checkOddOutput(t, troupe);
+  await checkShutdownOutput(t, troupe);
+});
+
+check('`troupe down` archives what pods log while they terminate', async (t) => {
+  await checkShutdownOutput(t, await startTroupe(t, { runtime: 'docker' }));
 });

@@ -45,3 +45,19 @@ export async function checkOddOutput(
     '',
   ]);
 }
+
+/** A pod logs while `troupe down` terminates it, when no agent runs. The line must be there, without a gap. */
+export async function checkShutdownOutput(t: ExecutionContext, troupe: TroupeProcess): Promise<void> {
+  const run = (...args: string[]) => runTroupe([...args, '--data', troupe.dataDirectory], troupe.owner);
+  const command = ['sh', '-c', "trap 'echo goodbye; exit' TERM; echo ready; sleep 1000 & wait"];
+  const pod = { restartPolicy: 'Never', terminationGracePeriodSeconds: 30 };
+  await troupe.kubectl.apply(aPod('last', { image: TEST_IMAGE, command, pod }));
+  await until(
+    () => run('logs', 'last'),
+    ({ stdout }) => stdout.endsWith('ready\n'),
+  );
+  await troupe.crash(async () => void (await run('down')));
+  const { stdout, stderr } = await run('logs', 'last', '--no-prefix');
+  t.true(stdout.startsWith('ready\ngoodbye\n'), stdout);
+  t.is(stderr, '');
+}

@@ -20,6 +20,7 @@ import {
 const PATH = '/troupe/v1/logs';
 const INCOMPLETE = 2;
 
+const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 const warn = (line: string) => process.stderr.write(`${line}\n`);
 
 /** Throws a one-line Error on failure. */
@@ -136,7 +137,7 @@ async function purge(client: ClusterClient, selector: Parameters, options: LogsO
   const result = await client.json<PurgeResult>('DELETE', PATH, { query });
   if (result.failures.length > 0) process.exitCode = INCOMPLETE;
   if (options.output === 'json') return void process.stdout.write(`${printableJson(result)}\n`);
-  process.stdout.write(`Purged ${result.lines} lines of ${result.runs} logs.\n`);
+  process.stdout.write(`Purged ${counted(result.lines, 'line')} of ${counted(result.runs, 'log')}.\n`);
   for (const line of failureLines(result.failures)) warn(line);
   if (result.failures.length > 0) warn('Repeat the command when those nodes are back.');
   if (!options.events && !options.system)

@@ -71,6 +71,11 @@ export class DiskArchive implements LogArchive {
     return !stored.metadata.isComplete;
   }
 
+  /** The IDs of the incomplete runs that have no file. */
+  pushedRuns(): string[] {
+    return this.#captures.runs.filter(({ metadata }) => !metadata.file).map(({ id }) => id);
+  }
+
   async resumePush(id: string): Promise<string | undefined> {
     const stored = this.#catalog.runs.get(id);
     if (stored) this.#captures.reset(stored);
