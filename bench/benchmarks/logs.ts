@@ -77,14 +77,14 @@ export async function logs(say: (text: string) => void): Promise<readonly Figure
         throw new Error(`${archived.lines} lines were archived of ${millions} million`);
       say(`${millions} million lines archived`);
       if (![1, 3, millionsMax].includes(millions)) continue;
-      compressSeconds ??= baseline('zstd -3 -c docker/*.log', directory);
+      compressSeconds ??= baseline('zstd -1 -c docker/*.log', directory);
       const add = (name: string, seconds: number, limit: number | undefined, by: string) =>
         figures.push({
           name: `${name}, per million of ${millions} million lines`,
           value: cpu(seconds / millions),
           ...(limit && { limit: `${cpu(limit)} (${by})`, ratio: seconds / millions / limit }),
         });
-      add('Archiving', archived.cpuSeconds - bare.cpuSeconds - searchSeconds, compressSeconds, 'zstd -3');
+      add('Archiving', archived.cpuSeconds - bare.cpuSeconds - searchSeconds, compressSeconds, 'zstd -1');
       const source = texts.reduce((sum, { length }) => sum + length, 0);
       figures.push({
         name: `Disk, per million of ${millions} million lines`,

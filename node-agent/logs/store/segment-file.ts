@@ -20,6 +20,8 @@ export interface Frame extends FrameHeader {
 }
 
 const SKIPPABLE_MAGIC = 0x184d2a50;
+/** On logs, the default level of 3 takes half as much CPU again and gives files of about the same size. */
+const LEVEL = 1;
 const PREFIX_BYTES = 8;
 const HEADER_BYTES_MAX = 1024;
 
@@ -53,7 +55,7 @@ export function readRange(file: string, at: number, size: number): Buffer {
 export const flushFile = (file: string): void => withFile(file, 'r', fdatasyncSync);
 
 export function appendFrame(file: string, length: number, header: FrameHeader, text: Buffer): Frame {
-  const params = { [constants.ZSTD_c_compressionLevel]: 3, [constants.ZSTD_c_checksumFlag]: 1 };
+  const params = { [constants.ZSTD_c_compressionLevel]: LEVEL, [constants.ZSTD_c_checksumFlag]: 1 };
   const data = zstdCompressSync(text, { params, pledgedSrcSize: text.length });
   const json = Buffer.from(JSON.stringify({ ...header, size: data.length }));
   const prefix = Buffer.alloc(PREFIX_BYTES);
