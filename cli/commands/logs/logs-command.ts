@@ -41,7 +41,7 @@ export function addLogs(program: Command): void {
     .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .addHelpText(
       'after',
-      `\nGaps and nodes that did not reply are reported on stderr. The exit status is 2 if a node did not reply.\n${examples('logs', EXAMPLES)}`,
+      `\nGaps and nodes that did not reply are reported on stderr.\nThe exit status is 2 if a node did not reply.\n${examples('logs', EXAMPLES)}`,
     )
     .action(async (targets, options, command: Command) =>
       (await import('./main.js')).runLogs(targets, options, command.getOptionValueSource('tail') === 'default'),
