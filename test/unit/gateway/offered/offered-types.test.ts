@@ -67,7 +67,7 @@ test('bundled Gateway API CRDs are not installed if the user has installed their
   t.deepEqual(await definitionsIn(api), ['gateways.gateway.networking.k8s.io']);
 });
 
-test('the first request for Sites installs only their CRD, whose schema sets defaults and bounds', async (t) => {
+test('the first request for Sites installs only the CRDs of their group, and their schema sets defaults and bounds', async (t) => {
   const api = await started(t);
   const post = (name: string, spec?: object) =>
     api.request('POST', '/apis/troupe.dev/v1/sites', {
@@ -79,7 +79,8 @@ test('the first request for Sites installs only their CRD, whose schema sets def
   t.is((await api.ok('GET', '/apis/troupe.dev/v1')).resources[0].name, 'sites');
   t.deepEqual(await definitionsIn(api), []);
   t.is((await late(api, post('shop'))).status, 201);
-  t.deepEqual(await definitionsIn(api), ['sites.troupe.dev']);
+  const installed = ['alertreceivers', 'logsinks', 'prometheusmetrics', 'sites'].map((name) => `${name}.troupe.dev`);
+  t.deepEqual(await definitionsIn(api), installed);
   const { spec } = await api.ok('GET', '/apis/troupe.dev/v1/sites/shop');
   t.deepEqual(spec.disconnection, { policy: 'Keep', afterSeconds: 300 });
   for (const disconnection of [{ policy: 'keep' }, { afterSeconds: 29 }, { afterSeconds: 604_801 }])
