@@ -59,7 +59,8 @@ export class DiskArchive implements LogArchive {
     const stored = known ?? this.#catalog.create(run, file);
     this.#inherited.delete(stored);
     const before = stored.metadata;
-    const merged = { ...before.run, ...run, namespaceUid: before.run.namespaceUid ?? this.#shareNamespaceUid(run) };
+    const namespaceUid = known?.metadata.run.namespaceUid ?? this.#shareNamespaceUid(run);
+    const merged = { ...before.run, ...run, namespaceUid };
     const hasCollectorFile = known ? before.hasCollectorFile : run.source === 'container';
     if (before.file?.path !== file?.path) this.#captures.reset(stored);
     try {
