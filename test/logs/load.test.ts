@@ -213,6 +213,40 @@ check("a pod that floods its log does not push out others' logs", async (t) => {
   await cluster.stop();
 });
 
+check('on a remote agent, a RoleBinding shows no other or earlier namespace', async (t) => {
+  cluster = await ClusterProcesses.start({ runtime: 'docker', hosts: 1 });
+  mkdirSync(signals());
+  const create = (where: string, object: object) =>
+    until(
+      () => api('POST', where, object),
+      ({ status }) => status === 201,
+    );
+  const logIn = async (namespace: string, name: string) => {
+    await create('/api/v1/namespaces', { metadata: { name: namespace } });
+    await create(`/api/v1/namespaces/${namespace}/pods`, { metadata: { name }, spec: specOf(`echo ${name}`) });
+    await until(
+      () => api('GET', `/api/v1/namespaces/${namespace}/pods/${name}`),
+      ({ body }) => body.status.phase === 'Succeeded',
+    );
+  };
+  const linesFor = async (headers: Record<string, string>) => {
+    const { body } = await rawApi(cluster.kubeconfig)('GET', '/troupe/v1/logs', undefined, { headers });
+    return [...String(body).matchAll(/"text":"(\w+)"/g)].map(([, line]) => line).join();
+  };
+  await logIn('other', 'foreign');
+  await logIn('shop', 'earlier');
+  await api('DELETE', '/api/v1/namespaces/shop');
+  await logIn('shop', 'own');
+  await create('/apis/rbac.authorization.k8s.io/v1/namespaces/shop/rolebindings', {
+    metadata: { name: 'alice' },
+    subjects: [{ kind: 'User', name: 'alice' }],
+    roleRef: { kind: 'ClusterRole', name: 'view' },
+  });
+  t.is(await until(() => linesFor({ 'impersonate-user': 'alice' }), Boolean), 'own');
+  t.is(await linesFor({}), 'foreign,earlier,own');
+  await cluster.stop();
+});
+
 check("an agent without root archives through the engine's API", async (t) => {
   const [home, user] = [newDataDirectory(), { uid: 65_432, gid: 65_433 }];
   t.teardown(() => rmSync(home, { recursive: true, force: true }));
