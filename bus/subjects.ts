@@ -67,3 +67,10 @@ export const heartbeatsSubject = 'heartbeats';
 
 /** Host → hosts: the result of each batch for a LogSink, for its status (schemas/log-sinks/log-batch.ts). */
 export const sinkReportsSubject = 'log-sinks';
+
+/** Gateway → all hosts, or one host: scrapes. They are under `ask`, where gateways may publish. */
+export const metricsHostsSubject = 'ask.metrics.hosts';
+export const metricsHostSubject = (host: string): string => `ask.metrics.host.${nodeToken(host)}`;
+
+/** Gateway or host → the host that runs Prometheus and Alertmanager: requests to their HTTP APIs. */
+export const monitoringSubject = 'ask.metrics.servers';

@@ -67,6 +67,7 @@ function main([command = 'up', ...rest]) {
     'check-ipvs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'ipvs'],
     'check-nfs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'nfs'],
     'check-logs': [path.join(root, 'build', 'test', 'logs', 'main.js')],
+    'check-monitoring': [path.join(root, 'build', 'test', 'monitoring', 'main.js')],
     'check-csi': [path.join(root, 'build', 'test', 'csi', 'main.js')],
     'check-edge-fleets': [path.join(root, 'build', 'test', 'edge-fleets', 'main.js')],
     'check-log-sinks': [path.join(root, 'build', 'test', 'log-sinks', 'main.js')],

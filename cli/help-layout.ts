@@ -24,7 +24,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   ],
   'Backup and recovery commands:': ['backup', 'restore', 'store'],
   'Security commands:': ['doctor', 'user', 'access', 'certs'],
-  'Troubleshooting commands:': ['explain-placement', 'network', 'edge', 'actors', 'chaos'],
+  'Troubleshooting commands:': ['explain-placement', 'monitoring', 'network', 'edge', 'actors', 'chaos'],
   'Manual installation commands:': ['host', 'gateway', 'node', 'keeper', 'rights'],
   'Other commands:': ['completion', 'version'],
 };

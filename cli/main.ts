@@ -18,6 +18,7 @@ import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
 import { addProblems } from './commands/problems/problems-command.js';
 import { addRoles, addUp } from './commands/process-commands.js';
+import { addMonitoring } from './commands/monitoring/monitoring-command.js';
 import { addSites } from './commands/sites/sites-command.js';
 import { addTop } from './commands/top/top-command.js';
 import { addUsers } from './commands/users/user-commands.js';
@@ -85,6 +86,7 @@ function commandsFor(word: string): Command {
   addCerts(program);
   addFleet(program);
   addSites(program);
+  addMonitoring(program);
   addClient(program);
   addLogs(program);
   addProblems(program);

@@ -15,8 +15,8 @@ import type { User } from './access/user.js';
 import type { Aggregator } from './aggregation/aggregator.js';
 import type { ApiRequest, ApiResponse, RequestHandler } from './api-request.js';
 import { encodeErrorResponse } from './encode.js';
-import { type Discovery, isPublic } from './discovery/discovery.js';
-import type { RequestMetrics } from './discovery/request-metrics.js';
+import { type Discovery, isPublic, MONITORING_PATH } from './discovery/discovery.js';
+import type { RequestMetrics } from './metrics/request-metrics.js';
 import type { FlowTicket } from './fairness/flow-ticket.js';
 import { MethodNotAllowedError, NoPageError, UnknownPathError } from './http-errors.js';
 import { Query, queryOf, splitTarget } from './query.js';
@@ -55,6 +55,7 @@ export class ApiServer implements RequestHandler {
     const startedMs = this.deps.clock.monotonic();
     let label = request.method;
     let type = '';
+    let routedPath: ResourcePath | undefined;
     const warnings: string[] = [];
     const visit = this.deps.fairness?.visit();
     try {
@@ -70,18 +71,20 @@ export class ApiServer implements RequestHandler {
       const routed = found instanceof Promise ? await found : found;
       label = routed.action.name;
       type = routed.call.definition.type;
+      routedPath = resource;
       const { deprecation } = routed.call.definition;
       if (deprecation !== undefined) warnings.push(deprecation);
       const answer = routed.action.run(routed.call);
       const response = withWarnings(answer instanceof Promise ? await answer : answer, warnings);
-      this.#observe(label, type, response.status, startedMs);
+      this.#observe(label, type, response.status, startedMs, routedPath);
       return releaseTicket(visit, response);
     } catch (error) {
       const response = withWarnings(
         await encodeErrorResponse(this.#logIfUnexpected(error, request), request),
         warnings,
       );
-      this.#observe(label, type, response.status, startedMs);
+      // A target that is down must not count against the API's availability.
+      if (!MONITORING_PATH.test(request.target)) this.#observe(label, type, response.status, startedMs, routedPath);
       return releaseTicket(visit, response);
     }
   }
@@ -126,8 +129,8 @@ export class ApiServer implements RequestHandler {
     return user;
   }
 
-  #observe(verb: string, type: string, code: number, startedMs: number): void {
-    this.metrics.observe(verb, type, code, this.deps.clock.monotonic() - startedMs);
+  #observe(verb: string, type: string, code: number, startedMs: number, path?: ResourcePath): void {
+    this.metrics.observe(verb, type, code, this.deps.clock.monotonic() - startedMs, path);
   }
 
   #logIfUnexpected(error: unknown, request: ApiRequest): unknown {

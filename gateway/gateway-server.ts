@@ -5,10 +5,10 @@ import { CertificateValidity } from './access/certificate-validity.js';
 import { type AggregationDependencies, Aggregator } from './aggregation/aggregator.js';
 import type { RequestHandler } from './api-request.js';
 import { ApiServer } from './core.js';
-import { Discovery } from './discovery/discovery.js';
+import { Discovery, type LoadMetricsRoutes } from './discovery/discovery.js';
 import { type HealthCheck, HealthChecks } from './discovery/health.js';
 import { HealthResults } from './discovery/health-results.js';
-import { RequestMetrics } from './discovery/request-metrics.js';
+import { createExpiryObserver, RequestMetrics } from './metrics/request-metrics.js';
 import type { VersionInfo } from './discovery/version.js';
 import { HttpsServer, type TlsFiles } from './http/https-server.js';
 import { LazyHttpsServer } from './http/lazy-https-server.js';
@@ -17,6 +17,7 @@ import type { PostJson } from '../runtime/webhooks/post-json.js';
 import { advertisedHostOf, joinHostPort } from '../schemas/addresses/listen-address.js';
 import type { GatewayDependencies } from './resource-call.js';
 import { WatchHubs } from './watch/watch-hubs.js';
+import { MetricsRegistry } from '../runtime/metrics/metrics-registry.js';
 
 /** The gateway's dependencies. It creates the remaining GatewayDependencies itself. */
 export interface GatewayOptions extends Omit<GatewayDependencies, 'watches' | 'authorizer' | 'post'> {
@@ -28,7 +29,9 @@ export interface GatewayOptions extends Omit<GatewayDependencies, 'watches' | 'a
   readonly authorizer?: Authorizer;
   readonly tokenVerifier?: TokenVerifier;
   readonly healthChecks?: readonly HealthCheck[];
-  readonly metrics?: RequestMetrics;
+  readonly metrics?: MetricsRegistry | undefined;
+  /** Without it, the paths below `/metrics` and `/monitoring` respond with 404. */
+  readonly metricsRoutes?: LoadMetricsRoutes;
   /** Wraps the API with audit logging. */
   readonly audited?: ((core: GatewayCore) => RequestHandler) | undefined;
   /** Wraps the API with tracing. */
@@ -43,7 +46,7 @@ const noWebhooks: PostJson = async () => {
 export class GatewayCore {
   readonly server: ApiServer;
   readonly watches: WatchHubs;
-  readonly metrics: RequestMetrics;
+  readonly metrics: MetricsRegistry;
   readonly authenticator: Authenticator;
   #address = 'localhost:6443';
   #isStopping = false;
@@ -56,6 +59,7 @@ export class GatewayCore {
       tokenVerifier,
       healthChecks,
       metrics,
+      metricsRoutes,
       aggregation,
       audited: _before,
       ...rest
@@ -66,9 +70,11 @@ export class GatewayCore {
     catalog.onChange((type, before) => {
       if (before && before.versions !== catalog.customType(type)?.versions) this.watches.closeType(type);
     });
-    this.metrics = metrics ?? new RequestMetrics();
-    this.metrics.add(() => this.watches.metricsText());
-    this.metrics.add(() => options.fairness?.metricsText() ?? '');
+    const requests = new RequestMetrics();
+    const { fairness } = options;
+    this.metrics = metrics ?? new MetricsRegistry();
+    this.metrics.collect(() => requests.text());
+    this.metrics.collect(() => [this.watches.family(), ...(fairness?.counts.families(fairness.seats) ?? [])]);
     const shutdown: HealthCheck = {
       name: 'shutdown',
       endpoints: ['readyz'],
@@ -76,11 +82,12 @@ export class GatewayCore {
     };
     const health = new HealthChecks([...(healthChecks ?? []), shutdown], new HealthResults(clock.now()));
     const address = () => this.#address;
-    const served = { aggregator, offered: options.offered };
+    const served = { aggregator, offered: options.offered, metricsRoutes };
     const discovery = new Discovery(catalog, version, health, this.metrics, address, options.tokens, served);
     const deps = { ...rest, post, watches: this.watches, authorizer: authorizer ?? new AllowAuthenticated() };
-    this.authenticator = new Authenticator(tokenVerifier, new CertificateValidity(clock, options.caches));
-    this.server = new ApiServer(deps, this.authenticator, discovery, this.metrics, aggregator);
+    const validity = new CertificateValidity(clock, options.caches, createExpiryObserver(this.metrics));
+    this.authenticator = new Authenticator(tokenVerifier, validity);
+    this.server = new ApiServer(deps, this.authenticator, discovery, requests, aggregator);
   }
 
   /** Closes watches cleanly and makes /readyz fail, so that load balancers stop sending requests. */
@@ -138,6 +145,11 @@ export class GatewayServer {
     const made = new LazyHttpsServer(handler, this.#tls);
     this.#others.push(made);
     return made;
+  }
+
+  /** The certificates that it currently serves. */
+  get tls(): TlsFiles {
+    return this.#tls;
   }
 
   /** Replaces the TLS certificates but keeps the trusted proxies. */

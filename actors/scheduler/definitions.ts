@@ -5,10 +5,13 @@ import { AuctioneerActor } from './auction/auctioneer-actor.js';
 import { BidderActor } from './bidding/bidder-actor.js';
 import { defaultConfiguration, type SchedulerConfiguration } from './profiles/default-profile.js';
 import { noHold, type RecoveryHoldOptions } from './auction/recovery-hold.js';
+import { SchedulerMetrics } from './auction/scheduler-metrics.js';
+import type { MetricsRegistry } from '../../runtime/metrics/metrics-registry.js';
 
 export const schedulerDefinitions = (
   hold: RecoveryHoldOptions = noHold,
   configuration: SchedulerConfiguration = defaultConfiguration,
+  metrics?: MetricsRegistry,
 ): readonly ActorDefinition[] => [
   // The first bidder, a small cluster's only one, is hosted with the pods. Further bidders are meant to spread load.
   { type: 'bidder', homes: { 'pool-1': podsHome }, create: (context) => new BidderActor(context) },
@@ -16,7 +19,8 @@ export const schedulerDefinitions = (
     type: 'auctioneer',
     resident: ['main'],
     homes: { main: podsHome },
-    create: (context) => new AuctioneerActor(context, hold, configuration),
+    create: (context) =>
+      new AuctioneerActor(context, hold, configuration, undefined, metrics && new SchedulerMetrics(metrics)),
   },
 ];
 

@@ -13,11 +13,15 @@ export class CertificateValidity {
   constructor(
     private readonly clock: Pick<Clock, 'now'>,
     private readonly caches: Pick<ResourceCaches, 'loaded'>,
+    /** Receives the remaining lifetime of each certificate that is presented. */
+    private readonly observe?: (remainingMs: number) => void,
   ) {}
 
   isValid({ name, groups, certificate }: User): boolean {
     if (!certificate) return true;
-    if (this.clock.now() >= certificate.untilMs) return false;
+    const remainingMs = certificate.untilMs - this.clock.now();
+    this.observe?.(remainingMs);
+    if (remainingMs <= 0) return false;
     this.#check();
     const refusedBeforeMs = this.#refusedBeforeMs.get(name);
     if (refusedBeforeMs === undefined || certificate.fromMs + BACKDATED_MS >= refusedBeforeMs) return true;

@@ -14,7 +14,7 @@ import type { HealthChecks, HealthEndpoint } from './health.js';
 import { CONFIGURATION_PATH, configurationAnswer, KEYS_PATH, keysAnswer, type TokenSigner } from './issuer.js';
 import type { OfferedTypes } from '../offered/offered-types.js';
 import { openApiV2, openApiV3, openApiV3Index } from './openapi.js';
-import type { RequestMetrics } from './request-metrics.js';
+import type { MetricsRegistry } from '../../runtime/metrics/metrics-registry.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { VersionInfo } from './version.js';
 
@@ -35,6 +35,13 @@ function aggregatedVersion(request: ApiRequest): AggregatedVersion | undefined {
 
 const metricsResponse = (text: string): ApiResponse =>
   bytesResponse(200, Buffer.from(text), 'text/plain; version=0.0.4; charset=utf-8');
+
+export const MONITORING_PATH = /^\/(metrics|monitoring)\//;
+
+/** Loads the handler of the paths below `/metrics` and `/monitoring`. */
+export type LoadMetricsRoutes = () => Promise<{
+  answer(request: ApiRequest, address: string): Promise<ApiResponse | undefined>;
+}>;
 
 type Page = (request: ApiRequest) => ApiResponse | Promise<ApiResponse>;
 
@@ -57,13 +64,14 @@ export class Discovery {
     private readonly catalog: KindCatalog,
     private readonly version: VersionInfo,
     private readonly health: HealthChecks,
-    private readonly metrics: RequestMetrics,
+    private readonly metrics: MetricsRegistry,
     /** `host:port`, as clients reach the server. */
     private readonly address: () => string,
     signer: TokenSigner | undefined,
     private readonly others: {
       readonly aggregator?: Aggregator | undefined;
       readonly offered?: OfferedTypes | undefined;
+      readonly metricsRoutes?: LoadMetricsRoutes | undefined;
     } = {},
   ) {
     this.#fixed = this.#fixedPaths(signer);
@@ -81,6 +89,7 @@ export class Discovery {
     const clean = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
     const fixed = this.#fixed.get(clean);
     if (fixed) return this.#read(request) && fixed(request);
+    if (MONITORING_PATH.test(path)) return (await this.others.metricsRoutes?.())?.answer(request, this.address());
     if (clean.startsWith('/openapi/v3/')) return this.#read(request) && this.#openApi(request, clean, query);
     return this.#group(request, clean);
   }
@@ -89,8 +98,8 @@ export class Discovery {
   #fixedPaths(signer: TokenSigner | undefined): ReadonlyMap<string, Page> {
     const pages = new Map<string, Page>([
       ['/', () => jsonResponse(200, { paths: this.#paths() })],
-      ['/metrics', () => metricsResponse(this.metrics.text())],
-      ['/metrics/slis', () => metricsResponse(this.health.results.text())],
+      ['/metrics', async () => metricsResponse(await this.metrics.text())],
+      ['/metrics/slis', async () => metricsResponse(await this.health.results.text())],
       ['/api', (request) => this.#root(request, '/api')],
       ['/apis', (request) => this.#root(request, '/apis')],
       ['/openapi/v2', async (request) => openApiV2(request, this.#documents, await this.#apis.openApiParts())],

@@ -78,10 +78,6 @@ export class Fairness {
     return this.#limits.get(level)?.queuing !== undefined;
   }
 
-  metricsText(): string {
-    return this.counts.text(this.seats);
-  }
-
   async #follow(): Promise<readonly [ResourceCache, ResourceCache]> {
     const { caches } = this.deps;
     const both = await Promise.all([caches.of(SCHEMAS), caches.of(LEVELS)]);

@@ -1,5 +1,6 @@
 /** Prometheus metrics: dispatched and rejected requests per FlowSchema, and seat usage per priority level. */
 import type { FairSeats } from './fair-seats.js';
+import { counter, type Family, gauge, point } from '../../runtime/metrics/prometheus-text.js';
 
 export type RejectionReason = 'queue-full' | 'concurrency-limit' | 'time-out';
 
@@ -23,42 +24,34 @@ export class FlowCounts {
     return count;
   }
 
-  text(seats: FairSeats): string {
-    const flows = [...this.#all.values()].map((count) => {
-      const labels = `priority_level="${count.level}",flow_schema="${count.schema}"`;
-      return { ...count, labels };
-    });
-    const levels = [...seats.levels()].map((level) => ({ ...level, labels: `priority_level="${level.limits.name}"` }));
-    const gauge = (name: string, valueOf: (level: (typeof levels)[number]) => number) =>
-      metric(
-        name,
-        'gauge',
-        levels.map((level) => `{${level.labels}} ${valueOf(level)}`),
+  families(seats: FairSeats): Family[] {
+    const flows = [...this.#all.values()];
+    const labelsOf = ({ level, schema }: FlowCount) => ({ priority_level: level, flow_schema: schema });
+    const levels = [...seats.levels()];
+    const byLevel = (name: string, help: string, valueOf: (level: (typeof levels)[number]) => number) =>
+      gauge(
+        `${PREFIX}_${name}`,
+        help,
+        levels.map((level) => point(valueOf(level), { priority_level: level.limits.name })),
       );
     return [
-      metric(
-        'dispatched_requests_total',
-        'counter',
-        flows.map(({ labels, dispatched }) => `{${labels}} ${dispatched}`),
+      counter(
+        `${PREFIX}_dispatched_requests_total`,
+        'Requests that were given seats.',
+        flows.map((flow) => point(flow.dispatched, labelsOf(flow))),
       ),
-      metric(
-        'rejected_requests_total',
-        'counter',
-        flows.flatMap(({ labels, refused }) =>
-          [...refused].map(([reason, count]) => `{${labels},reason="${reason}"} ${count}`),
+      counter(
+        `${PREFIX}_rejected_requests_total`,
+        'Requests that were rejected.',
+        flows.flatMap((flow) =>
+          Array.from(flow.refused, ([reason, count]) => point(count, { ...labelsOf(flow), reason })),
         ),
       ),
-      gauge('current_inqueue_requests', ({ waitingCount }) => waitingCount),
-      gauge('current_executing_seats', ({ inUse }) => inUse),
-      gauge('nominal_limit_seats', ({ limits }) => limits.nominal),
-      gauge('lower_limit_seats', ({ limits }) => limits.least),
-      gauge('upper_limit_seats', ({ limits }) => limits.most),
-    ].join('');
+      byLevel('current_inqueue_requests', 'Requests that wait for seats.', ({ waitingCount }) => waitingCount),
+      byLevel('current_executing_seats', 'Seats in use.', ({ inUse }) => inUse),
+      byLevel('nominal_limit_seats', "The level's share of the seats.", ({ limits }) => limits.nominal),
+      byLevel('lower_limit_seats', 'Seats that the level does not lend.', ({ limits }) => limits.least),
+      byLevel('upper_limit_seats', 'The most seats that the level can have by borrowing.', ({ limits }) => limits.most),
+    ];
   }
-}
-
-function metric(name: string, type: string, values: readonly string[]): string {
-  if (values.length === 0) return '';
-  const lines = values.map((value) => `${PREFIX}_${name}${value}\n`);
-  return `# TYPE ${PREFIX}_${name} ${type}\n${lines.join('')}`;
 }

@@ -3,6 +3,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 import { WatchHub } from './watch-hub.js';
+import { type Family, gauge, point } from '../../runtime/metrics/prometheus-text.js';
 
 export class WatchHubs {
   readonly #hubs = new Map<ResourceCache, WatchHub>();
@@ -47,11 +48,12 @@ export class WatchHubs {
     for (const hub of this.#hubs.values()) hub.closeAll();
   }
 
-  /** Prometheus text: watches by resource. */
-  metricsText(): string {
-    const lines = [...this.#hubs.values()].map(
-      (hub) => `apiserver_longrunning_requests{verb="WATCH",resource="${hub.cache.type}"} ${hub.watchers}`,
-    );
-    return lines.length === 0 ? '' : `# TYPE apiserver_longrunning_requests gauge\n${lines.join('\n')}\n`;
+  /** A custom type has one hub for each version that is watched. */
+  family(): Family {
+    const counts = new Map<string, number>();
+    for (const { cache, watchers } of this.#hubs.values())
+      counts.set(cache.type, (counts.get(cache.type) ?? 0) + watchers);
+    const points = Array.from(counts, ([resource, count]) => point(count, { verb: 'WATCH', resource }));
+    return gauge('apiserver_longrunning_requests', 'Open watches by resource.', points);
   }
 }

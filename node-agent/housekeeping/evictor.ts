@@ -58,6 +58,7 @@ export class Evictor {
     const message = evictionMessage(first, shortage);
     agent.logger.warn({ pod: first.actor.key, resource }, 'evicting pod');
     first.actor.evict({ reason: 'Evicted', message, isDisruption: true }, GRACE_SECONDS);
+    agent.workMetrics?.podEvicted(shortage.signal);
     return [first.actor];
   }
 

@@ -11,9 +11,11 @@ import { toDuplex } from '../../bus/stream-duplex.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { type LogOptions, type PodStreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
 import type { ClaimUsage, UsageSample } from '../../schemas/messages/node-usage.js';
+import type { NodeAgentOptions } from '../node/agent-dependencies.js';
 import type { NodeReports } from '../node/node-streams.js';
-import { agentMetrics, probeMetrics } from './agent-metrics.js';
+import { agentMetrics, healthMetrics, probeMetrics } from './agent-metrics.js';
 import { cadvisorMetrics } from './cadvisor-metrics.js';
+import { kubeletConfig } from './kubelet-config.js';
 import { type KnownPod, type MachineFacts, NodeSampler } from './node-sample.js';
 import { resourceMetrics } from './resource-metrics.js';
 import { responseStream } from './response-stream.js';
@@ -26,6 +28,7 @@ export interface EndpointDependencies {
   readonly nodeName: string;
   readonly clock: Clock;
   readonly usage: UsageReader;
+  readonly options?: NodeAgentOptions | undefined;
   readonly reports?: NodeReports | undefined;
   machine(): MachineFacts;
   pods(): Iterable<KnownPod>;
@@ -83,6 +86,7 @@ export class AgentEndpoints {
 
   /** Returns false if the path is not served. */
   async #get({ pathname, searchParams }: URL, response: ServerResponse): Promise<boolean> {
+    const { reports } = this.deps;
     switch (pathname.length > 1 ? pathname.replace(/\/$/, '') : pathname) {
       case '/healthz':
       case '/healthz/log':
@@ -90,7 +94,19 @@ export class AgentEndpoints {
       case '/healthz/syncloop':
         return send(response, 200, 'ok');
       case '/metrics':
-        return sendMetrics(response, [await this.#ownMetrics(), this.deps.reports?.edgeMetrics?.() ?? '']);
+        return sendMetrics(response, [
+          await this.#ownMetrics(),
+          (await reports?.ownMetrics?.()) ?? '',
+          reports?.edgeMetrics?.() ?? '',
+        ]);
+      case '/metrics/proxy':
+        return reports?.proxyMetrics !== undefined && sendMetrics(response, [await reports.proxyMetrics()]);
+      case '/metrics/slis':
+        return sendMetrics(response, [healthMetrics(performance.timeOrigin)]);
+      case '/node-exporter':
+        return reports?.scrapeExporter !== undefined && sendMetrics(response, await reports.scrapeExporter());
+      case '/configz':
+        return sendJson(response, kubeletConfig(this.deps.options ?? {}, this.deps.machine()));
       case '/metrics/resource':
         return sendMetrics(response, [resourceMetrics(await this.#sample(false))]);
       case '/metrics/cadvisor':
@@ -187,7 +203,7 @@ function send(response: ServerResponse, status: number, text: string, type = 'te
  * Streams metrics with backpressure, gzipped if the client accepts that, as Prometheus does: each pod adds 26 kB.
  * Throws if the client disconnects.
  */
-async function sendMetrics(response: ServerResponse, parts: Iterable<string>): Promise<true> {
+async function sendMetrics(response: ServerResponse, parts: Iterable<string> | Readable): Promise<true> {
   const isCompressed = /(^|[\s,])gzip\b/.test(String(response.req.headers['accept-encoding']));
   const source = Readable.from(parts);
   response.writeHead(200, { 'content-type': METRICS, ...(isCompressed && { 'content-encoding': 'gzip' }) });

@@ -1,7 +1,7 @@
-/** Renders `/metrics` and `/metrics/probes`: the node agent's own metrics, under the kubelet's names. Pure. */
+/** Renders `/metrics`, `/metrics/slis` and `/metrics/probes`: the node agent's own metrics, under the kubelet's names. Pure. */
 import type { ProbeCount } from '../probes/probe-counts.js';
 import type { KnownPod } from './node-sample.js';
-import { type Family, type Labels, labelText, metricsText, type Point } from '../../runtime/metrics/prometheus-text.js';
+import { type Family, gauge, labelText, metricsText, point } from '../../runtime/metrics/prometheus-text.js';
 import type { DiskUsage } from '../cgroups/usage.js';
 import type { ClaimedVolume } from './volume-usage.js';
 
@@ -11,9 +11,6 @@ export interface ProcessFacts {
   readonly memoryBytes: number;
   readonly startedAtMs: number;
 }
-
-const gauge = (name: string, help: string, points: readonly Point[]): Family => ({ name, help, type: 'gauge', points });
-const point = (value: number, labels: Labels = {}): Point => ({ labels: labelText(labels), value });
 
 export function agentMetrics(
   nodeName: string,
@@ -73,6 +70,13 @@ function volumeFamilies(volumes: readonly ClaimedVolume[]): Family[] {
     family('inodes_used', 'Inodes in use on the volume.', (disk) => disk.inodes - disk.inodesFree),
   ];
 }
+
+/** The agent's only health check is that it responds. */
+export const healthMetrics = (startedAtMs: number): string =>
+  metricsText([
+    gauge('kubernetes_healthcheck', 'Whether a health check passes.', [point(1, { name: 'ping', type: 'healthz' })]),
+    gauge('process_start_time_seconds', 'Start time of the process, in Unix seconds.', [point(startedAtMs / 1000)]),
+  ]);
 
 const RESULTS = { success: 'successful', failure: 'failed', errored: 'unknown' } as const;
 

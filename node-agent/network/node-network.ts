@@ -26,7 +26,7 @@ import type { ServiceRules } from './services/service-rules.js';
 import { HealthChecks } from './services/health-checks.js';
 import { listeningPorts } from './services/listening-ports.js';
 import { MachinePorts } from './services/machine-ports.js';
-import { ServiceFollower } from './services/service-follower.js';
+import { ServiceFollower, type ServiceFollowerDependencies } from './services/service-follower.js';
 import { StaleFlows } from './services/stale-flows.js';
 import { getNetworkStatus } from './network-status.js';
 import { SERVERS_FILE } from './services/ipvs/ipvs-support.js';
@@ -47,6 +47,7 @@ export interface NodeNetworkOptions {
   readonly addressOwners?: PodLinksOptions['addressOwners'];
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly metrics?: ServiceFollowerDependencies['metrics'];
 }
 
 const PROGRAMS = ['nft', 'ip', 'nsenter'];

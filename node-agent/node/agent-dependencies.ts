@@ -23,6 +23,8 @@ import type { LogShippingDependencies } from '../log-shipping/log-shipping.js';
 export interface NodeAgentOptions extends NodeOptions {
   readonly clusterDomain?: string;
   readonly clusterDns?: ClusterDns;
+  /** The eviction thresholds by signal, for `/configz`. */
+  readonly evictionHard?: Readonly<Record<string, string>>;
   /** Whether to record Events about the node itself. Defaults to true. */
   readonly nodeEvents?: boolean;
   /** The API address that pods get in KUBERNETES_SERVICE_HOST and related variables. */
@@ -43,6 +45,7 @@ export interface NodeAgentDependencies extends Pick<LogShippingDependencies, 'si
   readonly devices?: PodServices['devices'];
   readonly localApi?: PodServices['localApi'];
   readonly isStillRouted?: PodServices['isStillRouted'];
+  readonly workMetrics?: PodServices['workMetrics'];
   readonly clock: Clock;
   readonly random: Random;
   readonly turn: Turn;

@@ -4,6 +4,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { Machine } from './machine.js';
 import type { HostAccess } from './node-streams.js';
+import type { PodServices } from '../pod/pod-services.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 
 /** What housekeeping needs from the agent. */
@@ -14,6 +15,7 @@ export interface HousekeepingContext {
   readonly runtime: ContainerRuntime;
   readonly machine: Machine;
   readonly host?: HostAccess | undefined;
+  readonly workMetrics?: PodServices['workMetrics'];
   readonly pods: () => Iterable<PodWorker>;
   /** Deletes archived logs until this fraction of them is left. */
   readonly shrinkLogs?: (fraction: number) => Promise<void>;

@@ -2,6 +2,7 @@
  * Serves the streams that are opened to a node: to its pods, its kubelet API or one of its ports. Also answers resource
  * usage queries.
  */
+import type { Readable } from 'node:stream';
 import type { BusStream } from '../../bus/stream.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { IngressProxyStatus } from '../../networking/proxy/ingress-proxy-status.js';
@@ -12,6 +13,7 @@ import type { NetworkQuery, NetworkStatus } from '../../networking/services/netw
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { AgentEndpoints } from '../kubelet-api/agent-endpoints.js';
 import type { CounterReader, UsageReader } from '../cgroups/usage.js';
+import type { NodeAgentOptions } from './agent-dependencies.js';
 import type { Machine } from './machine.js';
 import { type NodeQueryHandler, serveQuery } from './node-queries.js';
 import type { SiteMembership } from './site-membership.js';
@@ -28,6 +30,11 @@ export interface NodeReports {
   readonly edgeMetrics?: (() => string) | undefined;
   /** The ingress proxy's request counts for the rules of `Kind/namespace/name`; undefined if it has no such rule. */
   readonly countRequests?: ((source: string) => ReadonlyMap<string, number> | undefined) | undefined;
+  /** The node's registry and that of its Service rules, in Prometheus format. */
+  readonly ownMetrics?: (() => Promise<string>) | undefined;
+  readonly proxyMetrics?: (() => Promise<string>) | undefined;
+  /** Starts the node exporter if necessary. Rejects with the reason if it cannot run. */
+  readonly scrapeExporter?: (() => Promise<Readable>) | undefined;
   /** The last lines of the ingress proxy's access log. */
   readonly edgeRequests?: ((lines: number) => Promise<string | undefined>) | undefined;
 }
@@ -48,6 +55,7 @@ export interface NodeStreamsDependencies {
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
   readonly host?: HostAccess | undefined;
+  readonly options?: NodeAgentOptions | undefined;
   readonly machine: Machine;
   readonly site: Pick<SiteMembership, 'settings'>;
   /** The handlers of gateways' queries, by name. */
@@ -91,11 +99,20 @@ export class NodeStreams {
       import('../kubelet-api/agent-endpoints.js'),
       import('../kubelet-api/simulated-usage.js'),
     ]);
-    const { nodeName, clock, machine, host } = this.deps;
+    const { nodeName, clock, machine, host, options } = this.deps;
     const usage = (await host?.usage()) ?? new SimulatedUsage(clock);
     const pods = () => this.deps.pods();
     const logs = (open: PodStreamOpen, stream: BusStream) => this.#toPod(open, stream);
-    return new AgentEndpoints({ nodeName, clock, usage, reports: host?.reports, machine: () => machine, pods, logs });
+    return new AgentEndpoints({
+      nodeName,
+      clock,
+      usage,
+      options,
+      reports: host?.reports,
+      machine: () => machine,
+      pods,
+      logs,
+    });
   }
 
   async #joinApi(id: string, stream: BusStream): Promise<void> {

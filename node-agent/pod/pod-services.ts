@@ -9,6 +9,7 @@ import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import type { ContainerRuntime, RuntimeInfo } from '../containers/container-runtime.js';
 import type { DevicePlugins } from '../devices/device-plugins.js';
+import type { WorkMetrics } from '../kubelet-api/work-metrics.js';
 import type { ClusterDns } from '../network/resolv-conf.js';
 import type { ExecSlots } from '../probes/exec-slots.js';
 import type { ProbeTransport } from '../probes/probe-transport.js';
@@ -73,6 +74,8 @@ export interface PodServices {
    * Whether this node's ingress proxy or another node may still send traffic to the terminating pod at this address.
    */
   readonly isStillRouted?: (podIP: string) => boolean;
+  /** Absent on simulated nodes. */
+  readonly workMetrics?: Pick<WorkMetrics, 'timeStep' | 'podStarted' | 'podEvicted'> | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

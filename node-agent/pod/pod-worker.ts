@@ -46,6 +46,8 @@ export class PodWorker {
   /** The worker has stopped, because the pod is gone or the agent is shutting down. */
   closed = false;
   #scheduled = false;
+  /** When the pod was admitted. Undefined once it has started, and for an adopted pod. */
+  #admittedMs: number | undefined;
   readonly #deadline: ActiveDeadline;
 
   constructor(services: PodServices, pod: Pod) {
@@ -126,6 +128,7 @@ export class PodWorker {
       this.#sandbox.adopt(found.sandboxes);
       this.#containers.adopt(found.containers);
     }
+    if (!found && this.#services.workMetrics) this.#admittedMs = this.#services.clock.monotonic();
     if (found?.isOld) this.#inspection.all(found.containers);
     const { status } = this.#pod;
     if (status && isTerminalPhase(status.phase)) {
@@ -276,12 +279,24 @@ export class PodWorker {
     for (const [name, wait] of plan.backingOff) {
       if (!this.#tasks.isBusy(`container ${name}`)) this.#containers.reportBackoff(name, wait);
     }
-    for (const action of plan.actions) this.#tasks.tryRun(keyOfAction(action), () => this.#act(action));
+    for (const action of plan.actions) this.#tasks.tryRun(keyOfAction(action), () => this.#measure(action));
   }
 
   #reportResize(): void {
     this.#resizes ??= new ResizeEvents((...event) => this.#services.event(this.#pod, ...event));
     this.#resizes.update(this.#pod, this.#status.pendingResize, resizeInProgress(this.#pod, this.#containers.record));
+  }
+
+  #measure(action: PodAction): Promise<void> {
+    const { workMetrics } = this.#services;
+    if (!workMetrics) return this.#act(action);
+    return workMetrics.timeStep(action.kind, async () => {
+      await this.#act(action);
+      const isMain = action.kind === 'start' && action.containerKind === 'main';
+      if (!isMain || this.#admittedMs === undefined || !this.container(action.container.name)) return;
+      workMetrics.podStarted(this.#admittedMs);
+      this.#admittedMs = undefined;
+    });
   }
 
   #act(action: PodAction): Promise<void> {

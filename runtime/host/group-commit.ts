@@ -49,6 +49,8 @@ export class GroupCommit {
   #scheduled = false;
   #flushes = 0;
   #commits = 0;
+  /** Called before each write to the store. The function that it returns is called afterwards. */
+  startTimer: (() => () => void) | undefined;
 
   constructor(
     private readonly store: SnapshotStore,
@@ -90,6 +92,7 @@ export class GroupCommit {
     const batches = this.#takeBatches();
     if (batches.size === 0) return;
     this.#flushes++;
+    const stopTimer = this.startTimer?.();
     try {
       const entries = new Map([...batches].map(([type, pending]) => [type, pending.map(({ entry }) => entry)]));
       const outcomes = await this.store.commitAll(entries);
@@ -97,6 +100,7 @@ export class GroupCommit {
     } catch (error) {
       for (const pending of batches.values()) this.#settle(pending, error as Error);
     } finally {
+      stopTimer?.();
       this.#flushes--;
       if (this.#waiting.size > 0) this.#schedule();
     }

@@ -48,5 +48,10 @@ export class MetricsRegistry {
 export class ProcessMetrics {
   readonly gateway = new MetricsRegistry();
   readonly host = new MetricsRegistry();
+  /** A host serves these two separately, as Kubernetes' components do. */
+  readonly scheduler = new MetricsRegistry();
+  readonly controllers = new MetricsRegistry();
+  /** Service rules, which a node serves separately, as kube-proxy does. */
+  readonly proxy = new MetricsRegistry();
   readonly node = new MetricsRegistry();
 }

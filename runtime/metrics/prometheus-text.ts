@@ -10,7 +10,7 @@ export interface Point {
 export interface Family {
   readonly name: string;
   readonly help: string;
-  readonly type: 'counter' | 'gauge';
+  readonly type: 'counter' | 'gauge' | 'untyped';
   readonly points: readonly Point[];
   /** When the values were measured. If absent, Prometheus uses the time of the scrape. */
   readonly timeMs?: number | undefined;

@@ -19,6 +19,7 @@ import type { Controller, ControllerContext } from './controller.js';
 import { ControllerEvents } from './controller-events.js';
 import { FreshViews } from './fresh-views.js';
 import { WorkQueue } from './work-queue.js';
+import type { QueueMetrics } from '../metrics/queue-metrics.js';
 
 export interface ControllerDependencies {
   /** Creates a client for `controller` that records the revisions it commits in `seen`. */
@@ -30,6 +31,7 @@ export interface ControllerDependencies {
   readonly random: Random;
   readonly turn: Turn;
   readonly logger: Logger;
+  readonly queueMetrics?: QueueMetrics | undefined;
 }
 
 const viewWaitMs = 30_000;
@@ -51,7 +53,13 @@ export class ControllerRunner {
     private readonly deps: ControllerDependencies,
   ) {
     this.#views = new FreshViews(deps.views);
-    this.#queue = new WorkQueue(deps.clock, deps.turn, controller.concurrency, (key) => this.#run(key));
+    this.#queue = new WorkQueue(
+      deps.clock,
+      deps.turn,
+      controller.concurrency,
+      (key) => this.#run(key),
+      deps.queueMetrics,
+    );
   }
 
   get depth(): number {
@@ -184,6 +192,7 @@ export class ControllerRunner {
   #retry(key: ObjectKey, error: Error): void {
     const failures = (this.#failures.get(key) ?? 0) + 1;
     this.#failures.set(key, failures);
+    if (this.deps.queueMetrics) this.deps.queueMetrics.retries++;
     const isRoutine = error instanceof StatusError && [404, 409].includes(error.code);
     if (!isRoutine) this.#lastError = `${key}: ${error.message}`;
     if (!isRoutine)

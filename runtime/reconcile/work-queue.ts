@@ -5,9 +5,11 @@
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
+import type { QueueMetrics } from '../metrics/queue-metrics.js';
 
 export class WorkQueue {
-  readonly #ready = new Set<ObjectKey>();
+  /** The keys that wait for a worker, and since when. */
+  readonly #ready = new Map<ObjectKey, number>();
   readonly #running = new Set<ObjectKey>();
   readonly #requeued = new Set<ObjectKey>();
   readonly #delayed = new Map<ObjectKey, { atMs: number; timer: Timer }>();
@@ -20,6 +22,7 @@ export class WorkQueue {
     private readonly turn: Turn,
     private readonly concurrency: number,
     private readonly run: (key: ObjectKey) => Promise<void>,
+    private readonly metrics?: QueueMetrics,
   ) {}
 
   /** The number of keys that are waiting, running or delayed. */
@@ -33,7 +36,7 @@ export class WorkQueue {
       this.#requeued.add(key);
       return;
     }
-    this.#ready.add(key);
+    this.#makeReady(key);
     this.#schedule();
   }
 
@@ -66,7 +69,16 @@ export class WorkQueue {
     this.#stopped = true;
     for (const { timer } of this.#delayed.values()) timer.cancel();
     this.#delayed.clear();
+    if (this.metrics) this.metrics.depth -= this.#ready.size;
     this.#ready.clear();
+  }
+
+  #makeReady(key: ObjectKey): void {
+    if (this.#stopped || this.#ready.has(key)) return;
+    this.#ready.set(key, this.clock.monotonic());
+    if (!this.metrics) return;
+    this.metrics.adds++;
+    this.metrics.depth++;
   }
 
   #schedule(): void {
@@ -79,17 +91,21 @@ export class WorkQueue {
   }
 
   #startReady(): void {
-    for (const key of this.#ready) {
+    for (const [key, sinceMs] of this.#ready) {
       if (this.#running.size >= this.concurrency) return;
       this.#ready.delete(key);
       this.#running.add(key);
-      void this.run(key).finally(() => this.#handleFinished(key));
+      const startedMs = this.clock.monotonic();
+      if (this.metrics) this.metrics.depth--;
+      this.metrics?.waited(startedMs - sinceMs);
+      void this.run(key).finally(() => this.#handleFinished(key, startedMs));
     }
   }
 
-  #handleFinished(key: ObjectKey): void {
+  #handleFinished(key: ObjectKey, startedMs: number): void {
+    this.metrics?.worked(this.clock.monotonic() - startedMs);
     this.#running.delete(key);
-    if (this.#requeued.delete(key)) this.#ready.add(key);
+    if (this.#requeued.delete(key)) this.#makeReady(key);
     if (this.#ready.size > 0) this.#schedule();
   }
 }

@@ -44,6 +44,9 @@ import { troupeVersion } from '../process/version.js';
 import { ComponentClients } from '../wiring/component-clients.js';
 import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
 import { type AccessControls } from './access-controls.js';
+import type { MetricsRoutes } from '../../gateway/metrics/metrics-routes.js';
+import { gatewaySeries } from '../monitoring/gateway-series.js';
+import { addProcessSeries } from '../monitoring/process-series.js';
 
 export interface ApiAccess {
   readonly tokens: ServiceAccountTokens;
@@ -130,10 +133,17 @@ export class ApiServerFactory {
     const options = { ...deps, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
     const { audited, anonymous, proxies } = controls ?? {};
     const traced = this.ports.tracing?.traceApi;
-    return new GatewayServer(
-      { ...options, traced, audited, anonymous, authorizer },
-      { ...tlsOf(certificates), proxies },
+    let routes: Promise<MetricsRoutes> | undefined;
+    const loadRoutes = async () =>
+      new (await import('../../gateway/metrics/metrics-routes.js')).MetricsRoutes({ ...deps, bus, proxy });
+    const monitored = { metrics: this.ports.metrics?.gateway, metricsRoutes: () => (routes ??= loadRoutes()) };
+    const tls = { ...tlsOf(certificates), proxies };
+    const server = new GatewayServer({ ...options, ...monitored, traced, audited, anonymous, authorizer }, tls);
+    addProcessSeries(server.core.metrics);
+    server.core.metrics.collect(
+      gatewaySeries(this.caches, () => ({ ca: server.tls.caPem, server: server.tls.certificatePem })),
     );
+    return server;
   }
 
   /** Starts listening and creates the objects that every cluster has. Throws ListenError. */

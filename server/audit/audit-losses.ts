@@ -1,5 +1,6 @@
 /** Counts audit events that a backend dropped, for `/metrics`, and reports them in the process log. */
 import type { ProcessContext } from '../process/process-ports.js';
+import { counter, type Family, point } from '../../runtime/metrics/prometheus-text.js';
 
 /** Limits how often drops are logged, because a full disk would otherwise flood the process log too. */
 const LOG_INTERVAL_MS = 60_000;
@@ -27,13 +28,8 @@ export class AuditLosses {
   }
 
   /** Uses Kubernetes' metric name. */
-  metricsText(): string {
-    const lines = Array.from(
-      this.#lost,
-      ([plugin, lost]) => `apiserver_audit_error_total{plugin="${plugin}"} ${lost}\n`,
-    );
-    return `# HELP apiserver_audit_error_total Events that were lost.
-# TYPE apiserver_audit_error_total counter
-${lines.join('')}`;
+  family(): Family {
+    const points = Array.from(this.#lost, ([plugin, lost]) => point(lost, { plugin }));
+    return counter('apiserver_audit_error_total', 'Events that were lost.', points);
   }
 }

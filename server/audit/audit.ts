@@ -13,6 +13,7 @@ import type { ProcessContext } from '../process/process-ports.js';
 import type { Audit, AuditFlags } from './audit-flags.js';
 import { openAuditLog } from './audit-log.js';
 import { AuditLosses } from './audit-losses.js';
+import { counter, point } from '../../runtime/metrics/prometheus-text.js';
 
 /** Throws an Error that names the file, with one line per problem. */
 export function readPolicy(file: string): AuditPolicy {
@@ -43,16 +44,12 @@ export async function openAudit(file: string, flags: AuditFlags, context: Proces
   const deps = { policy, clock: context.clock, sink: { write } };
   return {
     audited({ server, metrics }) {
-      metrics.add(() => `${eventsText(events)}${losses.metricsText()}`);
+      metrics.collect(() => [
+        counter('apiserver_audit_event_total', 'Events that were to be logged.', [point(events)]),
+        losses.family(),
+      ]);
       return new AuditedApi(deps, server);
     },
     auditedClient: (originator, clientOf, kinds) => new AuditedClient({ ...deps, kinds }, originator, clientOf),
   };
 }
-
-/** Uses Kubernetes' metric name. */
-const eventsText = (events: number): string =>
-  `# HELP apiserver_audit_event_total Events that were to be logged.
-# TYPE apiserver_audit_event_total counter
-apiserver_audit_event_total ${events}
-`;

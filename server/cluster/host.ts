@@ -44,6 +44,10 @@ import { hostSharing, stopFollowing } from './sharing.js';
 import { type ClusterOptions, processName } from './settings.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
 import { loadTracing } from '../process/tracing.js';
+import { findApiUrl, issueMonitoringToken } from '../monitoring/api-access.js';
+import { startHostMonitoring } from '../monitoring/host-monitoring.js';
+import { addWriteSeries, shardSeries } from '../monitoring/host-series.js';
+import { addProcessSeries } from '../monitoring/process-series.js';
 
 export interface ServiceRangeFlag {
   readonly serviceCidr?: string;
@@ -172,6 +176,16 @@ export async function startHostProcess(
   context.cleanups.push(() => admin.stop());
   chaos?.openHost(new AdminFaults(clusterHost.running));
   context.cleanups.push(() => clusterHost.leave());
+  addWriteSeries(context.metrics.host, clusterHost.running.commits, clusterHost.running.resources);
+  context.metrics.host.collect(() => shardSeries(admin.report()));
+  if (!isWatched) addProcessSeries(context.metrics.host); // Otherwise the gateway reports this process.
+  const client = container.resolve(ComponentClients).clientFor('gateway');
+  const api = {
+    url: () => findApiUrl(client),
+    caPem: () => trustedPem(ca),
+    token: () => issueMonitoringToken(client, tokens),
+  };
+  startHostMonitoring({ ...context, name, bus, client, api });
   return {
     bus: untraced,
     caches,

@@ -49,6 +49,11 @@ import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
 import { loadTracing } from '../process/tracing.js';
+import { GroupCommit } from '../../runtime/host/group-commit.js';
+import { ResourceHost } from '../../runtime/host/resource-host.js';
+import { issueMonitoringToken } from '../monitoring/api-access.js';
+import { startHostMonitoring } from '../monitoring/host-monitoring.js';
+import { addWriteSeries } from '../monitoring/host-series.js';
 
 export interface EmbeddedOptions extends EncryptionOptions, TracingFlags {
   readonly dataDirectory: string;
@@ -200,6 +205,14 @@ async function startComponents(
   // The controllers are a fifth of the server's code, so they are loaded after the cluster has reported ready.
   context.turn.afterThisTurn(() => void startControllers().catch(options.onFatal));
   const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, context, whenInvalid(context));
+  addWriteSeries(context.metrics.host, container.resolve(GroupCommit), container.resolve(ResourceHost));
+  const client = controlPlane.clients.clientFor('gateway');
+  const api = {
+    url: async () => served.url,
+    caPem: () => served.server.tls.caPem,
+    token: () => issueMonitoringToken(client, tokens),
+  };
+  startHostMonitoring({ ...context, name: 'local', bus, client, api });
   const notice = openAccessWarning(authorization);
   return { url: served.url, port: served.port, controlPlane, caches, kubeconfigPath, notice };
 }

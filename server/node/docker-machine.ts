@@ -28,6 +28,7 @@ import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js
 import { openIngressProxy } from './machine-ingress-proxy.js';
 import { createArchiveOpener } from './machine-logs.js';
 import { createCollectorDirectories, logRootsOf } from './log-roots.js';
+import { openMachineMetrics } from './machine-metrics.js';
 import { openSiteStore } from './machine-site.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
 import { openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
@@ -102,6 +103,9 @@ export async function startDocker(
     ...privileges,
     ...(root && { startAsRoot: root.start }),
   });
+  const mayInstall = edgeFlags.yes === true;
+  const metrics = openMachineMetrics(deps, { thresholds, routesServices: network !== undefined, mayInstall });
+  metrics.work.instrument(runtime);
   const plugins = root ? undefined : await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers));
   const volumes = new DiskVolumes({
     plugins,
@@ -134,9 +138,11 @@ export async function startDocker(
     annotations: {
       ...agents.annotations,
       ...network?.annotations,
+      ...metrics.annotations,
       ...policyAnnotation(network !== undefined && policies),
     },
     capacity,
+    evictionHard: Object.fromEntries(thresholds.map(({ signal, least }) => [signal, least])),
     reserved: reservedOf(
       { memoryBytes: totalmem(), diskBytes: valueOf(capacity['ephemeral-storage']) },
       thresholds,
@@ -162,6 +168,7 @@ export async function startDocker(
     dataStore,
     ...caches,
     localApi,
+    workMetrics: metrics.work,
     sinkCursors: openSinkCursors(deps.dataDirectory, damage.report),
     siteStore: openSiteStore(deps.dataDirectory, damage.report),
     devices: () => plugins?.devices,
@@ -176,6 +183,7 @@ export async function startDocker(
         edgeMetrics: ingressProxy.metrics,
         countRequests: ingressProxy.countRequests,
         edgeRequests: ingressProxy.lastRequests,
+        ...metrics.reports,
       },
       tunnel && ((id, stream) => tunnel.join(id, stream)),
     ),
@@ -209,6 +217,7 @@ export async function startDocker(
     async stop() {
       await agent.stop();
       await ingressProxy.stop();
+      await metrics.stop();
       await Promise.all([caches.feedCache.close(), caches.configCache?.close()]);
       plugins?.stop();
       await dns?.stop();

@@ -43,6 +43,7 @@ interface NetworkDependencies {
   readonly serviceRange: string;
   readonly services6?: string | undefined;
   readonly addressOwners?: NodeNetworkOptions['addressOwners'];
+  readonly metrics?: NodeNetworkOptions['metrics'];
   readonly dataDirectory: string;
   readonly clusterId: string;
   readonly clock: Clock;

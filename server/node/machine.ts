@@ -8,6 +8,7 @@ import type { CredentialProvider } from '../../node-agent/containers/credential-
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import type { ServiceDriver } from '../../node-agent/network/services/service-driver.js';
+import type { ProcessMetrics } from '../../runtime/metrics/metrics-registry.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -61,6 +62,7 @@ export interface MachineDependencies {
   readonly random: Random;
   readonly turn: Turn;
   readonly logger: Logger;
+  readonly metrics: ProcessMetrics;
   readonly dataDirectory: string;
   /** The node's name, or the prefix of simulated nodes' names. Defaults to the hostname. */
   readonly name?: string;

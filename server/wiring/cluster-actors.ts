@@ -60,7 +60,7 @@ export class ClusterActors {
     const { caches, heartbeats, sites } = this;
     const podsGeneration = async () => (await caches.of('pods')).storeGeneration;
     return [
-      ...schedulerDefinitions({ holdMs, podsGeneration }, scheduler),
+      ...schedulerDefinitions({ holdMs, podsGeneration }, scheduler, this.ports.metrics?.scheduler),
       ...nodeLinkDefinitions({
         caches,
         heartbeats,

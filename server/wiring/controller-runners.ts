@@ -11,6 +11,7 @@ import type { Views } from '../../runtime/views/view.js';
 import { ComponentClients } from './component-clients.js';
 import type { WiringPorts } from './wiring-ports.js';
 import { PORTS } from './wiring-ports.js';
+import { queueMetricsOf } from '../../runtime/metrics/queue-metrics.js';
 
 @injectable()
 export class ControllerRunners {
@@ -27,12 +28,14 @@ export class ControllerRunners {
     const { ports, clients, caches } = this;
     const events = this.events.by(clients.clientFor(controller.name));
     const clientFor = (name: string, seen?: RevisionsSeen) => clients.clientFor(name, seen);
+    const queueMetrics = ports.metrics && queueMetricsOf(ports.metrics.controllers, controller.name);
     return new ControllerRunner(ports.tracing?.traceController(controller) ?? controller, {
       ...ports,
       clientFor,
       caches,
       views,
       events,
+      queueMetrics,
     });
   }
 }

@@ -45,15 +45,17 @@ async function listsBefore(t: ExecutionContext, isFair: boolean): Promise<number
       return headers[':status'];
     };
   };
-  const lists = () =>
-    Number(/^apiserver_request_total\{verb="LIST".*code="200"\} (\d+)$/m.exec(server.core.metrics.text())?.[1] ?? 0);
+  const lists = async () =>
+    Number(
+      /^apiserver_request_total\{verb="LIST".*code="200"\} (\d+)$/m.exec(await server.core.metrics.text())?.[1] ?? 0,
+    );
 
   const [mad, calm] = [ask('mad'), ask('calm')];
   t.is(await calm(`${PATH}/c-1`), 200);
   const answers = Array.from({ length: flood }, () => mad(PATH));
-  while (lists() === 0) await new Promise(setImmediate);
+  while ((await lists()) === 0) await new Promise(setImmediate);
   t.is(await calm(`${PATH}/c-1`), 200);
-  const count = lists();
+  const count = await lists();
   for (const status of await Promise.all(answers)) t.is(status, 200, 'the flooding client also gets its lists');
   return count;
 }

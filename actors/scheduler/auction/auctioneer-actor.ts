@@ -43,6 +43,7 @@ import { noHold, RecoveryHold, type RecoveryHoldOptions } from './recovery-hold.
 import { SilentPoolReporter } from './silent-pool-reporter.js';
 import { PodStatusWriter } from './pod-status-writer.js';
 import { VolumeWaits } from '../volumes/volume-waits.js';
+import type { SchedulerMetrics } from './scheduler-metrics.js';
 
 const BATCH_PODS_MAX = 1024;
 const RETRY_DELAY_MS = 200;
@@ -80,6 +81,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     hold: RecoveryHoldOptions = noHold,
     private readonly configuration: SchedulerConfiguration = defaultConfiguration,
     poolNodesMax?: number,
+    private readonly metrics?: SchedulerMetrics,
   ) {
     this.#pending = new PendingPods(self.clock, configuration);
     this.#hold = new RecoveryHold(self, hold);
@@ -122,6 +124,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
       this.#cluster.onNamespaces(() => this.#wake(cause.namespace)),
       this.#volumeWaits.subscribe(),
     );
+    if (this.metrics && !this.#stopped.signal.aborted) this.#subscriptions.push(this.metrics.watch(this.#pending));
     this.#preemptor = await this.#startPreemptor();
     this.#rebalancer = await this.#startRebalancer();
     this.#scheduleFlush();
@@ -363,9 +366,14 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     let isDecided = false;
     let rest = pods;
     while (rest.length > 0 && !this.#stopped.signal.aborted) {
+      const { clock } = this.self;
+      const startedMs = clock.monotonic();
       const round = await this.#rounds.run(rest);
+      const biddingMs = clock.monotonic() - startedMs;
       await this.#volumeWaits.awardOrWait(round.won);
+      this.metrics?.observe('scheduled', round.won.length, biddingMs, clock.monotonic() - startedMs);
       if (round.decline) {
+        this.metrics?.observe('unschedulable', round.rest.length, biddingMs, biddingMs);
         await this.#decline(round.rest, round.decline, round.dependsOnOtherPods);
         return true;
       }

@@ -2,6 +2,7 @@
  * Keeps the machine's rules in sync with the Service and EndpointSlice feeds. Changes that arrive during an update are
  * batched.
  */
+import type { ProcessMetrics } from '../../../runtime/metrics/metrics-registry.js';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import {
@@ -26,6 +27,7 @@ import type { ServiceRules } from './service-rules.js';
 import type { StaleFlows } from './stale-flows.js';
 
 const CHECK_MS = 30_000;
+const SYNC_BUCKETS_SECONDS = [0.001, 0.004, 0.016, 0.064, 0.256, 1.024, 4.096, 16.384];
 
 export interface ServiceFollowerDependencies {
   readonly feeds: Pick<FeedSubscriptions, 'subscribe'>;
@@ -36,6 +38,7 @@ export interface ServiceFollowerDependencies {
   readonly flows: Pick<StaleFlows, 'deleteStale' | 'stop'>;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly metrics?: Pick<ProcessMetrics, 'proxy'> | undefined;
 }
 
 const removedEndpoints = ({ before, after }: ClaimChange): readonly ServiceEndpoint[] => {
@@ -131,8 +134,9 @@ export class ServiceFollower {
   }
 
   async #work(): Promise<void> {
-    const { rules, logger } = this.deps;
+    const { rules, logger, clock } = this.deps;
     await Promise.resolve(); // Batch updates from both feeds in the same tick.
+    const startedMs = clock.monotonic();
     try {
       const isCheckDue = this.#isCheckDue;
       this.#isCheckDue = false;
@@ -147,8 +151,20 @@ export class ServiceFollower {
       this.#problem = (error as Error).message;
       logger.warn({ error: (error as Error).message }, 'failed to apply Service rules');
     }
+    this.#record(clock.monotonic() - startedMs);
     this.deps.checks.isHealthy = this.#isLoaded;
     this.#checkLater();
+  }
+
+  #record(durationMs: number): void {
+    const registry = this.deps.metrics?.proxy;
+    const help = 'The time to update or verify the Service rules.';
+    registry
+      ?.histogram('kubeproxy_sync_proxy_rules_duration_seconds', help, SYNC_BUCKETS_SECONDS)
+      .observe(durationMs / 1000);
+    registry
+      ?.counter('troupe_service_rules_failures_total', 'Failed updates of the Service rules.')
+      .inc(this.#isLoaded ? 0 : 1);
   }
 
   /** Changes do not reset the timer; otherwise the check would never run in a busy cluster. */

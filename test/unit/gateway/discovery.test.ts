@@ -27,7 +27,7 @@ test('health endpoints report each check, excluded checks and unknown check name
   ]);
   t.deepEqual(await ask('', 'bus'), [500, 'internal server error: it is away\n']);
   t.is((await ask('', 'none'))[0], 404);
-  const told = results.text().split('\n');
+  const told = (await results.text()).split('\n');
   for (const line of [
     'kubernetes_healthcheck{name="bus",type="readyz"} 0',
     'kubernetes_healthchecks_total{name="bus",status="error",type="readyz"} 1',

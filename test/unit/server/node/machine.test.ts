@@ -2,6 +2,7 @@ import test from 'ava';
 import { type MachineDependencies, machineName, startMachine } from '../../../../server/node/machine.js';
 import type { Bus } from '../../../../bus/bus.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
+import { ProcessMetrics } from '../../../../runtime/metrics/metrics-registry.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
@@ -17,6 +18,7 @@ const partsOn = (bus: Bus, clock: ManualClock): MachineDependencies => ({
   random: new SystemRandom(),
   turn: new SystemTurn(),
   logger: silentLogger,
+  metrics: new ProcessMetrics(),
   progress: { print: () => {} },
   dataDirectory: '',
   clusterId: 'test',

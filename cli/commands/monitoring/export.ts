@@ -1,0 +1,18 @@
+/** `troupe monitoring export`: the rules and dashboards, for a Prometheus or Grafana that Troupe does not run. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { stringify } from 'yaml';
+import { alertRules } from '../../../server/monitoring/alert-rules.js';
+import { dashboards } from '../../../server/monitoring/dashboards.js';
+
+export function exportMonitoring(directory: string): void {
+  const files = [
+    ['troupe-rules.yaml', stringify(alertRules(), { lineWidth: 0 })] as const,
+    ...dashboards().map((board) => [`${board.uid}.json`, `${JSON.stringify(board, null, 2)}\n`] as const),
+  ];
+  mkdirSync(directory, { recursive: true });
+  for (const [name, text] of files) {
+    writeFileSync(path.join(directory, name), text);
+    process.stdout.write(`${path.join(directory, name)}\n`);
+  }
+}
