@@ -46,7 +46,7 @@ import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
 import { type AccessControls } from './access-controls.js';
 import type { MetricsRoutes } from '../../gateway/metrics/metrics-routes.js';
 import { gatewaySeries } from '../monitoring/gateway-series.js';
-import { addProcessSeries } from '../monitoring/process-series.js';
+import { addProcessSeries } from '../process/process-series.js';
 
 export interface ApiAccess {
   readonly tokens: ServiceAccountTokens;

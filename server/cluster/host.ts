@@ -47,7 +47,7 @@ import { loadTracing } from '../process/tracing.js';
 import { findApiUrl, issueMonitoringToken } from '../monitoring/api-access.js';
 import { startHostMonitoring } from '../monitoring/host-monitoring.js';
 import { addWriteSeries, shardSeries } from '../monitoring/host-series.js';
-import { addProcessSeries } from '../monitoring/process-series.js';
+import { addProcessSeries } from '../process/process-series.js';
 
 export interface ServiceRangeFlag {
   readonly serviceCidr?: string;

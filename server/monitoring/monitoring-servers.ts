@@ -15,7 +15,7 @@ import {
 import type { ProcessContext } from '../process/process-ports.js';
 import { alertRules } from './alert-rules.js';
 import { findFileError } from './check-files.js';
-import { LocalServer } from './local-server.js';
+import { LocalServer } from '../node/local-server.js';
 import { DEFAULT_ALERTMANAGER_CONFIG, prometheusConfig } from './server-configs.js';
 
 /** How Prometheus reaches the API. */

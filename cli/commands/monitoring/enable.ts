@@ -17,8 +17,8 @@ import {
   canInstallPackages,
   installMonitoringPackages,
   missingPackages,
-} from '../../../server/monitoring/install-packages.js';
-import { NODE_EXPORTER } from '../../../server/monitoring/node-exporter.js';
+} from '../../../server/node/monitoring-packages.js';
+import { NODE_EXPORTER } from '../../../server/node/node-exporter.js';
 import { machineName } from '../../../server/node/machine.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';

@@ -2,7 +2,7 @@
 import { versionInfo } from '../../gateway/discovery/version.js';
 import type { MetricsRegistry } from '../../runtime/metrics/metrics-registry.js';
 import { counter, gauge, point } from '../../runtime/metrics/prometheus-text.js';
-import { troupeVersion } from '../process/version.js';
+import { troupeVersion } from './version.js';
 
 const DELAY_BUCKETS_SECONDS = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 const SAMPLE_MS = 500;

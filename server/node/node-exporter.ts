@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { type Clock, sleep, type Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { Progress } from '../process/progress.js';
-import { canInstallPackages, installMonitoringPackages, missingPackages } from './install-packages.js';
+import { canInstallPackages, installMonitoringPackages, missingPackages } from './monitoring-packages.js';
 import { LocalServer } from './local-server.js';
 
 export const NODE_EXPORTER = 'prometheus-node-exporter';
