@@ -1,6 +1,6 @@
 /** cAdvisor's metric families for CPU, memory and processes. Pure. */
 import type { ContainerResources } from '../containers/container-runtime.js';
-import { constant, counter, detailed, gauge, type MeasuredFamily, type ReadDetails } from './measured-family.js';
+import { constant, counter, detailed, gauge, type MeasuredFamily, type ReadDetails, untyped } from './measured-family.js';
 import type { MemoryDetails, UsageDetails } from '../cgroups/usage.js';
 
 /** Throttling is reported only for containers with a CPU limit. */
@@ -52,7 +52,7 @@ const memory: readonly MeasuredFamily[] = [
   memoryFamily('total_active_file_bytes', 'Active page cache, in bytes.', 'activeFileBytes'),
   memoryFamily('total_inactive_file_bytes', 'Inactive page cache, in bytes.', 'inactiveFileBytes'),
   memoryFamily('max_usage_bytes', 'Peak memory usage, in bytes.', 'peakBytes'),
-  memoryFamily('failcnt', 'Number of times that the memory limit was reached.', 'limitHits', counter),
+  untyped(memoryFamily('failcnt', 'Cumulative number of times that the memory limit was reached.', 'limitHits')),
   counter('memory_failures_total', 'Number of page faults.', detailed(faultsOf)),
   counter('oom_events_total', 'Number of processes killed by the OOM killer.', ({ usage, oomKills }) => {
     return oomKills ?? usage?.details?.memory.oomKills;

@@ -22,7 +22,7 @@ export type Values = number | undefined | readonly (readonly [labels: string, va
 export interface MeasuredFamily {
   readonly name: string;
   readonly help: string;
-  readonly type: 'counter' | 'gauge';
+  readonly type: 'counter' | 'gauge' | 'untyped';
   values(measured: Measured): Values;
   /** False for constant values, which carry no timestamp and so get the time of the scrape. */
   readonly hasTime?: boolean;
@@ -42,6 +42,9 @@ export const counter = (name: string, help: string, values: Read): MeasuredFamil
   ...gauge(name, help, values),
   type: 'counter',
 });
+
+/** For cAdvisor's names whose suffix contradicts their type. */
+export const untyped = (family: MeasuredFamily): MeasuredFamily => ({ ...family, type: 'untyped' });
 
 export const constant = (name: string, help: string, values: Read): MeasuredFamily => ({
   ...gauge(name, help, values),

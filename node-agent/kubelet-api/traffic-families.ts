@@ -1,5 +1,5 @@
 /** cAdvisor's metric families for disks and networks. Pure. */
-import { counter, detailed, gauge, type MeasuredFamily } from './measured-family.js';
+import { counter, detailed, gauge, type MeasuredFamily, untyped } from './measured-family.js';
 import type { DiskTraffic, DiskUsage, NetworkTraffic, PacketCounts } from '../cgroups/usage.js';
 
 const diskFamily = (name: string, help: string, key: Exclude<keyof DiskTraffic, 'device'>): MeasuredFamily =>
@@ -23,7 +23,7 @@ const disks: readonly MeasuredFamily[] = [
     'Bytes in use on the file system.',
     (disk) => disk.capacityBytes - disk.availableBytes,
   ),
-  fileSystemFamily('inodes_total', 'Total inodes of the file system.', (disk) => disk.inodes),
+  untyped(fileSystemFamily('inodes_total', 'Total inodes of the file system.', (disk) => disk.inodes)),
   fileSystemFamily('inodes_free', 'Free inodes of the file system.', (disk) => disk.inodesFree),
 ];
 

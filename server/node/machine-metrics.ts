@@ -27,8 +27,7 @@ export function openMachineMetrics(deps: MachineDependencies, options: MachineMe
   const { thresholds, routesServices, mayInstall } = options;
   if (!deps.openPort) addProcessSeries(metrics.node, false); // Otherwise the gateway reports this process.
   let exporter: Promise<NodeExporter> | undefined;
-  const loadExporter = async () =>
-    new (await import('./node-exporter.js')).NodeExporter({ clock, logger, mayInstall });
+  const loadExporter = async () => new (await import('./node-exporter.js')).NodeExporter({ clock, logger, mayInstall });
   const jobs: readonly Job[] = routesServices ? ['kube-proxy', 'node-exporter'] : ['node-exporter'];
   const signals = thresholds.map(({ signal }) => signal);
   return {

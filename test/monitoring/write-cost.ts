@@ -33,7 +33,10 @@ async function measureWrites(): Promise<{ micros: number; batches: number }> {
   };
   try {
     const [warm, after] = [await writeAll(), await writeAll()];
-    return { micros: ((after.seconds - warm.seconds) * 1e6) / WRITES, batches: (after.batches - warm.batches) / WRITES };
+    return {
+      micros: ((after.seconds - warm.seconds) * 1e6) / WRITES,
+      batches: (after.batches - warm.batches) / WRITES,
+    };
   } finally {
     client.close();
     await removeTroupe(troupe);
@@ -58,5 +61,7 @@ const perRequest = microsOf(() => {
 });
 const cost = perRequest + write.batches * microsOf(() => commits.startTimer!()());
 const percent = (100 * cost) / write.micros;
-process.stdout.write(`A write takes ${write.micros.toFixed(0)} µs of CPU, and its metrics ${cost.toFixed(2)} µs: ${percent.toFixed(1)}%\n`);
+process.stdout.write(
+  `A write takes ${write.micros.toFixed(0)} µs of CPU, and its metrics ${cost.toFixed(2)} µs: ${percent.toFixed(1)}%\n`,
+);
 if (percent >= 3) process.exitCode = 1;

@@ -3,8 +3,13 @@ import { podEndpointOf } from '../../../../gateway/metrics/pod-endpoint.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 
 function endpointOf(settings: Readonly<Record<string, string>>, hostNetwork = false) {
-  const annotations = Object.fromEntries(Object.entries(settings).map(([key, value]) => [`prometheus.io/${key}`, value]));
-  const ports = [{ name: 'http', containerPort: 80 }, { name: 'metrics', containerPort: 9100 }];
+  const annotations = Object.fromEntries(
+    Object.entries(settings).map(([key, value]) => [`prometheus.io/${key}`, value]),
+  );
+  const ports = [
+    { name: 'http', containerPort: 80 },
+    { name: 'metrics', containerPort: 9100 },
+  ];
   return podEndpointOf({ metadata: { annotations }, spec: { hostNetwork, containers: [{ ports }] } } as unknown as Pod);
 }
 
