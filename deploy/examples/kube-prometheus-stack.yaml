@@ -29,6 +29,7 @@ prometheus:
       - job_name: troupe
         honor_labels: true
         authorization:
+          type: Bearer
           credentials_file: /var/run/secrets/kubernetes.io/serviceaccount/token
         tls_config:
           ca_file: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
@@ -36,6 +37,7 @@ prometheus:
           # The chart runs its own node exporters, and finds applications through PodMonitors and ServiceMonitors.
           - url: https://kubernetes.default.svc/metrics/targets?exclude=node-exporter,kubernetes-pods
             authorization:
+              type: Bearer
               credentials_file: /var/run/secrets/kubernetes.io/serviceaccount/token
             tls_config:
               ca_file: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt

@@ -30,8 +30,8 @@ const cpu: readonly MeasuredFamily[] = [
   throttlingFamily('throttled_seconds', 'Time for which the container was throttled, in seconds.', 'throttledSeconds'),
 ];
 
-const memoryFamily = (name: string, help: string, key: keyof MemoryDetails, make = gauge): MeasuredFamily =>
-  make(
+const memoryFamily = (name: string, help: string, key: keyof MemoryDetails): MeasuredFamily =>
+  gauge(
     `memory_${name}`,
     help,
     detailed(({ memory: all }) => all[key]),

@@ -14,7 +14,8 @@ export interface ServerAddresses {
 export function prometheusConfig(settings: MonitoringSettings, { apiUrl, alertmanager }: ServerAddresses): string {
   const { scrapeInterval, excludeJobs, includeSites, remoteWriteUrl, rules } = settings;
   const access = {
-    authorization: { credentials_file: 'token' },
+    // Prometheus 2.42 does not default the type in service discovery.
+    authorization: { type: 'Bearer', credentials_file: 'token' },
     tls_config: { ca_file: 'ca.crt' },
     follow_redirects: false,
   };

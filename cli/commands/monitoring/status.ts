@@ -78,6 +78,7 @@ function findingLines({ targets, alerts }: Awaited<ReturnType<typeof readFinding
   const firing = alerts.filter(({ state }) => state === 'firing');
   return [
     `Targets       ${targets.up} of ${targets.total} up`,
+    ...(targets.total === 0 ? ['  Prometheus has not discovered any. If this lasts, it cannot reach the API.'] : []),
     ...limited(targets.down.map(({ labels, error }) => `  ${labels['job']} ${labels['instance']}: ${error}`)),
     `Alerts        ${firing.length} firing, ${alerts.length - firing.length} pending`,
     ...limited(
