@@ -1,6 +1,14 @@
 /** cAdvisor's metric families for CPU, memory and processes. Pure. */
 import type { ContainerResources } from '../containers/container-runtime.js';
-import { constant, counter, detailed, gauge, type MeasuredFamily, type ReadDetails, untyped } from './measured-family.js';
+import {
+  constant,
+  counter,
+  detailed,
+  gauge,
+  type MeasuredFamily,
+  type ReadDetails,
+  untyped,
+} from './measured-family.js';
 import type { MemoryDetails, UsageDetails } from '../cgroups/usage.js';
 
 /** Throttling is reported only for containers with a CPU limit. */

@@ -56,7 +56,7 @@ export async function createMonitoredFleet(lab: BareLab): Promise<MonitoredFleet
   const image = await loadTestImage(lab.machines);
   await mustRunOn(hub, 'init', '--runtime', 'docker');
   const token = parseJoinToken(await mustRunOn(hub, 'machines', 'token', '--uses', '2'));
-  await Promise.all([failing, firewalled].map((machine) => mustRunOn(machine, 'join', token, '--runtime', 'docker')));
+  for (const machine of [failing, firewalled]) await mustRunOn(machine, 'join', token, '--runtime', 'docker');
   await sees(hub, ['m1 control', 'm2 pods', 'm3 pods']);
   const client = await clientOf(lab);
   const k = new KubectlSession(path.join(lab.directory, 'admin.kubeconfig'));
