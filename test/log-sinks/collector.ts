@@ -82,7 +82,10 @@ export class Collector {
     };
     writeFileSync(collector.#config, JSON.stringify(config));
     process.once('exit', () => collector.#child?.kill('SIGKILL'));
-    await collector.resume();
+    await collector.resume().catch(async (error: unknown) => {
+      await collector.stop();
+      throw error;
+    });
     return collector;
   }
 

@@ -30,6 +30,8 @@ let engine: OpenSearch;
 let collector: Collector | undefined;
 let cluster: ClusterProcesses;
 let k: KubectlSession;
+/** The node's connection to NATS, from the test that cuts it until the end. */
+let link: TcpProxy | undefined;
 
 const sinkOf = (name: string, spec: object) => ({
   apiVersion: 'troupe.dev/v1',
@@ -116,8 +118,8 @@ function cpuSeconds({ pid }: RoleProcess): number {
 
 if (!why) {
   test.before(async () => {
-    engine = await OpenSearch.start(prefix!);
     collector = collectorProgram ? await Collector.start(collectorProgram) : undefined;
+    engine = await OpenSearch.start(prefix!);
     cluster = await ClusterProcesses.start({
       runtime: 'docker',
       storeFlags: collector ? ['--tracing-endpoint', collector.url] : [],
@@ -154,7 +156,7 @@ if (!why) {
 
   test.after.always(async () => {
     await cluster?.stop();
-    await Promise.all([engine?.stop(), collector?.stop()]);
+    await Promise.all([engine?.stop(), collector?.stop(), link?.end()]);
   });
 }
 
@@ -360,7 +362,9 @@ check(
 );
 
 check('a node that is cut off keeps sending directly, and sends the rest when it is back', async (t) => {
-  const link = await TcpProxy.start(cluster.nats.port);
+  const countEarlier = () => collector?.logs.filter(({ resource }) => resource['k8s.pod.name'] === 'outage').length;
+  const earlier = countEarlier();
+  link = await TcpProxy.start(cluster.nats.port);
   await cluster.nodes[0]!.stop();
   const flags = ['--bus', `nats://127.0.0.1:${link.port}`, '--runtime', 'docker', ...noUpstream];
   cluster.nodes[0] = cluster.role('node', 'node', flags);
@@ -382,6 +386,7 @@ check('a node that is cut off keeps sending directly, and sends the rest when it
     link.leadTo(cluster.nats.port);
   }
   await assertDelivered(t, 'offline', count);
+  t.is(countEarlier(), earlier, 'the restarted agent continues from its cursors');
 });
 
 check('an archived flood is shipped whole, and its cost is reported', async (t) => {
