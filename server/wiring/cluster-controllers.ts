@@ -9,6 +9,7 @@ import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import { callMonitoring } from '../../runtime/metrics/monitoring-call.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import { NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
@@ -48,6 +49,8 @@ export class ClusterControllers {
         to,
         request,
       );
+    const callPrometheus: CallDestination = (to, request) =>
+      (to.url ?? to.secretName) ? call(to, request) : callMonitoring(bus, 'prometheus', { method: 'POST', ...request });
     return controllerShards({
       kinds: this.kinds,
       heartbeats: this.heartbeats,
@@ -57,7 +60,7 @@ export class ClusterControllers {
         this.directory.ref<AuctioneerProtocol>('auctioneer', 'main').explain({ key }, DRY_RUN_MS),
       directories: new NodeDirectories(this.ports.bus),
       usage: this.usage,
-      builtInMetrics: { bus, caches, kinds, callPrometheus: call },
+      builtInMetrics: { bus, caches, kinds, callPrometheus },
       alerts: { bus, caches, call },
       records: this.ports.store,
       tokens,
