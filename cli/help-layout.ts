@@ -9,7 +9,7 @@ const FLAG_WIDTH_MAX = 32;
 
 const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Single-node cluster commands:': ['up', 'down', 'status'],
-  'Workload commands:': ['k'],
+  'Workload commands:': ['k', 'logs', 'problems', 'top'],
   'Multi-node cluster commands:': [
     'init',
     'join',
@@ -25,7 +25,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   ],
   'Backup and recovery commands:': ['backup', 'restore', 'store'],
   'Security commands:': ['doctor', 'user', 'access', 'certs'],
-  'Troubleshooting commands:': ['explain-placement', 'network', 'edge', 'actors', 'chaos'],
+  'Troubleshooting commands:': ['explain-placement', 'monitoring', 'network', 'edge', 'actors', 'chaos'],
   'Manual installation commands:': ['host', 'gateway', 'node', 'keeper', 'rights'],
   'Other commands:': ['completion', 'version'],
 };
@@ -33,13 +33,14 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
 /** For the server processes. Flags that match no pattern are the everyday ones, which are listed first. */
 const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'Node options:':
-    /^(node-(shapes|labels|taints)|allowed-unsafe|no-seccomp|system-reserved|image-|max-concurrent-image-|eviction-|shutdown-)/,
+    /^(node-(shapes|labels|taints)|allowed-unsafe|no-seccomp|system-reserved|image-|max-concurrent-image-|eviction-|shutdown-|log-)/,
   'Scheduling options:': /^(scheduler-|rebalance|node-monitor-)/,
   'Network options:': /^(network|dns|service-(cidr|driver)|load-balancer|(cluster|node)-cidr)/,
   'Ingress proxy options:': /^edge/,
   'Authentication and authorization options:': /^(auth|token-|requestheader-|service-account-)/,
   'Admission options:': /admission/,
   'Audit options:': /^audit-/,
+  'Tracing options:': /^tracing-/,
   'Encryption and certificate options:': /^(encryption-|certificate-|apiserver-cert-)/,
   'NATS and Redis options:': /^(bus|store|ca-file|durability|replicas|allow-chaos)/,
 };

@@ -53,6 +53,8 @@ import { NodeLifecycleController } from './nodes/node-lifecycle-controller.js';
 import { JobOrphansController } from './workloads/job/job-orphans-controller.js';
 import { jobWorkload } from './workloads/job/job-workload.js';
 import { TtlAfterFinishedController } from './workloads/ttl-after-finished-controller.js';
+import { type AlertDependencies, AlertReceiverController } from './alerts/alert-receiver-controller.js';
+import type { BuiltInMetricsDependencies } from './autoscaling/built-in/built-in-metrics.js';
 import { MetricAdapters } from './autoscaling/metric-adapters.js';
 import { PodAutoscaler } from './autoscaling/pod-autoscaler.js';
 import { PodGarbageCollector } from './cleanup/pod-garbage-collector.js';
@@ -70,6 +72,8 @@ import { TaintEvictionController } from './nodes/taint-eviction-controller.js';
 import { WorkloadController } from './workloads/workload-controller.js';
 import { AttachDetachController } from './storage/attach-detach-controller.js';
 import { VolumeBindingController } from './storage/volume-binding-controller.js';
+import type { SinkLookup } from '../../runtime/log-sinks/sink-lookup.js';
+import { LogSinkController } from './log-sinks/log-sink-controller.js';
 
 export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
@@ -82,6 +86,10 @@ export interface ControllerRegistryDependencies {
   readonly directories: Pick<NodeDirectories, 'create' | 'remove'>;
   /** Pod resource usage, for autoscalers. */
   readonly usage: Pick<UsageReader, 'of'>;
+  /** Without it, custom and external metrics need an adapter. */
+  readonly builtInMetrics?: BuiltInMetricsDependencies;
+  /** Without it, nothing is posted to AlertReceivers. */
+  readonly alerts?: AlertDependencies;
   /** Cluster-wide records, which mark one-time actions as done. */
   readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>;
   readonly tokens: SecretTokens;
@@ -102,6 +110,8 @@ export interface ControllerRegistryDependencies {
   readonly nodeGraceMs?: number | undefined;
   /** How many pods in sites may pull images in advance at once. */
   readonly imagePullsMax?: number | undefined;
+  /** Without it, LogSinks get neither Events nor a status. */
+  readonly logSinks?: SinkLookup;
 }
 
 const byNamespace = (create: ControllerShard['create']): ControllerShard => new ControllerShard(create, true);
@@ -125,7 +135,11 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new NamespaceDefaultsController(defaultServiceAccounts)]),
     new ControllerShard(() => [new NamespaceDefaultsController(rootCaConfigMaps(dependencies.caCertificatePem))]),
     new ControllerShard(() => [new GarbageCollector(kinds)]),
-    new ControllerShard(() => [new PodGarbageCollector()]),
+    // Both follow all pods.
+    new ControllerShard(() => [
+      new PodGarbageCollector(),
+      ...(dependencies.alerts ? [new AlertReceiverController(kinds, dependencies.alerts)] : []),
+    ]),
     new ControllerShard(() => {
       const silence = new SilentNodes();
       return [
@@ -138,7 +152,9 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     }),
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
     byNamespace(() => [new DisruptionController(kinds)]),
-    byNamespace(() => [new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds))]),
+    byNamespace(() => [
+      new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics)),
+    ]),
     new ControllerShard(() => [new CustomNamesController()]),
     new ControllerShard(() => [new CustomCleanupController(namespaceGuards)]),
     new ControllerShard(() => [new ReservationController(namespaceGuards)]),
@@ -164,7 +180,11 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new BootstrapTokensController()]),
     new ControllerShard(() => [new ClusterAuthenticationController(dependencies.caCertificatePem, frontProxy)]),
     new ControllerShard(() => [new AvailabilityController(servers)]),
-    new ControllerShard(() => [new PolicyStatusController(kinds)]),
+    // Shared, so that hosts of earlier releases agree on the list of shards.
+    new ControllerShard(() => [
+      new PolicyStatusController(kinds),
+      ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
+    ]),
   ];
 }
 

@@ -10,10 +10,12 @@ import type { BusStream } from '../../bus/stream.js';
 import { toDuplex } from '../../bus/stream-duplex.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { type LogOptions, type PodStreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
-import type { UsageSample } from '../../schemas/messages/node-usage.js';
+import type { ClaimUsage, UsageSample } from '../../schemas/messages/node-usage.js';
+import type { NodeAgentOptions } from '../node/agent-dependencies.js';
 import type { NodeReports } from '../node/node-streams.js';
-import { agentMetrics, probeMetrics } from './agent-metrics.js';
+import { agentMetrics, healthMetrics, probeMetrics } from './agent-metrics.js';
 import { cadvisorMetrics } from './cadvisor-metrics.js';
+import { kubeletConfig } from './kubelet-config.js';
 import { type KnownPod, type MachineFacts, NodeSampler } from './node-sample.js';
 import { resourceMetrics } from './resource-metrics.js';
 import { responseStream } from './response-stream.js';
@@ -26,6 +28,7 @@ export interface EndpointDependencies {
   readonly nodeName: string;
   readonly clock: Clock;
   readonly usage: UsageReader;
+  readonly options?: NodeAgentOptions | undefined;
   readonly reports?: NodeReports | undefined;
   machine(): MachineFacts;
   pods(): Iterable<KnownPod>;
@@ -60,6 +63,16 @@ export class AgentEndpoints {
     return usageSample(await this.#sample(false));
   }
 
+  async claimUsage(): Promise<ClaimUsage[]> {
+    const usedOf = (free: number, total: number) => (total > 0 ? 1 - free / total : 0);
+    return (await this.#volumes.of(this.deps.pods())).map(({ pod, claim, disk }) => ({
+      podUid: pod.metadata.uid,
+      claim,
+      usedFraction: usedOf(disk.availableBytes, disk.capacityBytes),
+      usedInodesFraction: usedOf(disk.inodesFree, disk.inodes),
+    }));
+  }
+
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     try {
       const url = new URL(`http://node${request.url}`); // With a base URL, the path `//x` would be parsed as a host.
@@ -73,6 +86,7 @@ export class AgentEndpoints {
 
   /** Returns false if the path is not served. */
   async #get({ pathname, searchParams }: URL, response: ServerResponse): Promise<boolean> {
+    const { reports } = this.deps;
     switch (pathname.length > 1 ? pathname.replace(/\/$/, '') : pathname) {
       case '/healthz':
       case '/healthz/log':
@@ -80,7 +94,19 @@ export class AgentEndpoints {
       case '/healthz/syncloop':
         return send(response, 200, 'ok');
       case '/metrics':
-        return sendMetrics(response, [await this.#ownMetrics(), this.deps.reports?.edgeMetrics?.() ?? '']);
+        return sendMetrics(response, [
+          await this.#ownMetrics(),
+          (await reports?.ownMetrics?.()) ?? '',
+          reports?.edgeMetrics?.() ?? '',
+        ]);
+      case '/metrics/proxy':
+        return reports?.proxyMetrics !== undefined && sendMetrics(response, [await reports.proxyMetrics()]);
+      case '/metrics/slis':
+        return sendMetrics(response, [healthMetrics(performance.timeOrigin)]);
+      case '/node-exporter':
+        return reports?.scrapeExporter !== undefined && sendMetrics(response, await reports.scrapeExporter());
+      case '/configz':
+        return sendJson(response, kubeletConfig(this.deps.options ?? {}, this.deps.machine()));
       case '/metrics/resource':
         return sendMetrics(response, [resourceMetrics(await this.#sample(false))]);
       case '/metrics/cadvisor':
@@ -177,7 +203,7 @@ function send(response: ServerResponse, status: number, text: string, type = 'te
  * Streams metrics with backpressure, gzipped if the client accepts that, as Prometheus does: each pod adds 26 kB.
  * Throws if the client disconnects.
  */
-async function sendMetrics(response: ServerResponse, parts: Iterable<string>): Promise<true> {
+async function sendMetrics(response: ServerResponse, parts: Iterable<string> | Readable): Promise<true> {
   const isCompressed = /(^|[\s,])gzip\b/.test(String(response.req.headers['accept-encoding']));
   const source = Readable.from(parts);
   response.writeHead(200, { 'content-type': METRICS, ...(isCompressed && { 'content-encoding': 'gzip' }) });

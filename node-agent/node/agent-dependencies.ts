@@ -6,6 +6,7 @@ import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
+import type { ArchiveOpener } from '../logs/node-logs.js';
 import type { ClusterDns } from '../network/resolv-conf.js';
 import type { OfflineCache } from '../offline/cache-directory.js';
 import type { ProbeTransport } from '../probes/probe-transport.js';
@@ -17,10 +18,13 @@ import type { NodeOptions } from './node-status.js';
 import type { PodServices } from '../pod/pod-services.js';
 import type { SiteStore } from './site-store.js';
 import type { HostAccess } from './node-streams.js';
+import type { LogShippingDependencies } from '../log-shipping/log-shipping.js';
 
 export interface NodeAgentOptions extends NodeOptions {
   readonly clusterDomain?: string;
   readonly clusterDns?: ClusterDns;
+  /** The eviction thresholds by signal, for `/configz`. */
+  readonly evictionHard?: Readonly<Record<string, string>>;
   /** Whether to record Events about the node itself. Defaults to true. */
   readonly nodeEvents?: boolean;
   /** The API address that pods get in KUBERNETES_SERVICE_HOST and related variables. */
@@ -31,7 +35,7 @@ export interface NodeAgentOptions extends NodeOptions {
   readonly onRegistrationError?: (error: Error) => void;
 }
 
-export interface NodeAgentDependencies {
+export interface NodeAgentDependencies extends Pick<LogShippingDependencies, 'sinkCursors' | 'connectEngine'> {
   readonly nodeName: string;
   readonly bus: Bus;
   readonly runtime: ContainerRuntime;
@@ -41,6 +45,7 @@ export interface NodeAgentDependencies {
   readonly devices?: PodServices['devices'];
   readonly localApi?: PodServices['localApi'];
   readonly isStillRouted?: PodServices['isStillRouted'];
+  readonly workMetrics?: PodServices['workMetrics'];
   readonly clock: Clock;
   readonly random: Random;
   readonly turn: Turn;
@@ -64,5 +69,9 @@ export interface NodeAgentDependencies {
   readonly host?: HostAccess;
   /** Loads the node's housekeeping. Absent for simulated nodes. */
   readonly loadHousekeeping?: LoadHousekeeping;
+  /** Opens the log archive. Absent for simulated nodes, except the one that archives its process's own logs. */
+  readonly logArchive?: ArchiveOpener | undefined;
+  /** Where the usage history is stored. Absent for simulated nodes, which record none. */
+  readonly historyDirectory?: string;
   readonly options?: NodeAgentOptions;
 }

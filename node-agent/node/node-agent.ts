@@ -7,8 +7,10 @@ import type { Subscription } from '../../bus/bus.js';
 import { nodeAskSubject, nodeDownSubject, nodeStreamSubject } from '../../bus/subjects.js';
 import type { Timer } from '../../runtime/process/clock.js';
 import type { DesiredPods, NodeDownProtocol, NodeUpProtocol, StreamOpen } from '../../schemas/messages/node-link.js';
-import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
+import type { ConfigMap, Pod, Secret } from '../../schemas/meta/object.js';
 import type { ConfigSource } from '../ingress-proxy/read-config.js';
+import { LogShipping } from '../log-shipping/log-shipping.js';
+import { NodeLogs } from '../logs/node-logs.js';
 import { Connectivity } from '../offline/connectivity.js';
 import { LocalEndpoints } from '../offline/local-endpoints.js';
 import { ExecSlots } from '../probes/exec-slots.js';
@@ -20,10 +22,14 @@ import { ConfigCache } from './config-cache.js';
 import { DesiredState } from './desired-state.js';
 import { OwnHeartbeat } from './heartbeat-schedule.js';
 import { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
+import { LazyCustomMetrics } from './lazy-custom-metrics.js';
+import { LazyHistory } from './lazy-history.js';
 import { LazyHousekeeping } from './lazy-housekeeping.js';
 import { Machine } from './machine.js';
+import { NamespaceUids } from './namespace-uids.js';
 import { handleNodeRequest } from './node-requests.js';
 import { NodePods } from './node-pods.js';
+import type { NodeQueryHandler } from './node-queries.js';
 import { NodeStreams } from './node-streams.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import { PodLease } from './pod-lease.js';
@@ -36,6 +42,8 @@ import { SiteMembership } from './site-membership.js';
 import { StateSaver } from './state-saver.js';
 import { StatusReporter } from './status-reporter.js';
 import { UpLink } from './up-link.js';
+import type { PodTraces } from './pod-traces.js';
+import type { TraceParents } from '../../schemas/messages/traces.js';
 
 export class NodeAgent {
   readonly #deps: NodeAgentDependencies;
@@ -48,10 +56,13 @@ export class NodeAgent {
   readonly ingressSecrets: ConfigSource<Secret>;
   /** Reads the ConfigMaps with CA certificates that Gateways reference. */
   readonly ingressCaBundles: ConfigSource<ConfigMap>;
+  /** The node's log archive. */
+  readonly logs: NodeLogs;
   readonly #config: ConfigCache;
   readonly #connectivity: Connectivity;
   /** Undefined on simulated nodes. */
   readonly #endpoints: LocalEndpoints | undefined;
+  readonly #shipping: LogShipping;
   readonly #events: AgentEvents;
   readonly #reporter: StatusReporter;
   readonly #desired = new DesiredState();
@@ -68,7 +79,11 @@ export class NodeAgent {
   readonly #shares: PodCgroupSync;
   /** Undefined on simulated nodes. */
   readonly #housekeeping: LazyHousekeeping | undefined;
+  /** Undefined on simulated nodes. */
+  readonly #history: LazyHistory | undefined;
   readonly #subscriptions: Subscription[] = [];
+  /** Loaded with the first pod that has a trace context. */
+  #traces: Promise<PodTraces> | undefined;
   #stopped = false;
   #heartbeat: Timer | undefined;
 
@@ -107,10 +122,14 @@ export class NodeAgent {
     const saver = (this.#saver = new StateSaver(deps, desired));
     const recordsNodeEvents = this.#options.nodeEvents !== false;
     const events = (this.#events = new AgentEvents({ ...deps, link, machine, site, recordsNodeEvents }));
+    const namespaceUids = new NamespaceUids((worker) => logs.podChanged(worker));
+    const logs: NodeLogs = (this.logs = new NodeLogs({ ...deps, namespaceUids, pods: () => pods.all() }));
+    this.#shipping = new LogShipping({ ...deps, link, logs });
     const reporter = (this.#reporter = new StatusReporter({
       clock,
       turn,
       logger,
+      namespaceUids,
       report: (message) => this.#sync.report(message),
       onLost: () => registration.lost(),
     }));
@@ -148,6 +167,7 @@ export class NodeAgent {
         connectivity.set('offline');
       },
       onConfigSerial: (serial) => config.handleSerial(serial),
+      onLogSinks: (digest) => this.#shipping.handleDigest(digest),
       onSent: (status) => events.nodeStatusSent(status),
       onRegistrationError: this.#options.onRegistrationError,
     }));
@@ -155,8 +175,29 @@ export class NodeAgent {
     this.#sync = new PodSync({ ...shared, incarnation, link, desired, saver, reporter, registration });
     this.#runtime = new RuntimeConnection({ ...deps, ...shared, connected: () => this.#connected() });
     this.#shares = new PodCgroupSync({ ...deps, machine, pods: () => pods.all() });
-    this.#streams = new NodeStreams({ ...deps, machine, site, pods: () => pods.all() });
-    const housekeepingDeps = { ...deps, machine, pods: () => pods.all(), event: events.recordNodeEvent.bind(events) };
+    const { host, historyDirectory: directory } = deps;
+    const sampled = {
+      clock,
+      logger,
+      machine,
+      pods: () => pods.all(),
+      namespaceUidOf: (worker: PodWorker) => namespaceUids.of(worker),
+    };
+    this.#history = host && directory ? new LazyHistory(host, { ...sampled, directory }) : undefined;
+    const queries: Record<string, NodeQueryHandler> = {
+      ...logs.queries,
+      history: this.#history?.query ?? (async () => {}),
+      claims: async (_, send) => send(await this.#streams.claimUsage()),
+    };
+    this.#streams = new NodeStreams({ ...deps, machine, site, queries, pods: () => pods.all() });
+    const shrinkLogs = (fraction: number) => logs.shrink(fraction);
+    const housekeepingDeps = {
+      ...deps,
+      machine,
+      shrinkLogs,
+      pods: () => pods.all(),
+      event: events.recordNodeEvent.bind(events),
+    };
     this.#housekeeping = deps.loadHousekeeping && new LazyHousekeeping(deps.loadHousekeeping, housekeepingDeps);
   }
 
@@ -170,7 +211,18 @@ export class NodeAgent {
     this.#events.recordNodeEvent(type, reason, message);
   }
 
-  readonly recordPodEvent: PodServices['event'] = (...event) => this.#events.recordPodEvent(...event);
+  readonly recordPodEvent: PodServices['event'] = (pod, type, reason, message, container) => {
+    this.#events.recordPodEvent(pod, type, reason, message, container);
+    if (!this.#traces) return;
+    const event = {
+      uid: pod.metadata.uid,
+      isWarning: type === 'Warning',
+      reason,
+      container,
+      atMs: this.#deps.clock.now(),
+    };
+    void this.#traces.then((traces) => traces.record(event));
+  };
 
   /** Sends a changed node status without waiting for the next heartbeat. */
   statusChanged(): void {
@@ -197,16 +249,18 @@ export class NodeAgent {
    */
   async start(): Promise<void> {
     const { bus, nodeName, dataStore, clock, random, volumes } = this.#deps;
+    const metrics = new LazyCustomMetrics(clock, this.#deps.host, () => this.#pods.all());
     this.#subscriptions.push(
       bus.subscribe(nodeDownSubject(nodeName), (message) => this.#onMessage(message)),
       bus.serve(nodeAskSubject(nodeName), (ask) => {
         if (ask.method === 'ping') this.#registration.resumeSoon();
-        return handleNodeRequest(ask, { desired: this.#desired, volumes, streams: this.#streams });
+        return handleNodeRequest(ask, { desired: this.#desired, volumes, streams: this.#streams, metrics });
       }),
       bus.serveStreams(nodeStreamSubject(nodeName), (open, stream) => {
         void this.#streams.serve(open as StreamOpen, stream);
       }),
     );
+    this.logs.start();
     this.#runtime.watch();
     await this.site.load();
     await this.#lease.start();
@@ -216,6 +270,7 @@ export class NodeAgent {
     const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
     this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));
     this.#housekeeping?.start();
+    this.#history?.start();
     this.#connectivity.start();
     await this.#registration.start();
   }
@@ -235,7 +290,8 @@ export class NodeAgent {
     this.#pods.stop();
     this.#shares.stop();
     this.#housekeeping?.stop();
-    await this.#saver.stop();
+    void this.#traces?.then((traces) => traces.stop());
+    await Promise.all([this.#saver.stop(), this.#shipping.stop(), this.#history?.stop(), this.logs.stop()]);
   }
 
   #servicesOf(config: ConfigCache): PodServices {
@@ -257,12 +313,12 @@ export class NodeAgent {
       applyPodCgroups: () => this.#shares.apply(),
       changed: (actor) => {
         this.#shares.changed();
-        this.#housekeeping?.changed();
+        this.logs.podChanged(actor);
         this.#endpoints?.podChanged();
         this.#pods.changed(actor);
       },
       onRemoved: (actor) => {
-        this.#housekeeping?.changed();
+        this.logs.podRemoved(actor);
         void this.#pods.onRemoved(actor);
       },
     };
@@ -270,6 +326,7 @@ export class NodeAgent {
 
   /** Called when the container runtime has listed the node's containers. */
   #connected(): void {
+    void this.logs.releaseMissing();
     if (this.#registration.isRegistered) this.#pods.removeOrphans();
     this.#sync.resume();
     this.#pods.applyLease();
@@ -306,10 +363,19 @@ export class NodeAgent {
     else if (configCache) for (const worker of this.#pods.all()) worker.configChanged();
   }
 
+  #traceNewPods(pods: readonly Pod[], traceParents: TraceParents): void {
+    const [added, atMs] = [pods.filter(({ metadata }) => !this.#pods.get(metadata.uid)), this.#deps.clock.now()];
+    this.#traces ??= import('./pod-traces.js').then(
+      (module) => new module.PodTraces({ ...this.#deps, link: this.#link }),
+    );
+    void this.#traces.then((traces) => traces.begin(added, traceParents, atMs));
+  }
+
   #onMessage(message: unknown): void {
     if (this.#stopped) return;
     const down = message as { [M in keyof NodeDownProtocol]?: Parameters<NodeDownProtocol[M]>[0] };
     this.site.receive(down);
+    if (down.traceParents) this.#traceNewPods((down.changed ?? down.desired)?.pods ?? [], down.traceParents);
     if (down.desired) this.#replace(down.desired, false);
     if (down.changed) this.#sync.change(down.changed);
     if (down.configChanged) this.#config.handleNotification(down.configChanged);

@@ -2,17 +2,20 @@
  * Serves the streams that are opened to a node: to its pods, its kubelet API or one of its ports. Also answers resource
  * usage queries.
  */
+import type { Readable } from 'node:stream';
 import type { BusStream } from '../../bus/stream.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { IngressProxyStatus } from '../../networking/proxy/ingress-proxy-status.js';
 import { InternalError } from '../../schemas/errors.js';
 import type { PodStreamOpen, StreamOpen } from '../../schemas/messages/node-link.js';
-import type { UsageSample } from '../../schemas/messages/node-usage.js';
+import type { ClaimUsage, UsageSample } from '../../schemas/messages/node-usage.js';
 import type { NetworkQuery, NetworkStatus } from '../../networking/services/network-status.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { AgentEndpoints } from '../kubelet-api/agent-endpoints.js';
-import type { UsageReader } from '../cgroups/usage.js';
+import type { CounterReader, UsageReader } from '../cgroups/usage.js';
+import type { NodeAgentOptions } from './agent-dependencies.js';
 import type { Machine } from './machine.js';
+import { type NodeQueryHandler, serveQuery } from './node-queries.js';
 import type { SiteMembership } from './site-membership.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import { serveStream } from '../pod/pod-streams.js';
@@ -25,6 +28,13 @@ export interface NodeReports {
   readonly ingressProxy?: (() => Promise<IngressProxyStatus | undefined>) | undefined;
   /** The ingress proxy's metrics, in Prometheus format. */
   readonly edgeMetrics?: (() => string) | undefined;
+  /** The ingress proxy's request counts for the rules of `Kind/namespace/name`; undefined if it has no such rule. */
+  readonly countRequests?: ((source: string) => ReadonlyMap<string, number> | undefined) | undefined;
+  /** The node's registry and that of its Service rules, in Prometheus format. */
+  readonly ownMetrics?: (() => Promise<string>) | undefined;
+  readonly proxyMetrics?: (() => Promise<string>) | undefined;
+  /** Starts the node exporter if necessary. Rejects with the reason if it cannot run. */
+  readonly scrapeExporter?: (() => Promise<Readable>) | undefined;
   /** The last lines of the ingress proxy's access log. */
   readonly edgeRequests?: ((lines: number) => Promise<string | undefined>) | undefined;
 }
@@ -32,7 +42,7 @@ export interface NodeReports {
 /** Access to a real machine. Simulated nodes have none. */
 export interface HostAccess {
   /** Loads the usage reader on first use. */
-  usage(): Promise<UsageReader>;
+  usage(): Promise<UsageReader & CounterReader>;
   readonly reports?: NodeReports;
   /** Attaches a stream to a pod's pending API connection. Resolves when the connection closes. */
   joinApi?(id: string, stream: BusStream): Promise<void>;
@@ -45,8 +55,11 @@ export interface NodeStreamsDependencies {
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
   readonly host?: HostAccess | undefined;
+  readonly options?: NodeAgentOptions | undefined;
   readonly machine: Machine;
   readonly site: Pick<SiteMembership, 'settings'>;
+  /** The handlers of gateways' queries, by name. */
+  readonly queries: Readonly<Record<string, NodeQueryHandler | undefined>>;
   pods(): Iterable<PodWorker>;
 }
 
@@ -59,6 +72,7 @@ export class NodeStreams {
   async serve(open: StreamOpen, stream: BusStream): Promise<void> {
     try {
       if (open.kind === 'nodeHttp') (await this.#loaded()).serve(stream);
+      else if (open.kind === 'query') await serveQuery(this.deps.queries, open, stream);
       else if (open.kind === 'api') await this.#joinApi(open.id, stream);
       else if (open.kind === 'nodePort') await this.#forwardPort(open.port, stream);
       else await this.#toPod(open, stream);
@@ -71,6 +85,10 @@ export class NodeStreams {
     return (await this.#loaded()).usage();
   }
 
+  async claimUsage(): Promise<ClaimUsage[]> {
+    return (await this.#loaded()).claimUsage();
+  }
+
   #loaded(): Promise<AgentEndpoints> {
     return (this.#endpoints ??= this.#load());
   }
@@ -81,11 +99,20 @@ export class NodeStreams {
       import('../kubelet-api/agent-endpoints.js'),
       import('../kubelet-api/simulated-usage.js'),
     ]);
-    const { nodeName, clock, machine, host } = this.deps;
+    const { nodeName, clock, machine, host, options } = this.deps;
     const usage = (await host?.usage()) ?? new SimulatedUsage(clock);
     const pods = () => this.deps.pods();
     const logs = (open: PodStreamOpen, stream: BusStream) => this.#toPod(open, stream);
-    return new AgentEndpoints({ nodeName, clock, usage, reports: host?.reports, machine: () => machine, pods, logs });
+    return new AgentEndpoints({
+      nodeName,
+      clock,
+      usage,
+      options,
+      reports: host?.reports,
+      machine: () => machine,
+      pods,
+      logs,
+    });
   }
 
   async #joinApi(id: string, stream: BusStream): Promise<void> {

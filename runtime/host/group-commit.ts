@@ -52,6 +52,8 @@ export class GroupCommit {
   /** Runs for a short time after a batch was sent under load. Until then, only a full batch is sent. */
   #gathering: Timer | undefined;
   #commits = 0;
+  /** Called before each write to the store. The function that it returns is called afterwards. */
+  startTimer: (() => () => void) | undefined;
 
   constructor(
     private readonly store: SnapshotStore,
@@ -59,6 +61,8 @@ export class GroupCommit {
     private readonly listener?: CommitListener,
     /** Given if the store is shared: a busy host then gathers commits, so that its batches stay large. */
     private readonly clock?: Pick<Clock, 'after'>,
+    /** Receives each created or updated Event. */
+    private readonly onEvent?: (event: KubeObject) => void,
   ) {}
 
   /** The number of revisions committed so far, for metrics. */
@@ -110,6 +114,7 @@ export class GroupCommit {
     if (batches.size === 0) return;
     if (this.clock) this.#gatherIfBusy(batches);
     this.#flushes++;
+    const stopTimer = this.startTimer?.();
     try {
       const entries = new Map([...batches].map(([type, pending]) => [type, pending.map(({ entry }) => entry)]));
       const outcomes = await this.store.commitAll(entries);
@@ -117,6 +122,7 @@ export class GroupCommit {
     } catch (error) {
       for (const pending of batches.values()) this.#settle(pending, error as Error);
     } finally {
+      stopTimer?.();
       this.#flushes--;
       if (this.#waiting.size > 0) this.#schedule();
     }
@@ -146,6 +152,11 @@ export class GroupCommit {
         pending[0]!.states.type,
         [...entries.keys()].map((i) => toPublished(pending[i]!, outcomes[i]!)),
       );
+    if (this.onEvent && pending[0]?.states.type === 'events')
+      for (const i of entries.keys()) {
+        const { entry, object } = pending[i]!;
+        if (object && entry.write.kind !== 'delete') this.onEvent(object);
+      }
     pending.forEach(({ resolve }, i) => resolve({ outcome: outcomes[i]!, entry: entries.get(i) }));
   }
 }

@@ -20,6 +20,7 @@ import { ControllerEvents } from './controller-events.js';
 import { FreshViews } from './fresh-views.js';
 import { type NamespaceShard, NamespaceShardViews } from './namespace-shard.js';
 import { WorkQueue } from './work-queue.js';
+import type { QueueMetrics } from '../metrics/queue-metrics.js';
 
 export interface ControllerDependencies {
   /** Creates a client for `controller` that records the revisions it commits in `seen`. */
@@ -33,6 +34,7 @@ export interface ControllerDependencies {
   readonly logger: Logger;
   /** The namespaces whose keys this instance reconciles. Absent if it reconciles all. */
   readonly shard?: NamespaceShard | undefined;
+  readonly queueMetrics?: QueueMetrics | undefined;
 }
 
 const viewWaitMs = 30_000;
@@ -54,7 +56,13 @@ export class ControllerRunner {
     private readonly deps: ControllerDependencies,
   ) {
     this.#views = new FreshViews(deps.shard ? new NamespaceShardViews(deps.views, deps.shard) : deps.views);
-    this.#queue = new WorkQueue(deps.clock, deps.turn, controller.concurrency, (key) => this.#run(key));
+    this.#queue = new WorkQueue(
+      deps.clock,
+      deps.turn,
+      controller.concurrency,
+      (key) => this.#run(key),
+      deps.queueMetrics,
+    );
   }
 
   get depth(): number {
@@ -192,6 +200,7 @@ export class ControllerRunner {
   #retry(key: ObjectKey, error: Error): void {
     const failures = (this.#failures.get(key) ?? 0) + 1;
     this.#failures.set(key, failures);
+    if (this.deps.queueMetrics) this.deps.queueMetrics.retries++;
     const isRoutine = error instanceof StatusError && [404, 409].includes(error.code);
     if (!isRoutine) this.#lastError = `${key}: ${error.message}`;
     if (!isRoutine)

@@ -3,6 +3,7 @@
  * sends requests on `up`, and subscribes to `down`. All messages cross the bus, so they are plain JSON data.
  */
 import type { ConfigMap, Node, PersistentVolume, Pod, PodStatus, Secret } from '../meta/object.js';
+import type { PodMetricRequest, PodMetricValue, RequestRate, RequestRateRequest } from './custom-metrics.js';
 import type { ConfigAnswer, ConfigKind, ConfigRead } from './config-reads.js';
 import type { CsiVolumeInfo, NodeDriver } from './csi-volumes.js';
 import type { StatusDetails } from '../errors.js';
@@ -10,7 +11,10 @@ import type { FeedDifference, FeedSnapshot } from './node-link-feeds.js';
 import type { LinkReport } from '../sites/site-report.js';
 import type { PodLeaseReply, PodLeaseRequest } from '../sites/pod-lease.js';
 import type { SiteUpdate } from '../sites/site-update.js';
+import type { NodeQueryOpen } from './node-queries.js';
 import type { NodeUsage, UsageSample } from './node-usage.js';
+import type { NodeSink, ShipLogs, ShipLogsReply } from '../log-sinks/log-batch.js';
+import type { SpanRecord, TraceParents } from './traces.js';
 
 /** A pod's status as its agent sees it. It is committed with the uid as a precondition. */
 export interface PodReport {
@@ -18,6 +22,8 @@ export interface PodReport {
   name: string;
   uid: string;
   status: PodStatus;
+  /** Asks for the UID of the pod's namespace in the outcome. Hosts of earlier releases ignore it. */
+  wantsNamespaceUid?: true;
 }
 
 /** An Event about one of the agent's pods or its node, which the control plane's recorder writes. */
@@ -36,7 +42,7 @@ export interface ReportSerial {
 }
 
 export type ReportOutcome =
-  | { kind: 'ok' }
+  | { kind: 'ok'; namespaceUid?: string }
   | { kind: 'gone' }
   | { kind: 'refused'; code: number; reason: string; message: string; details?: StatusDetails };
 
@@ -75,6 +81,8 @@ export interface HeartbeatReply extends SiteUpdate {
   configSerial?: number;
   /** The host accepts the heartbeat's digest in `keepalive`. */
   isRemembered?: boolean;
+  /** Identifies the reply to `logSinks`. Absent if there are no sinks. */
+  logSinks?: string;
 }
 
 export interface KeepaliveReply {
@@ -161,6 +169,12 @@ export interface NodeUpProtocol {
   serviceRange(message: Record<string, never>): Promise<string>;
   /** A pod is connecting to the API. Asks a gateway to open a stream with this id, and fails if none does. */
   connectApi(message: { id: string }): Promise<void>;
+  /** Returns the sinks that nodes send to, and the UIDs of all sinks. Called only after a heartbeat reply announces any. */
+  logSinks(message: Record<string, never>): Promise<{ digest: string; sinks: NodeSink[]; uids: string[] }>;
+  /** Resolves once the sink's engine has answered. */
+  shipLogs(message: ShipLogs): Promise<ShipLogsReply>;
+  /** Exports the spans of pods that arrived with a trace context. */
+  spans(message: { spans: readonly SpanRecord[] }): Promise<void>;
 }
 
 /**
@@ -234,6 +248,8 @@ export interface NodeDownProtocol {
   feed(message: FeedSnapshot | FeedDifference): void;
   /** The node's site or its settings have changed. Null if the node no longer has a site. */
   site(message: Required<SiteUpdate>['site']): void;
+  /** Accompanies `desired` or `changed` if the last change of any of their pods is traced. */
+  traceParents(message: TraceParents): void;
 }
 
 /** Requests from hosts to the agent, on the agent's own subject. Agents of earlier releases support only `ping`. */
@@ -249,6 +265,10 @@ export interface NodeAskProtocol {
   removeFolder(message: VolumeDirectory): Promise<void>;
   /** Returns the cumulative resource usage of the machine and its containers. */
   usage(message: Record<string, never>): Promise<UsageSample>;
+  /** Scrapes one metric from each of the pods. */
+  podMetric(message: PodMetricRequest): Promise<PodMetricValue[]>;
+  /** Returns the ingress proxy's requests per second since the previous such request. */
+  requestRate(message: RequestRateRequest): Promise<RequestRate>;
 }
 
 /** A volume that is a directory on a node's disk: the volume's name and its claim. */
@@ -264,7 +284,7 @@ export interface NodePong {
 }
 
 /** The message that opens a stream to a node. Frames then flow in both directions on `BusStream` channels. */
-export type StreamOpen = PodStreamOpen | NodeStreamOpen;
+export type StreamOpen = PodStreamOpen | NodeStreamOpen | NodeQueryOpen;
 
 /**
  * A bidirectional byte stream: to the agent's HTTP server, to a port of the machine, or to a pod that is connecting to

@@ -46,6 +46,9 @@ import { troupeVersion } from '../process/version.js';
 import { ComponentClients } from '../wiring/component-clients.js';
 import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
 import { type AccessControls } from './access-controls.js';
+import type { MetricsRoutes } from '../../gateway/metrics/metrics-routes.js';
+import { gatewaySeries } from '../monitoring/gateway-series.js';
+import { addProcessSeries } from '../process/process-series.js';
 
 export interface ApiAccess {
   readonly tokens: ServiceAccountTokens;
@@ -112,6 +115,7 @@ export class ApiServerFactory {
       placements: awards,
       readLinkReport: (node) => this.directory.ref<NodeLinkProtocol>('node-link', node).describe({}, LINK_REPORT_MS),
       usage: this.usage,
+      nodeStreams: this.ports.bus,
     };
   }
 
@@ -137,7 +141,18 @@ export class ApiServerFactory {
     const offered = new OfferedTypes(deps);
     const options = { ...deps, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
     const { audited, anonymous, proxies } = controls ?? {};
-    return new GatewayServer({ ...options, audited, anonymous, authorizer }, { ...tlsOf(certificates), proxies });
+    const traced = this.ports.tracing?.traceApi;
+    let routes: Promise<MetricsRoutes> | undefined;
+    const loadRoutes = async () =>
+      new (await import('../../gateway/metrics/metrics-routes.js')).MetricsRoutes({ ...deps, bus, proxy });
+    const monitored = { metrics: this.ports.metrics?.gateway, metricsRoutes: () => (routes ??= loadRoutes()) };
+    const tls = { ...tlsOf(certificates), proxies };
+    const server = new GatewayServer({ ...options, ...monitored, traced, audited, anonymous, authorizer }, tls);
+    addProcessSeries(server.core.metrics);
+    server.core.metrics.collect(
+      gatewaySeries(this.caches, () => ({ ca: server.tls.caPem, server: server.tls.certificatePem })),
+    );
+    return server;
   }
 
   /** Must precede the first request. */

@@ -30,6 +30,7 @@ import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags
 import { ChaosServer } from '../process/chaos-server.js';
 import { takeReadinessNotifier } from '../process/readiness.js';
 import { ComponentClients } from '../wiring/component-clients.js';
+import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
 import { recordChaos } from './chaos-permission.js';
 import { ensureHostCertificates, openServiceAccountTokens } from './cluster-certificates.js';
@@ -41,6 +42,12 @@ import { publishCa, onCaChange } from './ca-watcher.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { hostSharing, stopFollowing } from './sharing.js';
 import { type ClusterOptions, processName } from './settings.js';
+import type { TracingFlags } from '../flags/tracing-flags.js';
+import { loadTracing } from '../process/tracing.js';
+import { findApiUrl, issueMonitoringToken } from '../monitoring/api-access.js';
+import { startHostMonitoring } from '../monitoring/host-monitoring.js';
+import { addWriteSeries, shardSeries } from '../monitoring/host-series.js';
+import { addProcessSeries } from '../process/process-series.js';
 
 export interface ServiceRangeFlag {
   readonly serviceCidr?: string;
@@ -52,6 +59,7 @@ export interface HostOptions
     SchedulingOptions,
     NodeGraceFlag,
     ImagePullsFlag,
+    TracingFlags,
     PodRangeFlags,
     AdmissionFlags,
     AuditFlags,
@@ -87,6 +95,7 @@ export async function startHostProcess(
     BalancerPoolFlag &
     NodeGraceFlag &
     ImagePullsFlag &
+    TracingFlags &
     IngressProxyFlag &
     ServiceRangeFlag,
   name: string,
@@ -104,10 +113,12 @@ export async function startHostProcess(
   ];
   const requestedRange = parseServiceRangeFlag(options.serviceCidr)?.range;
   const identity = { role: 'host', name } as const;
+  const tracing = await loadTracing(options, { service: 'troupe-host', name }, context);
   const nats = await openBus(options, identity, context);
   context.cleanups.push(() => nats.close());
   const chaos = options.allowChaos ? new ChaosServer(nats, identity, context) : undefined;
-  const bus = chaos?.bus ?? nats;
+  const untraced = chaos?.bus ?? nats;
+  const bus = tracing?.traceBus(untraced) ?? untraced;
   const incarnation = formatIncarnation(name, Buffer.from(context.random.bytes(8)).toString('hex'));
   const store = await openStore(options, { incarnation }, context);
   context.cleanups.push(() => store.close());
@@ -123,9 +134,9 @@ export async function startHostProcess(
   const serviceRange = await retryUntilAvailable(context, () => ensureServiceRange(rangeRequest));
   const certificates = await ensureHostCertificates(store, context, options.certificateYears);
   let { ca } = certificates;
-  const ports = { ...context, bus, store, format, layout, incarnation };
+  const ports = { ...context, bus, store, format, layout, incarnation, tracing };
   const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched });
-  const container = createContainer(ports, sharing);
+  const container = createContainer({ ...ports, eventLog: new EventLog(context) }, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
   const caches = container.resolve(TypeCaches);
   const tokens = await openServiceAccountTokens(
@@ -167,8 +178,20 @@ export async function startHostProcess(
   context.cleanups.push(() => admin.stop());
   chaos?.openHost(new AdminFaults(clusterHost.running));
   context.cleanups.push(() => clusterHost.leave());
+  // Archived Events carry their namespace's UID.
+  await retryUntilAvailable(context, () => caches.of('namespaces'));
+  addWriteSeries(context.metrics.host, clusterHost.running.commits, clusterHost.running.resources);
+  context.metrics.host.collect(() => shardSeries(admin.report()));
+  if (!isWatched) addProcessSeries(context.metrics.host); // Otherwise the gateway reports this process.
+  const client = container.resolve(ComponentClients).clientFor('gateway');
+  const api = {
+    url: () => findApiUrl(client),
+    caPem: () => trustedPem(ca),
+    token: () => issueMonitoringToken(client, tokens),
+  };
+  startHostMonitoring({ ...context, name, bus, client, api });
   return {
-    bus,
+    bus: untraced,
     caches,
     store,
     tokens,

@@ -45,9 +45,17 @@ import { runCleanups, type ProcessContext, processPorts } from '../process/proce
 import { resolvePolicyEnforcement } from '../control-plane/policy-switch.js';
 import type { Progress } from '../process/progress.js';
 import { maintainCertificates, whenInvalid } from '../auth/served-certificates.js';
+import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
+import type { TracingFlags } from '../flags/tracing-flags.js';
+import { loadTracing } from '../process/tracing.js';
+import { GroupCommit } from '../../runtime/host/group-commit.js';
+import { ResourceHost } from '../../runtime/host/resource-host.js';
+import { issueMonitoringToken } from '../monitoring/api-access.js';
+import { startHostMonitoring } from '../monitoring/host-monitoring.js';
+import { addWriteSeries } from '../monitoring/host-series.js';
 
-export interface EmbeddedOptions extends EncryptionOptions {
+export interface EmbeddedOptions extends EncryptionOptions, TracingFlags {
   readonly dataDirectory: string;
   readonly apiHost: string;
   /** Tried in order; 0 picks a free one. */
@@ -102,6 +110,7 @@ async function startComponents(
   const { clock, random, cleanups } = context;
   const { apiHost: host, apiPorts: ports, scheduler } = options;
   const controls = await loadAccessControls(options.access ?? {}, context);
+  const tracing = await loadTracing(options, { service: 'troupe', name: options.cluster ?? 'troupe' }, context);
   const [bus, incarnation] = [new MemoryBus(), random.uuid()];
   const store = await openStore(options, context, incarnation);
   loadMachine(options.machine).catch(() => undefined); // startMachine reports any failure.
@@ -115,7 +124,15 @@ async function startComponents(
   const plugins = [...(authorization?.plugins ?? []), ...(options.plugins ?? [])];
   const { pluginSelection, auditedClient } = controls;
   const writing = { plugins, pluginSelection, auditedClient };
-  const container = createContainer({ ...context, bus, store, incarnation, ...writing });
+  const container = createContainer({
+    ...context,
+    eventLog: new EventLog(context),
+    bus: tracing?.traceBus(bus) ?? bus,
+    tracing,
+    store,
+    incarnation,
+    ...writing,
+  });
   const controlPlane = container.resolve(ControlPlane);
   await startControlPlane(controlPlane, context);
   const { caches } = controlPlane;
@@ -188,6 +205,14 @@ async function startComponents(
   // The controllers are a fifth of the server's code, so they are loaded after the cluster has reported ready.
   context.turn.afterThisTurn(() => void startControllers().catch(options.onFatal));
   const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, context, whenInvalid(context));
+  addWriteSeries(context.metrics.host, container.resolve(GroupCommit), container.resolve(ResourceHost));
+  const client = controlPlane.clients.clientFor('gateway');
+  const api = {
+    url: async () => served.url,
+    caPem: () => served.server.tls.caPem,
+    token: () => issueMonitoringToken(client, tokens),
+  };
+  startHostMonitoring({ ...context, name: 'local', bus, client, api });
   const notice = openAccessWarning(authorization);
   return { url: served.url, port: served.port, controlPlane, caches, kubeconfigPath, notice };
 }

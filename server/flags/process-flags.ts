@@ -8,10 +8,12 @@ import { withBalancerPool } from './balancer-pool-flag.js';
 import { withIngressProxyFlags } from './ingress-proxy-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
 import { withImagePulls } from './image-pulls-flag.js';
+import { withLogArchiveFlags } from './log-archive-flags.js';
 import { withNodeGrace } from './node-grace-flag.js';
 import { withNodeRegistration } from './node-registration-flags.js';
 import { withPodRangeFlags } from './pod-range-flags.js';
 import { parseDirectory, integerUpTo, withCertificateYears } from './shared-flags.js';
+import { withTracing, withTracingEndpoint } from './tracing-flags.js';
 
 const seccompHelp = 'Run containers that specify no seccomp profile unconfined, as the kubelet does by default';
 const sysctlsHelp = 'Unsafe sysctls that pods may set, e.g. net.core.somaxconn,kernel.msg*';
@@ -113,7 +115,11 @@ export function defineUp(program: Command): Command {
       ]),
     );
   // Added last, because the help lists flags in this order.
-  return addEncryptionFlag(withIngressProxyFlags(withBalancerPool(withImagePulls(withNodeGrace(withAccessFlags(up))))));
+  return addEncryptionFlag(
+    withIngressProxyFlags(
+      withBalancerPool(withImagePulls(withNodeGrace(withTracing(withAccessFlags(withLogArchiveFlags(up)))))),
+    ),
+  );
 }
 
 /** Named as in kube-apiserver. */
@@ -165,7 +171,7 @@ export function defineHost(program: Command): Command {
   const host = withBalancerPool(
     withImagePulls(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true)))),
   );
-  return withAuditFlags(withTokenFlags(withAdmissionFlags(host)))
+  return withAuditFlags(withTokenFlags(withAdmissionFlags(withTracingEndpoint(host))))
     .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')
     .option('--data-dir, --data <dir>', 'Directory for the log', parseDirectory, './.troupe/host')
     .option('--scheduler-config <file>', `${schedulerConfigHelp}; must match on all hosts`)
@@ -180,7 +186,7 @@ export function defineHost(program: Command): Command {
 
 /** Defines `gateway` without an action. */
 export function defineGateway(program: Command): Command {
-  return withAccessFlags(withClusterFlags(program.command('gateway'), true))
+  return withAccessFlags(withTracing(withClusterFlags(program.command('gateway'), true)))
     .description('Run a stateless Kubernetes API server')
     .option('--data-dir, --data <dir>', 'Directory for the log and the kubeconfig', parseDirectory, './.troupe/gateway')
     .option('--api <host:port>', 'API listen address (default: 127.0.0.1:6443)', parseHostAndPort)
@@ -198,7 +204,9 @@ export function defineGateway(program: Command): Command {
 
 /** Defines `node` without an action. */
 export function defineNode(program: Command): Command {
-  return withNodeRegistration(withIngressProxyFlags(withClusterFlags(program.command('node'), false)))
+  return withLogArchiveFlags(
+    withNodeRegistration(withIngressProxyFlags(withClusterFlags(program.command('node'), false))),
+  )
     .description("Run the node agent, which runs this machine's pods")
     .option(
       '--data-dir, --data <dir>',

@@ -4,7 +4,12 @@
  */
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { logsDirectory, pulledImagesFile } from '../../node-agent/housekeeping/housekeeping-files.js';
+import {
+  historyDirectory,
+  logArchiveDirectory,
+  logsDirectory,
+  pulledImagesFile,
+} from '../../node-agent/housekeeping/housekeeping-files.js';
 import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
@@ -14,6 +19,7 @@ import { siteFiles } from './machine-site.js';
 import { machineFiles } from './persisted-machine.js';
 import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
+import { sinkCursorsFile } from './sink-cursors-file.js';
 
 /**
  * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
@@ -24,16 +30,20 @@ const clusterFiles = [
   ...markerFiles,
   ...machineFiles,
   ...siteFiles,
+  sinkCursorsFile,
   networkFile,
   policyCheckpointFile,
   cacheDirectory,
   ingressProxyFile,
   ingressProxyDirectory,
   'store',
+  logArchiveDirectory,
+  historyDirectory,
   ...ofAgent,
 ];
 
-export const isClusterFile = (name: string): boolean => clusterFiles.includes(name) || /\.(log|new|next)$/.test(name);
+export const isClusterFile = (name: string): boolean =>
+  clusterFiles.includes(name) || /\.(log(\.\d)?|new|next)$/.test(name);
 
 /**
  * Creates the directory with mode 0700. Returns false and changes nothing if it already exists. Throws a one-line Error

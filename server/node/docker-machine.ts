@@ -9,6 +9,7 @@ import type { NodePlugins, NodePluginsDependencies } from '../../node-agent/volu
 import type { ApiTunnel } from '../../node-agent/network/machines/api-tunnel.js';
 import type { ContainedRoot } from '../../node-agent/root-work/contained-root.js';
 import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
+import { historyDirectory } from '../../node-agent/housekeeping/housekeeping-files.js';
 import { addressOwnersOf } from '../../node-agent/offline/address-owners.js';
 import { DamageReports } from '../../node-agent/offline/damage-reports.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -25,11 +26,15 @@ import { LocalApiSwitch } from './local-api-switch.js';
 import { openCaches } from './machine-caches.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
+import { createArchiveOpener } from './machine-logs.js';
+import { createCollectorDirectories, logRootsOf } from './log-roots.js';
+import { openMachineMetrics } from './machine-metrics.js';
 import { openSiteStore } from './machine-site.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
 import { openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
+import { openSinkCursors } from './sink-cursors-file.js';
 
 type DockerOptions = Extract<MachineOptions, { runtime: 'docker' }>;
 
@@ -83,6 +88,8 @@ export async function startDocker(
   const privileges = { asRoot: root?.run ?? performRootTask, isRootless: root !== undefined };
   const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
   const hostPorts = await openHostPorts(deps, network);
+  const logRoots = logRootsOf(docker, deps.dataDirectory);
+  createCollectorDirectories(logRoots[0]);
   const runtime = new DockerRuntime({
     docker,
     nodeName,
@@ -96,6 +103,9 @@ export async function startDocker(
     ...privileges,
     ...(root && { startAsRoot: root.start }),
   });
+  const mayInstall = edgeFlags.yes === true;
+  const metrics = openMachineMetrics(deps, { thresholds, routesServices: network !== undefined, mayInstall });
+  metrics.work.instrument(runtime);
   const plugins = root ? undefined : await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers));
   const volumes = new DiskVolumes({
     plugins,
@@ -128,9 +138,11 @@ export async function startDocker(
     annotations: {
       ...agents.annotations,
       ...network?.annotations,
+      ...metrics.annotations,
       ...policyAnnotation(network !== undefined && policies),
     },
     capacity,
+    evictionHard: Object.fromEntries(thresholds.map(({ signal, least }) => [signal, least])),
     reserved: reservedOf(
       { memoryBytes: totalmem(), diskBytes: valueOf(capacity['ephemeral-storage']) },
       thresholds,
@@ -156,6 +168,8 @@ export async function startDocker(
     dataStore,
     ...caches,
     localApi,
+    workMetrics: metrics.work,
+    sinkCursors: openSinkCursors(deps.dataDirectory, damage.report),
     siteStore: openSiteStore(deps.dataDirectory, damage.report),
     devices: () => plugins?.devices,
     isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
@@ -167,11 +181,15 @@ export async function startDocker(
         network: network?.status,
         ingressProxy: ingressProxy.status,
         edgeMetrics: ingressProxy.metrics,
+        countRequests: ingressProxy.countRequests,
         edgeRequests: ingressProxy.lastRequests,
+        ...metrics.reports,
       },
       tunnel && ((id, stream) => tunnel.join(id, stream)),
     ),
-    loadHousekeeping: createHousekeeping(docker, deps, { thresholds, shutdownSeconds }),
+    logArchive: createArchiveOpener(deps, machine.logs, logRoots),
+    historyDirectory: path.join(deps.dataDirectory, historyDirectory),
+    loadHousekeeping: createHousekeeping(deps, { thresholds, shutdownSeconds }),
     options,
   });
   damage.sendTo(agent);
@@ -199,6 +217,7 @@ export async function startDocker(
     async stop() {
       await agent.stop();
       await ingressProxy.stop();
+      await metrics.stop();
       await Promise.all([caches.feedCache.close(), caches.configCache?.close()]);
       plugins?.stop();
       await dns?.stop();

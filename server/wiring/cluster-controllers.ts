@@ -3,16 +3,20 @@ import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import { controllerShards } from '../../actors/controllers/registry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
+import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import { callMonitoring } from '../../runtime/metrics/monitoring-call.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import { NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
+import type { CallDestination } from '../../runtime/services/destination-call.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
+import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { ClusterFacts } from './cluster-actors.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
@@ -27,22 +31,37 @@ export class ClusterControllers {
     @inject(KindCatalog) private readonly kinds: KindCatalog,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
     @inject(NodeSites) private readonly sites: NodeSites,
+    @inject(LogSinks) private readonly logSinks: LogSinks,
     @inject(BusDirectory) private readonly directory: BusDirectory,
     @inject(UsageReader) private readonly usage: UsageReader,
     @inject(RemoteApis) private readonly apis: RemoteApis,
     @inject(RemoteServers) private readonly servers: RemoteServers,
+    @inject(TypeCaches) private readonly caches: TypeCaches,
   ) {}
 
   shards(facts: ClusterFacts): readonly ControllerShard[] {
     const { rangesSeed, tokens, csrSigner, frontProxy, podRanges, balancerPool, nodeGraceMs } = facts;
+    const { kinds, caches } = this;
+    const { bus, random } = this.ports;
+    const call: CallDestination = async (to, request) =>
+      (await import('../../runtime/services/destination-call.js')).callDestination(
+        { bus, caches, random },
+        to,
+        request,
+      );
+    const callPrometheus: CallDestination = (to, request) =>
+      (to.url ?? to.secretName) ? call(to, request) : callMonitoring(bus, 'prometheus', { method: 'POST', ...request });
     return controllerShards({
       kinds: this.kinds,
       heartbeats: this.heartbeats,
       sites: this.sites,
+      logSinks: this.logSinks,
       explainPlacement: (key) =>
         this.directory.ref<AuctioneerProtocol>('auctioneer', 'main').explain({ key }, DRY_RUN_MS),
       directories: new NodeDirectories(this.ports.bus),
       usage: this.usage,
+      builtInMetrics: { bus, caches, kinds, callPrometheus },
+      alerts: { bus, caches, call },
       records: this.ports.store,
       tokens,
       ca: csrSigner,

@@ -12,6 +12,7 @@ import { ComponentClients } from './component-clients.js';
 import type { WiringPorts } from './wiring-ports.js';
 import { PORTS } from './wiring-ports.js';
 import type { NamespaceShard } from '../../runtime/reconcile/namespace-shard.js';
+import { queueMetricsOf } from '../../runtime/metrics/queue-metrics.js';
 
 @injectable()
 export class ControllerRunners {
@@ -28,6 +29,15 @@ export class ControllerRunners {
     const { ports, clients, caches } = this;
     const events = this.events.by(clients.clientFor(controller.name));
     const clientFor = (name: string, seen?: RevisionsSeen) => clients.clientFor(name, seen);
-    return new ControllerRunner(controller, { ...ports, clientFor, caches, views, events, shard });
+    const queueMetrics = ports.metrics && queueMetricsOf(ports.metrics.controllers, controller.name);
+    return new ControllerRunner(ports.tracing?.traceController(controller) ?? controller, {
+      ...ports,
+      clientFor,
+      caches,
+      views,
+      events,
+      shard,
+      queueMetrics,
+    });
   }
 }

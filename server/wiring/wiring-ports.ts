@@ -7,6 +7,7 @@ import type { PluginSelection } from '../../admission/plugin-selection.js';
 import type { Originator, ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { CommitListener } from '../../runtime/host/group-commit.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import type { ProcessMetrics } from '../../runtime/metrics/metrics-registry.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -15,6 +16,9 @@ import type { ShardLayout } from '../../runtime/shards/shard-layout.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { StorageFormat } from '../../runtime/snapshots/storage-format.js';
 import type { CacheOptions } from '../../runtime/views/type-caches.js';
+import type { EventLog } from '../process/event-log.js';
+import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
+import type { Tracing } from '../process/tracing.js';
 
 /** The injection token of the process's WiringPorts. */
 export const PORTS = Symbol('ports');
@@ -33,12 +37,20 @@ export interface WiringPorts {
   readonly format?: StorageFormat | undefined;
   /** Absent if shard counts cannot change, as in an embedded cluster. */
   readonly layout?: ShardLayout | undefined;
+  /** Absent in the simulation. */
+  readonly metrics?: ProcessMetrics | undefined;
+  /** Keeps Events for the log archive. Absent in the simulation and in gateways. */
+  readonly eventLog?: Pick<EventLog, 'record'> | undefined;
   /** A random ID for this run of the process. */
   readonly incarnation: string;
   /** Admission plugins that run after the built-in ones. */
   readonly plugins?: readonly AdmissionPlugin[] | undefined;
   /** The administrator's selection of built-in admission plugins. */
   readonly pluginSelection?: PluginSelection | undefined;
+  /** Absent if tracing is off. `bus` is already traced. */
+  readonly tracing?: Tracing | undefined;
+  /** Replaces the connections to LogSinks in the simulation. */
+  readonly connectEngine?: ConnectEngine | undefined;
   /** Absent if audit logging is off. */
   readonly auditedClient?: AuditedClientOf | undefined;
 }

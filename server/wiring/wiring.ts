@@ -14,6 +14,7 @@ import {
 } from 'tsyringe';
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
+import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
 import { CachedFrontProxy } from '../../gateway/access/front-proxy.js';
@@ -41,6 +42,7 @@ import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import { hiddenKinds, kinds } from '../../schemas/kind-registry.js';
+import type { Event, KubeObject } from '../../schemas/meta/object.js';
 import { ActorContexts } from './actor-contexts.js';
 import { ComponentClients } from './component-clients.js';
 import { createRbacAuthorizer } from './rbac-authorizer-loader.js';
@@ -172,7 +174,12 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
   const mayAct = sharing?.askOptions.mayAct;
   const { userMessagesMax, recordsClock } = sharing ?? {};
   provide(container, OwnedShards, () => new OwnedShards(store, incarnation));
-  provide(container, GroupCommit, () => new GroupCommit(store, turn, sharing?.onCommits, sharing && clock));
+  provide(container, GroupCommit, () => {
+    const [{ eventLog }, caches] = [container.resolve<WiringPorts>(PORTS), container.resolve(TypeCaches)];
+    const uidOf = ({ metadata }: KubeObject) => caches.loaded('namespaces')?.get(metadata.namespace ?? '')?.uid;
+    const onEvent = eventLog && ((event: KubeObject) => eventLog.record(event as Event, uidOf(event)));
+    return new GroupCommit(store, turn, sharing?.onCommits, sharing && clock, onEvent);
+  });
   provide(container, ResourceHost, () => {
     const [behaviour, commits, shards] = [
       container.resolve(ResourceActor),
@@ -189,6 +196,7 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
   });
   provide(container, Heartbeats, () => sharing?.heartbeats ?? new Heartbeats(clock));
   provide(container, NodeSites, () => new NodeSites(container.resolve(TypeCaches)));
+  provide(container, LogSinks, () => new LogSinks({ ...ports, caches: container.resolve(TypeCaches) }));
   provide(container, BatchingEventRecorder, () => {
     const shards = container.resolve(OwnedShards);
     // The recorder's slots are those of the default count, which every other count divides.

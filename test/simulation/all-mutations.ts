@@ -13,6 +13,7 @@ import { siteMutations } from './sites/site-mutations.js';
 import { reshardingMutations } from './hosts/resharding-mutations.js';
 import { routingMutations } from './full/routing-mutations.js';
 import { storeMutations } from './stores/store-mutations.js';
+import { sinkMutations } from './sinks/sink-mutations.js';
 
 export interface JudgedMutation extends Mutation {
   readonly by: SimulationKind;
@@ -31,4 +32,5 @@ export const allMutations: readonly JudgedMutation[] = [
   ...[...fullMutations, ...routingMutations].map((mutation) => ({ ...mutation, by: 'full' as const })),
   ...siteMutations.map((mutation) => ({ ...mutation, by: 'sites' as const })),
   ...storeMutations.map((mutation) => ({ ...mutation, by: 'stores' as const })),
+  ...sinkMutations.map((mutation) => ({ ...mutation, by: 'sinks' as const })),
 ];

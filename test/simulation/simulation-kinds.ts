@@ -4,6 +4,7 @@ import { runHostSimulation } from './hosts/run-host-simulation.js';
 import { runFailoverSimulation } from './failover/run-failover-simulation.js';
 import { runClusterSimulation } from './run-cluster-simulation.js';
 import { runSiteSimulation } from './sites/run-site-simulation.js';
+import { runSinkSimulation } from './sinks/run-sink-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -24,8 +25,9 @@ export interface SeedReport {
  * - `keepers`: Redis failover on three control-plane nodes.
  * - `sites`: a single-process cluster with a site that loses its link.
  * - `stores`: like `hosts`, with types that move between two store servers.
+ * - `sinks`: a single-process cluster that ships logs to faulty engines.
  */
-export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites' | 'stores';
+export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites' | 'stores' | 'sinks';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
@@ -34,6 +36,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   keepers: runFailoverSimulation,
   sites: runSiteSimulation,
   stores: (seed) => runHostSimulation(seed, true),
+  sinks: runSinkSimulation,
 };
 
 /** The flag of `npm run simulate` that selects this kind. */

@@ -4,6 +4,9 @@
 
 /** Roles of controllers that Kubernetes doesn't have. */
 export const OWN_CONTROLLER_ROLES = `
+alert-receiver-controller
+  read troupe.dev:alertreceivers
+  patch,update troupe.dev:alertreceivers/status
 default-storage-class-controller
   create,list,watch storage.k8s.io:storageclasses
 folder-provisioner
@@ -25,6 +28,10 @@ ingress-controller
   patch,update networking.k8s.io:ingresses/status
   read :nodes,secrets,services
   record events
+log-sink-controller
+  read troupe.dev:logsinks
+  patch,update troupe.dev:logsinks/status
+  read :events
 `;
 
 /** The CronJob controller uses its service account's creation time to determine since when CronJobs have been run. */
