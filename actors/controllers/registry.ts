@@ -133,7 +133,11 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new NamespaceDefaultsController(defaultServiceAccounts)]),
     new ControllerShard(() => [new NamespaceDefaultsController(rootCaConfigMaps(dependencies.caCertificatePem))]),
     new ControllerShard(() => [new GarbageCollector(kinds)]),
-    new ControllerShard(() => [new PodGarbageCollector()]),
+    // Both follow all pods.
+    new ControllerShard(() => [
+      new PodGarbageCollector(),
+      ...(dependencies.alerts ? [new AlertReceiverController(kinds, dependencies.alerts)] : []),
+    ]),
     new ControllerShard(() => {
       const silence = new SilentNodes();
       return [
@@ -146,10 +150,8 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     }),
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
     new ControllerShard(() => [new DisruptionController(kinds)]),
-    // Shared, so that hosts of earlier releases agree on the list of shards.
     new ControllerShard(() => [
       new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics)),
-      ...(dependencies.alerts ? [new AlertReceiverController(kinds, dependencies.alerts)] : []),
     ]),
     new ControllerShard(() => [new CustomNamesController()]),
     new ControllerShard(() => [new CustomCleanupController(namespaceGuards)]),

@@ -86,7 +86,11 @@ export class UsageHistory<P extends KnownPod> {
     this.#pending = new RecordMerger(1);
     if (records.length === 0) return;
     try {
-      await this.#files.append(records, clock.now()).finally(() => this.#compactIfDue());
+      try {
+        await this.#files.append(records, clock.now());
+      } finally {
+        await this.#compactIfDue(); // Also after a failure, because it frees disk space.
+      }
       this.#isFailing = false;
     } catch (error) {
       if (!this.#isFailing)

@@ -4,9 +4,9 @@ import { LOG_ANNOTATION_PREFIX, type LogGap, type LogRecord, logTimeOf } from '.
 import { parseTime } from '../../schemas/meta/time.js';
 import type { ArchivedRun, LogBatch } from '../logs/log-archive.js';
 
-export const MULTILINE_ANNOTATION = `${LOG_ANNOTATION_PREFIX}multiline`;
+const MULTILINE_ANNOTATION = `${LOG_ANNOTATION_PREFIX}multiline`;
 /** How long the end of a stack trace is awaited. */
-export const MULTILINE_WAIT_MS = 2_000;
+const MULTILINE_WAIT_MS = 2_000;
 const JOINED_LENGTH_MAX = 256 * 1024;
 /** Every document repeats the labels. Further ones are omitted. */
 const LABELS_LENGTH_MAX = 8 * 1024;

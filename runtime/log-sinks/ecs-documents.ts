@@ -6,8 +6,7 @@ import type { SinkTarget } from '../../schemas/log-sinks/log-sink.js';
 /** Lucene refuses a term above 32,766 bytes, and every value of a flat field is a term. */
 const JSON_LENGTH_MAX = 8_192;
 
-export const dataStreamOf = (kind: LogSource['kind'], clusterName: string): string =>
-  `logs-troupe.${kind}-${clusterName}`;
+const dataStreamOf = (kind: LogSource['kind'], clusterName: string): string => `logs-troupe.${kind}-${clusterName}`;
 
 /** Encodes the lines of one source as items of a bulk request. */
 export class EcsDocuments {

@@ -60,7 +60,7 @@ export const sinceOf = (object: KubeObject, condition: AnyCondition | undefined)
   timeOr(object, condition?.lastTransitionTime);
 
 /** Some kinds allow almost any name, and users paste commands into a shell. */
-export const shellWord = (text: string): string =>
+const shellWord = (text: string): string =>
   /^[\w.:/=@-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 
 /** The object's name and namespace, as arguments of a command. */

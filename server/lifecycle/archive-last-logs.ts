@@ -11,7 +11,7 @@ export interface LastLogsOptions {
   readonly dataDirectory: string;
   readonly runtime: Pick<ContainerRuntime, 'readLog'>;
   readonly clock: Clock;
-  print(line: string): void;
+  readonly print: (line: string) => void;
 }
 
 /** No agent may have the archive open. Never rejects, because a failure must not keep the cluster from stopping. */

@@ -86,7 +86,7 @@ export class LocalServer {
     let output = '';
     this.#child = child;
     this.#retry = undefined;
-    child.stderr.on('data', (chunk: Buffer) => (output = `${output}${chunk}`.slice(-ERROR_CHARACTERS_MAX)));
+    child.stderr.on('data', (chunk: Buffer) => (output = `${output}${chunk.toString()}`.slice(-ERROR_CHARACTERS_MAX)));
     child.on('error', (error) => (output = error.message));
     child.on('close', (code, signal) => {
       if (this.#child !== child) return;

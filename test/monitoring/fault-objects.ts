@@ -2,7 +2,7 @@
 
 export interface FaultContext {
   /** Returns stdout. Rejects if kubectl fails. */
-  kubectl(args: readonly string[], input?: string): Promise<string>;
+  readonly kubectl: (args: readonly string[], input?: string) => Promise<string>;
   /** Runs `troupe` as an administrator, and returns stdout whatever the exit code. */
   troupe(args: readonly string[]): Promise<string>;
   /** A busybox image that all nodes have. */

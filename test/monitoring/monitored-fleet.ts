@@ -22,9 +22,9 @@ export interface MonitoredFleet {
   readonly prometheus: PrometheusApi;
   readonly context: FaultContext;
   /** Runs `troupe` on the hub as an administrator. */
-  troupe(...args: readonly string[]): Promise<CommandOutcome>;
+  readonly troupe: (...args: readonly string[]) => Promise<CommandOutcome>;
   /** Writes a file on the hub, and returns its path there. */
-  write(name: string, text: string): string;
+  readonly write: (name: string, text: string) => string;
 }
 
 const PACKAGES = ['prometheus', 'prometheus-alertmanager', 'prometheus-node-exporter'];

@@ -66,7 +66,7 @@ export async function expectCleanMetrics({ client, k }: MonitoredFleet): Promise
 /** Compares series with the API's objects, and looks for series of mechanisms that Troupe does not have. */
 export async function expectTrueSeries({ prometheus, k }: MonitoredFleet): Promise<void> {
   const valuesOf = async (query: string, label: string) =>
-    (await prometheus.query(query)).map(({ metric }) => metric[label]).sort();
+    (await prometheus.query(query)).map(({ metric }) => metric[label] ?? '').sort();
   assert.deepEqual(await valuesOf('{__name__=~"go_.*|.*pleg.*|rest_client_.*|etcd_.*"}', '__name__'), []);
   for (const name of [
     'apiserver_request_total',

@@ -60,9 +60,11 @@ check(`the cause of each of twelve faults is named within 30 s${note}`, async (t
 
 check(`a webhook receives an alert for each fault, and its resolution${note}`, async (t) => {
   const received: { status: string; labels: Record<string, string> }[] = [];
-  const server = createServer(async (request, response) => {
-    received.push(...((await json(request)) as { alerts: typeof received }).alerts);
-    response.end();
+  const server = createServer((request, response) => {
+    void json(request).then((body) => {
+      received.push(...(body as { alerts: typeof received }).alerts);
+      response.end();
+    });
   }).listen(0, '127.0.0.1');
   t.teardown(() => void server.close());
   await new Promise((resolve) => server.once('listening', resolve));

@@ -110,9 +110,11 @@ check(`an autoscaler scales up and down on the requests of an Ingress${note}`, a
 check(`an autoscaler follows a PromQL query, and reports an empty result as an error${note}`, async (t) => {
   let result: object[] = [{ metric: {}, value: [0, '20'] }];
   const queries = new Set<string | null>();
-  const server = createServer(async (request, response) => {
-    queries.add(new URLSearchParams(await text(request)).get('query'));
-    response.end(JSON.stringify({ status: 'success', data: { resultType: 'vector', result } }));
+  const server = createServer((request, response) => {
+    void text(request).then((body) => {
+      queries.add(new URLSearchParams(body).get('query'));
+      response.end(JSON.stringify({ status: 'success', data: { resultType: 'vector', result } }));
+    });
   }).listen(0, '127.0.0.1');
   t.teardown(() => void server.close());
   await new Promise((resolve) => server.once('listening', resolve));

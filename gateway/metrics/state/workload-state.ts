@@ -35,7 +35,7 @@ const time = (name: string, key: string): Row => [
 const revision = (name: string, key: string): Row => [
   `status_${name}`,
   `The value of status.${key}, as a label. Always 1.`,
-  (object) => [[1, { revision: String(object.status?.[key] ?? '') }]],
+  (object) => [[1, { revision: (object.status?.[key] as string | undefined) ?? '' }]],
 ];
 
 const generations: readonly Row[] = [

@@ -10,7 +10,7 @@ export interface Search {
   readonly query: LogQuery;
   readonly signal?: AbortSignal;
   /** Resolves when the client can take more. */
-  write(items: readonly SearchItem[]): Promise<void>;
+  readonly write: (items: readonly SearchItem[]) => Promise<void>;
 }
 
 const ITEMS_PER_WRITE = 200;

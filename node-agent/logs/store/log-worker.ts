@@ -54,11 +54,13 @@ const archive = new DiskArchive({
 });
 archive.onChange((ids) => send({ kind: 'changed', ids }));
 
-parentPort!.on('message', async ({ id, method, args }: ArchiveCall) => {
+async function answer({ id, method, args }: ArchiveCall): Promise<void> {
   try {
     const value: unknown = await (archive[method] as (...all: readonly unknown[]) => Promise<unknown>)(...args);
     send({ kind: 'result', id, value });
   } catch (error) {
     send({ kind: 'result', id, error: (error as Error).message });
   }
-});
+}
+
+parentPort!.on('message', (call: ArchiveCall) => void answer(call));

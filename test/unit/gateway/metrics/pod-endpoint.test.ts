@@ -20,12 +20,13 @@ test('a pod is scraped on the annotated port, or else on the one called metrics'
 });
 
 test('invalid annotations are refused with the reason', (t) => {
-  for (const port of ['0', '65536', 'other', '80 ']) t.regex(String(endpointOf({ port })), /prometheus.io\/port/);
-  for (const path of ['metrics', '/a b', '/a\r\nHost: b']) t.regex(String(endpointOf({ path })), /prometheus.io\/path/);
-  t.regex(String(endpointOf({ scheme: 'ftp' })), /prometheus.io\/scheme/);
+  for (const port of ['0', '65536', 'other', '80 ']) t.regex(endpointOf({ port }) as string, /prometheus.io\/port/);
+  for (const path of ['metrics', '/a b', '/a\r\nHost: b'])
+    t.regex(endpointOf({ path }) as string, /prometheus.io\/path/);
+  t.regex(endpointOf({ scheme: 'ftp' }) as string, /prometheus.io\/scheme/);
 });
 
 test('a pod on the host network is scraped only on ports that it declares', (t) => {
   t.like(endpointOf({ port: '80' }, true), { port: 80 });
-  t.regex(String(endpointOf({ port: '6379' }, true)), /must declare port 6379/);
+  t.regex(endpointOf({ port: '6379' }, true) as string, /must declare port 6379/);
 });

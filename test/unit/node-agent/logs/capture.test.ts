@@ -214,7 +214,10 @@ test("collectors' files replace the links of earlier releases, and go a while af
   t.is(readFileSync(dockers, 'utf8'), "Docker's");
   t.false(isUsedByKubelet(stage.collectorRoot));
   await stage.clock.advance(45_000);
-  t.deepEqual(readdirSync(stage.collectorRoot, { recursive: true }).toSorted(), ['containers', 'pods']);
+  t.deepEqual(readdirSync(stage.collectorRoot, { recursive: true, encoding: 'utf8' }).toSorted(), [
+    'containers',
+    'pods',
+  ]);
 });
 
 test("removing an agent's files leaves a kubelet's, and removes links to deleted containers", async (t) => {
