@@ -112,9 +112,11 @@ async function checkCoverage({ prometheus }: MonitoredFleet, mixin: Mixin): Prom
 }
 
 async function checkLifecycle({ hub, troupe, prometheus }: MonitoredFleet): Promise<void> {
-  const findServers = () => shell(hub, "busybox pgrep -f '/prometheu[s](-alertmanager)? --config' || :").trim();
+  const findServers = () =>
+    shell(hub, "grep -lsE '/prometheu[s](-alertmanager)?.--config' /proc/[0-9]*/cmdline | cut -d/ -f3").trim();
   await findings.check('killed servers return with their samples', async () => {
     const before = findServers();
+    assert.equal(before.split('\n').length, 2);
     shell(hub, `kill -9 ${before.replaceAll('\n', ' ')}`);
     await eventually(async () => assert.equal((await troupe('monitoring', 'status')).code, 0));
     assert.notEqual(findServers(), before);
