@@ -3,6 +3,8 @@ import { SLEEP } from './fault-objects.js';
 
 export const SHOP = 'shop';
 export const ORDERS = 42;
+/** What each pod of the DaemonSet logs. */
+export const GREETING = 'the agent has started';
 
 const SERVE = `mkdir /www; printf '# TYPE shop_orders_total counter\\nshop_orders_total ${ORDERS}\\n' > /www/metrics; httpd -p 8080 -h /www; ${SLEEP}`;
 const WRITE =
@@ -46,7 +48,10 @@ export function shopObjects(image: string, webNode: string, dbNode: string): obj
       template: template('db', WRITE, on(dbNode), { volumeMounts: [{ name: 'data', mountPath: '/data' }] }),
       volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
     }),
-    object('apps/v1', 'DaemonSet', 'agent', { selector: selector('agent'), template: template('agent', SLEEP) }),
+    object('apps/v1', 'DaemonSet', 'agent', {
+      selector: selector('agent'),
+      template: template('agent', `echo ${GREETING}; ${SLEEP}`),
+    }),
     object('batch/v1', 'Job', 'migrate', { template: template('migrate', 'true', { restartPolicy: 'Never' }) }),
     object('policy/v1', 'PodDisruptionBudget', 'web', { minAvailable: 1, selector: selector('web') }),
     object('autoscaling/v2', 'HorizontalPodAutoscaler', 'web', {

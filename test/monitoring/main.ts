@@ -15,6 +15,7 @@ import { expectAlert, expectNoAlerts, failSomeWrites, quickRules } from './alert
 import { type Fault, faults } from './faults.js';
 import { Findings } from './findings.js';
 import { SHOP, shopObjects } from './healthy-shop.js';
+import { expectCollectorFiles, expectFailedNodeNamed, expectLogsOfAllNodes } from './log-checks.js';
 import { findEmptyQueries, findMissingSeries, type Mixin, queriesOf, readMixin } from './mixin.js';
 import {
   createMonitoredFleet,
@@ -64,6 +65,8 @@ async function checkHealthy(fleet: MonitoredFleet, mixin: Mixin): Promise<void> 
     findings.check('troupe problems lists nothing during a rollout', () => expectQuietRollout(context)),
     findings.check("the chart's values find all targets", () => expectChartValuesWork(fleet)),
   ]);
+  await findings.check('troupe logs searches all nodes', () => expectLogsOfAllNodes(fleet));
+  await findings.check('collectors find CRI files', () => expectCollectorFiles(fleet));
   await findings.check('promtool check metrics', () => expectCleanMetrics(fleet));
   await findings.check('series agree with the API', () => expectTrueSeries(fleet));
   await findings.check('a healthy cluster has no alerts', () => expectNoAlerts(fleet));
@@ -80,6 +83,7 @@ async function checkFaults(fleet: MonitoredFleet): Promise<void> {
   await Promise.all(faults.filter(({ namespace }) => namespace).map(seed));
   await Promise.all(faults.filter(({ namespace }) => !namespace).map(seed));
   await Promise.all([...faults.map(expect), findings.check('failed writes are counted', () => failSomeWrites(fleet))]);
+  await findings.check('troupe logs names the failed node', () => expectFailedNodeNamed(fleet));
   findings.note(`troupe problems -A\n${await fleet.context.troupe(['problems', '-A'])}`);
   findings.note(`troupe monitoring status\n${await fleet.context.troupe(['monitoring', 'status'])}`);
 }

@@ -71,10 +71,13 @@ export function statusLines({ isEnabled, host, error, prometheus, alertmanager }
 }
 
 function findingLines({ targets, alerts }: Awaited<ReturnType<typeof readFindings>>): string[] {
-  const limited = (lines: readonly string[]) => [
-    ...lines.slice(0, LINES_MAX),
-    ...(lines.length > LINES_MAX ? [`  and ${lines.length - LINES_MAX} more; use -o json`] : []),
-  ];
+  const limited = (all: readonly string[]) => {
+    const lines = [...new Set(all)]; // A kubelet's three targets fail alike.
+    return [
+      ...lines.slice(0, LINES_MAX),
+      ...(lines.length > LINES_MAX ? [`  and ${lines.length - LINES_MAX} more; use -o json`] : []),
+    ];
+  };
   const firing = alerts.filter(({ state }) => state === 'firing');
   return [
     `Targets       ${targets.up} of ${targets.total} up`,
