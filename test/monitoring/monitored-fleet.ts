@@ -1,4 +1,5 @@
 /** A fleet of three lab machines with real containers. The third drops all inbound connections. */
+import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterClient } from '../../client/cluster-client.js';
@@ -54,7 +55,15 @@ export async function createMonitoredFleet(lab: BareLab): Promise<MonitoredFleet
   shell(hub, `mount -t overlay overlay -o 'lowerdir=${serversRoot}/usr/share:/usr/share' /usr/share`);
   shell(firewalled, `echo '${FIREWALL}' | /usr/sbin/nft -f -`);
   const image = await loadTestImage(lab.machines);
-  await mustRunOn(hub, 'init', '--runtime', 'docker');
+  // With the default socket, the agent writes to /var/log, as on a real machine. Both are private to the machine.
+  shell(hub, 'mount -t tmpfs tmpfs /var/log');
+  const init = await runOn(
+    hub.withEnvironment({ DOCKER_HOST: 'unix:///run/docker.sock' }),
+    'init',
+    '--runtime',
+    'docker',
+  );
+  assert.equal(init.code, 0, init.stderr);
   const token = parseJoinToken(await mustRunOn(hub, 'machines', 'token', '--uses', '2'));
   for (const machine of [failing, firewalled]) await mustRunOn(machine, 'join', token, '--runtime', 'docker');
   await sees(hub, ['m1 control', 'm2 pods', 'm3 pods']);
