@@ -25,7 +25,7 @@ export class PodsByNode {
   constructor(private readonly caches: ResourceCaches) {}
 
   /** Keeps the node's pods in the cache until `release`. They are there once `loaded` resolves. */
-  hold(node: string): { readonly loaded: Promise<unknown>; release(): void } {
+  hold(node: string): { readonly loaded: Promise<unknown>; readonly release: () => void } {
     if (!this.caches.isRouted?.('pods')) return { loaded: this.cache(), release: () => {} };
     const { cache, release } = this.caches.borrow('pods', nodeRoute(node));
     return { loaded: Promise.all([cache, this.cache()]), release };

@@ -86,7 +86,11 @@ async function rollouts(cluster: GrowingCluster, say: Say): Promise<Figure[]> {
   for (const size of sizes) {
     await cluster.growTo(size, 1);
     for (let warmUp = 0; warmUp < size + 1; warmUp++) await rollOut().then(cleanUp);
-    const round = () => runConfined(cluster, 'hosts', rollOut).finally(cleanUp);
+    const round = async () => {
+      const result = await runConfined(cluster, 'hosts', rollOut);
+      await cleanUp();
+      return result;
+    };
     await series.measure(`Pods rolled out until ready with ${size} of the hosts`, round);
   }
   connection.close();

@@ -33,7 +33,12 @@ export async function addServer(
     assertSameTransport(options.url, url);
     const server = { name, url, ca, id: await enrol(session, url, ca) };
     const { store } = await openAddedServer(home.store, options, server); // Checks its settings.
-    const [held] = await store.types().finally(() => store.close());
+    let held: string | undefined;
+    try {
+      [held] = await store.types();
+    } finally {
+      await store.close();
+    }
     // A cluster that was restored from a backup must not overwrite the data of the original, which may still run.
     if (held !== undefined && !session.map.servers.some(({ id }) => id === server.id))
       throw new Error(`${url} holds ${held} of another copy of this cluster: empty it, or specify another server`);

@@ -50,7 +50,13 @@ export async function withTemporaryRedis<T>(
   try {
     for (let tries = 1; ; tries++, await pause(tryEveryMs)) {
       const store = await open().catch((error: Error) => error);
-      if (!(store instanceof Error)) return await work(store).finally(() => store.close());
+      if (!(store instanceof Error)) {
+        try {
+          return await work(store);
+        } finally {
+          await store.close();
+        }
+      }
       if (server.exitCode !== null) throw new Error(`failed to start Redis: ${lastOutput.trim().split('\n').at(-1)}`);
       if (tries === triesMax) throw store;
     }

@@ -48,11 +48,12 @@ export class StorageFormat {
 
   #poll(read: () => Promise<number>, clock: Clock): void {
     if (this.#isStopped || this.atLeast(release.format)) return;
-    this.#timer = clock.after(POLL_EVERY_MS, async () => {
+    const poll = async (): Promise<void> => {
       // The store reports its own outages, and the next poll tries again.
       const format = await read().catch(() => this.#current);
       if (!this.#isStopped) this.raiseTo(format);
       this.#poll(read, clock);
-    });
+    };
+    this.#timer = clock.after(POLL_EVERY_MS, () => void poll());
   }
 }

@@ -115,7 +115,7 @@ export interface ResourceCaches {
    * Like `of`, but the cache may be released after `release`, which is idempotent. With `routes`, a cache of pods may
    * lack those on other routes.
    */
-  borrow(type: string, routes?: Routes): { readonly cache: Promise<ResourceCache>; release(): void };
+  borrow(type: string, routes?: Routes): { readonly cache: Promise<ResourceCache>; readonly release: () => void };
   /** Whether the type's cache holds only the routes that its readers need. */
   isRouted?(type: string): boolean;
   /** Returns the cache for one list or watch. It is released if the type keeps changing and nobody reads it. */

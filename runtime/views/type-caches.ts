@@ -94,7 +94,7 @@ export class TypeCaches implements ResourceCaches {
     return routed ? cache.then((loaded) => routed.load(ALL_ROUTES).then(() => loaded)) : cache;
   }
 
-  borrow(type: string, routes = ALL_ROUTES): { readonly cache: Promise<TypeCache>; release(): void } {
+  borrow(type: string, routes = ALL_ROUTES): { readonly cache: Promise<TypeCache>; readonly release: () => void } {
     const routed = this.#routed(type);
     const releaseRoutes = routed?.hold(routes);
     const open = this.#open(type);

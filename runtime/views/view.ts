@@ -17,7 +17,7 @@ export interface ViewSpec<P> {
    * Replaces `project` for views that need only an object's ties (its ownership and deletion metadata), which avoids
    * parsing the object. A host then follows only the type's metadata.
    */
-  ofTies?(ties: OwnershipInfo): P | undefined;
+  readonly ofTies?: (ties: OwnershipInfo) => P | undefined;
   /** True if `concerns` selects only objects that the metadata feed carries whole (metadata-feed.ts). */
   readonly isInMetadataFeed?: boolean;
   /** Index functions by name. Each returns the values under which an item is indexed. */

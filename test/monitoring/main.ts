@@ -116,8 +116,8 @@ async function checkCoverage({ prometheus }: MonitoredFleet, mixin: Mixin): Prom
 }
 
 async function checkLifecycle({ hub, troupe, prometheus }: MonitoredFleet): Promise<void> {
-  const findServers = () =>
-    shell(hub, "grep -lsE '/prometheu[s](-alertmanager)?.--config' /proc/[0-9]*/cmdline | cut -d/ -f3").trim();
+  const script = "find /proc/[0-9]*/exe -lname '*/prometheus' -o -lname '*/prometheus-alertmanager' 2>/dev/null";
+  const findServers = () => shell(hub, `${script} | cut -d/ -f3`).trim();
   await findings.check('killed servers return with their samples', async () => {
     const before = findServers();
     assert.equal(before.split('\n').length, 2);

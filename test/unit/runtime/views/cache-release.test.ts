@@ -91,7 +91,11 @@ test('a get of a released type waits for an unavailable store, and then gets 503
 test('a read without a cache fails if the store is replaced during it, or has not been recovered', async (t) => {
   const { stage, reader } = await start();
   const get = stage.store.get.bind(stage.store);
-  stage.store.get = (type, key) => get(type, key).finally(() => stage.restart('second'));
+  stage.store.get = async (type, key) => {
+    const stored = await get(type, key);
+    await stage.restart('second');
+    return stored;
+  };
   await t.throwsAsync(reader.caches.readFromStore(TYPE, 'default/a'), { message: /was replaced while/ });
   stage.store.get = get;
   await stage.restart('third', undefined, false);
