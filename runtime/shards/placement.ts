@@ -7,13 +7,11 @@ import type { ShardLayout } from './shard-layout.js';
 export interface ScaledTypes {
   /** Controllers that are sharded by namespace. Their shards of the same number share a host, and so its pods. */
   readonly byNamespace: ReadonlySet<string>;
-  /** Actors whose few shards each follow a part of the pods, so that no host should get more than its share. */
-  readonly spread: ReadonlySet<string>;
   /** Actors that follow all pods. */
   readonly withAllPods: ReadonlySet<string>;
 }
 
-const NONE: ScaledTypes = { byNamespace: new Set(), spread: new Set(), withAllPods: new Set() };
+const NONE: ScaledTypes = { byNamespace: new Set(), withAllPods: new Set() };
 
 export class Placement {
   /** By list of hosts, then by family and count. A round ranks many shards with the same list. */
@@ -43,10 +41,11 @@ export class Placement {
     const { layout, types } = this;
     if (!layout?.isScaledOut) return firstRanked(hosts, type, slot, this.homes);
     if (types.withAllPods.has(type)) return firstRanked(hosts, type, slot, new Map([[`${type}#${slot}`, podsHome]]));
-    if (types.spread.has(type)) return this.#spread(hosts, type, this.slotsOf(type))[slot];
-    if (this.isByNamespace(type) && layout.controllerShards > 1)
-      return this.#spread(hosts, 'namespaces', layout.controllerShards)[slot];
-    return firstRanked(hosts, type, slot, this.homes);
+    const count = this.slotsOf(type);
+    if (count > 1 && this.isByNamespace(type)) return this.#spread(hosts, 'namespaces', count)[slot];
+    if (count === 1 || this.homes.has(`${type}#${slot}`)) return firstRanked(hosts, type, slot, this.homes);
+    // The busiest host limits a type's throughput, and ranking alone may give one of four hosts five of eight shards.
+    return this.#spread(hosts, type, count)[slot];
   }
 
   #spread(hosts: readonly string[], family: string, count: number): readonly string[] {

@@ -49,7 +49,6 @@ export class ShardHost {
     const run = (some: readonly Controller[], shard?: NamespaceShard) => this.#runShardControllers(some, shard);
     const placement = new Placement(collectHomes(actors, controllers), this.ports.layout, {
       byNamespace: new Set(controllers.filter((one) => one.isByNamespace).map(({ name }) => controllerType(name))),
-      spread: new Set(['node-link']),
       withAllPods: new Set(['bidder']),
     });
     const slotsOf = (type: string) => placement.slotsOf(type);

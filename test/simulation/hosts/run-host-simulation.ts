@@ -3,7 +3,7 @@
  * must be served by the host that ranks first for it.
  */
 import { feed } from '../../../schemas/limits.js';
-import { firstRanked } from '../../../runtime/shards/ranking.js';
+import { firstRanked, spreadEvenly } from '../../../runtime/shards/ranking.js';
 import { hashOf, slotsOf } from '../../../runtime/snapshots/slots.js';
 import { SeveralServers } from '../stores/several-servers.js';
 import { FaultyBus } from '../world/faulty-bus.js';
@@ -329,14 +329,20 @@ class HostLifeRun {
     }
   }
 
+  #preferredHost(type: string, slot: number): string {
+    const names = [...this.#hosts.keys()];
+    return this.#server.layout
+      ? spreadEvenly(names, type, this.#slotsOf(type))[slot]!
+      : firstRanked(names, type, slot, noHomes)!;
+  }
+
   async #problems(): Promise<string[]> {
     const problems = [...this.#watchers, ...this.#watchClients].flatMap((watcher) => watcher.missing());
     problems.unshift(...this.#server.problems());
-    const names = [...this.#hosts.keys()];
     for (const type of ALL_TYPES) {
       for (let slot = 0; slot < this.#slotsOf(type); slot++) {
         const { token } = await this.#server.truth.owner(type, slot);
-        const wanted = firstRanked(names, type, slot, noHomes)!;
+        const wanted = this.#preferredHost(type, slot);
         const owner = this.#hosts.get(wanted)?.running;
         const held = owner?.shards.token(type, slot);
         if (!token || hostOf(token.incarnation) !== wanted || held?.epoch !== token.epoch)
@@ -355,7 +361,7 @@ class HostLifeRun {
    */
   async #lastWord(): Promise<void> {
     const type = this.#chance.pick(TYPES);
-    const owner = this.#hosts.get(firstRanked([...this.#hosts.keys()], type, 0, noHomes)!)!;
+    const owner = this.#hosts.get(this.#preferredHost(type, 0))!;
     const key = KEYS.map((name) => `default/${name}`).find((each) => (hashOf(each) >>> 0) % this.#slotsOf(type) === 0);
     if (key === undefined) return;
     const user = this.#users[0]!;

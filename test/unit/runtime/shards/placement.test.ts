@@ -1,0 +1,31 @@
+import test from 'ava';
+import { Placement } from '../../../../runtime/shards/placement.js';
+import { firstRanked } from '../../../../runtime/shards/ranking.js';
+import { ShardLayout } from '../../../../runtime/shards/shard-layout.js';
+import { StorageFormat } from '../../../../runtime/snapshots/storage-format.js';
+
+function ownersOf(type: string, hosts: readonly string[], format: number) {
+  const placement = new Placement(new Map(), new ShardLayout(async () => new Map(), new StorageFormat(format)));
+  return Array.from({ length: placement.slotsOf(type) }, (_, slot) => placement.hostOf(hosts, type, slot));
+}
+
+const hostsOf = (length: number) => Array.from({ length }, (_, i) => `host-${i + 1}`);
+
+test("no host has two more of a type's shards than another, whatever the order of the hosts", (t) => {
+  for (const type of ['secrets', 'configmaps', 'pods', 'node-link'])
+    for (let count = 1; count <= 12; count++) {
+      const hosts = hostsOf(count);
+      const owners = ownersOf(type, hosts, 3);
+      const loads = hosts.map((host) => owners.filter((owner) => owner === host).length);
+      t.true(Math.max(...loads) - Math.min(...loads) <= 1, `${type}: ${loads.join(' ')}`);
+      t.deepEqual(ownersOf(type, hosts.toReversed(), 3), owners);
+    }
+});
+
+test('in storage format 2, shards are placed as the released hosts place them', (t) => {
+  const owners = ownersOf('secrets', hostsOf(4), 2);
+  t.deepEqual(
+    owners,
+    owners.map((_, slot) => firstRanked(hostsOf(4), 'secrets', slot, new Map())),
+  );
+});
