@@ -183,7 +183,9 @@ export class HttpsServer {
     for (const response of this.#busy.values()) if (response && !response.headersSent) response.shouldKeepAlive = false;
     for (const session of this.#sessions) if (!this.#unused.has(session)) session.close();
     const startMs = performance.now();
-    const timer = setInterval(() => this.#closeOverdue(performance.now() - startMs, idleGraceMs), IDLE_CHECK_MS);
+    const closeOverdue = () => this.#closeOverdue(performance.now() - startMs, idleGraceMs);
+    // Timers run before sockets are read, so after a stall a connection with a waiting request would seem idle.
+    const timer = setInterval(() => setImmediate(closeOverdue), IDLE_CHECK_MS);
     await this.#acceptQueued();
     // The HTTP server's own `close` would also destroy idle connections at once.
     await new Promise((resolve) => Server.prototype.close.call(this.#server, resolve));

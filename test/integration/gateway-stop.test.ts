@@ -42,6 +42,7 @@ async function aServer(t: ExecutionContext): Promise<{ server: HttpsServer; port
 test('in-flight HTTP/2 and HTTP/1.1 requests complete before the server stops', async (t) => {
   const { server, port } = await aServer(t);
   const url = `https://127.0.0.1:${port}`;
+  const beganMs = performance.now();
   const session = connect(url, { rejectUnauthorized: false });
   const slow = session.request({ ':path': '/slow' });
   const agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
@@ -60,7 +61,6 @@ test('in-flight HTTP/2 and HTTP/1.1 requests complete before the server stops', 
     request.on('error', reject);
   });
   await Promise.all([idle, waitFor(() => slowRequests === 2)]);
-  const beganMs = performance.now();
   const stopped = server.stop();
   const answers = await Promise.all([slow.toArray().then((chunks) => chunks.join('')), old]);
   t.deepEqual(answers, ['/slow', '/slow']);

@@ -36,7 +36,7 @@ check(
       'kubelet',
       'troupe-host',
     ];
-    t.deepEqual(new Set(groups.map(({ labels }) => labels['job'])), new Set(jobs));
+    t.deepEqual([...new Set(groups.map(({ labels }) => labels['job']!))].sort(), jobs);
     for (const { labels } of groups)
       t.is((await get(labels['__metrics_path__']!)).status, 200, labels['__metrics_path__']);
     const node = groups.find(({ labels }) => labels['node'])!.labels['node'];
