@@ -2,7 +2,6 @@
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
-import { readStoreMap } from '../store/read-store-map.js';
 
 const RETRY_MS = 5_000;
 
@@ -39,6 +38,7 @@ export class StoreUserSync {
 
   async #copy(): Promise<boolean> {
     const { directory, ports } = this;
+    const { readStoreMap } = await import('../store/read-store-map.js'); // Workers never load it.
     const map = await readStoreMap(directory).catch(() => undefined); // Redis may still be starting.
     if (!map) return false;
     if (map.servers.length === 0) return true;

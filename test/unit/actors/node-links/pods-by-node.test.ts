@@ -3,15 +3,16 @@ import { PodsByNode } from '../../../../actors/node-links/pods-by-node.js';
 import type { ChangeEvent } from '../../../../runtime/views/change.js';
 import type { ChangeListener, ResourceCache, ResourceCaches } from '../../../../runtime/views/resource-cache.js';
 
+const cachesOf = (load: () => Promise<ResourceCache>) =>
+  ({ borrow: () => ({ cache: load(), release: () => {} }) }) as unknown as ResourceCaches;
+
 test('a pod cache that failed to load while the store was unavailable is loaded by the next caller', async (t) => {
   let isAway = true;
   const cache = { list: () => [], subscribe: () => () => {} } as unknown as ResourceCache;
-  const caches = {
-    of: async () => {
-      if (isAway) throw new Error('the store is away');
-      return cache;
-    },
-  } as unknown as ResourceCaches;
+  const caches = cachesOf(async () => {
+    if (isAway) throw new Error('the store is away');
+    return cache;
+  });
   const pods = new PodsByNode(caches);
   await t.throwsAsync(pods.cache(), { message: 'the store is away' });
   isAway = false;
@@ -27,7 +28,7 @@ test('every listener is notified of a reload, even if its node has no pods after
       return () => {};
     },
   } as unknown as ResourceCache;
-  const pods = new PodsByNode({ of: async () => cache } as unknown as ResourceCaches);
+  const pods = new PodsByNode(cachesOf(async () => cache));
   await pods.cache();
   const heard: string[] = [];
   for (const node of ['a', 'b'])

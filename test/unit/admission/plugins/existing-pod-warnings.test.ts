@@ -51,7 +51,7 @@ test('the check of existing pods stops after one second', async (t) => {
 
 test('PodSecurity skips pods while no namespace has a pod-security label', (t) => {
   const cache = new FakeCache();
-  const caches: any = { loaded: () => cache };
+  const caches: any = { loaded: () => cache, of: async () => cache };
   const admission = new Admission([podSecurity(caches, stepping(0))]);
   const isSeen = () => admission.pluginsFor(definition, 'CREATE', '') !== undefined;
   const enforced = { 'pod-security.kubernetes.io/enforce': 'baseline' };
