@@ -12,6 +12,7 @@ import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { UsageReader } from '../../../runtime/usage/usage-reader.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { StatusError } from '../../../schemas/errors.js';
+import { conditionOf } from '../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { HorizontalPodAutoscaler, KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
@@ -45,6 +46,8 @@ const SYNC_PERIOD_MS = 15_000;
  */
 const STARTUP_RETRY_MS = 5_000;
 const STARTUP_PERIOD_MS = 60_000;
+/** After a restart of the control plane, metrics are missing until the nodes have reconnected. */
+const RECONNECT_MS = 30_000;
 /** How stale the metrics in a status may become if they have changed only slightly. */
 const STATUS_AGE_MAX_MS = 60_000;
 
@@ -76,6 +79,9 @@ export class PodAutoscaler implements Controller {
   readonly concurrency = 16;
   readonly #selectors = new TargetSelectors();
   readonly #states = new Map<ObjectKey, AutoscalerState>();
+  /** Autoscalers that were active when this controller started, and have not found their metrics since. */
+  readonly #resuming = new Set<ObjectKey>();
+  #startedMs = 0;
   #context!: ControllerContext;
   #autoscalers!: View<HorizontalPodAutoscaler>;
   #usages!: RecentUsages;
@@ -96,6 +102,9 @@ export class PodAutoscaler implements Controller {
     context.watchChanges(this.#autoscalers, ({ key, before, after }) =>
       before && after && deepEqual(before.spec, after.spec) ? [] : [key],
     );
+    this.#startedMs = context.clock.monotonic();
+    for (const [key, { status }] of this.#autoscalers.all())
+      if (conditionOf(status?.conditions, 'ScalingActive')?.status === 'True') this.#resuming.add(key);
     const { afterMs, untouched } = initialSchedule(this.#autoscalers.all(), SYNC_PERIOD_MS);
     for (const [key, ms] of afterMs) context.enqueue(key, ms);
     if (untouched.length === 0) return;
@@ -115,6 +124,9 @@ export class PodAutoscaler implements Controller {
       typeof target === 'string'
         ? withoutTarget(current, target)
         : await this.#applyDecision(key, autoscaler, target, client);
+    const isEarly = this.#context.clock.monotonic() - this.#startedMs < RECONNECT_MS;
+    if (decision.isFailed && isEarly && this.#resuming.has(key)) return again(STARTUP_RETRY_MS);
+    this.#resuming.delete(key);
     for (const [reason, message] of decision.warnings ?? []) this.#warnings.record(autoscaler, reason, message);
     await this.#writeStatus(key, autoscaler, current, decision, client);
     const pauseMs = decision.isFailed && this.#isNew(autoscaler) ? STARTUP_RETRY_MS : SYNC_PERIOD_MS;
@@ -124,6 +136,7 @@ export class PodAutoscaler implements Controller {
   #forget(key: ObjectKey): void {
     this.#selectors.forget(key);
     this.#states.delete(key);
+    this.#resuming.delete(key);
   }
 
   #isNew({ metadata }: HorizontalPodAutoscaler): boolean {

@@ -38,6 +38,7 @@ test('every listener is notified of a reload, even if its node has no pods after
     });
   const web = { kind: 'modified', key: 'default/web', storeGeneration: 0, revision: 5 } as const;
   tell([{ ...web, entry: { fields: { 'spec.nodeName': 'a' } } } as unknown as ChangeEvent]);
+  Object.assign(cache, { storeGeneration: 1 });
   tell([{ ...web, storeGeneration: 1, entry: { fields: {} } } as unknown as ChangeEvent], true);
   t.deepEqual(heard, ['a: 1 changed', 'a: reloaded', 'b: reloaded']);
 });

@@ -17,12 +17,16 @@ interface Setting {
 /** A Deployment `web` whose pods each request one core and use `usage.milli` millicores. */
 class Scaled {
   readonly stage = new Stage();
-  readonly usage = { milli: 500 };
+  readonly usage = { milli: 500, isKnown: true };
   controller = this.#newController();
 
   #newController() {
     const adapters = { query: async () => ({ reason: 'no adapter' }) };
-    return new PodAutoscaler(new KindCatalog(kinds), { of: async () => this.#ofNode() }, adapters);
+    return new PodAutoscaler(
+      new KindCatalog(kinds),
+      { of: async () => (this.usage.isKnown ? this.#ofNode() : undefined) },
+      adapters,
+    );
   }
 
   /** Simulates a takeover by another process. */
@@ -219,6 +223,19 @@ test('after a crash between rescale and status update, the next controller does 
   await scaled.replaceController();
   await scaled.look('web');
   t.deepEqual([scaled.replicas, scaled.statusOf().desiredReplicas], [4, 4]);
+});
+
+test('after a restart, missing metrics are reported only once the nodes have had time to reconnect', async (t) => {
+  const scaled = await begun();
+  await scaled.look('web');
+  const active = scaled.statusOf();
+  scaled.usage.isKnown = false;
+  await scaled.replaceController();
+  await scaled.look('web');
+  t.deepEqual([scaled.statusOf(), scaled.stage.messages], [active, []]);
+  await scaled.stage.clock.advance(30_000);
+  await scaled.look('web');
+  t.true(scaled.statusOf().conditions.includes('ScalingActive FailedGetResourceMetric'));
 });
 
 test('a repeated error emits one event per five minutes', async (t) => {
