@@ -178,8 +178,8 @@ export async function startHostProcess(
   context.cleanups.push(() => admin.stop());
   chaos?.openHost(new AdminFaults(clusterHost.running));
   context.cleanups.push(() => clusterHost.leave());
-  // Archived Events carry their namespace's UID.
-  await retryUntilAvailable(context, () => caches.of('namespaces'));
+  // Archived Events carry their namespace's UID. If this fails, the next Event loads the namespaces.
+  caches.of('namespaces').catch(() => {});
   addWriteSeries(context.metrics.host, clusterHost.running.commits, clusterHost.running.resources);
   context.metrics.host.collect(() => shardSeries(admin.report()));
   if (!isWatched) addProcessSeries(context.metrics.host); // Otherwise the gateway reports this process.

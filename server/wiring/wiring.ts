@@ -176,7 +176,11 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
   provide(container, OwnedShards, () => new OwnedShards(store, incarnation));
   provide(container, GroupCommit, () => {
     const [{ eventLog }, caches] = [container.resolve<WiringPorts>(PORTS), container.resolve(TypeCaches)];
-    const uidOf = ({ metadata }: KubeObject) => caches.loaded('namespaces')?.get(metadata.namespace ?? '')?.uid;
+    const uidOf = ({ metadata }: KubeObject) => {
+      const namespaces = caches.loaded('namespaces');
+      if (!namespaces) caches.of('namespaces').catch(() => {}); // The store reports its own outages.
+      return namespaces?.get(metadata.namespace ?? '')?.uid;
+    };
     const onEvent = eventLog && ((event: KubeObject) => eventLog.record(event as Event, uidOf(event)));
     return new GroupCommit(store, turn, sharing?.onCommits, sharing && clock, onEvent);
   });
