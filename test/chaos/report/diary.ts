@@ -50,6 +50,7 @@ export class Diary {
     const what = answer.kind === 'answered' ? String(answer.code) : answer.kind;
     const name = /^[2-4]\d\d$/.test(what) && what !== '429' ? what : `${verb} ${what}`;
     this.answers.set(name, (this.answers.get(name) ?? 0) + 1);
+    if (answer.kind === 'lost' && this.answers.get(name)! <= 3) this.tell(`  ${name}: ${answer.why}`);
     const tookMs = finishedMs - sentMs;
     this.latenciesMs.push(tookMs);
     if (tookMs <= this.#slowestMs) return;
