@@ -179,6 +179,10 @@ export class HttpsServer {
    * loses no request, whereas one whose request crosses the closing of the connection does.
    */
   async stop(idleGraceMs = 0): Promise<void> {
+    // The listener closes first. Otherwise a client that reconnects at once could land in its queue, and be reset.
+    await this.#acceptQueued();
+    // The HTTP server's own `close` would also destroy idle connections at once.
+    const closed = new Promise((resolve) => Server.prototype.close.call(this.#server, resolve));
     this.#isStopping = true;
     for (const response of this.#busy.values()) if (response && !response.headersSent) response.shouldKeepAlive = false;
     for (const session of this.#sessions) if (!this.#unused.has(session)) session.close();
@@ -186,9 +190,7 @@ export class HttpsServer {
     const closeOverdue = () => this.#closeOverdue(performance.now() - startMs, idleGraceMs);
     // Timers run before sockets are read, so after a stall a connection with a waiting request would seem idle.
     const timer = setInterval(() => setImmediate(closeOverdue), IDLE_CHECK_MS);
-    await this.#acceptQueued();
-    // The HTTP server's own `close` would also destroy idle connections at once.
-    await new Promise((resolve) => Server.prototype.close.call(this.#server, resolve));
+    await closed;
     await Promise.all([...this.#connections].map((socket) => new Promise((resolve) => socket.once('close', resolve))));
     clearInterval(timer);
     this.#server.close();

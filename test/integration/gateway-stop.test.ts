@@ -109,9 +109,21 @@ test('a request that is on its way on a persistent connection when the server st
   const socket = connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false });
   socket.write(REQUEST);
   await once(socket, 'data');
+  const stopped = server.stop(promptMs);
+  await pause(200);
   socket.write(REQUEST);
-  const [response] = await Promise.all([text(socket), server.stop()]);
+  const [response] = await Promise.all([text(socket), stopped]);
   t.regex(response, LAST_RESPONSE);
+});
+
+test('a client that reconnects as soon as it gets GOAWAY is refused, and not reset', async (t) => {
+  const { server, port } = await aServer(t);
+  const session = connect(`https://127.0.0.1:${port}`, { rejectUnauthorized: false });
+  await text(session.request({ ':path': '/fast' }));
+  const stopped = server.stop();
+  await once(session, 'goaway');
+  await t.throwsAsync(once(connectTcp({ host: '127.0.0.1', port }), 'connect'), { code: 'ECONNREFUSED' });
+  await stopped;
 });
 
 test('connections that the kernel has queued when the server stops are served', async (t) => {
@@ -120,5 +132,5 @@ test('connections that the kernel has queued when the server stops are served', 
   for (const socket of sockets) socket.write(REQUEST);
   await new Promise((resolve) => process.nextTick(resolve)); // The sockets connect, but the server gets no turn.
   const [responses] = await Promise.all([Promise.all(sockets.map((socket) => text(socket))), server.stop()]);
-  for (const response of responses) t.regex(response, LAST_RESPONSE);
+  for (const response of responses) t.regex(response, /^HTTP\/1.1 200 .*\/fast$/s);
 });

@@ -42,5 +42,5 @@ export const formats: Scenario = async (lab, progress) => {
     assert.match((await runOn(m1, ...words)).stderr, /^troupe: no changes were made: .* an earlier backup\n$/);
   await sees(m1, ['m1 control', 'm2 pods']);
   await ofNext('backup', '/var/lib/next.backup');
-  assert.match((await runOn(m1, 'restore', '/var/lib/next.backup')).stderr, /start the newer version that wrote it\n$/);
+  assert.match((await runOn(m1, 'restore', '/var/lib/next.backup')).stderr, /run the newer version that wrote it\n$/);
 };
