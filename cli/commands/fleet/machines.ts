@@ -2,12 +2,14 @@
 import type { MachineRecord } from '../../../schemas/fleet/machine-record.js';
 import { CONTROL_PLANE_NODES_MAX } from '../../../schemas/fleet/machines.js';
 import { commandLine } from '../../../server/process/command-line.js';
+import { Progress } from '../../../server/process/progress.js';
 import type { ApiObject } from '../../../client/session.js';
 import { columnsOf } from '../../output/table.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import type { FleetRecords } from '../../../fleet/state/fleet-records.js';
 import { createJoinToken, type TokenOptions, tokenContextOf } from '../../../fleet/join/join-tokens.js';
 import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
+import { setNonVotingLeaving, waitUntilDrained } from '../../../fleet/maintenance/drain-non-voting.js';
 import { findRemoveBlocker, findReplaceBlocker } from '../../../fleet/maintenance/quorum-rules.js';
 import { type MachinesOptions, getMachine, withCluster } from '../../../fleet/state/cluster-access.js';
 import { readControlPlane } from '../../../fleet/maintenance/control-plane-members.js';
@@ -99,10 +101,20 @@ export async function replaceMachine(
 /** Revokes the machine's credentials. Its pods are replaced on other nodes. */
 export async function removeMachine(name: string, options: MachinesOptions): Promise<void> {
   await withCluster(options, async (records) => {
-    const { address } = await getMachine(name, records);
+    const { address, nonVoting } = await getMachine(name, records);
     const reason =
       address === undefined ? undefined : findRemoveBlocker(name, await readControlPlane(records, options));
     if (reason !== undefined) throw new Error(reason);
+    const directory = new FleetDirectory(options.fleet);
+    // A gateway without credentials still accepts connections, and so would stay an endpoint of the API.
+    if (nonVoting && directory.exists) {
+      await setNonVotingLeaving(name, true, records);
+      await new Progress()
+        .step(`Stopping the hosts and the gateway of ${name}`, () =>
+          waitUntilDrained(name, nonVoting.address, directory),
+        )
+        .catch((error: Error) => process.stderr.write(`Warning: ${error.message}.\n`));
+    }
     await records.deleteMachine(name);
   });
   process.stdout.write(
