@@ -4,7 +4,7 @@ import type { KubeObject } from '../meta/object.js';
 import type { LogSource } from './log-batch.js';
 
 export const LOG_SINK_TYPE = 'logsinks.troupe.dev';
-/** Whoever may create a LogSink can send these Secrets' credentials to any URL, so no other namespace is allowed. */
+/** A LogSink's author can send these Secrets' credentials to any URL, so no other namespace is allowed. */
 export const SECRET_NAMESPACE = 'kube-system';
 
 /** Which logs a sink receives. */

@@ -10,12 +10,12 @@ const WAITING_MAX = 200;
 const send = createTransport(transport as TransportName, kubeconfig);
 /** Keeps names unique when the client restarts after its machine was powered off. */
 const life = Date.now().toString(36);
-let told: ClientUpdate = { step: 0 };
+let update: ClientUpdate = { step: 0 };
 let count = 0;
 const waiting = new Set<Promise<string>>();
 process.on('message', (news: ClientUpdate | 'settle') => {
   if (news === 'settle') void Promise.all(waiting).then(() => setImmediate(() => process.send?.('settled')));
-  else told = news;
+  else update = news;
 });
 process.on('disconnect', () => process.exit());
 setInterval(() => void write(), Number(everyMs));
@@ -27,13 +27,13 @@ const messageIn = (status: string): string => /"message":"(.*?)","/.exec(status)
 
 async function write(): Promise<void> {
   const name = `life-${me}-${life}-${++count}`;
-  const labels = { step: String(told.step) };
+  const labels = { step: String(update.step) };
   const body = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, labels } });
   await asked('write', name, () => ['POST', PATH, body]);
 }
 
 async function read(): Promise<void> {
-  if (told.name !== undefined) await asked('read', told.name, () => ['GET', `${PATH}/${told.name}`]);
+  if (update.name !== undefined) await asked('read', update.name, () => ['GET', `${PATH}/${update.name}`]);
 }
 
 /** A pending request does not block other requests. */
@@ -44,7 +44,7 @@ async function asked(
 ): Promise<void> {
   if (waiting.size >= WAITING_MAX) return;
   const [method, path, body] = what();
-  const [{ step }, fromMs] = [told, nowMs()];
+  const [{ step }, fromMs] = [update, nowMs()];
   const pending = send({ method, path, body, signal: AbortSignal.timeout(ANSWER_MAX_MS) }).then(
     ({ status, body }) => (status < 500 ? String(status) : `${status} ${messageIn(body).replaceAll(name, '…')}`),
     (error: Error & { code?: string }) => error.code ?? error.message,
