@@ -23,7 +23,7 @@ export interface OpenSecond {
   failed: number;
   /** Not sent, because all streams of all connections were in use. */
   unsent: number;
-  /** Of the successful creates. */
+  /** Measured over the successful creates. */
   readonly latenciesMs: number[];
 }
 

@@ -175,7 +175,7 @@ export class HttpsServer {
   /**
    * Stops accepting connections and tells clients to reconnect. Every connection that was established may still send
    * a request. Running requests may finish within the grace period, and long-running responses are closed after a
-   * second. Idle HTTP/1.1 connections stay open for `idleGraceMs`: a client that is told to reconnect in a response
+   * second. Idle HTTP/1.1 connections stay open for `idleGraceMs`: a client that gets `Connection: close`
    * loses no request, whereas one whose request crosses the closing of the connection does.
    */
   async stop(idleGraceMs = 0): Promise<void> {

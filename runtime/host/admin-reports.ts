@@ -119,7 +119,7 @@ export class AdminReports {
   #controller(address: string): ActorReport | undefined {
     const type = this.controllerShard(address);
     if (!type) return undefined;
-    // Of a controller with several shards, the owner of the first one reports.
+    // If a controller has several shards, the owner of the first one reports.
     const token = this.host.shards.token(type, 0);
     if (!token) return { kind: 'elsewhere' };
     const name = address.replace(/^controller-/, '');
