@@ -33,8 +33,8 @@ export class HostGateway {
   readonly #core: GatewayCore;
   /** The number of open watches of each cache. */
   readonly #watches = new Map<ResourceCache | undefined, number>();
-  /** By type: the store generation of the cache that was released last. */
-  readonly #releasedAt = new Map<string, number>();
+  /** By type: the store generation of the last released cache or successful get. */
+  readonly #seenGenerations = new Map<string, number>();
 
   constructor(
     readonly life: SimProcess,
@@ -57,7 +57,7 @@ export class HostGateway {
     });
     this.caches.onRelease((cache) => {
       world.trace.add(`${life.name} releases ${cache.type} at ${cache.resourceVersion}`);
-      this.#releasedAt.set(cache.type, cache.storeGeneration);
+      this.#seenGenerations.set(cache.type, cache.storeGeneration);
       if (this.#watches.get(cache)) world.broken('a watched cache is not released', `${life.name}: ${cache.type}`);
     });
     this.#core = new GatewayCore({
@@ -77,9 +77,20 @@ export class HostGateway {
     return this.server.answersFromPast(this.life);
   }
 
-  /** Whether the gateway's cache of the type is on the current store generation. */
+  /** Whether the gateway has seen the type's current store generation. */
   knowsTheNewest(type: string): boolean {
-    return this.server.isCurrent(this.caches.loaded(type)?.storeGeneration ?? this.#releasedAt.get(type));
+    return this.server.isCurrent(this.caches.loaded(type)?.storeGeneration ?? this.#seenGenerations.get(type));
+  }
+
+  /** Gets one object. A response from the current server shows the gateway its generation, even without a cache. */
+  async getObject(type: string, target: string): Promise<GatewayAnswer> {
+    const { server, answersFromPast } = this;
+    const { generation } = server;
+    const wasCurrent = server.isCurrent(generation);
+    const answer = await this.get(target);
+    const isFromCurrent = wasCurrent && server.isCurrent(generation) && answersFromPast === this.answersFromPast;
+    if (isFromCurrent && (answer.code === 200 || answer.code === 404)) this.#seenGenerations.set(type, generation);
+    return answer;
   }
 
   async get(target: string): Promise<GatewayAnswer> {

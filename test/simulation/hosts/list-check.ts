@@ -85,7 +85,7 @@ export class ListCheck {
     key: string,
   ): Promise<{ code: number; object: KubeObject | undefined; states: readonly KeyState[] | undefined }> {
     const floor = this.#floor(gateway, type);
-    const { code, body } = await gateway.get(pathOf(type, key));
+    const { code, body } = await gateway.getObject(type, pathOf(type, key));
     const states = this.#isFromPast(gateway, floor) ? undefined : this.audit.statesSince(type, key, floor.beganMs);
     return { code, object: code === 200 ? body : undefined, states };
   }

@@ -143,5 +143,5 @@ export class SimProcess {
 
 /** The result of a dead process's call: a promise that never settles, and also a handle that can be closed. */
 function nothing(): unknown {
-  return Object.assign(new Promise(() => {}), { cancel() {}, close() {}, end() {} });
+  return Object.assign(new Promise(() => {}), { cancel() {}, close() {}, end() {}, unsubscribe() {} });
 }
