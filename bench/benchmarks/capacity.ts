@@ -20,6 +20,8 @@ import { deployment } from './rollout.js';
 const nodes = Number(process.env['BENCH_NODES'] ?? 20_000);
 const pods = Number(process.env['BENCH_PODS']?.split(',').at(-1) ?? 300_000);
 const HOSTS = 2;
+/** 32,768 node subnets. The default range has 4,096. */
+const CLUSTER_CIDR = '10.128.0.0/9';
 const NODES_PER_AGENT = 2_500;
 /** Each Deployment has its own namespace. */
 const PODS_PER_DEPLOYMENT = 1_000;
@@ -37,7 +39,12 @@ export async function capacity(say: (text: string) => void): Promise<readonly Fi
     say(why);
     return [];
   }
-  const processes = await ClusterProcesses.start({ hosts: HOSTS, nodes: Math.min(nodes, NODES_PER_AGENT) });
+  const processes = await ClusterProcesses.start({
+    hosts: HOSTS,
+    hostFlags: ['--cluster-cidr', CLUSTER_CIDR],
+    nodes: Math.min(nodes, NODES_PER_AGENT),
+    execArgv: process.execArgv,
+  });
   const connection = await H2Connection.open(targetOf(processes.kubeconfig));
   try {
     await rollOut(connection, 0);
