@@ -71,7 +71,7 @@ export const ask = {
   /** The default request timeout of Kubernetes. */
   budgetMs: 60_000,
   /**
-   * Timeout of the first attempt on a lossy transport, and the maximum for later attempts. An ask to a dead host is
+   * The shortest and the longest timeout of an attempt on a lossy transport (reply-timeout.ts). An ask to a dead host is
    * retried as soon as another host can have taken over its shards.
    */
   firstAttemptMs: 1_000,

@@ -19,6 +19,7 @@ import { type Clock, sleep } from '../process/clock.js';
 import type { ShardLayout } from '../shards/shard-layout.js';
 import { slotOf } from '../snapshots/slots.js';
 import { Directory, type Ref } from './actor.js';
+import { ReplyTimeout } from './reply-timeout.js';
 import { unknownOutcome } from './unknown-outcome.js';
 
 const firstPauseMs = 20;
@@ -52,6 +53,7 @@ export interface DirectoryOptions {
 
 export class BusDirectory extends Directory {
   readonly #subjects = new Map<string, string[]>();
+  readonly #replyTimeouts = new Map<string, ReplyTimeout>();
 
   constructor(
     private readonly bus: Bus,
@@ -104,6 +106,12 @@ export class BusDirectory extends Directory {
     return this.bus.ask(this.#subjectOf(actor), ask, waitMs === undefined ? undefined : { waitMs });
   }
 
+  replyTimeoutOf(type: string): ReplyTimeout {
+    let timeout = this.#replyTimeouts.get(type);
+    if (!timeout) this.#replyTimeouts.set(type, (timeout = new ReplyTimeout()));
+    return timeout;
+  }
+
   monotonic(): number {
     return this.clock.monotonic();
   }
@@ -131,11 +139,14 @@ class Attempts {
   readonly #deadlineMs: number;
   readonly #startedMs: number;
   readonly #backOff = new BackOff(firstPauseMs, pauseMaxMs);
+  readonly #typeTimeout: ReplyTimeout;
   readonly #replyTimeout: BackOff | undefined;
   /** An attempt was sent, and its reply timed out or was lost. */
   #isUncertain = false;
   /** A host that does not own the shard rejected an attempt. The real owner may also have received and executed it. */
   #mayHaveExecuted = false;
+  /** An attempt found no owner, so the request's latency says nothing about the owner's load. */
+  #hasWaitedForOwner = false;
 
   constructor(
     private readonly directory: BusDirectory,
@@ -145,13 +156,14 @@ class Attempts {
   ) {
     this.#startedMs = directory.monotonic();
     this.#deadlineMs = this.#startedMs + ask.budgetMs;
+    this.#typeTimeout = directory.replyTimeoutOf(actor.type);
     // A request may be resent before its reply arrives only if it has an id for deduplication.
-    this.#replyTimeout = ask.id === '' ? undefined : new BackOff(limits.firstAttemptMs, limits.attemptMaxMs);
+    this.#replyTimeout = ask.id === '' ? undefined : new BackOff(this.#typeTimeout.ms, limits.attemptMaxMs);
   }
 
   async begin(): Promise<unknown> {
     try {
-      return await this.#attempt();
+      return this.#answered(await this.#attempt());
     } catch (error) {
       return this.retry(error);
     }
@@ -162,11 +174,16 @@ class Attempts {
       await this.#waitOrThrow(failure);
       if (this.isSuperseded?.()) return neverSettle();
       try {
-        return await this.#attempt();
+        return this.#answered(await this.#attempt());
       } catch (next) {
         failure = next;
       }
     }
+  }
+
+  #answered(answer: unknown): unknown {
+    if (!this.#hasWaitedForOwner) this.#typeTimeout.record(this.directory.monotonic() - this.#startedMs);
+    return answer;
   }
 
   #attempt(): Promise<unknown> {
@@ -183,6 +200,7 @@ class Attempts {
     const isLost = failure instanceof AskTimeoutError || failure instanceof AnswerLostError;
     if (!isLost && !(failure instanceof NoResponderError)) throw failure;
     this.#isUncertain ||= isLost;
+    this.#hasWaitedForOwner ||= failure instanceof NoResponderError;
     this.#mayHaveExecuted ||= failure instanceof NotServedHereError && ask.id !== '';
     if (isLost && ask.id === '') throw unknownOutcome(ask);
     const nowMs = directory.monotonic();

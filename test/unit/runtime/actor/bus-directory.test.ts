@@ -70,6 +70,40 @@ test('an ask is resent every second while its shard may be moving, and less ofte
   t.is(waits(false).at(-1), limits.attemptMaxMs);
 });
 
+const answerAfter =
+  (ms: () => number): Try =>
+  (_ask, clock) =>
+    new Promise((resolve) => void clock.after(ms(), () => resolve('done')));
+
+test('asks wait longer for a type whose owners are slow, until they are fast again', async (t) => {
+  let latencyMs = 0;
+  const { clock, sent, directory } = aDirectory([answerAfter(() => latencyMs)], { newId: () => 'x' });
+  const waitAfter = async (ms: number, type = 'pods') => {
+    latencyMs = ms;
+    const answers = Array.from({ length: 32 }, () => directory.ask(asking));
+    await clock.advance(ms);
+    await Promise.all(answers);
+    void directory.ask({ ...asking, type });
+    return sent.at(-1)!.waitMs!;
+  };
+  t.is(await waitAfter(100), limits.firstAttemptMs);
+  t.true((await waitAfter(900)) > 3 * 900);
+  t.is(await waitAfter(4_000), limits.attemptMaxMs);
+  t.is(await waitAfter(4_000, 'secrets'), limits.firstAttemptMs);
+  await clock.advance(4_000);
+  t.is(await waitAfter(10), limits.firstAttemptMs);
+});
+
+test('a takeover does not make later asks wait longer', async (t) => {
+  const afterTakeover: Try = (ask, clock) => (clock.monotonic() < 3_000 ? nobody(ask, clock) : 'done');
+  const { clock, sent, directory } = aDirectory([afterTakeover], { newId: () => 'x' });
+  const answers = Array.from({ length: 32 }, () => directory.ask(asking));
+  await clock.advance(4_000);
+  await Promise.all(answers);
+  await directory.ask(asking);
+  t.is(sent.at(-1)!.waitMs, limits.firstAttemptMs);
+});
+
 test('an ask without an ID is not retried after a timeout, since it cannot be deduplicated', async (t) => {
   const { sent, directory } = aDirectory([silence]);
   await t.throwsAsync(directory.ask(asking), { instanceOf: TimeoutError });
