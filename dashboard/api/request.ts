@@ -1,0 +1,55 @@
+/** Requests to the cluster's API. */
+import { errorOfResponse, unreachableError } from './api-error.js';
+import { markExpired, sessionToken } from './session.js';
+
+export interface RequestOptions {
+  readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  /** A string is sent as it is, anything else as JSON. */
+  readonly body?: unknown;
+  /** Defaults to `application/merge-patch+json` for PATCH, and otherwise to `application/json`. */
+  readonly contentType?: string;
+  readonly accept?: string;
+  readonly signal?: AbortSignal;
+  /** Receives the text of each Warning header. */
+  readonly onWarning?: (text: string) => void;
+}
+
+/** Returns a successful response. Throws ApiError, or the signal's reason. */
+export async function requestRaw(path: string, options: RequestOptions = {}): Promise<Response> {
+  const { method = 'GET', body, accept = 'application/json, */*', signal, onWarning } = options;
+  const token = sessionToken();
+  const headers: Record<string, string> = { authorization: `Bearer ${token}`, accept };
+  const init: RequestInit = { method, headers, signal };
+  if (body !== undefined) {
+    headers['content-type'] =
+      options.contentType ?? (method === 'PATCH' ? 'application/merge-patch+json' : 'application/json');
+    init.body = typeof body === 'string' ? body : JSON.stringify(body);
+  }
+  const response = await fetch(path, init).catch(() => {
+    throw signal?.aborted ? signal.reason : unreachableError();
+  });
+  for (const [, text] of response.headers.get('warning')?.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g) ?? [])
+    onWarning?.(text!.replace(/\\(.)/g, '$1'));
+  if (response.status === 401) markExpired(token);
+  if (!response.ok) throw await errorOfResponse(response);
+  return response;
+}
+
+export async function request<T>(path: string, options?: RequestOptions): Promise<T> {
+  return (await (await requestRaw(path, options)).json()) as T;
+}
+
+export async function requestText(path: string, options?: RequestOptions): Promise<string> {
+  return (await requestRaw(path, options)).text();
+}
+
+type QueryValue = string | number | boolean | undefined;
+
+/** Appends an encoded query. Omits undefined and empty values, and repeats a name for each value of an array. */
+export function withQuery(path: string, query: Readonly<Record<string, QueryValue | readonly QueryValue[]>>): string {
+  const parameters = new URLSearchParams();
+  for (const [name, values] of Object.entries(query))
+    for (const value of [values].flat())
+      if (value !== undefined && value !== '') parameters.append(name, String(value));
+  return parameters.size === 0 ? path : `${path}${path.includes('?') ? '&' : '?'}${parameters.toString()}`;
+}

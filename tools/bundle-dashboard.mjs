@@ -1,0 +1,81 @@
+// Bundles dashboard/ for browsers: `node tools/bundle-dashboard.mjs [DIRECTORY]` writes DIRECTORY/dashboard.
+import { build } from 'esbuild';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { gzipSync } from 'node:zlib';
+
+const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
+const outdir = path.join(path.resolve(process.argv[2] ?? path.join(root, 'build')), 'dashboard');
+const assets = path.join(outdir, 'assets');
+const entryPoint = 'dashboard/main.tsx';
+
+// The styles of all screens go into the entry point's one stylesheet, because esbuild does not load CSS on demand.
+const { outputFiles, metafile } = await build({
+  absWorkingDir: root,
+  entryPoints: [entryPoint],
+  outdir: assets,
+  entryNames: '[name]-[hash]',
+  chunkNames: '[name]-[hash]',
+  bundle: true,
+  splitting: true,
+  format: 'esm',
+  platform: 'browser',
+  target: ['chrome120', 'firefox121', 'safari17.2'],
+  jsx: 'automatic',
+  minify: true,
+  legalComments: 'none', // licenses.txt has them.
+  define: { 'process.env.NODE_ENV': '"production"' },
+  loader: { '.svg': 'dataurl' },
+  logLevel: 'warning',
+  metafile: true,
+  write: false,
+}).catch(() => process.exit(1)); // esbuild has printed the errors.
+
+/** A running server never reads a partly written file. */
+function writeAtomically(file, contents) {
+  writeFileSync(`${file}.tmp`, contents);
+  renameSync(`${file}.tmp`, file);
+}
+
+/** The chunk and all that it imports statically. */
+function closureOf(chunk, found = new Set()) {
+  if (found.has(chunk)) return found;
+  found.add(chunk);
+  for (const next of metafile.outputs[chunk].imports) if (next.kind === 'import-statement') closureOf(next.path, found);
+  return found;
+}
+
+function licenses() {
+  const packages = Object.keys(metafile.inputs).map((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0]);
+  const sections = [...new Set(packages.filter(Boolean))].sort().map((name) => {
+    const directory = path.resolve(root, name);
+    const manifest = JSON.parse(readFileSync(path.join(directory, 'package.json'), 'utf8'));
+    const file = readdirSync(directory).find((candidate) => /^(un)?licen[cs]e/i.test(candidate));
+    const text = file ? readFileSync(path.join(directory, file), 'utf8').trim() : '';
+    return `${manifest.name} ${manifest.version} (${manifest.license})\n\n${text}\n`;
+  });
+  return sections.join(`\n${'-'.repeat(80)}\n\n`);
+}
+
+const [main, { cssBundle }] = Object.entries(metafile.outputs).find(([, output]) => output.entryPoint === entryPoint);
+const firstLoad = [...closureOf(main), ...(cssBundle ? [cssBundle] : [])].map((file) => path.basename(file));
+const written = new Set();
+mkdirSync(assets, { recursive: true });
+for (const { path: file, contents } of outputFiles) {
+  if (file.endsWith('.css') && !firstLoad.includes(path.basename(file))) continue;
+  written.add(`${path.basename(file)}.gz`);
+  if (!existsSync(`${file}.gz`)) writeAtomically(`${file}.gz`, gzipSync(contents, { level: 9 }));
+}
+
+const tags = firstLoad.map((name, index) => {
+  if (index === 0) return `<script type="module" src="/assets/${name}"></script>`;
+  return `<link rel="${name.endsWith('.css') ? 'stylesheet' : 'modulepreload'}" href="/assets/${name}">`;
+});
+const template = readFileSync(path.join(root, 'dashboard/index.html'), 'utf8');
+writeAtomically(path.join(outdir, 'index.html'), template.replace('<!-- assets -->', tags.join('\n    ')));
+writeAtomically(path.join(outdir, 'licenses.txt'), licenses());
+
+// Open tabs may still load chunks of earlier bundles, so those are removed only before packaging.
+if (process.env.npm_lifecycle_event === 'prepare')
+  for (const name of readdirSync(assets)) if (!written.has(name)) rmSync(path.join(assets, name));
