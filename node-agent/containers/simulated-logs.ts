@@ -1,6 +1,7 @@
 /** Generates a simulated container's log on demand, without storing anything. Pure. */
 import type { LogOptions } from '../../schemas/messages/node-link.js';
 import type { ContainerState } from './container-runtime.js';
+import { SIMULATED_PREFIX } from './simulated-container.js';
 
 interface Line {
   readonly atMs: number;
@@ -33,10 +34,15 @@ function linesOf(state: ContainerState): Line[] {
       text: `simulated container ${state.name} of pod ${state.pod.namespace}/${state.pod.name}`,
     },
     { atMs: state.startedAtMs, text: `image ${state.image}, attempt ${state.attempt}` },
+    ...annotatedLines(state).map((text) => ({ atMs: state.startedAtMs!, text })),
   ];
   if (state.state === 'exited')
     lines.push({ atMs: state.finishedAtMs ?? state.startedAtMs, text: `exit code ${state.exitCode}` });
   return lines;
 }
+
+/** The lines of the annotation `simulated.troupe.dev/log`. */
+const annotatedLines = ({ labels }: ContainerState): string[] =>
+  labels[`${SIMULATED_PREFIX}log`]?.replace(/\r?\n$/, '').split(/\r?\n/) ?? [];
 
 const stamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 23)}000000Z`;

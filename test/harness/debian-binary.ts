@@ -1,7 +1,7 @@
 /** Locates the servers that `npm test` found or fetched. */
 import { spawnSync } from 'node:child_process';
 
-export type ServerBinary = 'haproxy' | 'nats-server' | 'nginx' | 'redis-server' | 'strace';
+export type ServerBinary = 'chromium' | 'haproxy' | 'nats-server' | 'nginx' | 'redis-server' | 'strace';
 
 export type BinaryLookup =
   | { readonly binary: string }
@@ -16,7 +16,8 @@ export function findServer(program: ServerBinary): BinaryLookup {
   const { [variable]: given, [`${variable}_ABSENT`]: why } = process.env;
   if (given) return { binary: given };
   if (why) return { binary: undefined, why };
-  const binary = [program, `/usr/sbin/${program}`, `/usr/bin/${program}`].find(
+  // Playwright needs the absolute path of Chromium.
+  const binary = [...(program === 'chromium' ? [] : [program]), `/usr/sbin/${program}`, `/usr/bin/${program}`].find(
     (name) =>
       spawnSync(name, [program === 'haproxy' || program === 'nginx' ? '-v' : '--version'], { stdio: 'ignore' })
         .status === 0,

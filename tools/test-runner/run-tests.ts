@@ -9,6 +9,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { Progress } from '../../server/process/progress.js';
+import { ensureChromium } from './test-chromium.js';
 import { countsOf } from './test-counts.js';
 import { testEngine } from './test-engine.js';
 import { fetchGoModules } from './test-go-modules.js';
@@ -63,6 +64,7 @@ async function testPrograms(files: readonly string[], progress: Progress) {
   const haproxy = await ensureServer('haproxy', path.join(buildDirectory, 'haproxy'), progress);
   const nginx = await ensureServer('nginx', path.join(buildDirectory, 'nginx'), progress);
   const faketime = await ensureFaketime(path.join(buildDirectory, 'libfaketime'), progress);
+  const chromium = await ensureChromium(path.join(buildDirectory, 'chromium'), progress);
   const environment = {
     TROUPE_TEST_PROGRAM: path.join(buildDirectory, 'bundle', 'main.js'),
     ...(await installForTests(files, root, progress)),
@@ -75,8 +77,9 @@ async function testPrograms(files: readonly string[], progress: Progress) {
     ...serverVariable('TROUPE_TEST_HAPROXY', haproxy),
     ...serverVariable('TROUPE_TEST_NGINX', nginx),
     ...serverVariable('TROUPE_TEST_FAKETIME', faketime),
+    ...serverVariable('TROUPE_TEST_CHROMIUM', chromium),
   };
-  return { parts: [kubectl, nats, redis, strace, haproxy, nginx, faketime], environment };
+  return { parts: [kubectl, nats, redis, strace, haproxy, nginx, faketime, chromium], environment };
 }
 
 function serverVariable(name: string, server: TestServer): NodeJS.ProcessEnv {

@@ -9,6 +9,7 @@ import type { Progress } from '../../server/process/progress.js';
 
 const packages = [
   ...enginePackages,
+  'chromium',
   'haproxy',
   'libfaketime',
   'nats-server',
