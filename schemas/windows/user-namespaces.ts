@@ -1,0 +1,13 @@
+/** The protocol of `GET /troupe/v1/namespaces`. With `watch=true`, each change repeats the whole object on a line. */
+
+export const USER_NAMESPACES_PATH = '/troupe/v1/namespaces';
+
+export interface UserNamespaces {
+  readonly kind: 'UserNamespaces';
+  /** All namespaces if the user may list them, and otherwise those in which a RoleBinding grants the user anything. */
+  readonly namespaces: readonly string[];
+  /** Whether the user may list namespaces. If not, a webhook authorizer may allow some that are not listed here. */
+  readonly isComplete: boolean;
+  /** Changes whenever the user's RBAC rules do. */
+  readonly rulesDigest: string;
+}
