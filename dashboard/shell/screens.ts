@@ -1,0 +1,94 @@
+import { type ComponentType, lazy } from 'react';
+import type { IconName } from '../ui/icon.js';
+
+export interface Screen {
+  readonly title: string;
+  /** The screen also gets every path below this one. */
+  readonly path: string;
+  readonly icon: IconName;
+  /** `g` followed by this key opens the screen. */
+  readonly key: string;
+  /** Starts a new group in the sidebar. */
+  readonly heading?: string;
+  readonly component: ComponentType;
+}
+
+/** A component that is loaded when it is first rendered. */
+export function lazyComponent<Props extends object>(load: () => Promise<ComponentType<Props>>): ComponentType<Props> {
+  return lazy(async () => ({ default: await load() }));
+}
+
+/** All screens, in the order of the sidebar. Each is a chunk of its own. */
+export const SCREENS: readonly Screen[] = [
+  {
+    title: 'Overview',
+    path: '/',
+    icon: 'overview',
+    key: 'o',
+    component: lazyComponent(async () => (await import('../screens/overview/overview-screen.js')).OverviewScreen),
+  },
+  {
+    title: 'Applications',
+    path: '/applications',
+    icon: 'applications',
+    key: 'a',
+    component: lazyComponent(
+      async () => (await import('../screens/applications/applications-screen.js')).ApplicationsScreen,
+    ),
+  },
+  {
+    title: 'Resources',
+    path: '/resources',
+    icon: 'resources',
+    key: 'r',
+    component: lazyComponent(async () => (await import('../screens/resources/resources-screen.js')).ResourcesScreen),
+  },
+  {
+    title: 'Events',
+    path: '/events',
+    icon: 'events',
+    key: 'e',
+    component: lazyComponent(async () => (await import('../screens/events/events-screen.js')).EventsScreen),
+  },
+  {
+    title: 'Map',
+    path: '/map',
+    icon: 'map',
+    key: 'm',
+    heading: 'Infrastructure',
+    component: lazyComponent(async () => (await import('../screens/map/map-screen.js')).MapScreen),
+  },
+  {
+    title: 'Network',
+    path: '/network',
+    icon: 'network',
+    key: 'n',
+    component: lazyComponent(async () => (await import('../screens/network/network-screen.js')).NetworkScreen),
+  },
+  {
+    title: 'Actors',
+    path: '/actors',
+    icon: 'actors',
+    key: 't',
+    component: lazyComponent(async () => (await import('../screens/actors/actors-screen.js')).ActorsScreen),
+  },
+  {
+    title: 'Cluster',
+    path: '/cluster',
+    icon: 'cluster',
+    key: 'c',
+    heading: 'Administration',
+    component: lazyComponent(async () => (await import('../screens/cluster/cluster-screen.js')).ClusterScreen),
+  },
+  {
+    title: 'Access',
+    path: '/access',
+    icon: 'access',
+    key: 'p',
+    component: lazyComponent(async () => (await import('../screens/access/access-screen.js')).AccessScreen),
+  },
+];
+
+export function screenAt(location: string): Screen | undefined {
+  return SCREENS.find(({ path }) => location === path || location.startsWith(`${path}/`));
+}

@@ -1,0 +1,59 @@
+import type { ReactElement } from 'react';
+import { Link } from 'wouter';
+import { logOut, useSession } from '../api/session.js';
+import { Segmented } from '../ui/inputs.js';
+import { Menu, MenuItem } from '../ui/menu.js';
+import { useStore } from '../ui/store.js';
+import { Text } from '../ui/text.js';
+import { themePreference } from '../ui/theme.js';
+import { ConnectionIndicator } from './connection-state.js';
+
+const THEMES = [
+  { value: 'system', label: 'System' },
+  { value: 'light', label: 'Light' },
+  { value: 'dark', label: 'Dark' },
+];
+
+export function TopBar(): ReactElement {
+  return (
+    <header className="top-bar">
+      <a className="skip-link button" href="#main">
+        Skip to content
+      </a>
+      <Link href="/" className="brand" aria-label="Troupe">
+        <svg width="18" height="18" viewBox="0 0 16 16" fill="var(--accent-solid)" aria-hidden="true">
+          <circle cx="8" cy="4" r="3" />
+          <circle cx="3.5" cy="12" r="3" opacity="0.75" />
+          <circle cx="12.5" cy="12" r="3" opacity="0.5" />
+        </svg>
+        <span className="wide-only">Troupe</span>
+      </Link>
+      <span className="spacer" />
+      <ConnectionIndicator />
+      <UserMenu />
+    </header>
+  );
+}
+
+function UserMenu(): ReactElement {
+  const name = useSession().user?.name;
+  const theme = useStore(themePreference);
+  const children = (
+    <span className="user-name truncate wide-only">
+      <Text>{name}</Text>
+    </span>
+  );
+  return (
+    <Menu label="Account" button={{ variant: 'ghost', icon: 'user', 'aria-label': `Account: ${name}`, children }}>
+      <div className="menu-heading">
+        Logged in as <Text>{name}</Text>
+      </div>
+      <div className="menu-heading">
+        <Segmented label="Theme" options={THEMES} value={theme} onChange={(next) => themePreference.set(next)} />
+      </div>
+      <MenuItem icon="logout" onClick={() => void logOut()}>
+        Log out
+      </MenuItem>
+    </Menu>
+  );
+}

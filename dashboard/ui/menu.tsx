@@ -1,0 +1,68 @@
+import { type ReactElement, type ReactNode, useId, useRef, useState } from 'react';
+import { Button, type ButtonProps } from './button.js';
+import { Icon, type IconName } from './icon.js';
+import { placePopover } from './place-popover.js';
+import { moveFocus } from './roving-focus.js';
+
+interface MenuProps {
+  readonly label: string;
+  readonly button: ButtonProps;
+  readonly align?: 'start' | 'end';
+  /** `MenuItem`s and other controls, mounted only while the menu is open. */
+  readonly children: ReactNode;
+}
+
+const CONTROLS = 'button, input';
+
+/** A button that opens a popover. Arrow keys move among its controls; Escape or a click outside closes it. */
+export function Menu({ label, button, align = 'end', children }: MenuProps): ReactElement {
+  const id = useId();
+  const trigger = useRef<HTMLButtonElement>(null);
+  const [open, setOpen] = useState(false);
+  const [place] = useState(() => (content: HTMLElement | null): void => {
+    if (!content?.parentElement || !trigger.current) return;
+    placePopover(content.parentElement, trigger.current, align);
+    content.querySelector<HTMLElement>(CONTROLS)?.focus();
+  });
+  return (
+    <>
+      <Button {...button} ref={trigger} popoverTarget={id} />
+      <div
+        id={id}
+        className="menu"
+        popover="auto"
+        role="group"
+        aria-label={label}
+        style={{ opacity: open ? 1 : 0 }}
+        onToggle={({ newState, target, currentTarget }) => target === currentTarget && setOpen(newState === 'open')}
+        onKeyDown={(event) => moveFocus(event, CONTROLS, 'y')}
+      >
+        {open && <div ref={place}>{children}</div>}
+      </div>
+    </>
+  );
+}
+
+export function MenuItem({
+  icon,
+  onClick,
+  children,
+}: {
+  icon?: IconName;
+  onClick: () => void;
+  children: ReactNode;
+}): ReactElement {
+  return (
+    <button
+      type="button"
+      className="menu-item"
+      onClick={({ currentTarget }) => {
+        currentTarget.closest<HTMLElement>('[popover]')?.hidePopover();
+        onClick();
+      }}
+    >
+      {icon && <Icon name={icon} size={15} />}
+      {children}
+    </button>
+  );
+}

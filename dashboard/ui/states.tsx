@@ -1,0 +1,153 @@
+import type { ReactElement, ReactNode } from 'react';
+import { Button } from './button.js';
+import { Icon, type IconName } from './icon.js';
+import { StatusIcon, type Tone } from './status.js';
+import { Text } from './text.js';
+
+interface EmptyProps {
+  readonly title: string;
+  readonly icon?: IconName;
+  readonly tone?: Tone;
+  /** The next step, as buttons. */
+  readonly action?: ReactNode;
+  readonly children?: ReactNode;
+}
+
+export function Empty({ title, icon = 'box', tone = 'neutral', action, children }: EmptyProps): ReactElement {
+  return (
+    <div className="state" data-tone={tone}>
+      <span className="state-icon">
+        <Icon name={icon} size={18} />
+      </span>
+      <strong className="wrap">
+        <Text>{title}</Text>
+      </strong>
+      {children && <div className="state-body">{children}</div>}
+      {action && <div className="row">{action}</div>}
+    </div>
+  );
+}
+
+/** Appears only after a moment, so that fast answers do not flicker. */
+export function Loading({ label = 'Loading' }: { label?: string }): ReactElement {
+  return (
+    <div className="state state-loading" role="status">
+      <Icon name="spinner" />
+      {label}…
+    </div>
+  );
+}
+
+export function Forbidden({
+  verb,
+  resource,
+  namespace,
+}: {
+  verb: string;
+  resource: string;
+  namespace?: string;
+}): ReactElement {
+  return (
+    <Empty icon="lock" title="Permission needed">
+      You need permission to{' '}
+      <strong>
+        {verb} <Text>{resource}</Text>
+      </strong>{' '}
+      {namespace ? (
+        <>
+          in namespace{' '}
+          <strong>
+            <Text>{namespace}</Text>
+          </strong>
+        </>
+      ) : (
+        'across the cluster'
+      )}
+      .
+    </Empty>
+  );
+}
+
+/** The parts of an API error, a Status or any thrown value that are worth showing. */
+export function describeError(error: unknown): { message: string; code?: number; auditId?: string } {
+  if (typeof error !== 'object' || error === null) return { message: String(error) };
+  const { message, code, auditId } = error as { message?: string; code?: number; auditId?: string };
+  return { message: message || 'Unknown error', code, auditId };
+}
+
+/** Shows the server's message. For a 403 that message names the missing verb, resource and namespace. */
+export function ErrorState({
+  error,
+  title,
+  retry,
+}: {
+  error: unknown;
+  title?: string;
+  retry?: () => void;
+}): ReactElement {
+  const { message, code, auditId } = describeError(error);
+  if (code === 403)
+    return (
+      <Empty icon="lock" title="Permission needed">
+        <Text>{message}</Text>
+      </Empty>
+    );
+  return (
+    <Empty
+      icon={code === 404 ? 'search' : 'warning'}
+      tone={code === 404 ? 'neutral' : 'error'}
+      title={title ?? (code === 404 ? 'Not found' : 'The request failed')}
+      action={retry && <Button onClick={retry}>Try again</Button>}
+    >
+      <p role="alert">
+        <Text>{message}</Text>
+      </p>
+      {auditId && (
+        <p className="small">
+          Audit ID{' '}
+          <code>
+            <Text>{auditId}</Text>
+          </code>
+        </p>
+      )}
+    </Empty>
+  );
+}
+
+interface NoticeProps {
+  readonly tone?: Tone;
+  readonly title?: ReactNode;
+  readonly action?: ReactNode;
+  readonly children?: ReactNode;
+}
+
+/** A message inside a page or dialog. */
+export function Notice({ tone = 'neutral', title, action, children }: NoticeProps): ReactElement {
+  return (
+    <div className="notice" data-tone={tone} role={tone === 'error' ? 'alert' : 'status'}>
+      {tone === 'neutral' ? <Icon name="info" size={14} /> : <StatusIcon tone={tone} />}
+      <div className="notice-body">
+        {title && <strong>{title}</strong>}
+        {children && <div className="secondary">{children}</div>}
+      </div>
+      {action}
+    </div>
+  );
+}
+
+export function ErrorNotice({ title, error }: { title: string; error: unknown }): ReactElement {
+  const { message, auditId } = describeError(error);
+  return (
+    <Notice tone="error" title={title}>
+      <Text>{message}</Text>
+      {auditId && (
+        <p className="small">
+          Audit ID{' '}
+          <code>
+            <Text>{auditId}</Text>
+          </code>
+        </p>
+      )}
+    </Notice>
+  );
+}
