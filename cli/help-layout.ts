@@ -9,7 +9,7 @@ const FLAG_WIDTH_MAX = 32;
 
 const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Single-node cluster commands:': ['up', 'down', 'status'],
-  'Workload commands:': ['k', 'logs', 'problems', 'top'],
+  'Workload commands:': ['dashboard', 'k', 'logs', 'problems', 'top'],
   'Multi-node cluster commands:': [
     'init',
     'join',
@@ -37,6 +37,7 @@ const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'Scheduling options:': /^(scheduler-|rebalance|node-monitor-)/,
   'Network options:': /^(network|dns|service-(cidr|driver)|load-balancer|(cluster|node)-cidr)/,
   'Ingress proxy options:': /^edge/,
+  'Dashboard options:': /^(no-)?dashboard/,
   'Authentication and authorization options:': /^(auth|token-|requestheader-|service-account-)/,
   'Admission options:': /admission/,
   'Audit options:': /^audit-/,

@@ -9,6 +9,7 @@ import { troupeVersion } from '../server/process/version.js';
 import { parseDirectory } from '../server/flags/shared-flags.js';
 import { addAccess } from './commands/access/access-commands.js';
 import { addChaos } from './commands/chaos/chaos-commands.js';
+import { addDashboard } from './commands/dashboard/dashboard-command.js';
 import { addDoctor } from './commands/doctor/doctor-command.js';
 import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
 import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
@@ -87,6 +88,7 @@ function commandsFor(word: string): Command {
   addFleet(program);
   addSites(program);
   addMonitoring(program);
+  addDashboard(program);
   addClient(program);
   addLogs(program);
   addProblems(program);

@@ -164,7 +164,7 @@ export async function readServerError(response: IncomingMessage): Promise<Server
   return new ServerError({ code, ...status });
 }
 
-function connectionProblem(error: NodeJS.ErrnoException, server: string): string {
+export function connectionProblem(error: NodeJS.ErrnoException, server: string): string {
   if (error.code === 'ECONNREFUSED')
     return `failed to connect to ${server}: is Troupe running? (\`${startCommand()}\`)`;
   if (error.code === 'CERT_NOT_YET_VALID' || error.code === 'CERT_HAS_EXPIRED')

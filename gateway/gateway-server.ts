@@ -109,7 +109,8 @@ export class GatewayCore {
 
 export class GatewayServer {
   readonly core: GatewayCore;
-  readonly #api: RequestHandler;
+  /** The API with audit logging and tracing. */
+  readonly api: RequestHandler;
   readonly #https: HttpsServer;
   readonly #others: LazyHttpsServer[] = [];
   #tls: TlsFiles;
@@ -118,8 +119,8 @@ export class GatewayServer {
     this.#tls = tls;
     this.core = new GatewayCore(options);
     const api = options.audited?.(this.core) ?? this.core.server;
-    this.#api = options.traced?.(api) ?? api;
-    this.#https = new HttpsServer(this.#api, tls);
+    this.api = options.traced?.(api) ?? api;
+    this.#https = new HttpsServer(this.api, tls);
     tls.proxies?.onChange(() => this.renewCertificates(this.#tls));
   }
 
@@ -143,7 +144,7 @@ export class GatewayServer {
 
   /** Creates a server for the same API on another address. The caller starts it; it stops with the gateway. */
   serverForPods(): Pick<LazyHttpsServer, 'start'> {
-    return this.#addServer(this.#api);
+    return this.#addServer(this.api);
   }
 
   #addServer(handler: RequestHandler): LazyHttpsServer {

@@ -23,6 +23,7 @@ export interface Setting {
 
 const ownServers = 'a fleet runs its own NATS and Redis';
 const oneNode = 'each machine of a fleet is one node; `troupe up` simulates many';
+const noLocalDashboard = 'a fleet serves no dashboard on 127.0.0.1; run `troupe dashboard`';
 const chosenOnce = 'it is chosen by `troupe init` for the life of the cluster';
 const chosenOnJoin = 'it is chosen when a machine joins; reset the machine and join it again';
 
@@ -51,6 +52,8 @@ export const excludedFlags: Readonly<Record<string, string>> = {
   '--replicas': 'a fleet chooses the durability by the number of its control-plane nodes',
   '--allow-chaos': 'a fleet never accepts injected faults',
   '--demo': 'the demo runs with `troupe up`; in a fleet, apply deploy/examples/hello.yaml',
+  '--dashboard-port': noLocalDashboard,
+  '--no-dashboard': noLocalDashboard,
   '--detach': 'a fleet always runs in the background',
   '--no-detach': 'a fleet always runs in the background',
   '--config': 'only `troupe init` and `troupe join` read a configuration file; pass the settings as flags',

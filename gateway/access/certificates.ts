@@ -20,6 +20,7 @@ import {
   validityOf,
 } from './certificate-lifetime.js';
 import { firstPemOf, type StoredCa, clientSigner } from './stored-ca.js';
+import { ADMIN_USER } from './user.js';
 
 /** The record methods of a SnapshotStore. */
 export type RecordStore = Pick<SnapshotStore, 'getRecord' | 'putRecord' | 'putRecordIfAbsent'>;
@@ -37,7 +38,7 @@ export interface ServerNames {
   readonly addresses: readonly string[];
 }
 
-const ADMIN = { commonName: 'kubernetes-admin', organizations: ['system:masters'], use: 'client' } as const;
+const ADMIN = { commonName: ADMIN_USER.name, organizations: ADMIN_USER.groups, use: 'client' } as const;
 
 interface StoredCertificateSpec {
   /** Which lifetime applies. */

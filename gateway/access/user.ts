@@ -13,6 +13,9 @@ export interface User {
   readonly staleAfterMs?: number;
 }
 
+/** The user of the admin kubeconfig. */
+export const ADMIN_USER: User = { name: 'kubernetes-admin', groups: ['system:masters'] };
+
 /** The user of requests without credentials, if anonymous access is enabled. */
 export const ANONYMOUS: User = { name: 'system:anonymous', groups: ['system:unauthenticated'] };
 

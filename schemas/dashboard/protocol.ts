@@ -22,7 +22,9 @@ export interface LoginOptions {
 export type LoginRequest =
   | { readonly method: 'link'; readonly code: string }
   | { readonly method: 'token'; readonly token: string }
-  | { readonly method: 'oidc'; readonly code: string; readonly verifier: string; readonly nonce: string };
+  | { readonly method: 'oidc'; readonly code: string; readonly verifier: string; readonly nonce: string }
+  /** Renews the OIDC tokens of the request's own session. */
+  | { readonly method: 'refresh' };
 
 export interface OidcStart {
   /** The provider's authorization URL, to which the page adds `state`, `nonce` and `code_challenge`. */
@@ -32,6 +34,8 @@ export interface OidcStart {
 export interface SessionInfo {
   readonly user: { readonly name: string; readonly groups: readonly string[] };
   readonly expiresAt: string;
+  /** If set, the page must log in with `refresh` after this time. */
+  readonly refreshInMs?: number | undefined;
 }
 
 export interface NewSession extends SessionInfo {

@@ -45,6 +45,7 @@ import { type ServedApi, tlsOf } from '../auth/served-certificates.js';
 import { troupeVersion } from '../process/version.js';
 import { ComponentClients } from '../wiring/component-clients.js';
 import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
+import { listen } from './api-ports.js';
 import { type AccessControls } from './access-controls.js';
 import type { MetricsRoutes } from '../../gateway/metrics/metrics-routes.js';
 import { gatewaySeries } from '../monitoring/gateway-series.js';
@@ -192,22 +193,6 @@ export class ApiServerFactory {
       cleanups.push(() => withdrawApiEndpoint(reconcilerDeps, known), reconcileApiEndpoints(reconcilerDeps, known));
     return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };
   }
-}
-
-/** Tries the ports in order and resolves with the one it listens on. Throws the last port's error. */
-export async function listen(
-  server: Pick<GatewayServer, 'start'>,
-  host: string,
-  ports: readonly number[],
-): Promise<number> {
-  for (const port of ports.slice(0, -1)) {
-    try {
-      return await server.start(host, port);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
-    }
-  }
-  return server.start(host, ports.at(-1)!);
 }
 
 function platform(): string {

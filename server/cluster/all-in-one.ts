@@ -7,6 +7,7 @@ import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/def
 import type { AccessFlags } from '../auth/access-options.js';
 import { loadAccessControls } from '../api/access-controls.js';
 import { type AuthorizationMode, createAuthorization, openAccessWarning } from '../auth/authorization.js';
+import { startLocalDashboard } from '../dashboard/local-dashboard.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import type { IngressProxyFlag } from '../control-plane/ingress-proxy-switch.js';
 import type { ProcessContext } from '../process/process-ports.js';
@@ -33,6 +34,7 @@ export interface AllInOneOptions
     IngressProxyFlag,
     ServiceRangeFlag {
   readonly api: { readonly host: string; readonly ports: readonly number[] };
+  readonly dashboardPorts?: readonly number[] | undefined;
   readonly machine: MachineOptions;
   readonly scheduler?: SchedulerConfiguration | undefined;
   readonly authorizationMode?: AuthorizationMode | undefined;
@@ -43,6 +45,7 @@ export interface AllInOneOptions
 export interface AllInOne {
   readonly url: string;
   readonly port: number;
+  readonly dashboardPort: number | undefined;
   readonly kubeconfigPath: string;
   readonly caches: ResourceCaches;
   readonly notice: string | undefined;
@@ -78,6 +81,8 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
     { ...hostState, ...options.api, cluster, serviceRange6, authorization, controls },
     context,
   );
+  const { dashboardPorts } = options;
+  const dashboardPort = dashboardPorts && (await startLocalDashboard(server, dashboardPorts, context));
   const network = resolveNetworkSwitch(
     context.dataDirectory,
     options.network,
@@ -99,5 +104,5 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
   };
   const machine = await startMachine(options.machine, { ...context, bus, ...location });
   context.cleanups.push(() => machine.stop());
-  return { ...served, caches, notice: openAccessWarning(authorization) };
+  return { ...served, dashboardPort, caches, notice: openAccessWarning(authorization) };
 }

@@ -34,6 +34,7 @@ import {
   persistIngressProxySwitch,
   warnAboutUnservedIngresses,
 } from '../control-plane/ingress-proxy-switch.js';
+import { startLocalDashboard } from '../dashboard/local-dashboard.js';
 import { ensureDefaults } from '../control-plane/ensure-defaults.js';
 import { loadMachine, type MachineOptions, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
@@ -60,6 +61,8 @@ export interface EmbeddedOptions extends EncryptionOptions, TracingFlags {
   readonly apiHost: string;
   /** Tried in order; 0 picks a free one. */
   readonly apiPorts: readonly number[];
+  /** Likewise. If absent, the dashboard is not served on the loopback address. */
+  readonly dashboardPorts?: readonly number[] | undefined;
   readonly machine: MachineOptions;
   readonly logger: Logger;
   readonly progress: Progress;
@@ -82,6 +85,7 @@ export interface EmbeddedOptions extends EncryptionOptions, TracingFlags {
 export interface EmbeddedCluster {
   readonly url: string;
   readonly port: number;
+  readonly dashboardPort: number | undefined;
   readonly kubeconfigPath: string;
   readonly controlPlane: ControlPlane;
   readonly caches: ResourceCaches;
@@ -149,6 +153,8 @@ async function startComponents(
   const served = await container
     .resolve(ApiServerFactory)
     .serve({ ...access, host, ports, serviceRange, serviceRange6, ensure }, cleanups);
+  const { dashboardPorts } = options;
+  const dashboardPort = dashboardPorts && (await startLocalDashboard(served.server, dashboardPorts, context));
   const services6 = await loadServiceRange6(caches, serviceRange6);
   const facts = {
     caCertificatePem: certificates.ca.certificatePem,
@@ -214,7 +220,7 @@ async function startComponents(
   };
   startHostMonitoring({ ...context, name: 'local', bus, client, api });
   const notice = openAccessWarning(authorization);
-  return { url: served.url, port: served.port, controlPlane, caches, kubeconfigPath, notice };
+  return { url: served.url, port: served.port, dashboardPort, controlPlane, caches, kubeconfigPath, notice };
 }
 
 const storeDirectory = (dataDirectory: string): string => path.join(dataDirectory, 'store');

@@ -5,6 +5,7 @@ import { exampleDisplayPath } from '../process/installation.js';
 import { evictionDefaults } from './eviction-defaults.js';
 import { withAccessFlags, withAdmissionFlags, withAuditFlags, withTokenFlags } from './access-flags.js';
 import { withBalancerPool } from './balancer-pool-flag.js';
+import { withLocalDashboardFlags } from './dashboard-flags.js';
 import { withIngressProxyFlags } from './ingress-proxy-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
 import { withImagePulls } from './image-pulls-flag.js';
@@ -114,6 +115,7 @@ export function defineUp(program: Command): Command {
         '--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379',
       ]),
     );
+  withLocalDashboardFlags(up);
   // Added last, because the help lists flags in this order.
   return addEncryptionFlag(
     withIngressProxyFlags(

@@ -25,6 +25,7 @@ import { sinkCursorsFile } from './sink-cursors-file.js';
  * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
  */
 const markerFiles = ['run.json', 'admin.kubeconfig', 'cluster-id'];
+export const dashboardLoginsDirectory = 'dashboard-logins';
 const ofAgent = ['pods', claimedVolumes, imageVolumes, 'agent.json', pulledImagesFile, logsDirectory, ...dnsFiles];
 const clusterFiles = [
   ...markerFiles,
@@ -36,6 +37,7 @@ const clusterFiles = [
   cacheDirectory,
   ingressProxyFile,
   ingressProxyDirectory,
+  dashboardLoginsDirectory,
   'store',
   logArchiveDirectory,
   historyDirectory,

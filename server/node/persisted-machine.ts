@@ -24,6 +24,7 @@ export interface PersistedMachine extends PersistedApi {
 export interface PersistedApi {
   readonly apiHost?: string;
   readonly apiPort?: number;
+  readonly dashboardPort?: number | undefined;
   /** Persisted so that omitting the flag cannot turn RBAC off. */
   readonly authorizationMode?: AuthorizationMode | undefined;
 }

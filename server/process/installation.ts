@@ -8,6 +8,9 @@ const rootDirectory = path.resolve(import.meta.dirname, isBundled ? '../..' : '.
 
 export const isCheckout = existsSync(path.join(rootDirectory, 'cli', 'bootstrap.cjs'));
 
+/** The bundled page of the dashboard. */
+export const dashboardDirectory = path.join(rootDirectory, 'build', 'dashboard');
+
 const examples = path.join('deploy', 'examples');
 
 /** Returns the absolute path of a bundled example, such as `hello.yaml`. */

@@ -12,6 +12,8 @@ export interface RunFile {
   /** The process's start time from the kernel, to detect a reused PID. */
   readonly startTicks: string;
   readonly url: string;
+  /** The dashboard on the loopback address, if it is served. */
+  readonly dashboardUrl?: string | undefined;
   readonly runtime: string;
   /** The effective flags by name. Absent if an older version started the cluster. */
   readonly flags?: Readonly<Record<string, string>>;

@@ -7,6 +7,7 @@ import path from 'node:path';
 import { resolveDockerAddress } from '../../../server/node/docker-address.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
+import { describeDashboard } from './dashboard-line.js';
 import { printNextSteps } from './next-steps.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { isOwnBuild, type RunFile, runningCluster } from '../../../server/process/run-file.js';
@@ -33,7 +34,8 @@ export async function attach(
       `That process runs a different version of Troupe. To switch without stopping containers: kill ${run.pid}, then ${commandLine('up', dataFlag(dataDirectory))}`,
     );
   const kubeconfigPath = path.join(dataDirectory, 'admin.kubeconfig');
-  printNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime }, progress);
+  const dashboard = await describeDashboard(run.dashboardUrl, dataDirectory);
+  printNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime, dashboard }, progress);
   if (options.kubeconfigMerge)
     await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(kubeconfigPath, progress);
   if (options.demo) {

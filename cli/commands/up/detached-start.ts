@@ -5,13 +5,18 @@ import path from 'node:path';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { createDataDirectory } from '../../../server/node/data-directory.js';
 import type { Progress } from '../../../server/process/progress.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { describeDashboard } from './dashboard-line.js';
 
 /** Prints the child's output up to that point. If the child exits instead, its exit code is passed on. */
 export async function startDetached(dataDirectory: string, logName: string, progress: Progress): Promise<void> {
   const isNew = createDataDirectory(dataDirectory);
   const log = path.join(dataDirectory, logName);
   const code = await spawnUntilReady(log);
-  process.stderr.write(readFileSync(log));
+  const output = readFileSync(log, 'utf8');
+  // The child writes to a log, so it has printed no login link.
+  const dashboard = await describeDashboard(runningCluster(dataDirectory)?.dashboardUrl, dataDirectory);
+  process.stderr.write(output.replace(/(?<=^ {2}Dashboard +)\S.*/m, () => dashboard));
   if (code !== undefined) {
     process.exitCode = code;
     if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataDirectory);

@@ -9,11 +9,14 @@ export interface ClusterInfo {
   readonly url: string;
   readonly kubeconfigPath: string;
   readonly runtime: string;
+  /** A login link, or how to get one. */
+  readonly dashboard: string;
 }
 
-export function printNextSteps({ url, kubeconfigPath, runtime }: ClusterInfo, progress: Progress): void {
+export function printNextSteps({ url, kubeconfigPath, runtime, dashboard }: ClusterInfo, progress: Progress): void {
   progress.print(`  API         ${url}`);
-  progress.print(`  kubeconfig  ${displayPath(kubeconfigPath)}\n`);
+  progress.print(`  kubeconfig  ${displayPath(kubeconfigPath)}`);
+  progress.print(`  Dashboard   ${dashboard}\n`);
   progress.print('Try next:');
   for (const command of commandsFor(kubeconfigPath, runtime)) progress.print(`  ${command}`);
   if (!onPath('kubectl'))

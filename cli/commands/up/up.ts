@@ -9,13 +9,16 @@ import type { ImagePullsFlag } from '../../../server/flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { createDataDirectory } from '../../../server/node/data-directory.js';
-import { startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
+import { type EmbeddedOptions, startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
 import { fileLogger } from '../../../server/process/file-logger.js';
 import { persistMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
+import { dashboardPortsOf, loopbackUrl } from '../../../server/dashboard/loopback-ports.js';
+import type { LocalDashboardFlags } from '../../../server/flags/dashboard-flags.js';
+import { describeDashboard } from './dashboard-line.js';
 import { printNextSteps } from './next-steps.js';
 import { Progress } from '../../../server/process/progress.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
@@ -32,6 +35,7 @@ export interface UpOptions
   extends MachineChoice,
     AccessFlags,
     BalancerPoolFlag,
+    LocalDashboardFlags,
     NodeGraceFlag,
     ImagePullsFlag,
     TracingFlags {
@@ -59,6 +63,7 @@ export interface UpOptions
 interface Cluster {
   readonly url: string;
   readonly port: number;
+  readonly dashboardPort: number | undefined;
   readonly kubeconfigPath: string;
   readonly caches: ResourceCaches;
   readonly notice: string | undefined;
@@ -105,17 +110,32 @@ async function startInForeground(
   const machine = await resolveMachineOptions(options, dataDirectory, progress);
   if (machine.runtime === 'docker') assertNotRunningCopy(dataDirectory);
   const apiPorts = apiPortsOf(api?.port, persisted?.apiPort);
-  const cluster = await startCluster(options, apiPorts, dataDirectory, machine, scheduler, progress);
-  const { url, kubeconfigPath } = cluster;
-  writeRunFile(dataDirectory, { url, runtime: machine.runtime, flags: effectiveFlags(options, machine, url) });
+  const dashboardPorts =
+    options.dashboard === false
+      ? undefined
+      : dashboardPortsOf(options.dashboardPort, persisted?.dashboardPort, api?.port);
+  const cluster = await startCluster(
+    options,
+    { apiPorts, dashboardPorts },
+    dataDirectory,
+    machine,
+    scheduler,
+    progress,
+  );
+  const { url, kubeconfigPath, dashboardPort } = cluster;
+  const dashboardUrl = dashboardPort === undefined ? undefined : loopbackUrl(dashboardPort);
+  const dashboard = await describeDashboard(dashboardUrl, dataDirectory);
+  const flags = effectiveFlags(options, machine, url);
+  writeRunFile(dataDirectory, { url, dashboardUrl, runtime: machine.runtime, flags });
   persistMachine(dataDirectory, machine, {
     apiHost: api?.host ?? defaultHost,
     apiPort: cluster.port,
+    dashboardPort,
     authorizationMode,
   });
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
   stopOnSignals(cluster, dataDirectory, machine, progress);
-  announce(cluster, apiPorts, machine, progress);
+  announce({ ...cluster, dashboard }, apiPorts, machine, progress);
   // Unlike the port, the host is not reused: a flag from an earlier start must not expose the API.
   if (!api && persisted?.apiHost !== undefined && persisted.apiHost !== defaultHost)
     progress.print(
@@ -147,7 +167,7 @@ async function schedulerOf(options: UpOptions): Promise<SchedulerConfiguration |
 /** Starts an embedded cluster, or one on the given NATS and Redis. */
 async function startCluster(
   options: UpOptions,
-  apiPorts: readonly number[],
+  { apiPorts, dashboardPorts }: Pick<EmbeddedOptions, 'apiPorts' | 'dashboardPorts'>,
   dataDirectory: string,
   machine: MachineOptions,
   scheduler: SchedulerConfiguration | undefined,
@@ -179,6 +199,7 @@ async function startCluster(
         tracingSampleRatio: options.tracingSampleRatio,
         ...(encryptionConfig !== undefined && { encryptionConfig }),
         api: { host: apiHost, ports: apiPorts },
+        dashboardPorts,
       },
       dataDirectory,
     );
@@ -210,13 +231,19 @@ async function startCluster(
     serviceRanges: parseServiceRangeFlag(options.serviceCidr),
     apiHost,
     apiPorts,
+    dashboardPorts,
     logger,
     progress,
     onFatal,
   });
 }
 
-function announce(cluster: Cluster, [wanted]: readonly number[], machine: MachineOptions, progress: Progress): void {
+function announce(
+  cluster: Cluster & { readonly dashboard: string },
+  [wanted]: readonly number[],
+  machine: MachineOptions,
+  progress: Progress,
+): void {
   if (wanted !== 0 && cluster.port !== wanted)
     progress.print(`Port ${wanted} is in use, so the API listens on ${cluster.port}.`);
   const nodes =

@@ -1,0 +1,62 @@
+/** `troupe dashboard`: creates a login link, and serves the dashboard unless the cluster's own process can. */
+import { statSync } from 'node:fs';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { ADMIN_USER, type User } from '../../../gateway/access/user.js';
+import { LinkSessions } from '../../../gateway/dashboard/link-sessions.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
+import { SystemRandom } from '../../../runtime/process/random.js';
+import { DashboardListener } from '../../../server/dashboard/dashboard-listener.js';
+import { dashboardPortsOf, listenOnLoopback, loopbackUrl } from '../../../server/dashboard/loopback-ports.js';
+import { createLoopbackServer } from '../../../server/dashboard/loopback-server.js';
+import { openStoredLinks } from '../../../server/dashboard/stored-links.js';
+import { Progress } from '../../../server/process/progress.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { printable } from '../../output/printable.js';
+import { KubeconfigBackend } from './kubeconfig-backend.js';
+import { openBrowser } from './open-browser.js';
+
+export interface DashboardCommandOptions extends ConnectOptions {
+  readonly print: boolean;
+  readonly port?: number;
+}
+
+export async function openDashboard(options: DashboardCommandOptions): Promise<void> {
+  const progress = new Progress();
+  const client = await ClusterClient.connect(options);
+  const backend = new KubeconfigBackend(client.config);
+  const user = await backend.identify().catch((error: Error) => {
+    throw new Error(`failed to log in with the kubeconfig: ${error.message}`);
+  });
+  const show = (link: string): void => {
+    process.stdout.write(`${link}\n`);
+    if (!options.print) openBrowser(link, progress);
+  };
+  const ownLink = options.port === undefined ? createOwnLink(options, backend.server, user) : undefined;
+  if (ownLink) return show(ownLink);
+
+  const sessions = new LinkSessions(new Map(), new SystemClock(), new SystemRandom());
+  const listener = new DashboardListener(
+    async () => createLoopbackServer(sessions, backend),
+    (error) => progress.print(`troupe: ${error.message}`),
+  );
+  const url = loopbackUrl(await listenOnLoopback(listener, dashboardPortsOf(options.port, undefined)));
+  const keys = process.stdin.isTTY ? 'Press Enter for a new link, or Ctrl-C to stop.' : 'Press Ctrl-C to stop.';
+  progress.print(`Serving the dashboard of ${backend.server} as ${printable(user.name)}. ${keys}`);
+  show(sessions.createLink(url));
+  if (process.stdin.isTTY)
+    createInterface({ input: process.stdin, terminal: false }).on('line', () => show(sessions.createLink(url)));
+}
+
+/** Returns a link to the dashboard of `troupe up`, if the kubeconfig is that cluster's and is the administrator's. */
+function createOwnLink({ kubeconfig, data }: ConnectOptions, server: string, user: User): string | undefined {
+  const file = kubeconfig ?? (data ? undefined : process.env['KUBECONFIG']);
+  const dataDirectory = file ? path.dirname(file) : data || '.troupe';
+  const run = runningCluster(dataDirectory);
+  const isAdmin = user.name === ADMIN_USER.name && ADMIN_USER.groups.every((group) => user.groups.includes(group));
+  if (!isAdmin || !run?.dashboardUrl || run.url !== server) return undefined;
+  // The cluster could not read a link that another user has written.
+  if (statSync(path.join(dataDirectory, 'run.json')).uid !== process.geteuid?.()) return undefined;
+  return openStoredLinks(dataDirectory).createLink(run.dashboardUrl);
+}

@@ -1,0 +1,23 @@
+/** Chooses the port of a dashboard on the loopback address. */
+import { listen } from '../api/api-ports.js';
+import type { DashboardListener } from './dashboard-listener.js';
+
+const HOST = '127.0.0.1';
+const DEFAULT_PORT = 6480;
+const PORTS_TRIED = 20;
+
+/**
+ * A requested port is the only candidate. Otherwise the last port comes first, because browsers store the session by
+ * port. A cluster whose API takes any free port leaves the usual ones to other clusters.
+ */
+export function dashboardPortsOf(requested: number | undefined, last: number | undefined, apiPort?: number): number[] {
+  if (requested) return [requested];
+  const usual = requested === 0 || apiPort === 0 ? [] : Array.from({ length: PORTS_TRIED }, (_, i) => DEFAULT_PORT + i);
+  return [...new Set([...(last ? [last] : []), ...usual, 0])];
+}
+
+export const loopbackUrl = (port: number): string => `http://${HOST}:${port}`;
+
+/** Tries the ports in order, and resolves with the one that it listens on. Throws a one-line Error. */
+export const listenOnLoopback = (listener: DashboardListener, ports: readonly number[]): Promise<number> =>
+  listen(listener, HOST, ports);
