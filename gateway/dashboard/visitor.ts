@@ -2,7 +2,7 @@
  * A logged-in user on one connection. While it has open streams, its session, its credentials and each stream's
  * permission are checked again periodically.
  */
-import type { Clock, Timer } from '../../runtime/process/clock.js';
+import type { Clock } from '../../runtime/process/clock.js';
 import { StatusError, UnauthorizedError } from '../../schemas/errors.js';
 import type { AccessAttributes } from '../access/authorizer.js';
 import { resourceAttributes } from '../access/request-attributes.js';
@@ -28,7 +28,7 @@ const FAILED_CHECKS_MAX = 3;
 
 export class Visitor {
   readonly #guarded = new Set<Guarded>();
-  #timer: Timer | undefined;
+  #isScheduled = false;
   #failedChecks = 0;
 
   constructor(
@@ -65,7 +65,9 @@ export class Visitor {
   }
 
   #schedule(): void {
-    this.#timer ??= this.deps.clock.after(this.deps.backends.recheckMs, () => void this.#recheck());
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.deps.clock.after(this.deps.backends.recheckMs, () => void this.#recheck());
   }
 
   async #recheck(): Promise<void> {
@@ -77,7 +79,7 @@ export class Visitor {
       if (isFinal || ++this.#failedChecks >= FAILED_CHECKS_MAX)
         for (const guarded of this.#guarded) this.#revoke(guarded, error);
     }
-    this.#timer = undefined;
+    this.#isScheduled = false;
     if (this.#guarded.size > 0) this.#schedule();
   }
 

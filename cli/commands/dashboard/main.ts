@@ -8,7 +8,7 @@ import { LinkSessions } from '../../../gateway/dashboard/link-sessions.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { DashboardListener } from '../../../server/dashboard/dashboard-listener.js';
-import { dashboardPortsOf, listenOnLoopback, loopbackUrl } from '../../../server/dashboard/loopback-ports.js';
+import { forwarderPortsOf, listenOnLoopback, loopbackUrl } from '../../../server/dashboard/loopback-ports.js';
 import { createLoopbackServer } from '../../../server/dashboard/loopback-server.js';
 import { openStoredLinks } from '../../../server/dashboard/stored-links.js';
 import { Progress } from '../../../server/process/progress.js';
@@ -41,7 +41,7 @@ export async function openDashboard(options: DashboardCommandOptions): Promise<v
     async () => createLoopbackServer(sessions, backend),
     (error) => progress.print(`troupe: ${error.message}`),
   );
-  const url = loopbackUrl(await listenOnLoopback(listener, dashboardPortsOf(options.port, undefined)));
+  const url = loopbackUrl(await listenOnLoopback(listener, forwarderPortsOf(options.port)));
   const keys = process.stdin.isTTY ? 'Press Enter for a new link, or Ctrl-C to stop.' : 'Press Ctrl-C to stop.';
   progress.print(`Serving the dashboard of ${backend.server} as ${printable(user.name)}. ${keys}`);
   show(sessions.createLink(url));
