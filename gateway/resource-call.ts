@@ -67,10 +67,20 @@ export interface GatewayDependencies {
   readonly readLinkReport?: ((node: string) => Promise<LinkReport>) | undefined;
   /** Reaches nodes for the queries below `/troupe/v1`; 404 without. */
   readonly nodeStreams?: Pick<Bus, 'openStream'> | undefined;
+  /** GET /troupe/v1/findings; 404 without. */
+  readonly readSecuritySettings?: (() => Promise<SecuritySettings>) | undefined;
   /** metrics.k8s.io; 503 without. */
   readonly usage?: UsageReader | undefined;
   /** POST serviceaccounts/token; 501 without. */
   readonly tokens?: TokenIssuer | undefined;
+}
+
+export interface SecuritySettings {
+  /** The certificate that this gateway serves, and the CAs that it trusts. */
+  readonly certificatePem: string;
+  readonly caPem: string;
+  readonly isAudited: boolean;
+  readonly isEncrypted: boolean;
 }
 
 export interface ResourceCall {

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { type Fleet, runsControlPlane } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
-import type { ObservedCertificate } from './certificate-status.js';
+import type { ObservedCertificate } from '../../schemas/findings/certificate-status.js';
 import { type TlsEndpoint, fetchServerCertificate } from './server-certificate.js';
 
 const renewedByNode = 'its node, after two thirds of its lifetime';

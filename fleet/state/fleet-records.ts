@@ -1,9 +1,9 @@
 /** Reads and writes machine records, join tokens and the rollout, which the cluster stores as Secrets. */
 import type { ClusterClient } from '../../client/cluster-client.js';
 import { ServerError } from '../../client/cluster-client.js';
+import { orderMachines } from '../../schemas/fleet/machine-listing.js';
 import {
   FLEET_LABEL,
-  isMachineRecord,
   type MachineRecord,
   machineSecretName,
   nodesOf,
@@ -44,8 +44,7 @@ export class FleetRecords {
   /** Control-plane nodes come first, in join order. Invalid records, such as manually edited ones, are skipped. */
   async machines(): Promise<Versioned<readonly MachineRecord[]>> {
     const { value, version } = await this.list<MachineRecord>('machine');
-    const order = ({ address, since, name }: MachineRecord) => `${address === undefined ? 1 : 0} ${since} ${name}`;
-    return { value: value.filter(isMachineRecord).toSorted((a, b) => (order(a) < order(b) ? -1 : 1)), version };
+    return { value: orderMachines(value), version };
   }
 
   /** The version is that of the list, for `waitForChange`. */

@@ -35,6 +35,8 @@ export const queryPermissions = {
   'GET /troupe/v1/logs': logPermission,
   'DELETE /troupe/v1/logs': () => core('delete', 'nodes', 'log'),
   'GET /troupe/v1/problems': () => core('list', 'pods'),
+  'GET /troupe/v1/machines': () => ({ ...core('list', 'machines'), group: 'troupe.dev' }),
+  'GET /troupe/v1/findings': () => ({ ...core('list', 'findings'), group: 'troupe.dev' }),
   'GET /troupe/v1/history/pods': () => metrics('pods'),
   'GET /troupe/v1/history/nodes': () => metrics('nodes'),
 } satisfies Record<string, (query: Query) => Permission>;

@@ -10,6 +10,8 @@ export const queryRoutes: Partial<Record<QueryRoute, (call: QueryCall) => Promis
   'GET /troupe/v1/logs': async (call) => (await import('./logs/search-logs.js')).searchLogs(call),
   'DELETE /troupe/v1/logs': async (call) => (await import('./logs/purge-logs.js')).purgeLogs(call),
   'GET /troupe/v1/problems': async (call) => (await import('./problems/list-problems.js')).listProblems(call),
+  'GET /troupe/v1/machines': async (call) => (await import('./cluster/list-machines.js')).listMachines(call),
+  'GET /troupe/v1/findings': async (call) => (await import('./cluster/list-findings.js')).listFindings(call),
   'GET /troupe/v1/history/pods': async (call) => (await import('./history/read-history.js')).readPodHistory(call),
   'GET /troupe/v1/history/nodes': async (call) => (await import('./history/read-history.js')).readNodeHistory(call),
 };

@@ -74,6 +74,8 @@ const SUBRESOURCES: Readonly<Record<string, Readonly<Record<string, Verb>>>> = {
   token: { create: requestToken },
   log: { get: podLog },
   placement: { get: explainPlacement },
+  network: { get: async (call) => (await import('./node-status.js')).readNodeNetwork(call) },
+  edge: { get: async (call) => (await import('./node-status.js')).readNodeEdge(call) },
   report: { get: async (call) => (await import('./site-report.js')).reportSite(call) },
   exec: STREAM,
   attach: STREAM,

@@ -7,7 +7,7 @@ import type { Protocol } from '../../schemas/messages/service-feeds.js';
 import type { LabelSelector } from '../../schemas/meta/label-selector.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { type IpBlock, rangesOf } from './address-ranges.js';
-import { type PodSet, setName } from './pod-sets.js';
+import type { PodSet } from './pod-sets.js';
 
 export type NetworkPolicy = Omit<INetworkPolicy, 'metadata'> & KubeObject;
 type Spec = NonNullable<INetworkPolicy['spec']>;
@@ -36,7 +36,8 @@ export interface CompiledPolicy {
   readonly sets: ReadonlyMap<string, PodSet>;
 }
 
-export function compilePolicy({ metadata, spec }: NetworkPolicy): CompiledPolicy {
+/** `setName` must give different sets different names. Nodes need the one in set-name.ts. */
+export function compilePolicy({ metadata, spec }: NetworkPolicy, setName: NameOf): CompiledPolicy {
   const { podSelector = {}, ingress = [], egress = [], policyTypes } = spec ?? {};
   const namespace = metadata.namespace ?? '';
   const selector = podSelector as LabelSelector;

@@ -2,7 +2,6 @@
  * The sets of pods that policies select, in a form that the kernel can match: addresses, or addresses with a resolved
  * named port.
  */
-import { hash } from 'node:crypto';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { type LabelSelector, type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -45,10 +44,6 @@ export function policyPod({ metadata, spec, status }: Pod): PolicyPod | undefine
     ),
   };
 }
-
-/** Equal sets get the same name, whichever policy defines them. */
-export const setName = (set: PodSet): string =>
-  `${set.port ? 'ends' : 'pods'}_${hash('sha1', JSON.stringify(set)).slice(0, 12)}`;
 
 /** The elements that a pod contributes to a set: `10.200.0.5`, or `10.200.0.5 TCP 8080`. */
 export function elementsOf(set: PodSet, pod: PolicyPod, namespaceLabels: Labels | undefined): readonly string[] {

@@ -5,7 +5,9 @@ import type { PathMatch } from './routing-table.js';
 const ENCODED = /[^\w!$&'()*+,./:;=@~-]/g;
 
 const percentEncode = (byte: string): string => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
-const utf8Bytes = (text: string): string => Buffer.from(text).toString('latin1');
+/** One character per byte. It avoids Buffer, because the dashboard traces URLs in the browser. */
+const utf8Bytes = (text: string): string =>
+  text.replaceAll(/[^ -~]/gu, (character) => String.fromCharCode(...new TextEncoder().encode(character)));
 
 /**
  * Decodes all escapes, merges slashes, resolves dot segments, and encodes characters not allowed in a path. Idempotent.

@@ -18,7 +18,8 @@ import { type MachineRoute, machineRoutes, findOverlappingNetwork } from './mach
 import { announceOnDemand } from './balancers/announce-on-demand.js';
 import { PodAddresses } from './pod-addresses.js';
 import { interfacesOf, PodLinks, type PodLinksOptions } from './pod-links.js';
-import { choosePodRange, gatewayOf, POD_POOLS } from './pod-range.js';
+import { gatewayOf } from '../../networking/services/pod-gateway.js';
+import { choosePodRange, POD_POOLS } from './pod-range.js';
 import { NftServiceRules } from './services/nft-service-rules.js';
 import type { PodNetworkConfig, RuleTableConfig } from './services/rule-table.js';
 import type { ServiceDriver } from './services/service-driver.js';

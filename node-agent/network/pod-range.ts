@@ -1,6 +1,6 @@
 /** Chooses a machine's pod range, which overlaps none of the machine's networks and differs between clusters. Pure. */
 import { hash } from 'node:crypto';
-import { type IpRange, ipText, overlaps, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
+import { type IpRange, overlaps, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 
 /**
  * The pools that ranges are chosen from. They are rarely used, and avoid the usual ranges of Docker, Services and home
@@ -27,9 +27,3 @@ function rangeIn(pool: IpRange, clusterId: string, taken: readonly IpRange[]): I
   }
   return undefined;
 }
-
-/**
- * Returns the pods' gateway address. It is dedicated to pods, so they are unaffected when the machine's own address
- * changes.
- */
-export const gatewayOf = ({ family, base }: IpRange): string => ipText({ family, value: base + 1n });

@@ -16,12 +16,14 @@ import { versionInfo } from '../../gateway/discovery/version.js';
 import { Fairness } from '../../gateway/fairness/fairness.js';
 import { type GatewayOptions, GatewayServer } from '../../gateway/gateway-server.js';
 import { OfferedTypes } from '../../gateway/offered/offered-types.js';
+import type { SecuritySettings } from '../../gateway/resource-call.js';
 import { HttpProxy } from '../../gateway/streams/proxy/http-proxy.js';
 import { LazyStreams } from '../../gateway/streams/lazy-streams.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import { isEncrypted } from '../../runtime/snapshots/encryption/is-encrypted.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
@@ -148,7 +150,14 @@ export class ApiServerFactory {
       new (await import('../../gateway/metrics/metrics-routes.js')).MetricsRoutes({ ...deps, bus, proxy });
     const monitored = { metrics: this.ports.metrics?.gateway, metricsRoutes: () => (routes ??= loadRoutes()) };
     const tls = { ...tlsOf(certificates), proxies };
-    const server = new GatewayServer({ ...options, ...monitored, traced, audited, anonymous, authorizer }, tls);
+    const readSecuritySettings = async (): Promise<SecuritySettings> => ({
+      certificatePem: server.tls.certificatePem,
+      caPem: server.tls.caPem,
+      isAudited: audited !== undefined,
+      isEncrypted: await isEncrypted(this.ports.store),
+    });
+    const secured = { audited, anonymous, authorizer, readSecuritySettings };
+    const server: GatewayServer = new GatewayServer({ ...options, ...monitored, ...secured, traced }, tls);
     addProcessSeries(server.core.metrics);
     server.core.metrics.collect(
       gatewaySeries(this.caches, () => ({ ca: server.tls.caPem, server: server.tls.certificatePem })),

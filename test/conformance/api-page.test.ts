@@ -8,7 +8,11 @@ import { stableApi } from './api-page/stable-api.js';
 
 test('every stable Kubernetes resource is served with the same verbs and names, and the API page is current', async (t) => {
   const served = await servedApi();
-  t.deepEqual(shortcomings(stableApi, served), ["v1 pods/placement: Troupe's own"]);
+  t.deepEqual(shortcomings(stableApi, served), [
+    "v1 nodes/edge: Troupe's own",
+    "v1 nodes/network: Troupe's own",
+    "v1 pods/placement: Troupe's own",
+  ]);
   const page = readFileSync(path.join(root, 'docs', 'reference', 'api.md'), 'utf8');
   t.is(page, apiPage(stableApi, served), 'docs/reference/api.md is stale: run npm run docs:api');
 });

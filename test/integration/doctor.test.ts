@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import type { Finding } from '../../cli/commands/doctor/finding.js';
+import type { Finding } from '../../schemas/findings/finding.js';
 import { findKubectl } from '../harness/kubectl.js';
 import { runTroupe, startTroupe } from '../harness/troupe-process.js';
 

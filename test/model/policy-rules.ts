@@ -3,6 +3,7 @@ import { parseIp } from '../../schemas/go/ip-address.js';
 import type { Labels } from '../../schemas/meta/label-selector.js';
 import { membersOf, nodeRules, type NodeRules, type Policies } from '../../networking/policies/node-rules.js';
 import { type AllowRule, compilePolicy } from '../../networking/policies/compile-policy.js';
+import { setName } from '../../networking/policies/set-name.js';
 import type { PolicyPod } from '../../networking/policies/pod-sets.js';
 import type { Attempt, PolicyCluster } from './policy-cluster.js';
 
@@ -17,7 +18,7 @@ interface Facts {
  */
 export function rulesOfCluster({ policies, pods, namespaces }: PolicyCluster): (attempt: Attempt) => boolean {
   const compiled: Policies = new Map(
-    policies.map((policy) => [`${policy.metadata.namespace}/${policy.metadata.name}`, compilePolicy(policy)]),
+    policies.map((policy) => [`${policy.metadata.namespace}/${policy.metadata.name}`, compilePolicy(policy, setName)]),
   );
   const nodes = new Map(
     [...Map.groupBy(pods, ({ node }) => node)].map(([node, own]) => [node, nodeRules(own, compiled)]),

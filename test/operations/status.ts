@@ -2,7 +2,7 @@
  * `status` and `doctor` report on the fleet from control-plane nodes and from workers, and Nodes have their role label.
  */
 import assert from 'node:assert/strict';
-import type { Finding } from '../../cli/commands/doctor/finding.js';
+import type { Finding } from '../../schemas/findings/finding.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 import { assertRefused, eventually, shell } from './machine-shell.js';

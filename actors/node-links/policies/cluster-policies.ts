@@ -8,12 +8,13 @@ import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { type NodeRules, nodeRules } from '../../../networking/policies/node-rules.js';
 import { type NetworkPolicy, compilePolicy, type CompiledPolicy } from '../../../networking/policies/compile-policy.js';
+import { setName } from '../../../networking/policies/set-name.js';
 import { policyPod, type PodSet, type PolicyPod } from '../../../networking/policies/pod-sets.js';
 import { SetMembers } from './set-members.js';
 
 export const policySpec: ViewSpec<CompiledPolicy> = {
   type: 'networkpolicies.networking.k8s.io',
-  project: (object) => compilePolicy(object as NetworkPolicy),
+  project: (object) => compilePolicy(object as NetworkPolicy, setName),
 };
 
 const podSpec: ViewSpec<PolicyPod> = {

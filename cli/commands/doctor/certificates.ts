@@ -1,7 +1,7 @@
 /** Checks certificate expiry. */
 import { X509Certificate } from 'node:crypto';
 import type { ClusterClient } from '../../../client/cluster-client.js';
-import { bad, type Finding, warn, ok } from './finding.js';
+import { bad, type Finding, warn, ok } from '../../../schemas/findings/finding.js';
 import { readCa } from './anonymous-request.js';
 
 const dayMs = 86_400_000;

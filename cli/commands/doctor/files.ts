@@ -1,7 +1,7 @@
 /** Checks that files with keys are readable only by their owner. */
 import { statSync } from 'node:fs';
 import { displayPath, shellWord } from '../../../server/process/command-line.js';
-import { bad, type Finding, ok } from './finding.js';
+import { bad, type Finding, ok } from '../../../schemas/findings/finding.js';
 
 const groupAndOtherBits = 0o077;
 

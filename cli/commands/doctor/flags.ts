@@ -1,7 +1,8 @@
 /** Checks the security-related flags that the cluster was started with. */
 import { matchesResource } from '../../../runtime/snapshots/encryption/resource-names.js';
 import { encryptionFile } from '../../../server/control-plane/encryption-file.js';
-import { bad, type Finding, warn, ok } from './finding.js';
+import { bad, type Finding, warn, ok } from '../../../schemas/findings/finding.js';
+import { auditIsOff, encryptionIsOff } from '../../../schemas/findings/settings.js';
 import { modeFinding } from './files.js';
 
 export type Flags = Readonly<Record<string, string>>;
@@ -10,28 +11,14 @@ export function flagFindings(flags: Flags, start: (...args: string[]) => string)
   const { '--audit-policy': audit, '--allow-chaos': chaos } = flags;
   return [
     ...encryptionFindings(flags['--encryption-config'], start),
-    audit
-      ? ok('audit', `requests are logged according to ${audit}`)
-      : warn(
-          'audit',
-          'audit logging is off, so there is no record of who changed what',
-          start('--audit-policy', 'deploy/examples/audit-policy.yaml'),
-        ),
+    audit ? ok('audit', `requests are logged according to ${audit}`) : auditIsOff(start),
     ...(chaos ? [bad('chaos', 'fault injection is enabled', 'restart without --allow-chaos')] : []),
   ];
 }
 
 function encryptionFindings(name: string | undefined, start: (...args: string[]) => string): Finding[] {
   const about = 'encryption';
-  const fix = `${start('--encryption-config', 'FILE')} (see docs/security/encryption-at-rest.md)`;
-  if (name === undefined)
-    return [
-      warn(
-        about,
-        'Secrets are not encrypted at rest: anyone with access to the disk, a backup or Redis can read them',
-        fix,
-      ),
-    ];
+  if (name === undefined) return [encryptionIsOff(start)];
   const file = encryptionFile(name);
   const mode = modeFinding('encryption: keys', file.name);
   return [secretsFinding(), ...(mode ? [mode] : [])];

@@ -16,7 +16,7 @@ import { joinAddresses } from '../../../fleet/state/join-addresses.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { modeFinding } from './files.js';
-import { bad, type Finding, warn, ok } from './finding.js';
+import { bad, type Finding, warn, ok } from '../../../schemas/findings/finding.js';
 import { flagFindings } from './flags.js';
 import { requestAnonymously } from './anonymous-request.js';
 

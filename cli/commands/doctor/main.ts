@@ -9,7 +9,7 @@ import { runningCluster } from '../../../server/process/run-file.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { modeFinding } from './files.js';
-import type { Finding, Verdict } from './finding.js';
+import type { Finding, Verdict } from '../../../schemas/findings/finding.js';
 import { type Flags, flagFindings } from './flags.js';
 import { requestAnonymously } from './anonymous-request.js';
 import { serverFindings } from './servers.js';

@@ -1,5 +1,5 @@
 /** Checks the NATS and Redis URLs for authentication and TLS, without connecting. Pure. */
-import { bad, type Finding, warn, ok } from './finding.js';
+import { bad, type Finding, warn, ok } from '../../../schemas/findings/finding.js';
 
 interface Server {
   readonly name: string;

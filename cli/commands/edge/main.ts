@@ -7,9 +7,10 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { withClient } from '../network/main.js';
 import { stepLines } from '../network/network-view.js';
-import { ignoreNotFound } from '../network/trace-facts.js';
+import { ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js';
+import { readerOf } from '../network/cluster-reader.js';
 import { formatProxyStatus } from './status-view.js';
-import { traceUrl } from './trace.js';
+import { traceUrl } from '../../../networking/trace/trace-url.js';
 
 export interface IngressProxyOptions extends ConnectOptions {
   readonly node?: string;
@@ -31,8 +32,8 @@ export async function showIngressProxy(options: IngressProxyOptions): Promise<vo
 export async function showIngressLog(options: IngressProxyOptions & { readonly tail: string }): Promise<void> {
   if (!/^\d{1,6}$/.test(options.tail)) throw new Error(`--tail must be a number of lines, not ${options.tail}`);
   await withClient(options, async (client) => {
-    const lines = await queryNodes(client, options.node, async (proxy) =>
-      text(await client.open('GET', `${proxy}/edge/requests`, { query: { tailLines: options.tail } })),
+    const lines = await queryNodes(client, options.node, async (path) =>
+      text(await client.open('GET', `${path}/proxy/edge/requests`, { query: { tailLines: options.tail } })),
     );
     const requests = lines.split('\n').slice(0, -1);
     return { status: requests, lines: requests.length > 0 ? requests : ['No requests yet.'] };
@@ -54,19 +55,19 @@ export async function traceIngressUrl(
 }
 
 const fetchProxyStatus = (client: ClusterClient, node: string | undefined): Promise<IngressProxyStatus> =>
-  queryNodes(client, node, (proxy) => client.get<IngressProxyStatus>(`${proxy}/edge`));
+  queryNodes(client, node, (path) => readerOf(client).get<IngressProxyStatus>(`${path}/edge`));
 
 /** Queries `node`, or else the first node that runs the proxy: all nodes serve the same routes. */
 async function queryNodes<Reported>(
   client: ClusterClient,
   node: string | undefined,
-  ask: (proxy: string) => Promise<Reported>,
+  ask: (nodePath: string) => Promise<Reported>,
 ): Promise<Reported> {
   const { items } = await client.get<{ readonly items: readonly KubeObject[] }>('/api/v1/nodes');
   const names = items.map(({ metadata }) => metadata.name);
   if (node !== undefined && !names.includes(node)) throw new Error(`node ${node} not found`);
   for (const name of node === undefined ? names : [node]) {
-    const status = await ignoreNotFound(ask(`/api/v1/nodes/${encodeURIComponent(name)}/proxy`));
+    const status = await ignoreCodes(readerOf(client), [NOT_FOUND], ask(`/api/v1/nodes/${encodeURIComponent(name)}`));
     if (status !== undefined) return status;
   }
   throw new Error(NOT_RUNNING);

@@ -1,6 +1,7 @@
 /** Formats a node's ingress proxy status as text. Pure. */
-import type { ProxyAction, VirtualHost, PathMatch, ServerName } from '../../../networking/proxy/routing-table.js';
+import type { VirtualHost, ServerName } from '../../../networking/proxy/routing-table.js';
 import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
+import { actionText, pathText } from '../../../networking/trace/route-text.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { columnsOf } from '../../output/table.js';
 
@@ -49,24 +50,6 @@ function hostRows(status: IngressProxyStatus): string[][] {
 
 const hostsOf = ({ listeners }: IngressProxyStatus): readonly VirtualHost[] =>
   listeners.flatMap(({ serves }) => ('hosts' in serves ? serves.hosts : []));
-
-export const pathText = ({ kind, value }: PathMatch): string =>
-  kind === 'prefix' ? value : `${value} (${kind === 'exact' ? 'exactly' : 'regular expression'})`;
-
-export function actionText({ pools }: Pick<IngressProxyStatus, 'pools'>, action: ProxyAction): string {
-  if (action.kind === 'answer') return `${action.status}: ${action.reason}`;
-  if (action.kind === 'redirect')
-    return `${action.status} to ${action.location ?? `${action.scheme ?? ''}://${action.host ?? '…'}`}`;
-  return action.targets
-    .map((target) => {
-      const share = action.targets.length > 1 ? ` (${target.weight})` : '';
-      if ('answer' in target) return `${target.answer.status}: ${target.answer.reason}${share}`;
-      const pool = pools[target.pool];
-      const ready = pool?.ends.filter(({ isLeaving }) => !isLeaving).length ?? 0;
-      return `${pool?.source ?? target.pool}, ${ready === 0 ? 'no pod is ready: 503' : `${ready} pod${ready === 1 ? '' : 's'}`}${share}`;
-    })
-    .join('; ');
-}
 
 function certificateRows({ listeners, certificates }: IngressProxyStatus, nowMs: number): string[][] {
   const names = listeners.flatMap(({ serves }): readonly ServerName[] =>

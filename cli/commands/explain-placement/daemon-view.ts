@@ -2,7 +2,7 @@
 import { columnsOf } from '../../output/table.js';
 import type { DaemonPlacement } from './daemon-placement.js';
 import { indented } from './placement-view.js';
-import { remedyRows } from './remedies.js';
+import { remedyRows } from '../../../schemas/placement/remedies.js';
 
 const NAMES_MAX = 3;
 

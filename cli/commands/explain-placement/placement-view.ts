@@ -8,8 +8,8 @@ import type {
 } from '../../../schemas/messages/placement.js';
 import { isPinnedToOtherNode } from '../../../schemas/meta/node-hurdles.js';
 import { columnsOf } from '../../output/table.js';
-import { requestsText } from './amounts.js';
-import { namesText, remedyRows } from './remedies.js';
+import { requestsText } from '../../../schemas/placement/amounts.js';
+import { namesText, remedyRows } from '../../../schemas/placement/remedies.js';
 
 type Shown = Omit<PlacementExplanation, 'kind'>;
 

@@ -12,7 +12,8 @@ import {
   getCertificateStatus,
   needsAttention,
   type ObservedCertificate,
-} from '../../../fleet/certificates/certificate-status.js';
+  RENEWED_BY,
+} from '../../../schemas/findings/certificate-status.js';
 import { fleetCertificates } from '../../../fleet/certificates/fleet-certificates.js';
 import { fetchServerCertificate } from '../../../fleet/certificates/server-certificate.js';
 
@@ -64,13 +65,13 @@ async function collectApiCertificates(options: ConnectOptions): Promise<readonly
     {
       what: 'API server',
       where: server,
-      renewedBy: 'the API server, after two thirds of its lifetime',
+      renewedBy: RENEWED_BY.server,
       seen: await fetchServerCertificate(endpoint),
     },
     {
       what: 'authority of the API',
       where: 'kubeconfig',
-      renewedBy: 'the control plane, after half of its lifetime, with the same key',
+      renewedBy: RENEWED_BY.ca,
       seen: certificateIn(caData, caFile) ?? 'not in the kubeconfig',
     },
     ...(own === undefined

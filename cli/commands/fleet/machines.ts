@@ -1,9 +1,11 @@
 /** `troupe machines`: lists, replaces and removes machines, and creates join tokens. */
-import type { MachineRecord } from '../../../schemas/fleet/machine-record.js';
+import { summarizeMachine } from '../../../schemas/fleet/machine-listing.js';
+import type { MachineList, MachineSummary } from '../../../schemas/fleet/machine-summary.js';
+import type { Node } from '../../../schemas/meta/object.js';
 import { CONTROL_PLANE_NODES_MAX } from '../../../schemas/fleet/machines.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
-import type { ApiObject } from '../../../client/session.js';
+import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import type { FleetRecords } from '../../../fleet/state/fleet-records.js';
@@ -16,9 +18,7 @@ import { readControlPlane } from '../../../fleet/maintenance/control-plane-membe
 
 export async function listMachines(options: MachinesOptions): Promise<void> {
   const lines = await withCluster(options, async (records, client) => {
-    const { value: machines } = await records.machines();
-    const { items: nodes } = await client.get<{ items: readonly ApiObject[] }>('/api/v1/nodes');
-    const rows = machines.map((machine) => rowOf(machine, nodes));
+    const rows = await readMachines(records, client);
     if (options.output === 'json') return [JSON.stringify(rows, undefined, 2)];
     const head = ['NAME', 'ROLE', 'ADDRESS', 'NODE', 'VERSION', 'SINCE'];
     const hasSites = rows.some(({ site }) => site !== undefined);
@@ -31,23 +31,17 @@ export async function listMachines(options: MachinesOptions): Promise<void> {
   process.stdout.write(`${lines.join('\n')}\n`);
 }
 
-function rowOf(machine: MachineRecord, nodes: readonly ApiObject[]) {
-  const { name, address, nonVoting, since, simulated, site, publicEndpoint } = machine;
-  const own = simulated === undefined ? name : `${name}-1`;
-  const node = nodes.find(({ metadata }) => metadata.name === own);
-  const ready = node?.status?.conditions?.find(({ type }: { type: string }) => type === 'Ready')?.status;
-  const internal = node?.status?.addresses?.find(({ type }: { type: string }) => type === 'InternalIP')?.address;
-  return {
-    name,
-    role: nonVoting ? 'non-voting' : address === undefined ? 'pods' : 'control',
-    address: address ?? nonVoting?.address ?? internal ?? '<unknown>',
-    node: ready === 'True' ? 'Ready' : node ? 'NotReady' : '<none>',
-    version: /\+troupe\.(.+)/.exec(node?.status?.nodeInfo?.kubeletVersion ?? '')?.[1] ?? '<unknown>',
-    since,
-    site,
-    publicEndpoint,
-    hosts: nonVoting?.hosts,
-  };
+/** Older servers lack the path, and older roles allow only the Secrets that hold the records. */
+async function readMachines(records: FleetRecords, client: ClusterClient): Promise<readonly MachineSummary[]> {
+  try {
+    return (await client.get<MachineList>('/troupe/v1/machines')).machines;
+  } catch (error) {
+    if (!(error instanceof ServerError && [403, 404].includes(error.status.code ?? 0))) throw error;
+    const { value: machines } = await records.machines();
+    const { items } = await client.get<{ items: readonly Node[] }>('/api/v1/nodes');
+    const nodes = new Map(items.map((node) => [node.metadata.name, node]));
+    return machines.map((machine) => summarizeMachine(machine, (name) => nodes.get(name)));
+  }
 }
 
 export async function printJoinToken(

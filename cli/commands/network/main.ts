@@ -4,10 +4,13 @@
  */
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
-import { parseServiceReference } from './service-reference.js';
+import { parseServiceReference } from '../../../networking/trace/service-reference.js';
 import { formatNetworkStatus, traceLines } from './network-view.js';
-import { traceConnection } from './trace.js';
-import { ignoreNotFound, fetchNetworkStatus, fetchTraceFacts } from './trace-facts.js';
+import { traceConnection } from '../../../networking/trace/trace-connection.js';
+import type { NetworkStatus } from '../../../networking/services/network-status.js';
+import { ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js';
+import { isSimulatedNode, readTraceFacts } from '../../../networking/trace/read-trace-facts.js';
+import { readerOf } from './cluster-reader.js';
 
 export interface NetworkOptions extends ConnectOptions {
   readonly namespace?: string;
@@ -19,7 +22,12 @@ export interface NetworkOptions extends ConnectOptions {
 export async function showNetwork(options: NetworkOptions): Promise<void> {
   await withClient(options, async (client) => {
     const node = options.node ?? (await onlyNode(client));
-    const status = await fetchNetworkStatus(client, node, { namespace: options.namespace });
+    const reader = readerOf(client);
+    const path = `/api/v1/nodes/${encodeURIComponent(node)}/network`;
+    const response = reader.get<NetworkStatus>(path, { namespace: options.namespace });
+    const status = await ignoreCodes(reader, [NOT_FOUND], response);
+    if (!status && (await isSimulatedNode(reader, node)))
+      throw new Error(`node ${node} is simulated: it has no rules and carries no traffic`);
     if (!status)
       throw new Error(
         `node ${node} does not route Service addresses; its conditions show why (see docs/troubleshooting.md)`,
@@ -34,12 +42,15 @@ export async function traceNetwork(podName: string, service: string, options: Ne
     const namespace = options.namespace ?? client.namespace;
     const reference = parseServiceReference(service, namespace);
     const name = podName.replace(/^pods?\//, '');
-    const pod = await ignoreNotFound(
+    const reader = readerOf(client);
+    const pod = await ignoreCodes(
+      reader,
+      [NOT_FOUND],
       client.get<Pod>(`/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}`),
     );
     if (!pod) throw new Error(`pod ${name} not found in namespace ${namespace}; use -n to select another namespace`);
     if (!pod.spec?.nodeName) throw new Error(`pod ${name} is not scheduled yet; troupe explain-placement shows why`);
-    const trace = traceConnection(await fetchTraceFacts(client, pod, reference));
+    const trace = traceConnection(await readTraceFacts(reader, pod, reference));
     if (/not found|refused|no answer/.test(trace.outcome)) process.exitCode = 1;
     return { status: trace, lines: traceLines(trace) };
   });

@@ -2,7 +2,7 @@
 import type { Frontend } from '../../../networking/services/frontends.js';
 import { reportedFrontendsMax, type NetworkStatus } from '../../../networking/services/network-status.js';
 import { columnsOf } from '../../output/table.js';
-import type { Step, Trace } from './trace.js';
+import { outcomeTexts, type Step, type Trace } from '../../../networking/trace/trace-connection.js';
 
 const endpointsShownMax = 3;
 
@@ -54,16 +54,7 @@ function endpointsText({ ends, whenEmpty, affinitySeconds, sources }: Frontend):
   return `${[...shown, ...more].join(', ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
 }
 
-const outcomes: Readonly<Record<Trace['outcome'], string>> = {
-  connects: 'The connection succeeds.',
-  'may connect': 'The connection may succeed.',
-  'name not found': 'The connection fails: name not found.',
-  refused: 'The connection fails: refused.',
-  'no answer': 'The connection fails: no response.',
-  'leaves the cluster': 'The connection leaves the cluster.',
-};
-
-export const traceLines = ({ steps, outcome }: Trace): string[] => [...steps.flatMap(stepLines), outcomes[outcome]];
+export const traceLines = ({ steps, outcome }: Trace): string[] => [...steps.flatMap(stepLines), outcomeTexts[outcome]];
 
 /** Formats one step: the finding and, if there is a problem, the fix. */
 export const stepLines = ({

@@ -4,7 +4,7 @@ import { ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
 import { PairedAddresses } from '../../../networking/services/paired-addresses.js';
 import { removeInterfaceForwardRules, removeForwardRules } from '../forwarding.js';
 import { runExecutable } from '../executables.js';
-import { gatewayOf } from '../pod-range.js';
+import { gatewayOf } from '../../../networking/services/pod-gateway.js';
 import {
   destinationsIn,
   families,

@@ -6,6 +6,7 @@ import type { HeldAddress } from '../../../node-agent/network/policies/policy-ru
 import { memberItem, type PolicyItem, ruleItems } from '../../../networking/policies/policy-feed.js';
 import { membersOf, nodeRules } from '../../../networking/policies/node-rules.js';
 import { compilePolicy } from '../../../networking/policies/compile-policy.js';
+import { setName } from '../../../networking/policies/set-name.js';
 import type { PolicyCluster } from '../../model/policy-cluster.js';
 
 export interface ProductPolicies {
@@ -15,7 +16,7 @@ export interface ProductPolicies {
 
 export function productPolicies({ pods, policies, namespaces }: PolicyCluster): ProductPolicies {
   const compiled = policies.map(
-    (one) => [`${one.metadata.namespace}/${one.metadata.name}`, compilePolicy(one)] as const,
+    (one) => [`${one.metadata.namespace}/${one.metadata.name}`, compilePolicy(one, setName)] as const,
   );
   const rules = nodeRules(pods, new Map(compiled));
   const members = [...rules.sets].flatMap(([name, set]) =>

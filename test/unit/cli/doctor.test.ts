@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { modeFinding } from '../../../cli/commands/doctor/files.js';
-import type { Finding, Verdict } from '../../../cli/commands/doctor/finding.js';
+import type { Finding, Verdict } from '../../../schemas/findings/finding.js';
 import { flagFindings } from '../../../cli/commands/doctor/flags.js';
 import {
   adminFindings,
@@ -11,7 +11,7 @@ import {
   type Namespace,
   defaultAccountFindings,
   podSecurityFindings,
-} from '../../../cli/commands/doctor/permissions.js';
+} from '../../../schemas/findings/permissions.js';
 import { serverFindings } from '../../../cli/commands/doctor/servers.js';
 
 const all = ['*'];

@@ -2,6 +2,7 @@
 import test from 'ava';
 import { rangesOf } from '../../../../networking/policies/address-ranges.js';
 import { type NetworkPolicy, compilePolicy } from '../../../../networking/policies/compile-policy.js';
+import { setName } from '../../../../networking/policies/set-name.js';
 
 type Spec = NonNullable<NetworkPolicy['spec']>;
 
@@ -13,7 +14,7 @@ const compiled = (spec: Omit<Spec, 'podSelector'>) => {
     metadata,
     spec: { podSelector: {}, ...spec },
   };
-  const { in: into, out, sets } = compilePolicy(policy as NetworkPolicy);
+  const { in: into, out, sets } = compilePolicy(policy as NetworkPolicy, setName);
   // Set names are derived from their contents, so replace each name with the contents.
   const names = [...sets].map(([name, set]) => [name, JSON.stringify(set)] as const);
   const readable = names.reduce(

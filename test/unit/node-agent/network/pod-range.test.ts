@@ -1,7 +1,8 @@
 import test from 'ava';
 import { routes6Of, routesOf } from '../../../../node-agent/network/machine-routes.js';
 import { PodAddresses } from '../../../../node-agent/network/pod-addresses.js';
-import { choosePodRange, gatewayOf } from '../../../../node-agent/network/pod-range.js';
+import { gatewayOf } from '../../../../networking/services/pod-gateway.js';
+import { choosePodRange } from '../../../../node-agent/network/pod-range.js';
 import { ipRangeText, overlaps, parseIpRange } from '../../../../schemas/go/ip-address.js';
 
 const range = (text: string) => parseIpRange(text)!;

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { formatProxyStatus } from '../../../../../cli/commands/edge/status-view.js';
-import { traceUrl } from '../../../../../cli/commands/edge/trace.js';
+import { traceUrl } from '../../../../../networking/trace/trace-url.js';
 import type { IngressProxyStatus } from '../../../../../networking/proxy/ingress-proxy-status.js';
 import { aService, anIngress, routingTableOf, anEndpointSlice } from '../../../../harness/ingress-fixtures.js';
 

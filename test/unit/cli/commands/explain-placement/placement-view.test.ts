@@ -1,7 +1,7 @@
 import test from 'ava';
-import { amountText, requestsText } from '../../../../../cli/commands/explain-placement/amounts.js';
+import { amountText, requestsText } from '../../../../../schemas/placement/amounts.js';
 import { placementLines } from '../../../../../cli/commands/explain-placement/placement-view.js';
-import { remedyRows } from '../../../../../cli/commands/explain-placement/remedies.js';
+import { remedyRows } from '../../../../../schemas/placement/remedies.js';
 
 const shown = (more: any): any => ({
   pod: 'shop/web-0',

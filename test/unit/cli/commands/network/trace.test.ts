@@ -1,7 +1,7 @@
 import test from 'ava';
 import { traceLines } from '../../../../../cli/commands/network/network-view.js';
-import { type Trace, traceConnection } from '../../../../../cli/commands/network/trace.js';
-import type { TraceFacts } from '../../../../../cli/commands/network/trace-facts.js';
+import { type Trace, traceConnection } from '../../../../../networking/trace/trace-connection.js';
+import type { TraceFacts } from '../../../../../networking/trace/trace-facts.js';
 import type { Frontend } from '../../../../../networking/services/frontends.js';
 import type { NetworkStatus, ProbedEndpoint } from '../../../../../networking/services/network-status.js';
 
@@ -146,6 +146,19 @@ const cases: readonly Case[] = [
     outcome: 'no answer',
     says: /node a does not route Service addresses/,
     remedy: /NetworkUnavailable/,
+  },
+  {
+    title: 'a simulated node',
+    changes: { node: undefined, nodeGap: 'simulated' },
+    outcome: 'may connect',
+    says: /node a is simulated/,
+  },
+  {
+    title: "a policy that denies it, for a user who may not read the node's rules",
+    changes: { node: undefined, nodeGap: 'forbidden', ...withPolicies({ closed: ofWeb }) },
+    outcome: 'no answer',
+    says: /not allowed by any rule/,
+    remedy: /needs an ingress rule from client for port 8080/,
   },
   {
     title: 'a rule that the node failed to load',

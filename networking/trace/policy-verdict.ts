@@ -2,10 +2,10 @@
  * Evaluates NetworkPolicies for one connection, rule by rule. Each rule is compiled exactly as nodes compile it, so the
  * result matches theirs. Pure.
  */
-import { parseIp } from '../../../schemas/go/ip-address.js';
-import { type Labels, matchesSelector } from '../../../schemas/meta/label-selector.js';
-import { type NetworkPolicy, type AllowRule, compilePolicy } from '../../../networking/policies/compile-policy.js';
-import { elementsOf, type PodSet, type PolicyPod } from '../../../networking/policies/pod-sets.js';
+import { parseIp } from '../../schemas/go/ip-address.js';
+import { type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
+import { type NetworkPolicy, type AllowRule, compilePolicy } from '../policies/compile-policy.js';
+import { elementsOf, type PodSet, type PolicyPod } from '../policies/pod-sets.js';
 
 export type Direction = 'in' | 'out';
 type Ingress = NonNullable<NonNullable<NetworkPolicy['spec']>['ingress']>[number];
@@ -46,6 +46,8 @@ export interface EvaluatedPolicy {
   readonly rules: readonly EvaluatedRule[];
 }
 
+const compile = (policy: NetworkPolicy) => compilePolicy(policy, (set) => JSON.stringify(set));
+
 /** Evaluates the policies that apply to the source's egress (`out`) or the destination's ingress (`in`). */
 export function evaluatePolicies(
   known: KnownPolicies,
@@ -54,7 +56,7 @@ export function evaluatePolicies(
 ): readonly EvaluatedPolicy[] {
   const { pod } = direction === 'in' ? connection.to : connection.from;
   const limits = (policy: NetworkPolicy) => {
-    const { namespace, selector, [direction]: passages } = compilePolicy(policy);
+    const { namespace, selector, [direction]: passages } = compile(policy);
     return passages !== undefined && namespace === pod?.namespace && matchesSelector(selector, pod.labels);
   };
   return known.policies.filter(limits).map((policy) => {
@@ -89,7 +91,7 @@ function allows(
   connection: Connection,
   namespaces: KnownPolicies['namespaces'],
 ) {
-  const { sets, [direction]: passages = [] } = compilePolicy(policy);
+  const { sets, [direction]: passages = [] } = compile(policy);
   const { to, protocol, port } = connection;
   const other = direction === 'in' ? connection.from : to;
   const isIn = (set: PodSet | undefined, { pod }: Side, element: string) =>

@@ -1,12 +1,12 @@
 /** The NetworkPolicy steps of a trace: egress from the client to each endpoint, and ingress at each endpoint. Pure. */
-import { gatewayOf } from '../../../node-agent/network/pod-range.js';
-import { parseIpRange } from '../../../schemas/go/ip-address.js';
-import type { Pod } from '../../../schemas/meta/object.js';
-import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
-import { policyPod } from '../../../networking/policies/pod-sets.js';
+import { gatewayOf } from '../services/pod-gateway.js';
+import { parseIpRange } from '../../schemas/go/ip-address.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import type { ServiceEndpoint } from '../services/choose-endpoints.js';
+import { policyPod } from '../policies/pod-sets.js';
 import { type Connection, isAllowed, evaluatePolicies, type Direction } from './policy-verdict.js';
 import { ruleLines, directionNames } from './policy-text.js';
-import type { Step } from './trace.js';
+import type { Step } from './trace-connection.js';
 import { endpointText, podWith, type TraceFacts } from './trace-facts.js';
 
 export interface PolicySteps {

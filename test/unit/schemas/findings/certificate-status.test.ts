@@ -1,10 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import test from 'ava';
-import {
-  formatCells,
-  getCertificateStatus,
-  needsAttention,
-} from '../../../../fleet/certificates/certificate-status.js';
+import { formatCells, getCertificateStatus, needsAttention } from '../../../../schemas/findings/certificate-status.js';
 import { makeCertificate } from '../../../../gateway/access/certificate.js';
 
 const dayMs = 86_400_000;

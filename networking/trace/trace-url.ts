@@ -1,8 +1,8 @@
 /** Works out which rule matches a URL and why, as the node's proxy would. Pure. */
-import type { ProxyAction, ProxyListener } from '../../../networking/proxy/routing-table.js';
-import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
-import { type MatchedRoute, findRoute } from '../../../networking/proxy/find-route.js';
-import { actionText, pathText } from './status-view.js';
+import type { ProxyAction, ProxyListener } from '../proxy/routing-table.js';
+import type { IngressProxyStatus } from '../proxy/ingress-proxy-status.js';
+import { type MatchedRoute, findRoute } from '../proxy/find-route.js';
+import { actionText, pathText } from './route-text.js';
 
 interface Step {
   readonly about: 'port' | 'host' | 'path' | 'service' | 'pods';

@@ -1,5 +1,5 @@
 /** Formats resource quantities for display. */
-import { quantityOfBytes, quantityOfMilli } from '../../../schemas/meta/quantity.js';
+import { quantityOfBytes, quantityOfMilli } from '../meta/quantity.js';
 
 const countedResources = new Set(['pods']);
 

@@ -1,5 +1,10 @@
-/** Computes and formats certificate expiry for `troupe certs`. Pure. */
-import type { X509Certificate } from 'node:crypto';
+/** Computes and formats certificate expiry for `troupe certs` and the dashboard. Pure. */
+
+/** The part of Node's X509Certificate that is needed. */
+interface Validity {
+  readonly validTo: string;
+  readonly validFromDate: Date;
+}
 
 /** A certificate presented by a server or read from a file. */
 export interface ObservedCertificate {
@@ -7,7 +12,7 @@ export interface ObservedCertificate {
   readonly where: string;
   readonly renewedBy: string;
   /** The certificate, or the reason why it could not be retrieved. */
-  readonly seen: X509Certificate | string;
+  readonly seen: Validity | string;
 }
 
 export interface CertificateStatus {
@@ -21,6 +26,11 @@ export interface CertificateStatus {
   /** Why the certificate could not be retrieved, or that it is not yet valid. */
   readonly problem?: string;
 }
+
+export const RENEWED_BY = {
+  server: 'the API server, after two thirds of its lifetime',
+  ca: 'the control plane, after half of its lifetime, with the same key',
+} as const;
 
 const DAY_MS = 86_400_000;
 /** Certificates are renewed months ahead, so one this close to expiry needs attention. */

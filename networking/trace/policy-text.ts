@@ -1,5 +1,5 @@
 /** Formats an evaluated policy as text, one line per rule. Pure. */
-import { selectorText } from '../../../schemas/meta/label-selector.js';
+import { selectorText } from '../../schemas/meta/label-selector.js';
 import type { EvaluatedPolicy, EvaluatedRule, Rule, Direction } from './policy-verdict.js';
 
 type Peer = NonNullable<Rule['peers']>[number];

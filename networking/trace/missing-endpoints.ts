@@ -1,7 +1,7 @@
 /** Explains why a Service has no ready endpoints, and how to fix that. Pure. */
-import { containsLabels, formatLabels } from '../../../schemas/meta/label-selector.js';
-import type { Pod, Service } from '../../../schemas/meta/object.js';
-import type { Step } from './trace.js';
+import { containsLabels, formatLabels } from '../../schemas/meta/label-selector.js';
+import type { Pod, Service } from '../../schemas/meta/object.js';
+import type { Step } from './trace-connection.js';
 import { isSelected, type TraceFacts } from './trace-facts.js';
 
 type Port = NonNullable<NonNullable<Service['spec']>['ports']>[number];

@@ -1,7 +1,8 @@
 /** Traces a connection from a pod to a Service step by step, until it succeeds or fails. Pure. */
-import type { Service } from '../../../schemas/meta/object.js';
-import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
-import type { Frontend } from '../../../networking/services/frontends.js';
+import type { EndpointSlice } from '../../schemas/kinds/networking/endpoint-slice.js';
+import type { Service } from '../../schemas/meta/object.js';
+import type { ServiceEndpoint } from '../services/choose-endpoints.js';
+import type { Frontend } from '../services/frontends.js';
 import { explainMissingEndpoints } from './missing-endpoints.js';
 import { type PolicySteps, policySteps } from './policy-steps.js';
 import { endpointText, type TraceFacts } from './trace-facts.js';
@@ -22,7 +23,25 @@ export interface Trace {
   readonly outcome: 'connects' | 'may connect' | 'name not found' | 'refused' | 'no answer' | 'leaves the cluster';
 }
 
+export const outcomeTexts: Readonly<Record<Trace['outcome'], string>> = {
+  connects: 'The connection succeeds.',
+  'may connect': 'The connection may succeed.',
+  'name not found': 'The connection fails: name not found.',
+  refused: 'The connection fails: refused.',
+  'no answer': 'The connection fails: no response.',
+  'leaves the cluster': 'The connection leaves the cluster.',
+};
+
 type Port = NonNullable<NonNullable<Service['spec']>['ports']>[number];
+
+type SlicePort = { readonly port?: number | undefined; readonly protocol?: string | undefined };
+
+interface Target {
+  readonly ends: readonly ServiceEndpoint[];
+  readonly protocol: string;
+}
+
+const NAMED_MAX = 3;
 
 const [finish, prepend] = [
   (outcome: Trace['outcome'], ...steps: Step[]): Trace => ({ steps, outcome }),
@@ -88,12 +107,20 @@ function traceHeadless(facts: TraceFacts): Trace {
 }
 
 /** Returns the ready endpoints at the requested port number or name, or undefined if there are none. */
-function headlessTarget({ slices, target }: TraceFacts) {
+function headlessTarget(facts: TraceFacts): Target | undefined {
+  const { target } = facts;
   const isNumber = /^\d+$/.test(target.port ?? '');
-  const portOf = ({ ports = [] }: TraceFacts['slices'][number]) =>
+  return readyEndpoints(facts, ({ ports = [] }) =>
     isNumber
       ? (ports.find(({ port }) => String(port) === target.port) ?? { port: Number(target.port), protocol: 'TCP' })
-      : ports.find(({ name }) => target.port === undefined || name === target.port);
+      : ports.find(({ name }) => target.port === undefined || name === target.port),
+  );
+}
+
+function readyEndpoints(
+  { slices }: TraceFacts,
+  portOf: (slice: EndpointSlice) => SlicePort | undefined,
+): Target | undefined {
   const ends = slices.flatMap((slice) => {
     const { port, protocol = 'TCP' } = portOf(slice) ?? {};
     const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
@@ -118,9 +145,28 @@ function tracePort(facts: TraceFacts, service: Service): Trace {
   return prepend([step], traceRule(facts, service, port));
 }
 
-function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port): Trace {
-  const { node, client } = facts;
+/** Without the node's rules, policies are still evaluated, against the endpoints that the node should have. */
+function traceWithoutNode(facts: TraceFacts, { name }: Port, says: string): Trace {
+  const step: Step = { about: 'rule', says, isOpen: true };
+  const target = readyEndpoints(facts, ({ ports = [] }) => ports.find((port) => (port.name ?? '') === (name ?? '')));
+  if (!target) return finish('may connect', step);
+  const names = target.ends.slice(0, NAMED_MAX).map((endpoint) => endpointText(facts, endpoint));
+  const more = target.ends.length > NAMED_MAX ? ` and ${target.ends.length - NAMED_MAX} more` : '';
+  const ready: Step = { about: 'pods', says: `ready endpoints: ${names.join(', ')}${more}` };
+  return prepend(
+    [ready, step],
+    tracePolicies(facts, target, () => finish('may connect')),
+  );
+}
+
+function traceRule(facts: TraceFacts, service: Service, servicePort: Port): Trace {
+  const { port, protocol } = servicePort;
+  const { node, nodeGap, client } = facts;
   const where = `node ${client.spec?.nodeName}`;
+  if (nodeGap === 'simulated')
+    return traceWithoutNode(facts, servicePort, `${where} is simulated: it has no rules and carries no traffic`);
+  if (nodeGap === 'forbidden')
+    return traceWithoutNode(facts, servicePort, `checking the rules of ${where} requires get on nodes/network`);
   if (!node) {
     const remedy =
       "the node's NetworkUnavailable condition and its startup output show why (see docs/troubleshooting.md)";
@@ -163,11 +209,7 @@ function explainNoEndpoints({ whenEmpty }: Frontend, where: string): [Trace['out
 /**
  * Traffic that a policy drops gets no response, regardless of the pod's state. `next` receives the remaining endpoints.
  */
-function tracePolicies(
-  facts: TraceFacts,
-  { ends, protocol }: { readonly ends: readonly ServiceEndpoint[]; readonly protocol: string },
-  next: (evaluated: PolicySteps) => Trace,
-): Trace {
+function tracePolicies(facts: TraceFacts, { ends, protocol }: Target, next: (evaluated: PolicySteps) => Trace): Trace {
   const evaluated = policySteps(facts, ends, protocol);
   if (evaluated.open.length === 0) return finish('no answer', ...evaluated.steps);
   const trace = prepend(evaluated.steps, next(evaluated));

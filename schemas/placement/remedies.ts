@@ -1,5 +1,5 @@
 /** Describes what would have to change for nodes to accept a pod. */
-import type { Hurdle, Obstacle } from '../../../schemas/messages/placement.js';
+import type { Hurdle, Obstacle } from '../messages/placement.js';
 import { amountText } from './amounts.js';
 
 /** Returns one row per obstacle: the number of nodes, example names, and every change that they need. */

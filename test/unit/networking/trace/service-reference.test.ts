@@ -1,5 +1,5 @@
 import test from 'ava';
-import { parseServiceReference } from '../../../../../cli/commands/network/service-reference.js';
+import { parseServiceReference } from '../../../../networking/trace/service-reference.js';
 
 const cases: readonly (readonly [string, string])[] = [
   ['web', 'shop/web'],

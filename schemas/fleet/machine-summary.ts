@@ -1,0 +1,23 @@
+/** The response of `GET /troupe/v1/machines`, and the rows of `troupe machines`. It contains no keys or settings. */
+import type { PublicEndpoint } from './public-endpoint.js';
+
+export interface MachineSummary {
+  readonly name: string;
+  /** `pods` is a worker. */
+  readonly role: 'control' | 'non-voting' | 'pods';
+  readonly address: string;
+  /** The state of the machine's Node. */
+  readonly node: 'Ready' | 'NotReady' | '<none>';
+  readonly version: string;
+  /** When the machine joined, in RFC 3339 format. */
+  readonly since: string;
+  readonly site?: string | undefined;
+  readonly publicEndpoint?: PublicEndpoint | undefined;
+  /** The number of host processes of a non-voting control-plane node. */
+  readonly hosts?: number | undefined;
+}
+
+/** Empty unless the cluster was created by `troupe init`. */
+export interface MachineList {
+  readonly machines: readonly MachineSummary[];
+}
