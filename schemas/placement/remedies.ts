@@ -11,7 +11,7 @@ export function namesText({ nodes, names }: { readonly nodes: number; readonly n
   return `${names.join(', ')}${nodes > names.length ? ', …' : ''}`;
 }
 
-function remedyText({ hurdles, lacking = {}, nodes }: Obstacle): string {
+export function remedyText({ hurdles, lacking = {}, nodes }: Obstacle): string {
   const lacks = hurdles.filter(({ kind }) => kind === 'resource');
   const room = lacks.map(({ what }) => `${amountText(what, lacking[what] ?? 0)} more ${what}`);
   const nearest = room.length > 0 && nodes > 1 ? ' (on the first node; the others may need more)' : '';

@@ -1,0 +1,172 @@
+/** Why a pod runs on its node or is pending. Other screens may embed it. */
+import type { ReactElement } from 'react';
+import type { HypotheticalAuction, PastAuction, PoolResponse } from '../../../schemas/messages/placement.js';
+import { isPinnedToOtherNode } from '../../../schemas/meta/node-hurdles.js';
+import { requestsText } from '../../../schemas/placement/amounts.js';
+import { namesText, remedyText } from '../../../schemas/placement/remedies.js';
+import { shellWord } from '../../actions/kubectl.js';
+import { Age } from '../../ui/age.js';
+import { CommandLine } from '../../ui/code.js';
+import { Facts } from '../../ui/facts.js';
+import { Stack } from '../../ui/page.js';
+import { ErrorState, Loading, Notice } from '../../ui/states.js';
+import { Badge } from '../../ui/status.js';
+import { Table } from '../../ui/table.js';
+import { plural, Text } from '../../ui/text.js';
+import { Bids, formatScore } from './bids.js';
+import { type Placement, usePlacement } from './use-placement.js';
+import './auction.css';
+
+export function Auction({ namespace, name }: { namespace: string; name: string }): ReactElement {
+  const { data: placement, error, refresh } = usePlacement(namespace, name);
+  if (!placement) return error ? <ErrorState error={error} retry={refresh} /> : <Loading />;
+  const { asks, priority, schedulerName, nominatedNode, held, now } = placement;
+  return (
+    <Stack>
+      <Outcome placement={placement} />
+      <Facts
+        items={[
+          ['Requests', requestsText(asks)],
+          ['Priority', priority === 0 ? '' : String(priority)],
+          ['Profile', schedulerName === 'default-scheduler' ? '' : schedulerName],
+          ['Nominated', nominatedNode],
+        ]}
+      />
+      {now && now.best.length > 0 && <Bids placement={placement} now={now} />}
+      {now && now.reasons.length > 0 && <Declines now={now} />}
+      {held && <LastAuction held={held} />}
+      <CommandLine command={`troupe explain-placement ${shellWord(name)} -n ${shellWord(namespace)}`} />
+    </Stack>
+  );
+}
+
+function Outcome({ placement }: { placement: Placement }): ReactElement {
+  const { standing, node, held, now, message, schedulerName } = placement;
+  if (standing === 'gated')
+    return <Notice title="Scheduling is gated">Remove the pod’s schedulingGates to start its auction.</Notice>;
+  if (standing === 'ended')
+    return (
+      <Notice title="The pod has terminated or is being deleted">
+        {node && (
+          <>
+            It was placed on <Text>{node}</Text>.
+          </>
+        )}
+      </Notice>
+    );
+  if (standing === 'foreign')
+    return (
+      <Notice title="Another scheduler places this pod">
+        No profile of this cluster serves <Text>{schedulerName}</Text>.
+      </Notice>
+    );
+  if (standing === 'bound')
+    return held && held.node === node ? (
+      <Notice
+        tone="ok"
+        title={
+          <>
+            <Text>{node}</Text> won the auction <Age time={held.at} ago />
+          </>
+        }
+      />
+    ) : (
+      <Notice
+        title={
+          <>
+            Runs on <Text>{node}</Text>
+          </>
+        }
+      >
+        Its auction is no longer on record, or it was bound without one.
+      </Notice>
+    );
+  if (!message && held?.node)
+    return (
+      <Notice
+        tone="progress"
+        title={
+          <>
+            <Text>{held.node}</Text> won the auction
+          </>
+        }
+      >
+        The pod waits for its volumes or devices. See the events of its claims.
+      </Notice>
+    );
+  const title = now?.fitting === 0 && now.silentNodes === 0 ? 'No node accepts this pod' : 'The pod is pending';
+  return (
+    <Notice tone="warning" title={title}>
+      <Text>{message ?? 'It has had no auction yet.'}</Text>
+    </Notice>
+  );
+}
+
+function Declines({ now }: { now: HypotheticalAuction }): ReactElement {
+  const obstacles = now.obstacles.filter(({ hurdles }) => !hurdles.some(isPinnedToOtherNode));
+  return (
+    <div className="auction-part">
+      <h3>{plural(now.nodes - now.fitting, 'node declines', 'nodes decline')}</h3>
+      <ul className="auction-rows" aria-label="Reasons for declining">
+        {now.reasons.map((count) => (
+          <li key={count.reason}>
+            <Badge tone={now.fitting === 0 ? 'warning' : 'neutral'}>{count.nodes.toLocaleString('en')}</Badge>
+            <div>
+              <Text>{count.reason}</Text>
+              <div className="muted small">
+                <Text>{namesText(count)}</Text>
+              </div>
+            </div>
+          </li>
+        ))}
+      </ul>
+      {obstacles.length > 0 && (
+        <>
+          <h3>{now.fitting === 0 ? 'Any one of these would place the pod' : 'What they would need'}</h3>
+          <ul className="auction-rows" aria-label="Changes that nodes would need">
+            {obstacles.map((obstacle, index) => (
+              <li key={index}>
+                <Badge>{obstacle.nodes.toLocaleString('en')}</Badge>
+                <div>
+                  <Text>{remedyText(obstacle)}</Text>
+                  <div className="muted small">
+                    <Text>{namesText(obstacle)}</Text>
+                  </div>
+                </div>
+              </li>
+            ))}
+          </ul>
+        </>
+      )}
+    </div>
+  );
+}
+
+function describePool({ said, offers, reasons = {} }: PoolResponse): string {
+  if (said === 'silent') return 'No response';
+  const declined = Object.entries(reasons).map(([reason, count]) => `${count} ${reason}`);
+  return said === 'offers' ? plural(offers, 'offer') : declined.join(', ') || 'Declined';
+}
+
+function LastAuction({ held: { at, pods, pools, asked, awarded } }: { held: PastAuction }): ReactElement {
+  return (
+    <div className="auction-part">
+      <h3>Last auction</h3>
+      <p className="muted small">
+        <Age time={at} ago />, in {asked.length} of {plural(pools, 'pool')}
+        {pods > 1 && `, for ${plural(pods, 'identical pod')}; ${awarded} placed`}.
+      </p>
+      <Table
+        label="Responses of the pools"
+        rows={asked}
+        rowKey={({ pool }) => pool}
+        columns={[
+          { header: 'Pool', cell: ({ pool }) => pool },
+          { header: 'Nodes', align: 'right', cell: ({ nodes }) => nodes },
+          { header: 'Response', cell: describePool },
+          { header: 'Best', align: 'right', cell: ({ best }) => (best === undefined ? '–' : formatScore(best)) },
+        ]}
+      />
+    </div>
+  );
+}

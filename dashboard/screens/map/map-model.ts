@@ -1,0 +1,92 @@
+/** Arranges nodes and pods for the map. Pure. */
+import { podRequests } from '../../../schemas/kinds/pod/pod-requests.js';
+import type { Pod } from '../../../schemas/meta/object.js';
+import { amountText } from '../../../schemas/placement/amounts.js';
+import { SITE_LABEL } from '../../../schemas/sites/site.js';
+import type { NodeSum, ResourceAmounts } from '../../../schemas/windows/node-sums.js';
+import { type Health, type ObjectStatus, objectStatus } from '../../../schemas/windows/object-status.js';
+import type { Tone } from '../../ui/status.js';
+
+export const GROUPINGS = [
+  { value: 'topology.kubernetes.io/zone', label: 'Zone' },
+  { value: SITE_LABEL, label: 'Site' },
+  { value: 'topology.kubernetes.io/region', label: 'Region' },
+  { value: 'node.kubernetes.io/instance-type', label: 'Instance type' },
+] as const;
+
+export type Measure = 'cpu' | 'memory';
+export const MEASURE_NAMES: Readonly<Record<Measure, string>> = { cpu: 'CPU', memory: 'Memory' };
+
+export const amountOf = (amounts: ResourceAmounts, measure: Measure): number =>
+  measure === 'cpu' ? amounts.cpuMillis : amounts.memoryBytes;
+
+/** The requested fraction of the node. Undefined if the user may not read the node. */
+export function shareOf({ node, requests }: NodeSum, measure: Measure): number | undefined {
+  const allocatable = node && amountOf(node.allocatable, measure);
+  return allocatable ? amountOf(requests, measure) / allocatable : undefined;
+}
+
+export function usageText(sum: NodeSum, measure: Measure): string {
+  const requested = amountText(measure, amountOf(sum.requests, measure));
+  return sum.node ? `${requested} of ${amountText(measure, amountOf(sum.node.allocatable, measure))}` : requested;
+}
+
+export const toneOf = (health: Health): Tone => (health === 'progressing' ? 'progress' : health);
+
+export const nodeStatusText = ({ node }: NodeSum): string =>
+  node?.status.replace('Ready,SchedulingDisabled', node.health === 'warning' ? 'Cordoned' : 'Ready, cordoned') ?? '';
+
+export const unhealthyPods = ({ health }: NodeSum): number => (health.error ?? 0) + (health.warning ?? 0);
+
+/** The worse of the node's own state and that of its pods. */
+export function troubleOf({ node, health }: NodeSum): 'error' | 'warning' | undefined {
+  if (node?.health === 'error' || health.error) return 'error';
+  return node?.health === 'warning' || health.warning ? 'warning' : undefined;
+}
+
+export interface NodeGroup {
+  /** Empty for nodes without the label. */
+  readonly name: string;
+  readonly nodes: readonly NodeSum[];
+}
+
+const collator = new Intl.Collator('en', { numeric: true });
+const byName = (a: { readonly name: string }, b: { readonly name: string }): number => collator.compare(a.name, b.name);
+
+/** Nodes without the label come last. */
+export function groupNodes(nodes: readonly NodeSum[], label: string): NodeGroup[] {
+  const groups = new Map<string, NodeSum[]>();
+  for (const sum of nodes.toSorted(byName)) {
+    const name = sum.node && Object.hasOwn(sum.node.labels, label) ? sum.node.labels[label]! : '';
+    if (!groups.get(name)?.push(sum)) groups.set(name, [sum]);
+  }
+  return [...groups]
+    .map(([name, members]) => ({ name, nodes: members }))
+    .sort((a, b) => Number(!a.name) - Number(!b.name) || byName(a, b));
+}
+
+export interface MapPod extends ObjectStatus {
+  readonly key: string;
+  readonly node: string;
+  readonly requests: ResourceAmounts;
+}
+
+export function toMapPod(pod: Pod): MapPod {
+  const { metadata, spec, status } = pod;
+  const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const reasons = containers.map(
+    ({ state }) =>
+      state?.waiting?.reason ?? (state?.terminated?.exitCode ? (state.terminated.reason ?? 'Error') : undefined),
+  );
+  const printed = metadata.deletionTimestamp ? 'Terminating' : (reasons.find(Boolean) ?? status?.phase ?? 'Pending');
+  const { cpu = 0, memory = 0 } = podRequests(spec);
+  return {
+    key: `${metadata.namespace}/${metadata.name}`,
+    node: spec.nodeName ?? '',
+    requests: { cpuMillis: cpu, memoryBytes: memory },
+    ...objectStatus('pods', pod, printed),
+  };
+}
+
+/** Selects the pods that hold their requests. */
+export const NOT_TERMINATED = 'status.phase!=Succeeded,status.phase!=Failed';

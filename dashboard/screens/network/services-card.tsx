@@ -1,0 +1,117 @@
+import { type ReactElement, useState } from 'react';
+import type { EndpointSlice } from '../../../schemas/kinds/networking/endpoint-slice.js';
+import type { WindowRow } from '../../../schemas/windows/window.js';
+import { resources } from '../../data/resource.js';
+import { useList } from '../../data/use-list.js';
+import { cellText, useWindow } from '../../data/use-window.js';
+import { ObjectLink } from '../../shell/details.js';
+import { useNamespaces } from '../../shell/namespaces.js';
+import { setQueryParams } from '../../shell/url-state.js';
+import { Button } from '../../ui/button.js';
+import { Card } from '../../ui/card.js';
+import { SearchInput } from '../../ui/inputs.js';
+import { Pager } from '../../ui/pager.js';
+import { Empty, ErrorState, Loading } from '../../ui/states.js';
+import { Status } from '../../ui/status.js';
+import { type Column, Table } from '../../ui/table.js';
+
+const PAGE_ROWS = 25;
+const SLICES = { group: 'discovery.k8s.io', version: 'v1', plural: 'endpointslices' };
+const SERVICE_LABEL = 'kubernetes.io/service-name';
+
+export function ServicesCard(): ReactElement {
+  const namespaces = useNamespaces();
+  const [{ search, offset }, setView] = useState({ search: '', offset: 0 });
+  const { data, error } = useWindow({ resource: resources.services, namespaces, search, offset, limit: PAGE_ROWS });
+  const names = [...new Set(data?.rows.map(({ name }) => name))].sort();
+  const labelSelector = `${SERVICE_LABEL} in (${names.join(',')})`;
+  const slices = useList<EndpointSlice>(names.length > 0 ? SLICES : undefined, { namespaces, labelSelector }).data;
+  const textOf = (row: WindowRow, column: string): string =>
+    cellText(row.cells[data?.columns.findIndex(({ name }) => name.toLowerCase() === column) ?? -1]).replace(
+      '<none>',
+      '–',
+    );
+  const columns: Column<WindowRow>[] = [
+    {
+      header: 'Name',
+      cell: ({ namespace, name }) => (
+        <ObjectLink className="network-name" to={{ resource: 'services', namespace, name }} />
+      ),
+    },
+    { header: 'Namespace', wide: true, cell: ({ namespace }) => namespace },
+    {
+      header: 'Endpoints',
+      cell: (row) =>
+        slices && !slices.isTruncated && textOf(row, 'type') !== 'ExternalName' ? (
+          <Endpoints service={row} slices={slices.items} />
+        ) : (
+          '–'
+        ),
+    },
+    { header: 'Type', wide: true, cell: (row) => textOf(row, 'type') },
+    { header: 'Cluster IP', wide: true, cell: (row) => textOf(row, 'cluster-ip') },
+    { header: 'External IP', wide: true, cell: (row) => textOf(row, 'external-ip') },
+    { header: 'Ports', wide: true, cell: (row) => textOf(row, 'port(s)') },
+    {
+      header: '',
+      align: 'right',
+      cell: ({ key, namespace, name }) => (
+        <Button
+          size="small"
+          variant="ghost"
+          aria-label={`Trace ${key}`}
+          onClick={() => setQueryParams({ trace: '', to: `${name}.${namespace}` })}
+        >
+          Trace
+        </Button>
+      ),
+    },
+  ];
+  const clear = <Button onClick={() => setView({ search: '', offset: 0 })}>Clear filter</Button>;
+  return (
+    <Card
+      flush
+      title="Services"
+      actions={
+        <SearchInput label="Filter Services" value={search} onChange={(text) => setView({ search: text, offset: 0 })} />
+      }
+    >
+      {!data && (error ? <ErrorState error={error} /> : <Loading />)}
+      {data && (
+        <Table
+          label="List of Services"
+          columns={columns}
+          rows={data.rows}
+          rowKey={({ key }) => key}
+          empty={
+            <Empty icon="network" title={search ? 'No Service matches' : 'No Services'} action={search && clear} />
+          }
+        />
+      )}
+      <Pager
+        label="Services"
+        offset={offset}
+        size={PAGE_ROWS}
+        total={data?.total ?? 0}
+        onChange={(next) => setView({ search, offset: next })}
+      />
+    </Card>
+  );
+}
+
+function Endpoints({ service, slices }: { service: WindowRow; slices: readonly EndpointSlice[] }): ReactElement {
+  const own = slices.filter(
+    ({ metadata }) => metadata.namespace === service.namespace && metadata.labels?.[SERVICE_LABEL] === service.name,
+  );
+  // A dual-stack Service lists each pod once per address family.
+  const endpoints = own
+    .flatMap((slice) => (slice.addressType === own[0]?.addressType && slice.endpoints) || [])
+    .filter(({ conditions }) => !conditions?.terminating);
+  const ready = endpoints.filter(({ conditions }) => conditions?.ready !== false).length;
+  if (endpoints.length === 0) return <Status tone="warning">None</Status>;
+  return (
+    <Status tone={ready === 0 ? 'error' : ready < endpoints.length ? 'warning' : 'ok'}>
+      {ready} of {endpoints.length} ready
+    </Status>
+  );
+}
