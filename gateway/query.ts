@@ -44,6 +44,10 @@ export class Query {
     return this.#first.get(name) ?? '';
   }
 
+  names(): string[] {
+    return [...this.#first.keys()];
+  }
+
   has(name: string): boolean {
     return this.#first.has(name);
   }

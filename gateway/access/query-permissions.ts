@@ -30,10 +30,25 @@ function logPermission(query: Query): Permission {
   return core('get', source === 'system' ? 'nodes' : 'pods', 'log');
 }
 
+const listVerb = (query: Query): string => (query.boolean('watch') ? 'watch' : 'list');
+
+const windowPermission = (query: Query): Permission => ({
+  verb: listVerb(query),
+  group: query.get('group'),
+  version: query.get('version') || 'v1',
+  resource: query.get('resource'),
+  subresource: undefined,
+});
+
+const RULES_REVIEW: Permission = { ...core('create', 'selfsubjectrulesreviews'), group: 'authorization.k8s.io' };
+
 /** Keyed by method and path. */
 export const queryPermissions = {
   'GET /troupe/v1/logs': logPermission,
   'DELETE /troupe/v1/logs': () => core('delete', 'nodes', 'log'),
+  'GET /troupe/v1/window': windowPermission,
+  'GET /troupe/v1/node-sums': (query) => core(listVerb(query), 'pods'),
+  'GET /troupe/v1/namespaces': () => RULES_REVIEW,
   'GET /troupe/v1/problems': () => core('list', 'pods'),
   'GET /troupe/v1/machines': () => ({ ...core('list', 'machines'), group: 'troupe.dev' }),
   'GET /troupe/v1/findings': () => ({ ...core('list', 'findings'), group: 'troupe.dev' }),

@@ -3,6 +3,7 @@
  * about conversion.
  */
 import type { CustomType } from '../../runtime/kinds/custom-type.js';
+import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 import { webhookConversion } from '../../runtime/webhooks/webhook-conversion.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
@@ -34,11 +35,22 @@ export class Versions {
   async withVersion(call: ResourceCall): Promise<ResourceCall> {
     const version = await this.#versionOf(call.definition);
     if (!version) return call;
-    const { caches, watches, rules = noRules } = this.deps;
-    const cache = await caches.converted(version, (ended) => watches.closeCache(ended));
+    const { rules = noRules } = this.deps;
+    const cache = await this.#cacheOf(version);
     const { definition } = version;
     const client = call.client.by((actors) => new VersionAsks(version, cache, rules, actors), { definition, cache });
     return { ...call, cache, client };
+  }
+
+  /** Returns undefined if the stored objects need no conversion to this version. */
+  async convertedCache(definition: KindDefinition): Promise<ResourceCache | undefined> {
+    const version = (definition.custom ?? definition.conversion) && (await this.#versionOf(definition));
+    return version && this.#cacheOf(version);
+  }
+
+  #cacheOf(version: Version): Promise<ResourceCache> {
+    const { caches, watches } = this.deps;
+    return caches.converted(version, (ended) => watches.closeCache(ended));
   }
 
   #versionOf(definition: KindDefinition): Promise<Version | undefined> {

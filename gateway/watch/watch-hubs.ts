@@ -8,6 +8,8 @@ import { type Family, gauge, point } from '../../runtime/metrics/prometheus-text
 export class WatchHubs {
   readonly #hubs = new Map<ResourceCache, WatchHub>();
   readonly #closedCaches = new WeakSet<ResourceCache>();
+  /** The functions that close streams other than watches, with the cache that each follows. */
+  readonly #streams = new Map<() => void, ResourceCache>();
 
   constructor(
     private readonly clock: Clock,
@@ -24,17 +26,27 @@ export class WatchHubs {
     return hub;
   }
 
+  /** Calls `close` when the watches of `cache` are closed, unless `signal` has aborted by then. */
+  closeWith(cache: ResourceCache, close: () => void, signal: AbortSignal): void {
+    if (signal.aborted) return;
+    if (this.#closedCaches.has(cache)) return close();
+    this.#streams.set(close, cache);
+    signal.addEventListener('abort', () => this.#streams.delete(close));
+  }
+
   /**
    * Closes the watches of a type whose CRD has changed, as Kubernetes does, so that clients reconnect with the new one.
    */
   closeType(type: string): void {
     for (const cache of this.#hubs.keys()) if (cache.type === type) this.#finish(cache);
+    for (const [close, cache] of this.#streams) if (cache.type === type) close();
   }
 
   /** Closes current and future watches of a cache that will receive no more changes. */
   closeCache(cache: ResourceCache): void {
     this.#closedCaches.add(cache);
     this.#finish(cache);
+    for (const [close, followed] of this.#streams) if (followed === cache) close();
   }
 
   #finish(cache: ResourceCache): void {
@@ -46,6 +58,7 @@ export class WatchHubs {
   /** Closes all watches cleanly. */
   closeAll(): void {
     for (const hub of this.#hubs.values()) hub.closeAll();
+    for (const close of this.#streams.keys()) close();
   }
 
   /** A custom type has one hub for each version that is watched. */

@@ -31,5 +31,23 @@ function pair(first: number, firstUnit: string, second: number, secondUnit: stri
 /** Formats the age of an API timestamp, or returns `<unknown>` if there is none. */
 export function ageOf(time: string | null | undefined, nowMs: number): string {
   if (!time) return '<unknown>';
-  return humanDuration(nowMs - Date.parse(time));
+  return durationSince(Date.parse(time), nowMs);
+}
+
+/** As the current time, makes ages a placeholder with their start time, for tables that are kept and sorted. */
+export const DEFERRED_NOW = Number.NEGATIVE_INFINITY;
+const DEFERRED_AGE = /^(\d+ \()?\uffff(-?\d{1,16}|NaN)\uffff( ago\))?$/;
+
+/** Table cells must format every duration that depends on the current time with this function or with `ageOf`. */
+export function durationSince(startMs: number, nowMs: number): string {
+  return nowMs === DEFERRED_NOW ? `\uffff${startMs}\uffff` : humanDuration(nowMs - startMs);
+}
+
+/** Parses a cell that was formatted with `DEFERRED_NOW`. Returns undefined if it is not an age. */
+export function parseDeferredAge(
+  cell: string,
+): { sinceMs: number; before?: string; after?: string } | '<invalid>' | undefined {
+  const [, before, start, after] = DEFERRED_AGE.exec(cell) ?? [];
+  if (start === undefined) return undefined;
+  return start === 'NaN' ? '<invalid>' : { sinceMs: Number(start), ...(before && after && { before, after }) };
 }

@@ -10,6 +10,8 @@ export const WINDOW_PATH = '/troupe/v1/window';
 export const WINDOW_ROWS_MAX = 200;
 /** The `sortBy` of the default order, which is by namespace and then by name. */
 export const SORT_BY_NAMESPACE = 'Namespace';
+/** The `sortBy` that puts the most severe status first. */
+export const SORT_BY_HEALTH = 'Health';
 
 /** A cell that shows the time since `sinceMs`, as in `3 (5m ago)`. Clients keep it current without any traffic. */
 export interface AgeCell {

@@ -11,12 +11,13 @@ export class SearchSlots {
   constructor(
     private readonly totalMax: number,
     private readonly perUserMax: number,
+    private readonly subject = 'log searches',
   ) {}
 
   /** Throws TooManyRequestsError. */
   check(user: string): void {
     if (this.#taken >= this.totalMax || (this.#byUser.get(user) ?? 0) >= this.perUserMax)
-      throw new TooManyRequestsError('too many log searches are running, please try again later');
+      throw new TooManyRequestsError(`too many ${this.subject} are running, please try again later`);
   }
 
   /** Returns a function that frees the slot, which is idempotent. Throws TooManyRequestsError. */

@@ -4,7 +4,7 @@ import type { FieldError } from '../../errors.js';
 import { conditionOf } from '../../meta/conditions.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { IMMUTABLE, invalid, required } from '../../meta/field-errors.js';
-import { humanDuration } from '../../meta/human-duration.js';
+import { durationSince } from '../../meta/human-duration.js';
 import { matchesSelector, validateLabelSelector } from '../../meta/label-selector.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
@@ -141,7 +141,7 @@ function completionsOf({ spec, status }: JobInput): string {
 function durationOf({ status = {} }: JobInput, nowMs: number): string {
   const { startTime, completionTime } = status;
   if (!startTime) return '';
-  return humanDuration((completionTime ? Date.parse(completionTime) : nowMs) - Date.parse(startTime));
+  return durationSince(Date.parse(startTime), completionTime ? Date.parse(completionTime) : nowMs);
 }
 
 export const job = defineKind<JobInput>({

@@ -1,6 +1,6 @@
 /** The columns of `kubectl get pods`, computed exactly as Kubernetes' printer does. */
 import type { IContainerState, IContainerStateTerminated, IContainerStatus } from 'kubernetes-models/v1';
-import { ageOf, humanDuration } from '../../meta/human-duration.js';
+import { ageOf, durationSince } from '../../meta/human-duration.js';
 import { isTerminalPhase } from '../../meta/pod-phase.js';
 import { parseTime } from '../../meta/time.js';
 import { AGE_COLUMN, column, NAME_COLUMN, wideColumn } from '../define-kind.js';
@@ -119,7 +119,7 @@ export function podCells(pod: PodInput, nowMs: number): Cell[] {
   const tally = tallyOf(pod);
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always').length;
   const { restarts, restartedAt } = tally;
-  const since = restarts > 0 && restartedAt > 0 ? ` (${humanDuration(nowMs - restartedAt)} ago)` : '';
+  const since = restarts > 0 && restartedAt > 0 ? ` (${durationSince(restartedAt, nowMs)} ago)` : '';
   return [
     metadata.name,
     `${tally.ready}/${(spec.containers?.length ?? 0) + sidecars}`,

@@ -1,0 +1,126 @@
+/** Shares row indexes and views among a gateway's requests, bounds them, and drops them after their last reader. */
+import type { Timer } from '../../runtime/process/clock.js';
+import type { ResourceCache } from '../../runtime/views/resource-cache.js';
+import { TooManyRequestsError } from '../../schemas/errors.js';
+import type { KindDefinition } from '../../schemas/kinds/kind.js';
+import type { GatewayDependencies } from '../resource-call.js';
+import { RowIndex } from './row-index.js';
+import { RowView, type ViewQuery } from './row-view.js';
+import { Slicer } from './slicer.js';
+
+/** Scrolling replaces a window with another one of the same view. */
+const VIEW_LINGER_MS = 10_000;
+/** An index takes seconds to build, and users return to a table after a look at another screen. */
+const INDEX_LINGER_MS = 60_000;
+const IDLE_VIEWS_MAX = 32;
+/** A view needs 8 to 16 bytes per row. This allows 26 different queries of 150,000 pods at once. */
+const VIEW_ROWS_MAX = 4_000_000;
+
+interface SharedIndex {
+  readonly index: RowIndex;
+  readonly views: Map<string, SharedView>;
+  readonly releaseCache: () => void;
+  linger?: Timer;
+}
+
+interface SharedView {
+  readonly id: string;
+  readonly view: RowView;
+  readonly owner: SharedIndex;
+  readers: number;
+  linger?: Timer;
+}
+
+/** A kind, and the cache that has its objects in that version. */
+export interface RowSource {
+  readonly definition: KindDefinition;
+  readonly cache: ResourceCache;
+}
+
+type Dependencies = Pick<GatewayDependencies, 'caches' | 'clock' | 'turn'>;
+
+export class RowViews {
+  readonly slicer: Slicer;
+  readonly #indexes = new Set<SharedIndex>();
+  /** Oldest first. */
+  readonly #idle = new Set<SharedView>();
+
+  constructor(
+    private readonly deps: Dependencies,
+    private readonly rowsMax = VIEW_ROWS_MAX,
+  ) {
+    this.slicer = new Slicer(deps.clock, deps.turn);
+  }
+
+  /** Returns a view, which calls `onChange` and is kept until `signal` aborts. Throws TooManyRequestsError. */
+  open(source: RowSource, query: ViewQuery, onChange: () => void, signal: AbortSignal): RowView {
+    signal.throwIfAborted();
+    const owner = this.#indexOf(source);
+    const id = JSON.stringify({ ...query, selection: query.selection.id });
+    const shared = owner.views.get(id) ?? this.#addView(owner, id, query);
+    const listener = () => onChange();
+    shared.readers++;
+    shared.linger?.cancel();
+    shared.view.listeners.add(listener);
+    this.#idle.delete(shared);
+    signal.addEventListener('abort', () => {
+      shared.view.listeners.delete(listener);
+      if (--shared.readers === 0) this.#retire(shared);
+    });
+    return shared.view;
+  }
+
+  #indexOf({ definition, cache }: RowSource): SharedIndex {
+    const known = [...this.#indexes].find(({ index }) => index.definition === definition && index.cache === cache);
+    if (known) return known;
+    const index = new RowIndex(definition, cache);
+    const shared = { index, views: new Map(), releaseCache: this.deps.caches.hold(cache) };
+    this.#indexes.add(shared);
+    return shared;
+  }
+
+  #addView(owner: SharedIndex, id: string, query: ViewQuery): SharedView {
+    const shared = { id, view: new RowView(owner.index, query, this.slicer), owner, readers: 0 };
+    owner.linger?.cancel();
+    owner.views.set(id, shared);
+    for (const idle of this.#idle) if (this.#rowCount() > this.rowsMax) this.#drop(idle);
+    if (this.#rowCount() <= this.rowsMax) return shared;
+    this.#drop(shared);
+    throw new TooManyRequestsError('too many large tables are open, please select a namespace or try again later');
+  }
+
+  #rowCount(): number {
+    let count = 0;
+    for (const { views } of this.#indexes) for (const { view } of views.values()) count += view.size;
+    return count;
+  }
+
+  #retire(shared: SharedView): void {
+    // An unfinished view is usually a search whose user has typed on. The rows that it has parsed stay in the index.
+    if (!shared.view.isBuilt) return this.#drop(shared);
+    shared.linger = this.deps.clock.after(VIEW_LINGER_MS, () => this.#drop(shared));
+    this.#idle.add(shared);
+    if (this.#idle.size > IDLE_VIEWS_MAX) this.#drop(this.#idle.values().next().value!);
+  }
+
+  #drop(shared: SharedView): void {
+    const { id, view, owner } = shared;
+    shared.linger?.cancel();
+    view.close();
+    this.#idle.delete(shared);
+    owner.views.delete(id);
+    if (owner.views.size > 0) return;
+    owner.linger = this.deps.clock.after(INDEX_LINGER_MS, () => {
+      this.#indexes.delete(owner);
+      owner.index.close();
+      owner.releaseCache();
+    });
+  }
+}
+
+const byGateway = new WeakMap<Dependencies, RowViews>();
+
+export function rowViewsOf(deps: Dependencies): RowViews {
+  if (!byGateway.has(deps)) byGateway.set(deps, new RowViews(deps));
+  return byGateway.get(deps)!;
+}
