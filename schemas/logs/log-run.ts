@@ -57,6 +57,16 @@ export interface LogRecord {
  */
 export type GapReason = 'rotated' | 'budget' | 'retention' | 'disk-pressure' | 'purged' | 'damaged';
 
+/** Completes "The lines were …". */
+export const gapCauses: Readonly<Record<GapReason, string>> = {
+  rotated: 'deleted before the node agent could read them',
+  budget: 'deleted to keep the archive within its size',
+  retention: 'deleted because of their age',
+  'disk-pressure': 'deleted under disk pressure',
+  purged: 'purged by an administrator',
+  damaged: 'unreadable on disk',
+};
+
 /** Lines that are missing before the record at `offset`. */
 export interface LogGap {
   readonly offset: number;

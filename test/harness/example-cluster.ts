@@ -31,14 +31,25 @@ const API_LOG = [
 /** The last line of the crashing containers. */
 export const CRASH_LINE = 'fatal: PAYMENTS_URL is not set';
 
-const api = (options: ExampleOptions): Manifest =>
-  aWorkload('shop', 'api', {
-    instance: 'storefront',
-    replicas: 4,
-    simulated: { log: API_LOG },
-    container: { envFrom: [{ configMapRef: { name: 'api-settings' } }] },
-    ...options,
-  });
+const API: ExampleOptions = {
+  instance: 'storefront',
+  replicas: 4,
+  simulated: { log: API_LOG },
+  container: { envFrom: [{ configMapRef: { name: 'api-settings' } }] },
+};
+const api = (options: ExampleOptions): Manifest => aWorkload('shop', 'api', { ...API, ...options });
+
+/** Its pods never become ready, so a rollout keeps the old ones. It becomes a problem after about ten seconds. */
+export function aCrashingWorkload(namespace: string, name: string, options: ExampleOptions = {}): Manifest {
+  const simulated = {
+    log: `loading settings\n${CRASH_LINE}`,
+    'exit-after': '1ms',
+    'exit-code': '1',
+    'never-ready': 'true',
+  };
+  const container = { ...options.container, readinessProbe: { httpGet: { port: 'http' }, periodSeconds: 3_600 } };
+  return aWorkload(namespace, name, { ...options, simulated, container });
+}
 
 /** Resolves when all workloads are ready. `shop/api` is at revision 2. */
 export async function seedApplications(cluster: DashboardCluster): Promise<void> {
@@ -71,16 +82,8 @@ export async function seedApplications(cluster: DashboardCluster): Promise<void>
  * (`analytics/trainer`). Resolves when all are reported as problems. Call `seedApplications` first.
  */
 export async function seedFaults(cluster: DashboardCluster): Promise<void> {
-  const simulated = {
-    log: `loading settings\n${CRASH_LINE}`,
-    'exit-after': '1ms',
-    'exit-code': '1',
-    'never-ready': 'true',
-  };
-  const readinessProbe = { httpGet: { port: 'http' }, periodSeconds: 3_600 };
-  const container = { envFrom: [{ configMapRef: { name: 'api-settings' } }], readinessProbe };
   await cluster.apply(
-    api({ version: '2.5.0', changeCause: 'Switch payment provider', simulated, container }),
+    aCrashingWorkload('shop', 'api', { ...API, version: '2.5.0', changeCause: 'Switch payment provider' }),
     aWorkload('analytics', 'reports', { container: { image: 'example.test/missing-reports:3.0' } }),
     aWorkload('analytics', 'trainer', { replicas: 1, container: { resources: { requests: { cpu: '12' } } } }),
   );

@@ -1,18 +1,9 @@
 /** Formats the results of a log search. Everything in them is untrusted. Pure. */
-import type { ArchivedEvent, GapReason } from '../../../schemas/logs/log-run.js';
+import { type ArchivedEvent, gapCauses } from '../../../schemas/logs/log-run.js';
 import type { FoundGap, FoundLine } from '../../../schemas/logs/log-search.js';
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
 import { printable } from '../../output/printable.js';
 import type { LogsOptions } from './search-parameters.js';
-
-const CAUSES: Readonly<Record<GapReason, string>> = {
-  rotated: 'deleted before the node agent could read them',
-  budget: 'deleted to keep the archive within its size',
-  retention: 'deleted because of their age',
-  'disk-pressure': 'deleted under disk pressure',
-  purged: 'purged by an administrator',
-  damaged: 'unreadable on disk',
-};
 
 /** Sequences that only set colors. They are dropped, because showing them would make colored logs unreadable. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character is the subject
@@ -41,7 +32,7 @@ function eventText(text: string, { allNamespaces }: LogsOptions): string {
 export function gapText(gap: FoundGap, options: LogsOptions): string {
   const lines = gap.lines === undefined ? 'lines' : gap.lines === 1 ? '1 line' : `${gap.lines} lines`;
   const range = `from ${gap.since.slice(0, 19)}Z to ${gap.until.slice(0, 19)}Z`;
-  return printable(`Gap: [${originOf(gap, options)}] ${lines} ${range}: ${CAUSES[gap.reason] ?? gap.reason}`);
+  return printable(`Gap: [${originOf(gap, options)}] ${lines} ${range}: ${gapCauses[gap.reason] ?? gap.reason}`);
 }
 
 const NODES_NAMED_MAX = 20;

@@ -1,0 +1,60 @@
+/** Reads the kinds that run pods in one way. */
+import { selectorText } from '../../../schemas/meta/label-selector.js';
+import type { KubeObject, PodTemplateSpec } from '../../../schemas/meta/object.js';
+import { type Resource, resources, typeOf } from '../../data/resource.js';
+import type { ObjectRef } from '../../shell/details.js';
+
+export const WORKLOAD_RESOURCES: ReadonlyMap<string, Resource> = new Map([
+  ['Deployment', resources.deployments],
+  ['StatefulSet', resources.statefulSets],
+  ['DaemonSet', resources.daemonSets],
+  ['CronJob', resources.cronJobs],
+  ['Job', resources.jobs],
+]);
+
+export const hasRollouts = (kind: string): boolean => ['Deployment', 'StatefulSet', 'DaemonSet'].includes(kind);
+
+export const resourceOf = ({ kind }: KubeObject): Resource => WORKLOAD_RESOURCES.get(kind)!;
+
+/** `Deployment/web` */
+export const workloadId = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
+
+/** `deployment/web` */
+export const kubectlName = ({ kind, metadata }: KubeObject): string => `${kind.toLowerCase()}/${metadata.name}`;
+
+export function workloadRef(workload: KubeObject): ObjectRef {
+  return {
+    resource: typeOf(resourceOf(workload)),
+    namespace: workload.metadata.namespace,
+    name: workload.metadata.name,
+  };
+}
+
+export const podTemplateOf = ({ spec }: KubeObject): PodTemplateSpec =>
+  spec?.jobTemplate?.spec?.template ?? spec?.template ?? {};
+
+/** Empty for a CronJob, which has no selector. */
+export const podSelectorOf = ({ spec }: KubeObject): string => selectorText(spec?.selector);
+
+export const imagesOf = ({ spec }: PodTemplateSpec): string[] =>
+  (spec?.containers ?? []).map(({ image = '' }) => image);
+
+/** `registry.example/team/web:1.2` becomes `web:1.2`. */
+export const shortImage = (image: string): string => image.replace(/^.*\//, '').replace(/(@sha256:.{8}).*/, '$1');
+
+export interface PodCounts {
+  readonly wanted: number;
+  readonly ready: number;
+  readonly updated: number;
+}
+
+/** Only for kinds with rollouts. */
+export function podCountsOf({ kind, spec, status = {} }: KubeObject): PodCounts {
+  if (kind === 'DaemonSet')
+    return {
+      wanted: status.desiredNumberScheduled ?? 0,
+      ready: status.numberReady ?? 0,
+      updated: status.updatedNumberScheduled ?? 0,
+    };
+  return { wanted: spec?.replicas ?? 0, ready: status.readyReplicas ?? 0, updated: status.updatedReplicas ?? 0 };
+}

@@ -1,0 +1,71 @@
+/** The revisions of a workload and the patch that returns to one, as in `kubectl rollout history` and `undo`. Pure. */
+import {
+  type ControllerRevision,
+  controllerOf,
+  type KubeObject,
+  type PodTemplateSpec,
+  type ReplicaSet,
+} from '../meta/object.js';
+
+export interface Revision {
+  readonly number: number;
+  /** The ReplicaSet or ControllerRevision. */
+  readonly source: ReplicaSet | ControllerRevision;
+  readonly template: PodTemplateSpec;
+  readonly changeCause: string | undefined;
+  /** Only ReplicaSets count their pods. */
+  readonly pods: { readonly wanted: number; readonly existing: number; readonly ready: number } | undefined;
+}
+
+const REVISION = 'deployment.kubernetes.io/revision';
+/** The annotations that describe one object rather than the revision. */
+const OWN_ANNOTATION =
+  /^(deployment\.kubernetes\.io\/(revision(-history)?|(desired|max)-replicas)|kubectl\.kubernetes\.io\/last-applied-configuration|deprecated\.deployment\.rollback\.to)$/;
+
+function toRevision(source: ReplicaSet | ControllerRevision): Revision | undefined {
+  const { annotations = {} } = source.metadata;
+  const changeCause = annotations['kubernetes.io/change-cause'];
+  if (!('spec' in source)) {
+    if (!source.data?.spec?.template?.spec) return undefined;
+    const { $patch: _, ...template } = source.data.spec.template;
+    return { number: source.revision, source, template, changeCause, pods: undefined };
+  }
+  const { spec, status } = source;
+  const { 'pod-template-hash': _, ...labels } = spec.template?.metadata?.labels ?? {};
+  const template = { ...spec.template, metadata: { ...spec.template?.metadata, labels } };
+  const pods = { wanted: spec.replicas ?? 0, existing: status?.replicas ?? 0, ready: status?.readyReplicas ?? 0 };
+  return { number: Number(annotations[REVISION]) || 0, source, template, changeCause, pods };
+}
+
+/** Newest first. Candidates that the workload does not control are left out. */
+export function revisionsOf(
+  workload: KubeObject,
+  candidates: readonly (ReplicaSet | ControllerRevision)[],
+): Revision[] {
+  return candidates
+    .filter((candidate) => controllerOf(candidate)?.uid === workload.metadata.uid)
+    .flatMap((candidate) => toRevision(candidate) ?? [])
+    .sort((a, b) => b.number - a.number);
+}
+
+/** After several failed rollouts in a row, the previous revision is broken too. One that still serves is preferred. */
+export function suggestRollback([, ...earlier]: readonly Revision[]): Revision | undefined {
+  return earlier.find(({ pods }) => (pods?.ready ?? 0) > 0) ?? earlier[0];
+}
+
+/** A JSON patch, which fails if the workload has been changed or replaced since it was read. */
+export function rollbackPatch({ kind, metadata }: KubeObject, { template, source }: Revision): object[] {
+  const select = (annotations: object = {}, isOwn: boolean) =>
+    Object.entries(annotations).filter(([name]) => OWN_ANNOTATION.test(name) === isOwn);
+  const annotations = Object.fromEntries([
+    ...select(metadata.annotations, true),
+    ...select(source.metadata.annotations, false),
+  ]);
+  return [
+    { op: 'test', path: '/metadata/uid', value: metadata.uid },
+    { op: 'test', path: '/metadata/generation', value: metadata.generation },
+    { op: 'replace', path: '/spec/template', value: template },
+    // The controller copies a Deployment's annotations to the revision, which would overwrite its change cause.
+    ...(kind === 'Deployment' ? [{ op: 'add', path: '/metadata/annotations', value: annotations }] : []),
+  ];
+}
