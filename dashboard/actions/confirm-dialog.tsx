@@ -9,16 +9,19 @@ interface ConfirmDialogProps {
   /** The confirming button's text. */
   readonly label: ReactNode;
   readonly danger?: boolean;
+  readonly size?: 'wide';
   readonly disabledReason?: string;
   readonly command?: string;
   /** The dialog closes if this succeeds, and otherwise shows the error. */
   readonly run: () => Promise<unknown> | void;
+  /** The caller replaces the dialog after `run`. */
+  readonly keepOpen?: boolean;
   readonly onClose: () => void;
   readonly children?: ReactNode;
 }
 
 export function ConfirmDialog(props: ConfirmDialogProps): ReactElement {
-  const { title, label, danger, disabledReason, command, run, onClose, children } = props;
+  const { title, label, danger, size, disabledReason, command, run, keepOpen, onClose, children } = props;
   const form = useId();
   const [{ busy, error }, setState] = useState<{ busy?: boolean; error?: unknown }>({});
   const submit = async (): Promise<void> => {
@@ -26,7 +29,7 @@ export function ConfirmDialog(props: ConfirmDialogProps): ReactElement {
     setState({ busy: true });
     try {
       await run();
-      onClose();
+      if (!keepOpen) onClose();
     } catch (failure) {
       setState({ error: failure });
     }
@@ -49,7 +52,7 @@ export function ConfirmDialog(props: ConfirmDialogProps): ReactElement {
     </>
   );
   return (
-    <Dialog title={title} onClose={onClose} footer={footer}>
+    <Dialog title={title} size={size} onClose={onClose} footer={footer}>
       <form
         id={form}
         className="stack"

@@ -1,11 +1,17 @@
-import { Component, type ReactNode, Suspense } from 'react';
+import { Component, type ReactElement, type ReactNode, Suspense } from 'react';
 import { connection } from '../api/connection.js';
 import { Button } from '../ui/button.js';
 import { describeError, Empty, Loading } from '../ui/states.js';
 import { Text } from '../ui/text.js';
 
+interface BoundaryProps {
+  /** Puts the loading or failed state where the children would be. */
+  readonly frame?: (state: ReactElement, hasFailed: boolean) => ReactNode;
+  readonly children: ReactNode;
+}
+
 /** Waits for a lazy chunk, and keeps a failure of one part of the page from taking down the rest. */
-export class Boundary extends Component<{ children: ReactNode }, { error?: unknown }> {
+export class Boundary extends Component<BoundaryProps, { error?: unknown }> {
   override state: { error?: unknown } = {};
 
   static getDerivedStateFromError(error: unknown): { error: unknown } {
@@ -13,9 +19,10 @@ export class Boundary extends Component<{ children: ReactNode }, { error?: unkno
   }
 
   override render(): ReactNode {
-    if (!this.state.error) return <Suspense fallback={<Loading />}>{this.props.children}</Suspense>;
+    const { frame = (state) => state, children } = this.props;
+    if (!this.state.error) return <Suspense fallback={frame(<Loading />, false)}>{children}</Suspense>;
     const offline = connection.get().phase === 'disconnected';
-    return (
+    return frame(
       <Empty
         icon="warning"
         tone="error"
@@ -27,7 +34,8 @@ export class Boundary extends Component<{ children: ReactNode }, { error?: unkno
         ) : (
           <Text>{describeError(this.state.error).message}</Text>
         )}
-      </Empty>
+      </Empty>,
+      true,
     );
   }
 }

@@ -10,7 +10,7 @@ export interface ObjectRef {
   readonly name: string;
 }
 
-export type DetailsTab = 'summary' | 'events' | 'yaml';
+export type DetailsTab = 'summary' | 'events' | 'metrics' | 'yaml';
 
 /** The target of an owner reference or of an event's `involvedObject`. */
 export function refOf(object: { apiVersion?: string; kind?: string; name?: string; namespace?: string }): ObjectRef {

@@ -1,5 +1,6 @@
-import { type ReactElement, type ReactNode, Suspense } from 'react';
+import { type ReactElement, type ReactNode } from 'react';
 import { Observable } from '../api/observable.js';
+import { Dialog } from '../ui/dialog.js';
 import { useStore } from '../ui/store.js';
 import { Boundary } from './boundary.js';
 
@@ -14,9 +15,15 @@ export function showDialog(render: (close: () => void) => ReactNode): void {
 
 export function DialogHost(): ReactElement {
   const dialog = useStore(shown);
+  const frame = (state: ReactElement, hasFailed: boolean): ReactNode =>
+    hasFailed && (
+      <Dialog title="Error" onClose={() => shown.set(undefined)}>
+        {state}
+      </Dialog>
+    );
   return (
-    <Boundary key={dialog?.id}>
-      <Suspense>{dialog?.content}</Suspense>
+    <Boundary key={dialog?.id} frame={frame}>
+      {dialog?.content}
     </Boundary>
   );
 }

@@ -1,12 +1,16 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { logOut, useSession } from '../api/session.js';
+import { Button, IconButton } from '../ui/button.js';
 import { Segmented } from '../ui/inputs.js';
 import { Menu, MenuItem } from '../ui/menu.js';
 import { useStore } from '../ui/store.js';
 import { Text } from '../ui/text.js';
 import { themePreference } from '../ui/theme.js';
 import { ConnectionIndicator } from './connection-state.js';
+import { openCreate } from './editor.js';
+import { openHelp, openPalette } from './global-shortcuts.js';
+import { NamespacePicker } from './namespace-picker.js';
 
 const THEMES = [
   { value: 'system', label: 'System' },
@@ -28,7 +32,21 @@ export function TopBar(): ReactElement {
         </svg>
         <span className="wide-only">Troupe</span>
       </Link>
+      <NamespacePicker />
       <span className="spacer" />
+      <Button
+        className="search-button"
+        icon="search"
+        aria-label="Search"
+        aria-keyshortcuts="Control+K"
+        onClick={openPalette}
+      >
+        <span className="spacer wide-only">Search</span>
+        <kbd className="wide-only" aria-hidden="true">
+          Ctrl K
+        </kbd>
+      </Button>
+      <IconButton icon="plus" label="Create from YAML" onClick={() => openCreate()} />
       <ConnectionIndicator />
       <UserMenu />
     </header>
@@ -51,6 +69,9 @@ function UserMenu(): ReactElement {
       <div className="menu-heading">
         <Segmented label="Theme" options={THEMES} value={theme} onChange={(next) => themePreference.set(next)} />
       </div>
+      <MenuItem icon="help" onClick={openHelp}>
+        Keyboard shortcuts
+      </MenuItem>
       <MenuItem icon="logout" onClick={() => void logOut()}>
         Log out
       </MenuItem>

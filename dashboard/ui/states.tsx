@@ -31,7 +31,7 @@ export function Empty({ title, icon = 'box', tone = 'neutral', action, children 
 /** Appears only after a moment, so that fast answers do not flicker. */
 export function Loading({ label = 'Loading' }: { label?: string }): ReactElement {
   return (
-    <div className="state state-loading" role="status">
+    <div className="state state-loading" role="status" aria-busy="true">
       <Icon name="spinner" />
       {label}…
     </div>

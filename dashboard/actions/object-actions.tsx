@@ -1,0 +1,152 @@
+/** The actions on objects, as buttons. Their dialogs are loaded on demand. */
+import type { ReactElement } from 'react';
+import { request } from '../api/request.js';
+import type { ObjectRef } from '../shell/details.js';
+import { showDialog } from '../shell/dialogs.js';
+import { openEditor } from '../shell/editor.js';
+import { lazyComponent } from '../shell/screens.js';
+import type { ButtonLook } from '../ui/button.js';
+import { ActionButton } from './action-button.js';
+import { kubectl } from './kubectl.js';
+import { argumentOf, FIELD_MANAGER, pathOf, permissionTo, refOfTarget, type Target, useTarget } from './target.js';
+
+const DeleteDialog = lazyComponent(async () => (await import('./delete-dialog.js')).DeleteDialog);
+const DrainDialog = lazyComponent(async () => (await import('./drain-dialog.js')).DrainDialog);
+const ScaleDialog = lazyComponent(async () => (await import('./scale-dialog.js')).ScaleDialog);
+
+const RESTARTABLE = new Set(['deployments.apps', 'statefulsets.apps', 'daemonsets.apps']);
+
+type Props = { readonly target: Target } & Pick<ButtonLook, 'size'>;
+
+/** Asks, and then deletes the objects. */
+export function confirmDelete(refs: readonly ObjectRef[], onDone?: () => void): void {
+  showDialog((close) => <DeleteDialog refs={refs} onDone={onDone} onClose={close} />);
+}
+
+export function openScale(ref: ObjectRef): void {
+  showDialog((close) => <ScaleDialog target={ref} onClose={close} />);
+}
+
+const patch = (target: Target, body: object): Promise<unknown> =>
+  request(`${pathOf(target)}?fieldManager=${FIELD_MANAGER}`, { method: 'PATCH', body });
+
+/** All actions that the object's kind supports. */
+export function ObjectActions({
+  target: ref,
+  size,
+  onDeleted,
+}: { target: ObjectRef; onDeleted?: () => void } & Pick<ButtonLook, 'size'>): ReactElement | null {
+  const { data: target } = useTarget(ref);
+  if (!target) return null;
+  const { kind, object } = target;
+  const command = (verb: string): string => kubectl([verb, argumentOf(target)], object.metadata.namespace);
+  return (
+    <>
+      {kind.verbs.includes('patch') && (
+        <ActionButton
+          size={size}
+          icon="edit"
+          needs={permissionTo('patch', target)}
+          command={command('edit')}
+          run={() => openEditor(refOfTarget(target))}
+        >
+          Edit
+        </ActionButton>
+      )}
+      <ScaleButton target={ref} size={size} />
+      <RestartButton target={ref} size={size} />
+      {kind.type === 'nodes' && <NodeButtons target={target} size={size} />}
+      {kind.verbs.includes('delete') && (
+        <ActionButton
+          size={size}
+          icon="trash"
+          needs={permissionTo('delete', target)}
+          command={command('delete')}
+          run={() => confirmDelete([refOfTarget(target)], onDeleted)}
+        >
+          Delete
+        </ActionButton>
+      )}
+    </>
+  );
+}
+
+/** Nothing for a kind that cannot be scaled. */
+export function ScaleButton({ target: ref, ...look }: { target: ObjectRef } & ButtonLook): ReactElement | null {
+  const { data: target } = useTarget(ref);
+  if (!target?.kind.subresources.includes('scale')) return null;
+  const command = kubectl(['scale', argumentOf(target), '--replicas=N'], ref.namespace);
+  return (
+    <ActionButton
+      icon="scale"
+      {...look}
+      needs={permissionTo('patch', target, 'scale')}
+      command={command}
+      run={() => openScale(ref)}
+    >
+      Scale
+    </ActionButton>
+  );
+}
+
+/** Nothing for a kind that has no rollouts. */
+export function RestartButton({ target: ref, ...look }: { target: ObjectRef } & ButtonLook): ReactElement | null {
+  const { data: target } = useTarget(ref);
+  if (!target || !RESTARTABLE.has(target.kind.type)) return null;
+  const { name, namespace } = target.object.metadata;
+  const restart = (): Promise<unknown> => {
+    const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
+    return patch(target, { spec: { template: { metadata: { annotations } } } });
+  };
+  return (
+    <ActionButton
+      icon="restart"
+      {...look}
+      needs={permissionTo('patch', target)}
+      command={kubectl(['rollout', 'restart', argumentOf(target)], namespace)}
+      disabledReason={target.object['spec']?.paused ? 'Resume the rollout first.' : undefined}
+      confirm={{
+        title: `Restart ${name}?`,
+        body: `All pods are replaced, as the ${target.kind.kind}'s update strategy allows.`,
+      }}
+      done={`Restarting ${name}`}
+      run={restart}
+    >
+      Restart
+    </ActionButton>
+  );
+}
+
+function NodeButtons({ target, size }: Props): ReactElement {
+  const { name } = target.object.metadata;
+  const cordoned = target.object['spec']?.unschedulable === true;
+  const mayPatch = permissionTo('patch', target);
+  const mayDrain = [
+    mayPatch,
+    { verb: 'list', resource: 'pods' },
+    { verb: 'create', resource: 'pods', subresource: 'eviction' },
+  ];
+  return (
+    <>
+      <ActionButton
+        size={size}
+        icon={cordoned ? 'play' : 'ban'}
+        needs={mayPatch}
+        command={kubectl([cordoned ? 'uncordon' : 'cordon', name])}
+        done={cordoned ? `${name} accepts new pods again` : `${name} accepts no new pods`}
+        run={() => patch(target, { spec: { unschedulable: cordoned ? null : true } })}
+      >
+        {cordoned ? 'Uncordon' : 'Cordon'}
+      </ActionButton>
+      <ActionButton
+        size={size}
+        icon="logout"
+        needs={mayDrain}
+        command={kubectl(['drain', name, '--ignore-daemonsets'])}
+        run={() => showDialog((close) => <DrainDialog node={name} onClose={close} />)}
+      >
+        Drain
+      </ActionButton>
+    </>
+  );
+}
