@@ -1,6 +1,14 @@
 import type { ReactElement } from 'react';
-import { Page } from '../../ui/page.js';
+import { useRoute } from 'wouter';
+import { ApplicationList } from './application-list.js';
+import { ApplicationPage } from './application-page.js';
+import './applications.css';
 
 export function ApplicationsScreen(): ReactElement {
-  return <Page title="Applications" />;
+  const [, route] = useRoute('/applications/:namespace/:name');
+  return route ? (
+    <ApplicationPage key={`${route.namespace}/${route.name}`} namespace={route.namespace} name={route.name} />
+  ) : (
+    <ApplicationList />
+  );
 }

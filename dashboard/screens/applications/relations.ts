@@ -1,0 +1,50 @@
+/** Finds the objects that route to a workload and those that it mounts. */
+import { referencedConfig } from '../../../schemas/kinds/pod/pod-config-references.js';
+import { containsLabels } from '../../../schemas/meta/label-selector.js';
+import type { KubeObject, Pod, Service } from '../../../schemas/meta/object.js';
+import type { RouteRow } from '../network/routes.js';
+import { podTemplateOf } from '../rollouts/workload.js';
+
+export interface Relation {
+  readonly kind: string;
+  readonly name: string;
+  readonly details: readonly string[];
+}
+
+/** A Service without a selector selects nothing. */
+export function servicesOf(workload: KubeObject, services: readonly Service[]): Relation[] {
+  const labels = podTemplateOf(workload).metadata?.labels;
+  return services
+    .filter(({ spec }) => Object.keys(spec?.selector ?? {}).length > 0 && containsLabels(spec?.selector, labels))
+    .map(({ metadata, spec = {} }) => {
+      const ports = (spec.ports ?? []).map(({ port }) => `:${port}`).join(' ');
+      return {
+        kind: 'Service',
+        name: metadata.name,
+        details: [`${spec.clusterIP === 'None' ? 'Headless' : spec.type} ${ports}`],
+      };
+    });
+}
+
+/** The Ingresses and HTTPRoutes that have one of the Services as a backend. */
+export function routesTo(services: readonly Relation[], rows: readonly RouteRow[]): Relation[] {
+  const own = rows.filter(({ backends }) =>
+    backends.some((backend) => services.some(({ name }) => name === backend.split(':')[0])),
+  );
+  return [...Map.groupBy(own, ({ kind, source }) => `${kind}/${source.name}`).values()].map((group) => ({
+    kind: group[0]!.kind,
+    name: group[0]!.source.name,
+    details: group.map(({ host, path }) => host + path || 'Default backend'),
+  }));
+}
+
+/** The ConfigMaps, Secrets and claims that the pod template names. */
+export function mountsOf(workload: KubeObject): Relation[] {
+  const { spec = { containers: [] } } = podTemplateOf(workload);
+  const config = [...referencedConfig({ metadata: workload.metadata, spec } as Pod)].map((key) => key.split('/'));
+  const claims = (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+  return [
+    ...config.map(([kind, , name]) => ({ kind: kind!, name: name!, details: [] })),
+    ...[...new Set(claims)].map((name) => ({ kind: 'PersistentVolumeClaim', name, details: [] })),
+  ];
+}

@@ -1,0 +1,60 @@
+import type { ReactElement, ReactNode } from 'react';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import type { Problem } from '../../../schemas/problems/problem.js';
+import { ActionButton } from '../../actions/action-button.js';
+import { RestartButton, ScaleButton } from '../../actions/object-actions.js';
+import { Card } from '../../ui/card.js';
+import { Status } from '../../ui/status.js';
+import { Text } from '../../ui/text.js';
+import { openLogs } from '../logs/open-logs.js';
+import { PauseButton, RollbackButton } from '../rollouts/rollout-actions.js';
+import { hasRollouts, workloadRef } from '../rollouts/workload.js';
+import { statusOf, toneOf } from './application.js';
+
+const LOOK = { size: 'small', variant: 'ghost' } as const;
+
+/** A card with a workload's name, status and actions. */
+export function WorkloadCard({
+  workload,
+  problems,
+  children,
+}: {
+  workload: KubeObject;
+  problems: readonly Problem[];
+  children: ReactNode;
+}): ReactElement {
+  const {
+    kind,
+    metadata: { namespace, name },
+  } = workload;
+  const { status, health } = statusOf([workload], problems);
+  const title = (
+    <span className="row workload-title">
+      <span className="wrap">
+        <Text>{name}</Text>
+      </span>{' '}
+      <span className="sr-only">{kind}</span> <Status tone={toneOf(health)}>{status}</Status>
+    </span>
+  );
+  const actions = (
+    <>
+      <ActionButton
+        {...LOOK}
+        icon="logs"
+        needs={{ verb: 'get', resource: 'pods', subresource: 'log', namespace }}
+        run={() => openLogs(workloadRef(workload))}
+      >
+        Logs
+      </ActionButton>
+      {(kind === 'Deployment' || kind === 'StatefulSet') && <ScaleButton {...LOOK} target={workloadRef(workload)} />}
+      {hasRollouts(kind) && <RestartButton {...LOOK} target={workloadRef(workload)} />}
+      {kind === 'Deployment' && <PauseButton {...LOOK} workload={workload} />}
+      {hasRollouts(kind) && <RollbackButton {...LOOK} workload={workload} />}
+    </>
+  );
+  return (
+    <Card title={title} actions={actions}>
+      {children}
+    </Card>
+  );
+}

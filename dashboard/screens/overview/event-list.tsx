@@ -1,0 +1,49 @@
+/** Rows of a window of events, as a compact list. */
+import type { ReactElement, ReactNode } from 'react';
+import type { Window, WindowCell, WindowRow } from '../../../schemas/windows/window.js';
+import { cellText } from '../../data/use-window.js';
+import { ObjectLink } from '../../shell/details.js';
+import { Age } from '../../ui/age.js';
+import { StatusIcon } from '../../ui/status.js';
+import { Text } from '../../ui/text.js';
+import './overview.css';
+
+export const cellOf = ({ columns }: Window, { cells }: WindowRow, column: string): WindowCell | undefined =>
+  cells[columns.findIndex(({ name }) => name === column)];
+
+export function EventList({
+  window,
+  rows,
+  empty,
+}: {
+  window: Window;
+  rows: readonly WindowRow[];
+  empty: ReactNode;
+}): ReactElement {
+  if (rows.length === 0) return <>{empty}</>;
+  return (
+    <ul>
+      {rows.map((row) => {
+        const object = cellText(cellOf(window, row, 'Object'));
+        const [resource = '', ...name] = object.split('/');
+        const seen = cellOf(window, row, 'Last Seen');
+        return (
+          <li key={row.key} className="overview-row">
+            <StatusIcon tone={row.health === 'warning' ? 'warning' : 'neutral'} label={row.status} />
+            <span className="spacer wrap">
+              <ObjectLink className="overview-name" to={{ resource, namespace: row.namespace, name: name.join('/') }}>
+                <Text>{object}</Text>
+              </ObjectLink>{' '}
+              <span className="secondary">
+                <Text>{cellText(cellOf(window, row, 'Message'))}</Text>
+              </span>
+            </span>
+            <span className="muted small overview-end">
+              <Age time={typeof seen === 'object' ? seen?.sinceMs : undefined} ago />
+            </span>
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
