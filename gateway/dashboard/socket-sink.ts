@@ -21,8 +21,13 @@ export class SocketSink implements ResponseSink {
     return this.#closeListeners === undefined;
   }
 
+  /** Bytes within the window count as accepted, because the page acknowledges them only in batches. */
   get queuedBytes(): number {
-    return Math.max(this.#unacknowledgedBytes, this.#unflushedBytes);
+    return Math.max(this.#unacknowledgedBytes - STREAM_WINDOW_BYTES, this.#unflushedBytes);
+  }
+
+  get #hasRoom(): boolean {
+    return Math.max(this.#unacknowledgedBytes, this.#unflushedBytes) < STREAM_WINDOW_BYTES;
   }
 
   write(bytes: Uint8Array): boolean {
@@ -34,7 +39,7 @@ export class SocketSink implements ResponseSink {
       this.#unflushedBytes -= length;
       this.#drain();
     });
-    return this.queuedBytes < STREAM_WINDOW_BYTES;
+    return this.#hasRoom;
   }
 
   acknowledge(bytes: number): void {
@@ -74,6 +79,6 @@ export class SocketSink implements ResponseSink {
   }
 
   #drain(): void {
-    if (this.queuedBytes < STREAM_WINDOW_BYTES) for (const listener of this.#drainListeners.splice(0)) listener();
+    if (this.#hasRoom) for (const listener of this.#drainListeners.splice(0)) listener();
   }
 }
