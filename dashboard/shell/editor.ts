@@ -12,4 +12,5 @@ export function openCreate(resource = 'deployments.apps'): void {
 
 export function closeEditor(): void {
   setQueryParams({ edit: '', create: '' });
+  document.querySelector('main')?.focus();
 }

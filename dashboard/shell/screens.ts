@@ -1,4 +1,5 @@
 import { type ComponentType, lazy } from 'react';
+import { connection } from '../api/connection.js';
 import type { IconName } from '../ui/icon.js';
 
 export interface Screen {
@@ -13,9 +14,25 @@ export interface Screen {
   readonly component: ComponentType;
 }
 
+/** A browser remembers a failed import until the page is reloaded, so none is tried during an outage. */
+function untilReachable(): Promise<void> {
+  return new Promise((resolve) => {
+    const check = (): void => {
+      if (connection.get().phase === 'disconnected') return;
+      unsubscribe();
+      resolve();
+    };
+    const unsubscribe = connection.subscribe(check);
+    check();
+  });
+}
+
 /** A component that is loaded when it is first rendered. */
 export function lazyComponent<Props extends object>(load: () => Promise<ComponentType<Props>>): ComponentType<Props> {
-  return lazy(async () => ({ default: await load() }));
+  return lazy(async () => {
+    await untilReachable();
+    return { default: await load() };
+  });
 }
 
 /** All screens, in the order of the sidebar. Each is a chunk of its own. */
