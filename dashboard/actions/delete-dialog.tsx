@@ -18,6 +18,11 @@ import { argumentOf, pathOf, type Target } from './target.js';
 const NAMES_MAX = 5;
 /** Deleting one of these deletes everything in it. */
 const CONTAINERS = new Set(['Namespace', 'CustomResourceDefinition']);
+const STORAGE_NOTES: Readonly<Record<string, string>> = {
+  PersistentVolumeClaim: "If the volume's reclaim policy is Delete, as it usually is, its data is erased.",
+  PersistentVolume: 'If its reclaim policy is Delete, its data is erased.',
+  StatefulSet: 'Its claims and their data remain, unless its retention policy deletes them.',
+};
 
 const ignoreNotFound = (error: unknown): undefined => {
   if (toApiError(error).code !== 404) throw error;
@@ -78,12 +83,8 @@ function DependentList({
       <ul>
         {[...Map.groupBy(dependents, ({ kind }) => kind)].map(([kind, group]) => (
           <li key={kind}>
-            {plural(
-              group.length,
-              kind,
-              kind.replace(/s?$/, (end) => (end ? 'ses' : 's')),
-            )}
-            : <Text>{listNames(group.map(({ name }) => name))}</Text>
+            {plural(group.length, kind, /[sxy]$/.test(kind) ? `${kind} objects` : undefined)}:{' '}
+            <Text>{listNames(group.map(({ name }) => name))}</Text>
           </li>
         ))}
       </ul>
@@ -117,7 +118,12 @@ export function DeleteDialog({
   const first = refs[0]!;
   const kind = (kinds && findKind(kinds, first.resource)?.kind) ?? '';
   const subject = refs.length === 1 ? `${kind} ${first.name}` : plural(refs.length, 'object');
-  const phrase = CONTAINERS.has(kind) ? (refs.length === 1 ? first.name : 'delete') : '';
+  const phrase =
+    targets.some((target) => CONTAINERS.has(target.kind.kind)) || CONTAINERS.has(kind)
+      ? refs.length === 1
+        ? first.name
+        : 'delete'
+      : '';
   const controller = targets.length === 1 ? controllerOf(targets[0]!.object) : undefined;
   const withEffect = (wanted: Dependent['effect']): Dependent[] =>
     dependents?.found.filter(({ effect }) => effect === wanted) ?? [];
@@ -158,6 +164,9 @@ export function DeleteDialog({
         )}
       </p>
       {error && <ErrorNotice title="Could not read the objects" error={error} />}
+      {STORAGE_NOTES[kind] && (
+        <Notice tone={kind === 'StatefulSet' ? 'neutral' : 'warning'}>{STORAGE_NOTES[kind]}</Notice>
+      )}
       <DependentList title="Also deleted" dependents={withEffect('deleted')} />
       <DependentList title="Still used by" dependents={withEffect('breaks')} />
       {dependents?.isIncomplete && <p className="muted">There may be more dependents: not all could be listed.</p>}

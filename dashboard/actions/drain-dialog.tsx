@@ -61,7 +61,7 @@ export function DrainDialog(props: Props): ReactElement {
 
 function DrainPlan({ node, onClose, onStart }: Props & { onStart: (options: DrainOptions) => void }): ReactElement {
   const [options, setOptions] = useState<DrainOptions>({ force: false, deleteEmptyDirData: false });
-  const { data, error } = useList<Pod>(resources.pods, { fieldSelector: `spec.nodeName=${node}` });
+  const { data, error } = useList<Pod>(resources.pods, { fieldSelector: `spec.nodeName=${node}`, limit: 5000 });
   const budgets = useList<PodDisruptionBudget>(BUDGETS).data?.items ?? [];
   const pods = data?.items.filter((pod) => !staysOnNode(pod)) ?? [];
   const staying = (data?.items.length ?? 0) - pods.length;
@@ -89,7 +89,7 @@ function DrainPlan({ node, onClose, onStart }: Props & { onStart: (options: Drai
       label="Drain"
       danger
       keepOpen
-      disabledReason={data ? drainBlocker(pods, options) : 'Loading the pods…'}
+      disabledReason={data ? drainBlocker(pods, options) : (error?.message ?? 'Loading the pods…')}
       command={kubectl(['drain', node, '--ignore-daemonsets', ...flags])}
       run={() => onStart(options)}
       onClose={onClose}

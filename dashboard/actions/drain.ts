@@ -52,7 +52,9 @@ async function evict(pod: Pod, signal: AbortSignal): Promise<Eviction> {
     // The pod is gone or has changed; the next list shows which.
     if (error.code === 404 || error.code === 409) return { pod, state: 'waiting' };
     const message = error.status.details?.causes?.[0]?.message ?? error.message;
-    return { pod, state: isTemporary(error) || error.code === 401 ? 'blocked' : 'failed', message };
+    // A 500 is permanent: the pod has several budgets.
+    const mayPass = (isTemporary(error) && error.code !== 500) || error.code === 401;
+    return { pod, state: mayPass ? 'blocked' : 'failed', message };
   }
 }
 

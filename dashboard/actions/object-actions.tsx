@@ -80,7 +80,7 @@ export function ScaleButton({ target: ref, ...look }: { target: ObjectRef } & Bu
     <ActionButton
       icon="scale"
       {...look}
-      needs={permissionTo('patch', target, 'scale')}
+      needs={['get', 'patch'].map((verb) => permissionTo(verb, target, 'scale'))}
       command={command}
       run={() => openScale(ref)}
     >

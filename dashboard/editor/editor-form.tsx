@@ -47,9 +47,11 @@ export function EditorForm({ id, title, description, draft, needs, notice, makeP
 
   const leave = (saved?: ObjectRef): void => {
     discardDraft(id);
-    closeEditor();
+    // A slow save may finish after the user has gone elsewhere.
+    const isOpen = primary.current !== null;
+    if (isOpen) closeEditor();
     if (saved) toast(`${isNew ? 'Created' : 'Saved'} ${saved.name}`);
-    if (saved && isNew) openDetails(saved);
+    if (saved && isNew && isOpen) openDetails(saved);
   };
   const advance = (next: Promise<Plan | ObjectRef>): void => {
     const started = ++turn.current;

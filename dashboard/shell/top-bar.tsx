@@ -42,9 +42,7 @@ export function TopBar(): ReactElement {
         onClick={openPalette}
       >
         <span className="spacer wide-only">Search</span>
-        <kbd className="wide-only" aria-hidden="true">
-          Ctrl K
-        </kbd>
+        <kbd className="wide-only" />
       </Button>
       <IconButton icon="plus" label="Create from YAML" onClick={() => openCreate()} />
       <ConnectionIndicator />
