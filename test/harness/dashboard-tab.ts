@@ -91,7 +91,9 @@ export class DashboardTab {
       await this.setTheme(theme);
       // Only colors depend on the theme.
       const run =
-        theme === 'light' ? RUN_AXE : RUN_AXE.replace('{ resultTypes', "{ runOnly: ['cat.color'], resultTypes");
+        theme === 'light'
+          ? RUN_AXE
+          : RUN_AXE.replace('{ resultTypes', "{ runOnly: ['color-contrast', 'link-in-text-block'], resultTypes");
       violations.push(...(await this.evaluate<string[]>(run)).map((line) => `${theme}: ${line}`));
     }
     return violations;
