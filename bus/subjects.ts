@@ -62,6 +62,18 @@ export const chaosProcessSubject = (process: string): string => `chaos.${nodeTok
 export const chaosAgentsSubject = 'chaos.agents';
 export const nodeChaosSubject = (node: string): string => `down.${nodeToken(node)}.chaos`;
 
+/**
+ * Gateway → hosts: the same queries and faults on behalf of API clients. They are under `ask`, where the gateways of
+ * every release may publish, so an upgrade needs no new NATS permissions.
+ */
+export const apiAdminSubject = 'ask.admin.hosts';
+export const apiChaosSubject = 'ask.chaos.hosts';
+export const apiChaosHostSubject = (host: string): string => `ask.chaos.host.${nodeToken(host)}`;
+
+/** Gateway → any one host, which forwards a fault to an agent, or as an event to the gateways. */
+export const apiChaosRelaySubject = 'ask.chaos.relay';
+export const chaosGatewaysSubject = 'admin.gateways';
+
 /** A subject that is served by one member of a queue group; see `serveQueue`. */
 export const queueSubject = (name: string): string => `queue.${name}`;
 

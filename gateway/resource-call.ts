@@ -69,6 +69,8 @@ export interface GatewayDependencies {
   readonly nodeStreams?: Pick<Bus, 'openStream'> | undefined;
   /** GET /troupe/v1/findings; 404 without. */
   readonly readSecuritySettings?: (() => Promise<SecuritySettings>) | undefined;
+  /** Reaches hosts for `/troupe/v1/hosts`, `actors` and `faults`; 404 without. */
+  readonly hostBus?: Pick<Bus, 'ask' | 'gather'> | undefined;
   /** metrics.k8s.io; 503 without. */
   readonly usage?: UsageReader | undefined;
   /** POST serviceaccounts/token; 501 without. */

@@ -35,7 +35,10 @@ export class WireServers {
     const served = this.#served.get(subject) ?? this.#subscribe(subject);
     const own: AskHandler = (ask) => handler(ask);
     served.handlers = [...served.handlers, own];
-    return { unsubscribe: () => this.#removeHandler(subject, served, own) };
+    return {
+      unsubscribe: () => this.#removeHandler(subject, served, own),
+      isRefused: () => served.subscription.isRefused?.() ?? false,
+    };
   }
 
   /** Serves this process's home subject, on which each request in a batch names its own shard subject. */

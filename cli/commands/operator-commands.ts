@@ -13,10 +13,7 @@ export function addActors(program: Command): void {
     )
     .option('--shards', 'List each shard with its owner and epoch', false)
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
-    .addHelpText(
-      'after',
-      examples('actors', ['--bus nats://127.0.0.1:4222', 'show pods/default/web-0 --bus nats://127.0.0.1:4222']),
-    )
+    .addHelpText('after', examples('actors', ['', 'show pods/default/web-0', '--shards --bus nats://127.0.0.1:4222']))
     .action(async (show, address, options) => {
       const { actors, showActor } = await import('./actors/main.js');
       if (show && !address)

@@ -1,10 +1,12 @@
 /** Flags and argument parsers that several commands share. */
 import { type Command, InvalidArgumentError } from 'commander';
 
-/** Adds the flags with which an administrator's command connects to NATS. */
+/** Adds the flags with which an administrator's command connects to the API or, with `--bus`, to NATS. */
 export function withOperatorFlags(command: Command): Command {
   return command
-    .option('--bus <url>', 'Comma-separated NATS URLs: nats://[USER@]HOST:4222')
+    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
+    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
+    .option('--bus <url>', 'Connect to NATS instead of the API; comma-separated URLs: nats://[USER@]HOST:4222')
     .option('--cluster <name>', 'Cluster name in NATS', 'troupe')
     .option('--name <name>', 'Operator name, as given to `troupe rights`', 'admin')
     .option('--bus-password-file <file>', 'File with the NATS password (or set TROUPE_BUS_PASSWORD)')

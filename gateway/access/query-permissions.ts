@@ -42,8 +42,16 @@ const windowPermission = (query: Query): Permission => ({
 
 const RULES_REVIEW: Permission = { ...core('create', 'selfsubjectrulesreviews'), group: 'authorization.k8s.io' };
 
+const ofHosts = (verb: string, resource: string): Permission => ({ ...core(verb, resource), group: 'troupe.dev' });
+const listVerb = (query: Query): string => (query.boolean('watch') ? 'watch' : 'list');
+
 /** Keyed by method and path. */
 export const queryPermissions = {
+  'GET /troupe/v1/hosts': (query: Query) => ofHosts(listVerb(query), 'hosts'),
+  'GET /troupe/v1/actors': (query: Query) => ofHosts(query.has('address') ? 'get' : listVerb(query), 'actors'),
+  'GET /troupe/v1/faults': () => ofHosts('list', 'faults'),
+  'POST /troupe/v1/faults': () => ofHosts('create', 'faults'),
+  'DELETE /troupe/v1/faults': () => ofHosts('deletecollection', 'faults'),
   'GET /troupe/v1/logs': logPermission,
   'DELETE /troupe/v1/logs': () => core('delete', 'nodes', 'log'),
   'GET /troupe/v1/window': windowPermission,

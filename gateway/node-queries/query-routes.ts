@@ -7,6 +7,11 @@ import type { ApiResponse } from '../api-request.js';
 import type { QueryCall } from './query-call.js';
 
 export const queryRoutes: Partial<Record<QueryRoute, (call: QueryCall) => Promise<ApiResponse>>> = {
+  'GET /troupe/v1/hosts': async (call) => (await import('./actors/list-hosts.js')).listHosts(call),
+  'GET /troupe/v1/actors': async (call) => (await import('./actors/list-actors.js')).listActors(call),
+  'GET /troupe/v1/faults': async (call) => (await import('./actors/faults.js')).listFaults(call),
+  'POST /troupe/v1/faults': async (call) => (await import('./actors/faults.js')).createFault(call),
+  'DELETE /troupe/v1/faults': async (call) => (await import('./actors/faults.js')).clearFaults(call),
   'GET /troupe/v1/logs': async (call) => (await import('./logs/search-logs.js')).searchLogs(call),
   'DELETE /troupe/v1/logs': async (call) => (await import('./logs/purge-logs.js')).purgeLogs(call),
   'GET /troupe/v1/window': async (call) => (await import('../windows/read-window.js')).readWindow(call),

@@ -28,6 +28,7 @@ import {
 } from '../snapshots/snapshot-store.js';
 import { AskRecords } from './ask-records.js';
 import { MovedError } from './live-resource-context.js';
+import type { Transitions } from './transitions.js';
 
 interface Activation {
   readonly context: ActorContext;
@@ -35,6 +36,10 @@ interface Activation {
   actor: Actor | undefined;
   pending: number;
   crashes: number;
+  /** The crashes that an operator caused. They do not lengthen the backoff. */
+  kills: number;
+  /** Whether this instance replaces a failed one and has not handled a message yet. */
+  isRecovering: boolean;
   notBeforeMs: number;
   lastError: string | undefined;
 }
@@ -46,6 +51,8 @@ export interface ActorStatus {
   readonly pending: number;
   readonly crashes: number;
   readonly lastError: string | undefined;
+  /** True from a failure until the next start. */
+  readonly isDown: boolean;
 }
 
 interface ActorShard {
@@ -69,6 +76,7 @@ export interface ActorHostDependencies {
   readonly logger: Logger;
   /** Returns false while this host's lease may have expired. Absent in embedded mode, which has no lease. */
   readonly mayAct?: () => boolean;
+  readonly transitions?: Transitions;
 }
 
 /** Creates the context of the actor with this type, name and fencing token. */
@@ -146,11 +154,12 @@ export class ActorHost implements ShardServer {
   /** Returns the status of each actor in one shard. */
   statuses(type: string, slot: number): ActorStatus[] {
     const { activations } = this.#shards.get(`${type}#${slot}`) ?? {};
-    return [...(activations ?? [])].map(([name, { pending, crashes, lastError }]) => ({
+    return [...(activations ?? [])].map(([name, { pending, crashes, lastError, notBeforeMs }]) => ({
       address: `${type}/${name}`,
       pending,
       crashes,
       lastError,
+      isDown: notBeforeMs > 0,
     }));
   }
 
@@ -162,7 +171,8 @@ export class ActorHost implements ShardServer {
     const shard = this.#shardOf(type, name);
     const activation = shard?.activations.get(name);
     if (!shard || !activation?.actor || activation.notBeforeMs > 0) return false;
-    this.#handleCrash(shard, `${type}/${name}`, activation, error);
+    activation.kills++;
+    this.#handleCrash(shard, `${type}/${name}`, activation, error, 'killed');
     return true;
   }
 
@@ -230,7 +240,12 @@ export class ActorHost implements ShardServer {
       const handler = (actor as Record<string, unknown>)[ask.method];
       if (typeof handler !== 'function')
         throw new InternalError(`${shard.definition.type} has no method ${ask.method}`);
-      return await (handler as (message: unknown) => unknown).call(actor, ask.message);
+      const answer = await (handler as (message: unknown) => unknown).call(actor, ask.message);
+      if (activation.isRecovering) {
+        activation.isRecovering = false;
+        this.dependencies.transitions?.record(ask.address, 'resumed', ask.method);
+      }
+      return answer;
     } catch (error) {
       const statusError = toStatusError(error);
       if (statusError) throw statusError;
@@ -252,6 +267,8 @@ export class ActorHost implements ShardServer {
       actor: undefined,
       pending: 0,
       crashes: known?.crashes ?? 0,
+      kills: known?.kills ?? 0,
+      isRecovering: (known?.crashes ?? 0) > 0,
       notBeforeMs: 0,
       lastError: known?.lastError,
     };
@@ -260,6 +277,7 @@ export class ActorHost implements ShardServer {
       (actor) => {
         activation.actor = actor;
         if (!shard.isOwned) actor.stop?.();
+        else if (activation.crashes > 0) this.dependencies.transitions?.record(address, 'restarted');
       },
       (error: Error) =>
         toStatusError(error)
@@ -279,13 +297,25 @@ export class ActorHost implements ShardServer {
    * Handles a failed invariant by discarding the instance. After an exponential backoff, the next message creates a new
    * one. A resident restarts without waiting for a message.
    */
-  #handleCrash(shard: ActorShard, address: string, activation: Activation, error: Error): void {
+  #handleCrash(
+    shard: ActorShard,
+    address: string,
+    activation: Activation,
+    error: Error,
+    event: 'killed' | 'failed' = 'failed',
+  ): void {
     // The shard was lost, or this crash was already handled: every message that awaited the actor fails with it.
     if (!shard.isOwned || activation.notBeforeMs > 0) return;
     this.dependencies.logger.error({ address, error: error.stack }, 'actor failed and will be restarted');
     stopActivation(activation);
     activation.crashes++;
-    const delayMs = backOffMs(activation.crashes - 1, limits.restartFirstMs, limits.restartMaxMs);
+    activation.isRecovering = false;
+    this.dependencies.transitions?.record(address, event, event === 'failed' ? error.message : undefined);
+    const delayMs = backOffMs(
+      Math.max(0, activation.crashes - activation.kills - 1),
+      limits.restartFirstMs,
+      limits.restartMaxMs,
+    );
     this.#scheduleRestart(shard, address, activation, error, delayMs);
   }
 

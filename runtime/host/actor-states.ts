@@ -10,6 +10,8 @@ import type { Committed } from '../views/type-cache.js';
 export interface ActorStates {
   readonly type: string;
   readonly definition: KindDefinition;
+  /** The number of objects in memory. */
+  readonly size?: number;
 
   /** Returns the object as last committed, if it is in memory. */
   get(key: ObjectKey): CacheEntry | undefined;

@@ -1,9 +1,10 @@
 /**
- * Fault injection on one host, for clusters that allow it. An operator can kill an actor, which simulates a crash, or
+ * Fault injection on one host. An operator can kill an actor, which simulates a crash, or, in a cluster that allows it,
  * drop a shard, which simulates a lost reply from the store.
  */
 import type { ChaosResult } from '../../schemas/messages/chaos.js';
 import { AdminReports, type ReportedHost } from './admin-reports.js';
+import type { Transitions } from './transitions.js';
 
 class InjectedFaultError extends Error {
   override readonly name = 'FaultOnPurposeError';
@@ -16,7 +17,10 @@ class InjectedFaultError extends Error {
 export class AdminFaults {
   readonly #reports: AdminReports;
 
-  constructor(private readonly host: ReportedHost) {
+  constructor(
+    private readonly host: ReportedHost,
+    private readonly transitions?: Transitions,
+  ) {
     this.#reports = new AdminReports(host, () => []);
   }
 
@@ -26,20 +30,23 @@ export class AdminFaults {
    */
   async killActor(address: string): Promise<ChaosResult> {
     const type = this.#reports.controllerShard(address);
-    if (type) return this.#done(this.host.controllers.restart(type), address, 'restarted');
+    if (type)
+      return this.#done(this.host.controllers.restart(type, address.replace(/^controller-/, '')), address, 'restarted');
     const slash = address.indexOf('/');
     const [kind, name] = [address.slice(0, slash), address.slice(slash + 1)];
     if (slash < 1 || !this.host.shards.token(kind, this.host.placement.slotOf(kind, name)))
       return this.#done(false, address);
     if (this.host.actors.types.includes(kind))
       return this.#done(this.host.actors.crash(kind, name, new InjectedFaultError()), address, 'killed');
-    const isPresent = await this.host.resources.crash(
-      kind,
-      this.host.placement.slotOf(kind, name),
-      name,
-      new InjectedFaultError(),
-    );
-    return this.#done(isPresent, address, 'killed, and its state reloaded');
+    const slot = this.host.placement.slotOf(kind, name);
+    const states = this.host.resources.states(kind, slot);
+    if (!states) return this.#done(false, address);
+    this.transitions?.record(address, 'killed');
+    await this.host.resources.crash(kind, slot, name, new InjectedFaultError());
+    this.transitions?.record(address, 'restarted');
+    // In the embedded cluster, a resource actor holds nothing but its last commit.
+    const detail = states.reload ? 'killed, and its state reloaded' : 'killed; it continues from its last commit';
+    return this.#done(true, address, detail);
   }
 
   /** Drops a shard as if a reply from the store had been lost. It serves no requests until it is claimed again. */

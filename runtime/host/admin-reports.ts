@@ -8,15 +8,20 @@ import type {
 } from '../../schemas/messages/admin.js';
 import { controllerType } from '../snapshots/slots.js';
 import type { OwnerToken } from '../snapshots/snapshot-store.js';
+import type { ActorStates } from './actor-states.js';
 import { OwnedStates } from './owned-states.js';
 import type { RunningHost } from './start-host.js';
 
-export type ReportedHost = Pick<
-  RunningHost,
-  'shards' | 'membership' | 'resources' | 'actors' | 'controllers' | 'placement'
->;
+/** The parts of a host that reports read. The embedded cluster, which has no leases, provides them too. */
+export interface ReportedHost extends Pick<RunningHost, 'resources' | 'actors' | 'controllers' | 'placement'> {
+  readonly shards: Pick<RunningHost['shards'], 'token' | 'markLost'>;
+  readonly membership: Pick<
+    RunningHost['membership'],
+    'host' | 'incarnation' | 'mayAct' | 'isLeaving' | 'leasesLost' | 'eligibleHosts'
+  >;
+}
 
-/** The maximum number of active actors listed in one host's report. */
+/** The maximum number of interleaving actors listed in one host's report. Controllers are always listed. */
 const listedActorsMax = 200;
 
 export class AdminReports {
@@ -37,10 +42,10 @@ export class AdminReports {
     const failures = this.#failuresByShard();
     return [
       ...actors.types.map((type) =>
-        this.#type(type, 'interleaving', (slot) => summarizeShard(this.#activeActors(type, slot), limited)),
+        this.#type(type, 'interleaving', (slot) => summarizeShard(this.activeActors(type, slot), limited)),
       ),
       ...controllers.types.map((type) =>
-        this.#type(type, 'controller', (slot) => summarizeShard(this.#workers(type, slot), limited)),
+        this.#type(type, 'controller', (slot) => summarizeShard(this.workers(type, slot), (live) => [...live])),
       ),
       ...this.resourceTypes().map((type) =>
         this.#type(type, 'resource', (slot) => this.#resources(type, slot, failures.get(`${type}#${slot}`) ?? 0)),
@@ -88,7 +93,7 @@ export class AdminReports {
     const { resources } = this.host;
     const states = resources.states(type, slot);
     const waiting = [...resources.mailboxes(type, slot).values()].reduce((sum, depth) => sum + depth, 0);
-    return { actors: states instanceof OwnedStates ? states.size : 0, waiting, restarts, living: [] };
+    return { actors: countObjects(states, slot), waiting, restarts, living: [] };
   }
 
   #failuresByShard(): Map<string, number> {
@@ -102,13 +107,19 @@ export class AdminReports {
     return counts;
   }
 
-  #activeActors(type: string, slot: number): RunningActorReport[] {
+  activeActors(type: string, slot: number): RunningActorReport[] {
     return this.host.actors
       .statuses(type, slot)
-      .map(({ address, pending, crashes, lastError }) => ({ address, waiting: pending, restarts: crashes, lastError }));
+      .map(({ address, pending, crashes, lastError, isDown }) => ({
+        address,
+        waiting: pending,
+        restarts: crashes,
+        lastError,
+        ...(isDown && { isDown }),
+      }));
   }
 
-  #workers(type: string, slot: number): RunningActorReport[] {
+  workers(type: string, slot: number): RunningActorReport[] {
     const { controllers } = this.host;
     const restarts = controllers.restartCount(type, slot);
     return controllers
@@ -123,12 +134,12 @@ export class AdminReports {
     const token = this.host.shards.token(type, 0);
     if (!token) return { kind: 'elsewhere' };
     const name = address.replace(/^controller-/, '');
-    const worker = this.#workers(type, 0).find((candidate) => candidate.address === name);
+    const worker = this.workers(type, 0).find((candidate) => candidate.address === name);
     return { kind: 'controller', ...this.#owned(name, type, 0, token), ...actorStatusFields(worker) };
   }
 
   #interleaving(address: string, type: string, slot: number, token: OwnerToken): OwnedActorReport {
-    const live = this.#activeActors(type, slot).find((candidate) => candidate.address === address);
+    const live = this.activeActors(type, slot).find((candidate) => candidate.address === address);
     return { kind: 'interleaving', ...this.#owned(address, type, slot, token), ...actorStatusFields(live) };
   }
 
@@ -162,6 +173,11 @@ export class AdminReports {
   }
 }
 
+/** In the embedded cluster all shards of a type share its cache, whose objects are counted with the first. */
+function countObjects(states: ActorStates | undefined, slot: number): number {
+  return states instanceof OwnedStates || slot === 0 ? (states?.size ?? 0) : 0;
+}
+
 type ShardStats = Pick<ShardReport, 'actors' | 'waiting' | 'restarts' | 'living'>;
 
 function summarizeShard(
@@ -180,7 +196,7 @@ function summarizeShard(
 const tokenFields = ({ storeGeneration, epoch }: OwnerToken) => ({ storeGeneration, epoch });
 
 const actorStatusFields = (live: RunningActorReport | undefined) => ({
-  isLiving: live !== undefined,
+  isLiving: live !== undefined && !live.isDown,
   waiting: live?.waiting ?? 0,
   restarts: live?.restarts ?? 0,
   lastError: live?.lastError,

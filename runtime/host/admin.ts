@@ -1,19 +1,33 @@
-/** Serves operators' queries about this host, both on the subject shared by all hosts and on this host's own. */
+/** Answers the queries of operators and gateways about this host (schemas/messages/admin.ts). */
 import type { Ask, Bus, Subscription } from '../../bus/bus.js';
-import { adminHostSubject, adminSubject } from '../../bus/subjects.js';
+import { adminHostSubject, adminSubject, apiAdminSubject } from '../../bus/subjects.js';
 import { BadRequestError } from '../../schemas/errors.js';
-import type { HostReport } from '../../schemas/messages/admin.js';
+import {
+  type ActorSearch,
+  actorSearchLimits,
+  type HostIdentity,
+  type HostOverview,
+  type HostReport,
+} from '../../schemas/messages/admin.js';
 import type { Clock, Timer } from '../process/clock.js';
-import { AdminReports } from './admin-reports.js';
+import { searchActors } from './actor-search.js';
+import { AdminFaults } from './admin-faults.js';
+import { AdminReports, type ReportedHost } from './admin-reports.js';
 import type { RunningHost } from './start-host.js';
+import type { Transitions } from './transitions.js';
 
 export interface HostAdminDependencies {
   readonly bus: Bus;
   readonly clock: Clock;
-  readonly host: Omit<RunningHost, 'leave'>;
+  readonly host: ReportedHost & Pick<RunningHost, 'commits'> & { readonly claims: { readonly claimed: number } };
   /** Returns the current list of stored resource types. */
   readonly resourceTypes: () => readonly string[];
   readonly pid: number;
+  readonly transitions?: Transitions;
+  /** Whether the host currently accepts faults other than killed actors. */
+  readonly allowsChaos?: () => boolean;
+  /** When the host started, by the monotonic clock, if that was before this object was created. */
+  readonly startedMs?: number;
 }
 
 const sampleEveryMs = 1_000;
@@ -26,6 +40,7 @@ interface Sample {
 
 export class HostAdmin {
   readonly reports: AdminReports;
+  readonly faults: AdminFaults;
   readonly #startedMs: number;
   readonly #samples: Sample[] = [];
   readonly #subscriptions: Subscription[] = [];
@@ -33,7 +48,8 @@ export class HostAdmin {
 
   constructor(private readonly dependencies: HostAdminDependencies) {
     this.reports = new AdminReports(dependencies.host, dependencies.resourceTypes);
-    this.#startedMs = dependencies.clock.monotonic();
+    this.faults = new AdminFaults(dependencies.host, dependencies.transitions);
+    this.#startedMs = dependencies.startedMs ?? dependencies.clock.monotonic();
   }
 
   start(): void {
@@ -42,8 +58,18 @@ export class HostAdmin {
     this.#subscriptions.push(
       bus.serveGather(adminSubject, handler),
       bus.serve(adminHostSubject(host.membership.host), handler),
+      bus.serveGather(apiAdminSubject, (ask) => this.answerGateway(ask)),
     );
     this.#sample();
+  }
+
+  /** Instead of `start`, for a caller that subscribes itself. The first rate is the average since the host started. */
+  startSampling(): void {
+    this.#samples.push({ atMs: this.#startedMs, commits: 0 });
+    this.#timer = this.dependencies.clock.after(sampleEveryMs, () => {
+      this.#samples.length = 0;
+      this.#sample();
+    });
   }
 
   stop(): void {
@@ -70,6 +96,36 @@ export class HostAdmin {
     };
   }
 
+  /** The gateway has authorized the request. Operators' NATS keys cannot send these. */
+  async answerGateway(ask: Ask): Promise<unknown> {
+    const { host, resourceTypes } = this.dependencies;
+    if (ask.method === 'overview') return this.#overview();
+    if (ask.method === 'killActor') return this.faults.killActor(parseAddress(ask.message));
+    if (ask.method !== 'search') return this.#answer(ask);
+    return { ...this.#identity(), ...searchActors(host, this.reports, resourceTypes(), parseSearch(ask.message)) };
+  }
+
+  #identity(): HostIdentity {
+    const { membership } = this.dependencies.host;
+    return { host: membership.host, living: membership.eligibleHosts().sort() };
+  }
+
+  #overview(): HostOverview {
+    const { host, transitions, allowsChaos } = this.dependencies;
+    const lease = host.membership.mayAct() ? 'held' : 'lost';
+    return {
+      ...this.#identity(),
+      lease: host.membership.isLeaving ? 'leaving' : lease,
+      commitsPerSecond: this.#rate(),
+      allowsChaos: allowsChaos?.() ?? false,
+      types: this.reports.types().map(({ shards, ...type }) => ({
+        ...type,
+        shards: shards.map(({ slot, epoch, waiting }) => [slot, epoch, waiting] as const),
+      })),
+      transitions: transitions?.list() ?? [],
+    };
+  }
+
   async #answer({ method, message }: Ask): Promise<unknown> {
     if (method === 'report') return this.report();
     if (method === 'actor') return this.reports.actor(parseAddress(message));
@@ -90,6 +146,14 @@ export class HostAdmin {
     const seconds = Math.max(1, (clock.monotonic() - first.atMs) / 1_000);
     return Math.round(((host.commits.commits - first.commits) / seconds) * 10) / 10;
   }
+}
+
+function parseSearch(message: unknown): ActorSearch {
+  const { search, limit } = (message ?? {}) as Partial<ActorSearch>;
+  const { lengthMax, rowsMax } = actorSearchLimits;
+  if (typeof search !== 'string' || search.length > lengthMax || typeof limit !== 'number' || !(limit <= rowsMax))
+    throw new BadRequestError('invalid actor search');
+  return { search, limit };
 }
 
 function parseAddress(message: unknown): string {

@@ -9,6 +9,7 @@ import type { ControllerShard } from '../reconcile/controller-shard.js';
 import { NamespaceShard } from '../reconcile/namespace-shard.js';
 import type { ShardServer } from '../shards/shard-server.js';
 import { controllerType } from '../snapshots/slots.js';
+import type { Transitions } from './transitions.js';
 
 /** The running controllers of one shard. */
 export interface RunningController {
@@ -36,6 +37,7 @@ export interface ControllerHostDependencies {
   readonly run: (controllers: readonly Controller[], shard?: NamespaceShard) => RunningController;
   /** Returns a controller's current number of shards. The default is 1. */
   readonly slotsOf?: (type: string) => number;
+  readonly transitions?: Transitions;
 }
 
 const restartMs = 1_000;
@@ -46,6 +48,7 @@ export class ControllerHost implements ShardServer {
   /** By type, then by slot. */
   readonly #running: ReadonlyMap<string, Map<number, RunningController>>;
   readonly #restarts = new Map<string, number>();
+  #isStopped = false;
 
   constructor(private readonly dependencies: ControllerHostDependencies) {
     this.#shards = new Map(dependencies.shards.map((shard) => [controllerType(shard.name), shard]));
@@ -77,14 +80,25 @@ export class ControllerHost implements ShardServer {
     this.#restarts.set(`${type}#${slot}`, this.restartCount(type, slot) + 1);
   }
 
-  /** Replaces the running instances with new ones. Returns false if none is running here. */
-  restart(type: string): boolean {
+  /**
+   * Replaces the running instances with new ones. Returns false if none is running here. `name` is the member of the
+   * shard that the transitions name.
+   */
+  restart(type: string, name: string): boolean {
     const slots = this.slots(type);
-    for (const slot of slots) {
-      this.#countRestart(type, slot);
-      void this.#start(type, slot);
-    }
-    return slots.length > 0;
+    if (slots.length === 0) return false;
+    const { transitions } = this.dependencies;
+    transitions?.record(name, 'killed');
+    for (const slot of slots) this.#countRestart(type, slot);
+    void Promise.all(slots.map((slot) => this.#start(type, slot))).then((started) => {
+      if (started.every(Boolean)) transitions?.record(name, 'restarted');
+    });
+    return true;
+  }
+
+  /** Starts all controllers, one by one, for a process that is the only host. Stops early if the host is stopped. */
+  async startAll(): Promise<void> {
+    for (const type of this.types) if (!this.#isStopped) await this.#start(type, 0);
   }
 
   /** Without `tokens`, starts the controller's first shard. */
@@ -92,7 +106,8 @@ export class ControllerHost implements ShardServer {
     for (const slot of tokens?.keys() ?? [0]) void this.#start(type, slot);
   }
 
-  async #start(type: string, slot: number): Promise<void> {
+  /** Resolves with false if the start failed. It is then retried. */
+  async #start(type: string, slot: number): Promise<boolean> {
     this.drop(type, slot);
     const { name, create } = this.#shards.get(type)!;
     const count = this.dependencies.slotsOf?.(type) ?? 1;
@@ -101,8 +116,10 @@ export class ControllerHost implements ShardServer {
     try {
       await controller.start();
       if (running.get(slot) !== controller) controller.stop(); // The shard was dropped during the start.
+      return true;
     } catch (error) {
-      if (running.get(slot) !== controller) return;
+      if (running.get(slot) !== controller) return false;
+      this.dependencies.transitions?.record(name, 'failed', (error as Error).message);
       this.dependencies.logger.warn(
         { controller: name, error: (error as Error).message },
         'failed to start controller',
@@ -112,8 +129,11 @@ export class ControllerHost implements ShardServer {
       this.dependencies.clock.after(restartMs, () => {
         if (running.get(slot) !== controller) return;
         running.delete(slot);
-        void this.#start(type, slot);
+        void this.#start(type, slot).then((isStarted) => {
+          if (isStarted) this.dependencies.transitions?.record(name, 'restarted');
+        });
       });
+      return false;
     }
   }
 
@@ -129,6 +149,7 @@ export class ControllerHost implements ShardServer {
   }
 
   stop(): void {
+    this.#isStopped = true;
     for (const type of this.types) for (const slot of this.slots(type)) this.drop(type, slot);
   }
 }

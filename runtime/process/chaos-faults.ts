@@ -95,7 +95,7 @@ const matchesPattern = (pattern: string, subject: string): boolean =>
 
 /** Chaos and admin subjects are exempt, so that an operator can always inspect the cluster and remove faults. */
 function isExempt(subject: string): boolean {
-  return /^(chaos|admin)(\.|$)|\.chaos$/.test(subject);
+  return /^(ask\.)?(chaos|admin)(\.|$)|\.chaos$/.test(subject);
 }
 
 function assertBounded({ effect, subject, rate, delayMs, forMs }: BusFault): void {

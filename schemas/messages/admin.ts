@@ -1,4 +1,5 @@
-/** Read-only queries by which operators inspect hosts. Each reply is a snapshot of one host. */
+/** The queries by which operators and gateways inspect hosts. Each reply is a snapshot of one host. */
+import type { ChaosResult } from './chaos.js';
 
 /** Every host serves this on its own subject and on `admin.hosts`, where the caller gathers all replies. */
 export interface HostAdminProtocol {
@@ -7,8 +8,67 @@ export interface HostAdminProtocol {
   actor(message: { readonly address: string }): ActorReport;
 }
 
-export interface HostReport {
+/** Every host serves this to gateways, on `ask.admin.hosts`. */
+export interface GatewayAdminProtocol extends HostAdminProtocol {
+  overview(message: Record<string, never>): HostOverview;
+  search(message: ActorSearch): HostIdentity & { readonly actors: readonly ActorRow[]; readonly hasMore: boolean };
+  /** Needs no `--allow-chaos`. */
+  killActor(message: { readonly address: string }): ChaosResult;
+}
+
+export interface HostIdentity {
   readonly host: string;
+  /** Hosts with a valid lease, as of this host's last read of the store. */
+  readonly living: readonly string[];
+}
+
+/** A compact report, which gateways poll while somebody watches. */
+export interface HostOverview extends HostIdentity {
+  /** `lost`: the host cannot reach the store. */
+  readonly lease: 'held' | 'leaving' | 'lost';
+  readonly commitsPerSecond: number;
+  /** Whether the host accepts faults other than killed actors. */
+  readonly allowsChaos: boolean;
+  readonly types: readonly OwnedType[];
+  readonly transitions: readonly Transition[];
+}
+
+/** The shards of one type that one host owns, if any. */
+export interface OwnedType extends Omit<TypeReport, 'shards'> {
+  readonly shards: readonly (readonly [slot: number, epoch: number, waiting: number])[];
+}
+
+/** A step in the failure or recovery of an actor or a shard. */
+export interface Transition {
+  /** Counts from 1 in each process. */
+  readonly sequence: number;
+  /** By the host's clock, since the Unix epoch. */
+  readonly timeMs: number;
+  /** An actor's address, or a shard such as `pods#3`. */
+  readonly subject: string;
+  /** `resumed`: the new instance has handled its first message. `lost` and `claimed` apply to shards. */
+  readonly event: 'killed' | 'failed' | 'restarted' | 'resumed' | 'lost' | 'claimed';
+  readonly detail?: string;
+  /** Above 1 if further shards were lost or claimed together with `subject`. */
+  readonly count: number;
+}
+
+export interface ActorSearch {
+  readonly search: string;
+  readonly limit: number;
+}
+
+export const actorSearchLimits = { lengthMax: 500, rowsMax: 1_000 } as const;
+
+export interface ActorRow extends RunningActorReport {
+  readonly kind: ActorKind;
+  readonly host: string;
+  readonly shard: string;
+  readonly epoch: number;
+  readonly isDown: boolean;
+}
+
+export interface HostReport extends HostIdentity {
   readonly incarnation: string;
   readonly pid: number;
   readonly upMs: number;
@@ -17,8 +77,6 @@ export interface HostReport {
   readonly isLeaving: boolean;
   /** Leases that expired while the process was running. */
   readonly leasesLost: number;
-  /** Hosts with a valid lease, as of this host's last read of the store. */
-  readonly living: readonly string[];
   /** Revisions committed since the host started; and the rate over the last ten seconds. */
   readonly commits: number;
   readonly commitsPerSecond: number;
@@ -58,6 +116,8 @@ export interface RunningActorReport {
   readonly waiting: number;
   readonly restarts: number;
   readonly lastError?: string | undefined;
+  /** True from a failure until the actor is started again. */
+  readonly isDown?: boolean;
 }
 
 export type ActorReport = { readonly kind: 'elsewhere' } | OwnedActorReport;

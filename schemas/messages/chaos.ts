@@ -29,6 +29,13 @@ export interface AgentRelay {
   readonly message: unknown;
 }
 
+/** Sent to any host to be relayed to one gateway, or without `name` to all. */
+export interface GatewayRelay {
+  readonly name?: string;
+  readonly method: string;
+  readonly message: unknown;
+}
+
 export type BusEffect = 'drop' | 'delay' | 'duplicate';
 
 /** A fault that affects the messages that a process sends or receives. */

@@ -119,6 +119,7 @@ export class ApiServerFactory {
       readLinkReport: (node) => this.directory.ref<NodeLinkProtocol>('node-link', node).describe({}, LINK_REPORT_MS),
       usage: this.usage,
       nodeStreams: this.ports.bus,
+      hostBus: this.ports.bus,
     };
   }
 

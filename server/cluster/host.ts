@@ -3,7 +3,7 @@ import type { ClusterCertificates } from '../../gateway/access/certificates.js';
 import { CachedFrontProxy } from '../../gateway/access/front-proxy.js';
 import { firstPemOf, clientSigner, trustedPem } from '../../gateway/access/stored-ca.js';
 import { HostAdmin } from '../../runtime/host/admin.js';
-import { AdminFaults } from '../../runtime/host/admin-faults.js';
+import { Transitions } from '../../runtime/host/transitions.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { formatIncarnation } from '../../runtime/shards/host-leases.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
@@ -173,10 +173,12 @@ export async function startHostProcess(
     host: clusterHost.running,
     resourceTypes,
     pid: process.pid,
+    transitions: container.resolve(Transitions),
+    allowsChaos: () => chaos?.isOpen ?? false,
   });
   admin.start();
   context.cleanups.push(() => admin.stop());
-  chaos?.openHost(new AdminFaults(clusterHost.running));
+  chaos?.openHost(admin.faults);
   context.cleanups.push(() => clusterHost.leave());
   // Archived Events carry their namespace's UID. If this fails, the next Event loads the namespaces.
   caches.of('namespaces').catch(() => {});

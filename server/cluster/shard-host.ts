@@ -3,7 +3,7 @@ import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import type { ActorDefinition } from '../../runtime/actor/actor.js';
 import { ActorHost } from '../../runtime/host/actor-host.js';
-import { ControllerHost, type RunningController } from '../../runtime/host/controller-host.js';
+import { ControllerHost } from '../../runtime/host/controller-host.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
 import { Markers } from '../../runtime/host/markers.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';
@@ -12,13 +12,12 @@ import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import type { HostMembership } from '../../runtime/shards/host-membership.js';
-import { OwnedShards } from '../../runtime/shards/owned-shards.js';
+import { type LossReason, OwnedShards } from '../../runtime/shards/owned-shards.js';
 import type { NamespaceShard } from '../../runtime/reconcile/namespace-shard.js';
 import { Placement } from '../../runtime/shards/placement.js';
 import { controllerType } from '../../runtime/snapshots/slots.js';
 import { collectHomes } from '../../runtime/shards/ranking.js';
-import { ScopedViews } from '../../runtime/views/scoped-views.js';
-import { LiveViews } from '../../runtime/views/live-views.js';
+import { Transitions } from '../../runtime/host/transitions.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { ControllerRunners } from '../wiring/controller-runners.js';
 import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
@@ -29,13 +28,20 @@ export interface HostWorkloads {
   readonly controllers: readonly ControllerShard[];
 }
 
+const lossDetails: Readonly<Record<LossReason, string>> = {
+  'not-owner': 'claimed by another host',
+  unknown: 'no response from the store',
+  generation: 'the store was replaced',
+  lease: 'the lease expired',
+};
+
 @injectable()
 export class ShardHost {
   constructor(
     @inject(PORTS) private readonly ports: WiringPorts,
     @inject(KindCatalog) private readonly kinds: KindCatalog,
     @inject(TypeCaches) private readonly caches: TypeCaches,
-    @inject(LiveViews) private readonly views: LiveViews,
+    @inject(Transitions) private readonly transitions: Transitions,
     @inject(OwnedShards) private readonly shards: OwnedShards,
     @inject(GroupCommit) private readonly commits: GroupCommit,
     @inject(ResourceHost) private readonly resources: ResourceHost,
@@ -44,20 +50,21 @@ export class ShardHost {
     @inject(ControllerRunners) private readonly runners: ControllerRunners,
   ) {}
 
-  join(membership: HostMembership, { actors, controllers }: HostWorkloads): Promise<RunningHost> {
+  async join(membership: HostMembership, { actors, controllers }: HostWorkloads): Promise<RunningHost> {
     for (const definition of actors) this.actors.define(definition);
-    const run = (some: readonly Controller[], shard?: NamespaceShard) => this.#runShardControllers(some, shard);
+    const run = (some: readonly Controller[], shard?: NamespaceShard) => this.runners.createGroup(some, shard);
     const placement = new Placement(collectHomes(actors, controllers), this.ports.layout, {
       byNamespace: new Set(controllers.filter((one) => one.isByNamespace).map(({ name }) => controllerType(name))),
       withAllPods: new Set(['bidder']),
     });
     const slotsOf = (type: string) => placement.slotsOf(type);
-    return startHost({
+    const { transitions } = this;
+    const running = await startHost({
       ...this.ports,
       membership,
       placement,
       actors: this.actors,
-      controllers: new ControllerHost({ ...this.ports, shards: controllers, run, slotsOf }),
+      controllers: new ControllerHost({ ...this.ports, shards: controllers, run, slotsOf, transitions }),
       kinds: this.kinds,
       caches: this.caches,
       shards: this.shards,
@@ -65,22 +72,14 @@ export class ShardHost {
       resources: this.resources,
       markers: this.markers,
     });
+    this.#recordShardTransitions(running);
+    return running;
   }
 
-  /** Runs the controllers of one shard. Their views are released when they stop. */
-  #runShardControllers(controllers: readonly Controller[], shard: NamespaceShard | undefined): RunningController {
-    const views = new ScopedViews(this.views, shard?.routes);
-    const runners = controllers.map((controller) => this.runners.create(controller, views, shard));
-    return {
-      async start() {
-        for (const runner of runners) await runner.start();
-      },
-      stop() {
-        for (const runner of runners) runner.stop();
-        views.close();
-      },
-      stats: () =>
-        runners.map(({ controller: { name }, depth, runs, lastError }) => ({ name, depth, runs, lastError })),
-    };
+  #recordShardTransitions({ shards, claims }: RunningHost): void {
+    shards.onLost((type, slot, reason) => this.transitions.record(`${type}#${slot}`, 'lost', lossDetails[reason]));
+    claims.onServed((type, slots) => {
+      if (slots.length > 0) this.transitions.record(`${type}#${slots[0]}`, 'claimed', undefined, slots.length);
+    });
   }
 }

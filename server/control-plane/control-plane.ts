@@ -11,6 +11,9 @@ import { ActorResourceClient } from '../../runtime/writes/actor-resource-client.
 import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recorder.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { ActorHost } from '../../runtime/host/actor-host.js';
+import { ControllerHost } from '../../runtime/host/controller-host.js';
+import { Transitions } from '../../runtime/host/transitions.js';
+import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import { Markers } from '../../runtime/host/markers.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';
 import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
@@ -31,6 +34,7 @@ export class ControlPlane {
   readonly #running: ControllerRunner[] = [];
   /** Pending reloads of custom types whose CRD has just changed. */
   readonly #serving = new Map<string, Promise<unknown>>();
+  #controllers: ControllerHost | undefined;
   #isStopped = false;
 
   constructor(
@@ -48,6 +52,7 @@ export class ControlPlane {
     @inject(ControllerRunners) private readonly runners: ControllerRunners,
     @inject(BatchingEventRecorder) private readonly events: BatchingEventRecorder,
     @inject(EventExpiry) private readonly expiry: EventExpiry,
+    @inject(Transitions) private readonly transitions: Transitions,
   ) {}
 
   /** For tests and benchmarks: unlike those of `clients`, this one is not audited. */
@@ -108,6 +113,15 @@ export class ControlPlane {
     if (!this.#isStopped) this.expiry.start();
   }
 
+  /** Like `control`, but the controllers can be restarted through the result, and one that fails to start is retried. */
+  async hostControllers(shards: readonly ControllerShard[]): Promise<ControllerHost> {
+    const run = (controllers: readonly Controller[]) => this.runners.createGroup(controllers, undefined);
+    this.#controllers = new ControllerHost({ ...this.ports, shards, run, transitions: this.transitions });
+    if (!this.#isStopped) await this.#controllers.startAll();
+    if (!this.#isStopped) this.expiry.start();
+    return this.#controllers;
+  }
+
   /**
    * Stops in reverse order: first the sources of new work, then the actors. Closing the store completes writes in
    * flight.
@@ -115,6 +129,7 @@ export class ControlPlane {
   stop(): void {
     this.#isStopped = true;
     this.expiry.stop();
+    this.#controllers?.stop();
     for (const runner of this.#running) runner.stop();
     for (const component of [this.actors, this.markers, this.events, this.resources]) component.stop();
   }

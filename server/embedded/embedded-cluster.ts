@@ -3,8 +3,12 @@
  * of their start order.
  */
 import path from 'node:path';
+import type { DependencyContainer } from 'tsyringe';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
+import { apiAdminSubject } from '../../bus/subjects.js';
+import type { HostAdmin } from '../../runtime/host/admin.js';
+import type { ControllerHost } from '../../runtime/host/controller-host.js';
 import { Certificates, serverNames } from '../../gateway/access/certificates.js';
 import { CachedFrontProxy } from '../../gateway/access/front-proxy.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
@@ -150,6 +154,8 @@ async function startComponents(
   const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
   const healthChecks = embeddedChecks(caches, store);
   const access = { tokens, certificates, healthChecks, authorization, controls };
+  const controllers = Promise.withResolvers<ControllerHost>();
+  serveAdminLazily(container, controllers.promise, { ...context, bus });
   const served = await container
     .resolve(ApiServerFactory)
     .serve({ ...access, host, ports, serviceRange, serviceRange6, ensure }, cleanups);
@@ -205,11 +211,10 @@ async function startComponents(
   ensureDefaults(context, ensure, authorization, serviceRange);
   const startControllers = async () => {
     const { ClusterControllers } = await import('../wiring/cluster-controllers.js');
-    const shards = container.resolve(ClusterControllers).shards(facts);
-    await controlPlane.control(shards.flatMap(({ create }) => create()));
+    return controlPlane.hostControllers(container.resolve(ClusterControllers).shards(facts));
   };
   // The controllers are a fifth of the server's code, so they are loaded after the cluster has reported ready.
-  context.turn.afterThisTurn(() => void startControllers().catch(options.onFatal));
+  context.turn.afterThisTurn(() => void startControllers().then(controllers.resolve, options.onFatal));
   const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, context, whenInvalid(context));
   addWriteSeries(context.metrics.host, container.resolve(GroupCommit), container.resolve(ResourceHost));
   const client = controlPlane.clients.clientFor('gateway');
@@ -221,6 +226,24 @@ async function startComponents(
   startHostMonitoring({ ...context, name: 'local', bus, client, api });
   const notice = openAccessWarning(authorization);
   return { url: served.url, port: served.port, dashboardPort, controlPlane, caches, kubeconfigPath, notice };
+}
+
+/** The code that reports on actors and kills them is loaded by the first request. */
+function serveAdminLazily(
+  container: DependencyContainer,
+  controllers: Promise<ControllerHost>,
+  { bus, clock, cleanups }: ProcessContext & { readonly bus: MemoryBus },
+): void {
+  const startedMs = clock.monotonic();
+  let admin: Promise<HostAdmin> | undefined;
+  let started: HostAdmin | undefined;
+  const start = async (): Promise<HostAdmin> =>
+    (started = (await import('./embedded-admin.js')).startEmbeddedAdmin(container, await controllers, startedMs));
+  const subscription = bus.serveGather(apiAdminSubject, async (ask) => (await (admin ??= start())).answerGateway(ask));
+  cleanups.push(() => {
+    subscription.unsubscribe();
+    started?.stop();
+  });
 }
 
 const storeDirectory = (dataDirectory: string): string => path.join(dataDirectory, 'store');

@@ -4,18 +4,28 @@
  */
 import { spawn } from 'node:child_process';
 import type { Ask, Bus, Subscription } from '../../bus/bus.js';
-import { chaosAgentsSubject, chaosProcessSubject, chaosSubject, nodeChaosSubject } from '../../bus/subjects.js';
+import {
+  apiChaosHostSubject,
+  apiChaosRelaySubject,
+  apiChaosSubject,
+  chaosAgentsSubject,
+  chaosProcessSubject,
+  chaosSubject,
+  nodeChaosSubject,
+} from '../../bus/subjects.js';
 import type { AdminFaults } from '../../runtime/host/admin-faults.js';
 import { ChaosBus } from '../../runtime/process/chaos-bus.js';
 import { ChaosFaults } from '../../runtime/process/chaos-faults.js';
-import { BadRequestError } from '../../schemas/errors.js';
+import { BadRequestError, StatusError } from '../../schemas/errors.js';
 import {
   type AgentRelay,
   type BusFault,
   chaosLimits,
   type ChaosResult,
+  type GatewayRelay,
   type ProcessReport,
 } from '../../schemas/messages/chaos.js';
+import { answerRelays, GatewayRelayer } from './gateway-relay.js';
 import type { ProcessPorts } from './process-ports.js';
 
 /** Delays a kill or pause so that the reply can be sent first. */
@@ -29,6 +39,7 @@ export class ChaosServer {
   readonly bus: Bus;
   readonly #faults: ChaosFaults;
   readonly #subscriptions: Subscription[] = [];
+  #broadcasts: Subscription | undefined;
 
   constructor(
     private readonly real: Bus,
@@ -39,19 +50,54 @@ export class ChaosServer {
     this.bus = new ChaosBus(real, this.#faults, ports.clock);
   }
 
+  /** False if NATS denies this process the chaos subjects. Faults through the API are then refused too. */
+  get isOpen(): boolean {
+    return this.#broadcasts !== undefined && !this.#broadcasts.isRefused?.();
+  }
+
   openHost(host: AdminFaults): void {
-    this.#open({
+    const methods: Methods = {
       ...this.#methods(),
       killActor: (message) => host.killActor(stringIn(message, 'address')),
       killShard: (message) => host.killShard(stringIn(message, 'type'), numberIn(message, 'slot', 1_024)),
-    });
+    };
+    this.#open(methods);
+    this.#serveGateways(methods);
     this.#subscriptions.push(
       this.real.serveQueue(chaosAgentsSubject, ({ message, budgetMs, id }) => this.#relay(message, budgetMs, id)),
     );
   }
 
   openGateway(): void {
-    this.#open(this.#methods());
+    const methods = this.#methods();
+    this.#open(methods);
+    this.#subscriptions.push(answerRelays(this.real, this.identity.name, (ask) => this.#answerApi(methods, ask)));
+  }
+
+  /** Serves the faults that API clients request. */
+  #serveGateways(methods: Methods): void {
+    const gateways = new GatewayRelayer(this.real, this.identity.name, this.ports);
+    const handler = async (ask: Ask): Promise<unknown> =>
+      ask.method === 'gatewayAnswer' ? gateways.handleAnswer(ask.message) : this.#answerApi(methods, ask);
+    this.#subscriptions.push(
+      this.real.serveGather(apiChaosSubject, handler),
+      this.real.serve(apiChaosHostSubject(this.identity.name), handler),
+      this.real.serveQueue(apiChaosRelaySubject, async ({ method, message, budgetMs, id }) => {
+        this.#assertOpen();
+        return method === 'agent' ? this.#relay(message, budgetMs, id) : gateways.relay(message as GatewayRelay);
+      }),
+    );
+  }
+
+  async #answerApi(methods: Methods, ask: Pick<Ask, 'method' | 'message'>): Promise<unknown> {
+    this.#assertOpen();
+    return this.#answer(methods, ask);
+  }
+
+  #assertOpen(): void {
+    if (this.isOpen) return;
+    const message = 'NATS does not allow fault injection in this cluster: run `troupe rights --allow-chaos`';
+    throw new StatusError(403, 'Forbidden', message);
   }
 
   /** Agents accept faults only from hosts, which relay them on each node's subject. */
@@ -68,13 +114,11 @@ export class ChaosServer {
   #open(methods: Methods): void {
     const { role, name } = this.identity;
     const handler = (ask: Ask) => this.#answer(methods, ask);
-    this.#subscriptions.push(
-      this.real.serveGather(chaosSubject, handler),
-      this.real.serve(chaosProcessSubject(`${role}_${name}`), handler),
-    );
+    this.#broadcasts = this.real.serveGather(chaosSubject, handler);
+    this.#subscriptions.push(this.#broadcasts, this.real.serve(chaosProcessSubject(`${role}_${name}`), handler));
   }
 
-  async #answer(methods: Methods, { method, message }: Ask): Promise<unknown> {
+  async #answer(methods: Methods, { method, message }: Pick<Ask, 'method' | 'message'>): Promise<unknown> {
     const handle = Object.hasOwn(methods, method) ? methods[method] : undefined;
     if (!handle) throw new BadRequestError(`the ${this.identity.role} does not support the fault ${method}`);
     if (method !== 'describe') this.ports.logger.warn({ method, message }, 'injecting a fault');

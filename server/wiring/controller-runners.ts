@@ -5,6 +5,8 @@ import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recor
 import type { RevisionsSeen } from '../../runtime/writes/object-asks.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
 import { ControllerRunner } from '../../runtime/reconcile/controller-runner.js';
+import type { RunningController } from '../../runtime/host/controller-host.js';
+import { ScopedViews } from '../../runtime/views/scoped-views.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { Views } from '../../runtime/views/view.js';
@@ -23,6 +25,23 @@ export class ControllerRunners {
     @inject(LiveViews) private readonly views: LiveViews,
     @inject(BatchingEventRecorder) private readonly events: BatchingEventRecorder,
   ) {}
+
+  /** Wraps the controllers of one shard without starting them. Their views are released when they stop. */
+  createGroup(controllers: readonly Controller[], shard: NamespaceShard | undefined): RunningController {
+    const views = new ScopedViews(this.views, shard?.routes);
+    const runners = controllers.map((controller) => this.create(controller, views, shard));
+    return {
+      async start() {
+        for (const runner of runners) await runner.start();
+      },
+      stop() {
+        for (const runner of runners) runner.stop();
+        views.close();
+      },
+      stats: () =>
+        runners.map(({ controller: { name }, depth, runs, lastError }) => ({ name, depth, runs, lastError })),
+    };
+  }
 
   /** Creates a runner without starting it. */
   create(controller: Controller, views: Views = this.views, shard?: NamespaceShard): ControllerRunner {

@@ -34,6 +34,7 @@ import { GroupCommit } from '../../runtime/host/group-commit.js';
 import { Markers } from '../../runtime/host/markers.js';
 import { newestTypes } from '../../runtime/host/newest-types.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';
+import { Transitions } from '../../runtime/host/transitions.js';
 import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { OwnedShards } from '../../runtime/shards/owned-shards.js';
@@ -193,8 +194,10 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
     const deps = { bus, store, commits, shards, behaviour, logger, clock, layout: ports.layout };
     return new ResourceHost({ ...deps, mayAct, userMessagesMax, recordsClock });
   });
+  provide(container, Transitions, () => new Transitions(clock));
   provide(container, ActorHost, () => {
-    const deps = { bus, shards: container.resolve(OwnedShards), clock, logger, mayAct, recordsClock };
+    const transitions = container.resolve(Transitions);
+    const deps = { bus, shards: container.resolve(OwnedShards), clock, logger, mayAct, recordsClock, transitions };
     const contexts = container.resolve(ActorContexts);
     return new ActorHost(deps, (type, name, token) => contexts.create(type, name, token));
   });

@@ -25,7 +25,7 @@ const kinds = {
 
 function formatLiveness({ kind, isLiving }: OwnedActorReport): string {
   if (isLiving) return 'yes';
-  return kind === 'resource' ? 'no (its next message starts it)' : 'no';
+  return kind === 'controller' ? 'no' : 'no (its next message starts it)';
 }
 
 function stateText(state: NonNullable<OwnedActorReport['state']>): string {

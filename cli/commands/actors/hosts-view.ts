@@ -1,8 +1,8 @@
 /** Formats the host reports for `troupe actors`: tables of hosts, actor types and long-lived actors. */
+import type { HostsSnapshot } from '../../../schemas/chaos/actors-api.js';
 import type { HostReport, RunningActorReport, ShardReport, TypeReport } from '../../../schemas/messages/admin.js';
 import { ageText } from '../../output/age-text.js';
 import { columnsOf } from '../../output/table.js';
-import type { HostsSnapshot } from './operator.js';
 
 const activeShownMax = 20;
 

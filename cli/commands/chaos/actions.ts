@@ -2,21 +2,26 @@
  * Parses and formats chaos actions. The command line and plans share one syntax, for example `kill host h1` or
  * `drop changes.> --rate 0.1 --for 30s`.
  */
-import type { BusEffect, BusFault } from '../../../schemas/messages/chaos.js';
+import { busEffects, type ClusterFault, killTargets, pauseTargets } from '../../../schemas/chaos/faults-api.js';
+import { type BusEffect, chaosLimits } from '../../../schemas/messages/chaos.js';
 import { ChaosError } from './chaos-error.js';
 import { durationMs, durationText } from '../../../server/process/durations.js';
 
-export type KillTarget = 'actor' | 'shard' | 'host' | 'gateway' | 'agent';
-export type PauseTarget = 'host' | 'gateway' | 'agent';
+interface PodKill {
+  readonly kind: 'kill';
+  readonly what: 'pod';
+  readonly select: string;
+}
 
-export type Action =
-  | { readonly kind: 'kill'; readonly what: KillTarget; readonly select: string }
-  | { readonly kind: 'pause'; readonly what: PauseTarget; readonly select: string; readonly forMs: number }
-  | { readonly kind: 'bus'; readonly fault: BusFault };
+export type Action = ClusterFault | PodKill;
 
-const killTargets: readonly string[] = ['actor', 'shard', 'host', 'gateway', 'agent'] satisfies KillTarget[];
-const pauseTargets: readonly string[] = ['host', 'gateway', 'agent'] satisfies PauseTarget[];
-const effects: readonly string[] = ['drop', 'delay', 'duplicate'] satisfies BusEffect[];
+export const isPodKill = (action: Action): action is PodKill => action.kind === 'kill' && action.what === 'pod';
+
+/** Through the API, pods and actors can be killed in any cluster. */
+export const needsAllowChaos = (action: Action): boolean =>
+  action.kind !== 'kill' || (action.what !== 'pod' && action.what !== 'actor');
+
+const effects: readonly string[] = busEffects;
 const flagsOf: Readonly<Record<string, readonly string[]>> = {
   kill: [],
   pause: ['for'],
@@ -31,7 +36,7 @@ const defaultDelay = '200ms';
 export function parseAction(line: string): Action {
   const { words, flags } = split(line);
   const [verb = '', ...rest] = words;
-  const allowed = flagsOf[verb];
+  const allowed = Object.hasOwn(flagsOf, verb) ? flagsOf[verb] : undefined;
   if (!allowed)
     throw new ChaosError(
       `${quoted(line)}: unknown action ${quoted(verb)}; use one of ${Object.keys(flagsOf).join(', ')}`,
@@ -53,14 +58,18 @@ export function parseAction(line: string): Action {
 
 /** Throws ChaosError if `what` cannot be killed. */
 export function parseKill(what: string, select: string): Action {
-  if (!killTargets.includes(what)) throw new ChaosError(`cannot kill ${quoted(what)}: use ${orList(killTargets)}`);
-  return { kind: 'kill', what: what as KillTarget, select };
+  if (what === 'pod') return { kind: 'kill', what, select };
+  const target = killTargets.find((known) => known === what);
+  if (!target)
+    throw new ChaosError(`cannot kill ${quoted(what)}: use ${orList(killTargets)} for Troupe itself, or pod`);
+  return { kind: 'kill', what: target, select };
 }
 
 /** Throws ChaosError if `what` cannot be paused or `time` is not a duration. */
 export function parsePause(what: string, select: string, time: string): Action {
-  if (!pauseTargets.includes(what)) throw new ChaosError(`cannot pause ${quoted(what)}: use ${orList(pauseTargets)}`);
-  return { kind: 'pause', what: what as PauseTarget, select, forMs: durationMs(time) };
+  const target = pauseTargets.find((known) => known === what);
+  if (!target) throw new ChaosError(`cannot pause ${quoted(what)}: use ${orList(pauseTargets)}`);
+  return { kind: 'pause', what: target, select, forMs: faultDurationMs(time) };
 }
 
 /** Throws ChaosError if the rate or a duration is invalid. */
@@ -73,7 +82,7 @@ export function parseBusFault(
   if (options.rate.trim() === '' || !(rate >= 0 && rate <= 1))
     throw new ChaosError(`the rate must be a number from 0 to 1, not ${quoted(options.rate)}`);
   const delayMs = effect === 'delay' ? durationMs(options.by ?? defaultDelay) : 0;
-  return { kind: 'bus', fault: { effect, subject, rate, delayMs, forMs: durationMs(options.for) } };
+  return { kind: 'bus', fault: { effect, subject, rate, delayMs, forMs: faultDurationMs(options.for) } };
 }
 
 /** Formats an action in the syntax that `parseAction` reads. */
@@ -89,6 +98,13 @@ export function actionText(action: Action): string {
 export function actionDurationMs(action: Action): number {
   if (action.kind === 'kill') return 0;
   return action.kind === 'pause' ? action.forMs : action.fault.forMs;
+}
+
+function faultDurationMs(text: string): number {
+  const ms = durationMs(text);
+  if (ms > chaosLimits.forMsMax)
+    throw new ChaosError(`a fault can last at most ${chaosLimits.forMsMax / 60_000} minutes`);
+  return ms;
 }
 
 function split(line: string): { words: string[]; flags: Map<string, string> } {

@@ -8,20 +8,24 @@ export function addChaos(program: Command): void {
   const chaos = program
     .command('chaos')
     .helpCommand('help [command]', 'Show the help of a command')
-    .description('Inject faults into a running cluster that was created with --allow-chaos')
+    .description('Kill actors and pods, inject other faults, and run chaos experiments')
     .addHelpText(
       'after',
-      examples('chaos', [
-        'kill host host-2 --bus nats://127.0.0.1:4222',
-        "kill shard 'pods#*' --bus nats://127.0.0.1:4222",
-        'drop changes.pods --rate 0.2 --for 30s --bus nats://127.0.0.1:4222',
-        `run --plan ${exampleDisplayPath('chaos.yaml')} --bus nats://127.0.0.1:4222`,
-      ]),
+      `\nPods and actors can be killed in any cluster. Other faults need one that was created with --allow-chaos.\n${examples(
+        'chaos',
+        [
+          'kill actor auctioneer/main',
+          'kill pod app=hello',
+          `run --plan ${exampleDisplayPath('experiment.yaml')}`,
+          "kill shard 'pods#*'",
+          'drop changes.pods --rate 0.2 --for 30s --bus nats://127.0.0.1:4222',
+        ],
+      )}`,
     );
   withOperatorFlags(chaos.command('kill'))
-    .description("Kill an actor, revoke a shard's ownership, or kill a process with SIGKILL")
-    .argument('<what>', 'One of actor, shard, host, gateway or agent')
-    .argument('<selector>', 'Name or address; with a * wildcard, one match is picked at random')
+    .description("Kill a pod or an actor, revoke a shard's ownership, or kill a process with SIGKILL")
+    .argument('<what>', 'One of pod, actor, shard, host, gateway or agent')
+    .argument('<selector>', 'Name or address; with a * wildcard, or labels for pods, one match is picked at random')
     .action(async (what, selector, options) => {
       const [{ parseKill }, { act }] = [await import('./actions.js'), await import('./main.js')];
       await act(parseKill(what, selector), options);
@@ -37,11 +41,17 @@ export function addChaos(program: Command): void {
     });
   for (const effect of ['drop', 'delay', 'duplicate'] as const) addBusFault(chaos, effect);
   withOperatorFlags(chaos.command('run'))
-    .description('Run a fault plan under generated load, check invariants and print a report')
-    .requiredOption('--plan <file>', 'YAML plan with steps, rates or both (see docs/operations/chaos-testing.md)')
+    .description('Run an experiment or a fault plan, check the steady state and invariants, and print a report')
+    .requiredOption(
+      '--plan <file>',
+      'YAML file with faults and steady-state checks (see docs/operations/chaos-testing.md)',
+    )
     .option('--seed <number>', "Random seed, to repeat a run (default: the plan's seed, or a random one)", parseSeed)
-    .option('--kubeconfig <file>', 'Kubeconfig for the generated load (default: $KUBECONFIG)')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
+    .addHelpText(
+      'after',
+      '\nExits with code 0 if the run passed, 1 if it failed, 2 if the steady state did not hold before the first\nfault, and 130 if an experiment was interrupted.\n',
+    )
     .action(async (options) => (await import('./run.js')).run(options));
   withOperatorFlags(chaos.command('calm').alias('stop'))
     .description('Stop all active bus faults')

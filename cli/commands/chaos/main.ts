@@ -1,36 +1,42 @@
-/** `troupe chaos`: injects faults into a running cluster that allows it. */
-import { durationText } from '../../../server/process/durations.js';
-import { Operator, type OperatorOptions } from '../actors/operator.js';
+/** `troupe chaos`: injects faults into a running cluster. */
+import { ClusterClient } from '../../../client/cluster-client.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
+import { durationText } from '../../../server/process/durations.js';
 import { columnsOf } from '../../output/table.js';
-import { type Action, actionText, actionDurationMs } from './actions.js';
-import { ClusterFaults } from './cluster-faults.js';
+import { type AdminOptions, withAdmin } from '../actors/cluster-admin.js';
+import { type Action, actionText, actionDurationMs, isPodKill } from './actions.js';
+import { ChaosError } from './chaos-error.js';
+import { killPod } from './kill-pod.js';
 
-export function act(action: Action, options: OperatorOptions): Promise<void> {
-  return withFaults(options, async (faults) => {
-    const { lines } = await faults.act(action);
-    const isTemporary = action.kind === 'bus';
-    return isTemporary
-      ? [
-          ...lines,
-          `The fault expires after ${durationText(actionDurationMs(action))}; \`troupe chaos calm\` stops it now.`,
-        ]
-      : [...lines];
+export function act(action: Action, options: AdminOptions): Promise<void> {
+  if (isPodKill(action)) return actOnPod(action.select, options);
+  return withAdmin(options, async (admin) => {
+    const { messages } = await admin.inject(action, new SystemRandom());
+    if (action.kind !== 'bus') return messages;
+    const expiry = `The fault expires after ${durationText(actionDurationMs(action))}; \`troupe chaos calm\` stops it now.`;
+    return [...messages, expiry];
   });
 }
 
-export function calm(options: OperatorOptions): Promise<void> {
-  return withFaults(options, async (faults) => {
-    await faults.processes();
-    return faults.clear();
+async function actOnPod(select: string, options: AdminOptions): Promise<void> {
+  if (options.bus !== undefined) throw new ChaosError('pods are killed through the API: use --kubeconfig, not --bus');
+  return withAdmin(options, async () => {
+    const client = await ClusterClient.connect(options);
+    const result = await killPod(client, client.namespace, select, new SystemRandom()).finally(() => client.close());
+    return result.messages;
   });
+}
+
+export function calm(options: AdminOptions): Promise<void> {
+  return withAdmin(options, (admin) => admin.clear());
 }
 
 /** Lists the processes that accept faults, with their active faults. */
-export function status(options: OperatorOptions): Promise<void> {
-  return withFaults(options, async (faults) => {
-    const processes = [...(await faults.processes()), ...(await faults.agents()).values()];
-    const sorted = processes.sort((a, b) => (`${a.role} ${a.name}` < `${b.role} ${b.name}` ? -1 : 1));
+export function status(options: AdminOptions): Promise<void> {
+  return withAdmin(options, async (admin) => {
+    const sorted = (await admin.processes()).toSorted((a, b) =>
+      `${a.role} ${a.name}` < `${b.role} ${b.name}` ? -1 : 1,
+    );
     const rows = sorted.map(({ role, name, pid, faults: on }) => {
       const texts = on.map(({ struck, leftMs, ...fault }) => {
         const left = durationText(Math.ceil(leftMs / 1_000) * 1_000);
@@ -40,14 +46,4 @@ export function status(options: OperatorOptions): Promise<void> {
     });
     return columnsOf([['ROLE', 'NAME', 'PID', 'FAULTS'], ...rows]);
   });
-}
-
-async function withFaults(options: OperatorOptions, work: (faults: ClusterFaults) => Promise<string[]>): Promise<void> {
-  const operator = await Operator.connect(options);
-  try {
-    const lines = await work(new ClusterFaults(operator, new SystemRandom()));
-    process.stdout.write(`${lines.join('\n')}\n`);
-  } finally {
-    await operator.close();
-  }
 }

@@ -1,14 +1,20 @@
 /**
  * A chaos plan, bounded in time: `steps` run in sequence, and `rates` inject faults at random times. The seed
- * determines the schedule, and also which target is picked when a selector matches several.
+ * determines the schedule, and also which target is picked when a selector matches several. A plan with a
+ * `steadyState` is an experiment: it tests the user's application.
  */
 import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
-import { type Action, parseAction } from './actions.js';
+import { type Action, actionDurationMs, isPodKill, parseAction } from './actions.js';
 import { ChaosError } from './chaos-error.js';
-import { durationMs } from '../../../server/process/durations.js';
+import { duration, list, number, readMapping, readNamespace, text, within } from './plan-fields.js';
+import { parseChecks, type SteadyStateCheck } from './steady-state/parse-checks.js';
 import type { SeededRandom } from '../../../server/process/seeded-random.js';
 
 export interface Plan {
+  readonly name: string | undefined;
+  /** Of the checks and the pods to kill. The default is the kubeconfig's. */
+  readonly namespace: string | undefined;
+  readonly steadyState: readonly SteadyStateCheck[] | undefined;
   readonly seed: number | undefined;
   /** The duration of the fault phase. */
   readonly forMs: number;
@@ -33,6 +39,8 @@ interface Rate {
 
 export interface ScheduledFault {
   readonly atMs: number;
+  /** False for a random fault. */
+  readonly isStep: boolean;
   readonly action: Action;
 }
 
@@ -43,10 +51,14 @@ const limits = {
   writesPerSecondMax: 500,
 } as const;
 const defaults = { calm: '30s', writesPerSecond: 20 } as const;
+/** An experiment without `for` goes on for this long after its last fault, whose effect may show late. */
+const observeMs = 5_000;
+const planFields = ['name', 'namespace', 'steadyState', 'seed', 'for', 'calm', 'load', 'steps', 'rates'];
 
 /** Parses a YAML plan. Throws a one-line ChaosError for the first problem. */
-export function parsePlan(text: Uint8Array | string): Plan {
-  const plan = readMapping(parseYaml(text), 'the plan', ['seed', 'for', 'calm', 'load', 'steps', 'rates']);
+export function parsePlan(file: Uint8Array | string): Plan {
+  const plan = readMapping(parseYaml(file), 'the plan', planFields);
+  const steadyState = 'steadyState' in plan ? parseChecks(plan['steadyState']) : undefined;
   const load = readMapping(plan['load'] ?? {}, 'load', ['writesPerSecond']);
   const steps = list(plan['steps'], 'steps').map((step, i) => parseStep(step, `steps[${i}]`));
   const rates = list(plan['rates'], 'rates').map((rate, i) => parseRate(rate, `rates[${i}]`));
@@ -54,14 +66,22 @@ export function parsePlan(text: Uint8Array | string): Plan {
   const stepsMs = steps.reduce((sum, { afterMs }) => sum + afterMs, 0);
   if (plan['for'] === undefined && rates.length > 0)
     throw new ChaosError('a plan with rates needs a duration, e.g. for: 2m');
-  const forMs = plan['for'] === undefined ? stepsMs : duration(plan['for'], 'for', limits.forMsMax);
+  const defaultMs = steadyState ? lastFaultEndMs(steps) + observeMs : stepsMs;
+  const forMs = plan['for'] === undefined ? defaultMs : duration(plan['for'], 'for', limits.forMsMax);
   if (stepsMs > forMs) throw new ChaosError(`the steps take longer (${stepsMs / 1_000} s) than the plan`);
+  if (plan['name'] !== undefined && !steadyState) throw new ChaosError('name applies only to a plan with steadyState');
+  if (plan['namespace'] !== undefined && !steadyState && !actionsOf({ steps, rates }).some(isPodKill))
+    throw new ChaosError('namespace applies only to a plan that has steadyState or kills pods');
+  const defaultWrites = steadyState && plan['load'] === undefined ? 0 : defaults.writesPerSecond;
   return {
+    name: plan['name'] === undefined ? undefined : text(plan['name'], 'name'),
+    namespace: readNamespace(plan['namespace'], 'namespace'),
+    steadyState,
     seed: plan['seed'] === undefined ? undefined : number(plan['seed'], 'seed', Number.MAX_SAFE_INTEGER),
     forMs,
     recoveryMs: duration(plan['calm'] ?? defaults.calm, 'calm', limits.recoveryMsMax),
     writesPerSecond: number(
-      load['writesPerSecond'] ?? defaults.writesPerSecond,
+      load['writesPerSecond'] ?? defaultWrites,
       'load.writesPerSecond',
       limits.writesPerSecondMax,
     ),
@@ -70,15 +90,23 @@ export function parsePlan(text: Uint8Array | string): Plan {
   };
 }
 
+export const actionsOf = ({ steps, rates }: Pick<Plan, 'steps' | 'rates'>): Action[] =>
+  [...steps, ...rates].map(({ action }) => action);
+
+function lastFaultEndMs(steps: readonly Step[]): number {
+  let atMs = 0;
+  return steps.reduce((endMs, { afterMs, action }) => Math.max(endMs, (atMs += afterMs) + actionDurationMs(action)), 0);
+}
+
 /** Expands a plan into faults sorted by time. The result depends only on the plan and the seed. */
 export function buildSchedule({ forMs, steps, rates }: Plan, random: SeededRandom): ScheduledFault[] {
   const planned: ScheduledFault[] = [];
   let atMs = 0;
-  for (const { afterMs, action } of steps) planned.push({ atMs: (atMs += afterMs), action });
+  for (const { afterMs, action } of steps) planned.push({ atMs: (atMs += afterMs), action, isStep: true });
   for (const { everyMs, action } of rates) {
     const wait = () => -Math.log(1 - random.next()) * everyMs;
     for (let at = wait(); at < forMs && planned.length < limits.faultsMax; at += wait())
-      planned.push({ atMs: at, action });
+      planned.push({ atMs: at, action, isStep: false });
   }
   return planned.sort((a, b) => a.atMs - b.atMs);
 }
@@ -103,42 +131,6 @@ function action(value: unknown, where: string): Action {
   return within(`${where}.do`, () => parseAction(value));
 }
 
-function duration(value: unknown, where: string, mostMs: number): number {
-  const ms = within(where, () => durationMs(String(value)));
-  if (ms > mostMs) throw new ChaosError(`${where} must be at most ${mostMs / 60_000} minutes`);
-  return ms;
-}
-
-function number(value: unknown, where: string, max: number): number {
-  if (typeof value === 'string' && /^\d+(\.\d+)?$/.test(value))
-    throw new ChaosError(`${where} must be a number without quotes: ${value}`);
-  if (typeof value !== 'number' || !(value >= 0 && value <= max))
-    throw new ChaosError(`${where} must be a number from 0 to ${max}`);
-  return value;
-}
-
-function readMapping(value: unknown, where: string, fields: readonly string[]): Readonly<Record<string, unknown>> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new ChaosError(`${where} must be a mapping with the fields ${fields.join(', ')}`);
-  const unknown = Object.keys(value).find((field) => !fields.includes(field));
-  if (unknown) throw new ChaosError(`${where} has an unknown field ${unknown}; valid fields are ${fields.join(', ')}`);
-  return value as Record<string, unknown>;
-}
-
-function list(value: unknown, where: string): readonly unknown[] {
-  if (value === undefined || value === null) return [];
-  if (!Array.isArray(value)) throw new ChaosError(`${where} must be a list`);
-  return value;
-}
-
-function parseYaml(text: Uint8Array | string): unknown {
-  return within('the plan is not valid YAML', () => readSettings(text));
-}
-
-function within<T>(where: string, work: () => T): T {
-  try {
-    return work();
-  } catch (error) {
-    throw new ChaosError(`${where}: ${(error as Error).message.split('\n')[0]}`);
-  }
+function parseYaml(file: Uint8Array | string): unknown {
+  return within('the plan is not valid YAML', () => readSettings(file, ['name', 'namespace', 'contains']));
 }

@@ -1,6 +1,7 @@
 /** Formats the report of a chaos run: the injected faults and the results of the checks. */
 import { columnsOf } from '../../output/table.js';
 import type { LoadStats } from './load.js';
+import type { SteadyStateResult } from './steady-state/monitor.js';
 
 export interface FaultRecord {
   readonly atMs: number;
@@ -9,8 +10,8 @@ export interface FaultRecord {
   readonly struck?: string;
   readonly why?: string;
   /**
-   * The time until every shard had an owner and a new write was acknowledged, measured from when the fault took effect
-   * or, for a bus fault, from when it ended. Undefined if the cluster did not recover.
+   * The time until every shard had an owner, a new write was acknowledged and the steady state held, measured from when
+   * the fault took effect or, for a bus fault, from when it ended. Undefined if the cluster did not recover.
    */
   readonly recoveryMs?: number | undefined;
 }
@@ -29,7 +30,46 @@ export interface RunReport {
   readonly faults: readonly FaultRecord[];
   readonly checks: readonly Check[];
   readonly traffic?: LoadStats | undefined;
+  /** Present if the plan has a steady state. */
+  readonly experiment?: ExperimentReport;
 }
+
+interface ExperimentReport {
+  readonly name: string | undefined;
+  /** `not started`: the steady state did not hold before the first fault. */
+  readonly result: keyof typeof exitCodes;
+  readonly reason?: string;
+  readonly steadyState: readonly SteadyStateResult[];
+}
+
+interface ExperimentFacts {
+  readonly notSteadyBefore: string | undefined;
+  /** The first violation of the steady state, or the step that could not be injected. */
+  readonly failure: string | undefined;
+  readonly isInterrupted: boolean;
+}
+
+const exitCodes = { passed: 0, failed: 1, 'not started': 2, interrupted: 130 } as const;
+
+export function judgeExperiment(
+  report: RunReport,
+  { notSteadyBefore, failure, isInterrupted }: ExperimentFacts,
+): Pick<ExperimentReport, 'result' | 'reason'> {
+  if (failure !== undefined) return { result: 'failed', reason: failure };
+  if (isInterrupted) return { result: 'interrupted' };
+  if (notSteadyBefore !== undefined)
+    return {
+      result: 'not started',
+      reason: `the steady state did not hold before the first fault: ${notSteadyBefore}`,
+    };
+  if (!report.faults.some(({ struck }) => struck !== undefined))
+    return { result: 'failed', reason: 'no fault was injected' };
+  if (!hasFailed(report)) return { result: 'passed' };
+  return { result: 'failed', reason: 'Troupe violated an invariant, or did not recover from a fault' };
+}
+
+export const exitCodeOf = (report: RunReport): number =>
+  report.experiment ? exitCodes[report.experiment.result] : Number(hasFailed(report));
 
 /** True if an invariant was violated or the cluster did not recover from a fault. */
 export function hasFailed({ checks, faults }: RunReport): boolean {
@@ -41,22 +81,38 @@ export function slowestOf(faults: readonly FaultRecord[]): FaultRecord | undefin
 }
 
 export function reportLines(report: RunReport): string[] {
-  const { cluster, seed, lastedMs, endedEarly, faults, checks, traffic } = report;
+  const { cluster, seed, lastedMs, endedEarly, faults, checks, traffic, experiment } = report;
   const struck = faults.filter((fault) => fault.struck !== undefined).length;
+  const table = (head: string[], rows: string[][]): string[] =>
+    rows.length > 0 ? [...columnsOf([head, ...rows]), ''] : [];
   return [
+    ...(experiment?.name ? [`Experiment: ${experiment.name}`] : []),
     `Chaos in cluster ${cluster}, seed ${seed}: ${count(struck, 'fault')} in ${seconds(lastedMs)}${endedEarly ? ', ended early' : ''}`,
     '',
-    ...columnsOf([['AT', 'FAULT', 'STRUCK', 'RECOVERED AFTER'], ...faults.map(faultRow)]),
-    '',
-    ...columnsOf([
+    ...table(['AT', 'FAULT', 'STRUCK', 'RECOVERED AFTER'], faults.map(faultRow)),
+    ...table(
+      ['STEADY STATE', 'BEFORE', 'DURING', 'AFTER', 'DETAIL'],
+      experiment?.steadyState.map(steadyStateRow) ?? [],
+    ),
+    ...table(
       ['INVARIANT', 'VERDICT', 'DETAIL'],
-      ...checks.map(({ name, verdict, detail }) => [name, verdict, detail]),
-    ]),
-    '',
+      checks.map(({ name, verdict, detail }) => [name, verdict, detail]),
+    ),
     ...(traffic ? [trafficLine(traffic)] : []),
-    slowestLine(faults),
-    hasFailed(report) ? 'FAILED' : 'passed',
+    ...(experiment && struck === 0 ? [] : [slowestLine(faults)]),
+    resultLine(report),
   ];
+}
+
+function resultLine(report: RunReport): string {
+  const { result, reason } = report.experiment ?? { result: hasFailed(report) ? 'failed' : 'passed' };
+  return `${result === 'passed' ? result : result.toUpperCase()}${reason ? `: ${reason}` : ''}`;
+}
+
+function steadyStateRow(result: SteadyStateResult): string[] {
+  const { name, before, during, after, samples, failedSamples, longestFailureMs, lastFailure } = result;
+  const failed = `${failedSamples} of ${count(samples, 'sample')} failed, for up to ${seconds(longestFailureMs)}: ${lastFailure}`;
+  return [name, before, during, after, failedSamples > 0 ? failed : (lastFailure ?? count(samples, 'sample'))];
 }
 
 function faultRow(fault: FaultRecord): string[] {

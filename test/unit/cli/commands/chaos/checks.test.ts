@@ -1,6 +1,6 @@
 import test from 'ava';
 import { leaseCheck, ownerCheck, checkObject } from '../../../../../cli/commands/chaos/checks.js';
-import { pick } from '../../../../../cli/commands/chaos/selector.js';
+import { pick } from '../../../../../runtime/admin/selector.js';
 import { ShardChecker } from '../../../../../cli/commands/chaos/shard-checker.js';
 import { WatchChecker } from '../../../../../cli/commands/chaos/watch-checker.js';
 import type { HostReport } from '../../../../../schemas/messages/admin.js';

@@ -1,0 +1,64 @@
+/** The connection through which `troupe actors` and `troupe chaos` reach a cluster: its API, or with `--bus` NATS. */
+import type { ConnectOptions } from '../../../client/cluster-client.js';
+import type { HostsSnapshot } from '../../../schemas/chaos/actors-api.js';
+import type { ClusterFault, FaultResult } from '../../../schemas/chaos/faults-api.js';
+import type { OwnedActorReport } from '../../../schemas/messages/admin.js';
+import type { ProcessReport } from '../../../schemas/messages/chaos.js';
+import type { ClusterOptions } from '../../../server/cluster/settings.js';
+import { printable } from '../../output/printable.js';
+
+export interface AdminOptions extends Omit<ClusterOptions, 'bus' | 'store'>, ConnectOptions {
+  readonly bus?: string;
+}
+
+/** Every method rejects with a one-line Error. */
+export interface ClusterAdmin {
+  readonly cluster: string;
+  hosts(budgetMs?: number): Promise<HostsSnapshot>;
+  actor(address: string): Promise<OwnedActorReport>;
+  inject(fault: ClusterFault, random: { next(): number }): Promise<FaultResult>;
+  /** The processes that accept faults. Rejects if there are none. */
+  processes(): Promise<readonly ProcessReport[]>;
+  /** Stops all bus faults, and returns what each process did. */
+  clear(): Promise<readonly string[]>;
+  close(): Promise<void>;
+}
+
+/** Throws a one-line Error if the cluster cannot be reached, or a NATS flag is given without `--bus`. */
+export async function connectAdmin(options: AdminOptions): Promise<ClusterAdmin> {
+  const { bus } = options;
+  if (bus !== undefined) return (await import('./operator.js')).Operator.connect({ ...options, bus });
+  const natsFlags = {
+    '--cluster': options.cluster !== 'troupe',
+    '--name': (options.name ?? 'admin') !== 'admin',
+    '--bus-password-file': options.busPasswordFile,
+    '--bus-nkey-file': options.busNkeyFile,
+    '--bus-creds-file': options.busCredsFile,
+    '--ca-file': options.caFile,
+  };
+  const [flag] = Object.entries(natsFlags).find(([, isGiven]) => isGiven) ?? [];
+  // Otherwise the fault would strike the kubeconfig's cluster instead of the one that the user named.
+  if (flag) throw new Error(`${flag} requires --bus; without --bus, select the cluster with --kubeconfig or --data`);
+  return (await import('./api-admin.js')).ApiAdmin.connect(options);
+}
+
+/** Runs a command, and prints its lines. */
+export async function withAdmin(
+  options: AdminOptions,
+  work: (admin: ClusterAdmin) => Promise<readonly string[]>,
+): Promise<void> {
+  if (options.bus !== undefined && (options.kubeconfig ?? options.data) !== undefined)
+    throw new Error('--bus cannot be combined with --kubeconfig or --data: use one of them to select the cluster');
+  const admin = await connectAdmin(options);
+  try {
+    process.stdout.write(`${(await work(admin)).map(printable).join('\n')}\n`);
+  } finally {
+    await admin.close();
+  }
+}
+
+/** Indented JSON, as lines that stay valid JSON when they are made printable. */
+export const jsonLinesOf = (value: unknown): string[] =>
+  JSON.stringify(value, null, 2)
+    .replace(/[\u007f-\u009f]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`)
+    .split('\n');

@@ -1,0 +1,191 @@
+/** One run of a plan: it checks the steady state, injects the faults on schedule, stops them and awaits recovery. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { ClusterClient } from '../../../client/cluster-client.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
+import type { FaultResult } from '../../../schemas/chaos/faults-api.js';
+import { durationText } from '../../../server/process/durations.js';
+import { SeededRandom } from '../../../server/process/seeded-random.js';
+import type { ClusterAdmin } from '../actors/cluster-admin.js';
+import { type Action, actionDurationMs, actionText, isPodKill, needsAllowChaos } from './actions.js';
+import { ClusterObserver } from './cluster-observer.js';
+import { killPod } from './kill-pod.js';
+import { actionsOf, buildSchedule, type Plan, type ScheduledFault } from './plan.js';
+import { type FaultRecord, judgeExperiment, type RunReport } from './report.js';
+import { type Probe, SteadyStateMonitor } from './steady-state/monitor.js';
+
+export interface RunDependencies {
+  readonly admin: ClusterAdmin;
+  /** Present if the plan has a steady state or kills pods, and if a load can be generated. */
+  readonly client: ClusterClient | undefined;
+  /** Of the pods to kill. */
+  readonly namespace: string;
+  /** Present for an experiment. */
+  readonly probes: readonly Probe[] | undefined;
+  readonly print: (line: string) => void;
+}
+
+const pollMs = 50;
+/** A process replies before it is killed or paused. The fault has taken effect after this delay. */
+const effectMs = 250;
+
+export class ChaosRun {
+  readonly #random: SeededRandom;
+  readonly #observer: ClusterObserver | undefined;
+  readonly #monitor: SteadyStateMonitor | undefined;
+  readonly #done: FaultRecord[] = [];
+  /** Aborted, with the reason, when the experiment fails. */
+  readonly #failure = new AbortController();
+  readonly #stop: AbortSignal;
+  /** By index in `#done`: since when the cluster must be healthy for the fault to count as recovered. */
+  readonly #recovering = new Map<number, number>();
+  #hasBusFaults = false;
+  #pausedUntilMs = 0;
+  #startedMs = performance.now();
+
+  constructor(
+    private readonly plan: Plan,
+    private readonly seed: number,
+    private readonly deps: RunDependencies,
+    private readonly interrupt: AbortSignal,
+  ) {
+    const { admin, client, probes } = deps;
+    const { writesPerSecond } = plan;
+    this.#random = new SeededRandom(seed);
+    this.#stop = AbortSignal.any([interrupt, this.#failure.signal]);
+    const namespace = `chaos-${process.pid.toString(36)}-${seed.toString(36)}`;
+    const load = client && writesPerSecond > 0 ? { client, namespace, writesPerSecond } : undefined;
+    // An experiment that only kills pods needs no permission outside its namespace.
+    if (!probes || load || !actionsOf(plan).every(isPodKill)) this.#observer = new ClusterObserver(admin, load);
+    const listener = { onChange: (line: string) => this.#log(line), onViolation: (why: string) => this.#fail(why) };
+    if (probes) this.#monitor = new SteadyStateMonitor(probes, new SystemClock(), listener);
+  }
+
+  /** Throws a one-line Error if the cluster does not accept the plan's faults. Nothing was injected then. */
+  run(): Promise<RunReport> {
+    // This timer also keeps the process alive, which those of the monitor do not.
+    const marking = setInterval(() => this.#markRecovered(), pollMs);
+    return this.#runPhases().finally(() => clearInterval(marking));
+  }
+
+  async #runPhases(): Promise<RunReport> {
+    const { plan, seed, deps } = this;
+    if (actionsOf(plan).some(needsAllowChaos)) await deps.admin.processes();
+    const schedule = buildSchedule(plan, this.#random);
+    const whole = durationText(Math.round(plan.forMs / 1_000) * 1_000);
+    const faults = `${schedule.length} ${schedule.length === 1 ? 'fault' : 'faults'} in ${whole}`;
+    deps.print(`Chaos in cluster ${deps.admin.cluster}, seed ${seed}: ${faults}. Press Ctrl-C to stop.`);
+    await this.#observer?.start();
+    if (this.#monitor) deps.print('Checking the steady state.');
+    const notSteady = await this.#monitor?.begin(plan.recoveryMs, this.interrupt);
+    if (notSteady !== undefined) return this.#report(0, notSteady);
+    if (this.#monitor) deps.print('The steady state holds. Injecting the faults.');
+    this.#startedMs = performance.now();
+    await this.#followPlan(schedule);
+    const lastedMs = this.#sinceStart();
+    await this.#recover();
+    return this.#report(lastedMs);
+  }
+
+  async #followPlan(schedule: readonly ScheduledFault[]): Promise<void> {
+    for (const planned of schedule) {
+      await this.#waitUntil(planned.atMs);
+      if (this.#stop.aborted) return;
+      await this.#inject(planned);
+    }
+    await this.#waitUntil(this.plan.forMs);
+  }
+
+  async #inject({ action, isStep }: ScheduledFault): Promise<void> {
+    const [atMs, text, isBus] = [this.#sinceStart(), actionText(action), action.kind === 'bus'];
+    this.#hasBusFaults ||= isBus; // Even a failed request may have reached some processes.
+    try {
+      const { target, name, messages } = await this.#send(action);
+      if (target === 'host') this.#observer?.faultedHosts.add(name);
+      if (action.kind === 'pause')
+        this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#sinceStart() + action.forMs);
+      this.#done.push({ atMs, action: text, struck: isBus ? `${messages.length} processes` : `${target} ${name}` });
+      this.#recovering.set(
+        this.#done.length - 1,
+        isBus ? actionDurationMs(action) + performance.now() : performance.now() + effectMs,
+      );
+      this.#log(isBus ? `${text}, in ${messages.length} processes` : `${text}: ${messages.join('; ')}`);
+    } catch (error) {
+      const why = (error as Error).message;
+      this.#done.push({ atMs, action: text, why });
+      this.#log(`skipped: ${text}: ${why}`);
+      // Otherwise an experiment would pass without having tested anything.
+      if (this.#monitor && isStep) this.#fail(`failed to inject "${text}": ${why}`);
+    }
+  }
+
+  #send(action: Action): Promise<FaultResult> {
+    const { admin, client, namespace } = this.deps;
+    if (isPodKill(action)) return killPod(client!, namespace, action.select, this.#random);
+    return admin.inject(action, this.#random);
+  }
+
+  #markRecovered(): void {
+    for (const [index, fromMs] of this.#recovering) {
+      if (this.#observer?.isHealthySince(fromMs) === false || this.#monitor?.isSteadySince(fromMs) === false) continue;
+      const [fault, recoveryMs] = [this.#done[index]!, performance.now() - fromMs];
+      this.#recovering.delete(index);
+      this.#done[index] = { ...fault, recoveryMs };
+      this.#log(`recovered after ${(recoveryMs / 1_000).toFixed(1)} s from ${fault.action}`);
+    }
+  }
+
+  /** Clears the bus faults, waits for pauses to expire, and gives the cluster up to `recoveryMs` to recover. */
+  async #recover(): Promise<void> {
+    const { admin, print } = this.deps;
+    if (this.#hasBusFaults) {
+      print('Stopping all faults.');
+      await admin
+        .clear()
+        .catch((error: Error) => print(`failed to stop some faults, which will expire on their own: ${error.message}`));
+      for (const [index, fromMs] of this.#recovering) this.#recovering.set(index, Math.min(fromMs, performance.now()));
+    }
+    const asleepMs = this.#pausedUntilMs - this.#sinceStart();
+    if (asleepMs > 0) {
+      print(`Waiting ${Math.ceil(asleepMs / 1_000)} s for paused processes to resume.`);
+      await pause(asleepMs);
+    }
+    if (this.#monitor) print('Checking the steady state again.');
+    const endMs = performance.now() + this.plan.recoveryMs;
+    while (performance.now() < endMs && (this.#recovering.size > 0 || this.#observer?.hasAllOwners === false))
+      await pause(pollMs);
+    const notSteady = await this.#monitor?.finish(endMs - performance.now());
+    if (notSteady !== undefined) this.#fail(`the steady state did not return: ${notSteady}`);
+    this.#markRecovered();
+  }
+
+  async #report(lastedMs: number, notSteadyBefore?: string): Promise<RunReport> {
+    const endedEarly = this.interrupt.aborted || (this.#failure.signal.aborted && lastedMs < this.plan.forMs);
+    const steadyState = await this.#monitor?.stop();
+    const whyNoLoad = this.plan.writesPerSecond > 0 ? 'without --kubeconfig' : 'the plan has no load';
+    const observed = await this.#observer?.finish(lastedMs, steadyState ? undefined : whyNoLoad);
+    const { cluster } = this.deps.admin;
+    const report = { cluster, seed: this.seed, lastedMs, endedEarly, faults: this.#done, checks: [], ...observed };
+    if (!steadyState) return report;
+    const facts = { notSteadyBefore, failure: this.#failure.signal.reason, isInterrupted: this.interrupt.aborted };
+    return { ...report, experiment: { name: this.plan.name, ...judgeExperiment(report, facts), steadyState } };
+  }
+
+  #fail(reason: string): void {
+    if (this.#failure.signal.aborted) return;
+    this.#log(`stopping the experiment: ${reason}`);
+    this.#failure.abort(reason);
+  }
+
+  async #waitUntil(atMs: number): Promise<void> {
+    const leftMs = atMs - this.#sinceStart();
+    if (leftMs > 0) await pause(leftMs, undefined, { signal: this.#stop }).catch(() => {});
+  }
+
+  #sinceStart(): number {
+    return performance.now() - this.#startedMs;
+  }
+
+  #log(line: string): void {
+    this.deps.print(`${(this.#sinceStart() / 1_000).toFixed(1).padStart(7)} s  ${line}`);
+  }
+}

@@ -1,0 +1,18 @@
+# A chaos experiment for the demo application. It works on any cluster. See docs/operations/chaos-testing.md.
+#   npm start -- --demo --detach
+#   troupe chaos run --plan deploy/examples/experiment.yaml
+name: hello survives the loss of a pod, its scheduler and its controller
+namespace: default
+steadyState:
+  - ready: deployment/hello
+    atLeast: 2
+  - ready: deployment/hello
+    tolerate: 15s
+  - noNewProblems: true
+steps:
+  - after: 1s
+    do: kill actor auctioneer/main
+  - do: kill actor replicaset-controller
+  - do: kill pod app=hello
+  - after: 5s
+    do: kill actor node-link/*
