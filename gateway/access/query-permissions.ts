@@ -43,7 +43,6 @@ const windowPermission = (query: Query): Permission => ({
 const RULES_REVIEW: Permission = { ...core('create', 'selfsubjectrulesreviews'), group: 'authorization.k8s.io' };
 
 const ofHosts = (verb: string, resource: string): Permission => ({ ...core(verb, resource), group: 'troupe.dev' });
-const listVerb = (query: Query): string => (query.boolean('watch') ? 'watch' : 'list');
 
 /** Keyed by method and path. */
 export const queryPermissions = {

@@ -1,6 +1,72 @@
 import type { ReactElement } from 'react';
-import { Page } from '../../ui/page.js';
+import type { HostItem, HostSummary, ShardGroup } from '../../../schemas/chaos/actors-api.js';
+import { Card, Stat, Stats } from '../../ui/card.js';
+import { Grid, Page } from '../../ui/page.js';
+import { ErrorState, Forbidden, Loading, Notice } from '../../ui/states.js';
+import { Text } from '../../ui/text.js';
+import { ActorTable } from './actor-table.js';
+import { HostCard } from './host-card.js';
+import { KillButton } from './kill-button.js';
+import { RecoveryCard } from './recovery-card.js';
+import { itemsOf, useItems } from './use-items.js';
+import './actors.css';
 
 export function ActorsScreen(): ReactElement {
-  return <Page title="Actors" />;
+  const { data, error } = useItems<HostItem>('/troupe/v1/hosts?watch=true');
+  const hosts = itemsOf(data, 'host').sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const groups = itemsOf(data, 'shards');
+  const isForbidden = error?.code === 403;
+  return (
+    <Page
+      title="Actors"
+      description="Every object, scheduler and controller is an actor. Kill one, and watch it recover."
+      actions={
+        <KillButton target="actor" selector="*">
+          Kill a random actor
+        </KillButton>
+      }
+    >
+      {data?.error && (
+        <Notice tone="error" title="The hosts' state is out of date">
+          <Text>{data.error}</Text>
+        </Notice>
+      )}
+      {data && !isForbidden ? (
+        <>
+          <Totals hosts={hosts} groups={groups} />
+          <Grid min={420}>
+            {hosts.map((host) => (
+              <HostCard key={host.name} host={host} groups={groups.filter((group) => group.host === host.name)} isOnly={hosts.length === 1} />
+            ))}
+          </Grid>
+        </>
+      ) : (
+        <Card title="Hosts">
+          {isForbidden ? <Forbidden verb="watch" resource="hosts.troupe.dev" /> : error ? <ErrorState error={error} /> : <Loading />}
+        </Card>
+      )}
+      <div className="actors-columns">
+        {data && !isForbidden && <RecoveryCard transitions={itemsOf(data, 'transition')} showsHosts={hosts.length > 1} />}
+        <ActorTable showsHosts={hosts.length !== 1} />
+      </div>
+    </Page>
+  );
+}
+
+function Totals({ hosts, groups }: { hosts: readonly HostSummary[]; groups: readonly ShardGroup[] }): ReactElement {
+  const count = (value: number): string => Math.round(value).toLocaleString('en');
+  const sum = (values: Iterable<number>): number => [...values].reduce((total, value) => total + value, 0);
+  const healthy = hosts.filter(({ lease }) => lease === 'held' || lease === 'leaving').length;
+  const all = sum(new Map(groups.map(({ type, slots }) => [type, slots])).values());
+  // During a handover, two hosts may report the same shard.
+  const owned = new Set(groups.flatMap(({ type, shards }) => shards.map(([slot]) => `${type}#${slot}`))).size;
+  const waiting = sum(groups.flatMap(({ shards }) => shards.map((shard) => shard[2])));
+  return (
+    <Stats>
+      <Stat label="Hosts responding" value={`${healthy}/${hosts.length}`} tone={healthy < hosts.length ? 'error' : 'ok'} />
+      <Stat label="Shards with an owner" value={`${count(owned)}/${count(all)}`} tone={owned < all ? 'warning' : 'ok'} />
+      <Stat label="Waiting messages" value={count(waiting)} />
+      <Stat label="Commits per second" value={count(sum(hosts.map((host) => host.commitsPerSecond)))} />
+    </Stats>
+  );
 }

@@ -1,0 +1,106 @@
+import { type ReactElement, useEffect, useState } from 'react';
+import { type ActorItem, compareActors } from '../../../schemas/chaos/actors-api.js';
+import { type ActorRow, actorSearchLimits } from '../../../schemas/messages/admin.js';
+import { withQuery } from '../../api/request.js';
+import { usePreviousWhileLoading } from '../../data/live.js';
+import { useQueryParam } from '../../shell/url-state.js';
+import { Button } from '../../ui/button.js';
+import { Card } from '../../ui/card.js';
+import { SearchInput } from '../../ui/inputs.js';
+import { Empty, ErrorState, Forbidden, Loading } from '../../ui/states.js';
+import { Status } from '../../ui/status.js';
+import { type Column, Table } from '../../ui/table.js';
+import { Text, visibleText } from '../../ui/text.js';
+import { KillButton } from './kill-button.js';
+import { itemsOf, useItems } from './use-items.js';
+
+const LIMIT = 100;
+/** Each new search is sent to every host. */
+const TYPING_PAUSE_MS = 200;
+
+const COLUMNS: readonly Column<ActorRow>[] = [
+  { header: 'Actor', cell: (actor) => <Address actor={actor} /> },
+  { header: 'Host', cell: ({ host }) => host, wide: true },
+  { header: 'State', cell: ({ isDown }) => <Status tone={isDown ? 'neutral' : 'ok'}>{isDown ? 'Stopped' : 'Running'}</Status>, wide: true, width: 100 },
+  { header: 'Epoch', cell: ({ epoch }) => epoch, align: 'right', wide: true, width: 64 },
+  { header: 'Waiting', cell: ({ waiting }) => <Count value={waiting} />, align: 'right', wide: true, width: 72 },
+  { header: 'Restarts', cell: ({ restarts }) => <Count value={restarts} />, align: 'right', width: 72 },
+  {
+    header: '',
+    align: 'right',
+    width: 64,
+    cell: ({ address, isDown }) => (
+      <KillButton
+        target="actor"
+        selector={address}
+        size="small"
+        aria-label={`Kill ${visibleText(address)}`}
+        disabledReason={isDown ? 'This actor is stopped. Its next message starts it.' : undefined}
+      >
+        Kill
+      </KillButton>
+    ),
+  },
+];
+
+export function ActorTable({ showsHosts }: { showsHosts: boolean }): ReactElement {
+  const [typed, setTyped] = useQueryParam('search');
+  const [search, setSearch] = useState(typed);
+  useEffect(() => {
+    const timer = setTimeout(() => setSearch(typed), TYPING_PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [typed]);
+  const path = withQuery('/troupe/v1/actors', { search, limit: LIMIT, watch: true });
+  const { data, error } = usePreviousWhileLoading(useItems<ActorItem>(path), 'actors');
+  if (error?.code === 403)
+    return (
+      <Card title="Running actors">
+        <Forbidden verb="watch" resource="actors.troupe.dev" />
+      </Card>
+    );
+  return (
+    <Card
+      title="Running actors"
+      flush
+      actions={
+        <SearchInput label="Search actors" placeholder="Search actors and objects" maxLength={actorSearchLimits.lengthMax} value={typed} onChange={setTyped} />
+      }
+    >
+      {data ? (
+        <Table
+          label="Actors"
+          columns={COLUMNS.filter(({ header }) => showsHosts || header !== 'Host')}
+          rows={itemsOf(data, 'actor').sort(compareActors)}
+          rowKey={({ host, address }) => `${host} ${address}`}
+          empty={
+            data.error ? (
+              <ErrorState error={{ message: data.error }} />
+            ) : (
+              <Empty icon="search" title="No actor matches" action={<Button onClick={() => setTyped('')}>Clear the search</Button>} />
+            )
+          }
+        />
+      ) : error ? (
+        <ErrorState error={error} />
+      ) : (
+        <Loading />
+      )}
+      {itemsOf(data, 'list')[0]?.hasMore && <p className="actors-more muted small">Showing the first {LIMIT}. Search to find others.</p>}
+    </Card>
+  );
+}
+
+function Address({ actor: { address, shard, lastError } }: { actor: ActorRow }): ReactElement {
+  return (
+    <div className="actors-address" title={`Shard ${shard}`}>
+      <Text>{address}</Text>
+      {lastError && lastError !== 'killed by an operator' && (
+        <div className="muted small">
+          <Text>{`Last error: ${lastError.slice(0, 200)}`}</Text>
+        </div>
+      )}
+    </div>
+  );
+}
+
+const Count = ({ value }: { value: number }): ReactElement => <span className={value === 0 ? 'muted' : undefined}>{value.toLocaleString('en')}</span>;
