@@ -133,7 +133,7 @@ export class ClusterFaults {
     }
     const messages = messagesOfDone(await this.channel.killActor(address));
     if (messages.length === 0)
-      throw new ServiceUnavailableError(`no host confirmed killing ${address}: it may be starting, or moving`);
+      throw new TimeoutError(`no host confirmed killing ${address}: it is starting or moving, or its host is slow`);
     return { target: 'actor', name: address, messages };
   }
 

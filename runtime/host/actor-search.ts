@@ -14,9 +14,9 @@ export function searchActors(
   { search, limit }: ActorSearch,
 ): ActorList {
   const words = search.toLowerCase().split(/\s+/).filter(Boolean);
-  const isMatch = (address: string): boolean => words.every((word) => address.includes(word));
+  const isMatch = (address: string): boolean => words.every((word) => address.toLowerCase().includes(word));
   const actors = longLivedActors(host, reports).filter(({ address }) => isMatch(address));
-  const addresses = words.length > 0 ? objectAddresses(host, resourceTypes) : host.resources.failures.keys();
+  const addresses = words.length > 0 ? objectAddresses(host, resourceTypes, words) : host.resources.failures.keys();
   for (const address of addresses) {
     if (actors.length > limit) break;
     if (!isMatch(address)) continue;
@@ -28,11 +28,18 @@ export function searchActors(
   return { actors: actors.slice(0, limit), hasMore: actors.length > limit };
 }
 
-function* objectAddresses({ resources }: ReportedHost, types: readonly string[]): Iterable<string> {
-  for (const type of types) if (type !== 'events') for (const { key } of resources.owned(type)) yield `${type}/${key}`;
+/** Skips most objects that cannot match without building their address, because there may be 150,000 pods. */
+function* objectAddresses({ resources }: ReportedHost, types: readonly string[], words: readonly string[]): Iterable<string> {
+  const parts = words.flatMap((word) => word.split('/'));
+  for (const type of types) {
+    if (type === 'events') continue;
+    const needed = parts.filter((part) => !type.includes(part));
+    for (const { key } of resources.owned(type))
+      if (needed.every((part) => key.toLowerCase().includes(part))) yield `${type}/${key}`;
+  }
 }
 
-/** Node links come last, because there may be thousands. A controller has one row for all its shards on this host. */
+/** Controllers come first, because there may be thousands of node links. A controller has one row for all its shards on this host. */
 function longLivedActors({ actors, controllers, placement, shards, membership }: ReportedHost, reports: AdminReports) {
   const rows = new Map<string, ActorRow>();
   for (const type of [...controllers.types, ...actors.types]) {

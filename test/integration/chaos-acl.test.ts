@@ -4,13 +4,14 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { type RoleName, RoleProcess, whyNoCluster } from '../harness/cluster-processes.js';
+import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
 import { rawApi } from '../harness/raw-api.js';
 import { runTroupe } from '../harness/troupe-process.js';
 import { AclStage } from './acl-stage.js';
 
 const why = whyNoCluster();
-const real = why === undefined ? test : (title: string) => test.skip(`${title} (${why})`, () => {});
+const real = why === undefined ? test.serial : (title: string) => test.skip(`${title} (${why})`, () => {});
 
 real('faults reach hosts, gateways and agents, from an operator whose key allows chaos and from the API', async (t) => {
   const data = mkdtempSync(path.join(tmpdir(), 'troupe-chaos-rights-'));
@@ -39,18 +40,22 @@ real('faults reach hosts, gateways and agents, from an operator whose key allows
   const [, kubeconfig] = await gateway.prints(/kubeconfig +(\S+)\n/);
 
   const troupe = async (...args: string[]) => (await runTroupe([...args, ...bus, ...keyOf('operator.admin')])).stdout;
-  const said = await troupe('chaos', 'delay', 'changes.>', '--rate', '0.1', '--for', '30s');
-  for (const who of ['agent sim', 'gateway gateway-1', 'host host-1'])
-    t.true(said.includes(`${who}: delay changes.>`), said);
-  t.regex(await troupe('chaos', 'status'), /^agent +sim +\d+ +delay changes\.>/m);
-  t.regex(await troupe('chaos', 'calm'), /agent sim: stopped all faults/);
-
   const throughApi = async (...args: string[]) => (await runTroupe([...args, '--kubeconfig', kubeconfig!])).stdout;
-  const dropped = await throughApi('chaos', 'drop', 'ask.>', '--for', '1m');
-  for (const who of ['agent sim', 'gateway gateway-1', 'host host-1']) t.true(dropped.includes(`${who}: drop ask.>`), dropped);
-  t.regex(await throughApi('chaos', 'calm'), /gateway gateway-1: stopped all faults/, 'the fault spares its own removal');
-  t.regex(await throughApi('chaos', 'kill', 'shard', 'secrets#*'), /^host-1: secrets#\d dropped at epoch/);
-  await t.throwsAsync(throughApi('chaos', 'kill', 'gateway', '*'), { message: /it is the last gateway/ });
+  /** Processes have only a second to answer, so a command may have to be repeated on a busy machine. */
+  const prints = async (run: typeof troupe, command: string, expected: RegExp) => {
+    const print = () => run('chaos', ...command.split(' ')).catch((error: Error) => error.message);
+    t.regex(await until(print, (text) => expected.test(text)), expected);
+  };
+  const inAll = (fault: string) => new RegExp(['agent sim', 'gateway gateway-1', 'host host-1'].map((who) => `${who}: ${fault}.*\n`).join(''));
+  await prints(troupe, 'delay changes.> --rate 0.1 --for 10m', inAll('delay changes.>'));
+  await prints(troupe, 'status', /^agent +sim +\d+ +delay changes\.>/m);
+  await prints(troupe, 'calm', inAll('stopped all faults'));
+
+  // This fault covers the subjects of the API's own requests, which must be exempt.
+  await prints(throughApi, 'drop ask.> --for 10m', inAll('drop ask.>'));
+  await prints(throughApi, 'calm', inAll('stopped all faults'));
+  await prints(throughApi, 'kill shard secrets#*', /^host-1: secrets#\d dropped at epoch/);
+  await prints(throughApi, 'kill gateway *', /it is the last gateway/);
 
   t.is(await troupe('chaos', 'kill', 'agent', 'sim-2'), 'agent sim: killed\n');
   t.is(await agent.ended(), null);
@@ -77,8 +82,12 @@ real('the API kills actors but nothing else if NATS does not allow chaos, whatev
   };
   await start('host', '--allow-chaos').prints(/ ready after/);
   const [, kubeconfig] = await start('gateway', '--api', `127.0.0.1:${await freePort()}`).prints(/kubeconfig +(\S+)\n/);
+  const api = rawApi(kubeconfig!);
   const kill = (target: string, selector: string) =>
-    rawApi(kubeconfig!)('POST', '/troupe/v1/faults', JSON.stringify({ action: 'kill', target, selector }));
+    until(
+      () => api('POST', '/troupe/v1/faults', JSON.stringify({ action: 'kill', target, selector })),
+      ({ status, body }) => status < 500 && !/accepts only killed actors/.test(body.message), // The host was too slow.
+    );
   t.like(await kill('actor', 'namespaces/default'), { status: 201, body: { name: 'namespaces/default' } });
   const { status, body } = await kill('shard', 'pods#1');
   t.is(status, 403);

@@ -11,7 +11,7 @@ type Item = HostItem & { readonly id: string };
 
 export async function listHosts(call: QueryCall): Promise<ApiResponse> {
   const { hosts, streams } = await admitAdminCall(call, ['watch']);
-  if (call.query.boolean('watch')) return streams.respond('hosts', () => pollItems(hosts));
+  if (call.query.boolean('watch')) return streams.respond(call.attributes.user.name, 'hosts', () => pollItems(hosts));
   return jsonResponse(200, await hosts.hosts());
 }
 

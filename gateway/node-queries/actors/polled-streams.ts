@@ -29,49 +29,52 @@ interface Poller {
 
 const POLL_MS = 500;
 /** Each distinct query is a broadcast to all hosts at every poll. */
-const QUERIES_MAX = 32;
-const CLIENTS_MAX = 256;
+const QUERIES_MAX = 64;
+const CLIENTS_MAX = 512;
+/** Leaves most queries to other users. A dashboard tab has two watches. */
+const CLIENTS_PER_USER_MAX = 24;
 /** Load balancers close connections that are silent for a minute. */
 const KEEP_ALIVE_MS = 25_000;
-/** As with other watches, a client must then connect, and so be authorized, again. */
+/** As with other watches, a client must then connect, and so authenticate, again. */
 const LIFETIME_MS = 30 * 60_000;
 const HEADERS = { 'content-type': 'application/x-ndjson', 'x-content-type-options': 'nosniff' };
 
 export class PolledStreams {
   readonly #pollers = new Map<string, Poller>();
-  #clients = 0;
+  readonly #users = new Map<Client, string>();
 
   constructor(private readonly clock: Clock) {}
 
   /** Responds with lines of `Differences`. Throws TooManyRequestsError. */
-  respond(query: string, poll: Poll): ApiResponse {
-    if (this.#isFull(query)) throw new TooManyRequestsError('too many clients are watching hosts and actors');
-    return { status: 200, headers: { ...HEADERS }, run: (sink) => this.#add(query, poll, sink) };
+  respond(user: string, query: string, poll: Poll): ApiResponse {
+    if (this.#isFull(user, query)) throw new TooManyRequestsError('too many clients are watching hosts and actors');
+    return { status: 200, headers: { ...HEADERS }, run: (sink) => this.#add(user, query, poll, sink) };
   }
 
-  #isFull(query: string): boolean {
-    return this.#clients >= CLIENTS_MAX || (!this.#pollers.has(query) && this.#pollers.size >= QUERIES_MAX);
+  #isFull(user: string, query: string): boolean {
+    if ([...this.#users.values()].filter((name) => name === user).length >= CLIENTS_PER_USER_MAX) return true;
+    return this.#users.size >= CLIENTS_MAX || (!this.#pollers.has(query) && this.#pollers.size >= QUERIES_MAX);
   }
 
-  #add(query: string, poll: Poll, sink: ResponseSink): void {
-    if (this.#isFull(query)) return sink.abort();
+  #add(user: string, query: string, poll: Poll, sink: ResponseSink): void {
+    if (this.#isFull(user, query)) return sink.abort();
     const running = this.#pollers.get(query);
     const poller: Poller = running ?? { clients: new Set(), state: undefined, timer: undefined };
     const client: Client = { sink, sent: undefined, sentMs: 0 };
     this.#pollers.set(query, poller);
     poller.clients.add(client);
-    this.#clients++;
+    this.#users.set(client, user);
     const lifetime = this.clock.after(LIFETIME_MS, () => (sink.queuedBytes > 0 ? sink.abort() : sink.end()));
     sink.onClose(() => {
       lifetime.cancel();
-      this.#clients--;
+      this.#users.delete(client);
       poller.clients.delete(client);
       if (poller.clients.size > 0) return;
       poller.timer?.cancel();
       this.#pollers.delete(query);
     });
     if (poller.state) this.#send(client, poller.state);
-    if (!running) void this.#poll(poller, poll);
+    if (!running && poller.clients.size > 0) void this.#poll(poller, poll);
   }
 
   async #poll(poller: Poller, poll: Poll): Promise<void> {

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
-import { adminHostSubject, adminSubject } from '../../../../bus/subjects.js';
+import { adminHostSubject, adminSubject, apiAdminSubject } from '../../../../bus/subjects.js';
 import type { ActorContext } from '../../../../runtime/actor/actor.js';
 import { ActorHost } from '../../../../runtime/host/actor-host.js';
 import { type HostAdminDependencies, HostAdmin } from '../../../../runtime/host/admin.js';
@@ -135,4 +135,16 @@ test('a killed actor or controller is restarted, and a killed shard is dropped i
   t.is(host.shards.token('pods', 3), undefined);
   t.deepEqual(faults.killShard('pods', 3), { isDone: false, what: 'h1: pods#3 is not on this host' });
   t.false((await faults.killActor('bidder/main')).isDone);
+});
+
+test('repeated kills do not lengthen the backoff, and only gateways can request them', async (t) => {
+  const { clock, admin, bus, ask } = await aHost();
+  const message = { address: 'auctioneer/main' };
+  const kill = { id: '', address: 'hosts', method: 'killActor', message, budgetMs: 1_000, from: 'system' } as const;
+  for (let i = 0; i < 12; i++) {
+    t.like(await bus.gather(apiAdminSubject, kill, 1), [{ answer: { isDone: true } }]);
+    t.like(admin.reports.actor(message.address), { isLiving: false });
+    await clock.advance(100);
+  }
+  await t.throwsAsync(ask(adminHostSubject('h1'), 'killActor', message), { message: /unknown admin method/ });
 });
