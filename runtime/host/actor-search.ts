@@ -29,7 +29,11 @@ export function searchActors(
 }
 
 /** Skips most objects that cannot match without building their address, because there may be 150,000 pods. */
-function* objectAddresses({ resources }: ReportedHost, types: readonly string[], words: readonly string[]): Iterable<string> {
+function* objectAddresses(
+  { resources }: ReportedHost,
+  types: readonly string[],
+  words: readonly string[],
+): Iterable<string> {
   const parts = words.flatMap((word) => word.split('/'));
   for (const type of types) {
     if (type === 'events') continue;

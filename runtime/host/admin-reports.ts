@@ -108,15 +108,13 @@ export class AdminReports {
   }
 
   activeActors(type: string, slot: number): RunningActorReport[] {
-    return this.host.actors
-      .statuses(type, slot)
-      .map(({ address, pending, crashes, lastError, isDown }) => ({
-        address,
-        waiting: pending,
-        restarts: crashes,
-        lastError,
-        ...(isDown && { isDown }),
-      }));
+    return this.host.actors.statuses(type, slot).map(({ address, pending, crashes, lastError, isDown }) => ({
+      address,
+      waiting: pending,
+      restarts: crashes,
+      lastError,
+      ...(isDown && { isDown }),
+    }));
   }
 
   workers(type: string, slot: number): RunningActorReport[] {

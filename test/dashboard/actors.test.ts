@@ -23,7 +23,10 @@ on('an administrator kills an actor by keyboard, and sees it recover while the p
   await page.getByRole('searchbox', { name: 'Search actors' }).waitFor();
   await page.keyboard.press('/');
   await page.keyboard.type('auction');
-  await page.getByRole('row', { name: /job-controller/ }).first().waitFor({ state: 'detached' });
+  await page
+    .getByRole('row', { name: /job-controller/ })
+    .first()
+    .waitFor({ state: 'detached' });
   await tab.pressOn(page.getByRole('button', { name: 'Kill auctioneer/main', disabled: false }));
   await recovery.getByText('Started again').waitFor();
   t.regex(await recovery.innerText(), /auctioneer\/main[^]*Killed\s+Started again\s+\+\d/);
@@ -36,13 +39,16 @@ on('an administrator kills an actor by keyboard, and sees it recover while the p
   t.deepEqual(await tab.accessibilityViolations(), []);
 });
 
-on('a user with edit in one namespace cannot kill an actor, and is told which permission is missing', async (t, cluster) => {
-  const tab = await cluster.editor('shop');
-  await tab.go('/actors');
-  await tab.page.getByText('watch hosts.troupe.dev').waitFor();
-  await tab.page.getByText('watch actors.troupe.dev').waitFor();
-  const kill = tab.page.getByRole('button', { name: 'Kill a random actor', disabled: true });
-  await tab.pressOn(kill);
-  await tab.page.getByText('You need permission to create faults.troupe.dev in the cluster.').waitFor();
-  t.deepEqual(await tab.accessibilityViolations(), []);
-});
+on(
+  'a user with edit in one namespace cannot kill an actor, and is told which permission is missing',
+  async (t, cluster) => {
+    const tab = await cluster.editor('shop');
+    await tab.go('/actors');
+    await tab.page.getByText('watch hosts.troupe.dev').waitFor();
+    await tab.page.getByText('watch actors.troupe.dev').waitFor();
+    const kill = tab.page.getByRole('button', { name: 'Kill a random actor', disabled: true });
+    await tab.pressOn(kill);
+    await tab.page.getByText('You need permission to create faults.troupe.dev in the cluster.').waitFor();
+    t.deepEqual(await tab.accessibilityViolations(), []);
+  },
+);

@@ -46,7 +46,8 @@ real('faults reach hosts, gateways and agents, from an operator whose key allows
     const print = () => run('chaos', ...command.split(' ')).catch((error: Error) => error.message);
     t.regex(await until(print, (text) => expected.test(text)), expected);
   };
-  const inAll = (fault: string) => new RegExp(['agent sim', 'gateway gateway-1', 'host host-1'].map((who) => `${who}: ${fault}.*\n`).join(''));
+  const inAll = (fault: string) =>
+    new RegExp(['agent sim', 'gateway gateway-1', 'host host-1'].map((who) => `${who}: ${fault}.*\n`).join(''));
   await prints(troupe, 'delay changes.> --rate 0.1 --for 10m', inAll('delay changes.>'));
   await prints(troupe, 'status', /^agent +sim +\d+ +delay changes\.>/m);
   await prints(troupe, 'calm', inAll('stopped all faults'));
@@ -71,7 +72,9 @@ real('the API kills actors but nothing else if NATS does not allow chaos, whatev
   const start = (role: RoleName, ...flags: readonly string[]) => {
     const secrets = path.join(stage.out, 'c', `${role}.${role}-1`);
     const one = new RoleProcess(role, path.join(data, role), [
-      ...['--cluster', 'c', '--name', `${role}-1`, '--bus', `nats://127.0.0.1:${nats.port}`],
+      '--cluster=c',
+      `--name=${role}-1`,
+      `--bus=nats://127.0.0.1:${nats.port}`,
       `--bus-nkey-file=${path.join(secrets, 'bus.nkey')}`,
       `--store=redis://c.${role}.${role}-1@127.0.0.1:${redis.port}`,
       `--store-password-file=${path.join(secrets, 'store.password')}`,

@@ -5,6 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import anyTest, { type TestFn } from 'ava';
+import { parse } from 'yaml';
 import type { RunReport } from '../../cli/commands/chaos/report.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import { jsonLines } from '../../client/json-lines.js';
@@ -30,7 +31,9 @@ test.before(async (t) => {
 });
 test.after.always((t) => t.context.troupe && removeTroupe(t.context.troupe));
 
-function start({ kubeconfig }: TroupeProcess, ...args: string[]) {
+type Target = Pick<TroupeProcess, 'kubeconfig' | 'dataDirectory'>;
+
+function start({ kubeconfig }: Target, ...args: string[]) {
   const child = spawn(process.execPath, [troupeEntryPoint, ...args, '--kubeconfig', kubeconfig]);
   const printed = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (chunk) => (printed[name] += chunk));
@@ -38,7 +41,7 @@ function start({ kubeconfig }: TroupeProcess, ...args: string[]) {
   return { child, printed, ended: ended.then((code) => ({ code, ...printed })) };
 }
 
-function startExperiment(troupe: TroupeProcess, text: string, ...args: string[]) {
+function startExperiment(troupe: Target, text: string, ...args: string[]) {
   const file = path.join(troupe.dataDirectory, 'experiment.yaml');
   writeFileSync(file, `\ufeff${text.replaceAll('\n', '\r\n')}`);
   return start(troupe, 'chaos', 'run', '--plan', file, ...args);
@@ -92,7 +95,10 @@ test.serial('each verb needs its own cluster-wide permission, and faults are aud
   });
   await api('POST', `${rbac}/clusterroles`, JSON.stringify({ metadata, rules }));
   t.is((await api('POST', `${rbac}/namespaces/default/rolebindings`, binding)).status, 201);
-  t.regex((await killAsAnn('?namespace=default')).body.message, /cannot create resource "faults" in API group "troupe.dev"/);
+  t.regex(
+    (await killAsAnn('?namespace=default')).body.message,
+    /cannot create resource "faults" in API group "troupe.dev"/,
+  );
   await api('POST', `${rbac}/clusterrolebindings`, binding);
   await waitFor(async () => (await killAsAnn()).status === 201);
   for (const request of ['GET hosts', 'GET actors', 'GET actors?address=x', 'GET faults', 'DELETE faults']) {
@@ -133,7 +139,11 @@ test.serial('invalid faults are refused with a Status, and kill nothing', async 
   t.is((await api('GET', '/troupe/v1/actors?address=job-controller')).body.restarts, 0);
 });
 
-test.serial('an experiment passes if the application recovers, also with restarted controllers', async (t) => {
+test.serial('an experiment passes if the application recovers, also after every actor was killed', async (t) => {
+  const { actors } = (await t.context.api('GET', '/troupe/v1/actors')).body as ActorList;
+  t.true(actors.length > 30);
+  for (const { address } of actors)
+    t.is((await t.context.api('POST', FAULTS, kill('actor', address))).status, 201, address);
   const { code, stdout, stderr } = await startExperiment(
     t.context.troupe,
     `for: 1s
@@ -142,15 +152,43 @@ steadyState:
   - { ready: deploy/hello, tolerate: ${PATIENT} }
   - { condition: deployment/hello, type: Available, tolerate: ${PATIENT} }
   - { noNewProblems: true, tolerate: ${PATIENT} }
-steps: [{ do: kill actor replicaset-controller }, { do: kill actor bidder/* }, { do: kill pod app=hello }]
+steps: [{ do: kill actor replicaset-controller }, { do: kill pod app=hello }]
 `,
     '-o',
     'json',
   ).ended;
   t.is(code, 0, stderr);
   const { faults, experiment } = JSON.parse(stdout) as RunReport;
-  t.regex(faults[2]!.struck!, /^pod default\/hello-/);
+  t.regex(faults[1]!.struck!, /^pod default\/hello-/);
   t.like(experiment, { result: 'passed', steadyState: { length: 3, 0: { before: 'held', after: 'held' } } });
+});
+
+test.serial('a user with edit can run an experiment on pods, and a run whose fault is denied fails', async (t) => {
+  const { troupe, api } = t.context;
+  const metadata = { name: 'developer' };
+  const accounts = '/api/v1/namespaces/default/serviceaccounts';
+  await api('POST', accounts, JSON.stringify({ metadata }));
+  const roleRef = { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'edit' };
+  const binding = JSON.stringify({
+    metadata,
+    roleRef,
+    subjects: [{ kind: 'ServiceAccount', namespace: 'default', ...metadata }],
+  });
+  await api('POST', '/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings', binding);
+  const { token } = (await api('POST', `${accounts}/developer/token`, '{"spec":{}}')).body.status;
+  const config = parse(readFileSync(troupe.kubeconfig, 'utf8'));
+  config.users[0].user = { token };
+  const developer = {
+    dataDirectory: troupe.dataDirectory,
+    kubeconfig: path.join(troupe.dataDirectory, 'developer.kubeconfig'),
+  };
+  writeFileSync(developer.kubeconfig, JSON.stringify(config));
+  const checks = `for: 0s\ncalm: ${PATIENT}\nsteadyState: [{ ready: deploy/hello, tolerate: ${PATIENT} }]\n`;
+  const passed = await startExperiment(developer, `${checks}steps: [{ do: kill pod hello-* }]`).ended;
+  t.is(passed.code, 0, passed.stderr);
+  const denied = await startExperiment(developer, `${checks}steps: [{ do: kill pod kube-system/* }]`).ended;
+  t.is(denied.code, 1, denied.stderr);
+  t.regex(denied.stdout, /the faults were permitted +broken +Error from server \(Forbidden\)/);
 });
 
 test.serial('an experiment stops when its check fails, and never starts if the check fails before', async (t) => {

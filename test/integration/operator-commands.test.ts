@@ -68,9 +68,13 @@ real('actors lists each host with its shards, and shows an actor on any host', a
     await troupe(cluster, 'actors', 'show', 'nothing'),
     /^troupe: actor nothing was not found on any host: use TYPE/,
   );
-  const throughApi = async (...args: string[]) => (await runTroupe([...args, '--kubeconfig', cluster.kubeconfig])).stdout;
+  const throughApi = async (...args: string[]) =>
+    (await runTroupe([...args, '--kubeconfig', cluster.kubeconfig])).stdout;
   t.regex(await prints(isComplete, () => throughApi('actors')), isComplete);
-  t.regex(await throughApi('chaos', 'kill', 'actor', 'cronjob-controller'), /^host-[12]: cronjob-controller restarted\n$/);
+  t.regex(
+    await throughApi('chaos', 'kill', 'actor', 'cronjob-controller'),
+    /^host-[12]: cronjob-controller restarted\n$/,
+  );
 });
 
 real('a custom type keeps its objects when its shard count changes, and bad counts are refused', async (t) => {

@@ -1,6 +1,6 @@
 /** One run of a plan: it checks the steady state, injects the faults on schedule, stops them and awaits recovery. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ClusterClient } from '../../../client/cluster-client.js';
+import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import type { FaultResult } from '../../../schemas/chaos/faults-api.js';
 import { durationText } from '../../../server/process/durations.js';
@@ -10,11 +10,13 @@ import { type Action, actionDurationMs, actionText, isPodKill, needsAllowChaos }
 import { ClusterObserver } from './cluster-observer.js';
 import { killPod } from './kill-pod.js';
 import { actionsOf, buildSchedule, type Plan, type ScheduledFault } from './plan.js';
-import { type FaultRecord, judgeExperiment, type RunReport } from './report.js';
+import { type Check, type FaultRecord, judgeExperiment, type RunReport } from './report.js';
 import { type Probe, SteadyStateMonitor } from './steady-state/monitor.js';
 
 export interface RunDependencies {
   readonly admin: ClusterAdmin;
+  /** Over NATS, killing an actor needs `--allow-chaos` too. */
+  readonly isOverNats: boolean;
   /** Present if the plan has a steady state or kills pods, and if a load can be generated. */
   readonly client: ClusterClient | undefined;
   /** Of the pods to kill. */
@@ -33,7 +35,8 @@ export class ChaosRun {
   readonly #observer: ClusterObserver | undefined;
   readonly #monitor: SteadyStateMonitor | undefined;
   readonly #done: FaultRecord[] = [];
-  /** Aborted, with the reason, when the experiment fails. */
+  readonly #denials: Check[] = [];
+  /** Aborted, with the reason, when the run fails. */
   readonly #failure = new AbortController();
   readonly #stop: AbortSignal;
   /** By index in `#done`: since when the cluster must be healthy for the fault to count as recovered. */
@@ -69,7 +72,7 @@ export class ChaosRun {
 
   async #runPhases(): Promise<RunReport> {
     const { plan, seed, deps } = this;
-    if (actionsOf(plan).some(needsAllowChaos)) await deps.admin.processes();
+    if (deps.isOverNats || actionsOf(plan).some(needsAllowChaos)) await deps.admin.processes();
     const schedule = buildSchedule(plan, this.#random);
     const whole = durationText(Math.round(plan.forMs / 1_000) * 1_000);
     const faults = `${schedule.length} ${schedule.length === 1 ? 'fault' : 'faults'} in ${whole}`;
@@ -113,8 +116,10 @@ export class ChaosRun {
       const why = (error as Error).message;
       this.#done.push({ atMs, action: text, why });
       this.#log(`skipped: ${text}: ${why}`);
-      // Otherwise an experiment would pass without having tested anything.
-      if (this.#monitor && isStep) this.#fail(`failed to inject "${text}": ${why}`);
+      // Otherwise the run would pass without having tested anything.
+      const isDenied = error instanceof ServerError && [401, 403].includes(error.status.code ?? 0);
+      if (isDenied) this.#denials.push({ name: 'the faults were permitted', verdict: 'broken', detail: why });
+      if (isDenied || (this.#monitor && isStep)) this.#fail(`failed to inject "${text}": ${why}`);
     }
   }
 
@@ -164,7 +169,8 @@ export class ChaosRun {
     const whyNoLoad = this.plan.writesPerSecond > 0 ? 'without --kubeconfig' : 'the plan has no load';
     const observed = await this.#observer?.finish(lastedMs, steadyState ? undefined : whyNoLoad);
     const { cluster } = this.deps.admin;
-    const report = { cluster, seed: this.seed, lastedMs, endedEarly, faults: this.#done, checks: [], ...observed };
+    const checks = [...(observed?.checks ?? []), ...this.#denials];
+    const report = { cluster, seed: this.seed, lastedMs, endedEarly, faults: this.#done, ...observed, checks };
     if (!steadyState) return report;
     const facts = { notSteadyBefore, failure: this.#failure.signal.reason, isInterrupted: this.interrupt.aborted };
     return { ...report, experiment: { name: this.plan.name, ...judgeExperiment(report, facts), steadyState } };
@@ -172,7 +178,7 @@ export class ChaosRun {
 
   #fail(reason: string): void {
     if (this.#failure.signal.aborted) return;
-    this.#log(`stopping the experiment: ${reason}`);
+    this.#log(`stopping the run: ${reason}`);
     this.#failure.abort(reason);
   }
 

@@ -31,7 +31,8 @@ export async function run(options: RunOptions): Promise<void> {
     const probes = plan.steadyState && (await createProbes(plan.steadyState, client!, namespace));
     const seed = options.seed ?? plan.seed ?? Math.floor(Math.random() * 2 ** 31);
     const print = (line: string): void => progress.print(printable(line));
-    const report = await new ChaosRun(plan, seed, { admin, client, namespace, probes, print }, interrupt.signal).run();
+    const deps = { admin, isOverNats: options.bus !== undefined, client, namespace, probes, print };
+    const report = await new ChaosRun(plan, seed, deps, interrupt.signal).run();
     const lines = options.output === 'json' ? jsonLinesOf(report) : ['', ...reportLines(report)];
     process.stdout.write(`${lines.map(printable).join('\n')}\n`);
     process.exitCode = exitCodeOf(report);

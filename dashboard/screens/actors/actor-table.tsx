@@ -21,7 +21,12 @@ const TYPING_PAUSE_MS = 200;
 const COLUMNS: readonly Column<ActorRow>[] = [
   { header: 'Actor', cell: (actor) => <Address actor={actor} /> },
   { header: 'Host', cell: ({ host }) => host, wide: true },
-  { header: 'State', cell: ({ isDown }) => <Status tone={isDown ? 'neutral' : 'ok'}>{isDown ? 'Stopped' : 'Running'}</Status>, wide: true, width: 100 },
+  {
+    header: 'State',
+    cell: ({ isDown }) => <Status tone={isDown ? 'neutral' : 'ok'}>{isDown ? 'Stopped' : 'Running'}</Status>,
+    wide: true,
+    width: 100,
+  },
   { header: 'Epoch', cell: ({ epoch }) => epoch, align: 'right', wide: true, width: 64 },
   { header: 'Waiting', cell: ({ waiting }) => <Count value={waiting} />, align: 'right', wide: true, width: 72 },
   { header: 'Restarts', cell: ({ restarts }) => <Count value={restarts} />, align: 'right', width: 72 },
@@ -63,7 +68,13 @@ export function ActorTable({ showsHosts }: { showsHosts: boolean }): ReactElemen
       title="Running actors"
       flush
       actions={
-        <SearchInput label="Search actors" placeholder="Search actors and objects" maxLength={actorSearchLimits.lengthMax} value={typed} onChange={setTyped} />
+        <SearchInput
+          label="Search actors"
+          placeholder="Search actors and objects"
+          maxLength={actorSearchLimits.lengthMax}
+          value={typed}
+          onChange={setTyped}
+        />
       }
     >
       {data ? (
@@ -76,7 +87,11 @@ export function ActorTable({ showsHosts }: { showsHosts: boolean }): ReactElemen
             data.error ? (
               <ErrorState error={{ message: data.error }} />
             ) : (
-              <Empty icon="search" title="No actor matches" action={<Button onClick={() => setTyped('')}>Clear the search</Button>} />
+              <Empty
+                icon="search"
+                title="No actor matches"
+                action={<Button onClick={() => setTyped('')}>Clear the search</Button>}
+              />
             )
           }
         />
@@ -85,7 +100,9 @@ export function ActorTable({ showsHosts }: { showsHosts: boolean }): ReactElemen
       ) : (
         <Loading />
       )}
-      {itemsOf(data, 'list')[0]?.hasMore && <p className="actors-more muted small">Showing the first {LIMIT}. Search to find others.</p>}
+      {itemsOf(data, 'list')[0]?.hasMore && (
+        <p className="actors-more muted small">Showing the first {LIMIT}. Search to find others.</p>
+      )}
     </Card>
   );
 }
@@ -103,4 +120,6 @@ function Address({ actor: { address, shard, lastError } }: { actor: ActorRow }):
   );
 }
 
-const Count = ({ value }: { value: number }): ReactElement => <span className={value === 0 ? 'muted' : undefined}>{value.toLocaleString('en')}</span>;
+const Count = ({ value }: { value: number }): ReactElement => (
+  <span className={value === 0 ? 'muted' : undefined}>{value.toLocaleString('en')}</span>
+);

@@ -36,17 +36,30 @@ export function ActorsScreen(): ReactElement {
           <Totals hosts={hosts} groups={groups} />
           <Grid min={420}>
             {hosts.map((host) => (
-              <HostCard key={host.name} host={host} groups={groups.filter((group) => group.host === host.name)} isOnly={hosts.length === 1} />
+              <HostCard
+                key={host.name}
+                host={host}
+                groups={groups.filter((group) => group.host === host.name)}
+                isOnly={hosts.length === 1}
+              />
             ))}
           </Grid>
         </>
       ) : (
         <Card title="Hosts">
-          {isForbidden ? <Forbidden verb="watch" resource="hosts.troupe.dev" /> : error ? <ErrorState error={error} /> : <Loading />}
+          {isForbidden ? (
+            <Forbidden verb="watch" resource="hosts.troupe.dev" />
+          ) : error ? (
+            <ErrorState error={error} />
+          ) : (
+            <Loading />
+          )}
         </Card>
       )}
       <div className="actors-columns">
-        {data && !isForbidden && <RecoveryCard transitions={itemsOf(data, 'transition')} showsHosts={hosts.length > 1} />}
+        {data && !isForbidden && (
+          <RecoveryCard transitions={itemsOf(data, 'transition')} showsHosts={hosts.length > 1} />
+        )}
         <ActorTable showsHosts={hosts.length !== 1} />
       </div>
     </Page>
@@ -63,8 +76,16 @@ function Totals({ hosts, groups }: { hosts: readonly HostSummary[]; groups: read
   const waiting = sum(groups.flatMap(({ shards }) => shards.map((shard) => shard[2])));
   return (
     <Stats>
-      <Stat label="Hosts responding" value={`${healthy}/${hosts.length}`} tone={healthy < hosts.length ? 'error' : 'ok'} />
-      <Stat label="Shards with an owner" value={`${count(owned)}/${count(all)}`} tone={owned < all ? 'warning' : 'ok'} />
+      <Stat
+        label="Hosts responding"
+        value={`${healthy}/${hosts.length}`}
+        tone={healthy < hosts.length ? 'error' : 'ok'}
+      />
+      <Stat
+        label="Shards with an owner"
+        value={`${count(owned)}/${count(all)}`}
+        tone={owned < all ? 'warning' : 'ok'}
+      />
       <Stat label="Waiting messages" value={count(waiting)} />
       <Stat label="Commits per second" value={count(sum(hosts.map((host) => host.commitsPerSecond)))} />
     </Stats>

@@ -39,7 +39,9 @@ export function HostCard({ host, groups, isOnly }: HostCardProps): ReactElement 
               target="host"
               selector={host.name}
               size="small"
-              disabledReason={host.allowsChaos ? undefined : 'This host does not accept faults. It needs --allow-chaos.'}
+              disabledReason={
+                host.allowsChaos ? undefined : 'This host does not accept faults. It needs --allow-chaos.'
+              }
               confirm={{
                 title: `Kill host ${host.name}?`,
                 body: 'The process gets SIGKILL, and the other hosts take over its shards. You or systemd must restart it.',
@@ -53,7 +55,9 @@ export function HostCard({ host, groups, isOnly }: HostCardProps): ReactElement 
       }
     >
       {host.lease === 'silent' ? (
-        <p className="muted">This host holds a lease but does not answer. It may be paused, cut off, or of an earlier release.</p>
+        <p className="muted">
+          This host holds a lease but does not answer. It may be paused, cut off, or of an earlier release.
+        </p>
       ) : (
         <ShardMap groups={groups} />
       )}
@@ -63,7 +67,11 @@ export function HostCard({ host, groups, isOnly }: HostCardProps): ReactElement 
 
 function ShardMap({ groups }: { groups: readonly ShardGroup[] }): ReactElement {
   const shards = groups.flatMap(({ type, shards }) => shards.map(([slot, , waiting]) => ({ type, slot, waiting })));
-  const busiest = shards.reduce((most, shard) => (shard.waiting > most.waiting ? shard : most), { type: '', slot: 0, waiting: 0 });
+  const busiest = shards.reduce((most, shard) => (shard.waiting > most.waiting ? shard : most), {
+    type: '',
+    slot: 0,
+    waiting: 0,
+  });
   return (
     <div className="actors-map">
       {KINDS.map(([kind, label]) => (
@@ -77,7 +85,11 @@ function ShardMap({ groups }: { groups: readonly ShardGroup[] }): ReactElement {
       <div className="actors-legend muted small">
         <span className="truncate">
           {plural(shards.length, 'shard')} ·{' '}
-          {busiest.waiting === 0 ? 'all idle' : <Text>{`${busiest.waiting} waiting in ${busiest.type}#${busiest.slot}`}</Text>}
+          {busiest.waiting === 0 ? (
+            'all idle'
+          ) : (
+            <Text>{`${busiest.waiting} waiting in ${busiest.type}#${busiest.slot}`}</Text>
+          )}
         </span>
         <span className="actors-scale" aria-hidden="true">
           Waiting

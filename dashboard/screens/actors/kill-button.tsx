@@ -18,5 +18,7 @@ export function KillButton({ target, selector, ...rest }: KillButtonProps): Reac
     const { name } = await request<FaultResult>('/troupe/v1/faults', { method: 'POST', body });
     toast(`Killed ${name}`);
   };
-  return <ActionButton {...rest} needs={NEEDS} command={`troupe chaos kill ${target} ${shellWord(selector)}`} run={kill} />;
+  return (
+    <ActionButton {...rest} needs={NEEDS} command={`troupe chaos kill ${target} ${shellWord(selector)}`} run={kill} />
+  );
 }

@@ -22,7 +22,8 @@ export function ReadyPods({ faultTimesMs }: { faultTimesMs: readonly number[] })
     if (ready === undefined) return;
     const timeMs = serverNow();
     // The last sample before the span gives the line its start.
-    const isNeeded = (all: readonly Sample[], at: number): boolean => (all[at + 1]?.timeMs ?? timeMs) > timeMs - SPAN_MS;
+    const isNeeded = (all: readonly Sample[], at: number): boolean =>
+      (all[at + 1]?.timeMs ?? timeMs) > timeMs - SPAN_MS;
     setSamples((all) => [...all.filter((_, at) => isNeeded(all, at)), { timeMs, ready }]);
   }, [ready]);
   useNow();
@@ -33,18 +34,23 @@ export function ReadyPods({ faultTimesMs }: { faultTimesMs: readonly number[] })
   const top = Math.max(1, expected, ...samples.map((sample) => sample.ready));
   const x = (timeMs: number): number => Math.min(WIDTH, Math.max(0, WIDTH * (1 - (nowMs - timeMs) / SPAN_MS)));
   const y = (count: number): number => HEIGHT - 1 - ((HEIGHT - MARGIN) * count) / top;
-  const line = samples.map((one, at) => `${at === 0 ? `M${x(one.timeMs)} ` : `H${x(one.timeMs)}V`}${y(one.ready)}`).join('');
+  const line = samples
+    .map((one, at) => `${at === 0 ? `M${x(one.timeMs)} ` : `H${x(one.timeMs)}V`}${y(one.ready)}`)
+    .join('');
   return (
     <div className="actors-ready">
       <div className="actors-line">
         <span className="stat-label">Pods ready</span>
-        <strong className="numeric">{data ? `${ready?.toLocaleString('en')}/${expected.toLocaleString('en')}` : '–'}</strong>
+        <strong className="numeric">
+          {data ? `${ready?.toLocaleString('en')}/${expected.toLocaleString('en')}` : '–'}
+        </strong>
       </div>
       <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
         {line && <path className="actors-area" d={`${line}H${WIDTH}V${HEIGHT}H${x(samples[0]!.timeMs)}Z`} />}
         {line && <path className="actors-curve" d={`${line}H${WIDTH}`} />}
         {faultTimesMs.map(
-          (timeMs, at) => nowMs - timeMs < SPAN_MS && <path key={at} className="actors-mark" d={`M${x(timeMs)} 0V${HEIGHT}`} />,
+          (timeMs, at) =>
+            nowMs - timeMs < SPAN_MS && <path key={at} className="actors-mark" d={`M${x(timeMs)} 0V${HEIGHT}`} />,
         )}
       </svg>
       <div className="actors-line muted small" aria-hidden="true">

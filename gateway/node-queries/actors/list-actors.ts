@@ -19,7 +19,9 @@ export async function listActors(call: QueryCall): Promise<ApiResponse> {
     throw new BadRequestError(`search must have at most ${limits.lengthMax} characters`);
   if (limit < 1 || limit > limits.rowsMax) throw new BadRequestError(`limit must be between 1 and ${limits.rowsMax}`);
   if (!query.boolean('watch')) return jsonResponse(200, await hosts.search({ search, limit }));
-  return streams.respond(call.attributes.user.name, `actors ${limit} ${search}`, async () => itemsOf(await hosts.search({ search, limit })));
+  return streams.respond(call.attributes.user.name, `actors ${limit} ${search}`, async () =>
+    itemsOf(await hosts.search({ search, limit })),
+  );
 }
 
 const itemsOf = ({ actors, hasMore }: ActorList): (ActorItem & { readonly id: string })[] => [

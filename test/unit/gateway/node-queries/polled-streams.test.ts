@@ -6,7 +6,14 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 function aSource() {
   const clock = new ManualClock();
   const streams = new PolledStreams(clock);
-  const source = { polls: 0, items: [{ id: 'a', n: 1 }, { id: 'b', n: 1 }], isDown: false };
+  const source = {
+    polls: 0,
+    items: [
+      { id: 'a', n: 1 },
+      { id: 'b', n: 1 },
+    ],
+    isDown: false,
+  };
   const poll = async () => {
     source.polls++;
     if (source.isDown) throw new Error('no host responds');

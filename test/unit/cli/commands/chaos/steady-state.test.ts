@@ -38,8 +38,12 @@ async function anArmedMonitor(tolerateMs: number) {
   const violations: string[] = [];
   const app: { respond: Sampler } = { respond: async () => undefined };
   const probe = { name: 'web', tolerateMs, timeoutMs: 5_000, intervalMs: 500, sample: () => app.respond(false) };
-  const monitor = new SteadyStateMonitor([probe], clock, { onChange: () => {}, onViolation: (why) => violations.push(why) });
-  const within = async <T>(work: Promise<T>, ms: number): Promise<T> => (await Promise.all([work, clock.advance(ms)]))[0];
+  const monitor = new SteadyStateMonitor([probe], clock, {
+    onChange: () => {},
+    onViolation: (why) => violations.push(why),
+  });
+  const within = async <T>(work: Promise<T>, ms: number): Promise<T> =>
+    (await Promise.all([work, clock.advance(ms)]))[0];
   await within(monitor.begin(1_000, new AbortController().signal), 100);
   const respondFor = (ms: number, respond: Sampler) => {
     app.respond = respond;
