@@ -11,6 +11,9 @@ const { Worker } = require('node:worker_threads');
 
 const root = path.resolve(__dirname, '..');
 const buildFolder = path.join(root, 'build');
+const buildStamp = path.join(buildFolder, '.built');
+const dashboardStamp = path.join(buildFolder, '.built-dashboard');
+const compiler = path.join(root, 'node_modules', 'typescript', 'bin', 'tsc');
 const installStamp = path.join(root, 'node_modules', '.troupe-installed');
 const installState = () => hashOf([path.join(root, 'package-lock.json')]);
 const bundled = [
@@ -53,7 +56,7 @@ function main([command = 'up', ...rest]) {
   installIfStale();
   if (command === 'install') return;
   const node = pinnedNode();
-  if (command === 'build') fs.rmSync(path.join(buildFolder, '.built'), { force: true });
+  if (command === 'build') for (const stamp of [buildStamp, dashboardStamp]) fs.rmSync(stamp, { force: true });
   const program = {
     test: [path.join(root, 'build', 'tools', 'test-runner', 'run-tests.js')],
     simulate: [path.join(root, 'build', 'test', 'simulation', 'simulate.js')],
@@ -84,7 +87,7 @@ function main([command = 'up', ...rest]) {
     'bench-scheduler': [path.join(root, 'build', 'bench', 'scheduler', 'main.js')],
   }[command];
   buildIfStale(node, command !== 'build' && !program);
-  if (command === 'build') return;
+  if (command === 'build') return checkDashboardTypes(node);
   become(node, [...(program ?? [...serverFlags, path.join(root, 'build', 'bundle', 'main.js'), command]), ...rest]);
 }
 
@@ -191,11 +194,19 @@ function pinnedNode() {
  * benchmarks are ignored.
  */
 function buildIfStale(node, onlyBundle = false) {
-  const stamp = path.join(buildFolder, '.built');
   const settings = ['package-lock.json', 'tsconfig.json'].map((name) => path.join(root, name));
   const bundleState = `${process.arch} ${stateOf([...filesIn(bundled), ...settings])}\n`;
-  if (onlyBundle && readText(stamp)?.startsWith(bundleState)) return;
-  unlessStamped(stamp, bundleState + stateOf(filesIn(others)), () => build(node));
+  if (!onlyBundle || !readText(buildStamp)?.startsWith(bundleState))
+    unlessStamped(buildStamp, bundleState + stateOf(filesIn(others)), () => build(node));
+  // The dashboard imports parts of the server, but a change to the dashboard alone needs no compiler.
+  unlessStamped(dashboardStamp, bundleState + stateOf(filesIn(['dashboard'])), () =>
+    step('Bundling the dashboard', () => mustRun(node, [path.join(root, 'tools', 'bundle-dashboard.mjs')])),
+  );
+}
+
+/** Only `npm run build` does this, so that it does not delay a start. */
+function checkDashboardTypes(node) {
+  step("Checking the dashboard's types", () => mustRun(node, [compiler, '-p', path.join(root, 'dashboard')]));
 }
 
 function filesIn(folders) {
@@ -204,8 +215,7 @@ function filesIn(folders) {
 
 function build(node) {
   removeOrphans();
-  const modules = path.join(root, 'node_modules');
-  step('Compiling TypeScript', () => mustRun(node, [path.join(modules, 'typescript', 'bin', 'tsc'), '-p', root]));
+  step('Compiling TypeScript', () => mustRun(node, [compiler, '-p', root]));
   step('Generating the API type table and OpenAPI documents', () =>
     mustRun(node, [path.join(buildFolder, 'tools', 'openapi', 'generate.js')]),
   );

@@ -21,6 +21,7 @@ import type { FlowTicket } from './fairness/flow-ticket.js';
 import { MethodNotAllowedError, NoPageError, UnknownPathError } from './http-errors.js';
 import { Query, queryOf, splitTarget } from './query.js';
 import { queryRoutes } from './node-queries/query-routes.js';
+import { runWithRecheck } from './node-queries/recheck-grants.js';
 import { wantsPretty } from './negotiation.js';
 import type { GatewayDependencies, ResourceCall } from './resource-call.js';
 import { parseResourcePath, type ResourcePath } from './resource-path.js';
@@ -146,7 +147,7 @@ export class ApiServer implements RequestHandler {
     if (run) {
       const attributes = requestAttributes(await this.#access.userOf(request), request.method, path, query);
       await visit?.enter(attributes);
-      return run({ deps: this.deps, request, query: new Query(query), attributes });
+      return runWithRecheck(run, { deps: this.deps, request, query: new Query(query), attributes });
     }
     if (this.deps.anonymous || !isPublic(request.method, path)) {
       const attributes = pathAttributes(await this.#access.userOf(request), request.method, path);

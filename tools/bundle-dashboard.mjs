@@ -76,6 +76,4 @@ const template = readFileSync(path.join(root, 'dashboard/index.html'), 'utf8');
 writeAtomically(path.join(outdir, 'index.html'), template.replace('<!-- assets -->', tags.join('\n    ')));
 writeAtomically(path.join(outdir, 'licenses.txt'), licenses());
 
-// Open tabs may still load chunks of earlier bundles, so those are removed only before packaging.
-if (process.env.npm_lifecycle_event === 'prepare')
-  for (const name of readdirSync(assets)) if (!written.has(name)) rmSync(path.join(assets, name));
+for (const name of readdirSync(assets)) if (!written.has(name)) rmSync(path.join(assets, name));

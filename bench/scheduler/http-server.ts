@@ -1,5 +1,5 @@
 /** The benchmark control plane behind the real API server. Another process creates the pods over HTTP. */
-import { listen } from '../../server/api/api-ports.js';
+import { listen } from '../../server/process/listen.js';
 import { writeKubeconfig } from '../../server/auth/kubeconfig-file.js';
 import { Certificates, serverNames } from '../../gateway/access/certificates.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';

@@ -8,7 +8,7 @@ import {
   type PageMessage,
 } from '../../schemas/dashboard/protocol.js';
 import { Observable } from './observable.js';
-import { markExpired, session, sessionToken } from './session.js';
+import { recoverSession, session, sessionToken } from './session.js';
 
 export interface ConnectionState {
   readonly phase: 'connecting' | 'connected' | 'disconnected';
@@ -35,6 +35,7 @@ const backOff = new BackOff(200, 1_500);
 let socket: WebSocket | undefined;
 let timer: number | undefined;
 let hasAnswered = false;
+let sentToken = '';
 
 export const socketUrl = (path: string): string => `${location.origin.replace(/^http/, 'ws')}${path}`;
 
@@ -45,16 +46,20 @@ export function send(message: PageMessage): void {
 /** Skips the rest of the backoff delay. */
 export function reconnectNow(): void {
   if (socket || session.get().phase !== 'active') return;
-  const token = sessionToken();
   socket = new WebSocket(socketUrl(dashboardPaths.streams));
   socket.binaryType = 'arraybuffer';
-  socket.onopen = () => send({ type: 'login', token });
+  socket.onopen = sendToken;
   socket.onmessage = ({ data }: MessageEvent<string | ArrayBuffer>) => receive(data);
   socket.onclose = ({ code }) => {
-    if (code === CLOSE_UNAUTHORIZED) markExpired(token);
+    if (code === CLOSE_UNAUTHORIZED) void recoverSession(sentToken);
     disconnect();
   };
   ping();
+}
+
+function sendToken(): void {
+  sentToken = sessionToken();
+  send({ type: 'login', token: sentToken });
 }
 
 function schedule(action: () => void, delayMs: number): void {
@@ -89,7 +94,10 @@ function disconnect(): void {
   if (connection.get().phase !== 'disconnected') connection.set({ phase: 'disconnected', sinceMs: Date.now() });
 }
 
-session.subscribe(reconnectNow);
+session.subscribe(() => {
+  if (!socket) reconnectNow();
+  else if (sentToken !== sessionToken()) sendToken();
+});
 addEventListener('online', reconnectNow);
 document.addEventListener('visibilitychange', reconnectNow);
 reconnectNow();

@@ -1,6 +1,6 @@
 /** Requests to the cluster's API. */
 import { errorOfResponse, unreachableError } from './api-error.js';
-import { markExpired, sessionToken } from './session.js';
+import { recoverSession, sessionToken } from './session.js';
 
 export interface RequestOptions {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -30,7 +30,7 @@ export async function requestRaw(path: string, options: RequestOptions = {}): Pr
   });
   for (const [, text] of response.headers.get('warning')?.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g) ?? [])
     onWarning?.(text!.replace(/\\(.)/g, '$1'));
-  if (response.status === 401) markExpired(token);
+  if (response.status === 401 && (await recoverSession(token))) return requestRaw(path, options);
   if (!response.ok) throw await errorOfResponse(response);
   return response;
 }

@@ -6,7 +6,7 @@ import {
   type NewSession,
   type SessionInfo,
 } from '../../schemas/dashboard/protocol.js';
-import { errorOfResponse, unreachableError } from './api-error.js';
+import { ApiError, errorOfResponse, unreachableError } from './api-error.js';
 import { Observable } from './observable.js';
 
 export interface SessionState {
@@ -17,6 +17,12 @@ export interface SessionState {
 }
 
 const STORAGE_KEY = 'troupe.session';
+const REFRESH_DELAY_MS_MIN = 2_000;
+const REFRESH_RETRY_MS = 10_000;
+
+let refreshTimer: number | undefined;
+
+export const isUnauthorized = (error: unknown): boolean => error instanceof ApiError && error.code === 401;
 
 export const session = new Observable<SessionState>({ phase: 'loading' });
 
@@ -46,7 +52,24 @@ export async function resumeSession(): Promise<void> {
   activate(await callListener<SessionInfo>('GET', dashboardPaths.session));
 }
 
-function activate(info: SessionInfo): void {
+/** Tabs take turns, because a provider may accept each refresh token only once. Throws ApiError. */
+export function refreshSession(token = sessionToken()): Promise<void> {
+  return navigator.locks.request(STORAGE_KEY, () =>
+    token === sessionToken() ? logIn({ method: 'refresh' }) : resumeSession(),
+  );
+}
+
+function scheduleRefresh(delayMs: number | undefined): void {
+  clearTimeout(refreshTimer);
+  if (delayMs === undefined) return;
+  const token = sessionToken();
+  const refresh = (): void =>
+    void refreshSession(token).catch((error: unknown) => isUnauthorized(error) || scheduleRefresh(REFRESH_RETRY_MS));
+  refreshTimer = window.setTimeout(refresh, Math.max(REFRESH_DELAY_MS_MIN, delayMs));
+}
+
+function activate({ refreshInMs, ...info }: SessionInfo): void {
+  scheduleRefresh(refreshInMs);
   const before = session.get().user;
   // What the page has loaded belongs to the previous user.
   if (before && before.name !== info.user.name) location.reload();
@@ -61,10 +84,21 @@ export async function logOut(): Promise<void> {
   location.assign('/');
 }
 
-/** Records that the server has rejected a token, unless a login has replaced it since. */
-export function markExpired(token: string): void {
-  const state = session.get();
-  if (token === sessionToken() && state.phase === 'active') session.set({ ...state, phase: 'expired' });
+/**
+ * Call after a 401. Resolves with true if there is a newer token to try. The session expires only if the listener
+ * confirms it, because the 401 may come from an extension API server.
+ */
+export async function recoverSession(rejected: string): Promise<boolean> {
+  if (rejected === sessionToken() && session.get().phase === 'active') {
+    try {
+      await callListener('GET', dashboardPaths.session).catch((error: unknown) =>
+        isUnauthorized(error) ? refreshSession(rejected) : undefined,
+      );
+    } catch (error) {
+      if (isUnauthorized(error) && rejected === sessionToken()) session.set({ ...session.get(), phase: 'expired' });
+    }
+  }
+  return rejected !== sessionToken();
 }
 
 // Follows logins and logouts in other tabs.

@@ -3,6 +3,7 @@ import { BackOff } from '../../schemas/back-off.js';
 import { type ListenerMessage, STREAM_WINDOW_BYTES } from '../../schemas/dashboard/protocol.js';
 import { ApiError } from './api-error.js';
 import { connection, receivers, send, type StreamReceiver } from './connection.js';
+import { recoverSession, sessionToken } from './session.js';
 
 export interface SubscribeOptions<T> {
   /** A function is called for each attempt, so that it can resume from a resourceVersion or a time. */
@@ -13,7 +14,7 @@ export interface SubscribeOptions<T> {
   /** Receives the complete lines of each chunk. */
   readonly onData: (items: T[]) => void;
   /**
-   * The request was refused, or its permission was revoked. Codes 408, 410, 429 and 5xx are retried with backoff; all
+   * The request was refused, or its permission was revoked. Codes 401, 408, 410, 429 and 5xx are retried with backoff; all
    * errors are retried after a reconnect. A lost connection is not an error: see `useConnection`.
    */
   readonly onError?: (error: ApiError, willRetry: boolean) => void;
@@ -68,7 +69,8 @@ class Subscription implements StreamReceiver {
     receivers.delete(this.#id);
     if (message.type === 'error') {
       const { code } = message.status;
-      const willRetry = code >= 500 || [408, 410, 429].includes(code);
+      if (code === 401) void recoverSession(sessionToken());
+      const willRetry = code >= 500 || [401, 408, 410, 429].includes(code);
       if (willRetry) this.#retry();
       return onError?.(new ApiError(message.status, message.auditId), willRetry);
     }

@@ -8,7 +8,7 @@ import {
 } from '../../schemas/dashboard/protocol.js';
 import { ApiError } from './api-error.js';
 import { socketUrl } from './connection.js';
-import { markExpired, sessionToken } from './session.js';
+import { recoverSession, session, sessionToken } from './session.js';
 
 export interface TerminalOptions {
   /** Such as `/api/v1/namespaces/shop/pods/web/exec?container=web&command=sh&stdin=true&stdout=true&tty=true`. */
@@ -41,7 +41,6 @@ function outcomeOf(bytes: Uint8Array): Outcome {
 
 /** Input and sizes may be sent at once; they are queued until the socket is open. */
 export function openTerminal({ path, onOpen, onData, onClose }: TerminalOptions): TerminalSocket {
-  const token = sessionToken();
   const socket = new WebSocket(socketUrl(dashboardPaths.terminal));
   const queued: Uint8Array<ArrayBuffer>[] = [];
   let isOpen = false;
@@ -64,8 +63,11 @@ export function openTerminal({ path, onOpen, onData, onClose }: TerminalOptions)
     sendMessage({ type: 'ack', id: 0, bytes: frame.length });
   };
 
+  const sendToken = (): void => sendMessage({ type: 'login', token: sessionToken(), path });
+  // A refreshed session keeps the terminal open.
+  socket.addEventListener('close', session.subscribe(sendToken));
   socket.binaryType = 'arraybuffer';
-  socket.onopen = () => sendMessage({ type: 'login', token, path });
+  socket.onopen = sendToken;
   socket.onmessage = ({ data }: MessageEvent<string | ArrayBuffer>) => {
     if (typeof data !== 'string') return void receiveFrame(new Uint8Array(data));
     const message = JSON.parse(data) as ListenerMessage;
@@ -76,7 +78,7 @@ export function openTerminal({ path, onOpen, onData, onClose }: TerminalOptions)
     onOpen?.();
   };
   socket.onclose = ({ code }) => {
-    if (code === CLOSE_UNAUTHORIZED) markExpired(token);
+    if (code === CLOSE_UNAUTHORIZED) void recoverSession(sessionToken());
     onClose(outcome);
   };
   return {

@@ -1,28 +1,40 @@
 /** Logs in with what the page's URL or the browser's storage provides. */
-import { ApiError } from '../api/api-error.js';
-import { logIn, resumeSession, session, sessionToken } from '../api/session.js';
+import { dashboardPaths } from '../../schemas/dashboard/protocol.js';
+import { Observable } from '../api/observable.js';
+import { isUnauthorized, logIn, refreshSession, resumeSession, session, sessionToken } from '../api/session.js';
+import { finishOidcLogin } from './oidc-login.js';
 
-/** Takes a link's code out of the URL, so that it does not stay in the history. */
-function takeLinkCode(): string | undefined {
-  const code = /^#code=([\w-]+)$/.exec(location.hash)?.[1];
-  if (code) history.replaceState(history.state, '', location.pathname + location.search);
-  return code;
+/** Why the last login failed. */
+export const loginFailure = new Observable<string | undefined>(undefined);
+
+/** Records the failure instead of rejecting. */
+export function attemptLogin(login: () => Promise<void>): Promise<void> {
+  loginFailure.set(undefined);
+  return login().catch((error: Error) => loginFailure.set(error.message));
 }
 
-/** Returns the reason if a login failed and there is no session to fall back on. */
-export async function startSession(): Promise<string | undefined> {
-  const code = takeLinkCode();
-  let failure: string | undefined;
+/** Takes a link's code out of the URL first, so that it does not stay in the tab's history. */
+async function followLink(): Promise<void> {
+  const code = /^#code=(.+)$/.exec(location.hash)?.[1];
+  if (code === undefined) return;
+  history.replaceState(history.state, '', location.origin + location.pathname + location.search);
+  await attemptLogin(() => logIn({ method: 'link', code }));
+}
+
+async function resume(): Promise<void> {
   try {
-    if (code) return void (await logIn({ method: 'link', code }));
+    await resumeSession().catch((error: unknown) => (isUnauthorized(error) ? refreshSession() : Promise.reject(error)));
   } catch (error) {
-    failure = (error as Error).message;
+    if (!isUnauthorized(error)) loginFailure.set(loginFailure.get() ?? (error as Error).message);
   }
-  try {
-    if (sessionToken() !== '') return void (await resumeSession());
-  } catch (error) {
-    if (!(error instanceof ApiError && error.code === 401)) failure ??= (error as Error).message;
-  }
+}
+
+/** If a login fails, a session that the browser already has continues. */
+export async function startSession(): Promise<void> {
+  // Pasting a link into an open tab changes only the fragment.
+  addEventListener('hashchange', () => void followLink());
+  session.subscribe(() => session.get().phase === 'active' && loginFailure.set(undefined));
+  await (location.pathname === dashboardPaths.oidcCallback ? attemptLogin(finishOidcLogin) : followLink());
+  if (session.get().phase === 'loading' && sessionToken() !== '') await resume();
   if (session.get().phase === 'loading') session.set({ phase: 'anonymous' });
-  return failure;
 }

@@ -3,6 +3,7 @@ import { Link } from 'wouter';
 import { logOut, useSession } from '../api/session.js';
 import { Button, IconButton } from '../ui/button.js';
 import { Segmented } from '../ui/inputs.js';
+import { Logo } from '../ui/logo.js';
 import { Menu, MenuItem } from '../ui/menu.js';
 import { useStore } from '../ui/store.js';
 import { Text } from '../ui/text.js';
@@ -25,11 +26,7 @@ export function TopBar(): ReactElement {
         Skip to content
       </a>
       <Link href="/" className="brand" aria-label="Troupe">
-        <svg width="18" height="18" viewBox="0 0 16 16" fill="var(--accent-solid)" aria-hidden="true">
-          <circle cx="8" cy="4" r="3" />
-          <circle cx="3.5" cy="12" r="3" opacity="0.75" />
-          <circle cx="12.5" cy="12" r="3" opacity="0.5" />
-        </svg>
+        <Logo size={18} />
         <span className="wide-only">Troupe</span>
       </Link>
       <NamespacePicker />

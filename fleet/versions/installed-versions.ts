@@ -24,7 +24,7 @@ import { settingCatalog } from '../settings/setting-flags.js';
 const bundle = path.join('build', 'bundle');
 /** The bundle's entry points: the main process, its child process, a host's lease thread and the log archive's thread. */
 const entries = ['main.js', 'root-worker.js', 'lease-worker.js', 'log-worker.js'];
-const extraPaths = [path.join('build', 'schemas', 'openapi', 'generated')];
+const extraPaths = [path.join('build', 'schemas', 'openapi', 'generated'), path.join('build', 'dashboard')];
 
 interface VersionSelection {
   readonly current: string;

@@ -13,6 +13,7 @@ import { Visitor, type VisitorDependencies } from './visitor.js';
 export interface RouteDependencies extends VisitorDependencies {
   /** The directory of the bundled page. */
   readonly directory: string;
+  readonly linkCommand?: string;
 }
 
 const LOGIN_FIELDS: ReadonlyMap<unknown, readonly string[]> = new Map([
@@ -36,7 +37,7 @@ export async function route(deps: RouteDependencies, request: ApiRequest, addres
   if (isApiPath(path)) return forward(new Visitor(deps, token, address), request);
   switch (`${request.method} ${path}`) {
     case `GET ${dashboardPaths.login}`:
-      return respond({ methods: sessions.methods });
+      return respond({ methods: sessions.methods, linkCommand: deps.linkCommand });
     case `POST ${dashboardPaths.login}`: {
       const created = await sessions.logIn(parseLogin(request.body), token);
       return respond({ ...(await describeSession(deps, created, address)), token: created });

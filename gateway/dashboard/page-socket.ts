@@ -44,6 +44,7 @@ function parseMessage(text: string): PageMessage | undefined {
 
 export class PageSocket {
   #isLoggingIn = false;
+  #nextToken: string | undefined;
   #login: { readonly visitor: Visitor; readonly user: User } | undefined;
   #service: SocketService | undefined;
   readonly #cleanups: (() => void)[] = [];
@@ -122,8 +123,9 @@ export class PageSocket {
     else this.close(CLOSE_POLICY_VIOLATION);
   }
 
-  /** A later login replaces the token. One that arrives during the check of another is ignored. */
+  /** A later login replaces the token. Of those that arrive during a check, the last one counts. */
   async #logIn(token: string, path: string): Promise<void> {
+    this.#nextToken = this.#isLoggingIn ? token : undefined;
     if (this.#isLoggingIn) return;
     this.#isLoggingIn = true;
     if (this.#login) await this.#login.visitor.replaceToken(token, this.#login.user);
@@ -137,6 +139,7 @@ export class PageSocket {
       this.#service = this.start(this, visitor, path);
     }
     this.#isLoggingIn = false;
+    if (this.#nextToken !== undefined) await this.#logIn(this.#nextToken, path);
   }
 
   #count(session: string): void {

@@ -4,6 +4,7 @@ import type { NamespaceGrant, PodScope } from '../../schemas/messages/node-queri
 import type { AccessAttributes, AccessDecision } from '../access/authorizer.js';
 import { denialError } from '../access/denial-error.js';
 import type { QueryCall } from './query-call.js';
+import { recordGrant } from './recheck-grants.js';
 
 /** Bounds the authorization requests per namespace. */
 const NAMED_PODS_MAX = 500;
@@ -16,11 +17,16 @@ const NAMED_PODS_MAX = 500;
 export async function authorizePods(call: QueryCall, named: readonly string[] = []): Promise<PodScope> {
   const { deps, request, attributes } = call;
   const { namespace } = attributes;
-  const isAllowed = async (wanted: string | undefined, name?: string) =>
-    (await deps.authorizer.authorize({ ...attributes, namespace: wanted, name, isQuestion: true })).allowed;
+  const isAllowed = async (wanted: string | undefined, name?: string) => {
+    const question = { ...attributes, namespace: wanted, name, isQuestion: true };
+    const { allowed } = await deps.authorizer.authorize(question);
+    if (allowed) recordGrant(call, question);
+    return allowed;
+  };
   const decision = await deps.authorizer.authorize(attributes);
   if (decision.allowed && (namespace === undefined || (await isAllowed(undefined)))) {
     request.audit?.recordDecision(decision);
+    recordGrant(call, attributes);
     return { namespace };
   }
   const grants: NamespaceGrant[] = [];
@@ -40,14 +46,13 @@ export async function authorizePods(call: QueryCall, named: readonly string[] = 
 }
 
 /** Authorizes a query that needs the whole permission, with `changes` to the route's. Throws ForbiddenError. */
-export async function authorizeWhole(
-  { deps, request, attributes }: QueryCall,
-  changes?: Partial<AccessAttributes>,
-): Promise<void> {
+export async function authorizeWhole(call: QueryCall, changes?: Partial<AccessAttributes>): Promise<void> {
+  const { deps, request, attributes } = call;
   const wanted = { ...attributes, ...changes };
   const decision = await deps.authorizer.authorize(wanted);
   request.audit?.recordDecision(decision);
   if (!decision.allowed) throw denialError(decision, wanted);
+  recordGrant(call, wanted);
 }
 
 async function namespacesOf(cache: ResourceCache, only: string | undefined) {

@@ -14,6 +14,8 @@ export interface QueryCall {
   readonly query: Query;
   /** The user, the route's permission and the parameter `namespace`. */
   readonly attributes: AccessAttributes;
+  /** Collects the permissions that a streamed response must keep. */
+  readonly grants?: Map<string, AccessAttributes>;
 }
 
 export function querierOf({ deps }: QueryCall): NodeQuerier {

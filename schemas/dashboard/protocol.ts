@@ -17,6 +17,8 @@ export const dashboardPaths = {
 
 export interface LoginOptions {
   readonly methods: readonly ('link' | 'token' | 'oidc')[];
+  /** The command that prints a new link. */
+  readonly linkCommand?: string | undefined;
 }
 
 export type LoginRequest =

@@ -10,6 +10,8 @@ import type { PluginSelection } from '../../admission/plugin-selection.js';
 import { type AccessFlags, hasTokenSources } from '../auth/access-options.js';
 import { loadPluginSelection } from '../admission/admission-flags.js';
 import { type Audit, loadAudit } from '../audit/audit-flags.js';
+import type { ServeDashboard } from '../dashboard/team-dashboard.js';
+import { teamDashboardFlagValues } from '../flags/dashboard-flags.js';
 import { loadTokenRules } from '../auth/token-flags.js';
 import type { TokenSources } from '../auth/token-sources.js';
 
@@ -18,6 +20,8 @@ export interface AccessControls extends TokenSources, Audit {
   readonly proxies?: TrustedProxies | undefined;
   /** Builds the authorizer chain, given the built-in RBAC and Node authorizers. */
   readonly authorizers?: ((roles: Authorizer, nodes: Authorizer) => Authorizer) | undefined;
+  /** Set with `--dashboard-url`. */
+  readonly serveDashboard?: ServeDashboard | undefined;
   readonly pluginSelection?: PluginSelection | undefined;
   readonly tokenRules?: TokenRules | undefined;
 }
@@ -32,6 +36,9 @@ export async function loadAccessControls(flags: AccessFlags, context: ProcessCon
     ...(hasTokenSources(flags)
       ? await (await import('../auth/token-sources.js')).loadTokenSources(flags, context)
       : {}),
+    serveDashboard: Object.values(teamDashboardFlagValues(flags)).some((value) => value !== undefined)
+      ? (await import('../dashboard/team-dashboard.js')).loadTeamDashboard(flags, context)
+      : undefined,
     proxies:
       requestheaderClientCaFile === undefined
         ? undefined

@@ -47,7 +47,7 @@ import { type ServedApi, tlsOf } from '../auth/served-certificates.js';
 import { troupeVersion } from '../process/version.js';
 import { ComponentClients } from '../wiring/component-clients.js';
 import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
-import { listen } from './api-ports.js';
+import { listen } from '../process/listen.js';
 import { type AccessControls } from './access-controls.js';
 import type { MetricsRoutes } from '../../gateway/metrics/metrics-routes.js';
 import { gatewaySeries } from '../monitoring/gateway-series.js';
@@ -187,6 +187,7 @@ export class ApiServerFactory {
     const machineAddress = addressForPods();
     const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
     cleanups.push(() => server.stop(this.caches.isSoleWriter ? 0 : IDLE_GRACE_MS));
+    await facts.controls?.serveDashboard?.(server, host);
     const caCertificatePem = trustedPem(certificates.ca);
     const location = {
       apiHost: host,

@@ -1,7 +1,7 @@
 /** The kubelet port, which Kubernetes tools expect on every node. A gateway in the node's process serves it. */
 import type { GatewayServer } from '../../gateway/gateway-server.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { listen } from './api-ports.js';
+import { listen } from '../process/listen.js';
 
 const kubeletPort = 10250;
 

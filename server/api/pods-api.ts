@@ -6,7 +6,7 @@ import type { ClusterCertificates } from '../../gateway/access/certificates.js';
 import type { GatewayServer } from '../../gateway/gateway-server.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { BootstrapConfig } from '../../schemas/kinds/core/bootstrap-objects.js';
-import { listen } from './api-ports.js';
+import { listen } from '../process/listen.js';
 import type { ApiServiceReconciler } from './api-service-reconciler.js';
 import { tlsOf } from '../auth/served-certificates.js';
 

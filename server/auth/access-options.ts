@@ -1,9 +1,10 @@
 /** Authentication, authorization, admission and audit flags of API servers, named as in kube-apiserver. */
 import { type AdmissionFlags, admissionFlagValues } from '../admission/admission-flags.js';
 import { type AuditFlags, auditPolicyFileOf } from '../audit/audit-flags.js';
+import { type TeamDashboardFlags, teamDashboardFlagValues } from '../flags/dashboard-flags.js';
 import { type TokenFlags, tokenFlagValues } from './token-flags.js';
 
-export interface AccessFlags extends AdmissionFlags, AuditFlags, TokenFlags {
+export interface AccessFlags extends AdmissionFlags, AuditFlags, TeamDashboardFlags, TokenFlags {
   readonly authenticationConfig?: string;
   readonly tokenAuthFile?: string;
   readonly authenticationTokenWebhookConfigFile?: string;
@@ -42,6 +43,7 @@ export function accessFlagValues(flags: AccessFlags): Readonly<Record<string, st
     '--requestheader-uid-headers': flags.requestheaderUidHeaders,
     '--requestheader-group-headers': flags.requestheaderGroupHeaders,
     '--requestheader-extra-headers-prefix': flags.requestheaderExtraHeadersPrefix,
+    ...teamDashboardFlagValues(flags),
     ...tokenFlagValues(flags),
     ...admissionFlagValues(flags),
   };

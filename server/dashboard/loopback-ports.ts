@@ -1,5 +1,5 @@
 /** Chooses the port of a dashboard on the loopback address. */
-import { listen } from '../api/api-ports.js';
+import { listen } from '../process/listen.js';
 import type { DashboardListener } from './dashboard-listener.js';
 
 const HOST = '127.0.0.1';

@@ -6,12 +6,18 @@ import type { Sessions } from '../../gateway/dashboard/sessions.js';
 import { ADMIN_USER } from '../../gateway/access/user.js';
 import type { GatewayServer } from '../../gateway/gateway-server.js';
 import { SystemClock } from '../../runtime/process/clock.js';
+import { commandLine, dataFlag } from '../process/command-line.js';
 import { dashboardDirectory } from '../process/installation.js';
 import type { ConnectionServer } from './dashboard-listener.js';
 import { openStoredLinks } from './stored-links.js';
 
-export function createLoopbackServer(sessions: Sessions, backends: Backends): ConnectionServer {
-  const server = new DashboardServer({ sessions, backends, clock: new SystemClock(), directory: dashboardDirectory });
+export function createLoopbackServer(
+  sessions: Sessions,
+  backends: Backends,
+  linkFlags: readonly string[],
+): ConnectionServer {
+  const [clock, linkCommand] = [new SystemClock(), commandLine('dashboard', linkFlags)];
+  const server = new DashboardServer({ sessions, backends, clock, linkCommand, directory: dashboardDirectory });
   return {
     accept(socket) {
       server.accept(socket);
@@ -22,5 +28,6 @@ export function createLoopbackServer(sessions: Sessions, backends: Backends): Co
 
 /** The dashboard of `troupe up`, which acts as the user of the admin kubeconfig. */
 export function createAdminServer(gateway: GatewayServer, dataDirectory: string): ConnectionServer {
-  return createLoopbackServer(openStoredLinks(dataDirectory), new InProcessBackends(gateway, ADMIN_USER));
+  const backends = new InProcessBackends(gateway, ADMIN_USER);
+  return createLoopbackServer(openStoredLinks(dataDirectory), backends, dataFlag(dataDirectory));
 }

@@ -1,5 +1,6 @@
 /** Defines the authentication, authorization, admission and audit flags. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { withTeamDashboardFlags } from './dashboard-flags.js';
 
 function parseCount(text: string): number {
   const number = Number(text);
@@ -74,7 +75,7 @@ export function withAuditFlags(command: Command): Command {
 }
 
 export function withAccessFlags(command: Command): Command {
-  return withAuditFlags(withTokenFlags(withAdmissionFlags(command)))
+  return withAuditFlags(withTokenFlags(withAdmissionFlags(withTeamDashboardFlags(command))))
     .option('--authentication-config <file>', 'AuthenticationConfiguration file, for OpenID Connect (OIDC) issuers')
     .option('--token-auth-file <file>', 'Static token file, with one token,user,uid,"group1,group2" per line')
     .option('--authentication-token-webhook-config-file <file>', 'Kubeconfig of a token authentication webhook')

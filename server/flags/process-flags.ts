@@ -13,7 +13,7 @@ import { withLogArchiveFlags } from './log-archive-flags.js';
 import { withNodeGrace } from './node-grace-flag.js';
 import { withNodeRegistration } from './node-registration-flags.js';
 import { withPodRangeFlags } from './pod-range-flags.js';
-import { parseDirectory, integerUpTo, withCertificateYears } from './shared-flags.js';
+import { parseDirectory, parseHostAndPort, integerUpTo, withCertificateYears } from './shared-flags.js';
 import { withTracing, withTracingEndpoint } from './tracing-flags.js';
 
 const seccompHelp = 'Run containers that specify no seccomp profile unconfined, as the kubelet does by default';
@@ -248,13 +248,6 @@ function parseDurability(text: string): string {
   if (!['memory', 'fsync', 'replicated'].includes(text))
     throw new InvalidArgumentError('Must be memory, fsync or replicated.');
   return text;
-}
-
-function parseHostAndPort(text: string): { host: string; port: number } {
-  const match = /^(?:\[([^\]]+)\]|([^:]*)):(\d{1,5})$/.exec(text);
-  const port = Number(match?.[3]);
-  if (!match || port > 65_535) throw new InvalidArgumentError('Must be HOST:PORT, such as 127.0.0.1:6443 or [::1]:0.');
-  return { host: match[1] ?? match[2] ?? '', port };
 }
 
 function parseRuntimeName(text: string): string {

@@ -22,3 +22,10 @@ export const withCertificateYears = (command: Command): Command =>
     'Validity in years of newly issued certificates, including the one in the kubeconfig (default: 1)',
     integerUpTo(certificateYearsMax),
   );
+
+export function parseHostAndPort(text: string): { host: string; port: number } {
+  const match = /^(?:\[([^\]]+)\]|([^:]*)):(\d{1,5})$/.exec(text);
+  const port = Number(match?.[3]);
+  if (!match || port > 65_535) throw new InvalidArgumentError('Must be HOST:PORT, such as 127.0.0.1:6443 or [::1]:0.');
+  return { host: match[1] ?? match[2] ?? '', port };
+}

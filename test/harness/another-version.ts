@@ -13,7 +13,7 @@ const inBundle = ({ version, format, formatOldest }: Release): string =>
 export function anotherVersion(its: Release = release): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-next-'));
   process.once('exit', () => rmSync(folder, { recursive: true }));
-  for (const name of ['build/bundle', 'build/schemas/openapi/generated', 'cli/node-flags'])
+  for (const name of ['build/bundle', 'build/dashboard', 'build/schemas/openapi/generated', 'cli/node-flags'])
     cpSync(path.join(root, name), path.join(folder, name), { recursive: true });
   const bundle = path.join(folder, 'build', 'bundle');
   const files = readdirSync(bundle).map((name) => path.join(bundle, name));

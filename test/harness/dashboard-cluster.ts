@@ -1,7 +1,7 @@
 /** A fresh `troupe up` with a Chromium, and logins for an administrator and for a user with `edit` in one namespace. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { Browser } from 'playwright-core';
+import type { Browser, BrowserContextOptions } from 'playwright-core';
 import { parse, stringify } from 'yaml';
 import { launchChromium } from './chromium.js';
 import { dashboardFlags, findLink, type LoginLink, printLink } from './dashboard-links.js';
@@ -66,8 +66,8 @@ export class DashboardCluster {
   }
 
   /** A new tab with empty storage, which is not logged in. */
-  async newTab(): Promise<DashboardTab> {
-    const tab = await DashboardTab.open(this.browser);
+  async newTab(options?: BrowserContextOptions): Promise<DashboardTab> {
+    const tab = await DashboardTab.open(this.browser, options);
     this.#opened.push(tab);
     return tab;
   }

@@ -1,7 +1,7 @@
 /** A browser tab with the dashboard, in a profile of its own. It records everything that a page must never do. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { deadlineFor } from './deadlines.js';
 
 export type Theme = 'light' | 'dark';
@@ -38,9 +38,9 @@ export class DashboardTab {
   }
 
   /** Opens an empty tab that is not logged in. */
-  static async open(browser: Browser): Promise<DashboardTab> {
+  static async open(browser: Browser, more?: BrowserContextOptions): Promise<DashboardTab> {
     const options = { viewport: screenSizes.laptop, locale: 'en-US', timezoneId: 'UTC' };
-    const context = await browser.newContext({ ...options, colorScheme: 'light', reducedMotion: 'reduce' });
+    const context = await browser.newContext({ ...options, ...more, colorScheme: 'light', reducedMotion: 'reduce' });
     context.setDefaultTimeout(deadlineFor(10_000));
     await context.addInitScript(REPORT_VIOLATIONS);
     return new DashboardTab(await context.newPage());

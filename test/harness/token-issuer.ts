@@ -1,6 +1,7 @@
 /** A local OpenID Connect issuer that publishes its keys over HTTPS and signs any claims that the test gives it. */
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { once } from 'node:events';
+import type { RequestListener } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tlsFiles } from './tls-files.js';
@@ -30,16 +31,26 @@ export interface TokenIssuerServer {
   readonly key: TestKey;
 }
 
-/** Stops with the test. */
-export async function tokenIssuer(t: { teardown(end: () => void): void }): Promise<TokenIssuerServer> {
+/** Stops with the test. `onOther` answers the authorization and token endpoints. */
+export async function tokenIssuer(
+  t: { teardown(end: () => void): void },
+  onOther?: RequestListener,
+): Promise<TokenIssuerServer> {
   const { certificatePem: cert, keyPem, caPem } = await tlsFiles();
   const key = aKey('one');
   const server = createServer({ cert, key: keyPem }, (request, response) => {
     const answers: Readonly<Record<string, object>> = {
-      '/.well-known/openid-configuration': { issuer: url, jwks_uri: `${url}/keys` },
+      '/.well-known/openid-configuration': {
+        issuer: url,
+        jwks_uri: `${url}/keys`,
+        authorization_endpoint: `${url}/authorize`,
+        token_endpoint: `${url}/token`,
+        scopes_supported: ['openid', 'groups', 'offline_access'],
+      },
       '/keys': { keys: [key.jwk] },
     };
     const answer = answers[request.url ?? ''];
+    if (!answer && onOther) return onOther(request, response);
     response.writeHead(answer ? 200 : 404, { 'content-type': 'application/json' }).end(JSON.stringify(answer ?? {}));
   });
   server.listen(0, '127.0.0.1');

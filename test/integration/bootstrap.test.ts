@@ -52,6 +52,7 @@ function aCheckout(t: ExecutionContext): Checkout {
   put('node_modules/typescript/bin/tsc', called('compile'));
   put('build/tools/openapi/generate.js', '');
   put('tools/bundle.mjs', '');
+  put('tools/bundle-dashboard.mjs', '');
   put('build/bundle/main.js', called('run'));
   const output = path.join(folder, 'output');
   const printed = openSync(output, 'a');
@@ -92,6 +93,21 @@ test('a checkout is not recompiled after an archive truncates its timestamps to 
   utimesSync(source, 1_700_000_001, 1_700_000_001);
   await codeOf(start());
   t.deepEqual(calls().slice(4), ['compile', 'run'], 'a changed source file is recompiled');
+});
+
+test('a change to the dashboard bundles only the dashboard, and only a build checks its types', async (t) => {
+  const { folder, start, calls } = aCheckout(t);
+  const record = `process.getBuiltinModule('fs').appendFileSync(${JSON.stringify(`${folder}/calls`)}, 'dashboard\\n');`;
+  writeFileSync(path.join(folder, 'tools', 'bundle-dashboard.mjs'), record);
+  await codeOf(start());
+  await codeOf(start());
+  t.deepEqual(calls(), ['install', 'compile', 'dashboard', 'run', 'run']);
+  mkdirSync(path.join(folder, 'dashboard'));
+  writeFileSync(path.join(folder, 'dashboard', 'main.tsx'), '');
+  await codeOf(start());
+  t.deepEqual(calls().slice(5), ['dashboard', 'run']);
+  await codeOf(start('build'));
+  t.deepEqual(calls().slice(7), ['compile', 'dashboard', 'compile']);
 });
 
 test('npm pack in a fresh checkout installs and compiles first, and npm install without a compiler does neither', async (t) => {

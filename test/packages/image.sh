@@ -13,6 +13,8 @@ docker run -d --name one -v one:/data "$image" up
 is_up
 docker exec one troupe k apply -f /usr/lib/troupe/deploy/examples/hello.yaml
 docker exec one troupe k rollout status deployment/hello
+docker exec one troupe dashboard --print | grep '#code='
+docker exec one test -s /usr/lib/troupe/build/dashboard/index.html
 docker stop one
 [ "$(docker inspect -f '{{.State.ExitCode}}' one)" = 0 ]
 docker rm one

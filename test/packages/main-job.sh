@@ -9,4 +9,8 @@ troupe k apply -f "$example"
 troupe k rollout status deployment/hello
 troupe k get pods
 [ "$(troupe k get pods | grep -c Running)" = 3 ]
+# The dashboard serves its page and its script from the package.
+port=$(troupe dashboard --print | sed 's|.*:\([0-9]*\)/#code=.*|\1|')
+get() { bash -c 'exec 3<> "/dev/tcp/127.0.0.1/$0"; printf "GET %s HTTP/1.0\r\nHost: localhost\r\n\r\n" "$1" >&3; cat <&3' "$port" "$1"; }
+get "$(get / | grep -o '/assets/main-[A-Z0-9]*\.js')" | grep -c 'Log in to Troupe'
 troupe down --purge --yes

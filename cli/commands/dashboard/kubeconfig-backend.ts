@@ -104,7 +104,8 @@ export class KubeconfigBackend implements Backends, Backend {
         throw new BackendUnreachableError(`failed to get the kubeconfig's credentials: ${error.message}`);
       });
       const { ca, cert, key, rejectUnauthorized, servername, headers, auth } = all;
-      return { ca, cert, key, rejectUnauthorized: rejectUnauthorized !== false, servername, headers, auth };
+      const agent = this.config.getCurrentCluster()?.proxyUrl ? all.agent : undefined;
+      return { agent, ca, cert, key, rejectUnauthorized: rejectUnauthorized !== false, servername, headers, auth };
     };
     return (this.#loading ??= load().finally(() => (this.#loading = undefined)));
   }
@@ -115,7 +116,7 @@ export class KubeconfigBackend implements Backends, Backend {
     const headers = { ...given, ...credentials.headers, 'content-length': body?.length ?? 0 } as OutgoingHttpHeaders;
     // The target is sent as it was checked. As part of a URL it would be normalized.
     const path = url.pathname.replace(/\/$/, '') + target;
-    const options = { ...credentials, method, path, headers, signal, agent: this.#agent };
+    const options = { ...credentials, method, path, headers, signal, agent: credentials.agent ?? this.#agent };
     return new Promise((resolve, reject) => {
       const request = (url.protocol === 'https:' ? https : http).request(url, options, resolve);
       const deadline = setTimeout(() => request.destroy(new Error('no response')), RESPONSE_DEADLINE_MS);

@@ -38,7 +38,7 @@ export async function openDashboard(options: DashboardCommandOptions): Promise<v
 
   const sessions = new LinkSessions(new Map(), new SystemClock(), new SystemRandom());
   const listener = new DashboardListener(
-    async () => createLoopbackServer(sessions, backend),
+    async () => createLoopbackServer(sessions, backend, options.kubeconfig ? ['--kubeconfig', options.kubeconfig] : []),
     (error) => progress.print(`troupe: ${error.message}`),
   );
   const url = loopbackUrl(await listenOnLoopback(listener, forwarderPortsOf(options.port)));

@@ -5,7 +5,7 @@
 import { accessFlagValues } from '../../../server/auth/access-options.js';
 import { ingressProxyFlagValues } from '../../../server/flags/ingress-proxy-flags.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
-import { dashboardFlagValues } from '../../../server/flags/dashboard-flags.js';
+import { localDashboardFlagValues } from '../../../server/flags/dashboard-flags.js';
 import type { RunFile } from '../../../server/process/run-file.js';
 import type { UpOptions } from './up.js';
 
@@ -53,7 +53,7 @@ function flagsOf(options: UpOptions): Flags {
     '--service-driver': options.serviceDriver,
     '--edge': options.edge,
     ...ingressProxyFlagValues(options),
-    ...dashboardFlagValues(options),
+    ...localDashboardFlagValues(options),
   };
   const given = Object.entries(flags).filter(([, value]) => value !== undefined && value !== false);
   return Object.fromEntries(given.map(([name, value]) => [name, String(value)]));

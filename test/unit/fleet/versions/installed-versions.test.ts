@@ -20,6 +20,7 @@ test.serial('an installed version is world-readable regardless of the umask, and
     'bundle/lease-worker.js',
     'bundle/log-worker.js',
     'schemas/openapi/generated/types.json',
+    'dashboard/index.html',
   ]) {
     const file = path.join(installed, 'build', name);
     mkdirSync(path.dirname(file), { recursive: true });
@@ -35,6 +36,7 @@ test.serial('an installed version is world-readable regardless of the umask, and
     });
   const version = keep();
   t.true(names().includes(`programs/${version}/build/schemas/openapi/generated/types.json`));
+  t.true(names().includes(`programs/${version}/build/dashboard/index.html`));
   t.deepEqual(closed(), []);
   chmodSync(path.join(data, 'programs', version, 'build'), 0o700);
   keep();
