@@ -104,6 +104,7 @@ export async function recoverSession(rejected: string): Promise<boolean> {
 // Follows logins and logouts in other tabs.
 addEventListener('storage', ({ key, newValue }) => {
   if (key !== STORAGE_KEY) return;
-  if (newValue === null) location.reload();
-  else resumeSession().catch(() => undefined);
+  if (newValue !== null) return void resumeSession().catch(() => undefined);
+  sessionStorage.clear(); // It holds the editor's drafts.
+  location.reload();
 });

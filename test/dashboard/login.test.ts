@@ -14,7 +14,8 @@ import { onDashboard } from '../harness/on-dashboard.js';
 import { tlsFiles } from '../harness/tls-files.js';
 import { newDataDirectory } from '../harness/troupe-process.js';
 
-const provider = await OidcProvider.start({ teardown: (stop) => test.after.always(stop) });
+const teardowns: (() => void)[] = [];
+const provider = await OidcProvider.start({ teardown: (stop) => teardowns.push(stop) });
 const [tls, data] = [await tlsFiles(), newDataDirectory()];
 const probe = createServer().listen(0, '127.0.0.1');
 await once(probe, 'listening');
@@ -30,12 +31,17 @@ function fileFlag(flag: string, content: string): string[] {
 const on = await onDashboard({
   data,
   flags: [
-    ...['--dashboard-url', teamUrl, '--dashboard-oidc-client-id', OIDC_CLIENT.id],
+    `--dashboard-url=${teamUrl}`,
+    `--dashboard-oidc-client-id=${OIDC_CLIENT.id}`,
     ...fileFlag('dashboard-tls-cert-file', `\uFEFF${tls.certificatePem.replaceAll('\n', '\r\n')}`),
     ...fileFlag('dashboard-tls-key-file', tls.keyPem),
     ...fileFlag('dashboard-oidc-client-secret-file', `\uFEFF${OIDC_CLIENT.secret}\r\n`),
     ...fileFlag('authentication-config', provider.configuration),
   ],
+});
+
+test.after.always(() => {
+  for (const stop of teardowns) stop();
 });
 
 const button = ({ page }: DashboardTab, name: string) => page.getByRole('button', { name, exact: true });
