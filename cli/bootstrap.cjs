@@ -199,9 +199,17 @@ function buildIfStale(node, onlyBundle = false) {
   if (!onlyBundle || !readText(buildStamp)?.startsWith(bundleState))
     unlessStamped(buildStamp, bundleState + stateOf(filesIn(others)), () => build(node));
   // The dashboard imports parts of the server, but a change to the dashboard alone needs no compiler.
-  unlessStamped(dashboardStamp, bundleState + stateOf(filesIn(['dashboard'])), () =>
-    step('Bundling the dashboard', () => mustRun(node, [path.join(root, 'tools', 'bundle-dashboard.mjs')])),
-  );
+  unlessStamped(dashboardStamp, bundleState + stateOf(filesIn(['dashboard'])), () => bundleDashboard(node, onlyBundle));
+}
+
+/** A cluster can run without its dashboard, but a build or a package cannot do without it. */
+function bundleDashboard(node, isOptional) {
+  const args = [path.join(root, 'tools', 'bundle-dashboard.mjs')];
+  step('Bundling the dashboard', () => {
+    if (!isOptional) return mustRun(node, args);
+    if (spawnSync(node, args, { cwd: root, stdio: ['ignore', 2, 2] }).status === 0) return;
+    process.stderr.write('troupe: failed to bundle the dashboard; continuing without. `npm run build` tries again\n');
+  });
 }
 
 /** Only `npm run build` does this, so that it does not delay a start. */

@@ -38,6 +38,7 @@ export class LinkSessions implements Sessions {
   }
 
   async logIn(request: LoginRequest): Promise<string> {
+    if (request.method === 'refresh') throw new UnauthorizedError('The session has expired. Log in again.');
     if (request.method !== 'link') throw new BadRequestError('this dashboard accepts only login links');
     const name = nameOf('link', request.code);
     if (this.#expiryOf('link', name) === undefined || !this.store.delete(name))

@@ -3,7 +3,7 @@
  * permission are checked again periodically.
  */
 import type { Clock } from '../../runtime/process/clock.js';
-import { StatusError, UnauthorizedError } from '../../schemas/errors.js';
+import { StatusError, TimeoutError, UnauthorizedError } from '../../schemas/errors.js';
 import type { AccessAttributes } from '../access/authorizer.js';
 import { resourceAttributes } from '../access/request-attributes.js';
 import type { User } from '../access/user.js';
@@ -25,6 +25,8 @@ interface Guarded {
 
 /** A busy API server does not end a terminal at once, but streams never stay unchecked for long. */
 const FAILED_CHECKS_MAX = 3;
+/** A credential plugin, for example, may wait for input forever. */
+const CHECK_DEADLINE_MS = 20_000;
 
 export class Visitor {
   readonly #guarded = new Set<Guarded>();
@@ -71,14 +73,19 @@ export class Visitor {
   }
 
   async #recheck(): Promise<void> {
+    const overdue = Promise.withResolvers<never>();
+    const deadline = this.deps.clock.after(CHECK_DEADLINE_MS, () =>
+      overdue.reject(new TimeoutError('timed out checking the permission again')),
+    );
     try {
-      if (this.#guarded.size > 0) await this.#checkAll();
+      if (this.#guarded.size > 0) await Promise.race([this.#checkAll(), overdue.promise]);
       this.#failedChecks = 0;
     } catch (error) {
       const isFinal = error instanceof BackendUnreachableError || hasCode(error, 401);
       if (isFinal || ++this.#failedChecks >= FAILED_CHECKS_MAX)
         for (const guarded of this.#guarded) this.#revoke(guarded, error);
     }
+    deadline.cancel();
     this.#isScheduled = false;
     if (this.#guarded.size > 0) this.#schedule();
   }

@@ -108,6 +108,8 @@ test('a change to the dashboard bundles only the dashboard, and only a build che
   t.deepEqual(calls().slice(5), ['dashboard', 'run']);
   await codeOf(start('build'));
   t.deepEqual(calls().slice(7), ['compile', 'dashboard', 'compile']);
+  writeFileSync(path.join(folder, 'tools', 'bundle-dashboard.mjs'), 'process.exit(1);');
+  t.deepEqual([await codeOf(start()), await codeOf(start('build'))], [0, 1], 'a failure stops only a build');
 });
 
 test('npm pack in a fresh checkout installs and compiles first, and npm install without a compiler does neither', async (t) => {

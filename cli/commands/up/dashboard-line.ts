@@ -1,4 +1,4 @@
-/** The line of a start's output that leads to the dashboard. */
+/** The dashboard's line in the output of a start. */
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 
 /** A login link is printed only to a terminal, because other output may end up in a log. */

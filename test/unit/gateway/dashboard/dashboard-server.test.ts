@@ -98,11 +98,12 @@ test('a stream waits for acknowledgements without holding up the others', async 
   await socket.open(1, WATCH);
   await socket.open(2, WATCH);
   const [busy, quiet] = [...sinks] as [ResponseSink, ResponseSink];
-  t.false(busy.write(Buffer.alloc(STREAM_WINDOW_BYTES)));
+  t.false(busy.write(Buffer.alloc(STREAM_WINDOW_BYTES + 10)));
   const drained = new Promise<void>((resolve) => busy.onDrain(resolve));
   t.true(quiet.write(Buffer.from('line\n')));
   await waitFor(() => socket.bodyOf(2) === 'line\n');
-  t.is(busy.queuedBytes, STREAM_WINDOW_BYTES);
+  await waitFor(() => quiet.queuedBytes === 0); // Producers that skip updates while bytes are queued depend on this.
+  t.is(busy.queuedBytes, 10);
   socket.send({ type: 'ack', id: 1, bytes: STREAM_WINDOW_BYTES });
   await drained;
 });
@@ -135,5 +136,13 @@ test('open streams survive two failed permission checks, but not three', async (
   await clock.advance(2 * RECHECK_MS);
   t.is(sinks.size, 1);
   await clock.advance(RECHECK_MS);
+  t.is(sinks.size, 0);
+});
+
+test('open streams end if their permission checks hang', async (t) => {
+  const { client, clock, backend, sinks } = await aDashboard(t);
+  await (await client.openSocket()).open(1, WATCH);
+  backend.identify = () => new Promise(() => undefined);
+  await clock.advance(3 * (RECHECK_MS + 20_000));
   t.is(sinks.size, 0);
 });

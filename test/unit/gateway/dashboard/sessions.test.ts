@@ -44,6 +44,7 @@ test('a session from a link ends at logout or after 12 hours', async (t) => {
   t.truthy(sessions.find(second));
   clock.jump(1);
   t.is(sessions.find(second), undefined);
+  await t.throwsAsync(sessions.logIn({ method: 'refresh' }), unauthorized);
 });
 
 test('at most 100 links are stored, and expired ones are deleted', (t) => {
