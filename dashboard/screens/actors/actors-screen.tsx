@@ -16,6 +16,7 @@ export function ActorsScreen(): ReactElement {
   const hosts = itemsOf(data, 'host').sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   const groups = itemsOf(data, 'shards');
   const isForbidden = error?.code === 403;
+  const isShown = data !== undefined && !isForbidden;
   return (
     <Page
       title="Actors"
@@ -31,10 +32,10 @@ export function ActorsScreen(): ReactElement {
           <Text>{data.error}</Text>
         </Notice>
       )}
-      {data && !isForbidden ? (
-        <>
-          <Totals hosts={hosts} groups={groups} />
-          <Grid min={420}>
+      {isShown && <Totals hosts={hosts} groups={groups} />}
+      <div className="actors-columns">
+        {isShown ? (
+          <Grid min={360}>
             {hosts.map((host) => (
               <HostCard
                 key={host.name}
@@ -44,22 +45,18 @@ export function ActorsScreen(): ReactElement {
               />
             ))}
           </Grid>
-        </>
-      ) : (
-        <Card title="Hosts">
-          {isForbidden ? (
-            <Forbidden verb="watch" resource="hosts.troupe.dev" />
-          ) : error ? (
-            <ErrorState error={error} />
-          ) : (
-            <Loading />
-          )}
-        </Card>
-      )}
-      <div className="actors-columns">
-        {data && !isForbidden && (
-          <RecoveryCard transitions={itemsOf(data, 'transition')} showsHosts={hosts.length > 1} />
+        ) : (
+          <Card title="Hosts">
+            {isForbidden ? (
+              <Forbidden verb="watch" resource="hosts.troupe.dev" />
+            ) : error ? (
+              <ErrorState error={error} />
+            ) : (
+              <Loading />
+            )}
+          </Card>
         )}
+        {isShown && <RecoveryCard transitions={itemsOf(data, 'transition')} showsHosts={hosts.length > 1} />}
         <ActorTable showsHosts={hosts.length !== 1} />
       </div>
     </Page>

@@ -8,7 +8,7 @@ import { plural, Text } from '../../ui/text.js';
 import { type Episode, groupEpisodes } from './episodes.js';
 import { ReadyPods } from './ready-pods.js';
 
-const EPISODES_MAX = 8;
+const EPISODES_MAX = 6;
 const STEPS: Record<HostTransition['event'], readonly [Tone, string]> = {
   killed: ['error', 'Killed'],
   failed: ['error', 'Failed'],
