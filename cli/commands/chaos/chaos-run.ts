@@ -29,6 +29,8 @@ export interface RunDependencies {
 const pollMs = 50;
 /** A process replies before it is killed or paused. The fault has taken effect after this delay. */
 const effectMs = 250;
+/** Waiting for the next sample of a slower check would only inflate recovery times. */
+const recoveryResolutionMs = 500;
 
 export class ChaosRun {
   readonly #random: SeededRandom;
@@ -43,7 +45,8 @@ export class ChaosRun {
   readonly #recovering = new Map<number, number>();
   #hasBusFaults = false;
   #pausedUntilMs = 0;
-  #startedMs = performance.now();
+  /** Undefined before the fault phase. */
+  #startedMs: number | undefined;
 
   constructor(
     private readonly plan: Plan,
@@ -131,7 +134,8 @@ export class ChaosRun {
 
   #markRecovered(): void {
     for (const [index, fromMs] of this.#recovering) {
-      if (this.#observer?.isHealthySince(fromMs) === false || this.#monitor?.isSteadySince(fromMs) === false) continue;
+      if (performance.now() < fromMs || this.#observer?.isHealthySince(fromMs) === false) continue;
+      if (this.#monitor?.isSteadySince(fromMs, recoveryResolutionMs) === false) continue;
       const [fault, recoveryMs] = [this.#done[index]!, performance.now() - fromMs];
       this.#recovering.delete(index);
       this.#done[index] = { ...fault, recoveryMs };
@@ -188,10 +192,11 @@ export class ChaosRun {
   }
 
   #sinceStart(): number {
-    return performance.now() - this.#startedMs;
+    return performance.now() - (this.#startedMs ?? 0);
   }
 
   #log(line: string): void {
-    this.deps.print(`${(this.#sinceStart() / 1_000).toFixed(1).padStart(7)} s  ${line}`);
+    const time = this.#startedMs === undefined ? '' : `${(this.#sinceStart() / 1_000).toFixed(1)} s`;
+    this.deps.print(`${time.padStart(9)}  ${line}`);
   }
 }

@@ -111,7 +111,7 @@ function resultLine(report: RunReport): string {
 
 function steadyStateRow(result: SteadyStateResult): string[] {
   const { name, before, during, after, samples, failedSamples, longestFailureMs, lastFailure } = result;
-  const failed = `${failedSamples} of ${count(samples, 'sample')} failed, for up to ${seconds(longestFailureMs)}: ${lastFailure}`;
+  const failed = `${failedSamples} of ${count(samples, 'sample')} failed, once for at least ${seconds(longestFailureMs)}: ${lastFailure}`;
   return [name, before, during, after, failedSamples > 0 ? failed : (lastFailure ?? count(samples, 'sample'))];
 }
 

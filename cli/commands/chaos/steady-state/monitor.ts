@@ -95,9 +95,14 @@ export class SteadyStateMonitor {
     return this.#tracked.map(({ result }) => result);
   }
 
-  /** Whether every check passed its latest sample, and that began at or after `ms` on the monotonic clock. */
-  isSteadySince(ms: number): boolean {
-    return this.#tracked.every(({ sampledMs, failingSinceMs }) => sampledMs >= ms && failingSinceMs === undefined);
+  /**
+   * Whether every check passed its latest sample, and that began at or after `ms` on the monotonic clock. A check that
+   * is sampled less often than `intervalMsMax` may have passed earlier.
+   */
+  isSteadySince(ms: number, intervalMsMax = Number.POSITIVE_INFINITY): boolean {
+    return this.#tracked.every(
+      ({ probe, sampledMs, failingSinceMs }) => failingSinceMs === undefined && (sampledMs >= ms || probe.intervalMs > intervalMsMax),
+    );
   }
 
   async #waitUntilSteady(phase: 'before' | 'after', fromMs: number, timeoutMs: number, signal?: AbortSignal) {
