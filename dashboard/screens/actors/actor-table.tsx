@@ -23,7 +23,7 @@ const COLUMNS: readonly Column<ActorRow>[] = [
   { header: 'Host', cell: ({ host }) => host, wide: true },
   {
     header: 'State',
-    cell: ({ isDown }) => <Status tone={isDown ? 'neutral' : 'ok'}>{isDown ? 'Stopped' : 'Running'}</Status>,
+    cell: ({ isDown }) => <Status tone={isDown ? 'neutral' : 'ok'}>{isDown ? 'Idle' : 'Running'}</Status>,
     wide: true,
     width: 100,
   },
@@ -39,8 +39,9 @@ const COLUMNS: readonly Column<ActorRow>[] = [
         target="actor"
         selector={address}
         size="small"
+        variant="ghost"
         aria-label={`Kill ${visibleText(address)}`}
-        disabledReason={isDown ? 'This actor is stopped. Its next message starts it.' : undefined}
+        disabledReason={isDown ? 'This actor is not running. Its next message starts it.' : undefined}
       >
         Kill
       </KillButton>

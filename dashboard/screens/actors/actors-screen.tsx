@@ -22,7 +22,7 @@ export function ActorsScreen(): ReactElement {
       title="Actors"
       description="Every object, scheduler and controller is an actor. Kill one, and watch it recover."
       actions={
-        <KillButton target="actor" selector="*">
+        <KillButton target="actor" selector="*" variant="primary" icon="actors">
           Kill a random actor
         </KillButton>
       }
@@ -63,6 +63,13 @@ export function ActorsScreen(): ReactElement {
   );
 }
 
+const Share = ({ part, whole }: { part: number; whole: number }): ReactElement => (
+  <span>
+    {part.toLocaleString('en')}
+    <span className="actors-whole muted"> / {whole.toLocaleString('en')}</span>
+  </span>
+);
+
 function Totals({ hosts, groups }: { hosts: readonly HostSummary[]; groups: readonly ShardGroup[] }): ReactElement {
   const count = (value: number): string => Math.round(value).toLocaleString('en');
   const sum = (values: Iterable<number>): number => [...values].reduce((total, value) => total + value, 0);
@@ -75,12 +82,12 @@ function Totals({ hosts, groups }: { hosts: readonly HostSummary[]; groups: read
     <Stats>
       <Stat
         label="Hosts responding"
-        value={`${healthy}/${hosts.length}`}
+        value={<Share part={healthy} whole={hosts.length} />}
         tone={healthy < hosts.length ? 'error' : 'ok'}
       />
       <Stat
         label="Shards with an owner"
-        value={`${count(owned)}/${count(all)}`}
+        value={<Share part={owned} whole={all} />}
         tone={owned < all ? 'warning' : 'ok'}
       />
       <Stat label="Waiting messages" value={count(waiting)} />

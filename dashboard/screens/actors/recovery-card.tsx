@@ -10,7 +10,7 @@ import { ReadyPods } from './ready-pods.js';
 
 const EPISODES_MAX = 6;
 const STEPS: Record<HostTransition['event'], readonly [Tone, string]> = {
-  killed: ['error', 'Killed'],
+  killed: ['neutral', 'Killed'],
   failed: ['error', 'Failed'],
   restarted: ['ok', 'Started again'],
   resumed: ['ok', 'First message'],
@@ -74,8 +74,8 @@ function EpisodeEntry({ episode, showsHost }: { episode: Episode; showsHost: boo
         ))}
         {isDown && (
           <li className="actors-line">
-            <StatusIcon tone="neutral" />
-            <span className="muted">Starts again when it has work</span>
+            <StatusIcon tone="progress" />
+            <span className="muted">Starts again with its next message</span>
           </li>
         )}
       </ol>

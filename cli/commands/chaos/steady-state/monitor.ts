@@ -101,7 +101,8 @@ export class SteadyStateMonitor {
    */
   isSteadySince(ms: number, intervalMsMax = Number.POSITIVE_INFINITY): boolean {
     return this.#tracked.every(
-      ({ probe, sampledMs, failingSinceMs }) => failingSinceMs === undefined && (sampledMs >= ms || probe.intervalMs > intervalMsMax),
+      ({ probe, sampledMs, failingSinceMs }) =>
+        failingSinceMs === undefined && (sampledMs >= ms || probe.intervalMs > intervalMsMax),
     );
   }
 
