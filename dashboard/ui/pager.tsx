@@ -1,4 +1,4 @@
-import type { ReactElement } from 'react';
+import { type ReactElement, useEffect } from 'react';
 import { IconButton } from './button.js';
 import './pager.css';
 
@@ -13,6 +13,10 @@ interface PagerProps {
 
 /** The footer of a list that has several pages. */
 export function Pager({ label, offset, size, total, onChange }: PagerProps): ReactElement | null {
+  useEffect(() => {
+    // The list has shrunk.
+    if (total > 0 && offset >= total) onChange(Math.floor((total - 1) / size) * size);
+  }, [offset, total]);
   if (offset === 0 && total <= size) return null;
   const [first, last, all] = [Math.min(offset + 1, total), Math.min(offset + size, total), total].map((count) =>
     count.toLocaleString('en'),

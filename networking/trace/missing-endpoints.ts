@@ -1,5 +1,5 @@
 /** Explains why a Service has no ready endpoints, and how to fix that. Pure. */
-import { containsLabels, formatLabels } from '../../schemas/meta/label-selector.js';
+import { formatLabels } from '../../schemas/meta/label-selector.js';
 import type { Pod, Service } from '../../schemas/meta/object.js';
 import type { Step } from './trace-connection.js';
 import { isSelected, type TraceFacts } from './trace-facts.js';
@@ -44,14 +44,24 @@ export function explainMissingEndpoints(facts: TraceFacts, port: Port | undefine
 
 /** The usual cause is a typo, which the labels of the closest matching pod reveal. */
 function explainEmptySelection({ pods }: TraceFacts, selector: Readonly<Record<string, string>>): Step {
-  const matches = ({ metadata }: Pod) =>
-    Object.entries(selector).filter(([key, value]) => containsLabels({ [key]: value }, metadata.labels)).length;
-  const hasKey = ({ metadata }: Pod) => Object.keys(selector).some((key) => metadata.labels?.[key] !== undefined);
-  const nearest = pods.filter(hasKey).toSorted((a, b) => matches(b) - matches(a))[0];
+  const relevant = ({ metadata }: Pod) =>
+    Object.entries(metadata.labels ?? {}).filter(([key]) => Object.hasOwn(selector, key));
+  const closeness = (pod: Pod) =>
+    relevant(pod).reduce((sum, [key, value]) => sum + similarity(value, selector[key]!), 0);
+  const nearest = pods.filter((pod) => relevant(pod).length > 0).toSorted((a, b) => closeness(b) - closeness(a))[0];
   const remedy = nearest
-    ? `pod ${nearest.metadata.name} has ${formatLabels(nearest.metadata.labels)}: fix the selector or these labels`
+    ? `pod ${nearest.metadata.name} has ${formatLabels(Object.fromEntries(relevant(nearest)))}: fix the selector or these labels`
     : `no pod in this namespace has any of these label keys: check that the pod exists, and in which namespace`;
   return { about: 'pods', says: `the selector ${formatLabels(selector)} matches no pod`, remedy };
+}
+
+/** From 0 to 1 for equal texts: the share of characters in their common prefix and suffix. */
+function similarity(a: string, b: string): number {
+  const shorter = Math.min(a.length, b.length);
+  let [prefix, suffix] = [0, 0];
+  while (prefix < shorter && a[prefix] === b[prefix]) prefix++;
+  while (prefix + suffix < shorter && a.at(-1 - suffix) === b.at(-1 - suffix)) suffix++;
+  return a === b ? 1 : (prefix + suffix) / Math.max(a.length, b.length);
 }
 
 const isReady = ({ status }: Pod): boolean =>

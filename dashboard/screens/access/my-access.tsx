@@ -127,7 +127,12 @@ export function MyAccess(): ReactElement {
       {data?.isIncomplete && (
         <Notice title="You may have more permissions">An authorizer of this cluster cannot list its rules.</Notice>
       )}
-      <Card flush title={`Your permissions in ${namespace}`} actions={filters}>
+      <Card
+        flush
+        title={`Your permissions in ${namespace}`}
+        description="Rules for cluster-scoped resources, such as nodes, apply only if a ClusterRoleBinding grants them."
+        actions={filters}
+      >
         {!data && (error ? <ErrorState error={error} /> : <Loading />)}
         {data && (
           <Table

@@ -25,7 +25,7 @@ export interface Grant {
   readonly role: ObjectRef;
   /** Undefined if the role does not exist or the user may not read it. */
   readonly rules: readonly Rule[] | undefined;
-  /** Whether Troupe created the binding. */
+  /** Whether it is one of the default grants. A subject that was added to a default binding is not. */
   readonly isBuiltIn: boolean;
 }
 
@@ -37,6 +37,8 @@ export interface Grants {
 
 const rbac = (plural: string): Resource => ({ group: GROUP, version: 'v1', plural });
 
+const isSystem = ({ name, namespace }: Subject): boolean => name.startsWith('system:') || namespace === 'kube-system';
+
 function grantsOf(binding: KubeObject, rulesOf: ReadonlyMap<string, readonly Rule[]>): Grant[] {
   const { namespace, name, labels } = binding.metadata;
   const roleRef = binding['roleRef'] as { readonly kind: string; readonly name: string };
@@ -46,7 +48,8 @@ function grantsOf(binding: KubeObject, rulesOf: ReadonlyMap<string, readonly Rul
     binding: { resource: `${namespace ? '' : 'cluster'}rolebindings.${GROUP}`, namespace, name },
     role: { resource: `${roleNamespace ? '' : 'cluster'}roles.${GROUP}`, namespace: roleNamespace, name: roleRef.name },
     rules: rulesOf.get(`${roleNamespace}/${roleRef.name}`),
-    isBuiltIn: labels?.['kubernetes.io/bootstrapping'] === 'rbac-defaults' && name !== 'cluster-admin',
+    isBuiltIn:
+      labels?.['kubernetes.io/bootstrapping'] === 'rbac-defaults' && name !== 'cluster-admin' && isSystem(subject),
   }));
 }
 

@@ -16,14 +16,6 @@ import { type Action, allows, VERBS } from './rules.js';
 import { type Grant, useGrants } from './use-grants.js';
 
 const PAGE_ROWS = 50;
-const VERB_OPTIONS = [
-  { value: '', label: 'Any verb' },
-  ...VERBS,
-  'deletecollection',
-  'impersonate',
-  'bind',
-  'escalate',
-];
 
 /** Accepts what kubectl does, such as `deploy`, `deployments.apps` and `pods/exec`. */
 function parseAction(
@@ -52,6 +44,11 @@ export function WhoCan(): ReactElement {
   if (!data) return <Card>{error ? <ErrorState error={error} /> : <Loading />}</Card>;
 
   const action = parseAction(verb, resource, kinds);
+  const verbs = new Set([
+    ...VERBS,
+    ...data.grants.flatMap(({ rules = [] }) => rules.flatMap((rule) => rule.verbs ?? [])).sort(),
+    verb || 'get',
+  ]);
   const isAsked = action.verb !== '' || action.resource !== '';
   const rulesFor = ({ rules = [] }: Grant) => rules.filter((rule) => allows(rule, action));
   // A RoleBinding grants nothing on cluster-scoped resources, except on its own Namespace.
@@ -97,7 +94,7 @@ export function WhoCan(): ReactElement {
   return (
     <Stack>
       <Toolbar>
-        <Select label="Verb" value={verb} onChange={setVerb} options={VERB_OPTIONS} />
+        <Select label="Verb" value={verb} onChange={setVerb} options={[{ value: '', label: 'Any verb' }, ...verbs]} />
         <TextInput label="Resource" placeholder="Resource, e.g. pods/exec" value={resource} onChange={setResource} />
         <SearchInput label="Filter subjects and roles" value={search} onChange={setSearch} />
         <Checkbox

@@ -70,7 +70,12 @@ export function ClusterScreen(): ReactElement {
         {nodes && (
           <Stat
             label="Nodes ready"
-            value={`${nodes.total - notReady}/${nodes.total}`}
+            value={
+              <span>
+                {nodes.total - notReady}
+                <span className="figure-total"> / {nodes.total}</span>
+              </span>
+            }
             tone={notReady > 0 ? 'error' : undefined}
             href="/map"
           />

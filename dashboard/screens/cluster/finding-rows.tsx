@@ -40,7 +40,16 @@ function Fix({ text }: { text: string }): ReactElement {
   if (/^kubectl [\w ./:=-]+$/.test(text)) return <CommandLine command={text} />;
   return (
     <div className="muted">
-      Fix: <Text>{text}</Text>
+      Fix:{' '}
+      {text.split(/(--[a-z-]+ \S+)/).map((part, index) =>
+        index % 2 === 1 ? (
+          <code key={index}>
+            <Text>{part}</Text>
+          </code>
+        ) : (
+          <Text key={index}>{part}</Text>
+        ),
+      )}
     </div>
   );
 }

@@ -3,7 +3,6 @@ import { plural } from '../../ui/text.js';
 import { type Moment, toBuckets } from './timeline.js';
 
 const BUCKETS = 60;
-const SPAN_MIN_MS = 60_000;
 
 const timeFormat = new Intl.DateTimeFormat(undefined, {
   hour: '2-digit',
@@ -16,8 +15,8 @@ export const formatClock = (atMs: number): string => timeFormat.format(atMs);
 /** `moments` must be sorted newest first, and not empty. */
 export function EventHistogram({ moments }: { moments: readonly Moment[] }): ReactElement {
   const untilMs = moments[0]!.atMs;
-  const fromMs = Math.min(moments.at(-1)!.atMs, untilMs - SPAN_MIN_MS);
-  const buckets = toBuckets(moments, fromMs, untilMs, BUCKETS);
+  const fromMs = moments.at(-1)!.atMs;
+  const buckets = toBuckets(moments, fromMs, untilMs + 1, BUCKETS);
   const tallest = Math.max(1, ...buckets.map(({ normal, warning }) => normal + warning));
   const heightOf = (count: number) => ({ height: `max(2px, ${(100 * count) / tallest}%)` });
   const countOf = (kind: Moment['kind']): number => moments.filter((moment) => moment.kind === kind).length;
@@ -38,6 +37,7 @@ export function EventHistogram({ moments }: { moments: readonly Moment[] }): Rea
       <div className="event-axis muted small numeric">
         <span>{formatClock(fromMs)}</span>
         <span className="event-legend">
+          <span className="wide-only">On this page:</span>
           <span>
             <i data-kind="normal" />
             {countOf('normal')} normal

@@ -182,7 +182,7 @@ function TimelineItem({
         {object.name && (
           <ObjectLink to={object}>
             <span className="muted">
-              <Text>{object.resource}</Text>/
+              {object.namespace} · <Text>{object.resource}</Text>/
             </span>
             <Text>{object.name}</Text>
           </ObjectLink>
@@ -191,7 +191,6 @@ function TimelineItem({
       <span className="timeline-message secondary wrap">
         <Text>{message}</Text> {count > 1 && <Badge>{count.toLocaleString('en')} times</Badge>}
       </span>
-      <span className="muted small truncate wide-only">{object.namespace}</span>
     </li>
   );
 }

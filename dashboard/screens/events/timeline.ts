@@ -60,9 +60,15 @@ export function rolloutMoments(resource: string, revisions: readonly KubeObject[
   });
 }
 
-/** Newest first. Times have whole seconds, and within a second a rollout precedes the events that it causes. */
-export const newestFirst = (a: Moment, b: Moment): number =>
-  b.atMs - a.atMs || Number(a.kind === 'rollout') - Number(b.kind === 'rollout');
+/** By convention, an Event's name ends with the time of its creation in hexadecimal nanoseconds. */
+const creationOf = ({ kind, source: { name } }: Moment): string =>
+  kind === 'rollout' ? '' : name.slice(name.lastIndexOf('.') + 1);
+
+/** Times have whole seconds. Within one, events keep the order of their creation, and follow the rollout that caused them. */
+export function newestFirst(a: Moment, b: Moment): number {
+  const [first, second] = [creationOf(a), creationOf(b)];
+  return b.atMs - a.atMs || Number(first < second) - Number(first > second);
+}
 
 export type Bucket = Record<Moment['kind'], number>;
 

@@ -1,19 +1,18 @@
 /** Why a pod runs on its node or is pending. Other screens may embed it. */
 import type { ReactElement } from 'react';
-import type { HypotheticalAuction, PastAuction, PoolResponse } from '../../../schemas/messages/placement.js';
-import { isPinnedToOtherNode } from '../../../schemas/meta/node-hurdles.js';
+import type { PastAuction, PoolResponse } from '../../../schemas/messages/placement.js';
 import { requestsText } from '../../../schemas/placement/amounts.js';
-import { namesText, remedyText } from '../../../schemas/placement/remedies.js';
 import { shellWord } from '../../actions/kubectl.js';
 import { Age } from '../../ui/age.js';
 import { CommandLine } from '../../ui/code.js';
 import { Facts } from '../../ui/facts.js';
 import { Stack } from '../../ui/page.js';
 import { ErrorState, Loading, Notice } from '../../ui/states.js';
-import { Badge } from '../../ui/status.js';
+import { StatusIcon } from '../../ui/status.js';
 import { Table } from '../../ui/table.js';
 import { plural, Text } from '../../ui/text.js';
 import { Bids, formatScore } from './bids.js';
+import { Declines } from './declines.js';
 import { type Placement, usePlacement } from './use-placement.js';
 import './auction.css';
 
@@ -62,14 +61,13 @@ function Outcome({ placement }: { placement: Placement }): ReactElement {
     );
   if (standing === 'bound')
     return held && held.node === node ? (
-      <Notice
-        tone="ok"
-        title={
-          <>
-            <Text>{node}</Text> won the auction <Age time={held.at} ago />
-          </>
-        }
-      />
+      <p className="auction-winner">
+        <StatusIcon tone="ok" />{' '}
+        <strong>
+          <Text>{node}</Text>
+        </strong>{' '}
+        won the auction <Age time={held.at} ago />
+      </p>
     ) : (
       <Notice
         title={
@@ -99,46 +97,6 @@ function Outcome({ placement }: { placement: Placement }): ReactElement {
     <Notice tone="warning" title={title}>
       <Text>{message ?? 'It has had no auction yet.'}</Text>
     </Notice>
-  );
-}
-
-function Declines({ now }: { now: HypotheticalAuction }): ReactElement {
-  const obstacles = now.obstacles.filter(({ hurdles }) => !hurdles.some(isPinnedToOtherNode));
-  return (
-    <div className="auction-part">
-      <h3>{plural(now.nodes - now.fitting, 'node declines', 'nodes decline')}</h3>
-      <ul className="auction-rows" aria-label="Reasons for declining">
-        {now.reasons.map((count) => (
-          <li key={count.reason}>
-            <Badge tone={now.fitting === 0 ? 'warning' : 'neutral'}>{count.nodes.toLocaleString('en')}</Badge>
-            <div>
-              <Text>{count.reason}</Text>
-              <div className="muted small">
-                <Text>{namesText(count)}</Text>
-              </div>
-            </div>
-          </li>
-        ))}
-      </ul>
-      {obstacles.length > 0 && (
-        <>
-          <h3>{now.fitting === 0 ? 'Any one of these would place the pod' : 'What they would need'}</h3>
-          <ul className="auction-rows" aria-label="Changes that nodes would need">
-            {obstacles.map((obstacle, index) => (
-              <li key={index}>
-                <Badge>{obstacle.nodes.toLocaleString('en')}</Badge>
-                <div>
-                  <Text>{remedyText(obstacle)}</Text>
-                  <div className="muted small">
-                    <Text>{namesText(obstacle)}</Text>
-                  </div>
-                </div>
-              </li>
-            ))}
-          </ul>
-        </>
-      )}
-    </div>
   );
 }
 

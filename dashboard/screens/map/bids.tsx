@@ -37,7 +37,7 @@ export function Bids({ placement, now }: { placement: Placement; now: Hypothetic
   };
   const total: Column<ScoredNode> = { header: 'Score', align: 'right', cell: (bid) => formatScore(bid.total) };
   const bar: Column<ScoredNode> = {
-    header: 'Points that differ',
+    header: 'Deciding plugins',
     width: '50%',
     cell: (bid) => (
       <span

@@ -1,4 +1,5 @@
 /** Arranges nodes and pods for the map. Pure. */
+import { podCells } from '../../../schemas/kinds/pod/pod-columns.js';
 import { podRequests } from '../../../schemas/kinds/pod/pod-requests.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { amountText } from '../../../schemas/placement/amounts.js';
@@ -26,9 +27,12 @@ export function shareOf({ node, requests }: NodeSum, measure: Measure): number |
   return allocatable ? amountOf(requests, measure) / allocatable : undefined;
 }
 
-export function usageText(sum: NodeSum, measure: Measure): string {
-  const requested = amountText(measure, amountOf(sum.requests, measure));
-  return sum.node ? `${requested} of ${amountText(measure, amountOf(sum.node.allocatable, measure))}` : requested;
+/** `1.5 of 4 cores` or `512Mi of 16Gi`. */
+export function usageText({ node, requests }: NodeSum, measure: Measure): string {
+  const amounts = [requests, ...(node ? [node.allocatable] : [])].map((each) => amountOf(each, measure));
+  if (measure === 'memory') return amounts.map((bytes) => amountText(measure, bytes)).join(' of ');
+  const cores = amounts.map((millis) => Number((millis / 1_000).toFixed(2)));
+  return `${cores.join(' of ')} ${cores.at(-1) === 1 ? 'core' : 'cores'}`;
 }
 
 export const toneOf = (health: Health): Tone => (health === 'progressing' ? 'progress' : health);
@@ -53,10 +57,12 @@ export interface NodeGroup {
 const collator = new Intl.Collator('en', { numeric: true });
 const byName = (a: { readonly name: string }, b: { readonly name: string }): number => collator.compare(a.name, b.name);
 
-/** Nodes without the label come last. */
+export const sortNodes = (nodes: readonly NodeSum[]): NodeSum[] => nodes.toSorted(byName);
+
+/** Keeps the order of the nodes. Those without the label come last. */
 export function groupNodes(nodes: readonly NodeSum[], label: string): NodeGroup[] {
   const groups = new Map<string, NodeSum[]>();
-  for (const sum of nodes.toSorted(byName)) {
+  for (const sum of nodes) {
     const name = sum.node && Object.hasOwn(sum.node.labels, label) ? sum.node.labels[label]! : '';
     if (!groups.get(name)?.push(sum)) groups.set(name, [sum]);
   }
@@ -72,19 +78,14 @@ export interface MapPod extends ObjectStatus {
 }
 
 export function toMapPod(pod: Pod): MapPod {
-  const { metadata, spec, status } = pod;
-  const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
-  const reasons = containers.map(
-    ({ state }) =>
-      state?.waiting?.reason ?? (state?.terminated?.exitCode ? (state.terminated.reason ?? 'Error') : undefined),
-  );
-  const printed = metadata.deletionTimestamp ? 'Terminating' : (reasons.find(Boolean) ?? status?.phase ?? 'Pending');
+  const { metadata, spec } = pod;
+  const [, , printed] = podCells(pod, 0);
   const { cpu = 0, memory = 0 } = podRequests(spec);
   return {
     key: `${metadata.namespace}/${metadata.name}`,
     node: spec.nodeName ?? '',
     requests: { cpuMillis: cpu, memoryBytes: memory },
-    ...objectStatus('pods', pod, printed),
+    ...objectStatus('pods', pod, String(printed)),
   };
 }
 

@@ -95,16 +95,16 @@ function PodChoices({ node }: { node: string }): ReactElement {
     sortBy: 'Health',
     limit: PAGE_ROWS,
   });
-  if (!data) return error ? <ErrorState error={error} /> : <Loading />;
   const clear = <Button onClick={() => setView({ search: '', offset: 0 })}>Clear search</Button>;
   return (
     <>
       <div className="map-search">
         <SearchInput label="Find a pod" value={search} onChange={(text) => setView({ search: text, offset: 0 })} />
       </div>
-      {data.total === 0 && <Empty title={search ? 'No pod matches' : 'No pods'} action={search && clear} />}
+      {!data && (error ? <ErrorState error={error} /> : <Loading />)}
+      {data?.total === 0 && <Empty title={search ? 'No pod matches' : 'No pods'} action={search && clear} />}
       <ul className="map-pods">
-        {data.rows.map(({ key, namespace, name, status, health }) => (
+        {data?.rows.map(({ key, namespace, name, status, health }) => (
           <li key={key}>
             <button type="button" onClick={() => selectPod(key)}>
               <span className="truncate spacer">
@@ -124,7 +124,7 @@ function PodChoices({ node }: { node: string }): ReactElement {
         label="pods"
         offset={offset}
         size={PAGE_ROWS}
-        total={data.total}
+        total={data?.total ?? 0}
         onChange={(next) => setView({ search, offset: next })}
       />
     </>

@@ -1,6 +1,7 @@
-import { type ReactElement, useMemo, useState } from 'react';
+import { type ReactElement, useMemo, useRef, useState } from 'react';
 import { qualifiedName } from '../../../schemas/meta/names.js';
 import { splitKey } from '../../../schemas/meta/object.js';
+import type { NodeSum } from '../../../schemas/windows/node-sums.js';
 import { useNodeSums } from '../../data/use-node-sums.js';
 import { useNamespaces } from '../../shell/namespaces.js';
 import { useQueryParam } from '../../shell/url-state.js';
@@ -9,7 +10,7 @@ import { Checkbox, Segmented, Select, TextInput } from '../../ui/inputs.js';
 import { Page, Stack, Toolbar } from '../../ui/page.js';
 import { Empty, ErrorState, Loading, Notice } from '../../ui/states.js';
 import { plural } from '../../ui/text.js';
-import { GROUPINGS, groupNodes, type Measure, troubleOf } from './map-model.js';
+import { GROUPINGS, groupNodes, type Measure, sortNodes, troubleOf } from './map-model.js';
 import { MapPanel } from './map-panel.js';
 import { NodeGroups } from './node-groups.js';
 import { NodeTable } from './node-table.js';
@@ -25,6 +26,16 @@ const VIEWS = [
   { value: 'map', label: 'Map' },
   { value: 'table', label: 'Table' },
 ] as const;
+
+/** Starts from the previous order, so that sorting 5,000 names again takes one comparison per node. */
+function useSortedNodes(sums: readonly NodeSum[] | undefined): readonly NodeSum[] {
+  const previous = useRef<readonly NodeSum[]>([]);
+  return useMemo(() => {
+    const byName = new Map<string, NodeSum | undefined>(previous.current.map(({ name }) => [name, undefined]));
+    for (const sum of sums ?? []) if (sum.name !== '') byName.set(sum.name, sum);
+    return (previous.current = sortNodes([...byName.values()].filter((sum) => sum !== undefined)));
+  }, [sums]);
+}
 
 export function MapScreen(): ReactElement {
   const [pod] = useQueryParam('pod');
@@ -44,14 +55,14 @@ export function MapScreen(): ReactElement {
   const { namespace = 'default', name } = splitKey(pod);
   const placement = usePlacement(namespace, name).data;
 
-  const nodes = useMemo(() => data?.nodes.filter((sum) => sum.name !== '') ?? [], [data]);
+  const nodes = useSortedNodes(data?.nodes);
   const mayReadNodes = nodes.some((sum) => sum.node);
   const isUsed = (label: string): boolean => nodes.some((sum) => sum.node?.labels[label]);
   const chosen = GROUPINGS.find(({ value }) => (grouping ? value === grouping : isUsed(value))) ?? GROUPINGS[0];
   const { value: label, label: groupName } =
     grouping === OTHER ? { value: customLabel, label: customLabel || 'Label' } : chosen;
   const groups = useMemo(() => groupNodes(problems ? nodes.filter(troubleOf) : nodes, label), [nodes, label, problems]);
-  const unplaced = data?.nodes.find((sum) => sum.name === '')?.pods ?? 0;
+  const unplaced = data?.nodes.find((sum) => sum.name === '')?.health.warning ?? 0;
   const scope = data?.scope.namespaces;
 
   const drawNodes = (): ReactElement => {
@@ -119,8 +130,8 @@ export function MapScreen(): ReactElement {
               />
             </Toolbar>
             {unplaced > 0 && !pod && (
-              <Notice tone="warning" title={`${plural(unplaced, 'pod has', 'pods have')} no node`}>
-                Choose a pending pod to see why the nodes decline it.
+              <Notice tone="warning" title={`${plural(unplaced, 'pod fits', 'pods fit')} on no node`}>
+                Choose an unschedulable pod to see why the nodes decline it.
               </Notice>
             )}
             {drawNodes()}

@@ -4,7 +4,7 @@ import { amountText } from '../../../schemas/placement/amounts.js';
 import type { NodeSum } from '../../../schemas/windows/node-sums.js';
 import { Badge, Status } from '../../ui/status.js';
 import { plural, Text } from '../../ui/text.js';
-import { bidsOf, formatScore } from './bids.js';
+import { bidsOf } from './bids.js';
 import {
   amountOf,
   type MapPod,
@@ -68,9 +68,7 @@ export function NodeCard({ sum, pods, measure, scale, isSelected, placement }: N
       </div>
       <div className="node-card-line muted small">
         {unhealthy > 0 ? (
-          <Status tone={troubleOf({ ...sum, node: undefined }) ?? 'warning'}>
-            {unhealthy} of {plural(Math.max(sum.pods, unhealthy), 'pod')}
-          </Status>
+          <Status tone={troubleOf({ ...sum, node: undefined }) ?? 'warning'}>{unhealthy} unhealthy</Status>
         ) : (
           plural(sum.pods, 'pod')
         )}
@@ -86,8 +84,7 @@ function Response({ node, placement: { now } }: { node: string; placement: Place
   if (!now) return null;
   const bids = bidsOf(now);
   const bid = bids.find((each) => each.node === node);
-  if (bid)
-    return <Badge tone={node === now.runsOn?.node ? 'progress' : 'neutral'}>bids {formatScore(bid.total)}</Badge>;
+  if (bid) return <Badge tone={node === now.runsOn?.node ? 'progress' : 'neutral'}>bids {Math.round(bid.total)}</Badge>;
   const areAllBidsKnown = bids.length >= now.fitting && now.silentNodes === 0;
   const declines = areAllBidsKnown || now.reasons.some(({ names }) => names.includes(node));
   return declines ? <Badge tone={now.fitting === 0 ? 'warning' : 'neutral'}>declines</Badge> : null;

@@ -100,6 +100,8 @@ export function ServicesCard(): ReactElement {
 }
 
 function Endpoints({ service, slices }: { service: WindowRow; slices: readonly EndpointSlice[] }): ReactElement {
+  // Its endpoint is not ready while the API listens only on loopback, although nodes forward their pods' requests.
+  if (service.key === 'default/kubernetes') return <Status tone="neutral">API server</Status>;
   const own = slices.filter(
     ({ metadata }) => metadata.namespace === service.namespace && metadata.labels?.[SERVICE_LABEL] === service.name,
   );
@@ -108,7 +110,7 @@ function Endpoints({ service, slices }: { service: WindowRow; slices: readonly E
     .flatMap((slice) => (slice.addressType === own[0]?.addressType && slice.endpoints) || [])
     .filter(({ conditions }) => !conditions?.terminating);
   const ready = endpoints.filter(({ conditions }) => conditions?.ready !== false).length;
-  if (endpoints.length === 0) return <Status tone="warning">None</Status>;
+  if (endpoints.length === 0) return <Status tone="error">No endpoints</Status>;
   return (
     <Status tone={ready === 0 ? 'error' : ready < endpoints.length ? 'warning' : 'ok'}>
       {ready} of {endpoints.length} ready

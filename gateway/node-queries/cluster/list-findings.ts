@@ -43,7 +43,7 @@ export async function listFindings(call: QueryCall): Promise<ApiResponse> {
 
 async function readAccessFacts({ caches, authorizer, anonymous }: GatewayDependencies): Promise<AccessFacts> {
   const list = async <T>(type: string): Promise<T[]> => {
-    const cache = await caches.of(type);
+    const cache = await caches.forList(type);
     await cache.fresh();
     return cache.list().map(({ object }) => object as T);
   };

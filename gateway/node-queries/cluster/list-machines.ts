@@ -12,7 +12,7 @@ import type { QueryCall } from '../query-call.js';
 export async function listMachines(call: QueryCall): Promise<ApiResponse> {
   await authorizeWhole(call, { namespace: undefined });
   const { caches } = call.deps;
-  const [secrets, nodes] = await Promise.all([caches.of('secrets'), caches.of('nodes')]);
+  const [secrets, nodes] = await Promise.all([caches.forList('secrets'), caches.forList('nodes')]);
   await Promise.all([secrets.fresh(), nodes.fresh()]);
   const entries = secrets.list('kube-system').filter(({ labels }) => labels?.[FLEET_LABEL] === 'machine');
   const nodeOf = (name: string) => nodes.get(name)?.object as Node | undefined;
