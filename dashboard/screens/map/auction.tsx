@@ -113,6 +113,8 @@ function LastAuction({ held: { at, pods, pools, asked, awarded } }: { held: Past
       <p className="muted small">
         <Age time={at} ago />, in {asked.length} of {plural(pools, 'pool')}
         {pods > 1 && `, for ${plural(pods, 'identical pod')}; ${awarded} placed`}.
+        {asked.some(({ best }) => best !== undefined) &&
+          ' Its scores leave out the points for spreading and pod affinity.'}
       </p>
       <Table
         label="Responses of the pools"
