@@ -20,7 +20,7 @@ const containers = [
     ports: [{ name: 'http', containerPort: 8080 }],
     readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 },
   },
-  { name: 'bare', image: TEST_IMAGE, command: ['sh', '-c', 'rm "$(command -v sh)"; exec sleep 100000'] },
+  { name: 'bare', image: TEST_IMAGE, command: ['sh', '-c', 'rm /bin/sh; exec sleep 100000'] },
 ];
 
 const on = await onDashboard({ runtime: 'docker', flags, as: { env } }, async (cluster) => {
