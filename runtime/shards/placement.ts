@@ -12,10 +12,13 @@ export interface ScaledTypes {
 }
 
 const NONE: ScaledTypes = { byNamespace: new Set(), withAllPods: new Set() };
+/** A round uses two lists: the live hosts, and the recently seen ones. */
+const HOST_LISTS_MAX = 4;
 
 export class Placement {
-  /** By list of hosts, then by family and count. A round ranks many shards with the same list. */
-  readonly #spreads = new WeakMap<readonly string[], Map<string, readonly string[]>>();
+  /** By list of hosts, then by family and count. Every round ranks all shards, and the hosts seldom change. */
+  readonly #spreads = new Map<string, Map<string, readonly string[]>>();
+  #last: { readonly hosts: readonly string[]; readonly spreads: Map<string, readonly string[]> } | undefined;
 
   constructor(
     private readonly homes: Homes,
@@ -49,10 +52,20 @@ export class Placement {
   }
 
   #spread(hosts: readonly string[], family: string, count: number): readonly string[] {
-    const spreads = this.#spreads.get(hosts) ?? new Map<string, readonly string[]>();
+    const spreads = this.#spreadsOf(hosts);
     const name = `${family} ${count}`;
-    const spread = spreads.get(name) ?? spreadEvenly(hosts, family, count);
-    this.#spreads.set(hosts, spreads.set(name, spread));
+    let spread = spreads.get(name);
+    if (!spread) spreads.set(name, (spread = spreadEvenly(hosts, family, count)));
     return spread;
+  }
+
+  #spreadsOf(hosts: readonly string[]): Map<string, readonly string[]> {
+    if (this.#last?.hosts === hosts) return this.#last.spreads;
+    const key = hosts.toSorted().join('\0');
+    const spreads = this.#spreads.get(key) ?? new Map<string, readonly string[]>();
+    if (spreads.size === 0 && this.#spreads.size >= HOST_LISTS_MAX) this.#spreads.clear();
+    this.#spreads.set(key, spreads);
+    this.#last = { hosts, spreads };
+    return spreads;
   }
 }
