@@ -37,6 +37,8 @@ export interface GatewayOptions extends Omit<GatewayDependencies, 'watches' | 'a
   readonly audited?: ((core: GatewayCore) => RequestHandler) | undefined;
   /** Wraps the API with tracing. */
   readonly traced?: ((api: RequestHandler) => RequestHandler) | undefined;
+  /** The share of HTTP/2 requests after which the client must reconnect, so that a load balancer can move it. */
+  readonly goawayChance?: number | undefined;
 }
 
 const noWebhooks: PostJson = async () => {
@@ -120,6 +122,8 @@ export class GatewayServer {
     const api = options.audited?.(this.core) ?? this.core.server;
     this.#api = options.traced?.(api) ?? api;
     this.#https = new HttpsServer(this.#api, tls);
+    const { goawayChance, random } = options;
+    if (goawayChance) this.#https.shouldGoAway = () => random.next() < goawayChance;
     tls.proxies?.onChange(() => this.renewCertificates(this.#tls));
   }
 

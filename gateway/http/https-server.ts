@@ -114,6 +114,8 @@ export class HttpsServer {
   readonly #unused = new WeakSet<object>();
   #acceptedCount = 0;
   #isStopping = false;
+  /** Called for each HTTP/2 request. If it returns true, the client must reconnect for further requests. */
+  shouldGoAway: (() => boolean) | undefined;
 
   constructor(
     private readonly core: RequestHandler,
@@ -249,7 +251,7 @@ export class HttpsServer {
     server.on('stream', (stream: ServerHttp2Stream, given: IncomingHttpHeaders, flags: number, raw: string[]) => {
       const { session } = stream;
       if (!session) return;
-      if (this.#unused.delete(session) && this.#isStopping) session.close();
+      if ((this.#unused.delete(session) && this.#isStopping) || this.shouldGoAway?.()) session.close();
       const user = this.#userOf(session, given, raw);
       exchangeH2(this.#coreFor(session.socket), stream, withOwnLines(given, raw), flags, user, this.#endless);
     });

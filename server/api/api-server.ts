@@ -56,6 +56,7 @@ export interface ApiAccess {
   readonly healthChecks?: readonly HealthCheck[];
   readonly authorization?: Authorization | undefined;
   readonly controls?: AccessControls;
+  readonly goawayChance?: number | undefined;
 }
 
 export interface ApiFacts extends ApiAccess {
@@ -121,7 +122,7 @@ export class ApiServerFactory {
 
   /** Creates the server without starting it. */
   create(access: ApiAccess): GatewayServer {
-    const { certificates, authorization, controls } = access;
+    const { certificates, authorization, controls, goawayChance } = access;
     const roles = authorization?.authorizer;
     const authorizer = roles && controls?.authorizers ? controls.authorizers(roles, authorization.nodes) : roles;
     this.permissions.follow(authorizer ?? new AllowAuthenticated());
@@ -137,7 +138,7 @@ export class ApiServerFactory {
     const streams = { podStreams, proxy, post: createPostJson(bus), fairness };
     const aggregation = { apis: this.apis, servers: this.servers, proxy };
     const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
-    const deps = this.gatewayOptions();
+    const deps = { ...this.gatewayOptions(), goawayChance };
     const offered = new OfferedTypes(deps);
     const options = { ...deps, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
     const { audited, anonymous, proxies } = controls ?? {};

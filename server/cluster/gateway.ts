@@ -32,6 +32,7 @@ export interface GatewayOptions extends ClusterOptions, AccessFlags, TracingFlag
   readonly authorizationMode?: AuthorizationMode;
   /** Comma-separated. */
   readonly apiserverCertExtraSans?: string;
+  readonly goawayChance?: number;
 }
 
 const defaultApi = { host: '127.0.0.1', port: 6443 };
@@ -98,8 +99,8 @@ export async function startGateway(
     context,
     controls.tokenRules,
   );
-  const { cluster } = options;
-  const access = { tokens, certificates, authorization, controls };
+  const { cluster, goawayChance } = options;
+  const access = { tokens, certificates, authorization, controls, goawayChance };
   return container
     .resolve(ClusterGateway)
     .start({ ...access, store, host, ports: [port], cluster, serviceRange, serviceRange6 }, context);

@@ -195,6 +195,11 @@ export function defineGateway(program: Command): Command {
       '--apiserver-cert-extra-sans <list>',
       "Additional names and addresses for the serving certificate, such as a load balancer's",
     )
+    .option(
+      '--goaway-chance <fraction>',
+      'Share of HTTP/2 requests after which the client reconnects, so that a load balancer can move it; at most 0.02 (default: 0)',
+      parseGoawayChance,
+    )
     .addOption(authorizationOption('; must match on all gateways'))
     .addHelpText(
       'after',
@@ -246,6 +251,12 @@ function parseDurability(text: string): string {
   if (!['memory', 'fsync', 'replicated'].includes(text))
     throw new InvalidArgumentError('Must be memory, fsync or replicated.');
   return text;
+}
+
+function parseGoawayChance(text: string): number {
+  const chance = text.trim() === '' ? Number.NaN : Number(text);
+  if (!(chance >= 0 && chance <= 0.02)) throw new InvalidArgumentError('Must be from 0 to 0.02, such as 0.001.');
+  return chance;
 }
 
 function parseHostAndPort(text: string): { host: string; port: number } {

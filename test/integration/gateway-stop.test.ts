@@ -39,6 +39,19 @@ async function aServer(t: ExecutionContext): Promise<{ server: HttpsServer; port
   return { server, port };
 }
 
+test('a client that is asked to reconnect gets its response, and keeps its streams', async (t) => {
+  const { server, port } = await aServer(t);
+  const session = connect(`https://127.0.0.1:${port}`, { rejectUnauthorized: false });
+  t.teardown(() => session.destroy());
+  const endless = session.request({ ':path': '/endless' });
+  await once(endless, 'data');
+  server.shouldGoAway = () => true;
+  const [[code], answer] = await Promise.all([once(session, 'goaway'), text(session.request({ ':path': '/last' }))]);
+  t.deepEqual([code, answer], [0, '/last']);
+  await pause(100);
+  t.false(endless.closed);
+});
+
 test('in-flight HTTP/2 and HTTP/1.1 requests complete before the server stops', async (t) => {
   const { server, port } = await aServer(t);
   const url = `https://127.0.0.1:${port}`;
