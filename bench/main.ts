@@ -13,6 +13,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   growth: async () => (await import('./benchmarks/growth.js')).growth,
   'first-apply': async () => (await import('./benchmarks/first-apply.js')).firstApply,
   workloads: async () => (await import('./benchmarks/workloads.js')).workloads,
+  kubernetes: async () => (await import('./benchmarks/kubernetes.js')).kubernetes,
   autoscalers: async () => (await import('./benchmarks/autoscalers.js')).autoscaling,
   docker: async () => (await import('./benchmarks/docker.js')).docker,
   memory: async () => (await import('./benchmarks/memory.js')).memory,
