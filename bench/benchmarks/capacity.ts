@@ -49,9 +49,8 @@ export async function capacity(say: (text: string) => void): Promise<readonly Fi
   try {
     await rollOut(connection, 0);
     const baseline = await measureApiLatencies(connection, namespaces[0]!);
-    await addAgents(processes, say);
     const startedMs = performance.now();
-    await fill(connection, say);
+    await grow(processes, connection, say);
     const fillSeconds = (performance.now() - startedMs) / 1_000;
     const usage = startUsage(processes);
     const full = await measureApiLatencies(connection, namespaces[0]!);
@@ -64,26 +63,28 @@ export async function capacity(say: (text: string) => void): Promise<readonly Fi
   }
 }
 
-async function addAgents(processes: ClusterProcesses, say: (text: string) => void): Promise<void> {
-  for (let started = NODES_PER_AGENT; started < nodes; started += NODES_PER_AGENT) {
-    const count = Math.min(NODES_PER_AGENT, nodes - started);
-    const flags = ['--runtime', 'simulated', '--nodes', String(count), ...noUpstream];
-    const agent = processes.role('node', `node-${processes.nodes.length + 1}`, flags);
-    processes.nodes.push(agent);
-    await agent.prints(/ ready after/);
-    say(`${started + count} nodes have registered`);
+/** Adds one agent's nodes at a time, and then their share of the pods. The first Deployment exists already. */
+async function grow(processes: ClusterProcesses, connection: H2Connection, say: (text: string) => void): Promise<void> {
+  const startedMs = performance.now();
+  let next = 1;
+  for (let before = 0; before < nodes; before += NODES_PER_AGENT) {
+    const total = Math.min(before + NODES_PER_AGENT, nodes);
+    if (before > 0) await addAgent(processes, total - before);
+    const end = Math.ceil((namespaces.length * total) / nodes);
+    const work = async (): Promise<void> => {
+      while (next < end) await rollOut(connection, next++);
+    };
+    await Promise.all(Array.from({ length: ROLLOUTS_AT_ONCE }, work));
+    const seconds = ((performance.now() - startedMs) / 1_000).toFixed(0);
+    say(`${total} nodes and ${Math.min(pods, next * PODS_PER_DEPLOYMENT)} pods are ready after ${seconds} s`);
   }
 }
 
-async function fill(connection: H2Connection, say: (text: string) => void): Promise<void> {
-  let [next, ready] = [1, 1];
-  const work = async (): Promise<void> => {
-    while (next < namespaces.length) {
-      await rollOut(connection, next++);
-      if (++ready % 10 === 0) say(`${ready} of ${namespaces.length} Deployments are ready`);
-    }
-  };
-  await Promise.all(Array.from({ length: ROLLOUTS_AT_ONCE }, work));
+async function addAgent(processes: ClusterProcesses, count: number): Promise<void> {
+  const flags = ['--runtime', 'simulated', '--nodes', String(count), ...noUpstream];
+  const agent = processes.role('node', `node-${processes.nodes.length + 1}`, flags);
+  processes.nodes.push(agent);
+  await agent.prints(/ ready after/);
 }
 
 async function rollOut(connection: H2Connection, index: number): Promise<void> {
