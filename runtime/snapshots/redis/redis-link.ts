@@ -171,7 +171,7 @@ export class RedisLink {
    */
   call(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#unavailableError());
-    this.#replyTimeout.start();
+    this.#beforeCommand();
     return this.#redis.call(command, ...args).catch((error: Error) => this.#translateError(error));
   }
 
@@ -189,7 +189,7 @@ export class RedisLink {
   /** Like `call`, but returns strings as Buffers. */
   callBuffer(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#unavailableError());
-    this.#replyTimeout.start();
+    this.#beforeCommand();
     return this.#redis.callBuffer(command, ...args).catch((error: Error) => this.#translateError(error));
   }
 
@@ -204,6 +204,15 @@ export class RedisLink {
   /** Runs a read-only script on one hash tag. Returns strings as Buffers. */
   read(script: RedisScript, tag: string, args: readonly Argument[]): Promise<unknown> {
     return this.#withScriptLoaded(script, () => this.callBuffer('EVALSHA_RO', script.sha, 1, tag, ...args));
+  }
+
+  /** Commands that are issued together share one system call, here and in Redis. */
+  #beforeCommand(): void {
+    this.#replyTimeout.start();
+    const { stream } = this.#redis;
+    if (stream.writableCorked > 0) return;
+    stream.cork();
+    void Promise.resolve().then(() => stream.uncork());
   }
 
   async #withScriptLoaded<T>(script: RedisScript, send: () => Promise<T>): Promise<T> {
