@@ -71,20 +71,28 @@ export function mustAvoidNetwork({ first, last }: Span, { cluster, isForAll }: P
   return !isForAll || first > from || last < to;
 }
 
-/** Returns the first free range at or after index `start`, wrapping around. Undefined if all are in use. */
-export function freeRange({ cluster, nodeBits }: PodRanges, taken: Iterable<Span>, start: number) {
-  const size = 2 ** (32 - nodeBits);
-  const count = 2 ** (nodeBits - cluster.bits);
-  const base = Number(cluster.base);
-  const used = new Set<number>();
-  for (const { first, last } of taken) {
+const geometryOf = ({ cluster, nodeBits }: PodRanges) => ({
+  size: 2 ** (32 - nodeBits),
+  count: 2 ** (nodeBits - cluster.bits),
+  base: Number(cluster.base),
+});
+
+/** Yields the indexes of the node ranges that overlap the spans. */
+export function* overlappedRanges(ranges: PodRanges, spans: Iterable<Span>): Iterable<number> {
+  const { size, count, base } = geometryOf(ranges);
+  for (const { first, last } of spans) {
     const [from, to] = [Math.floor((first - base) / size), Math.floor((last - base) / size)];
-    for (let i = Math.max(0, from); i <= Math.min(to, count - 1); i++) used.add(i);
+    for (let i = Math.max(0, from); i <= Math.min(to, count - 1); i++) yield i;
   }
+}
+
+/** Returns the first free range at or after index `start`, wrapping around. Undefined if all are in use. */
+export function freeRange(ranges: PodRanges, used: ReadonlySet<number>, start: number) {
+  const { size, count, base } = geometryOf(ranges);
   for (let tries = 0; tries < count; tries++) {
     const index = (start + tries) % count;
     if (!used.has(index))
-      return { index, text: `${ipText({ family: 'IPv4', value: BigInt(base + index * size) })}/${nodeBits}` };
+      return { index, text: `${ipText({ family: 'IPv4', value: BigInt(base + index * size) })}/${ranges.nodeBits}` };
   }
   return undefined;
 }

@@ -20,6 +20,7 @@ import {
   mustAvoidNetwork,
   NETWORKS_ANNOTATION,
   networksIn,
+  overlappedRanges,
   type PodRanges,
   type Span,
   spanOf,
@@ -73,6 +74,8 @@ export class NodeIpamController implements Controller {
   readonly #paired: PairedAddresses;
   /** Ranges are allocated round-robin, so that a released range is not reused at once. */
   #next: number;
+  /** The indexes of all ranges in use, and of those released since no free one was last found. */
+  readonly #used = new Set<number>();
 
   /** `seed` selects the first range, so that clusters that share a machine rarely collide. */
   constructor(
@@ -87,7 +90,10 @@ export class NodeIpamController implements Controller {
     this.#context = context;
     this.#nodes = await context.views.of(nodesView);
     this.#families = await context.views.of(familiesView);
-    context.watch(this.#nodes, (node, key) => (this.#needsRange(node) ? [key] : []));
+    context.watch(this.#nodes, (node, key) => {
+      this.#markUsed(node);
+      return this.#needsRange(node) ? [key] : [];
+    });
     context.watch(this.#families, () => [...this.#nodes.all()].map(([key]) => key));
   }
 
@@ -101,7 +107,7 @@ export class NodeIpamController implements Controller {
     const families = this.#families.get(DEFAULT_SERVICE_CIDR);
     // A node's ranges are immutable, so wait until the IP families are known. The first gateway publishes them.
     if (!node || families === undefined || !this.#needsRange(node)) return done;
-    const free = freeRange(this.ranges, this.#taken(), this.#next);
+    const free = this.#findFree();
     if (!free) {
       const about = { apiVersion: 'v1', kind: 'Node', metadata: { name, uid: node.uid } };
       this.#context.events.record(about, 'Normal', REASON, `Node ${name} status is now: ${REASON}`);
@@ -115,10 +121,17 @@ export class NodeIpamController implements Controller {
     return done;
   }
 
-  *#taken(): Iterable<Span> {
-    for (const [, { ranges, networks }] of this.#nodes.all()) {
-      yield* ranges;
-      yield* networks.filter((network) => mustAvoidNetwork(network, this.ranges));
-    }
+  /** Scans all nodes only when the ranges seem exhausted, so that the cost of a join does not grow with the cluster. */
+  #findFree(): ReturnType<typeof freeRange> {
+    const free = freeRange(this.ranges, this.#used, this.#next);
+    if (free) return free;
+    this.#used.clear();
+    for (const [, node] of this.#nodes.all()) this.#markUsed(node);
+    return freeRange(this.ranges, this.#used, this.#next);
+  }
+
+  #markUsed({ ranges, networks }: RangedNode): void {
+    const avoided = networks.filter((network) => mustAvoidNetwork(network, this.ranges));
+    for (const index of overlappedRanges(this.ranges, [...ranges, ...avoided])) this.#used.add(index);
   }
 }

@@ -1,6 +1,7 @@
 import test from 'ava';
 import {
   freeRange,
+  overlappedRanges,
   mustAvoidNetwork,
   networksIn,
   type PodRanges,
@@ -22,7 +23,7 @@ for (const [why, of, used, start, free] of [
   ['from addresses above 2^31', ranges('192.168.0.0/16'), ['192.168.0.0/17'], 0, '192.168.128.0/24'],
 ] as const)
   test(`pod CIDR allocation: ${why}`, (t) => {
-    t.is(freeRange(of, taken(...used), start)?.text, free);
+    t.is(freeRange(of, new Set(overlappedRanges(of, taken(...used))), start)?.text, free);
   });
 
 for (const [cidr, bits, words] of [
