@@ -61,6 +61,9 @@ docs/development/running-benchmarks.md describes each benchmark and the BENCH_* 
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
 
+// Exit handlers stop the servers and remove the cgroups of an interrupted benchmark.
+process.once('SIGINT', () => process.exit(130)).once('SIGTERM', () => process.exit(143));
+
 await main(command.args, command.opts<Options>()).catch((error: Error) => {
   process.stderr.write(`error: ${process.env['TROUPE_DEBUG'] ? error.stack : error.message}\n`);
   process.exit(1);

@@ -31,7 +31,6 @@ const created = new Set<CpuQuota>();
 process.once('exit', () => {
   for (const quota of created) quota.remove();
 });
-process.once('SIGINT', () => process.exit(130)).once('SIGTERM', () => process.exit(143));
 let count = 0;
 
 export class CpuQuota {
