@@ -55,8 +55,6 @@ rules: [{ host: ${HOST}, http: { paths: [{ path: /cart, pathType: Prefix, backen
 export async function ingressProxy(say: (text: string) => void): Promise<readonly Figure[]> {
   const { binary: program } = findServer('haproxy');
   if (program === undefined) return [{ name: 'Ingress proxy', value: 'skipped', note: 'haproxy is not installed' }];
-  // Signals from the terminal do not reach the HAProxy processes, which are stopped when this process exits.
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-bench-edge-'));
   const [page, bare] = [await freePort(), await freePort()];
   const log = await openForWriter(folder);

@@ -33,7 +33,6 @@ export async function beside(
   { commit, limitPercent }: BesideOptions,
   say: (text: string) => void,
 ): Promise<boolean> {
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
   const other = buildOf(commit, say);
   const limit = limitPercent === undefined ? Infinity : 1 + limitPercent / 100;
   const compared: Compared[] = [];
