@@ -56,7 +56,9 @@ export class OwnedEntry implements CacheEntry {
     this.key = state.key;
     this.storeGeneration = state.storeGeneration;
     this.revision = state.revision;
-    this.#stored = state.bytes;
+    // The bytes are part of a larger buffer, which one long-lived object would otherwise keep in memory.
+    this.#stored = Buffer.allocUnsafeSlow(state.bytes.length);
+    this.#stored.set(state.bytes);
     if (object)
       this.#cacheParsed({ ...object, metadata: { ...object.metadata, resourceVersion: this.resourceVersion } });
   }

@@ -83,3 +83,11 @@ test('an entry is shared with the view at the same revision, and an older view e
   states.share(newer);
   t.is(states.get('default/a'), newer);
 });
+
+test('an entry does not refer to the buffer that its bytes came from', (t) => {
+  const states = someStates();
+  const commit = put('a', 1, 'kept');
+  states.applyCommits([commit]);
+  commit.bytes.fill(0);
+  t.is(states.get('default/a')?.labels?.['note'], 'kept');
+});
