@@ -13,6 +13,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   growth: async () => (await import('./benchmarks/growth.js')).growth,
   'first-apply': async () => (await import('./benchmarks/first-apply.js')).firstApply,
   workloads: async () => (await import('./benchmarks/workloads.js')).workloads,
+  kubernetes: async () => (await import('./benchmarks/kubernetes.js')).kubernetes,
   autoscalers: async () => (await import('./benchmarks/autoscalers.js')).autoscaling,
   docker: async () => (await import('./benchmarks/docker.js')).docker,
   memory: async () => (await import('./benchmarks/memory.js')).memory,
@@ -59,6 +60,9 @@ docs/development/running-benchmarks.md describes each benchmark and the BENCH_* 
   )
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
+
+// Exit handlers stop the servers and remove the cgroups of an interrupted benchmark.
+process.once('SIGINT', () => process.exit(130)).once('SIGTERM', () => process.exit(143));
 
 await main(command.args, command.opts<Options>()).catch((error: Error) => {
   process.stderr.write(`error: ${process.env['TROUPE_DEBUG'] ? error.stack : error.message}\n`);
