@@ -19,6 +19,8 @@ export interface LiveValue {
   /** The stream ends when one of these is no longer updated. */
   readonly caches: readonly ResourceCache[];
   open(onChange: () => void, closed: AbortSignal): NextLine;
+  /** Calls `end` when the client must ask again. Returns a function that unsubscribes. */
+  onOutdated?(end: () => void): () => void;
 }
 
 export interface LiveQuery<Access> {
@@ -84,14 +86,14 @@ class LiveStream {
 
   /** Never rejects. */
   async run(
-    { caches }: LiveValue,
+    value: LiveValue,
     open: (onChange: () => void) => NextLine,
     isStillAuthorized: (isForced: boolean) => Promise<boolean>,
   ): Promise<void> {
     const { clock, logger } = this.deps;
     const { signal } = this.closed;
     try {
-      this.#follow(caches);
+      this.#follow(value);
       signal.throwIfAborted();
       const next = open(() => this.#wake.resolve());
       while (!signal.aborted) {
@@ -114,7 +116,7 @@ class LiveStream {
     this.#end();
   }
 
-  #follow(caches: readonly ResourceCache[]): void {
+  #follow({ caches, onOutdated }: LiveValue): void {
     const { deps, closed } = this;
     const wake = () => this.#wake.resolve();
     const keepAlive = () => {
@@ -126,9 +128,12 @@ class LiveStream {
     const lifetime = deps.clock.after(LIFETIME_MS * (1 + deps.random.next()), () => this.#end());
     const stops = [wake, () => idle.cancel(), () => lifetime.cancel()];
     stops.push(...accessCaches(deps).map((cache) => cache.subscribe(wake)));
-    closed.signal.addEventListener('abort', () => {
-      for (const stop of stops) stop();
-    });
+    const stopAll = () => {
+      for (const stop of stops.splice(0)) stop();
+    };
+    closed.signal.addEventListener('abort', stopAll);
+    if (onOutdated) stops.push(onOutdated(() => this.#end()));
+    if (closed.signal.aborted) stopAll();
     this.sink.onClose(() => closed.abort());
     for (const cache of caches) deps.watches.closeWith(cache, () => this.#end(), closed.signal);
   }

@@ -1,5 +1,6 @@
 /** GET /troupe/v1/window, which needs the permissions of a list, and with `watch=true` also those of a watch. */
 import { sleep } from '../../runtime/process/clock.js';
+import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
 import { BadRequestError, StatusError } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { QueryScope, Window } from '../../schemas/windows/window.js';
@@ -23,21 +24,34 @@ export async function readWindow(call: QueryCall): Promise<ApiResponse> {
   const { deps, attributes } = call;
   const { group, version, resource } = attributes;
   if (resource === '') throw new BadRequestError('resource is required, as in resource=deployments&group=apps');
-  const find = () => deps.catalog.byResource(group, version, resource);
-  // A bundled type has no definition before its first use.
+  const defined = deps.catalog.byResource(group, version, resource);
   const listed = deps.catalog.groupVersions.find((served) => served.group === group && served.version === version);
-  const isNamespaced = (find() ?? listed?.kinds.find(({ plural }) => plural === resource))?.namespaced ?? true;
+  const definition = defined ?? listed?.kinds.find(({ plural }) => plural === resource);
   return serveLive(call, {
-    authorize: (current) => authorizeScope(current, isNamespaced),
+    authorize: (current) => authorizeScope(current, definition?.namespaced ?? true),
     async prepare(scope) {
-      if (!find()) await deps.offered?.ensureDefined(group);
-      const definition = find();
-      if (definition?.stored && definition.verbs.includes('list') && definition.namespaced === isNamespaced)
-        return prepareWindow(call, definition, scope);
+      if (definition?.stored) return (defined ? prepareWindow : prepareEmptyWindow)(call, definition, scope);
       const name = JSON.stringify([resource, version, group].filter((part) => part !== '').join('.'));
       throw new StatusError(404, 'NotFound', `the server does not store a resource ${name}`);
     },
   });
+}
+
+/** For a bundled type whose CRD is installed on first use. Merely looking at it does not count as use. */
+async function prepareEmptyWindow(call: QueryCall, definition: KindDefinition, scope: QueryScope): Promise<LiveValue> {
+  const { catalog, caches, clock } = call.deps;
+  const { offset } = windowOptionsOf(definition, call.query);
+  const { columns } = definition;
+  const lines: Window[] = [{ kind: 'Window', nowMs: clock.now(), columns, scope, offset, total: 0, counts: [], rows: [] }];
+  return {
+    caches: [await caches.of(customResourceDefinition.type)],
+    open: () => async () => lines.pop(),
+    onOutdated(end) {
+      const check = () => void (catalog.byResource(definition.group, definition.version, definition.plural) && end());
+      check();
+      return catalog.onChange(check);
+    },
+  };
 }
 
 /** Throws ServiceUnavailableError. */

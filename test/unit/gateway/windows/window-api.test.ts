@@ -195,6 +195,17 @@ test('a custom resource has a window in each version, which ends when its column
   await stage.api.until(() => sink.ending === 'end');
 });
 
+test('a window of a bundled type is empty and does not install it, and ends when something else does', async (t) => {
+  const stage = await WindowStage.start(t, ['customresourcedefinition-names-controller']);
+  const { sink, lines } = await stage.watch('/troupe/v1/window?group=troupe.dev&resource=sites');
+  t.like(lines()[0], { kind: 'Window', total: 0 });
+  t.is(stage.api.stage.controlPlane.kinds.customTypes.size, 0);
+  const listed = stage.get('/apis/troupe.dev/v1/sites');
+  await stage.api.until(() => sink.ending === 'end');
+  await stage.api.stage.clock.advance(1_000);
+  t.is((await listed).status, 200);
+});
+
 test('node sums count only the pods that the user may list, and describe nodes only to those who may list them', async (t) => {
   const stage = await WindowStage.start(t);
   const node = {
