@@ -83,7 +83,7 @@ on('a custom resource is found by its short name, and sorted, filtered and scrol
   await tab.pressOn(page.getByRole('button', { name: 'Clear the filter' }));
   await tab.pressOn(page.getByRole('button', { name: 'Failed 1' }));
   await waitForFirst(page, 'w-7');
-  t.is(new URL(page.url()).search, '?wide=1&status=Failed');
+  t.is(new URL(page.url()).search, '?wide=1&sort=Size&status=Failed');
 });
 
 on('rows keep their places under the pointer, and catch up when it leaves', async (t, cluster) => {

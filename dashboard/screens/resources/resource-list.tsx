@@ -29,7 +29,9 @@ export function ResourceList({ kind, namespaces }: { kind: Kind; namespaces: rea
   const { data, error } = rows;
   const counts = useRef<readonly StatusCount[]>([]);
   if (data?.counts || error) counts.current = data?.counts ?? [];
-  const clear = <Button onClick={() => setQueryParams({ filter: '', status: '', sort: '' })}>Clear the filter</Button>;
+  // A link may name a column that the kind does not have.
+  const cleared = { filter: '', status: '', ...(error?.code === 400 && { sort: '' }) };
+  const clear = <Button onClick={() => setQueryParams(cleared)}>Clear the filter</Button>;
 
   const renderContent = (): ReactElement => {
     if (error?.code === 403) return <Forbidden verb="list and watch" resource={kind.type} namespace={namespaces[0]} />;
