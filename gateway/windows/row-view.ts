@@ -6,8 +6,8 @@ import type { Selection } from '../selection.js';
 import type { Row } from './row.js';
 import { compileSearch, countAndFilter } from './row-filter.js';
 import type { RowIndex } from './row-index.js';
-import { insertInSlices, sortInSlices } from './sliced-sort.js';
-import { isPausePoint, type Sliced, type Slicer } from './slicer.js';
+import { filterInSlices, insertInSlices, sortByValue, sortInSlices } from './sliced-sort.js';
+import type { Sliced, Slicer } from './slicer.js';
 import { compareValues, type SortValue, sortValueFor } from './sort-value.js';
 
 export interface ViewQuery {
@@ -24,6 +24,12 @@ export interface ViewContent {
   readonly counts: readonly StatusCount[];
 }
 
+/** Returns the query of the view to build from, or undefined if `query` needs none. */
+export function baseQueryOf(query: ViewQuery): ViewQuery | undefined {
+  const isBase = query.search === '' && query.statuses.length === 0 && query.sortBy === '';
+  return isBase ? undefined : { ...query, search: '', statuses: [], sortBy: '' };
+}
+
 /** With more changes than this and an eighth of the rows, sorting again is faster than inserting them. */
 const INSERTED_MIN = 256;
 
@@ -31,8 +37,8 @@ export class RowView {
   /** Called when the content is outdated. */
   readonly listeners = new Set<() => void>();
   /**
-   * The matching objects in order, long before their rows are complete. Never resolves if the query depends on the
-   * cells, or once the view has been built.
+   * The matching objects in order, long before their rows are complete. Never resolves for a view with a base, or once
+   * the view has been built.
    */
   preview: Promise<readonly CacheEntry[]>;
   /** The number of rows or, before the view is built, of the objects in its namespaces. */
@@ -45,7 +51,7 @@ export class RowView {
   /** Before the status filter. */
   #sorted: readonly Row[] = [];
   #content: ViewContent | undefined;
-  /** The keys whose row in `#sorted` is stale or missing. Undefined if the view must be built from scratch. */
+  /** The keys whose row in `#sorted` may be stale or missing. Undefined if the view must be built from scratch. */
   #changed: Set<string> | undefined;
   #refreshed: Promise<unknown> = Promise.resolve();
 
@@ -53,6 +59,8 @@ export class RowView {
     readonly index: RowIndex,
     private readonly query: ViewQuery,
     private readonly slicer: Slicer,
+    /** The same objects in key order and without a search. Starting from its rows saves two lookups per object. */
+    private readonly base?: RowView,
   ) {
     this.#namespaces = query.namespaces && new Set(query.namespaces);
     this.#matchesSearch = compileSearch(query.search);
@@ -68,9 +76,13 @@ export class RowView {
 
   /** Resolves with content that includes all changes before the call. Rejects if the view is closed meanwhile. */
   refresh(): Promise<ViewContent> {
-    const content = this.#refreshed.then(() =>
-      this.#changed?.size === 0 ? this.#content! : this.slicer.run(this.#update(), this.#closed.signal),
-    );
+    const content = this.#refreshed.then(async () => {
+      const changed = this.#changed;
+      if (changed?.size === 0) return this.#content!;
+      this.#changed = new Set();
+      const work = changed ? this.#applyChanges(changed) : this.#build((await this.base?.refresh())?.rows);
+      return this.slicer.run(this.#update(work), this.#closed.signal);
+    });
     this.#refreshed = content.catch(() => (this.#changed = undefined));
     return content;
   }
@@ -96,10 +108,8 @@ export class RowView {
     return prefixes?.map((prefix) => this.index.cache.list(prefix.slice(0, -1))) ?? [this.index.cache.list()];
   }
 
-  *#update(): Sliced<ViewContent> {
-    const changed = this.#changed;
-    this.#changed = new Set();
-    this.#sorted = changed ? yield* this.#applyChanges(changed) : yield* this.#build();
+  *#update(work: Sliced<readonly Row[]>): Sliced<ViewContent> {
+    this.#sorted = yield* work;
     this.size = this.#sorted.length;
     this.#content = yield* countAndFilter(this.#sorted, this.query.statuses);
     // The entries retain their bytes.
@@ -108,28 +118,22 @@ export class RowView {
     return this.#content;
   }
 
-  *#build(): Sliced<Row[]> {
-    const { selection, search, statuses } = this.query;
-    const entries: CacheEntry[] = [];
+  *#build(baseRows: readonly Row[] | undefined): Sliced<readonly Row[]> {
+    const { selection, search } = this.query;
+    if (baseRows) return yield* this.#sort(search ? yield* filterInSlices(baseRows, this.#matchesSearch) : baseRows);
+    const entries: CacheEntry[][] = [];
     for (const list of this.#lists())
-      for (let i = 0; i < list.length; i++) {
-        if (!selection.hasSelectors || selection.matches(list[i]!)) entries.push(list[i]!);
-        if (isPausePoint(i)) yield;
-      }
-    if (!this.#sortValue && search === '' && statuses.length === 0) this.#resolvePreview?.(entries);
-    return yield* this.#sort(yield* this.#readRows(entries));
+      entries.push(yield* filterInSlices(list, (entry) => !selection.hasSelectors || selection.matches(entry)));
+    const all = entries.length === 1 ? entries[0]! : entries.flat();
+    this.#resolvePreview?.(all);
+    return yield* this.#readRows(all);
   }
 
   *#applyChanges(keys: ReadonlySet<string>): Sliced<Row[]> {
     const ordered = yield* sortInSlices([...keys], compareValues);
     const added = yield* this.#sort(yield* this.#readRows(ordered.map((key) => ({ key }))));
-    const remaining: Row[] = [];
-    for (let i = 0; i < this.#sorted.length; i++) {
-      const row = this.#sorted[i]!;
-      // A row that has become stale since then stays until the next refresh replaces it.
-      if (!row.isStale || !keys.has(row.key)) remaining.push(row);
-      if (isPausePoint(i)) yield;
-    }
+    // A row that has become stale since then stays until the next refresh replaces it.
+    const remaining = yield* filterInSlices(this.#sorted, (row) => !row.isStale || !keys.has(row.key));
     const value = this.#sortValue ?? (() => null);
     const compare = (a: Row, b: Row) => compareValues(value(a), value(b)) || compareValues(a.key, b.key);
     return yield* insertInSlices(remaining, added, compare);
@@ -141,7 +145,6 @@ export class RowView {
     const rows: Row[] = [];
     for (let i = 0; i < objects.length; i++) {
       const { key } = objects[i]!;
-      this.#changed?.delete(key);
       const entry = index.cache.get(key);
       const indexed = index.size;
       const row = entry && (!query.selection.hasSelectors || query.selection.matches(entry)) && index.rowOf(entry);
@@ -153,16 +156,7 @@ export class RowView {
   }
 
   /** `rows` are in key order, which rows with equal values keep. */
-  *#sort(rows: Row[]): Sliced<Row[]> {
-    if (!this.#sortValue) return rows;
-    const values: SortValue[] = [];
-    const positions: number[] = [];
-    for (let i = 0; i < rows.length; i++) {
-      values.push(this.#sortValue(rows[i]!));
-      positions.push(i);
-      if (isPausePoint(i)) yield;
-    }
-    const order = yield* sortInSlices(positions, (a, b) => compareValues(values[a]!, values[b]!));
-    return order.map((position) => rows[position]!);
+  *#sort(rows: readonly Row[]): Sliced<readonly Row[]> {
+    return this.#sortValue ? yield* sortByValue(rows, this.#sortValue, compareValues) : rows;
   }
 }

@@ -5,7 +5,7 @@ import { TooManyRequestsError } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { GatewayDependencies } from '../resource-call.js';
 import { RowIndex } from './row-index.js';
-import { RowView, type ViewQuery } from './row-view.js';
+import { baseQueryOf, RowView, type ViewQuery } from './row-view.js';
 import { Slicer } from './slicer.js';
 
 /** Scrolling replaces a window with another one of the same view. */
@@ -13,7 +13,7 @@ const VIEW_LINGER_MS = 10_000;
 /** An index takes seconds to build, and users return to a table after a look at another screen. */
 const INDEX_LINGER_MS = 60_000;
 const IDLE_VIEWS_MAX = 32;
-/** A view needs 8 to 16 bytes per row. This allows 26 different queries of 150,000 pods at once. */
+/** A view needs 8 to 16 bytes per row. This allows 25 different queries of 150,000 pods at once. */
 const VIEW_ROWS_MAX = 4_000_000;
 
 interface SharedIndex {
@@ -27,6 +27,7 @@ interface SharedView {
   readonly id: string;
   readonly view: RowView;
   readonly owner: SharedIndex;
+  readonly releaseBase: () => void;
   readers: number;
   linger?: Timer;
 }
@@ -80,7 +81,10 @@ export class RowViews {
   }
 
   #addView(owner: SharedIndex, id: string, query: ViewQuery): SharedView {
-    const shared = { id, view: new RowView(owner.index, query, this.slicer), owner, readers: 0 };
+    const [baseQuery, dropped] = [baseQueryOf(query), new AbortController()];
+    const base = baseQuery && this.open(owner.index, baseQuery, () => {}, dropped.signal);
+    const view = new RowView(owner.index, query, this.slicer, base);
+    const shared = { id, view, owner, releaseBase: () => dropped.abort(), readers: 0 };
     owner.linger?.cancel();
     owner.views.set(id, shared);
     for (const idle of this.#idle) if (this.#rowCount() > this.rowsMax) this.#drop(idle);
@@ -109,7 +113,9 @@ export class RowViews {
     view.close();
     this.#idle.delete(shared);
     owner.views.delete(id);
+    shared.releaseBase();
     if (owner.views.size > 0) return;
+    owner.linger?.cancel();
     owner.linger = this.deps.clock.after(INDEX_LINGER_MS, () => {
       this.#indexes.delete(owner);
       owner.index.close();

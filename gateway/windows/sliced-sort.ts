@@ -4,6 +4,17 @@ import { isPausePoint, type Sliced } from './slicer.js';
 type Compare<T> = (a: T, b: T) => number;
 
 const RUN_LENGTH = 2_048;
+/** Up to this many distinct values, grouping is faster than comparing. */
+const GROUPS_MAX = 8_192;
+
+export function* filterInSlices<T>(items: readonly T[], isKept: (item: T) => boolean): Sliced<T[]> {
+  const kept: T[] = [];
+  for (let i = 0; i < items.length; i++) {
+    if (isKept(items[i]!)) kept.push(items[i]!);
+    if (isPausePoint(i)) yield;
+  }
+  return kept;
+}
 
 function* merge<T>(left: T[], right: T[], compare: Compare<T>): Sliced<T[]> {
   if (right.length === 0 || compare(left.at(-1)!, right[0]!) <= 0) return left.concat(right);
@@ -31,7 +42,29 @@ export function* sortInSlices<T>(items: readonly T[], compare: Compare<T>): Slic
   return runs[0] ?? [];
 }
 
-/** Merges a few sorted items into many, with a binary search for each. Returns a new array. */
+/** A stable sort that computes each item's value once. Only identical values may compare as equal. */
+export function* sortByValue<T, V>(items: readonly T[], valueOf: (item: T) => V, compare: Compare<V>): Sliced<T[]> {
+  const values: V[] = [];
+  const groups = new Map<V, number[]>();
+  const positions: number[] = [];
+  for (let i = 0; i < items.length; i++) {
+    const value = valueOf(items[i]!);
+    values.push(value);
+    positions.push(i);
+    if (groups.size <= GROUPS_MAX) (groups.get(value) ?? groups.set(value, []).get(value)!).push(i);
+    if (isPausePoint(i)) yield;
+  }
+  const runs =
+    groups.size <= GROUPS_MAX
+      ? (yield* sortInSlices([...groups.keys()], compare)).map((value) => groups.get(value)!)
+      : [yield* sortInSlices(positions, (a, b) => compare(values[a]!, values[b]!))];
+  const sorted: T[] = [];
+  for (const run of runs)
+    for (let i = 0; i < run.length; i++) if (isPausePoint(sorted.push(items[run[i]!]!))) yield;
+  return sorted;
+}
+
+/** Merges a few sorted items into many, with a binary search for each, and skips those that are there already. */
 export function* insertInSlices<T>(many: readonly T[], few: readonly T[], compare: Compare<T>): Sliced<T[]> {
   const merged: T[] = [];
   let next = 0;
@@ -43,7 +76,7 @@ export function* insertInSlices<T>(many: readonly T[], few: readonly T[], compar
       else high = middle;
     }
     while (next < low) merged.push(many[next++]!);
-    merged.push(item);
+    if (many[next] !== item) merged.push(item);
     yield;
   }
   return merged.concat(many.slice(next));

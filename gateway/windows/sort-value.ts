@@ -50,14 +50,23 @@ export function sortValueFor(columns: readonly Column[], sortBy: string): ((row:
   const column = columns[index];
   if (column?.format === 'name') return ({ cells }) => cells[index] as string;
   const isDuration = /duration$/i.test(sortBy);
-  if (column) return ({ cells }) => valueOfCell(cells[index], isDuration);
+  if (column) return cellValue(index, isDuration);
   if (sortBy === '' || sortBy === SORT_BY_NAMESPACE) return undefined;
   if (sortBy === SORT_BY_HEALTH) return healthValue();
   const known = [...columns.map(({ name }) => name), SORT_BY_NAMESPACE, SORT_BY_HEALTH];
   throw new BadRequestError(`cannot sort by ${JSON.stringify(sortBy)}: use one of ${known.join(', ')}`);
 }
 
-/** Consecutive rows usually have the same status, and identical strings compare fastest. */
+/** This and `healthValue` reuse the previous value, because consecutive rows often have the same cell. */
+function cellValue(index: number, isDuration: boolean): (row: Row) => SortValue {
+  let last: WindowCell | undefined;
+  let value: SortValue = null;
+  return ({ cells }) => {
+    if (cells[index] !== last) value = valueOfCell((last = cells[index]), isDuration);
+    return value;
+  };
+}
+
 function healthValue(): (row: Row) => SortValue {
   let last: Row | undefined;
   let value = '';

@@ -50,9 +50,10 @@ export function windowOptionsOf(definition: KindDefinition, query: Query): Windo
     throw new BadRequestError('order must be ascending or descending');
   const [search, sortBy] = [query.get('search').trim(), query.get('sortBy')];
   if (search.split(/\s+/).length > TERMS_MAX) throw new BadRequestError(`search must have at most ${TERMS_MAX} words`);
-  sortValueFor(definition.columns, sortBy);
   const [labelSelector, fieldSelector] = [query.get('labelSelector'), query.get('fieldSelector')];
   const selection = new Selection(definition, { namespace: undefined, labelSelector, fieldSelector });
+  const isDefaultOrder = sortValueFor(definition.columns, sortBy) === undefined;
   const statuses = query.all('status').filter((status) => status !== '');
-  return { view: { selection, search, statuses, sortBy }, offset, limit, isDescending: order === 'descending' };
+  const view = { selection, search, statuses, sortBy: isDefaultOrder ? '' : sortBy };
+  return { view, offset, limit, isDescending: order === 'descending' };
 }

@@ -2,7 +2,7 @@ import test from 'ava';
 import { Selection } from '../../../../gateway/selection.js';
 import type { ViewQuery } from '../../../../gateway/windows/row-view.js';
 import { RowViews } from '../../../../gateway/windows/row-views.js';
-import { insertInSlices, sortInSlices } from '../../../../gateway/windows/sliced-sort.js';
+import { insertInSlices, sortByValue, sortInSlices } from '../../../../gateway/windows/sliced-sort.js';
 import type { Sliced } from '../../../../gateway/windows/slicer.js';
 import { WindowLines } from '../../../../gateway/windows/window-lines.js';
 import { kinds } from '../../../../schemas/kind-registry.js';
@@ -165,7 +165,12 @@ test('the sliced sort is stable and pauses regularly, and inserting keeps the or
   const { result, pauses } = runCounting(sortInSlices(items, compare));
   t.is(JSON.stringify(result), JSON.stringify(items.toSorted(compare)));
   t.true(pauses > 20);
-  t.deepEqual(runCounting(insertInSlices([2, 4, 6], [1, 5, 7], (a, b) => a - b)).result, [1, 2, 4, 5, 6, 7]);
+  for (const modulus of [7, 9_000]) {
+    const valueOf = ({ position }: { position: number }) => (position * 7_919) % modulus;
+    const sorted = runCounting(sortByValue(items, valueOf, (a, b) => a - b)).result;
+    t.is(JSON.stringify(sorted), JSON.stringify(items.toSorted((a, b) => valueOf(a) - valueOf(b))));
+  }
+  t.deepEqual(runCounting(insertInSlices([2, 4, 6], [1, 4, 5, 7], (a, b) => a - b)).result, [1, 2, 4, 5, 6, 7]);
 });
 
 const somePod = (name: string, namespace = 'a') =>
@@ -206,9 +211,9 @@ test('equal queries share a view, and the index holds its cache until a while af
 });
 
 test('beyond the limit on rows, idle views are dropped and then new ones are rejected', async (t) => {
-  const [stage, first] = [new SlicedStage(3), new AbortController()];
+  const [stage, first] = [new SlicedStage(5), new AbortController()];
   for (const name of ['x', 'y']) stage.cache.put(somePod(name));
-  await stage.finish(stage.open({}, first.signal).refresh());
+  await stage.finish(stage.open({ sortBy: 'Name' }, first.signal).refresh());
   t.throws(() => stage.open({ sortBy: 'Age' }), { code: 429 });
   first.abort();
   t.notThrows(() => stage.open({ sortBy: 'Age' }));
