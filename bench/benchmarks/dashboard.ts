@@ -44,7 +44,9 @@ export async function dashboard(say: (text: string) => void): Promise<readonly F
 
   const [, idle] = await probed(() => pause(5_000));
   const [rssBeforeMb, bytesBefore] = [memoryOf(server.pid).rssMb, table.receivedBytes];
-  const [[firstMs, restMs], opening] = await probed(async () => [await table.open(), await table.waitForCounts()] as const);
+  const [[firstMs, restMs], opening] = await probed(
+    async () => [await table.open(), await table.waitForCounts()] as const,
+  );
   const [firstBytes, total] = [table.receivedBytes - bytesBefore, await table.total()];
   if (total !== pods) throw new Error(`the table has ${total} rows instead of ${pods}`);
   say('the table is open');
@@ -60,11 +62,28 @@ export async function dashboard(say: (text: string) => void): Promise<readonly F
   return [
     { name: `First rows of ${pods} pods on ${nodes} nodes`, value: ms(firstMs), limit: `${ms(list.ms)} (Table list)` },
     { name: 'Until the counts by status', value: ms(firstMs + restMs), note: 'every pod is parsed once' },
-    { name: 'Received until then', value: `${Math.round(firstBytes / 1e3)} kB`, limit: `${megabytes(list.bytes / 1e6)} (Table list)` },
+    {
+      name: 'Received until then',
+      value: `${Math.round(firstBytes / 1e3)} kB`,
+      limit: `${megabytes(list.bytes / 1e6)} (Table list)`,
+    },
     ...operations,
-    { name: `Received while up to ${REPLACEMENTS_PER_SECOND} pods/s are replaced`, value: `${(bytesPerSecond / 1e3).toFixed(1)} kB/s`, note: 'newest first' },
-    { name: 'Memory of the tab', value: megabytes(tab.rendererMb), note: `PSS; JavaScript heap ${megabytes(tab.heapMb)}` },
-    { name: 'Memory of the server', value: megabytes(rssAfterMb), limit: `${megabytes(rssBeforeMb)} (before)`, note: 'RSS' },
+    {
+      name: `Received while up to ${REPLACEMENTS_PER_SECOND} pods/s are replaced`,
+      value: `${(bytesPerSecond / 1e3).toFixed(1)} kB/s`,
+      note: 'newest first',
+    },
+    {
+      name: 'Memory of the tab',
+      value: megabytes(tab.rendererMb),
+      note: `PSS; JavaScript heap ${megabytes(tab.heapMb)}`,
+    },
+    {
+      name: 'Memory of the server',
+      value: megabytes(rssAfterMb),
+      limit: `${megabytes(rssBeforeMb)} (before)`,
+      note: 'RSS',
+    },
     latency('with no pod table', idle),
     latency('while the table opens', opening),
     latency('during sorts, filters and scrolls', operating),
@@ -82,7 +101,9 @@ async function operate(table: PodTable): Promise<Figure[]> {
   };
   await table.showWideColumns();
   return [
-    await each('Filter, with 100 ms of typing delay', ['checkout', 'app=web', 'team-1 cart', ''], (text) => table.filter(text)),
+    await each('Filter, with 100 ms of typing delay', ['checkout', 'app=web', 'team-1 cart', ''], (text) =>
+      table.filter(text),
+    ),
     await each('Sort', ['Name', 'Status', 'Restarts', 'IP', 'Node', 'Age'], (column) => table.sortBy(column)),
     await each('Jump to a scroll position', [0.5, 1, 0.25, 0], (share) => table.scrollTo(share)),
   ];

@@ -11,7 +11,8 @@ const APPS = ['api', 'cart', 'checkout', 'mailer', 'search', 'web', 'worker'];
 const namespaceOf = (index: number): string => `team-${Math.floor(index / PODS_PER_NAMESPACE)}`;
 const podsOf = (index: number): string => `/api/v1/namespaces/${namespaceOf(index)}/pods`;
 /** Like generated names, these are not in the order of creation. */
-const nameOf = (index: number): string => `${APPS[index % APPS.length]}-${(Math.imul(index, 2_654_435_761) >>> 0).toString(36)}`;
+const nameOf = (index: number): string =>
+  `${APPS[index % APPS.length]}-${(Math.imul(index, 2_654_435_761) >>> 0).toString(36)}`;
 
 export class PodFleet {
   #oldest = 0;
@@ -25,7 +26,10 @@ export class PodFleet {
   /** Resolves when no pod is pending. */
   static async fill(connection: H2Connection, count: number, say: (text: string) => void): Promise<PodFleet> {
     const { items } = (await answerOf(connection, '/api/v1/nodes')) as { items: { metadata: { name: string } }[] };
-    const fleet = new PodFleet(connection, items.map(({ metadata }) => metadata.name));
+    const fleet = new PodFleet(
+      connection,
+      items.map(({ metadata }) => metadata.name),
+    );
     while (fleet.#next < count) {
       const first = fleet.#next;
       const end = Math.min(count, first + PODS_PER_NAMESPACE);

@@ -45,7 +45,10 @@ export class PodTable {
 
   sortBy(column: string): Promise<number> {
     const header = `[...document.querySelectorAll('[role=columnheader]')].find((cell) => cell.textContent === '${column}')`;
-    return this.#time(`${header}.querySelector('button').click()`, `${header}.hasAttribute('aria-sort') && ${HAS_ROWS}`);
+    return this.#time(
+      `${header}.querySelector('button').click()`,
+      `${header}.hasAttribute('aria-sort') && ${HAS_ROWS}`,
+    );
   }
 
   showWideColumns(): Promise<number> {
@@ -56,7 +59,10 @@ export class PodTable {
     const action = `const input = document.querySelector('main input[type=search]');
       Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, 'value').set.call(input, '${text}');
       input.dispatchEvent(new Event('input', { bubbles: true }))`;
-    return this.#time(action, `(new URLSearchParams(location.search).get('filter') ?? '') === '${text}' && ${HAS_ROWS}`);
+    return this.#time(
+      action,
+      `(new URLSearchParams(location.search).get('filter') ?? '') === '${text}' && ${HAS_ROWS}`,
+    );
   }
 
   /** `share` is 0 for the first row and 1 for the last. */
@@ -73,7 +79,9 @@ export class PodTable {
   async memory(): Promise<{ rendererMb: number; heapMb: number }> {
     const { processInfo } = await (await this.browser.newBrowserCDPSession()).send('SystemInfo.getProcessInfo');
     const renderers = processInfo.filter(({ type }) => type === 'renderer').map(({ id }) => memoryOf(id).pssMb);
-    const { usedSize } = await (await this.tab.page.context().newCDPSession(this.tab.page)).send('Runtime.getHeapUsage');
+    const { usedSize } = await (await this.tab.page.context().newCDPSession(this.tab.page)).send(
+      'Runtime.getHeapUsage',
+    );
     return { rendererMb: Math.max(...renderers), heapMb: usedSize / 1e6 };
   }
 

@@ -10,7 +10,11 @@ export interface LoadedRows<T> {
   readonly total: number;
 }
 
-export function useVisibleRange(element: RefObject<HTMLElement | null>): { first: number; count: number; onScroll(): void } {
+export function useVisibleRange(element: RefObject<HTMLElement | null>): {
+  first: number;
+  count: number;
+  onScroll(): void;
+} {
   const [first, setFirst] = useState(0);
   const [count, setCount] = useState(30);
   const onScroll = useCallback(() => {

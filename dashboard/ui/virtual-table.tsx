@@ -90,11 +90,31 @@ export function VirtualTable<T extends KeyedRow>(props: Props<T>): ReactElement 
       if (row && getSelection()?.isCollapsed !== false) onOpen(row);
     };
     return (
-      <div key={row?.key ?? `#/#/${index}`} id={`${id}-${index}`} role="row" className="virtual-row" aria-rowindex={index + 2} aria-selected={isSelected}
-        data-cursor={index === cursor.index || undefined} data-gone={row?.isGone} style={layout} onClick={open}>
+      <div
+        key={row?.key ?? `#/#/${index}`}
+        id={`${id}-${index}`}
+        role="row"
+        className="virtual-row"
+        aria-rowindex={index + 2}
+        aria-selected={isSelected}
+        data-cursor={index === cursor.index || undefined}
+        data-gone={row?.isGone}
+        style={layout}
+        onClick={open}
+      >
         {selection && (
-          <div role="gridcell" className="virtual-check" onClick={(event) => { event.stopPropagation(); cursor.moveTo(index); toggle(index, event.shiftKey); }}>
-            {row && <input type="checkbox" tabIndex={-1} aria-label={`Select ${row.key}`} checked={isSelected} readOnly />}
+          <div
+            role="gridcell"
+            className="virtual-check"
+            onClick={(event) => {
+              event.stopPropagation();
+              cursor.moveTo(index);
+              toggle(index, event.shiftKey);
+            }}
+          >
+            {row && (
+              <input type="checkbox" tabIndex={-1} aria-label={`Select ${row.key}`} checked={isSelected} readOnly />
+            )}
           </div>
         )}
         {columns.map(({ id: column, align, cell }) => (
@@ -107,18 +127,34 @@ export function VirtualTable<T extends KeyedRow>(props: Props<T>): ReactElement 
   };
 
   return (
-    <div ref={cursor.element} role="grid" className="virtual-table" tabIndex={0} aria-label={label} aria-rowcount={total + 1}
-      aria-multiselectable={selection && true} aria-busy={isBusy}
+    <div
+      ref={cursor.element}
+      role="grid"
+      className="virtual-table"
+      tabIndex={0}
+      aria-label={label}
+      aria-rowcount={total + 1}
+      aria-multiselectable={selection && true}
+      aria-busy={isBusy}
       aria-activedescendant={cursor.index >= start && cursor.index < end ? `${id}-${cursor.index}` : undefined}
-      onScroll={onScroll} onKeyDown={onKeyDown}>
+      onScroll={onScroll}
+      onKeyDown={onKeyDown}
+    >
       <div role="rowgroup" className="virtual-head" style={{ minWidth: layout.minWidth }}>
         <div role="row" className="virtual-row" aria-rowindex={1} style={layout}>
           {selection && <SelectAll selection={selection} rows={rows} />}
-          {columns.map((column) => <Header key={column.id} column={column} sort={props.sort} onSort={props.onSort} />)}
+          {columns.map((column) => (
+            <Header key={column.id} column={column} sort={props.sort} onSort={props.onSort} />
+          ))}
         </div>
       </div>
-      <div role="rowgroup" className="virtual-body" style={{ height: total * ROW_PX, paddingTop: start * ROW_PX, minWidth: layout.minWidth }}
-        onPointerMove={({ pointerType }) => onPoint?.(pointerType === 'mouse')} onPointerLeave={() => onPoint?.(false)}>
+      <div
+        role="rowgroup"
+        className="virtual-body"
+        style={{ height: total * ROW_PX, paddingTop: start * ROW_PX, minWidth: layout.minWidth }}
+        onPointerMove={({ pointerType }) => onPoint?.(pointerType === 'mouse')}
+        onPointerLeave={() => onPoint?.(false)}
+      >
         {Array.from({ length: end - start }, (_, i) => renderRow(start + i))}
       </div>
     </div>
@@ -130,21 +166,31 @@ function SelectAll<T>({ selection, rows }: { selection: TableSelection<T>; rows:
   return (
     <div role="columnheader" className="virtual-check">
       <span className="sr-only">Selection</span>
-      <input type="checkbox" aria-label={isAny ? 'Clear the selection' : `Select ${rows.length} rows`} checked={false}
+      <input
+        type="checkbox"
+        aria-label={isAny ? 'Clear the selection' : `Select ${rows.length} rows`}
+        checked={false}
         ref={(input) => void (input && (input.indeterminate = isAny))}
-        onChange={() => (isAny ? selection.clear() : selection.set(rows, true))} />
+        onChange={() => (isAny ? selection.clear() : selection.set(rows, true))}
+      />
     </div>
   );
 }
 
-function Header<T>({ column, sort, onSort }: { column: VirtualColumn<T> } & Pick<Props<T>, 'sort' | 'onSort'>): ReactElement {
+function Header<T>({
+  column,
+  sort,
+  onSort,
+}: { column: VirtualColumn<T> } & Pick<Props<T>, 'sort' | 'onSort'>): ReactElement {
   const { id, header, description, align } = column;
   const order = sort?.id === id ? (sort.isDescending ? 'descending' : 'ascending') : undefined;
   return (
     <div role="columnheader" aria-sort={order} data-align={align} title={description}>
       {onSort ? (
         <button type="button" onClick={() => onSort({ id, isDescending: order === 'ascending' })}>
-          <span className="truncate"><Text>{header}</Text></span>
+          <span className="truncate">
+            <Text>{header}</Text>
+          </span>
           <Icon name={order === 'descending' ? 'arrow-down' : 'arrow-up'} size={12} />
         </button>
       ) : (

@@ -42,7 +42,9 @@ async function prepareEmptyWindow(call: QueryCall, definition: KindDefinition, s
   const { catalog, caches, clock } = call.deps;
   const { offset } = windowOptionsOf(definition, call.query);
   const { columns } = definition;
-  const lines: Window[] = [{ kind: 'Window', nowMs: clock.now(), columns, scope, offset, total: 0, counts: [], rows: [] }];
+  const lines: Window[] = [
+    { kind: 'Window', nowMs: clock.now(), columns, scope, offset, total: 0, counts: [], rows: [] },
+  ];
   return {
     caches: [await caches.of(customResourceDefinition.type)],
     open: () => async () => lines.pop(),

@@ -59,8 +59,7 @@ export function* sortByValue<T, V>(items: readonly T[], valueOf: (item: T) => V,
       ? (yield* sortInSlices([...groups.keys()], compare)).map((value) => groups.get(value)!)
       : [yield* sortInSlices(positions, (a, b) => compare(values[a]!, values[b]!))];
   const sorted: T[] = [];
-  for (const run of runs)
-    for (let i = 0; i < run.length; i++) if (isPausePoint(sorted.push(items[run[i]!]!))) yield;
+  for (const run of runs) for (let i = 0; i < run.length; i++) if (isPausePoint(sorted.push(items[run[i]!]!))) yield;
   return sorted;
 }
 

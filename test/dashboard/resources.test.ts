@@ -14,16 +14,18 @@ const widgetDefinition = {
     group: 'example.com',
     scope: 'Namespaced',
     names: { plural: 'widgets', kind: 'Widget', shortNames: ['wg'] },
-    versions: [{
-      name: 'v1',
-      served: true,
-      storage: true,
-      schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
-      additionalPrinterColumns: [
-        { name: 'Size', type: 'integer', jsonPath: '.size' },
-        { name: 'Note', type: 'string', jsonPath: '.note', priority: 1 },
-      ],
-    }],
+    versions: [
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+        additionalPrinterColumns: [
+          { name: 'Size', type: 'integer', jsonPath: '.size' },
+          { name: 'Note', type: 'string', jsonPath: '.note', priority: 1 },
+        ],
+      },
+    ],
   },
 };
 
@@ -36,14 +38,20 @@ const aWidget = (size: number) => ({
   status: { phase: size === 7 ? 'Failed' : 'Ready' },
 });
 
-const aConfigMap = (name: string, namespace = 'shop') => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace, labels: { app: 'test' } } });
+const aConfigMap = (name: string, namespace = 'shop') => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name, namespace, labels: { app: 'test' } },
+});
 
 const on = await onDashboard({ nodes: 2 }, async (cluster) => {
   await cluster.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } }, widgetDefinition);
   await cluster.apply(aConfigMap('b'), aConfigMap('c'), aConfigMap('d'), aConfigMap('foreign', 'default'));
   await waitFor(async () => (await cluster.api('GET', WIDGETS)).status === 200);
   for (let first = 0; first < WIDGET_COUNT; first += 20)
-    await Promise.all(Array.from({ length: 20 }, (_, i) => cluster.api('POST', WIDGETS, JSON.stringify(aWidget(first + i)))));
+    await Promise.all(
+      Array.from({ length: 20 }, (_, i) => cluster.api('POST', WIDGETS, JSON.stringify(aWidget(first + i)))),
+    );
 });
 
 const namesOn = (page: Page) => page.locator('.resources-name').allTextContents();
@@ -51,40 +59,43 @@ const namesOn = (page: Page) => page.locator('.resources-name').allTextContents(
 const waitForFirst = (page: Page, ...expected: string[]) =>
   waitFor(async () => (await namesOn(page)).slice(0, expected.length).join() === expected.join());
 
-on('a custom resource is found by its short name, and sorted, filtered and scrolled by keyboard', async (t, cluster) => {
-  const tab = await cluster.admin();
-  const { page } = tab;
-  await tab.go('/resources/nodes');
-  await tab.pressOn(page.getByRole('button', { name: 'All kinds' }));
-  await page.keyboard.type('wg');
-  await page.getByRole('link', { name: 'Widgets' }).waitFor();
-  t.deepEqual(await tab.accessibilityViolations(), []);
-  await page.keyboard.press('Enter');
-  await waitForFirst(page, 'w-0', 'w-1', 'w-10');
-  await tab.pressOn(page.getByRole('checkbox', { name: 'Wide' }), 'Space');
-  await tab.pressOn(page.getByRole('button', { name: 'Size' }));
-  await waitForFirst(page, 'w-0', 'w-1', 'w-2');
-  t.true((await page.getByRole('row').nth(1).textContent())!.includes(HOSTILE_TEXT.slice(0, 10)));
-  t.deepEqual(await tab.accessibilityViolations(), []);
+on(
+  'a custom resource is found by its short name, and sorted, filtered and scrolled by keyboard',
+  async (t, cluster) => {
+    const tab = await cluster.admin();
+    const { page } = tab;
+    await tab.go('/resources/nodes');
+    await tab.pressOn(page.getByRole('button', { name: 'All kinds' }));
+    await page.keyboard.type('wg');
+    await page.getByRole('link', { name: 'Widgets' }).waitFor();
+    t.deepEqual(await tab.accessibilityViolations(), []);
+    await page.keyboard.press('Enter');
+    await waitForFirst(page, 'w-0', 'w-1', 'w-10');
+    await tab.pressOn(page.getByRole('checkbox', { name: 'Wide' }), 'Space');
+    await tab.pressOn(page.getByRole('button', { name: 'Size' }));
+    await waitForFirst(page, 'w-0', 'w-1', 'w-2');
+    t.true((await page.getByRole('row').nth(1).textContent())!.includes(HOSTILE_TEXT.slice(0, 10)));
+    t.deepEqual(await tab.accessibilityViolations(), []);
 
-  await page.keyboard.press('j');
-  await page.keyboard.press('End');
-  await page.getByRole('gridcell', { name: 'w-259', exact: true }).waitFor();
-  t.true((await page.getByRole('row').count()) < 50);
-  await page.keyboard.press('Enter');
-  await page.getByRole('heading', { name: 'w-259' }).waitFor();
-  await page.keyboard.press('Escape');
+    await page.keyboard.press('j');
+    await page.keyboard.press('End');
+    await page.getByRole('gridcell', { name: 'w-259', exact: true }).waitFor();
+    t.true((await page.getByRole('row').count()) < 50);
+    await page.keyboard.press('Enter');
+    await page.getByRole('heading', { name: 'w-259' }).waitFor();
+    await page.keyboard.press('Escape');
 
-  await page.keyboard.press('/');
-  await page.keyboard.type('tens in (0, 11) w-1');
-  await waitForFirst(page, 'w-1', 'w-110');
-  await page.getByText('11 Widgets').waitFor();
-  await page.keyboard.type('zz');
-  await tab.pressOn(page.getByRole('button', { name: 'Clear the filter' }));
-  await tab.pressOn(page.getByRole('button', { name: 'Failed 1' }));
-  await waitForFirst(page, 'w-7');
-  t.is(new URL(page.url()).search, '?wide=1&sort=Size&status=Failed');
-});
+    await page.keyboard.press('/');
+    await page.keyboard.type('tens in (0, 11) w-1');
+    await waitForFirst(page, 'w-1', 'w-110');
+    await page.getByText('11 Widgets').waitFor();
+    await page.keyboard.type('zz');
+    await tab.pressOn(page.getByRole('button', { name: 'Clear the filter' }));
+    await tab.pressOn(page.getByRole('button', { name: 'Failed 1' }));
+    await waitForFirst(page, 'w-7');
+    t.is(new URL(page.url()).search, '?wide=1&sort=Size&status=Failed');
+  },
+);
 
 on('rows keep their places under the pointer, and catch up when it leaves', async (t, cluster) => {
   const tab = await cluster.admin();
@@ -98,30 +109,33 @@ on('rows keep their places under the pointer, and catch up when it leaves', asyn
   t.is((await namesOn(tab.page)).length, 5);
 });
 
-on('an editor of one namespace sees only its objects, deletes a selection, and loses the table with the role', async (t, cluster) => {
-  const tab = await cluster.editor('shop');
-  const { page } = tab;
-  await tab.go('/resources/nodes');
-  await page.getByText('You need permission to list and watch nodes').waitFor();
-  await page.locator('button[aria-description*="permission to create nodes"]').waitFor();
-  t.deepEqual(await tab.accessibilityViolations(), []);
+on(
+  'an editor of one namespace sees only its objects, deletes a selection, and loses the table with the role',
+  async (t, cluster) => {
+    const tab = await cluster.editor('shop');
+    const { page } = tab;
+    await tab.go('/resources/nodes');
+    await page.getByText('You need permission to list and watch nodes').waitFor();
+    await page.locator('button[aria-description*="permission to create nodes"]').waitFor();
+    t.deepEqual(await tab.accessibilityViolations(), []);
 
-  await tab.go('/resources/configmaps?filter=app%3Dtest');
-  await waitForFirst(page, 'a', 'b', 'c', 'd');
-  for (const key of ['j', 'x', 'ArrowDown', 'Space']) await page.keyboard.press(key);
-  await page.getByText('2 selected').waitFor();
-  const enabled = page.locator('button:not([aria-disabled])', { hasText: 'Delete' });
-  await tab.pressOn(enabled);
-  await tab.pressOn(page.getByRole('dialog').locator(enabled));
-  await waitForFirst(page, 'c', 'd');
-  t.is((await cluster.get('/api/v1/namespaces/shop/configmaps?labelSelector=app')).items.length, 2);
+    await tab.go('/resources/configmaps?filter=app%3Dtest');
+    await waitForFirst(page, 'a', 'b', 'c', 'd');
+    for (const key of ['j', 'x', 'ArrowDown', 'Space']) await page.keyboard.press(key);
+    await page.getByText('2 selected').waitFor();
+    const enabled = page.locator('button:not([aria-disabled])', { hasText: 'Delete' });
+    await tab.pressOn(enabled);
+    await tab.pressOn(page.getByRole('dialog').locator(enabled));
+    await waitForFirst(page, 'c', 'd');
+    t.is((await cluster.get('/api/v1/namespaces/shop/configmaps?labelSelector=app')).items.length, 2);
 
-  await cluster.api('DELETE', '/apis/rbac.authorization.k8s.io/v1/namespaces/shop/rolebindings/editor');
-  await page.getByText('You need permission to list and watch configmaps').waitFor();
-  await page.locator('button[aria-description*="permission to create configmaps"]').waitFor();
-  await cluster.editorKubeconfig('shop');
-  await waitForFirst(page, 'c', 'd');
-});
+    await cluster.api('DELETE', '/apis/rbac.authorization.k8s.io/v1/namespaces/shop/rolebindings/editor');
+    await page.getByText('You need permission to list and watch configmaps').waitFor();
+    await page.locator('button[aria-description*="permission to create configmaps"]').waitFor();
+    await cluster.editorKubeconfig('shop');
+    await waitForFirst(page, 'c', 'd');
+  },
+);
 
 on('a kind that the server does not store is listed too', async (t, cluster) => {
   const tab = await cluster.admin();

@@ -36,9 +36,12 @@ async function patchAll({ kind, rows, onDone }: Props, spec: object): Promise<vo
 export function BulkActions(props: Props): ReactElement {
   const { kind, rows, onDone } = props;
   const byNamespace = [...Map.groupBy(rows, ({ namespace }) => namespace)];
-  const needs = (verb: string) => byNamespace.map(([namespace]) => ({ verb, group: kind.group, resource: kind.plural, namespace }));
+  const needs = (verb: string) =>
+    byNamespace.map(([namespace]) => ({ verb, group: kind.group, resource: kind.plural, namespace }));
   const command = (...words: string[]): string =>
-    byNamespace.map(([namespace, some]) => kubectl([...words, ...some.map(({ name }) => name)], namespace)).join(' && ');
+    byNamespace
+      .map(([namespace, some]) => kubectl([...words, ...some.map(({ name }) => name)], namespace))
+      .join(' && ');
   const subject = plural(rows.length, kind.kind);
   const restart = (): Promise<void> => {
     const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
@@ -49,23 +52,54 @@ export function BulkActions(props: Props): ReactElement {
     <div className="resources-bulk" role="group" aria-label="Selected rows">
       <strong role="status">{rows.length} selected</strong>
       {RESTARTABLE.has(kind.type) && (
-        <ActionButton size="small" icon="restart" needs={needs('patch')} command={command('rollout', 'restart', kind.singular)}
-          confirm={{ title: `Restart ${subject}?`, body: 'All their pods are replaced, as their update strategies allow.' }}
-          done={`Restarting ${subject}`} run={restart}>Restart</ActionButton>
+        <ActionButton
+          size="small"
+          icon="restart"
+          needs={needs('patch')}
+          command={command('rollout', 'restart', kind.singular)}
+          confirm={{
+            title: `Restart ${subject}?`,
+            body: 'All their pods are replaced, as their update strategies allow.',
+          }}
+          done={`Restarting ${subject}`}
+          run={restart}
+        >
+          Restart
+        </ActionButton>
       )}
       {kind.type === 'nodes' && (
         <>
-          <ActionButton size="small" icon="pause" needs={needs('patch')} command={command('cordon')}
+          <ActionButton
+            size="small"
+            icon="pause"
+            needs={needs('patch')}
+            command={command('cordon')}
             confirm={{ title: `Cordon ${subject}?`, body: 'Their pods keep running, but they accept no new ones.' }}
-            done={`Cordoned ${subject}`} run={() => patchAll(props, { unschedulable: true })}>Cordon</ActionButton>
-          <ActionButton size="small" icon="play" needs={needs('patch')} command={command('uncordon')}
-            done={`Uncordoned ${subject}`} run={() => patchAll(props, { unschedulable: null })}>Uncordon</ActionButton>
+            done={`Cordoned ${subject}`}
+            run={() => patchAll(props, { unschedulable: true })}
+          >
+            Cordon
+          </ActionButton>
+          <ActionButton
+            size="small"
+            icon="play"
+            needs={needs('patch')}
+            command={command('uncordon')}
+            done={`Uncordoned ${subject}`}
+            run={() => patchAll(props, { unschedulable: null })}
+          >
+            Uncordon
+          </ActionButton>
         </>
       )}
       {kind.verbs.includes('delete') && (
-        <ActionButton size="small" icon="trash" needs={needs('delete')} run={() => confirmDelete(refs, onDone)}>Delete</ActionButton>
+        <ActionButton size="small" icon="trash" needs={needs('delete')} run={() => confirmDelete(refs, onDone)}>
+          Delete
+        </ActionButton>
       )}
-      <Button size="small" variant="ghost" onClick={onDone}>Clear</Button>
+      <Button size="small" variant="ghost" onClick={onDone}>
+        Clear
+      </Button>
     </div>
   );
 }

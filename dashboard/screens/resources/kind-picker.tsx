@@ -9,8 +9,18 @@ import { TextInput } from '../../ui/inputs.js';
 import { Empty } from '../../ui/states.js';
 import { Text } from '../../ui/text.js';
 
-const COMMON = ['pods', 'deployments.apps', 'statefulsets.apps', 'daemonsets.apps', 'jobs.batch', 'services',
-  'ingresses.networking.k8s.io', 'configmaps', 'secrets', 'nodes'];
+const COMMON = [
+  'pods',
+  'deployments.apps',
+  'statefulsets.apps',
+  'daemonsets.apps',
+  'jobs.batch',
+  'services',
+  'ingresses.networking.k8s.io',
+  'configmaps',
+  'secrets',
+  'nodes',
+];
 
 /** `NetworkPolicies`: the plural, with the kind's capitals. */
 export function titleOf({ kind, plural }: Kind): string {
@@ -33,12 +43,19 @@ export function KindBar({ current }: { current: Kind | undefined }): ReactElemen
     <nav className="resources-kinds" aria-label="Kinds">
       <div className="resources-kind-links">
         {shown.map((kind) => (
-          <Link key={kind.type} href={hrefOf(kind)} className="tab" aria-current={kind === current ? 'page' : undefined}>
+          <Link
+            key={kind.type}
+            href={hrefOf(kind)}
+            className="tab"
+            aria-current={kind === current ? 'page' : undefined}
+          >
             <Text>{titleOf(kind)}</Text>
           </Link>
         ))}
       </div>
-      <Button variant="ghost" size="small" icon="chevron-down" onClick={pick}>All kinds</Button>
+      <Button variant="ghost" size="small" icon="chevron-down" onClick={pick}>
+        All kinds
+      </Button>
     </nav>
   );
 }
@@ -54,25 +71,40 @@ function KindDialog({ onClose }: { onClose: () => void }): ReactElement {
   const best = wanted ? (findKind(listable, wanted) ?? found[0]) : undefined;
   return (
     <Dialog title="All kinds" size="wide" onClose={onClose}>
-      <form onSubmit={(event) => {
-        event.preventDefault();
-        if (!best) return;
-        onClose();
-        navigate(hrefOf(best));
-      }}>
-        <TextInput label="Find a kind" placeholder="Name, short name or API group" style={{ width: '100%' }} value={text} onChange={setText} data-autofocus />
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          if (!best) return;
+          onClose();
+          navigate(hrefOf(best));
+        }}
+      >
+        <TextInput
+          label="Find a kind"
+          placeholder="Name, short name or API group"
+          style={{ width: '100%' }}
+          value={text}
+          onChange={setText}
+          data-autofocus
+        />
       </form>
       <div className="resources-groups">
         {found.length === 0 && <Empty icon="search" title="No kind matches" />}
         {[...Map.groupBy(found, ({ group }) => group)].map(([group, kinds]) => (
           <div key={group}>
-            <h3><Text>{group || 'core'}</Text></h3>
+            <h3>
+              <Text>{group || 'core'}</Text>
+            </h3>
             <ul>
               {kinds.map((kind) => (
                 <li key={kind.type}>
                   <Link href={hrefOf(kind)} data-best={kind === best || undefined} onClick={onClose}>
-                    <span className="truncate"><Text>{titleOf(kind)}</Text></span>
-                    <span className="muted small"><Text>{kind.shortNames[0]}</Text></span>
+                    <span className="truncate">
+                      <Text>{titleOf(kind)}</Text>
+                    </span>
+                    <span className="muted small">
+                      <Text>{kind.shortNames[0]}</Text>
+                    </span>
                   </Link>
                 </li>
               ))}

@@ -35,17 +35,35 @@ export function ResourceList({ kind, namespaces }: { kind: Kind; namespaces: rea
 
   const renderContent = (): ReactElement => {
     if (error?.code === 403) return <Forbidden verb="list and watch" resource={kind.type} namespace={namespaces[0]} />;
-    if (error?.code === 400) return <Empty icon="filter" title="The filter is not valid" action={clear}><Text>{error.message}</Text></Empty>;
+    if (error?.code === 400)
+      return (
+        <Empty icon="filter" title="The filter is not valid" action={clear}>
+          <Text>{error.message}</Text>
+        </Empty>
+      );
     if (!data) return error ? <ErrorState error={error} /> : <Loading />;
     if (data.total === 0 && rows.isLoading) return <Loading />;
-    if (data.total === 0 && (filter || status)) return <Empty icon="filter" title={`No ${titleOf(kind)} match the filter`} action={clear} />;
+    if (data.total === 0 && (filter || status))
+      return <Empty icon="filter" title={`No ${titleOf(kind)} match the filter`} action={clear} />;
     if (data.total === 0) {
       const widen = namespaces.length > 0 && <Button onClick={() => setNamespaces([])}>Show all namespaces</Button>;
-      return <Empty title={`No ${titleOf(kind)}${namespaces.length > 0 ? ` in ${namespaces.join(', ')}` : ''}`} action={widen} />;
+      return (
+        <Empty
+          title={`No ${titleOf(kind)}${namespaces.length > 0 ? ` in ${namespaces.join(', ')}` : ''}`}
+          action={widen}
+        />
+      );
     }
     return (
-      <ResourceTable kind={kind} rows={rows} window={data} selectionId={JSON.stringify(selection)} isWide={wide !== ''} sort={sort}
-        onSort={({ id, isDescending }) => setOrder(`${isDescending ? '-' : ''}${id}`)} />
+      <ResourceTable
+        kind={kind}
+        rows={rows}
+        window={data}
+        selectionId={JSON.stringify(selection)}
+        isWide={wide !== ''}
+        sort={sort}
+        onSort={({ id, isDescending }) => setOrder(`${isDescending ? '-' : ''}${id}`)}
+      />
     );
   };
 
@@ -80,22 +98,34 @@ function FilterInput({ label, value, onChange }: FilterProps & { label: string }
     return () => clearTimeout(timer);
   }, [typed, onChange]);
   return (
-    <SearchInput label={label} placeholder="Filter by text or label=value" value={typed ?? value} onChange={setTyped}
+    <SearchInput
+      label={label}
+      placeholder="Filter by text or label=value"
+      value={typed ?? value}
+      onChange={setTyped}
       onKeyDown={(event) => {
         if (event.key !== 'Enter' && event.key !== 'ArrowDown') return;
         event.preventDefault();
         document.querySelector<HTMLElement>('.resources-card [role=grid]')?.focus();
-      }} />
+      }}
+    />
   );
 }
 
 function StatusChips({ counts, value, onChange }: FilterProps & { counts: readonly StatusCount[] }): ReactElement {
   const chips = counts.filter(({ status }) => status !== '');
-  if (value && !chips.some(({ status }) => status === value)) chips.push({ status: value, health: 'neutral', count: 0 });
+  if (value && !chips.some(({ status }) => status === value))
+    chips.push({ status: value, health: 'neutral', count: 0 });
   return (
     <div className="resources-chips" role="group" aria-label="Filter by status">
       {chips.map(({ status, health, count }) => (
-        <Button key={status} size="small" variant="ghost" aria-pressed={status === value} onClick={() => onChange(status === value ? '' : status)}>
+        <Button
+          key={status}
+          size="small"
+          variant="ghost"
+          aria-pressed={status === value}
+          onClick={() => onChange(status === value ? '' : status)}
+        >
           <StatusIcon tone={toneOf(health)} />
           <Text>{status}</Text> <span className="muted numeric">{count.toLocaleString('en')}</span>
         </Button>

@@ -55,7 +55,8 @@ export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, o
   const current = shown.rows[cursor.index - shown.offset];
   const onCurrent = (action: (ref: ObjectRef) => void) => () => current && action(refOf(current));
   const hasDetails = useQueryParam('details')[0] !== '';
-  const step = (by: number) => () => cursor.moveTo(cursor.index + (document.activeElement === cursor.element.current ? by : 0));
+  const step = (by: number) => () =>
+    cursor.moveTo(cursor.index + (document.activeElement === cursor.element.current ? by : 0));
   useShortcut('j', 'Next row', step(1));
   useShortcut('k', 'Previous row', step(-1));
   useShortcut('x', 'Select the row', () => current && selection.set([current], !selection.keys.has(current.key)));
@@ -66,16 +67,31 @@ export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, o
 
   return (
     <>
-      <VirtualTable label={titleOf(kind)} columns={columns} rows={shown.rows} offset={shown.offset} total={shown.total} onRange={rows.onRange}
-        cursor={cursor} onOpen={(row) => openDetails(refOf(row))} selection={selection} onPoint={setPointing} isBusy={rows.isLoading}
-        {...(!rows.plain && { sort, onSort })} />
+      <VirtualTable
+        label={titleOf(kind)}
+        columns={columns}
+        rows={shown.rows}
+        offset={shown.offset}
+        total={shown.total}
+        onRange={rows.onRange}
+        cursor={cursor}
+        onOpen={(row) => openDetails(refOf(row))}
+        selection={selection}
+        onPoint={setPointing}
+        isBusy={rows.isLoading}
+        {...(!rows.plain && { sort, onSort })}
+      />
       <div className="resources-footer">
         {selection.keys.size > 0 ? (
           <BulkActions kind={kind} rows={[...selection.keys.values()]} onDone={selection.clear} />
         ) : (
-          <span className="numeric" role="status">{plural(window.total, kind.kind, titleOf(kind))}</span>
+          <span className="numeric" role="status">
+            {plural(window.total, kind.kind, titleOf(kind))}
+          </span>
         )}
-        <span className="truncate"><Text>{noteOn(rows, window, shown.isOutdated)}</Text></span>
+        <span className="truncate">
+          <Text>{noteOn(rows, window, shown.isOutdated)}</Text>
+        </span>
       </div>
     </>
   );

@@ -31,7 +31,11 @@ export function ResourcesScreen(): ReactElement {
       ) : error ? (
         <ErrorState error={error} retry={refreshDiscovery} />
       ) : (
-        <Empty icon="search" title={`The server has no resource type "${name}"`} action={<Button onClick={refreshDiscovery}>Check again</Button>} />
+        <Empty
+          icon="search"
+          title={`The server has no resource type "${name}"`}
+          action={<Button onClick={refreshDiscovery}>Check again</Button>}
+        />
       )}
     </Page>
   );
@@ -41,8 +45,12 @@ function CreateButton({ kind, namespaces }: { kind: Kind; namespaces: readonly s
   const own = useUserNamespaces().data;
   const namespace = kind.namespaced ? (namespaces[0] ?? (own?.isComplete ? 'default' : own?.namespaces[0])) : undefined;
   return (
-    <ActionButton icon="plus" needs={{ verb: 'create', group: kind.group, resource: kind.plural, namespace }}
-      command={kubectl(['create', '-f', 'FILE'], namespace)} run={() => openCreate(kind.type)}>
+    <ActionButton
+      icon="plus"
+      needs={{ verb: 'create', group: kind.group, resource: kind.plural, namespace }}
+      command={kubectl(['create', '-f', 'FILE'], namespace)}
+      run={() => openCreate(kind.type)}
+    >
       Create
     </ActionButton>
   );

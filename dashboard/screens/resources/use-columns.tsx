@@ -1,7 +1,14 @@
 /** Turns the server's columns into those of the table, and adds Status and Namespace. */
 import { type ReactElement, useRef } from 'react';
 import type { Health } from '../../../schemas/windows/object-status.js';
-import { type AgeCell, SORT_BY_HEALTH, SORT_BY_NAMESPACE, type Window, type WindowCell, type WindowRow } from '../../../schemas/windows/window.js';
+import {
+  type AgeCell,
+  SORT_BY_HEALTH,
+  SORT_BY_NAMESPACE,
+  type Window,
+  type WindowCell,
+  type WindowRow,
+} from '../../../schemas/windows/window.js';
 import { cellText } from '../../data/use-window.js';
 import { useNow } from '../../ui/age.js';
 import { Status, type Tone } from '../../ui/status.js';
@@ -27,14 +34,25 @@ function CellText({ cell, className }: { cell: WindowCell | undefined; className
   if (typeof cell === 'object' && cell !== null) return <AgeText cell={cell} />;
   const text = cellText(cell);
   if (EMPTY.has(text)) return <span className="muted">–</span>;
-  return <span className={className} title={text.length > 24 ? visibleText(text) : undefined}><Text>{text}</Text></span>;
+  return (
+    <span className={className} title={text.length > 24 ? visibleText(text) : undefined}>
+      <Text>{text}</Text>
+    </span>
+  );
 }
 
 const STATUS: Draft = {
   id: SORT_BY_HEALTH,
   header: 'Status',
   text: ({ status }) => status,
-  cell: ({ status, health }) => (status ? <Status tone={toneOf(health)}><Text>{status}</Text></Status> : <CellText cell="" />),
+  cell: ({ status, health }) =>
+    status ? (
+      <Status tone={toneOf(health)}>
+        <Text>{status}</Text>
+      </Status>
+    ) : (
+      <CellText cell="" />
+    ),
 };
 
 const NAMESPACE: Draft = {
@@ -51,21 +69,34 @@ export function useColumns(window: Window, isWide: boolean, hasNamespace: boolea
   const printed = window.columns.flatMap(({ name, type, format, description, priority }, index): Draft[] => {
     if ((priority > 0 && !isWide) || (hasStatus && name.toLowerCase() === 'status')) return [];
     const className = format === 'name' ? 'resources-name' : undefined;
-    return [{
-      id: name,
-      header: name,
-      description,
-      align: type === 'integer' || type === 'number' ? 'right' : undefined,
-      text: ({ cells }) => cellText(cells[index]),
-      cell: ({ cells }) => <CellText cell={cells[index]} className={className} />,
-    }];
+    return [
+      {
+        id: name,
+        header: name,
+        description,
+        align: type === 'integer' || type === 'number' ? 'right' : undefined,
+        text: ({ cells }) => cellText(cells[index]),
+        cell: ({ cells }) => <CellText cell={cells[index]} className={className} />,
+      },
+    ];
   });
   // A column with the same ID as an earlier one is dropped, as the server sorts by the first.
-  const own = [...(hasStatus ? [STATUS] : []), ...(hasNamespace ? [NAMESPACE] : [])].filter(({ id }) => !printed.some((column) => column.id === id));
-  const drafts = printed.toSpliced(1, 0, ...own).filter(({ id }, i, all) => all.findIndex((other) => other.id === id) === i);
+  const own = [...(hasStatus ? [STATUS] : []), ...(hasNamespace ? [NAMESPACE] : [])].filter(
+    ({ id }) => !printed.some((column) => column.id === id),
+  );
+  const drafts = printed
+    .toSpliced(1, 0, ...own)
+    .filter(({ id }, i, all) => all.findIndex((other) => other.id === id) === i);
   return drafts.map(({ text, ...column }) => {
-    const length = Math.max(lengths.get(column.id) ?? 6, column.header.length, ...window.rows.map((row) => text(row).length));
+    const length = Math.max(
+      lengths.get(column.id) ?? 6,
+      column.header.length,
+      ...window.rows.map((row) => text(row).length),
+    );
     lengths.set(column.id, length);
-    return { ...column, widthPx: Math.round(Math.min(length * CHARACTER_PX + EXTRA_PX, WIDTH_PX_MAX, innerWidth * 0.46)) };
+    return {
+      ...column,
+      widthPx: Math.round(Math.min(length * CHARACTER_PX + EXTRA_PX, WIDTH_PX_MAX, innerWidth * 0.46)),
+    };
   });
 }

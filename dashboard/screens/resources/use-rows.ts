@@ -11,7 +11,10 @@ import { useWindow, type WindowQuery } from '../../data/use-window.js';
 interface Table {
   readonly columnDefinitions?: readonly Column[];
   readonly metadata: { readonly continue?: string };
-  readonly rows?: readonly { cells: Cell[]; object?: { metadata: { name: string; namespace?: string; uid?: string } } }[];
+  readonly rows?: readonly {
+    cells: Cell[];
+    object?: { metadata: { name: string; namespace?: string; uid?: string } };
+  }[];
 }
 
 export interface Rows extends Live<Window> {
@@ -27,7 +30,11 @@ const SETTLE_MS = 40;
 const TABLE_ROWS_MAX = 1_000;
 const TABLE_OPTIONS = { accept: 'application/json;as=Table;g=meta.k8s.io;v=v1', everyMs: 10_000 };
 
-function toWindow({ columnDefinitions = [], rows: all = [] }: Table, namespaces: readonly string[], search: string): Window {
+function toWindow(
+  { columnDefinitions = [], rows: all = [] }: Table,
+  namespaces: readonly string[],
+  search: string,
+): Window {
   const words = search.toLowerCase().split(' ');
   const rows = all.flatMap(({ cells, object }) => {
     const { name = String(cells[0]), namespace, uid = '' } = object?.metadata ?? {};
@@ -37,7 +44,16 @@ function toWindow({ columnDefinitions = [], rows: all = [] }: Table, namespaces:
     const row = { key, namespace, name, uid, status: '', health: 'neutral' as const, cells };
     return isInScope && words.every((word) => text.includes(word)) ? [row] : [];
   });
-  return { kind: 'Window', nowMs: 0, columns: columnDefinitions, scope: {}, offset: 0, total: rows.length, counts: [], rows };
+  return {
+    kind: 'Window',
+    nowMs: 0,
+    columns: columnDefinitions,
+    scope: {},
+    offset: 0,
+    total: rows.length,
+    counts: [],
+    rows,
+  };
 }
 
 export function useRows(query: WindowQuery): Rows {
@@ -52,7 +68,8 @@ export function useRows(query: WindowQuery): Rows {
       clearTimeout(timer.current);
       if (Math.max(0, first - MARGIN_ROWS) >= offset && last + MARGIN_ROWS <= offset + WINDOW_ROWS_MAX) return;
       const centered = Math.max(0, Math.round((first + last - WINDOW_ROWS_MAX) / 2));
-      if (centered !== offset) timer.current = window.setTimeout(() => setPosition({ id, offset: centered }), SETTLE_MS);
+      if (centered !== offset)
+        timer.current = window.setTimeout(() => setPosition({ id, offset: centered }), SETTLE_MS);
     },
     [id, offset],
   );
