@@ -2,7 +2,8 @@
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ApiError } from '../api/api-error.js';
 import { type Live, type Publisher, toApiError, useLive } from './live.js';
-import { type Resource, resourcePath } from './resource.js';
+import { type Resource, resourcePath, typeOf } from './resource.js';
+import { useKind } from './use-discovery.js';
 import { useUserNamespaces } from './use-user-namespaces.js';
 import { type ListRequest, type ObjectList, WatchedList } from './watched-list.js';
 
@@ -62,9 +63,11 @@ export function useList<T = KubeObject>(
   const namespaces = options.namespace ? [options.namespace] : (options.namespaces ?? []);
   const requested = useListIn(resource, namespaces, options);
   const own = useUserNamespaces();
-  const isNarrowed = namespaces.length === 0 && requested.error?.code === 403;
+  const isForbidden = namespaces.length === 0 && requested.error?.code === 403;
+  const kind = useKind(resource && typeOf(resource));
+  const isNarrowed = isForbidden && kind.data?.namespaced === true;
   const ownNames = own.data?.namespaces ?? [];
   const narrowed = useListIn(isNarrowed && ownNames.length > 0 ? resource : undefined, ownNames, options);
-  if (isNarrowed && own.isLoading) return { data: undefined, error: undefined, isLoading: true };
+  if (isForbidden && (own.isLoading || kind.isLoading)) return { data: undefined, error: undefined, isLoading: true };
   return (narrowed.isLoading || narrowed.data ? narrowed : requested) as Live<ObjectList<T>>;
 }

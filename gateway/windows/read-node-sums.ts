@@ -3,6 +3,7 @@ import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 import type { NodeSum, NodeSums, NodeSumsChange } from '../../schemas/windows/node-sums.js';
 import type { Health } from '../../schemas/windows/object-status.js';
 import type { QueryScope } from '../../schemas/windows/window.js';
+import { isImpersonating } from '../access/impersonation/impersonation-headers.js';
 import type { ApiResponse } from '../api-request.js';
 import type { QueryCall } from '../node-queries/query-call.js';
 import { Selection } from '../selection.js';
@@ -20,11 +21,13 @@ interface Access {
 }
 
 interface Sum extends NodeSum {
-  node: NodeSum['node'];
   pods: number;
   readonly requests: { cpuMillis: number; memoryBytes: number };
   readonly health: Partial<Record<Health, number>>;
 }
+
+/** Streams that have the same rows share one pass over them. */
+const sumsByRows = new WeakMap<readonly Row[], Promise<Map<string, Sum>>>();
 
 export function readNodeSums(call: QueryCall): Promise<ApiResponse> {
   return serveLive(call, { authorize, prepare: (access) => prepare(call, access) });
@@ -32,11 +35,13 @@ export function readNodeSums(call: QueryCall): Promise<ApiResponse> {
 
 async function authorize(call: QueryCall): Promise<Access> {
   const scope = await authorizeScope(call, true);
+  // Constrained impersonation has only checked that the request may list pods.
+  if (isImpersonating(call.request)) return { scope, mayListNodes: false };
   const question = { ...call.attributes, resource: 'nodes', namespace: undefined, isQuestion: true };
   return { scope, mayListNodes: (await decideList(call.deps, question)).decision.allowed };
 }
 
-async function prepare({ deps, query }: QueryCall, { scope, mayListNodes }: Access): Promise<LiveValue> {
+async function prepare({ deps, query, attributes }: QueryCall, { scope, mayListNodes }: Access): Promise<LiveValue> {
   checkParameters(query, ['namespace', 'namespaces', 'label']);
   const load = (type: string) => loadRowSource(deps, deps.catalog.byType(type)!);
   const [pods, nodes] = await Promise.all([load('pods'), mayListNodes ? load('nodes') : undefined]);
@@ -48,14 +53,19 @@ async function prepare({ deps, query }: QueryCall, { scope, mayListNodes }: Acce
         labelSelector: '',
         fieldSelector: '',
       });
-      return views.open(source, { selection, search: '', statuses: [], sortBy: '', namespaces }, onChange, closed);
+      return views.open(
+        source,
+        { selection, search: '', statuses: [], sortBy: '', namespaces },
+        { user: attributes.user.name, onChange, closed },
+      );
     };
     const [podView, nodeView] = [openAll(pods, scope.namespaces), nodes && openAll(nodes)];
     const sent = new Map<string, string>();
     let hasStarted = false;
     return async (): Promise<NodeSums | NodeSumsChange | undefined> => {
       const [podRows, nodeRows] = await Promise.all([podView.refresh(), nodeView?.refresh()]);
-      const sums = await views.slicer.run(sumPods(podRows.rows), closed);
+      if (!sumsByRows.has(podRows.rows)) sumsByRows.set(podRows.rows, views.slicer.run(sumPods(podRows.rows)));
+      const sums = new Map(await sumsByRows.get(podRows.rows));
       if (nodes && nodeRows) await views.slicer.run(addNodes(sums, nodeRows.rows, nodes.cache, labels), closed);
       const change = await views.slicer.run(findChanges(sums, sent), closed);
       if (hasStarted) return change.nodes.length + change.removed.length > 0 ? change : undefined;
@@ -79,9 +89,9 @@ function* sumPods(pods: readonly Row[]): Sliced<Map<string, Sum>> {
   const sums = new Map<string, Sum>();
   for (let i = 0; i < pods.length; i++) {
     const { node = '', amounts, health } = pods[i]!;
-    const sum = sumOf(sums, node);
-    sum.health[health] = (sum.health[health] ?? 0) + 1;
     if (amounts) {
+      const sum = sumOf(sums, node);
+      sum.health[health] = (sum.health[health] ?? 0) + 1;
       sum.pods++;
       sum.requests.cpuMillis += amounts.cpuMillis;
       sum.requests.memoryBytes += amounts.memoryBytes;
@@ -100,7 +110,7 @@ function* addNodes(
   for (const { key, status, health, amounts } of nodes) {
     const labels = Object.entries(cache.get(key)?.labels ?? {}).filter(([name]) => wanted.includes(name));
     const allocatable = { pods: 0, ...amounts! };
-    sumOf(sums, key).node = { status, health, allocatable, labels: Object.fromEntries(labels) };
+    sums.set(key, { ...sumOf(sums, key), node: { status, health, allocatable, labels: Object.fromEntries(labels) } });
     yield;
   }
 }

@@ -77,7 +77,8 @@ async function prepareWindow(call: QueryCall, definition: KindDefinition, scope:
     return Promise.race([content, preview.then(([rows]) => ({ rows }))]);
   };
   const open: LiveValue['open'] = (onChange, closed) => {
-    const view = rowViewsOf(deps).open(source, { ...options.view, namespaces: scope.namespaces }, onChange, closed);
+    const reader = { user: call.attributes.user.name, onChange, closed };
+    const view = rowViewsOf(deps).open(source, { ...options.view, namespaces: scope.namespaces }, reader);
     const lines = new WindowLines(view.index, options);
     let hasStarted = false;
     return async () => {

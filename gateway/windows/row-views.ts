@@ -13,8 +13,8 @@ const VIEW_LINGER_MS = 10_000;
 /** An index takes seconds to build, and users return to a table after a look at another screen. */
 const INDEX_LINGER_MS = 60_000;
 const IDLE_VIEWS_MAX = 32;
-/** A view needs 8 to 16 bytes per row. This allows 25 different queries of 150,000 pods at once. */
-const VIEW_ROWS_MAX = 4_000_000;
+/** A view needs 8 to 16 bytes per row. This allows 40 different queries of 150,000 pods, and one user half of that. */
+const VIEW_ROWS_MAX = 6_000_000;
 
 interface SharedIndex {
   readonly index: RowIndex;
@@ -27,6 +27,8 @@ interface SharedView {
   readonly id: string;
   readonly view: RowView;
   readonly owner: SharedIndex;
+  /** The first reader, against whose share the rows count. */
+  readonly user: string;
   readonly releaseBase: () => void;
   readers: number;
   linger?: Timer;
@@ -36,6 +38,12 @@ interface SharedView {
 export interface RowSource {
   readonly definition: KindDefinition;
   readonly cache: ResourceCache;
+}
+
+export interface ViewReader {
+  readonly user: string;
+  readonly onChange: () => void;
+  readonly closed: AbortSignal;
 }
 
 type Dependencies = Pick<GatewayDependencies, 'caches' | 'clock' | 'turn'>;
@@ -53,12 +61,12 @@ export class RowViews {
     this.slicer = new Slicer(deps.clock, deps.turn);
   }
 
-  /** Returns a view, which calls `onChange` and is kept until `signal` aborts. Throws TooManyRequestsError. */
-  open(source: RowSource, query: ViewQuery, onChange: () => void, signal: AbortSignal): RowView {
+  /** Returns a view, which is kept until the reader closes. Throws TooManyRequestsError. */
+  open(source: RowSource, query: ViewQuery, { user, onChange, closed: signal }: ViewReader): RowView {
     signal.throwIfAborted();
     const owner = this.#indexOf(source);
     const id = JSON.stringify({ ...query, selection: query.selection.id });
-    const shared = owner.views.get(id) ?? this.#addView(owner, id, query);
+    const shared = owner.views.get(id) ?? this.#addView(owner, id, query, user);
     const listener = () => onChange();
     shared.readers++;
     shared.linger?.cancel();
@@ -80,23 +88,27 @@ export class RowViews {
     return shared;
   }
 
-  #addView(owner: SharedIndex, id: string, query: ViewQuery): SharedView {
+  #addView(owner: SharedIndex, id: string, query: ViewQuery, user: string): SharedView {
     const [baseQuery, dropped] = [baseQueryOf(query), new AbortController()];
-    const base = baseQuery && this.open(owner.index, baseQuery, () => {}, dropped.signal);
+    const base = baseQuery && this.open(owner.index, baseQuery, { user, onChange: () => {}, closed: dropped.signal });
     const view = new RowView(owner.index, query, this.slicer, base);
-    const shared = { id, view, owner, releaseBase: () => dropped.abort(), readers: 0 };
+    const shared = { id, view, owner, user, releaseBase: () => dropped.abort(), readers: 0 };
     owner.linger?.cancel();
     owner.views.set(id, shared);
-    for (const idle of this.#idle) if (this.#rowCount() > this.rowsMax) this.#drop(idle);
-    if (this.#rowCount() <= this.rowsMax) return shared;
+    for (const idle of this.#idle) if (this.#isOverLimit(user)) this.#drop(idle);
+    if (!this.#isOverLimit(user)) return shared;
     this.#drop(shared);
     throw new TooManyRequestsError('too many large tables are open, please select a namespace or try again later');
   }
 
-  #rowCount(): number {
-    let count = 0;
-    for (const { views } of this.#indexes) for (const { view } of views.values()) count += view.size;
-    return count;
+  #isOverLimit(user: string): boolean {
+    let [all, own] = [0, 0];
+    for (const { views } of this.#indexes)
+      for (const shared of views.values()) {
+        all += shared.view.size;
+        if (shared.user === user) own += shared.view.size;
+      }
+    return all > this.rowsMax || own > this.rowsMax / 2;
   }
 
   #retire(shared: SharedView): void {

@@ -27,7 +27,7 @@ export interface NodeSum {
   readonly pods: number;
   /** The requests of these pods. */
   readonly requests: ResourceAmounts;
-  /** All pods by health, including terminated ones. */
+  /** These pods by health. */
   readonly health: Readonly<Partial<Record<Health, number>>>;
 }
 

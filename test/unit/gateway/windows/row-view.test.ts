@@ -97,11 +97,11 @@ class SlicedStage {
     this.views = new RowViews({ caches, clock, turn: { afterThisTurn: (fn) => this.#turns.push(fn) } }, rowsMax);
   }
 
-  open(query: Partial<ViewQuery> & { app?: string }, signal = new AbortController().signal) {
+  open(query: Partial<ViewQuery> & { app?: string }, closed = new AbortController().signal, user = 'alice') {
     const labelSelector = query.app ? `app=${query.app}` : '';
     const selection = new Selection(definition, { namespace: undefined, labelSelector, fieldSelector: '' });
     const whole = { namespaces: undefined, search: '', statuses: [], sortBy: '', ...query, selection };
-    return this.views.open({ definition, cache: this.cache }, whole, () => {}, signal);
+    return this.views.open({ definition, cache: this.cache }, whole, { user, onChange: () => {}, closed });
   }
 
   /** Calls `between` before each slice. */
@@ -210,11 +210,12 @@ test('equal queries share a view, and the index holds its cache until a while af
   t.not(stage.open({}).index, view.index);
 });
 
-test('beyond the limit on rows, idle views are dropped and then new ones are rejected', async (t) => {
-  const [stage, first] = [new SlicedStage(5), new AbortController()];
+test("beyond one user's share of rows, idle views are dropped and then new ones are rejected", async (t) => {
+  const [stage, first] = [new SlicedStage(10), new AbortController()];
   for (const name of ['x', 'y']) stage.cache.put(somePod(name));
   await stage.finish(stage.open({ sortBy: 'Name' }, first.signal).refresh());
   t.throws(() => stage.open({ sortBy: 'Age' }), { code: 429 });
+  t.notThrows(() => stage.open({ sortBy: 'Node' }, undefined, 'bob'));
   first.abort();
   t.notThrows(() => stage.open({ sortBy: 'Age' }));
 });
