@@ -14,10 +14,10 @@ export const queryRoutes: Partial<Record<QueryRoute, (call: QueryCall) => Promis
   'DELETE /troupe/v1/faults': async (call) => (await import('./actors/faults.js')).clearFaults(call),
   'GET /troupe/v1/logs': async (call) => (await import('./logs/search-logs.js')).searchLogs(call),
   'DELETE /troupe/v1/logs': async (call) => (await import('./logs/purge-logs.js')).purgeLogs(call),
-  'GET /troupe/v1/window': async (call) => (await import('../windows/read-window.js')).readWindow(call),
-  'GET /troupe/v1/node-sums': async (call) => (await import('../windows/read-node-sums.js')).readNodeSums(call),
+  'GET /troupe/v1/window': async (call) => (await import('./windows/read-window.js')).readWindow(call),
+  'GET /troupe/v1/node-sums': async (call) => (await import('./windows/read-node-sums.js')).readNodeSums(call),
   'GET /troupe/v1/namespaces': async (call) =>
-    (await import('../windows/read-user-namespaces.js')).readUserNamespaces(call),
+    (await import('./windows/read-user-namespaces.js')).readUserNamespaces(call),
   'GET /troupe/v1/problems': async (call) => (await import('./problems/list-problems.js')).listProblems(call),
   'GET /troupe/v1/machines': async (call) => (await import('./cluster/list-machines.js')).listMachines(call),
   'GET /troupe/v1/findings': async (call) => (await import('./cluster/list-findings.js')).listFindings(call),

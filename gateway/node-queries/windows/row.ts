@@ -1,12 +1,12 @@
 /** Reduces an object to what tables and sums need. Pure. */
-import type { Cell, KindDefinition } from '../../schemas/kinds/kind.js';
-import { amountsOf, podRequests } from '../../schemas/kinds/pod/pod-requests.js';
-import { DEFERRED_NOW, parseDeferredAge } from '../../schemas/meta/human-duration.js';
-import type { KubeObject } from '../../schemas/meta/object.js';
-import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
-import type { NodeFacts, ResourceAmounts } from '../../schemas/windows/node-sums.js';
-import { type ObjectStatus, objectStatus } from '../../schemas/windows/object-status.js';
-import type { WindowCell } from '../../schemas/windows/window.js';
+import type { Cell, KindDefinition } from '../../../schemas/kinds/kind.js';
+import { amountsOf, podRequests } from '../../../schemas/kinds/pod/pod-requests.js';
+import { DEFERRED_NOW, parseDeferredAge } from '../../../schemas/meta/human-duration.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
+import type { NodeFacts, ResourceAmounts } from '../../../schemas/windows/node-sums.js';
+import { type ObjectStatus, objectStatus } from '../../../schemas/windows/object-status.js';
+import type { WindowCell } from '../../../schemas/windows/window.js';
 
 export interface Row extends ObjectStatus {
   readonly key: string;

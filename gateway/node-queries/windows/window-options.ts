@@ -1,9 +1,9 @@
 /** Parses the parameters of `/troupe/v1/window`. Pure. */
-import { BadRequestError } from '../../schemas/errors.js';
-import type { KindDefinition } from '../../schemas/kinds/kind.js';
-import { WINDOW_ROWS_MAX } from '../../schemas/windows/window.js';
-import type { Query } from '../query.js';
-import { Selection } from '../selection.js';
+import { BadRequestError } from '../../../schemas/errors.js';
+import type { KindDefinition } from '../../../schemas/kinds/kind.js';
+import { WINDOW_ROWS_MAX } from '../../../schemas/windows/window.js';
+import type { Query } from '../../query.js';
+import { Selection } from '../../selection.js';
 import { requestedNamespaces } from './list-scope.js';
 import type { ViewQuery } from './row-view.js';
 import { sortValueFor } from './sort-value.js';

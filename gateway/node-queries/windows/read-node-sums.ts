@@ -1,12 +1,12 @@
 /** GET /troupe/v1/node-sums. It counts the pods that the user may list, and describes nodes if they may be listed. */
-import type { ResourceCache } from '../../runtime/views/resource-cache.js';
-import type { NodeSum, NodeSums, NodeSumsChange } from '../../schemas/windows/node-sums.js';
-import type { Health } from '../../schemas/windows/object-status.js';
-import type { QueryScope } from '../../schemas/windows/window.js';
-import { isImpersonating } from '../access/impersonation/impersonation-headers.js';
-import type { ApiResponse } from '../api-request.js';
-import type { QueryCall } from '../node-queries/query-call.js';
-import { Selection } from '../selection.js';
+import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
+import type { NodeSum, NodeSums, NodeSumsChange } from '../../../schemas/windows/node-sums.js';
+import type { Health } from '../../../schemas/windows/object-status.js';
+import type { QueryScope } from '../../../schemas/windows/window.js';
+import { isImpersonating } from '../../access/impersonation/impersonation-headers.js';
+import type { ApiResponse } from '../../api-request.js';
+import type { QueryCall } from '../query-call.js';
+import { Selection } from '../../selection.js';
 import { authorizeScope, decideList } from './list-scope.js';
 import { type LiveValue, serveLive } from './live-response.js';
 import { loadRowSource } from './read-window.js';

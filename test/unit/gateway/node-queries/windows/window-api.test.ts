@@ -1,11 +1,11 @@
 import test, { type ExecutionContext } from 'ava';
-import { RbacAuthorizer } from '../../../../gateway/access/rbac/rbac-authorizer.js';
-import { authenticated, type User } from '../../../../gateway/access/user.js';
-import { sortValueFor } from '../../../../gateway/windows/sort-value.js';
-import { LiveViews } from '../../../../runtime/views/live-views.js';
-import { column } from '../../../../schemas/kinds/define-kind.js';
-import { ApiStage, AS_TABLE } from '../../../harness/api-stage.js';
-import { ADMIN, FakeSink, parsed } from '../fakes.js';
+import { RbacAuthorizer } from '../../../../../gateway/access/rbac/rbac-authorizer.js';
+import { authenticated, type User } from '../../../../../gateway/access/user.js';
+import { sortValueFor } from '../../../../../gateway/node-queries/windows/sort-value.js';
+import { LiveViews } from '../../../../../runtime/views/live-views.js';
+import { column } from '../../../../../schemas/kinds/define-kind.js';
+import { ApiStage, AS_TABLE } from '../../../../harness/api-stage.js';
+import { ADMIN, FakeSink, parsed } from '../../fakes.js';
 
 const ALICE = authenticated({ name: 'alice', groups: [] });
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';

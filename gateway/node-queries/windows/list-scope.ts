@@ -1,13 +1,13 @@
 /** Determines the namespaces in which a user may list a resource. Nothing outside of them is shown or counted. */
-import type { ResourceCache } from '../../runtime/views/resource-cache.js';
-import { BadRequestError } from '../../schemas/errors.js';
-import { RBAC_GROUP } from '../../schemas/kinds/access/role.js';
-import type { QueryScope } from '../../schemas/windows/window.js';
-import type { AccessAttributes, AccessDecision } from '../access/authorizer.js';
-import { denialError } from '../access/denial-error.js';
-import type { QueryCall } from '../node-queries/query-call.js';
-import type { Query } from '../query.js';
-import type { GatewayDependencies } from '../resource-call.js';
+import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
+import { BadRequestError } from '../../../schemas/errors.js';
+import { RBAC_GROUP } from '../../../schemas/kinds/access/role.js';
+import type { QueryScope } from '../../../schemas/windows/window.js';
+import type { AccessAttributes, AccessDecision } from '../../access/authorizer.js';
+import { denialError } from '../../access/denial-error.js';
+import type { QueryCall } from '../query-call.js';
+import type { Query } from '../../query.js';
+import type { GatewayDependencies } from '../../resource-call.js';
 
 const NAMESPACES_MAX = 100;
 const NAMESPACES_PER_TURN = 200;

@@ -1,9 +1,9 @@
 /** Shares row indexes and views among a gateway's requests, bounds them, and drops them after their last reader. */
-import type { Timer } from '../../runtime/process/clock.js';
-import type { ResourceCache } from '../../runtime/views/resource-cache.js';
-import { TooManyRequestsError } from '../../schemas/errors.js';
-import type { KindDefinition } from '../../schemas/kinds/kind.js';
-import type { GatewayDependencies } from '../resource-call.js';
+import type { Timer } from '../../../runtime/process/clock.js';
+import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
+import { TooManyRequestsError } from '../../../schemas/errors.js';
+import type { KindDefinition } from '../../../schemas/kinds/kind.js';
+import type { GatewayDependencies } from '../../resource-call.js';
 import { RowIndex } from './row-index.js';
 import { baseQueryOf, RowView, type ViewQuery } from './row-view.js';
 import { Slicer } from './slicer.js';

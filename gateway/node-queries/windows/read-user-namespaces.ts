@@ -1,9 +1,9 @@
 /** GET /troupe/v1/namespaces. It reveals only the user's own permissions, so it needs those of a rules review. */
 import { createHash } from 'node:crypto';
-import type { UserNamespaces } from '../../schemas/windows/user-namespaces.js';
-import type { ApiResponse } from '../api-request.js';
-import { authorizeWhole } from '../node-queries/pod-scope.js';
-import type { QueryCall } from '../node-queries/query-call.js';
+import type { UserNamespaces } from '../../../schemas/windows/user-namespaces.js';
+import type { ApiResponse } from '../../api-request.js';
+import { authorizeWhole } from '../pod-scope.js';
+import type { QueryCall } from '../query-call.js';
 import { allNamespaces, decideList, eachNamespace } from './list-scope.js';
 import { type NextLine, serveLive } from './live-response.js';
 import { checkParameters } from './window-options.js';

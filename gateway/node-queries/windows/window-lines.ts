@@ -1,5 +1,5 @@
 /** Cuts a window out of a view, and computes the differences from what its client already has. */
-import type { WindowChange, WindowRow } from '../../schemas/windows/window.js';
+import type { WindowChange, WindowRow } from '../../../schemas/windows/window.js';
 import type { Row } from './row.js';
 import type { RowIndex } from './row-index.js';
 import type { WindowOptions } from './window-options.js';

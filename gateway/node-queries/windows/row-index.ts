@@ -2,10 +2,10 @@
  * The compact rows of one kind, shared by all its windows. An object is parsed when a window first needs its row, and
  * again only after it has changed.
  */
-import type { ChangeEvent } from '../../runtime/views/change.js';
-import type { CacheEntry, ResourceCache } from '../../runtime/views/resource-cache.js';
-import type { KindDefinition } from '../../schemas/kinds/kind.js';
-import { parseCanonical } from '../../schemas/meta/canonical.js';
+import type { ChangeEvent } from '../../../runtime/views/change.js';
+import type { CacheEntry, ResourceCache } from '../../../runtime/views/resource-cache.js';
+import type { KindDefinition } from '../../../schemas/kinds/kind.js';
+import { parseCanonical } from '../../../schemas/meta/canonical.js';
 import { type Row, RowFactory } from './row.js';
 
 export class RowIndex {

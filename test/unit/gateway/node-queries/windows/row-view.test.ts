@@ -1,17 +1,17 @@
 import test from 'ava';
-import { Selection } from '../../../../gateway/selection.js';
-import type { ViewQuery } from '../../../../gateway/windows/row-view.js';
-import { RowViews } from '../../../../gateway/windows/row-views.js';
-import { insertInSlices, sortByValue, sortInSlices } from '../../../../gateway/windows/sliced-sort.js';
-import type { Sliced } from '../../../../gateway/windows/slicer.js';
-import { WindowLines } from '../../../../gateway/windows/window-lines.js';
-import { kinds } from '../../../../schemas/kind-registry.js';
-import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { applyWindowChange, type Window } from '../../../../schemas/windows/window.js';
-import { fc } from '../../../harness/fast-check.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { pinnedCaches } from '../../../harness/pinned-caches.js';
-import { FakeCache } from '../fakes.js';
+import { Selection } from '../../../../../gateway/selection.js';
+import type { ViewQuery } from '../../../../../gateway/node-queries/windows/row-view.js';
+import { RowViews } from '../../../../../gateway/node-queries/windows/row-views.js';
+import { insertInSlices, sortByValue, sortInSlices } from '../../../../../gateway/node-queries/windows/sliced-sort.js';
+import type { Sliced } from '../../../../../gateway/node-queries/windows/slicer.js';
+import { WindowLines } from '../../../../../gateway/node-queries/windows/window-lines.js';
+import { kinds } from '../../../../../schemas/kind-registry.js';
+import type { KubeObject } from '../../../../../schemas/meta/object.js';
+import { applyWindowChange, type Window } from '../../../../../schemas/windows/window.js';
+import { fc } from '../../../../harness/fast-check.js';
+import { ManualClock } from '../../../../harness/manual-clock.js';
+import { pinnedCaches } from '../../../../harness/pinned-caches.js';
+import { FakeCache } from '../../fakes.js';
 
 const definition = kinds.find(({ type }) => type === 'pods')!;
 

@@ -1,9 +1,9 @@
 /** Orders rows by what their cells mean: `9` before `10`, `512Mi` before `1Gi`, and the youngest age first. Pure. */
-import { BadRequestError } from '../../schemas/errors.js';
-import type { Column } from '../../schemas/kinds/kind.js';
-import { isQuantity, milliOf } from '../../schemas/meta/quantity.js';
-import { HEALTHS } from '../../schemas/windows/object-status.js';
-import { SORT_BY_HEALTH, SORT_BY_NAMESPACE, type WindowCell } from '../../schemas/windows/window.js';
+import { BadRequestError } from '../../../schemas/errors.js';
+import type { Column } from '../../../schemas/kinds/kind.js';
+import { isQuantity, milliOf } from '../../../schemas/meta/quantity.js';
+import { HEALTHS } from '../../../schemas/windows/object-status.js';
+import { SORT_BY_HEALTH, SORT_BY_NAMESPACE, type WindowCell } from '../../../schemas/windows/window.js';
 import type { Row } from './row.js';
 
 /** Null for an empty cell. */

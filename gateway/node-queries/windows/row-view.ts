@@ -1,8 +1,8 @@
 /** The rows of one query in order. Windows that differ only in offset, limit and direction share a view. */
-import type { ChangeEvent } from '../../runtime/views/change.js';
-import type { CacheEntry } from '../../runtime/views/resource-cache.js';
-import type { StatusCount } from '../../schemas/windows/window.js';
-import type { Selection } from '../selection.js';
+import type { ChangeEvent } from '../../../runtime/views/change.js';
+import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
+import type { StatusCount } from '../../../schemas/windows/window.js';
+import type { Selection } from '../../selection.js';
 import type { Row } from './row.js';
 import { compileSearch, countAndFilter } from './row-filter.js';
 import type { RowIndex } from './row-index.js';

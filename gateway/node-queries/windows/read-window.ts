@@ -1,13 +1,13 @@
 /** GET /troupe/v1/window, which needs the permissions of a list, and with `watch=true` also those of a watch. */
-import { sleep } from '../../runtime/process/clock.js';
-import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
-import { BadRequestError, StatusError } from '../../schemas/errors.js';
-import type { KindDefinition } from '../../schemas/kinds/kind.js';
-import type { QueryScope, Window } from '../../schemas/windows/window.js';
-import type { ApiResponse } from '../api-request.js';
-import type { QueryCall } from '../node-queries/query-call.js';
-import type { GatewayDependencies } from '../resource-call.js';
-import { Versions } from '../versions/versions.js';
+import { sleep } from '../../../runtime/process/clock.js';
+import { customResourceDefinition } from '../../../schemas/custom/custom-resource-definition.js';
+import { BadRequestError, StatusError } from '../../../schemas/errors.js';
+import type { KindDefinition } from '../../../schemas/kinds/kind.js';
+import type { QueryScope, Window } from '../../../schemas/windows/window.js';
+import type { ApiResponse } from '../../api-request.js';
+import type { QueryCall } from '../query-call.js';
+import type { GatewayDependencies } from '../../resource-call.js';
+import { Versions } from '../../versions/versions.js';
 import { authorizeScope } from './list-scope.js';
 import { type LiveValue, serveLive } from './live-response.js';
 import type { RowView } from './row-view.js';

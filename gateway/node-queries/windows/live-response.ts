@@ -2,14 +2,14 @@
  * Serves a computed value: once as JSON or, with `watch=true`, as JSON lines that keep it current. A stream is
  * authorized again before anything is sent after a change of roles, and ends if the outcome differs.
  */
-import { sleep } from '../../runtime/process/clock.js';
-import type { ResourceCache } from '../../runtime/views/resource-cache.js';
-import { InternalError, StatusError } from '../../schemas/errors.js';
-import type { ApiResponse, ResponseSink } from '../api-request.js';
-import { SearchSlots } from '../node-queries/logs/search-slots.js';
-import type { QueryCall } from '../node-queries/query-call.js';
-import type { GatewayDependencies } from '../resource-call.js';
-import { jsonResponse } from '../respond.js';
+import { sleep } from '../../../runtime/process/clock.js';
+import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
+import { InternalError, StatusError } from '../../../schemas/errors.js';
+import type { ApiResponse, ResponseSink } from '../../api-request.js';
+import { SearchSlots } from '../logs/search-slots.js';
+import type { QueryCall } from '../query-call.js';
+import type { GatewayDependencies } from '../../resource-call.js';
+import { jsonResponse } from '../../respond.js';
 import { accessCaches } from './list-scope.js';
 
 /** Returns the whole value first, then what has changed since the previous call, or undefined if nothing has. */
