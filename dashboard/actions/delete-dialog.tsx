@@ -15,7 +15,7 @@ import { type Dependent, type Dependents, findDependents } from './dependents.js
 import { kubectl } from './kubectl.js';
 import { argumentOf, pathOf, type Target } from './target.js';
 
-const NAMES_MAX = 5;
+const NAMES_MAX = 3;
 /** Deleting one of these deletes everything in it. */
 const CONTAINERS = new Set(['Namespace', 'CustomResourceDefinition']);
 const STORAGE_NOTES: Readonly<Record<string, string>> = {
@@ -83,7 +83,7 @@ function DependentList({
       <ul>
         {[...Map.groupBy(dependents, ({ kind }) => kind)].map(([kind, group]) => (
           <li key={kind}>
-            {plural(group.length, kind, /[sxy]$/.test(kind) ? `${kind} objects` : undefined)}:{' '}
+            <strong>{plural(group.length, kind, /[sxy]$/.test(kind) ? `${kind} objects` : undefined)}:</strong>{' '}
             <Text>{listNames(group.map(({ name }) => name))}</Text>
           </li>
         ))}

@@ -30,7 +30,8 @@ export function Summary({ target }: { target: Target }): ReactElement {
     kind.type === 'nodes' ? itemsOf<{ key: string; value?: string; effect: string }>(object['spec']?.taints) : [];
   const annotations = Object.entries(object.metadata.annotations ?? {}).filter(([key]) => key !== LAST_APPLIED);
   const facts: Fact[] = [
-    ...columns,
+    // An age in a cell, as in `3 (5m ago)`, would not advance.
+    ...columns.map(([name, value]): Fact => [name, value.replace(/ \(\w+ ago\)$/, '')]),
     ['Taints', taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`).join(', ')],
     ['Created', <Age key="age" time={creationTimestamp} ago />],
     ['Labels', Object.keys(labels).length > 0 && <Labels labels={labels} />],

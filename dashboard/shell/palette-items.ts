@@ -77,7 +77,10 @@ function namespaceItem(name: string): PaletteItem {
 function rank({ label, aliases }: PaletteItem, query: string): number | undefined {
   const name = label.toLowerCase();
   if (name === query || aliases?.includes(query)) return 0;
-  return name.startsWith(query) ? 1 : name.includes(query) ? 2 : undefined;
+  if (name.startsWith(query)) return 1;
+  // A kind's group, and very short texts, would match too much.
+  const searched = query.includes('.') ? name : name.split('.')[0]!;
+  return query.length > 2 && searched.includes(query) ? 2 : undefined;
 }
 
 function useSettled(text: string): string {

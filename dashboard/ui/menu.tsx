@@ -1,4 +1,4 @@
-import { type ReactElement, type ReactNode, useId, useRef, useState } from 'react';
+import { type ReactElement, type ReactNode, useId, useLayoutEffect, useRef, useState } from 'react';
 import { Button, type ButtonProps } from './button.js';
 import { Icon, type IconName } from './icon.js';
 import { placePopover } from './place-popover.js';
@@ -19,16 +19,21 @@ export function Menu({ label, button, align = 'end', children }: MenuProps): Rea
   const id = useId();
   const trigger = useRef<HTMLButtonElement>(null);
   const [open, setOpen] = useState(false);
-  const [place] = useState(() => (content: HTMLElement | null): void => {
-    if (!content?.parentElement || !trigger.current) return;
-    placePopover(content.parentElement, trigger.current, align);
-    content.querySelector<HTMLElement>(CONTROLS)?.focus();
-  });
+  const menu = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (!open) return;
+    const place = (): void => placePopover(menu.current!, trigger.current!, align);
+    place();
+    menu.current!.querySelector<HTMLElement>(CONTROLS)?.focus();
+    addEventListener('resize', place);
+    return () => removeEventListener('resize', place);
+  }, [open, align]);
   return (
     <>
       <Button {...button} ref={trigger} popoverTarget={id} />
       <div
         id={id}
+        ref={menu}
         className="menu"
         popover="auto"
         role="group"
@@ -37,7 +42,7 @@ export function Menu({ label, button, align = 'end', children }: MenuProps): Rea
         onToggle={({ newState, target, currentTarget }) => target === currentTarget && setOpen(newState === 'open')}
         onKeyDown={(event) => moveFocus(event, CONTROLS, 'y')}
       >
-        {open && <div ref={place}>{children}</div>}
+        {open && children}
       </div>
     </>
   );
