@@ -62,6 +62,7 @@ function main([command = 'up', ...rest]) {
     simulate: [path.join(root, 'build', 'test', 'simulation', 'simulate.js')],
     'docs-api': [path.join(root, 'build', 'test', 'conformance', 'api-page', 'main.js')],
     'docs-cli': [path.join(root, 'build', 'test', 'conformance', 'cli-page', 'main.js')],
+    screenshots: [path.join(root, 'build', 'test', 'dashboard', 'screenshots.js')],
     'check-operators': [path.join(root, 'build', 'test', 'conformance', 'operators', 'main.js')],
     'check-chaos': [path.join(root, 'build', 'test', 'chaos', 'main.js')],
     'check-acme': [path.join(root, 'build', 'test', 'acme', 'main.js')],
