@@ -1,8 +1,9 @@
+import { useEffect } from 'react';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { ApiError } from '../api/api-error.js';
 import type { Live } from '../data/live.js';
 import { resourcePath } from '../data/resource.js';
-import { type Kind, useKind } from '../data/use-discovery.js';
+import { type Kind, refreshDiscovery, useKind } from '../data/use-discovery.js';
 import { useObject } from '../data/use-object.js';
 import type { PermissionQuery } from '../data/use-permission.js';
 import type { ObjectRef } from '../shell/details.js';
@@ -19,6 +20,9 @@ export const FIELD_MANAGER = 'troupe-dashboard';
 /** Follows an object. */
 export function useTarget({ resource, namespace, name }: ObjectRef): Live<Target> {
   const { data: kind, ...discovery } = useKind(resource);
+  // The kind may be newer than the discovery document.
+  const isUnknown = !kind && !discovery.isLoading;
+  useEffect(() => (isUnknown ? refreshDiscovery() : undefined), [isUnknown]);
   const scope = kind?.namespaced ? namespace : undefined;
   const { data: object, ...rest } = useObject(kind, scope, name, { metadataOnly: kind?.type === 'secrets' });
   if (kind) return { ...rest, data: object && { kind, object } };
