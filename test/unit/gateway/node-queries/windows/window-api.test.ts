@@ -1,11 +1,11 @@
 import test, { type ExecutionContext } from 'ava';
-import { RbacAuthorizer } from '../../../../gateway/access/rbac/rbac-authorizer.js';
-import { authenticated, type User } from '../../../../gateway/access/user.js';
-import { sortValueFor } from '../../../../gateway/windows/sort-value.js';
-import { LiveViews } from '../../../../runtime/views/live-views.js';
-import { column } from '../../../../schemas/kinds/define-kind.js';
-import { ApiStage, AS_TABLE } from '../../../harness/api-stage.js';
-import { ADMIN, FakeSink, parsed } from '../fakes.js';
+import { RbacAuthorizer } from '../../../../../gateway/access/rbac/rbac-authorizer.js';
+import { authenticated, type User } from '../../../../../gateway/access/user.js';
+import { sortValueFor } from '../../../../../gateway/node-queries/windows/sort-value.js';
+import { LiveViews } from '../../../../../runtime/views/live-views.js';
+import { column } from '../../../../../schemas/kinds/define-kind.js';
+import { ApiStage, AS_TABLE } from '../../../../harness/api-stage.js';
+import { ADMIN, FakeSink, parsed } from '../../fakes.js';
 
 const ALICE = authenticated({ name: 'alice', groups: [] });
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
@@ -193,6 +193,17 @@ test('a custom resource has a window in each version, which ends when its column
     'content-type': 'application/json-patch+json',
   });
   await stage.api.until(() => sink.ending === 'end');
+});
+
+test('a window of a bundled type is empty and does not install it, and ends when something else does', async (t) => {
+  const stage = await WindowStage.start(t, ['customresourcedefinition-names-controller']);
+  const { sink, lines } = await stage.watch('/troupe/v1/window?group=troupe.dev&resource=sites');
+  t.like(lines()[0], { kind: 'Window', total: 0 });
+  t.is(stage.api.stage.controlPlane.kinds.customTypes.size, 0);
+  const listed = stage.get('/apis/troupe.dev/v1/sites');
+  await stage.api.until(() => sink.ending === 'end');
+  await stage.api.stage.clock.advance(1_000);
+  t.is((await listed).status, 200);
 });
 
 test('node sums count only the pods that the user may list, and describe nodes only to those who may list them', async (t) => {

@@ -1,17 +1,17 @@
 import test from 'ava';
-import { Selection } from '../../../../gateway/selection.js';
-import type { ViewQuery } from '../../../../gateway/windows/row-view.js';
-import { RowViews } from '../../../../gateway/windows/row-views.js';
-import { insertInSlices, sortInSlices } from '../../../../gateway/windows/sliced-sort.js';
-import type { Sliced } from '../../../../gateway/windows/slicer.js';
-import { WindowLines } from '../../../../gateway/windows/window-lines.js';
-import { kinds } from '../../../../schemas/kind-registry.js';
-import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { applyWindowChange, type Window } from '../../../../schemas/windows/window.js';
-import { fc } from '../../../harness/fast-check.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { pinnedCaches } from '../../../harness/pinned-caches.js';
-import { FakeCache } from '../fakes.js';
+import { Selection } from '../../../../../gateway/selection.js';
+import type { ViewQuery } from '../../../../../gateway/node-queries/windows/row-view.js';
+import { RowViews } from '../../../../../gateway/node-queries/windows/row-views.js';
+import { insertInSlices, sortByValue, sortInSlices } from '../../../../../gateway/node-queries/windows/sliced-sort.js';
+import type { Sliced } from '../../../../../gateway/node-queries/windows/slicer.js';
+import { WindowLines } from '../../../../../gateway/node-queries/windows/window-lines.js';
+import { kinds } from '../../../../../schemas/kind-registry.js';
+import type { KubeObject } from '../../../../../schemas/meta/object.js';
+import { applyWindowChange, type Window } from '../../../../../schemas/windows/window.js';
+import { fc } from '../../../../harness/fast-check.js';
+import { ManualClock } from '../../../../harness/manual-clock.js';
+import { pinnedCaches } from '../../../../harness/pinned-caches.js';
+import { FakeCache } from '../../fakes.js';
 
 const definition = kinds.find(({ type }) => type === 'pods')!;
 
@@ -97,11 +97,11 @@ class SlicedStage {
     this.views = new RowViews({ caches, clock, turn: { afterThisTurn: (fn) => this.#turns.push(fn) } }, rowsMax);
   }
 
-  open(query: Partial<ViewQuery> & { app?: string }, signal = new AbortController().signal) {
+  open(query: Partial<ViewQuery> & { app?: string }, closed = new AbortController().signal, user = 'alice') {
     const labelSelector = query.app ? `app=${query.app}` : '';
     const selection = new Selection(definition, { namespace: undefined, labelSelector, fieldSelector: '' });
     const whole = { namespaces: undefined, search: '', statuses: [], sortBy: '', ...query, selection };
-    return this.views.open({ definition, cache: this.cache }, whole, () => {}, signal);
+    return this.views.open({ definition, cache: this.cache }, whole, { user, onChange: () => {}, closed });
   }
 
   /** Calls `between` before each slice. */
@@ -165,7 +165,12 @@ test('the sliced sort is stable and pauses regularly, and inserting keeps the or
   const { result, pauses } = runCounting(sortInSlices(items, compare));
   t.is(JSON.stringify(result), JSON.stringify(items.toSorted(compare)));
   t.true(pauses > 20);
-  t.deepEqual(runCounting(insertInSlices([2, 4, 6], [1, 5, 7], (a, b) => a - b)).result, [1, 2, 4, 5, 6, 7]);
+  for (const modulus of [7, 9_000]) {
+    const valueOf = ({ position }: { position: number }) => (position * 7_919) % modulus;
+    const sorted = runCounting(sortByValue(items, valueOf, (a, b) => a - b)).result;
+    t.is(JSON.stringify(sorted), JSON.stringify(items.toSorted((a, b) => valueOf(a) - valueOf(b))));
+  }
+  t.deepEqual(runCounting(insertInSlices([2, 4, 6], [1, 4, 5, 7], (a, b) => a - b)).result, [1, 2, 4, 5, 6, 7]);
 });
 
 const somePod = (name: string, namespace = 'a') =>
@@ -205,11 +210,12 @@ test('equal queries share a view, and the index holds its cache until a while af
   t.not(stage.open({}).index, view.index);
 });
 
-test('beyond the limit on rows, idle views are dropped and then new ones are rejected', async (t) => {
-  const [stage, first] = [new SlicedStage(3), new AbortController()];
+test("beyond one user's share of rows, idle views are dropped and then new ones are rejected", async (t) => {
+  const [stage, first] = [new SlicedStage(10), new AbortController()];
   for (const name of ['x', 'y']) stage.cache.put(somePod(name));
-  await stage.finish(stage.open({}, first.signal).refresh());
+  await stage.finish(stage.open({ sortBy: 'Name' }, first.signal).refresh());
   t.throws(() => stage.open({ sortBy: 'Age' }), { code: 429 });
+  t.notThrows(() => stage.open({ sortBy: 'Node' }, undefined, 'bob'));
   first.abort();
   t.notThrows(() => stage.open({ sortBy: 'Age' }));
 });

@@ -1,9 +1,9 @@
 /** Orders rows by what their cells mean: `9` before `10`, `512Mi` before `1Gi`, and the youngest age first. Pure. */
-import { BadRequestError } from '../../schemas/errors.js';
-import type { Column } from '../../schemas/kinds/kind.js';
-import { isQuantity, milliOf } from '../../schemas/meta/quantity.js';
-import { HEALTHS } from '../../schemas/windows/object-status.js';
-import { SORT_BY_HEALTH, SORT_BY_NAMESPACE, type WindowCell } from '../../schemas/windows/window.js';
+import { BadRequestError } from '../../../schemas/errors.js';
+import type { Column } from '../../../schemas/kinds/kind.js';
+import { isQuantity, milliOf } from '../../../schemas/meta/quantity.js';
+import { HEALTHS } from '../../../schemas/windows/object-status.js';
+import { SORT_BY_HEALTH, SORT_BY_NAMESPACE, type WindowCell } from '../../../schemas/windows/window.js';
 import type { Row } from './row.js';
 
 /** Null for an empty cell. */
@@ -50,14 +50,23 @@ export function sortValueFor(columns: readonly Column[], sortBy: string): ((row:
   const column = columns[index];
   if (column?.format === 'name') return ({ cells }) => cells[index] as string;
   const isDuration = /duration$/i.test(sortBy);
-  if (column) return ({ cells }) => valueOfCell(cells[index], isDuration);
+  if (column) return cellValue(index, isDuration);
   if (sortBy === '' || sortBy === SORT_BY_NAMESPACE) return undefined;
   if (sortBy === SORT_BY_HEALTH) return healthValue();
   const known = [...columns.map(({ name }) => name), SORT_BY_NAMESPACE, SORT_BY_HEALTH];
   throw new BadRequestError(`cannot sort by ${JSON.stringify(sortBy)}: use one of ${known.join(', ')}`);
 }
 
-/** Consecutive rows usually have the same status, and identical strings compare fastest. */
+/** This and `healthValue` reuse the previous value, because consecutive rows often have the same cell. */
+function cellValue(index: number, isDuration: boolean): (row: Row) => SortValue {
+  let last: WindowCell | undefined;
+  let value: SortValue = null;
+  return ({ cells }) => {
+    if (cells[index] !== last) value = valueOfCell((last = cells[index]), isDuration);
+    return value;
+  };
+}
+
 function healthValue(): (row: Row) => SortValue {
   let last: Row | undefined;
   let value = '';
