@@ -34,7 +34,7 @@ const { values, positionals: steps } = parseArgs({
 });
 const STEP_TIMEOUT_MS = 30_000;
 const SETTLE_MS = 600;
-const SETTLE_ROUNDS_MAX = 10;
+const SETTLE_ROUNDS_MAX = 30;
 
 mkdirSync(values.out, { recursive: true });
 const cluster = await DashboardCluster.start(exampleNodes);
@@ -104,7 +104,8 @@ async function shoot(name: string): Promise<void> {
 
 /** Waits until nothing is loading and the number of elements is stable, or gives up. */
 async function settle(): Promise<void> {
-  const state = "document.querySelector('[aria-busy=true]') ? Math.random() : document.querySelectorAll('*').length";
+  const state =
+    "document.querySelector('[aria-busy=true], .state-loading') ? Math.random() : document.querySelectorAll('*').length";
   for (let [round, before] = [0, -1]; round < SETTLE_ROUNDS_MAX; round++) {
     const now = await tab.evaluate<number>(state);
     if (now === before) return;

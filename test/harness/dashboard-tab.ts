@@ -17,6 +17,8 @@ const RUN_AXE = `axe.run(document, { resultTypes: ['violations'] }).then(({ viol
 /** Colors are wrong during a transition. */
 const FINISH_TRANSITIONS = `new Promise(requestAnimationFrame).then(() => document.getAnimations().forEach((animation) =>
   animation.effect.getComputedTiming().endTime === Infinity || animation.finish()))`;
+/** A directory for screenshots of each page that axe-core checks. */
+const SCREENSHOTS = process.env['TROUPE_TEST_SCREENSHOTS'];
 const TAB_STOPS_MAX = 200;
 
 export class DashboardTab {
@@ -89,6 +91,7 @@ export class DashboardTab {
     const violations: string[] = [];
     for (const theme of ['dark', 'light'] as const) {
       await this.setTheme(theme);
+      if (SCREENSHOTS) await this.page.screenshot({ path: `${SCREENSHOTS}/${Date.now()}-${theme}.png` });
       // Only colors depend on the theme.
       const run =
         theme === 'light'

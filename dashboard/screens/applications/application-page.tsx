@@ -2,6 +2,7 @@
 import type { ReactElement } from 'react';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { Live } from '../../data/live.js';
+import { useShortcut } from '../../shell/shortcuts.js';
 import { setQueryParams, useQueryParam } from '../../shell/url-state.js';
 import { LinkButton } from '../../ui/button.js';
 import { Card } from '../../ui/card.js';
@@ -64,6 +65,7 @@ export function ApplicationPage({ namespace, name }: { namespace: string; name: 
   const { data: application, error, isLoading, jobs } = useApplication(namespace, name, id);
   const tab = TABS.find((each) => each.id === tabText)?.id ?? 'overview';
   const problems = useProblems([namespace], { withLogs: true }).data?.problems ?? [];
+  useShortcut('l', 'Show the logs', () => setQueryParams({ tab: 'logs' }));
   if (!application) {
     const missing = (
       <Empty

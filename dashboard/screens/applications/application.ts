@@ -64,14 +64,14 @@ export function jobStatusOf({ kind, spec, status }: KubeObject): ObjectStatus {
   return { status: kind === 'CronJob' ? 'Scheduled' : 'Running', health: 'ok' };
 }
 
+export const statusOfProblem = (problem: Problem): ObjectStatus => ({
+  status: titleOf(problem),
+  health: problem.severity === 'critical' ? 'error' : 'warning',
+});
+
 /** The worst status of the workloads. A problem takes precedence, because it names the cause. */
 export function statusOf(workloads: readonly KubeObject[], problems: readonly Problem[]): ObjectStatus {
-  const found = problemsOf(workloads, problems).map(
-    (problem): ObjectStatus => ({
-      status: titleOf(problem),
-      health: problem.severity === 'critical' ? 'error' : 'warning',
-    }),
-  );
+  const found = problemsOf(workloads, problems).map(statusOfProblem);
   const own = workloads.map((workload) =>
     hasRollouts(workload.kind) ? objectStatus(typeOf(resourceOf(workload)), workload, '') : jobStatusOf(workload),
   );

@@ -1,14 +1,20 @@
 import type { ReactElement } from 'react';
-import { useRoute } from 'wouter';
+import { usePathname } from 'wouter/use-browser-location';
 import { ApplicationList } from './application-list.js';
 import { ApplicationPage } from './application-page.js';
 import './applications.css';
 
+/** The router leaves some escapes in its parameters, and the name of an owner can contain any character. */
+function decode(segment: string): string {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    return segment;
+  }
+}
+
 export function ApplicationsScreen(): ReactElement {
-  const [, route] = useRoute('/applications/:namespace/:name');
-  return route ? (
-    <ApplicationPage key={`${route.namespace}/${route.name}`} namespace={route.namespace} name={route.name} />
-  ) : (
-    <ApplicationList />
-  );
+  const [namespace, name] = usePathname().split('/').slice(2).map(decode);
+  if (!namespace || !name) return <ApplicationList />;
+  return <ApplicationPage key={`${namespace}/${name}`} namespace={namespace} name={name} />;
 }

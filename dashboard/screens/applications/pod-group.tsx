@@ -48,7 +48,7 @@ export function PodGroup({
     .flatMap(({ health, count }) => Array.from({ length: Math.min(count, DOTS_MAX) }, () => health))
     .slice(0, DOTS_MAX);
   return (
-    <div className="tree-node pod-group">
+    <div className="tree-node" aria-busy={!data && !error}>
       <div className="pod-group-heading">{children}</div>
       {quiet.length > 0 && (
         <button type="button" className="pod-fold" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>

@@ -80,6 +80,8 @@ export function WorkloadTree({ workload, problems, jobs }: WorkloadTreeProps): R
   );
 }
 
+const Placeholder = (): ReactElement => <div className="tree-node tree-absent" aria-busy="true" />;
+
 function Stage({
   kind,
   namespace,
@@ -101,6 +103,7 @@ function Stage({
       {relations.length > RELATIONS_MAX && (
         <span className="muted small">and {relations.length - RELATIONS_MAX} more</span>
       )}
+      {relations.length === 0 && list.isLoading && <Placeholder />}
       {relations.length === 0 && !list.isLoading && (
         <div className="tree-node tree-absent muted small">{unknown ? `${kind}: ${unknown}` : `No ${kind}`}</div>
       )}
@@ -143,7 +146,7 @@ function RevisionGroups({ workload }: { workload: KubeObject }): ReactElement {
   );
   if (revisions.length === 0)
     return isLoading ? (
-      <div className="tree-node" />
+      <Placeholder />
     ) : (
       <PodGroup namespace={namespace} labelSelector={podSelectorOf(workload)}>
         <span className="tree-name">Pods</span>

@@ -83,7 +83,7 @@ function Charts({ history }: { history: UsageHistoryList }): ReactElement {
       )}
       {charts.length === 0 && (
         <Empty icon="chart" title="No samples in this range">
-          Nodes measure running pods every 15 seconds.
+          Nodes measure running pods every 15 seconds. Simulated nodes record nothing.
         </Empty>
       )}
       <Suspense fallback={<Loading />}>

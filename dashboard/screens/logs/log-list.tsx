@@ -2,7 +2,15 @@
  * The scrolling part of the log viewer. Only a window of the rows is in the page. It follows the newest line until the
  * reader scrolls up, and then shows the rows of that moment, so that nothing moves however fast the log grows.
  */
-import { type KeyboardEvent, type ReactElement, type ReactNode, useLayoutEffect, useRef, useState } from 'react';
+import {
+  type KeyboardEvent,
+  type ReactElement,
+  type ReactNode,
+  useEffect,
+  useLayoutEffect,
+  useRef,
+  useState,
+} from 'react';
 import type { LogRow } from '../../../schemas/dashboard/log-timeline.js';
 import { Button } from '../../ui/button.js';
 import { plural } from '../../ui/text.js';
@@ -40,6 +48,18 @@ export function LogList({ state, look, top }: { state: LogState; look: RowLook; 
     lastScrollTop.current = element.scrollTop;
   }, [paused, paused ? undefined : rows]);
 
+  // The dock can be resized, and a hidden tab loses its scroll position.
+  useEffect(() => {
+    const element = box.current!;
+    const observer = new ResizeObserver(() => {
+      if (element.clientHeight === 0) return;
+      element.scrollTop = paused ? element.scrollTop || lastScrollTop.current : element.scrollHeight;
+      lastScrollTop.current = element.scrollTop;
+    });
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, [paused === undefined]);
+
   // Pausing on the reader's input, not on the scroll that follows it, leaves new lines no time to undo the scroll.
   const pause = (): void => {
     if (!paused && box.current!.scrollHeight > box.current!.clientHeight) setPaused(view);
@@ -52,7 +72,7 @@ export function LogList({ state, look, top }: { state: LogState; look: RowLook; 
   const onScroll = (): void => {
     const { scrollTop, scrollHeight, clientHeight } = box.current!;
     const [below, isUp] = [scrollHeight - clientHeight - scrollTop, scrollTop < lastScrollTop.current];
-    if (scrollTop === lastScrollTop.current) return;
+    if (scrollTop === lastScrollTop.current || clientHeight === 0) return;
     lastScrollTop.current = scrollTop;
     if (isUp && scrollTop < EDGE_PIXELS && view.start > 0) {
       const start = Math.max(0, view.start - STEP_ROWS);

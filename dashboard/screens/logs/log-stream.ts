@@ -74,6 +74,7 @@ export class LogStream {
         this.#hasOlder ||= item.isTruncated;
         return;
       }
+      if (item.kind !== 'Line' && item.kind !== 'Gap') return;
       // During the search of the past, a node that fails may still have delivered some lines.
       if (!this.#loading.has(path)) this.#failures.delete(item.node);
       if (item.kind === 'Line' && item.time > newest) newest = item.time;

@@ -1,6 +1,8 @@
 /** The lower half of the overview. */
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { keyOf } from '../../../schemas/meta/object.js';
+import type { Problem } from '../../../schemas/problems/problem.js';
 import { resources } from '../../data/resource.js';
 import { cellText, useWindow } from '../../data/use-window.js';
 import { LinkButton } from '../../ui/button.js';
@@ -8,7 +10,7 @@ import { Card } from '../../ui/card.js';
 import { Empty, ErrorState, Loading } from '../../ui/states.js';
 import { StatusIcon } from '../../ui/status.js';
 import { Text } from '../../ui/text.js';
-import { toneOf, workloadPath } from '../applications/application.js';
+import { statusOfProblem, toneOf, workloadPath } from '../applications/application.js';
 import { shortImage } from '../rollouts/workload.js';
 import { cellOf, EventList } from './event-list.js';
 
@@ -49,8 +51,21 @@ export function RecentChanges({ namespaces }: { namespaces: readonly string[] })
   );
 }
 
-export function Deployments({ namespaces }: { namespaces: readonly string[] }): ReactElement {
+export function Deployments({
+  namespaces,
+  problems,
+}: {
+  namespaces: readonly string[];
+  problems: readonly Problem[];
+}): ReactElement {
   const { data, error } = useWindow({ resource: resources.deployments, namespaces, sortBy: 'Health', limit: ROWS });
+  // A rollout whose new pods crash is only "Progressing" until its deadline.
+  const rows = data?.rows.map((row) => {
+    const problem = problems.find(
+      ({ owner }) => owner.kind === 'Deployment' && keyOf(owner.namespace, owner.name) === row.key,
+    );
+    return problem ? { ...row, ...statusOfProblem(problem) } : row;
+  });
   return (
     <Card
       title="Deployments"
@@ -64,7 +79,7 @@ export function Deployments({ namespaces }: { namespaces: readonly string[] }): 
       {!data && (error ? <ErrorState error={error} /> : <Loading />)}
       {data?.total === 0 && <Empty title="No Deployments" />}
       <ul>
-        {data?.rows.map((row) => (
+        {rows?.map((row) => (
           <li key={row.key} className="overview-row">
             <StatusIcon tone={toneOf(row.health)} label={row.status} />
             <Link className="overview-name truncate" href={workloadPath({ ...row, kind: 'Deployment' })}>
@@ -72,7 +87,7 @@ export function Deployments({ namespaces }: { namespaces: readonly string[] }): 
             </Link>
             <span className="muted small truncate spacer">
               <Text>
-                {cellText(cellOf(data, row, 'Images'))
+                {cellText(cellOf(data!, row, 'Images'))
                   .split(',')
                   .map(shortImage)
                   .join(', ')}
@@ -84,7 +99,7 @@ export function Deployments({ namespaces }: { namespaces: readonly string[] }): 
                   <Text>{row.status}</Text> ·{' '}
                 </>
               )}
-              {cellText(cellOf(data, row, 'Ready'))}
+              {cellText(cellOf(data!, row, 'Ready'))}
             </span>
           </li>
         ))}

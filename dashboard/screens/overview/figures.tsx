@@ -10,6 +10,8 @@ import { Meter } from '../../ui/meter.js';
 import { visibleText } from '../../ui/text.js';
 import { formatBytes } from '../charts/usage-series.js';
 
+const CORDONED = 'Ready,SchedulingDisabled';
+
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, value) => total + value, 0);
 const formatCores = (millis: number): string =>
   `${(millis / 1_000).toLocaleString('en', { maximumFractionDigits: 2 })} ${millis === 1_000 ? 'core' : 'cores'}`;
@@ -34,12 +36,11 @@ function Readiness({ label, href, window }: { label: string; href: string; windo
   const counts = window.counts.filter(({ health }) => health !== 'neutral');
   const others = counts.filter(({ health }) => health !== 'ok');
   const total = sum(counts.map(({ count }) => count));
-  const ready = total - sum(others.map(({ count }) => count));
+  const ready = total - sum(others.filter(({ status }) => status !== CORDONED).map(({ count }) => count));
   const worst = others[0]?.health;
   const detail = others
     .map(
-      ({ status, count }) =>
-        `${count.toLocaleString('en')} ${visibleText(status.replace('Ready,SchedulingDisabled', 'cordoned'))}`,
+      ({ status, count }) => `${count.toLocaleString('en')} ${visibleText(status === CORDONED ? 'cordoned' : status)}`,
     )
     .join(', ');
   return (

@@ -42,7 +42,7 @@ export function OverviewScreen(): ReactElement {
         </Card>
       ) : (
         <Grid min={420}>
-          <Deployments namespaces={namespaces} />
+          <Deployments namespaces={namespaces} problems={problems.data?.problems ?? []} />
           <RecentChanges namespaces={namespaces} />
         </Grid>
       )}

@@ -6,13 +6,13 @@ import { ConfirmDialog } from '../../actions/confirm-dialog.js';
 import { kubectl } from '../../actions/kubectl.js';
 import { ApiError } from '../../api/api-error.js';
 import { request } from '../../api/request.js';
-import { resourcePath } from '../../data/resource.js';
 import { useObject } from '../../data/use-object.js';
 import { Select } from '../../ui/inputs.js';
 import { Notice } from '../../ui/states.js';
 import { toast } from '../../ui/toast.js';
 import { TemplateDiff } from './template-diff.js';
-import { imagesOf, kubectlName, podTemplateOf, resourceOf, shortImage } from './workload.js';
+import { imagesOf, kubectlName, patchPath, podTemplateOf, resourceOf, shortImage } from './workload.js';
+import './rollouts.css';
 
 interface RollbackDialogProps {
   readonly workload: KubeObject;
@@ -36,7 +36,7 @@ export function RollbackDialog({ workload: opened, earlier, initial, onClose }: 
       contentType: 'application/json-patch+json',
       body: rollbackPatch(workload, target),
     } as const;
-    await request(resourcePath(resourceOf(workload), namespace, name), options).catch((error: ApiError) => {
+    await request(patchPath(workload), options).catch((error: ApiError) => {
       const isStale = error.code === 422 && !error.status.details?.causes?.length;
       throw isStale ? new ApiError({ ...error.status, message: CHANGED }, error.auditId) : error;
     });
@@ -63,7 +63,9 @@ export function RollbackDialog({ workload: opened, earlier, initial, onClose }: 
         value={target.source.metadata.uid}
         onChange={(chosen) => setTarget(earlier.find(({ source }) => source.metadata.uid === chosen)!)}
       />
-      <TemplateDiff from={podTemplateOf(workload)} to={target.template} />
+      <div className="rollback-diff">
+        <TemplateDiff from={podTemplateOf(workload)} to={target.template} />
+      </div>
       <Notice>{caveatsOf(workload).join(' ')}</Notice>
     </ConfirmDialog>
   );

@@ -5,11 +5,10 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ActionButton, type Needs } from '../../actions/action-button.js';
 import { kubectl } from '../../actions/kubectl.js';
 import { request } from '../../api/request.js';
-import { resourcePath } from '../../data/resource.js';
 import { showDialog } from '../../shell/dialogs.js';
 import type { ButtonLook } from '../../ui/button.js';
 import { useRevisions } from './use-revisions.js';
-import { kubectlName, resourceOf } from './workload.js';
+import { kubectlName, patchPath, resourceOf } from './workload.js';
 
 type Props = ButtonLook & { readonly workload: KubeObject };
 
@@ -20,11 +19,6 @@ function needsPatch(workload: KubeObject): Needs {
 
 const commandOf = (verb: string, workload: KubeObject): string =>
   kubectl(['rollout', verb, kubectlName(workload)], workload.metadata.namespace);
-
-function patchSpec(workload: KubeObject, spec: object): Promise<unknown> {
-  const { namespace, name } = workload.metadata;
-  return request(resourcePath(resourceOf(workload), namespace, name), { method: 'PATCH', body: { spec } });
-}
 
 const whilePaused = (workload: KubeObject): string | undefined =>
   workload['spec'].paused ? 'Resume the rollout first.' : undefined;
@@ -64,7 +58,7 @@ export function PauseButton({ workload, ...look }: Props): ReactElement {
       {...look}
       needs={needsPatch(workload)}
       command={commandOf(isPaused ? 'resume' : 'pause', workload)}
-      run={() => patchSpec(workload, { paused: isPaused ? null : true })}
+      run={() => request(patchPath(workload), { method: 'PATCH', body: { spec: { paused: isPaused ? null : true } } })}
       done={`${isPaused ? 'Resumed' : 'Paused'} the rollout of ${workload.metadata.name}`}
     >
       {isPaused ? 'Resume' : 'Pause'}

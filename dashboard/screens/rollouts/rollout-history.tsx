@@ -15,6 +15,7 @@ import { Text } from '../../ui/text.js';
 import { RollbackButton } from './rollout-actions.js';
 import { useRevisions } from './use-revisions.js';
 import { imagesOf, shortImage } from './workload.js';
+import './rollouts.css';
 
 const TemplateDiff = lazy(async () => ({ default: (await import('./template-diff.js')).TemplateDiff }));
 const CAUSE_LENGTH_MAX = 200;
@@ -33,7 +34,7 @@ export function RolloutHistory({ workload }: { workload: KubeObject }): ReactEle
     others.find(({ number }) => number < to.number) ??
     others.at(-1);
   const actionsOf = (revision: Revision): ReactElement => (
-    <div className="row" style={{ justifyContent: 'end' }}>
+    <div className="row revision-actions">
       {others.length > 0 && (
         <Button
           size="small"
@@ -54,7 +55,7 @@ export function RolloutHistory({ workload }: { workload: KubeObject }): ReactEle
       cell: (revision) => (
         <Row>
           <strong className="numeric">{revision.number}</strong>
-          {revision === newest && <Badge tone="progress">Current</Badge>}
+          {revision === newest && <Badge>Current</Badge>}
         </Row>
       ),
     },

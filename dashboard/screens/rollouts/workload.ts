@@ -1,7 +1,8 @@
 /** Reads the kinds that run pods in one way. */
 import { selectorText } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, PodTemplateSpec } from '../../../schemas/meta/object.js';
-import { type Resource, resources, typeOf } from '../../data/resource.js';
+import { FIELD_MANAGER } from '../../actions/target.js';
+import { type Resource, resourcePath, resources, typeOf } from '../../data/resource.js';
 import type { ObjectRef } from '../../shell/details.js';
 
 export const WORKLOAD_RESOURCES: ReadonlyMap<string, Resource> = new Map([
@@ -29,6 +30,9 @@ export function workloadRef(workload: KubeObject): ObjectRef {
     name: workload.metadata.name,
   };
 }
+
+export const patchPath = (workload: KubeObject): string =>
+  `${resourcePath(resourceOf(workload), workload.metadata.namespace, workload.metadata.name)}?fieldManager=${FIELD_MANAGER}`;
 
 export const podTemplateOf = ({ spec }: KubeObject): PodTemplateSpec =>
   spec?.jobTemplate?.spec?.template ?? spec?.template ?? {};
