@@ -52,7 +52,7 @@ const COLUMNS: readonly Column<Row>[] = [
     ),
   },
   { header: 'Status', cell: ({ health, status }) => <Status tone={toneOf(health)}>{status}</Status> },
-  { header: 'Pods', align: 'right', wide: true, cell: readyText },
+  { header: 'Pods ready', wide: true, cell: (row) => <span className="numeric">{readyText(row)}</span> },
   { header: 'Workloads', wide: true, cell: (row) => <span className="secondary">{kindsText(row)}</span> },
   {
     header: 'Images',

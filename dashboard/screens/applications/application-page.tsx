@@ -11,7 +11,7 @@ import { Page, Stack } from '../../ui/page.js';
 import { Empty, ErrorState, Loading, Notice } from '../../ui/states.js';
 import { Status } from '../../ui/status.js';
 import { Tabs } from '../../ui/tabs.js';
-import { plural, Text } from '../../ui/text.js';
+import { plural } from '../../ui/text.js';
 import { ProblemList } from '../overview/problem-list.js';
 import { useProblems } from '../overview/use-problems.js';
 import { hasRollouts, workloadId } from '../rollouts/workload.js';
@@ -103,8 +103,7 @@ export function ApplicationPage({ namespace, name }: { namespace: string; name: 
   return (
     <Page
       title={application.name}
-      breadcrumb={BREADCRUMB}
-      description={<Text>{`Namespace ${namespace}`}</Text>}
+      breadcrumb={[...BREADCRUMB, { label: namespace, href: `/applications?filter=${namespace}/` }]}
       status={<Status tone={toneOf(health)}>{status}</Status>}
       actions={picker}
       fill={tab === 'logs'}

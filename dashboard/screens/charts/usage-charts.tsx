@@ -1,8 +1,9 @@
 /** The usage history of pods or of a node, as `troupe top --since` reports it. */
-import { lazy, type ReactElement, type ReactNode, Suspense, useMemo, useState } from 'react';
+import { type ReactElement, type ReactNode, Suspense, useMemo, useState } from 'react';
 import type { UsageHistoryList } from '../../../schemas/monitoring/usage-history.js';
 import { withQuery } from '../../api/request.js';
 import { useJson } from '../../data/use-json.js';
+import { lazyComponent } from '../../shell/screens.js';
 import { Age } from '../../ui/age.js';
 import { Card } from '../../ui/card.js';
 import { Segmented } from '../../ui/inputs.js';
@@ -12,7 +13,7 @@ import { plural, Text } from '../../ui/text.js';
 import { chartDataOf, METRICS } from './usage-series.js';
 import './charts.css';
 
-const TimeChart = lazy(async () => ({ default: (await import('./time-chart.js')).TimeChart }));
+const TimeChart = lazyComponent(async () => (await import('./time-chart.js')).TimeChart);
 
 export type UsageTarget =
   | { readonly namespace: string; readonly labelSelector: string }

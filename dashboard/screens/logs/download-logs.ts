@@ -24,8 +24,10 @@ export async function downloadLogs(paths: readonly string[], name: string): Prom
   const tail = Math.floor(searchLimits.tailMax / paths.length);
   const found: SearchItem[][] = [];
   for (const path of paths) {
-    const lines = (await requestText(withQuery(path, { tail }))).split('\n').filter(Boolean);
-    found.push(lines.map((line) => JSON.parse(line) as SearchItem));
+    const lines = (await requestText(withQuery(path, { tail }))).split('\n').slice(0, -1).filter(Boolean);
+    const received = lines.map((line) => JSON.parse(line) as SearchItem);
+    if (received.at(-1)?.kind !== 'Summary') throw new Error('The response was cut off. Try again.');
+    found.push(received);
   }
   const items = found.flat();
   const timeOf = (item: SearchItem): string =>

@@ -34,7 +34,7 @@ const PUBLISH_MS = 200;
 const OVERLAP_MS = 10_000;
 
 export class LogStream {
-  readonly #failures = new Map<string, NodeFailure>();
+  readonly #failures = new Map<string, NodeFailure & { readonly path: string }>();
   readonly #errors = new Map<string, ApiError>();
   readonly #loading: Set<string>;
   readonly #unsubscribes: readonly (() => void)[];
@@ -68,7 +68,7 @@ export class LogStream {
       return withQuery(path, { follow: true, sinceTime, tail: sinceTime ? timelineLimits.rows : this.tail });
     };
     const receive = (item: SearchItem): void => {
-      if (item.kind === 'NodeFailure') return void this.#failures.set(item.node, item);
+      if (item.kind === 'NodeFailure') return void this.#failures.set(item.node, { ...item, path });
       if (item.kind === 'Summary') {
         this.#loading.delete(path);
         this.#hasOlder ||= item.isTruncated;
@@ -86,7 +86,8 @@ export class LogStream {
       path: open,
       onOpen: () => {
         this.#errors.delete(path);
-        this.#failures.clear();
+        // The search reports them again.
+        for (const [node, failure] of this.#failures) if (failure.path === path) this.#failures.delete(node);
       },
       onData: (items) => {
         for (const item of items) receive(item);

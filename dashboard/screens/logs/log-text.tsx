@@ -8,6 +8,8 @@ import './logs.css';
 /** Laying out a line of a megabyte would block the page. Each click shows `MORE_CHARACTERS` more. */
 const FIRST_CHARACTERS = 2_000;
 const MORE_CHARACTERS = 20_000;
+/** Enough for a JSON line with a stack trace. */
+const JSON_CHARACTERS = 8_000;
 const MARKS_MAX = 20;
 
 interface LogTextProps {
@@ -21,11 +23,11 @@ interface LogTextProps {
 export function LogText({ text, highlight = '', isRaw }: LogTextProps): ReactElement {
   const [length, setLength] = useState(FIRST_CHARACTERS);
   const shown = text.slice(0, length).replace(/\r$/, '');
-  const structured = isRaw ? undefined : parseStructuredLine(shown);
+  const structured = isRaw || text.length > Math.max(length, JSON_CHARACTERS) ? undefined : parseStructuredLine(text);
   return (
     <span className="log-text">
       {structured ? <Fields line={structured} highlight={highlight} /> : styled(shown, highlight)}
-      {text.length > length && (
+      {!structured && text.length > length && (
         <button type="button" className="log-more" onClick={() => setLength(length + MORE_CHARACTERS)}>
           {plural(text.length - length, 'more character')}
         </button>

@@ -1,9 +1,10 @@
-import { lazy, Suspense } from 'react';
+import { Suspense } from 'react';
 import type { ObjectRef } from '../../shell/details.js';
 import { openDock } from '../../shell/dock.js';
+import { lazyComponent } from '../../shell/screens.js';
 import { Loading } from '../../ui/states.js';
 
-const ObjectLogs = lazy(async () => ({ default: (await import('./object-logs.js')).ObjectLogs }));
+const ObjectLogs = lazyComponent(async () => (await import('./object-logs.js')).ObjectLogs);
 
 export interface LogRunChoice {
   readonly container?: string;

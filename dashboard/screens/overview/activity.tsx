@@ -41,7 +41,7 @@ export function RecentChanges({ namespaces }: { namespaces: readonly string[] })
       }
     >
       {data ? (
-        <EventList window={data} rows={latest} empty={<Empty icon="clock" title="No recent changes" />} />
+        <EventList window={data} rows={latest} isBrief empty={<Empty icon="clock" title="No recent changes" />} />
       ) : error ? (
         <ErrorState error={error} />
       ) : (

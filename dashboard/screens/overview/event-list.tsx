@@ -5,7 +5,7 @@ import { cellText } from '../../data/use-window.js';
 import { ObjectLink } from '../../shell/details.js';
 import { Age } from '../../ui/age.js';
 import { StatusIcon } from '../../ui/status.js';
-import { Text } from '../../ui/text.js';
+import { Text, visibleText } from '../../ui/text.js';
 import './overview.css';
 
 export const cellOf = ({ columns }: Window, { cells }: WindowRow, column: string): WindowCell | undefined =>
@@ -15,10 +15,13 @@ export function EventList({
   window,
   rows,
   empty,
+  isBrief,
 }: {
   window: Window;
   rows: readonly WindowRow[];
   empty: ReactNode;
+  /** One line per event. */
+  isBrief?: boolean;
 }): ReactElement {
   if (rows.length === 0) return <>{empty}</>;
   return (
@@ -26,16 +29,20 @@ export function EventList({
       {rows.map((row) => {
         const object = cellText(cellOf(window, row, 'Object'));
         const [resource = '', ...name] = object.split('/');
+        const message = cellText(cellOf(window, row, 'Message'));
         const seen = cellOf(window, row, 'Last Seen');
         return (
           <li key={row.key} className="overview-row">
             <StatusIcon tone={row.health === 'warning' ? 'warning' : 'neutral'} label={row.status} />
-            <span className="spacer wrap">
+            <span
+              className={isBrief ? 'spacer truncate' : 'spacer wrap'}
+              title={isBrief ? visibleText(message) : undefined}
+            >
               <ObjectLink className="overview-name" to={{ resource, namespace: row.namespace, name: name.join('/') }}>
                 <Text>{object}</Text>
               </ObjectLink>{' '}
               <span className="secondary">
-                <Text>{cellText(cellOf(window, row, 'Message'))}</Text>
+                <Text>{message}</Text>
               </span>
             </span>
             <span className="muted small overview-end">

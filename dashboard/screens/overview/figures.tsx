@@ -38,11 +38,16 @@ function Readiness({ label, href, window }: { label: string; href: string; windo
   const total = sum(counts.map(({ count }) => count));
   const ready = total - sum(others.filter(({ status }) => status !== CORDONED).map(({ count }) => count));
   const worst = others[0]?.health;
-  const detail = others
-    .map(
-      ({ status, count }) => `${count.toLocaleString('en')} ${visibleText(status === CORDONED ? 'cordoned' : status)}`,
-    )
-    .join(', ');
+  const describe = (groups: readonly (readonly [string, number])[]): string =>
+    groups.map(([word, count]) => `${count.toLocaleString('en')} ${visibleText(word)}`).join(', ');
+  const exact = describe(others.map(({ status, count }) => [status === CORDONED ? 'cordoned' : status, count]));
+  const byWord = Map.groupBy(others, ({ status, health }) =>
+    status === CORDONED ? 'cordoned' : health === 'error' ? 'failing' : 'not ready',
+  );
+  const detail =
+    others.length === 1
+      ? exact
+      : describe([...byWord].map(([word, own]) => [word, sum(own.map(({ count }) => count))]));
   return (
     <Stat
       label={label}
@@ -55,7 +60,7 @@ function Readiness({ label, href, window }: { label: string; href: string; windo
         </span>
       }
       detail={
-        <div className="truncate" title={detail}>
+        <div className="truncate" title={exact}>
           {detail || (total > 0 ? 'All ready' : 'None')}
         </div>
       }

@@ -26,14 +26,13 @@ export function OverviewScreen(): ReactElement {
   const deployments = useWindow({ resource: resources.deployments, namespaces, limit: 0 }).data;
   const isEmpty = [pods, deployments].every((window) => window?.counts && window.total === 0);
   const scope = pods?.scope.namespaces ?? namespaces;
-  const description =
-    scope.length === 0
-      ? 'All namespaces'
-      : scope.length > NAMED_MAX
-        ? plural(scope.length, 'namespace')
-        : `${scope.length === 1 ? 'Namespace' : 'Namespaces'} ${scope.join(', ')}`;
+  // The top bar names the selection. This names what the user's permissions leave of it.
+  const named =
+    scope.length > NAMED_MAX
+      ? plural(scope.length, 'namespace')
+      : `${scope.length === 1 ? 'Namespace' : 'Namespaces'} ${scope.join(', ')}`;
   return (
-    <Page title="Overview" description={<Text>{description}</Text>}>
+    <Page title="Overview" description={scope.length !== namespaces.length && <Text>{named}</Text>}>
       <Figures namespaces={namespaces} />
       {!(isEmpty && problems.data?.problems.length === 0) && <Problems live={problems} />}
       {isEmpty ? (
@@ -67,7 +66,7 @@ function Problems({ live: { data, error } }: { live: Live<ProblemResponse> }): R
   );
   // A lost connection has its own banner.
   const stale = error && error.code !== 0 && <ErrorNotice title="The list of problems is out of date" error={error} />;
-  if (problems.length === 0)
+  if (problems.length + omitted === 0)
     return (
       stale || (
         <div className="card overview-healthy" data-tone="ok" role="status">
@@ -88,9 +87,9 @@ function Problems({ live: { data, error } }: { live: Live<ProblemResponse> }): R
       {stale}
       <Card
         flush
-        title={plural(problems.length + omitted, 'problem')}
+        title={`${omitted > 0 ? 'At least ' : ''}${plural(problems.length, 'problem')}`}
         description={
-          omitted > 0 ? `The first ${problems.length} are listed. Choose a namespace to see others.` : unchecked
+          omitted > 0 ? 'Some problems are left out. Choose a single namespace to see its problems.' : unchecked
         }
       >
         <ProblemList problems={problems} />

@@ -64,7 +64,7 @@ export function ProblemActions({
           Edit
         </ActionButton>
       )}
-      <Button size="small" variant="ghost" onClick={() => openDetails(toRef(first))}>
+      <Button size="small" onClick={() => openDetails(toRef(first))}>
         {first.kind === 'Pod' ? 'Pod details' : 'Details'}
       </Button>
     </Row>

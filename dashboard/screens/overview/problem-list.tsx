@@ -77,10 +77,10 @@ function ProblemItem({ problem }: { problem: Problem }): ReactElement {
           {newest && earlier && (
             <>
               {' '}
-              · at revision {newest.number}
+              · revision {newest.number}, from <Age time={newest.source.metadata.creationTimestamp} ago />
               {newest.changeCause && (
                 <>
-                  , “<Text>{newest.changeCause.slice(0, 100)}</Text>”
+                  : “<Text>{newest.changeCause.slice(0, 100)}</Text>”
                 </>
               )}
             </>

@@ -12,7 +12,6 @@ import { Notice } from '../../ui/states.js';
 import { toast } from '../../ui/toast.js';
 import { TemplateDiff } from './template-diff.js';
 import { imagesOf, kubectlName, patchPath, podTemplateOf, resourceOf, shortImage } from './workload.js';
-import './rollouts.css';
 
 interface RollbackDialogProps {
   readonly workload: KubeObject;
@@ -63,9 +62,7 @@ export function RollbackDialog({ workload: opened, earlier, initial, onClose }: 
         value={target.source.metadata.uid}
         onChange={(chosen) => setTarget(earlier.find(({ source }) => source.metadata.uid === chosen)!)}
       />
-      <div className="rollback-diff">
-        <TemplateDiff from={podTemplateOf(workload)} to={target.template} />
-      </div>
+      <TemplateDiff from={podTemplateOf(workload)} to={target.template} />
       <Notice>{caveatsOf(workload).join(' ')}</Notice>
     </ConfirmDialog>
   );

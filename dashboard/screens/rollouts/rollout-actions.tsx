@@ -6,9 +6,12 @@ import { ActionButton, type Needs } from '../../actions/action-button.js';
 import { kubectl } from '../../actions/kubectl.js';
 import { request } from '../../api/request.js';
 import { showDialog } from '../../shell/dialogs.js';
+import { lazyComponent } from '../../shell/screens.js';
 import type { ButtonLook } from '../../ui/button.js';
 import { useRevisions } from './use-revisions.js';
 import { kubectlName, patchPath, resourceOf } from './workload.js';
+
+const RollbackDialog = lazyComponent(async () => (await import('./rollback-dialog.js')).RollbackDialog);
 
 type Props = ButtonLook & { readonly workload: KubeObject };
 
@@ -27,8 +30,7 @@ const whilePaused = (workload: KubeObject): string | undefined =>
 export function RollbackButton({ workload, to, ...look }: Props & { readonly to?: Revision }): ReactElement {
   const { data: revisions = [], error, isLoading } = useRevisions(workload);
   const initial = to ?? suggestRollback(revisions);
-  const open = async (): Promise<void> => {
-    const { RollbackDialog } = await import('./rollback-dialog.js');
+  const open = (): void => {
     showDialog((close) => (
       <RollbackDialog workload={workload} earlier={revisions.slice(1)} initial={initial!} onClose={close} />
     ));

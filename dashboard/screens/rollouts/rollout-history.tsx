@@ -1,7 +1,8 @@
 /** A workload's revisions, and the differences between any two. */
-import { lazy, type ReactElement, Suspense } from 'react';
+import { type ReactElement, Suspense } from 'react';
 import type { Revision } from '../../../schemas/dashboard/revisions.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import { lazyComponent } from '../../shell/screens.js';
 import { setQueryParams, useQueryParam } from '../../shell/url-state.js';
 import { Age } from '../../ui/age.js';
 import { Button } from '../../ui/button.js';
@@ -17,7 +18,7 @@ import { useRevisions } from './use-revisions.js';
 import { imagesOf, shortImage } from './workload.js';
 import './rollouts.css';
 
-const TemplateDiff = lazy(async () => ({ default: (await import('./template-diff.js')).TemplateDiff }));
+const TemplateDiff = lazyComponent(async () => (await import('./template-diff.js')).TemplateDiff);
 const CAUSE_LENGTH_MAX = 200;
 
 export function RolloutHistory({ workload }: { workload: KubeObject }): ReactElement {
