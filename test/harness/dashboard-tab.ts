@@ -33,6 +33,10 @@ export class DashboardTab {
     page.on('request', (request) => {
       if (!LOOPBACK.test(request.url())) this.errors.push(`request to ${request.url()}`);
     });
+    page.on('requestfailed', (request) => {
+      if (request.failure()?.errorText.includes('NETWORK_CHANGED'))
+        this.errors.push(`network changed: ${request.url()}`);
+    });
     page.on('dialog', (dialog) => {
       if (dialog.type() !== 'beforeunload') this.errors.push(`${dialog.type()} dialog: ${dialog.message()}`);
       dialog.accept().catch(() => undefined);

@@ -4,6 +4,7 @@ import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import { Text } from '../../ui/text.js';
 import { tokenColor, useTheme } from '../../ui/theme.js';
+import { shortPodName } from '../rollouts/workload.js';
 import { type ChartData, maxOf, meanOf, type Metric, present } from './usage-series.js';
 
 const HEIGHT = 168;
@@ -106,9 +107,9 @@ export function TimeChart({ data: { times, series }, metric }: { data: ChartData
             const known = present(values);
             return (
               <tr key={label}>
-                <th scope="row" className="truncate">
+                <th scope="row" className="truncate" title={label}>
                   <i style={{ background: `var(--series-${at + 1})` }} />
-                  <Text>{label}</Text>
+                  <Text>{shortPodName(label)}</Text>
                 </th>
                 <td>{show(cursor === undefined ? known.at(-1) : values[cursor])}</td>
                 <td>{show(meanOf(known))}</td>

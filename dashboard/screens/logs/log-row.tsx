@@ -3,6 +3,7 @@ import type { LogRow } from '../../../schemas/dashboard/log-timeline.js';
 import { gapCauses } from '../../../schemas/logs/log-run.js';
 import type { FoundGap } from '../../../schemas/logs/log-search.js';
 import { plural, Text, visibleText } from '../../ui/text.js';
+import { shortPodName } from '../rollouts/workload.js';
 import { LogText } from './log-text.js';
 
 export interface RowLook {
@@ -28,9 +29,6 @@ function formatTime(time: string): string {
   return `${date.toDateString() === new Date().toDateString() ? '' : `${calendar.format(date)} `}${clock.format(date)}`;
 }
 
-/** Drops the template hash from the name of a Deployment's pod. */
-const shorten = (pod: string): string => pod.replace(/-[b-df-hj-np-tv-xz24-9]{6,10}(?=-[a-z\d]{5}$)/, '');
-
 function colorOf(pod: string): string {
   let hash = 0;
   for (let at = 0; at < pod.length; at++) hash = (hash * 31 + pod.charCodeAt(at)) % 9_973;
@@ -44,7 +42,9 @@ function describeGap({ lines, since, until, reason }: FoundGap): string {
 
 export const LogRowView = memo(function LogRowView({ row, ...look }: RowLook & { row: LogRow }): ReactElement {
   const { item, time } = row;
-  const origin = [look.showsPod && shorten(item.pod), look.showsContainer && item.container].filter(Boolean).join('/');
+  const origin = [look.showsPod && shortPodName(item.pod), look.showsContainer && item.container]
+    .filter(Boolean)
+    .join('/');
   return (
     <div data-row={row.id}>
       {row.isRestart && (

@@ -46,6 +46,9 @@ export const imagesOf = ({ spec }: PodTemplateSpec): string[] =>
 /** `registry.example/team/web:1.2` becomes `web:1.2`. */
 export const shortImage = (image: string): string => image.replace(/^.*\//, '').replace(/(@sha256:.{8}).*/, '$1');
 
+/** Drops the template hash from the name of a Deployment's pod. */
+export const shortPodName = (pod: string): string => pod.replace(/-[b-df-hj-np-tv-xz24-9]{6,10}(?=-[a-z\d]{5}$)/, '');
+
 export interface PodCounts {
   readonly wanted: number;
   readonly ready: number;
