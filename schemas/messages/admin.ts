@@ -44,10 +44,10 @@ export interface Transition {
   readonly sequence: number;
   /** By the host's clock, since the Unix epoch. */
   readonly timeMs: number;
-  /** An actor's address, or a shard such as `pods#3`. */
+  /** An actor's address, a shard such as `pods#3`, or a host's name. */
   readonly subject: string;
-  /** `resumed`: the new instance has handled its first message. `lost` and `claimed` apply to shards. */
-  readonly event: 'killed' | 'failed' | 'restarted' | 'resumed' | 'lost' | 'claimed';
+  /** `resumed`: the new instance handled a message. `lost` and `claimed` apply to shards, `left` to hosts. */
+  readonly event: 'killed' | 'failed' | 'restarted' | 'resumed' | 'lost' | 'claimed' | 'left';
   readonly detail?: string;
   /** Above 1 if further shards were lost or claimed together with `subject`. */
   readonly count: number;

@@ -76,7 +76,13 @@ export class ShardHost {
     return running;
   }
 
-  #recordShardTransitions({ shards, claims }: RunningHost): void {
+  #recordShardTransitions({ shards, claims, membership }: RunningHost): void {
+    let known: readonly string[] = [];
+    membership.onRound(() => {
+      const hosts = membership.eligibleHosts();
+      for (const host of known) if (!hosts.includes(host)) this.transitions.record(host, 'left');
+      known = hosts;
+    });
     shards.onLost((type, slot, reason) => this.transitions.record(`${type}#${slot}`, 'lost', lossDetails[reason]));
     claims.onServed((type, slots) => {
       if (slots.length > 0) this.transitions.record(`${type}#${slots[0]}`, 'claimed', undefined, slots.length);

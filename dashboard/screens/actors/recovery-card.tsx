@@ -15,6 +15,7 @@ const STEPS: Record<HostTransition['event'], readonly [Tone, string]> = {
   restarted: ['ok', 'Started again'],
   resumed: ['ok', 'First message'],
   lost: ['warning', 'Lost'],
+  left: ['warning', 'Left the cluster'],
   claimed: ['ok', 'Claimed'],
 };
 
@@ -53,7 +54,7 @@ function EpisodeEntry({ episode, showsHost }: { episode: Episode; showsHost: boo
           <Text>{count > 1 ? plural(count, 'shard') : subject}</Text>
         </strong>
         <span className="muted small" aria-live="off">
-          {showsHost && <Text>{`${host} · `}</Text>}
+          {showsHost && event !== 'left' && <Text>{`${host} · `}</Text>}
           <Age time={timeMs} ago />
         </span>
       </div>
