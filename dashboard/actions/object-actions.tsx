@@ -23,7 +23,7 @@ export function confirmDelete(refs: readonly ObjectRef[], onDone?: () => void): 
   showDialog((close) => <DeleteDialog refs={refs} onDone={onDone} onClose={close} />);
 }
 
-export function openScale(ref: ObjectRef): void {
+function openScale(ref: ObjectRef): void {
   showDialog((close) => <ScaleDialog target={ref} onClose={close} />);
 }
 

@@ -31,7 +31,7 @@ export function openDock(tab: DockTab): void {
   dock.set({ tabs: isOpen ? tabs : [...tabs, tab], active: tab.id });
 }
 
-export function closeDock(id: string): void {
+function closeDock(id: string): void {
   const state = dock.get();
   const tabs = state.tabs.filter((tab) => tab.id !== id);
   dock.set({ ...state, tabs, active: state.active === id ? tabs.at(-1)?.id : state.active });

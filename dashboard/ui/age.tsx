@@ -10,7 +10,7 @@ export function useNow(): number {
 }
 
 /** A duration in its largest sensible unit: `45s`, `12m`, `5h`, `3d`. */
-export function formatAge(durationMs: number): string {
+function formatAge(durationMs: number): string {
   const seconds = Math.max(0, Math.floor(durationMs / 1000));
   if (seconds < 60) return `${seconds}s`;
   if (seconds < 2 * 3600) return `${Math.floor(seconds / 60)}m`;
