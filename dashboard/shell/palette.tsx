@@ -4,7 +4,9 @@ import { Icon } from '../ui/icon.js';
 import { Text } from '../ui/text.js';
 import { type PaletteItem, usePaletteItems } from './palette-items.js';
 
-const reveal = (option: HTMLElement | null): void => void option?.scrollIntoView({ block: 'nearest' });
+function reveal(option: HTMLElement | null): void {
+  option?.scrollIntoView({ block: 'nearest' });
+}
 
 export function Palette({ onClose }: { onClose: () => void }): ReactElement {
   const id = useId();

@@ -8,7 +8,7 @@ export function Facts({ items }: { items: readonly Fact[] }): ReactElement {
   return (
     <dl className="facts">
       {items
-        .filter(([, value]) => value || value === 0)
+        .filter(([, value]) => Boolean(value) || value === 0)
         .map(([label, value], index) => (
           <Fragment key={index}>
             <dt>
