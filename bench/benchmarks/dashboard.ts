@@ -19,8 +19,6 @@ import { answerOf } from '../load/request.js';
 
 const nodes = Number(process.env['BENCH_NODES'] ?? 5_000);
 const pods = Number(process.env['BENCH_PODS']?.split(',').at(-1) ?? 150_000);
-/** 32,768 node subnets. The default range has 4,096. */
-const CLUSTER_CIDR = '10.128.0.0/9';
 const PROBE_PAUSE_MS = 10;
 const REPLACEMENTS = 200;
 const REPLACEMENTS_PER_SECOND = 20;
@@ -29,7 +27,7 @@ const megabytes = (value: number): string => `${value.toFixed(value < 10 ? 1 : 0
 
 export async function dashboard(say: (text: string) => void): Promise<readonly Figure[]> {
   await using cleanup = new AsyncDisposableStack();
-  const server = await TroupeServer.start({ nodes, upFlags: [...dashboardFlags, '--cluster-cidr', CLUSTER_CIDR] });
+  const server = await TroupeServer.start({ nodes, upFlags: dashboardFlags });
   cleanup.defer(() => server.stop());
   const [writer, other] = [await H2Connection.open(server.target), await H2Connection.open(server.target)];
   cleanup.defer(() => [writer, other].forEach((connection) => connection.close()));
@@ -93,7 +91,11 @@ export async function dashboard(say: (text: string) => void): Promise<readonly F
 }
 
 async function operate(table: PodTable): Promise<Figure[]> {
-  const each = async <T>(name: string, inputs: readonly T[], run: (input: T) => Promise<number>): Promise<Figure> => {
+  const each = async <T extends string | number>(
+    name: string,
+    inputs: readonly T[],
+    run: (input: T) => Promise<number>,
+  ): Promise<Figure> => {
     const times: number[] = [];
     for (const input of inputs) times.push(await run(input));
     const note = `the slowest; ${inputs.map((input, i) => `${input === '' ? 'none' : input}: ${Math.round(times[i]!)}`).join(', ')}`;

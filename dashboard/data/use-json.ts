@@ -43,7 +43,7 @@ export interface JsonOptions {
   readonly accept?: string;
 }
 
-export function useJson<T>(path: string | undefined, options: JsonOptions = {}): Live<T> & { refresh(): void } {
+export function useJson<T>(path: string | undefined, options: JsonOptions = {}): Live<T> & { refresh: () => void } {
   const { everyMs, accept } = options;
   const key = path && `json ${path} ${everyMs} ${accept}`;
   const live = useLive<T>(key, (publisher) =>

@@ -13,7 +13,7 @@ export interface LoadedRows<T> {
 export function useVisibleRange(element: RefObject<HTMLElement | null>): {
   first: number;
   count: number;
-  onScroll(): void;
+  onScroll: () => void;
 } {
   const [first, setFirst] = useState(0);
   const [count, setCount] = useState(30);
@@ -34,8 +34,8 @@ export interface Cursor {
   readonly element: RefObject<HTMLDivElement | null>;
   readonly index: number;
   /** Also focuses the table, and scrolls the row into view. */
-  moveTo(index: number): void;
-  reset(): void;
+  readonly moveTo: (index: number) => void;
+  readonly reset: () => void;
 }
 
 /** The row that keys act on. It follows its object when the order changes. */

@@ -9,7 +9,7 @@ export interface VirtualColumn<T> {
   readonly id: string;
   readonly header: string;
   readonly description?: string;
-  /** The least width. Spare room is shared in proportion to it. */
+  /** The least width. Spare room goes mostly to the widest columns. */
   readonly widthPx: number;
   readonly align?: 'right';
   readonly cell: (row: T) => ReactNode;
@@ -58,7 +58,7 @@ export function VirtualTable<T extends KeyedRow>(props: Props<T>): ReactElement 
   useEffect(() => onRange(first, first + count), [onRange, first, count]);
   const start = Math.max(0, Math.min(first, total - count) - OVERSCAN_ROWS);
   const end = Math.min(total, first + count + OVERSCAN_ROWS);
-  const widths = columns.map(({ widthPx }) => `minmax(${widthPx}px, ${widthPx}fr)`);
+  const widths = columns.map(({ widthPx }) => `minmax(${widthPx}px, ${widthPx ** 2 / 100}fr)`);
   const layout = {
     gridTemplateColumns: [...(selection ? [`${CHECKBOX_PX}px`] : []), ...widths].join(' '),
     minWidth: columns.reduce((sum, { widthPx }) => sum + widthPx, selection ? CHECKBOX_PX : 0),

@@ -20,6 +20,8 @@ const REVIEWS = [
   '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews',
   '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews',
 ];
+/** Reports only the user's own permissions, and is authorized as a SelfSubjectRulesReview. */
+const OWN_NAMESPACES = '/troupe/v1/namespaces';
 
 export interface Route {
   readonly method: string;
@@ -87,7 +89,8 @@ function routesOf({ root, name, namespaced }: Resource): Route[] {
 function pathRoute(method: string, target: string): Route {
   const isResource = /^\/(api|apis\/[^/]+)\/[^/]+\/[^/]/.test(target);
   const isDiscovery = !isResource && DISCOVERY.some((root) => target === root || target.startsWith(`${root}/`));
-  const readers = PUBLIC.includes(target) ? 'anybody' : isDiscovery ? 'the authenticated' : 'those with rights';
+  const isForUsers = isDiscovery || target === OWN_NAMESPACES;
+  const readers = PUBLIC.includes(target) ? 'anybody' : isForUsers ? 'the authenticated' : 'those with rights';
   return { method, path: target, isFor: method === 'GET' ? readers : 'those with rights' };
 }
 

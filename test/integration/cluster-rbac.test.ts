@@ -23,6 +23,12 @@ check(`in a multi-process cluster, permissions follow their bindings${why ? ` (s
     () => k.get('pod web --as jane'),
     ({ status }) => status.phase === 'Running',
   );
+  const window = k.start(['get', '--raw', '/troupe/v1/window?resource=pods&sortBy=Age&watch=true', '--as', 'jane']);
+  t.teardown(() => window.stop());
+  await window.prints(/"scope":\{"namespaces":\["default"\]\}.*"key":"default\/web"/);
+  await k.apply(aPod('db'));
+  await window.prints(/"WindowChange","total":2.*"key":"default\/db"/);
   await k.ok('delete rolebinding jane');
+  t.regex((await window.ended).stdout, /"reason":"Forbidden".*\n$/);
   await until(mayList, (answer) => answer === 'no');
 });

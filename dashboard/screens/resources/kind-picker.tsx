@@ -53,7 +53,7 @@ export function KindBar({ current }: { current: Kind | undefined }): ReactElemen
           </Link>
         ))}
       </div>
-      <Button variant="ghost" size="small" icon="chevron-down" onClick={pick}>
+      <Button variant="ghost" size="small" icon="search" onClick={pick}>
         All kinds
       </Button>
     </nav>

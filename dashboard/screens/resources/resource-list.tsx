@@ -100,7 +100,7 @@ function FilterInput({ label, value, onChange }: FilterProps & { label: string }
   return (
     <SearchInput
       label={label}
-      placeholder="Filter by text or label=value"
+      placeholder="Filter by text or app=web"
       value={typed ?? value}
       onChange={setTyped}
       onKeyDown={(event) => {

@@ -101,7 +101,7 @@ function noteOn({ error, plain }: Rows, { scope, counts }: Window, isOutdated: b
   if (error) return `Not up to date: ${error.message}`;
   if (scope.forbidden) return `You may not list these in ${scope.forbidden.join(', ')}`;
   if (plain?.isTruncated) return 'There are more: select a namespace or filter by label';
-  if (isOutdated) return 'Rows keep their places while you point at them';
+  if (isOutdated) return 'Order paused under the pointer';
   if (!counts) return 'Counting…';
   return scope.namespaces?.length === 1 ? `In namespace ${scope.namespaces[0]}` : '';
 }

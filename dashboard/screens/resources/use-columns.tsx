@@ -20,7 +20,7 @@ type Draft = Omit<VirtualColumn<WindowRow>, 'widthPx'> & { readonly text: (row: 
 const CHARACTER_PX = 7.4;
 /** The padding, and room for a status icon or the sort arrow. */
 const EXTRA_PX = 36;
-const WIDTH_PX_MAX = 420;
+const WIDTH_PX_MAX = 340;
 const EMPTY = new Set(['', '<none>', '<unset>']);
 
 export const toneOf = (health: Health): Tone => (health === 'progressing' ? 'progress' : health);
@@ -66,8 +66,10 @@ const NAMESPACE: Draft = {
 export function useColumns(window: Window, isWide: boolean, hasNamespace: boolean): VirtualColumn<WindowRow>[] {
   const lengths = useRef(new Map<string, number>()).current;
   const hasStatus = lengths.has(STATUS.id) || window.rows.some(({ status }) => status !== '');
+  // An Event's status is its Type.
+  const replaced = window.columns[0]?.name === 'Last Seen' ? 'type' : 'status';
   const printed = window.columns.flatMap(({ name, type, format, description, priority }, index): Draft[] => {
-    if ((priority > 0 && !isWide) || (hasStatus && name.toLowerCase() === 'status')) return [];
+    if ((priority > 0 && !isWide) || (hasStatus && name.toLowerCase() === replaced)) return [];
     const className = format === 'name' ? 'resources-name' : undefined;
     return [
       {
@@ -96,7 +98,7 @@ export function useColumns(window: Window, isWide: boolean, hasNamespace: boolea
     lengths.set(column.id, length);
     return {
       ...column,
-      widthPx: Math.round(Math.min(length * CHARACTER_PX + EXTRA_PX, WIDTH_PX_MAX, innerWidth * 0.46)),
+      widthPx: Math.round(Math.min(length * CHARACTER_PX + EXTRA_PX, WIDTH_PX_MAX, innerWidth * 0.5)),
     };
   });
 }

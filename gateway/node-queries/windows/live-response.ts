@@ -20,7 +20,7 @@ export interface LiveValue {
   readonly caches: readonly ResourceCache[];
   open(onChange: () => void, closed: AbortSignal): NextLine;
   /** Calls `end` when the client must ask again. Returns a function that unsubscribes. */
-  onOutdated?(end: () => void): () => void;
+  readonly onOutdated?: (end: () => void) => () => void;
 }
 
 export interface LiveQuery<Access> {

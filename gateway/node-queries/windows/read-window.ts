@@ -23,13 +23,13 @@ const versionsByGateway = new WeakMap<GatewayDependencies, Versions>();
 export async function readWindow(call: QueryCall): Promise<ApiResponse> {
   const { deps, attributes } = call;
   const { group, version, resource } = attributes;
-  if (resource === '') throw new BadRequestError('resource is required, as in resource=deployments&group=apps');
   const defined = deps.catalog.byResource(group, version, resource);
   const listed = deps.catalog.groupVersions.find((served) => served.group === group && served.version === version);
   const definition = defined ?? listed?.kinds.find(({ plural }) => plural === resource);
   return serveLive(call, {
     authorize: (current) => authorizeScope(current, definition?.namespaced ?? true),
     async prepare(scope) {
+      if (resource === '') throw new BadRequestError('resource is required, as in resource=deployments&group=apps');
       if (definition?.stored) return (defined ? prepareWindow : prepareEmptyWindow)(call, definition, scope);
       const name = JSON.stringify([resource, version, group].filter((part) => part !== '').join('.'));
       throw new StatusError(404, 'NotFound', `the server does not store a resource ${name}`);
@@ -49,7 +49,9 @@ async function prepareEmptyWindow(call: QueryCall, definition: KindDefinition, s
     caches: [await caches.of(customResourceDefinition.type)],
     open: () => async () => lines.pop(),
     onOutdated(end) {
-      const check = () => void (catalog.byResource(definition.group, definition.version, definition.plural) && end());
+      const check = () => {
+        if (catalog.byResource(definition.group, definition.version, definition.plural)) end();
+      };
       check();
       return catalog.onChange(check);
     },

@@ -143,7 +143,9 @@ test('a window that follows its changes equals sorting and slicing a list, also 
       const pending = [...during];
       await update(() => pending.splice(0, 1).forEach(write));
       await update();
-      const rows = window.rows.map(({ key, status, cells }) => [key, status, cells[3], cells[6]].join(' '));
+      const rows = window.rows.map(({ key, status, cells }) =>
+        [key, status, cells[3] as string, cells[6] as string].join(' '),
+      );
       const counts = window.counts!.map(({ status, count }) => `${status} ${count}`).sort();
       t.deepEqual({ total: window.total, counts, rows }, sortAndSlice(pods.values(), query));
       t.is(lines.changeFor(await view.refresh()), undefined);

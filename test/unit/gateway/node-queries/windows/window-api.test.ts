@@ -54,7 +54,7 @@ class WindowStage {
     return parsed(await this.#handle(target, user));
   }
 
-  async watch(target: string, user = ADMIN): Promise<{ sink: FakeSink; lines(): any[] }> {
+  async watch(target: string, user = ADMIN): Promise<{ sink: FakeSink; lines: () => any[] }> {
     const [response, sink] = [
       await this.#handle(`${target}${target.includes('?') ? '&' : '?'}watch=true`, user),
       new FakeSink(),
