@@ -1,10 +1,14 @@
 /** `up --detach`, as scripts use it. */
-import { existsSync, rmSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { promisify } from 'node:util';
 import test from 'ava';
+import { shellWord } from '../../server/process/command-line.js';
 import { runningCluster } from '../../server/process/run-file.js';
+import { DashboardClient } from '../harness/dashboard-client.js';
 import { findSkipReason } from '../harness/on-cluster.js';
-import { newDataDirectory, runTroupe } from '../harness/troupe-process.js';
+import { newDataDirectory, runTroupe, troupeEntryPoint } from '../harness/troupe-process.js';
 
 const why = await findSkipReason({ runtime: 'docker' });
 const checkDocker = why ? test.skip : test;
@@ -21,6 +25,22 @@ test('a detached start returns when the cluster responds, a second one does noth
   t.regex(stdout, /node-1 +Ready/);
   t.regex((await runTroupe(start)).stderr, /is already running \(process \d+, simulated runtime\)\.\n/);
   t.deepEqual(runningCluster(data), run);
+  await runTroupe(['down', '--purge', '--yes', '--data', data]);
+  t.false(existsSync(data));
+});
+
+test('on a terminal, a start prints a login link for the dashboard, which is not in its log', async (t) => {
+  const data = newDataDirectory();
+  t.teardown(() => runTroupe(['down', '--purge', '--yes', '--data', data]));
+  const start = ['up', '-d', '--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
+  const command = [process.execPath, troupeEntryPoint, ...start].map(shellWord).join(' ');
+  for (const expected of [/is running in the background/, /is already running/]) {
+    const { stdout } = await promisify(execFile)('script', ['-qec', command, '/dev/null']);
+    t.regex(stdout, expected);
+    const dashboard = await DashboardClient.fromLink(/Dashboard +(\S+)/.exec(stdout)![1]!);
+    t.is((await dashboard.call('GET', '/api/v1/nodes')).status, 200);
+  }
+  t.notRegex(readFileSync(path.join(data, 'up.log'), 'utf8'), /#code/);
   await runTroupe(['down', '--purge', '--yes', '--data', data]);
   t.false(existsSync(data));
 });

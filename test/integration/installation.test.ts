@@ -5,6 +5,7 @@ import { chownSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync }
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { DashboardClient } from '../harness/dashboard-client.js';
 import { KubectlSession } from '../harness/kubectl-session.js';
 import { findKubectl } from '../harness/kubectl.js';
 import { isLong } from '../harness/test-size.js';
@@ -84,6 +85,10 @@ async function runsACluster(t: ExecutionContext, user: User): Promise<void> {
   t.regex(pods.output, /^(pod\/hello-\S+\n){3}$/);
   const clusters = JSON.parse((await user.runs('status', '-o', 'json')).output) as { folder: string; nodes: number }[];
   t.is(clusters.find(({ folder }) => folder === path.join(user.folder, '.troupe'))?.nodes, 1);
+  const dashboard = await DashboardClient.fromLink((await user.runs('dashboard', '--print')).output.trim());
+  const [script] = /\/assets\/main-\w+\.js/.exec((await dashboard.call('GET', '/')).text)!;
+  t.is((await dashboard.call('GET', script)).status, 200);
+  t.regex((await dashboard.call('GET', '/licenses.txt')).text, /^react \S+ \(MIT\)$/m);
   const down = await user.runs('down');
   t.is(down.code, 0, down.output);
   t.regex(down.output, /`troupe up` starts the cluster again/);
