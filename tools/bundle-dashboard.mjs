@@ -48,13 +48,15 @@ function closureOf(chunk, found = new Set()) {
 
 function licenses() {
   const packages = Object.keys(metafile.inputs).map((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0]);
-  const sections = [...new Set(packages.filter(Boolean))].sort().map((name) => {
-    const directory = path.resolve(root, name);
-    const manifest = JSON.parse(readFileSync(path.join(directory, 'package.json'), 'utf8'));
-    const file = readdirSync(directory).find((candidate) => /^(un)?licen[cs]e/i.test(candidate));
-    const text = file ? readFileSync(path.join(directory, file), 'utf8').trim() : '';
-    return `${manifest.name} ${manifest.version} (${manifest.license})\n\n${text}\n`;
-  });
+  const sections = [...new Set(packages.filter(Boolean))]
+    .sort((a, b) => (a < b ? -1 : 1))
+    .map((name) => {
+      const directory = path.resolve(root, name);
+      const manifest = JSON.parse(readFileSync(path.join(directory, 'package.json'), 'utf8'));
+      const file = readdirSync(directory).find((candidate) => /^(un)?licen[cs]e/i.test(candidate));
+      const text = file ? readFileSync(path.join(directory, file), 'utf8').trim() : '';
+      return `${manifest.name} ${manifest.version} (${manifest.license})\n\n${text}\n`;
+    });
   return sections.join(`\n${'-'.repeat(80)}\n\n`);
 }
 

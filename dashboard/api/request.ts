@@ -1,5 +1,6 @@
 /** Requests to the cluster's API. */
-import { errorOfResponse, unreachableError } from './api-error.js';
+import { errorOfResponse } from './api-error.js';
+import { fetchWithRetry } from './fetch-with-retry.js';
 import { recoverSession, sessionToken } from './session.js';
 
 export interface RequestOptions {
@@ -25,9 +26,7 @@ export async function requestRaw(path: string, options: RequestOptions = {}): Pr
       options.contentType ?? (method === 'PATCH' ? 'application/merge-patch+json' : 'application/json');
     init.body = typeof body === 'string' ? body : JSON.stringify(body);
   }
-  const response = await fetch(path, init).catch(() => {
-    throw signal?.aborted ? signal.reason : unreachableError();
-  });
+  const response = await fetchWithRetry(path, init, method === 'GET');
   for (const [, text] of response.headers.get('warning')?.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g) ?? [])
     onWarning?.(text!.replace(/\\(.)/g, '$1'));
   if (response.status === 401 && (await recoverSession(token))) return requestRaw(path, options);

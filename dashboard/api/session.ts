@@ -6,7 +6,8 @@ import {
   type NewSession,
   type SessionInfo,
 } from '../../schemas/dashboard/protocol.js';
-import { ApiError, errorOfResponse, unreachableError } from './api-error.js';
+import { ApiError, errorOfResponse } from './api-error.js';
+import { fetchWithRetry } from './fetch-with-retry.js';
 import { Observable } from './observable.js';
 
 export interface SessionState {
@@ -33,9 +34,7 @@ export const sessionToken = (): string => localStorage.getItem(STORAGE_KEY) ?? '
 /** Calls the listener's own endpoints. Throws ApiError. */
 export async function callListener<T>(method: string, path: string, body?: object): Promise<T> {
   const headers = { authorization: `Bearer ${sessionToken()}`, 'content-type': 'application/json' };
-  const response = await fetch(path, { method, headers, ...(body && { body: JSON.stringify(body) }) }).catch(() => {
-    throw unreachableError();
-  });
+  const response = await fetchWithRetry(path, { method, headers, ...(body && { body: JSON.stringify(body) }) }, true);
   if (!response.ok) throw await errorOfResponse(response);
   return (await response.json()) as T;
 }

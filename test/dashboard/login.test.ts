@@ -57,7 +57,10 @@ async function teamTab(cluster: DashboardCluster, route = '/'): Promise<Dashboar
 
 on('a link logs in once, and a second browser is told how to get another', async (t, cluster) => {
   const link = await cluster.link();
-  const first = await (await cluster.newTab()).logIn(link);
+  const first = await cluster.newTab();
+  // A request that fails in the network is repeated.
+  await first.page.route('**/-/login', (route) => route.abort('connectionreset'), { times: 1 });
+  await first.logIn(link);
   t.false(first.page.url().includes('code'));
   t.deepEqual(await first.page.context().cookies(), []);
   await first.close();

@@ -113,7 +113,8 @@ export class KubeconfigBackend implements Backends, Backend {
   async #send({ method, target, headers: given, body }: Outgoing, signal?: AbortSignal): Promise<IncomingMessage> {
     const credentials = await this.#credentials();
     const url = new URL(this.server);
-    const headers = { ...given, ...credentials.headers, 'content-length': body?.length ?? 0 } as OutgoingHttpHeaders;
+    const own = credentials.headers as OutgoingHttpHeaders | undefined;
+    const headers = { ...given, ...own, 'content-length': body?.length ?? 0 } as OutgoingHttpHeaders;
     // The target is sent as it was checked. As part of a URL it would be normalized.
     const path = url.pathname.replace(/\/$/, '') + target;
     const options = { ...credentials, method, path, headers, signal, agent: credentials.agent ?? this.#agent };

@@ -1,0 +1,20 @@
+import { unreachableError } from './api-error.js';
+
+const RETRY_DELAYS_MS = [100, 400];
+
+/**
+ * Chrome fails all pending requests, even to the loopback address, whenever a network interface changes, as it does
+ * when a container starts on the same machine. Throws ApiError, or the signal's reason.
+ */
+export async function fetchWithRetry(path: string, init: RequestInit, isRepeatable: boolean): Promise<Response> {
+  for (let retries = 0; ; retries++) {
+    try {
+      return await fetch(path, init);
+    } catch {
+      init.signal?.throwIfAborted();
+      const delayMs = RETRY_DELAYS_MS[retries];
+      if (!isRepeatable || delayMs === undefined) throw unreachableError();
+      await new Promise((resolve) => setTimeout(resolve, delayMs));
+    }
+  }
+}
