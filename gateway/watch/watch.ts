@@ -166,16 +166,21 @@ class WatchRun {
     while (!watcher.isClosed) {
       const { revision: newest } = this.#cache;
       // The store may have lost changes that this watch has already been sent.
-      if (!this.#cache.isKnown(watcher.storeGeneration, watcher.revision)) return this.#fail(this.#tooOld());
+      if (!this.#isInHistory()) return this.#fail(this.#tooOld());
       if (watcher.revision === newest) return this.#hub.join(watcher);
       const changes = await this.#cache.since(watcher.revision);
-      if (!changes) return this.#fail(this.#tooOld());
+      // Reading the log may have revealed such a loss, and reloaded the cache.
+      if (!changes || !this.#isInHistory()) return this.#fail(this.#tooOld());
       const bytes = watcher.encode(changes);
       // There are no changes if the cache was reloaded meanwhile and is now at the watcher's revision.
       const last = changes.at(-1);
       if (last) watcher.advanceTo(last.storeGeneration, last.revision);
       if (bytes && !watcher.write(bytes)) await watcher.waitForDrain();
     }
+  }
+
+  #isInHistory(): boolean {
+    return this.#cache.isKnown(this.#watcher.storeGeneration, this.#watcher.revision);
   }
 
   #tooOld(): GoneError {

@@ -114,7 +114,13 @@ export const feedMutations: readonly Mutation[] = [
   {
     name: 'a watch resumes without checking for lost writes',
     module: 'gateway/watch/watch.js',
-    find: 'if (!this.#cache.isKnown(watcher.storeGeneration, watcher.revision))\n                return this.#fail(this.#tooOld());',
-    replace: '',
+    find: 'return this.#cache.isKnown(this.#watcher.storeGeneration, this.#watcher.revision);',
+    replace: 'return true;',
+  },
+  {
+    name: 'a watch resumes although reading the log revealed lost writes',
+    module: 'gateway/watch/watch.js',
+    find: '!changes || !this.#isInHistory()',
+    replace: '!changes',
   },
 ];
