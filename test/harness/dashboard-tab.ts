@@ -77,7 +77,7 @@ export class DashboardTab {
     await target.waitFor();
     const focused = target.and(this.page.locator(':focus'));
     for (let stops = 0; (await focused.count()) === 0; stops++) {
-      if (stops === TAB_STOPS_MAX) throw new Error(`the Tab key does not reach ${target}`);
+      if (stops === TAB_STOPS_MAX) throw new Error(`the Tab key does not reach ${target.toString()}`);
       await this.page.keyboard.press('Tab');
     }
     await this.page.keyboard.press(key);
