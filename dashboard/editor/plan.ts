@@ -65,8 +65,9 @@ function problemsOf({ status, message }: ApiError, manifest: Manifest): TextProb
     at(field!, `Unknown field ${field}`),
   );
   if (unknown.length > 0) return unknown;
-  const [mistyped, field] = /cannot unmarshal .*? field \w*\.(\S+) of type \S+/.exec(message) ?? [];
-  if (mistyped) return [at(field!, mistyped)];
+  const [, found, field, expected] =
+    /cannot unmarshal (.*?) into .*?field \w*\.(\S+) of type (\S+)/.exec(message) ?? [];
+  if (field) return [at(field, `${field}: expected ${expected}, but found ${found}`)];
   const causes = status.details?.causes ?? [];
   return causes.flatMap((cause) => (cause.field ? [at(cause.field, `${cause.field}: ${cause.message}`)] : []));
 }

@@ -142,7 +142,10 @@ on('the editor completes fields, points at mistakes, and creates several objects
   await advance(tab, 'Review changes');
   await page.getByRole('button', { name: 'metadata.name: Invalid value: "Two"' }).waitFor();
   t.is((await cluster.get('/api/v1/namespaces/shop/configmaps/one')).code, 404);
-  await replaceText(tab, (text) => text.replace('Two', 'two'));
+  await replaceText(tab, (text) => text.replace('Two', 'two').replace('yes', 'maybe'));
+  await advance(tab, 'Review changes');
+  await page.getByRole('button', { name: 'immutable: expected bool, but found string' }).waitFor();
+  await replaceText(tab, (text) => text.replace('maybe', 'yes'));
   await advance(tab, 'Review changes');
   await advance(tab, 'Create');
   await details(tab).getByRole('heading', { name: 'one' }).waitFor();
@@ -159,6 +162,7 @@ on("a Secret's values are shown only on request, and its draft is not stored", a
   t.false((await tab.page.content()).includes(PASSWORD));
   await tab.pressOn(button(tab.page, 'Reveal values'));
   await details(tab).getByText(PASSWORD).waitFor();
+  await button(details(tab), 'Edit').waitFor();
   await tab.page.keyboard.press('e');
   await replaceText(tab, (text) => `${text}# edited\n`);
   await tab.page.getByText('Unsaved').waitFor();
