@@ -143,3 +143,33 @@ on('a kind that the server does not store is listed too', async (t, cluster) => 
   await tab.page.getByRole('gridcell', { name: 'scheduler', exact: true }).waitFor();
   t.is(await tab.page.getByRole('columnheader').getByRole('button').count(), 0);
 });
+
+on('the counts by status follow pods as they start, and sorting by status puts trouble first', async (t, cluster) => {
+  const tab = await cluster.admin();
+  await tab.go('/resources/pods');
+  await tab.page.getByText('No Pods').waitFor();
+  const aPod = (name: string, cpu: string) => {
+    const containers = [{ name: 'main', image: 'example.test/web', resources: { requests: { cpu } } }];
+    return { apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'shop' }, spec: { containers } };
+  };
+  await cluster.apply(aPod('api', '10m'), aPod('cart', '10m'), aPod('trainer', '9000'));
+  await tab.page.getByRole('button', { name: 'Running 2' }).waitFor();
+  await tab.page.getByRole('button', { name: 'Unschedulable 1' }).waitFor();
+  await tab.pressOn(tab.page.getByRole('button', { name: 'Status', exact: true }));
+  await waitForFirst(tab.page, 'trainer', 'api', 'cart');
+  t.is(await tab.page.locator('[aria-sort=ascending]').textContent(), 'Status');
+});
+
+on('selected nodes are cordoned together', async (t, cluster) => {
+  const tab = await cluster.admin();
+  await tab.go('/resources/nodes');
+  await tab.pressOn(tab.page.getByRole('checkbox', { name: 'Select 2 rows' }), 'Space');
+  const cordon = tab.page.locator('button:not([aria-disabled])', { hasText: /^Cordon$/ });
+  await tab.pressOn(cordon);
+  await tab.pressOn(tab.page.getByRole('dialog').locator(cordon));
+  await tab.page.getByRole('button', { name: 'Ready,SchedulingDisabled 2' }).waitFor();
+  t.like((await cluster.get('/api/v1/nodes')).items, [
+    { spec: { unschedulable: true } },
+    { spec: { unschedulable: true } },
+  ]);
+});
