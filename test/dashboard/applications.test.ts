@@ -74,6 +74,12 @@ for (const { title, namespace, open } of users) {
     t.regex(await problem.innerText(), /Container api exits with code 1 again and again/);
     await press(tab, button(problem, 'Open log'));
     await page.getByRole('log').getByText(CRASH_LINE).waitFor();
+    await page.getByRole('combobox', { name: 'Run' }).selectOption('');
+    await page
+      .getByRole('log')
+      .getByText(/restarted \(restart \d+\)/)
+      .first()
+      .waitFor();
     await press(tab, button(page, 'Close tab'));
 
     await press(tab, button(problem, 'Roll back'));
@@ -84,7 +90,10 @@ for (const { title, namespace, open } of users) {
     if (namespace === 'shop') t.deepEqual(await tab.accessibilityViolations(), []);
     await press(tab, button(dialog, 'Roll back'));
     await problem.waitFor({ state: 'detached' });
-    const { metadata, spec } = await cluster.get(pathOf(aWorkload(namespace, 'api')));
+    const { metadata, spec } = await until(
+      () => cluster.get(pathOf(aWorkload(namespace, 'api'))),
+      (found) => found.metadata.annotations['deployment.kubernetes.io/revision'] !== '2',
+    );
     t.like(metadata.annotations, {
       'kubernetes.io/change-cause': 'First release',
       'deployment.kubernetes.io/revision': '3',
@@ -217,4 +226,11 @@ on('markup and escape sequences in names, annotations, logs and events stay text
   t.deepEqual(await tab.accessibilityViolations(), []);
   const [download] = await Promise.all([tab.page.waitForEvent('download'), press(tab, button(main, 'Download log'))]);
   t.true(readFileSync(await download.path(), 'utf8').includes(` odd] ${visible}\n`));
+});
+
+on('lines that were purged are shown as a gap', async (t, cluster) => {
+  await cluster.api('DELETE', '/troupe/v1/logs?namespace=shop&owner=StatefulSet/db');
+  const tab = await cluster.editor('shop');
+  await tab.go('/applications/shop/db?tab=logs');
+  t.regex(await tab.page.getByRole('log').innerText(), /2 lines missing from .*: purged by an administrator/);
 });
