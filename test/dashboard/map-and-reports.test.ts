@@ -138,6 +138,20 @@ on('an administrator finds who may exec into pods, and reviews the security chec
   t.deepEqual(await tab.accessibilityViolations(), []);
 });
 
+on('an HTTPRoute appears among the routes when it is created', async (t, cluster) => {
+  const tab = await cluster.admin();
+  await tab.go('/network');
+  const routes = tab.page.getByRole('region', { name: 'Routes' }).getByRole('row');
+  await routes.filter({ hasText: 'front.example.test' }).waitFor();
+  await cluster.apply({
+    apiVersion: 'gateway.networking.k8s.io/v1',
+    kind: 'HTTPRoute',
+    metadata: { name: 'next', namespace: 'shop' },
+    spec: { hostnames: ['next.example.test'], rules: [{ backendRefs: [{ name: 'web', port: 80 }] }] },
+  });
+  t.regex(await routes.filter({ hasText: 'HTTPRoute' }).innerText(), /next\.example\.test\/\s+web:80\s+shop/);
+});
+
 on('above 200 nodes, the map has one cell per node', async (t, cluster) => {
   const [{ status }] = (await cluster.get('/api/v1/nodes')).items;
   const labels = { 'topology.kubernetes.io/zone': 'zone-d' };

@@ -1,6 +1,7 @@
 /** Merges events and rollouts into one timeline. Pure. */
 import { controllerOf, type KubeObject } from '../../../schemas/meta/object.js';
 import type { Window, WindowRow } from '../../../schemas/windows/window.js';
+import { cellText } from '../../data/use-window.js';
 import type { ObjectRef } from '../../shell/details.js';
 
 export interface Moment {
@@ -20,14 +21,14 @@ export function eventMoments({ columns, rows, nowMs }: Window): Moment[] {
   return rows.map((row) => {
     const { key, namespace, name, health } = row;
     const seen = cellOf(row, 'Last Seen');
-    const [resource = '', ...rest] = String(cellOf(row, 'Object') ?? '').split('/');
+    const [resource = '', ...rest] = cellText(cellOf(row, 'Object')).split('/');
     return {
       key,
       atMs: seen && typeof seen === 'object' ? seen.sinceMs : nowMs,
       kind: health === 'warning' ? 'warning' : 'normal',
-      reason: String(cellOf(row, 'Reason') ?? ''),
+      reason: cellText(cellOf(row, 'Reason')),
       object: { resource, namespace, name: rest.join('/') },
-      message: String(cellOf(row, 'Message') ?? ''),
+      message: cellText(cellOf(row, 'Message')),
       count: Number(cellOf(row, 'Count') ?? 1),
       source: { resource: 'events', namespace, name },
     };

@@ -1,5 +1,5 @@
 import { type ReactElement, useState } from 'react';
-import { resources, typeOf } from '../../data/resource.js';
+import { resources } from '../../data/resource.js';
 import { useList } from '../../data/use-list.js';
 import { useWindow } from '../../data/use-window.js';
 import { ObjectLink } from '../../shell/details.js';
@@ -17,24 +17,15 @@ import { useUrlTracePermission } from './trace-card.js';
 
 const PAGE_ROWS = 25;
 const HTTP_ROUTES = { group: 'gateway.networking.k8s.io', version: 'v1', plural: 'httproutes' };
-const DEFINITIONS = { group: 'apiextensions.k8s.io', version: 'v1', plural: 'customresourcedefinitions' };
 
 export function RoutesCard(): ReactElement {
   const namespaces = useNamespaces();
   const [wanted, setOffset] = useState(0);
   const { reason } = useUrlTracePermission();
   const { data: ingresses, error } = useList(resources.ingresses, { namespaces });
-  // Any request for HTTPRoutes installs the Gateway API's definitions, so there is none unless they exist or the user asks.
-  const fieldSelector = `metadata.name=${typeOf(HTTP_ROUTES)}`;
-  const definitions = useWindow({ resource: DEFINITIONS, fieldSelector, limit: 0 });
-  const [isAsked, setAsked] = useState(false);
-  const isWanted = isAsked || Boolean(definitions.data?.total);
-  const { data: httpRoutes, error: httpError } = useList(isWanted ? HTTP_ROUTES : undefined, { namespaces });
-  const ask = definitions.error && !isAsked && (
-    <Button size="small" onClick={() => setAsked(true)}>
-      Show HTTPRoutes
-    </Button>
-  );
+  // A list would install the Gateway API's definitions in a cluster that does not use them. A window does not.
+  const hasHttpRoutes = Boolean(useWindow({ resource: HTTP_ROUTES, namespaces, limit: 0 }).data?.total);
+  const { data: httpRoutes, error: httpError } = useList(hasHttpRoutes ? HTTP_ROUTES : undefined, { namespaces });
   const rows = [...(ingresses?.items.flatMap(ingressRows) ?? []), ...(httpRoutes?.items.flatMap(httpRouteRows) ?? [])];
   const offset = wanted < rows.length ? wanted : 0;
   const columns: Column<RouteRow>[] = [
@@ -90,7 +81,6 @@ export function RoutesCard(): ReactElement {
     <Card
       flush
       title="Routes"
-      actions={ask}
       description={
         httpError ? (
           <Text>{httpError.message}</Text>

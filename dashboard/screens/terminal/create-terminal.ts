@@ -17,7 +17,7 @@ export const terminalTheme = (): ITheme => ({
 });
 
 /** The terminal follows the size of `element` until `dispose` is called. */
-export function createTerminal(element: HTMLElement): { terminal: Terminal; dispose(): void } {
+export function createTerminal(element: HTMLElement): { terminal: Terminal; dispose: () => void } {
   const terminal = new Terminal({
     fontFamily: getComputedStyle(element).getPropertyValue('--font-mono'),
     fontSize: 12,
