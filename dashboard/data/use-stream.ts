@@ -9,7 +9,7 @@ export type Reducer<T, Line> = (state: T | undefined, line: Line) => T;
 
 const isStatus = (line: unknown): line is Status => (line as Partial<Status>).kind === 'Status';
 
-export function streamInto<T, Line>(publisher: Publisher<T>, path: string, reduce: Reducer<T, Line>): void {
+function streamInto<T, Line>(publisher: Publisher<T>, path: string, reduce: Reducer<T, Line>): void {
   let state: T | undefined;
   const unsubscribe = subscribe<Line | Status>({
     path,

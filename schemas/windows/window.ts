@@ -1,8 +1,7 @@
 /**
  * The protocol of `GET /troupe/v1/window`: a few consecutive rows of a table that the server filters, sorts and counts.
- * With `watch=true`, the response has one JSON object per line.
+ * With `watch=true`, the response has one JSON object per line, of which a Status is the last.
  */
-import type { Status } from '../errors.js';
 import type { Cell, Column } from '../kinds/kind.js';
 import type { Health } from './object-status.js';
 
@@ -73,9 +72,6 @@ export interface WindowChange extends WindowContent {
   /** The keys of all rows in order. Absent if they have not changed. */
   readonly keys?: readonly string[] | undefined;
 }
-
-/** A Status ends the stream. After a stream that ends without one, clients send the request again. */
-export type WindowLine = Window | WindowChange | Status;
 
 export function applyWindowChange(window: Window, { total, counts, keys, rows }: WindowChange): Window {
   const byKey = new Map([...window.rows, ...rows].map((row) => [row.key, row]));
