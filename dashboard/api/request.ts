@@ -16,7 +16,7 @@ export interface RequestOptions {
 }
 
 /** Returns a successful response. Throws ApiError, or the signal's reason. */
-export async function requestRaw(path: string, options: RequestOptions = {}): Promise<Response> {
+async function requestRaw(path: string, options: RequestOptions = {}): Promise<Response> {
   const { method = 'GET', body, accept = 'application/json, */*', signal, onWarning } = options;
   const token = sessionToken();
   const headers: Record<string, string> = { authorization: `Bearer ${token}`, accept };

@@ -101,7 +101,7 @@ class Subscription implements StreamReceiver {
 }
 
 /** Streams lines of text. Returns the function that unsubscribes. */
-export function subscribeLines(options: SubscribeOptions<string>): () => void {
+function subscribeLines(options: SubscribeOptions<string>): () => void {
   const subscription = new Subscription(options);
   return () => subscription.close();
 }

@@ -7,7 +7,7 @@ import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { defineGateway, defineHost, defineNode, defineUp } from '../../server/flags/process-flags.js';
 import { commandLine } from '../../server/process/command-line.js';
 
-export const processRoles = ['host', 'gateway', 'node'] as const;
+const processRoles = ['host', 'gateway', 'node'] as const;
 export type ProcessRole = (typeof processRoles)[number];
 
 export interface Setting {

@@ -40,7 +40,7 @@ on('an administrator kills an actor by keyboard, and sees it recover while the p
 });
 
 on(
-  'a user with edit in one namespace cannot kill an actor, and is told which permission is missing',
+  'a user with edit in one namespace cannot kill an actor, and sees which permission is missing',
   async (t, cluster) => {
     const tab = await cluster.editor('shop');
     await tab.go('/actors');

@@ -55,7 +55,7 @@ async function teamTab(cluster: DashboardCluster, route = '/'): Promise<Dashboar
   return tab;
 }
 
-on('a link logs in once, and a second browser is told how to get another', async (t, cluster) => {
+on('a link logs in once, and a second browser shows how to get another', async (t, cluster) => {
   const link = await cluster.link();
   const first = await cluster.newTab();
   // A request that fails in the network is repeated.

@@ -19,7 +19,7 @@ export interface RunDependencies {
   readonly isOverNats: boolean;
   /** Present if the plan has a steady state or kills pods, and if a load can be generated. */
   readonly client: ClusterClient | undefined;
-  /** Of the pods to kill. */
+  /** The namespace of the pods to kill. */
   readonly namespace: string;
   /** Present for an experiment. */
   readonly probes: readonly Probe[] | undefined;

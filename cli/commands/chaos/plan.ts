@@ -12,7 +12,7 @@ import type { SeededRandom } from '../../../server/process/seeded-random.js';
 
 export interface Plan {
   readonly name: string | undefined;
-  /** Of the checks and the pods to kill. The default is the kubeconfig's. */
+  /** The namespace of the checks and the pods to kill. The default is the kubeconfig's. */
   readonly namespace: string | undefined;
   readonly steadyState: readonly SteadyStateCheck[] | undefined;
   readonly seed: number | undefined;
