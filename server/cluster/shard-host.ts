@@ -50,7 +50,7 @@ export class ShardHost {
     @inject(ControllerRunners) private readonly runners: ControllerRunners,
   ) {}
 
-  async join(membership: HostMembership, { actors, controllers }: HostWorkloads): Promise<RunningHost> {
+  join(membership: HostMembership, { actors, controllers }: HostWorkloads): Promise<RunningHost> {
     for (const definition of actors) this.actors.define(definition);
     const run = (some: readonly Controller[], shard?: NamespaceShard) => this.runners.createGroup(some, shard);
     const placement = new Placement(collectHomes(actors, controllers), this.ports.layout, {
@@ -59,7 +59,7 @@ export class ShardHost {
     });
     const slotsOf = (type: string) => placement.slotsOf(type);
     const { transitions } = this;
-    const running = await startHost({
+    const starting = startHost({
       ...this.ports,
       membership,
       placement,
@@ -72,8 +72,12 @@ export class ShardHost {
       resources: this.resources,
       markers: this.markers,
     });
-    this.#recordShardTransitions(running);
-    return running;
+    // The caller handles a failed start.
+    starting.then(
+      (running) => this.#recordShardTransitions(running),
+      () => {},
+    );
+    return starting;
   }
 
   #recordShardTransitions({ shards, claims, membership }: RunningHost): void {

@@ -11,7 +11,7 @@ export function addChaos(program: Command): void {
     .description('Kill actors and pods, inject other faults, and run chaos experiments')
     .addHelpText(
       'after',
-      `\nPods and actors can be killed in any cluster. Other faults need one that was created with --allow-chaos.\n${examples(
+      `\nPods and actors can be killed in any cluster.\nOther faults need one that was created with --allow-chaos.\n${examples(
         'chaos',
         [
           'kill actor auctioneer/main',
@@ -50,7 +50,7 @@ export function addChaos(program: Command): void {
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',
-      '\nExits with code 0 if the run passed, 1 if it failed, 2 if the steady state did not hold before the first\nfault, and 130 if an experiment was interrupted.\n',
+      '\nExits with code 0 if the run passed, 1 if it failed, 2 if the steady state did not hold\nbefore the first fault, and 130 if an experiment was interrupted.\n',
     )
     .action(async (options) => (await import('./run.js')).run(options));
   withOperatorFlags(chaos.command('calm').alias('stop'))
