@@ -5,10 +5,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Node } from '../../schemas/meta/object.js';
-import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
-import { noUpstream } from '../../test/harness/troupe-process.js';
+import { type ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
 import { distributionOf } from '../harness/distribution.js';
 import { targetOf } from '../harness/kubeconfig.js';
+import { addAgent, NODES_PER_AGENT, startLargeCluster } from '../harness/large-cluster.js';
 import { countLostLeases } from '../harness/lost-leases.js';
 import { cpuMs, memoryOf } from '../harness/process-facts.js';
 import { type Figure, ms } from '../harness/report.js';
@@ -20,9 +20,6 @@ import { deployment } from './rollout.js';
 const nodes = Number(process.env['BENCH_NODES'] ?? 20_000);
 const pods = Number(process.env['BENCH_PODS']?.split(',').at(-1) ?? 300_000);
 const HOSTS = 2;
-/** 32,768 node subnets. The default range has 4,096. */
-const CLUSTER_CIDR = '10.128.0.0/9';
-const NODES_PER_AGENT = 2_500;
 /** Each Deployment has its own namespace. */
 const PODS_PER_DEPLOYMENT = 1_000;
 const ROLLOUTS_AT_ONCE = 2;
@@ -39,12 +36,7 @@ export async function capacity(say: (text: string) => void): Promise<readonly Fi
     say(why);
     return [];
   }
-  const processes = await ClusterProcesses.start({
-    hosts: HOSTS,
-    hostFlags: ['--cluster-cidr', CLUSTER_CIDR],
-    nodes: Math.min(nodes, NODES_PER_AGENT),
-    execArgv: process.execArgv,
-  });
+  const processes = await startLargeCluster(HOSTS, nodes);
   const connection = await H2Connection.open(targetOf(processes.kubeconfig));
   try {
     await rollOut(connection, 0);
@@ -69,7 +61,7 @@ async function grow(processes: ClusterProcesses, connection: H2Connection, say: 
   let next = 1;
   for (let before = 0; before < nodes; before += NODES_PER_AGENT) {
     const total = Math.min(before + NODES_PER_AGENT, nodes);
-    if (before > 0) await addAgent(processes, total - before);
+    if (before > 0) await addAgent(processes, nodes);
     const end = Math.ceil((namespaces.length * total) / nodes);
     const work = async (): Promise<void> => {
       while (next < end) await rollOut(connection, next++);
@@ -78,13 +70,6 @@ async function grow(processes: ClusterProcesses, connection: H2Connection, say: 
     const seconds = ((performance.now() - startedMs) / 1_000).toFixed(0);
     say(`${total} nodes and ${Math.min(pods, next * PODS_PER_DEPLOYMENT)} pods are ready after ${seconds} s`);
   }
-}
-
-async function addAgent(processes: ClusterProcesses, count: number): Promise<void> {
-  const flags = ['--runtime', 'simulated', '--nodes', String(count), ...noUpstream];
-  const agent = processes.role('node', `node-${processes.nodes.length + 1}`, flags);
-  processes.nodes.push(agent);
-  await agent.prints(/ ready after/);
 }
 
 async function rollOut(connection: H2Connection, index: number): Promise<void> {

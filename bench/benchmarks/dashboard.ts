@@ -1,19 +1,22 @@
 /**
  * The dashboard's pod table in Chromium, with 150,000 pods on 5,000 simulated nodes. The baseline is one Table list of
- * all pods, which a client that sorts by itself would have to download.
+ * all pods, which a client that sorts by itself would have to download. As in a real cluster, the nodes do not share
+ * the API server's process.
  */
 import { once } from 'node:events';
 import { get } from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { launchChromium } from '../../test/harness/chromium.js';
-import { dashboardFlags, printLink } from '../../test/harness/dashboard-links.js';
+import { whyNoCluster } from '../../test/harness/cluster-processes.js';
+import { printLink } from '../../test/harness/dashboard-links.js';
 import { PodFleet } from '../dashboard/pod-fleet.js';
 import { PodTable } from '../dashboard/pod-table.js';
 import { type Distribution, distributionOf, median } from '../harness/distribution.js';
+import { targetOf } from '../harness/kubeconfig.js';
+import { addAgent, NODES_PER_AGENT, startLargeCluster } from '../harness/large-cluster.js';
 import { memoryOf } from '../harness/process-facts.js';
 import { type Figure, ms } from '../harness/report.js';
 import type { Target } from '../harness/target.js';
-import { TroupeServer } from '../harness/troupe-server.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { answerOf } from '../load/request.js';
 
@@ -26,22 +29,30 @@ const REPLACEMENTS_PER_SECOND = 20;
 const megabytes = (value: number): string => `${value.toFixed(value < 10 ? 1 : 0)} MB`;
 
 export async function dashboard(say: (text: string) => void): Promise<readonly Figure[]> {
+  const why = whyNoCluster();
+  if (why !== undefined) {
+    say(why);
+    return [];
+  }
   await using cleanup = new AsyncDisposableStack();
-  const server = await TroupeServer.start({ nodes, upFlags: dashboardFlags });
-  cleanup.defer(() => server.stop());
-  const [writer, other] = [await H2Connection.open(server.target), await H2Connection.open(server.target)];
+  const processes = await startLargeCluster(1, nodes);
+  cleanup.defer(() => processes.stop());
+  while (processes.nodes.length * NODES_PER_AGENT < nodes) await addAgent(processes, nodes);
+  const { gateway, kubeconfig } = processes;
+  const target = targetOf(kubeconfig);
+  const [writer, other] = [await H2Connection.open(target), await H2Connection.open(target)];
   cleanup.defer(() => [writer, other].forEach((connection) => connection.close()));
   const fleet = await PodFleet.fill(writer, pods, say);
   const browser = await launchChromium();
   cleanup.defer(() => browser.close());
-  const link = await printLink(server.kubeconfig);
+  const link = await printLink(kubeconfig);
   cleanup.defer(() => link.stop());
   const table = await PodTable.logIn(browser, link.url);
   const { newestPod } = fleet;
   const probed = <T>(work: () => Promise<T>) => probeDuring(() => answerOf(other, newestPod), work);
 
   const [, idle] = await probed(() => pause(5_000));
-  const [rssBeforeMb, bytesBefore] = [memoryOf(server.pid).rssMb, table.receivedBytes];
+  const [rssBeforeMb, bytesBefore] = [memoryOf(gateway.pid).rssMb, table.receivedBytes];
   const [[firstMs, restMs], opening] = await probed(
     async () => [await table.open(), await table.waitForCounts()] as const,
   );
@@ -50,9 +61,9 @@ export async function dashboard(say: (text: string) => void): Promise<readonly F
   say('the table is open');
   const [operations, operating] = await probed(() => operate(table));
   const [bytesPerSecond, changing] = await probed(() => measureTraffic(table, fleet));
-  const [tab, rssAfterMb] = [await table.memory(), memoryOf(server.pid).rssMb];
+  const [tab, rssAfterMb] = [await table.memory(), memoryOf(gateway.pid).rssMb];
   if (table.errors.length > 0) throw new Error(`the page logged errors: ${table.errors.join('\n')}`);
-  const [list, listing] = await probed(() => listTable(server.target));
+  const [list, listing] = await probed(() => listTable(target));
 
   const latency = (during: string, { p50, p99, max }: Distribution): Figure => {
     return { name: `Another client's get ${during}`, value: ms(max), p50: ms(p50), p99: ms(p99), note: 'the slowest' };
@@ -77,7 +88,7 @@ export async function dashboard(say: (text: string) => void): Promise<readonly F
       note: `PSS; JavaScript heap ${megabytes(tab.heapMb)}`,
     },
     {
-      name: 'Memory of the server',
+      name: 'Memory of the gateway',
       value: megabytes(rssAfterMb),
       limit: `${megabytes(rssBeforeMb)} (before)`,
       note: 'RSS',
