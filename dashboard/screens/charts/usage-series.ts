@@ -26,8 +26,7 @@ export function formatBytes(bytes: number): string {
   return `${short(bytes / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'][power]}`;
 }
 
-const formatCores = (cores: number): string =>
-  cores > 0 && cores < 1 ? `${short(cores * 1_000)}m` : short(cores);
+const formatCores = (cores: number): string => (cores > 0 && cores < 1 ? `${short(cores * 1_000)}m` : short(cores));
 
 const trafficOf = ({ receivedBytes, sentBytes = 0, seconds }: UsageInterval): number | undefined =>
   receivedBytes === undefined || seconds === 0 ? undefined : (receivedBytes + sentBytes) / seconds;
