@@ -1,5 +1,5 @@
 # A chaos experiment for the demo application. It works on any cluster. See docs/operations/chaos-testing.md.
-#   npm start -- --demo --detach
+#   troupe up --demo --detach
 #   troupe chaos run --plan deploy/examples/experiment.yaml
 name: hello survives the loss of a pod, its scheduler and its controller
 namespace: default
