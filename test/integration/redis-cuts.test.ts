@@ -55,7 +55,7 @@ class Counters {
 
   /** Reads the ask records, as a new owner does before it answers anything. */
   async #wasDone(round: number): Promise<boolean> {
-    const asks = await this.#read(() => this.store.asks(TYPE, [0]));
+    const asks = await this.read(() => this.store.asks(TYPE, [0]));
     const ours = asks.filter(({ askId }) => KEYS.some((key) => askId === `${key}${round}`));
     for (const { key, revision } of ours) this.#done(key, round, revision, this.settled);
     if (ours.length % KEYS.length !== 0) throw new Error('half a batch was done');
@@ -68,13 +68,13 @@ class Counters {
   }
 
   async #claim(): Promise<OwnerToken> {
-    const token = (await this.#read(() => this.store.claim(TYPE, [0], 'a~1'))).get(0);
+    const token = (await this.read(() => this.store.claim(TYPE, [0], 'a~1'))).get(0);
     if (!token) throw new Error('the claim was refused');
     return token;
   }
 
   /** Claims and reads may be repeated. */
-  async #read<T>(what: () => Promise<T>): Promise<T> {
+  async read<T>(what: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         return await what();
@@ -103,8 +103,8 @@ async function survives(t: ExecutionContext, direction: keyof Cut, bytesMax: num
     await counters.count(++round);
   }
   proxy.cutAfter({});
-  await waitFor(() => store.connected);
-  const done = (await logAfter(store, 1)).map(({ key, bytes }) => `${key}${text(bytes)}`);
+  // The last cut may still be closing the connection.
+  const done = (await counters.read(() => logAfter(store, 1))).map(({ key, bytes }) => `${key}${text(bytes)}`);
   const wanted = Array.from({ length: round }, (_, i) => KEYS.map((key) => `${key}${i + 1}`)).flat();
   t.deepEqual(done, wanted, 'each write is applied once, in order');
   t.deepEqual([...counters.acknowledged, ...counters.settled].sort(), [...wanted].sort());
