@@ -24,7 +24,7 @@ export function formatRef({ resource, namespace, name }: ObjectRef): string {
 
 export function parseRef(text: string): ObjectRef | undefined {
   const [resource, ...rest] = text.split('/');
-  // In a request's path, these would lead to another object.
+  // In a request's path, these would address another object.
   if (rest.some((segment) => segment === '.' || segment === '..')) return undefined;
   const name = rest.pop();
   return resource && name ? { resource, namespace: rest[0], name } : undefined;

@@ -17,17 +17,17 @@ export function FindingRows({ findings }: { findings: readonly Finding[] }): Rea
     <ul className="findings">
       {findings
         .toSorted((a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict))
-        .map(({ verdict, about, says, mend }) => (
+        .map(({ verdict, about, says, mend: fix }) => (
           <li key={about}>
             <StatusIcon {...VERDICTS[verdict]} />
             <strong>
               <Text>{about}</Text>
             </strong>
             <div className="wrap">
-              <div className={mend ? 'sentence' : 'sentence secondary'}>
+              <div className={fix ? 'sentence' : 'sentence secondary'}>
                 <Text>{says}</Text>
               </div>
-              {mend && <Fix text={mend} />}
+              {fix && <Fix text={fix} />}
             </div>
           </li>
         ))}
