@@ -134,6 +134,13 @@ export class BusDirectory extends Directory {
 /** A promise that never settles. Nothing references it, so it is garbage-collected along with whatever awaits it. */
 const neverSettle = (): Promise<never> => new Promise(() => {});
 
+/**
+ * Whether a rejection says nothing about earlier attempts. A user's 429 does: users address only resource actors, whose
+ * host looks for the request's commit before it sheds the request, and then rejects its duplicates too.
+ */
+const isRejectedEarly = (failure: unknown, { from }: Ask): boolean =>
+  failure instanceof StatusError && (failure.code === 503 || (failure.code === 429 && from !== 'user'));
+
 /** The retry loop of one request. */
 class Attempts {
   readonly #deadlineMs: number;
@@ -194,9 +201,7 @@ class Attempts {
   /** Waits until the request may be retried, or throws the final error. */
   async #waitOrThrow(failure: unknown): Promise<void> {
     const { directory, ask } = this;
-    // These rejections occur before the actor sees the request, so an earlier attempt's outcome is still unknown.
-    const isRejectedEarly = failure instanceof StatusError && [429, 503].includes(failure.code);
-    if (isRejectedEarly && (this.#isUncertain || this.#mayHaveExecuted)) throw unknownOutcome(ask);
+    if (isRejectedEarly(failure, ask) && (this.#isUncertain || this.#mayHaveExecuted)) throw unknownOutcome(ask);
     const isLost = failure instanceof AskTimeoutError || failure instanceof AnswerLostError;
     if (!isLost && !(failure instanceof NoResponderError)) throw failure;
     this.#isUncertain ||= isLost;

@@ -8,7 +8,13 @@ import {
   NotServedHereError,
 } from '../../../../bus/bus.js';
 import { BusDirectory } from '../../../../runtime/actor/bus-directory.js';
-import { ConflictError, ServiceUnavailableError, StatusError, TimeoutError } from '../../../../schemas/errors.js';
+import {
+  ConflictError,
+  ServiceUnavailableError,
+  StatusError,
+  TimeoutError,
+  TooManyRequestsError,
+} from '../../../../schemas/errors.js';
 import { ask as limits } from '../../../../schemas/limits.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
@@ -138,6 +144,21 @@ test('once an attempt may have been executed, the caller gets either a reply or 
     const { clock, directory } = aDirectory([first, then]);
     const answer = t.throwsAsync(directory.ask({ ...asking, id: 'x', budgetMs: 15_000 }), { instanceOf: TimeoutError });
     await clock.advance(16_000);
+    await answer;
+  }
+});
+
+test("a user's request that a slow host has shed gets 429, although its first attempt timed out", async (t) => {
+  const shed: Try = () => {
+    throw new TooManyRequestsError('the control plane is busy');
+  };
+  for (const [from, code] of [
+    ['user', 429],
+    ['system', 504],
+  ] as const) {
+    const { clock, directory } = aDirectory([silence, shed]);
+    const answer = t.throwsAsync(directory.ask({ ...asking, from, id: 'x' }), { code });
+    await clock.advance(1_000);
     await answer;
   }
 });
