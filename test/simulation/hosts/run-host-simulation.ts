@@ -11,6 +11,7 @@ import type { SimProcess } from '../world/sim-process.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import { World } from '../world/world.js';
 import { hostOf } from '../../../runtime/snapshots/incarnation.js';
+import { DirectReader } from './direct-reader.js';
 import { HostAudit } from './host-audit.js';
 import { HostGateway } from './host-gateway.js';
 import { BUS, HostFaults, hostNameOf, type Phase } from './host-faults.js';
@@ -40,6 +41,8 @@ const noHomes = new Map<string, string>();
 const HOSTS = 3;
 /** In every third seed, shard counts change during the faults. */
 const RESHARDED_EVERY = 3;
+/** In every fourth seed, a process without caches reads from the store. */
+const READ_DIRECTLY_EVERY = 4;
 /** The first two follow every type all the time. The last has only clients, so it releases and reloads its caches. */
 const USERS_BY_GATEWAY = [6, 6, 4];
 const FOLLOWING_GATEWAYS = 2;
@@ -98,6 +101,7 @@ class HostLifeRun {
   readonly #watchers: readonly HostWatcher[];
   readonly #watchClients: readonly HostWatchClient[];
   readonly #gateways: readonly HostGateway[];
+  readonly #directReader: DirectReader | undefined;
   readonly #lists: ListCheck;
   readonly #chance: SeededRandom;
   #armed: Armed | undefined;
@@ -121,6 +125,8 @@ class HostLifeRun {
       (_, i) => new HostGateway(world.life(`gateway-${i + 1}`), world, this.#bus, this.#server),
     );
     this.#gateways = gateways.slice(0, FOLLOWING_GATEWAYS);
+    if (!hasSeveralServers && world.seed % READ_DIRECTLY_EVERY === 0)
+      this.#directReader = new DirectReader(world.life('direct-reader'), world, this.#bus, this.#server);
     this.#lists = new ListCheck(world, this.#audit);
     this.#watchers = this.#gateways.map(
       ({ life, caches }) => new HostWatcher(life, world, this.#audit, caches, this.#lists),
@@ -185,6 +191,7 @@ class HostLifeRun {
       return forMs < STORM_MAX_MS && (this.#audit.commits < COMMITS_MIN || this.#faults.total < FAULTS_MIN);
     };
     const users = this.#users.map((user) => user.run(isOn));
+    void this.#directReader?.run(isOn);
     while (isOn()) {
       await this.#sleep(this.#chance.next() * 900);
       this.#accident();
