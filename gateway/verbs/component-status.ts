@@ -3,10 +3,11 @@ import { NotFoundError } from '../../schemas/errors.js';
 import { componentStatuses } from '../../schemas/kinds/core/component-status.js';
 import type { ApiResponse } from '../api-request.js';
 import { encodeResponse } from '../encode.js';
+import { listResponse } from '../lists/list-response.js';
 import { negotiate } from '../negotiation.js';
 import { aboutCall, type ResourceCall } from '../resource-call.js';
 import { OBJECT_SHAPES, shapeEntry } from './get.js';
-import { LIST_SHAPES, listBody } from './list.js';
+import { LIST_SHAPES } from './list.js';
 import { listOptionsOf } from '../lists/list-options.js';
 import { unstoredEntry } from './unstored-entry.js';
 
@@ -23,5 +24,5 @@ export async function listComponentStatuses(call: ResourceCall): Promise<ApiResp
   const negotiated = negotiate(call.request, call.query.get('pretty'), LIST_SHAPES);
   const { selection } = listOptionsOf(call);
   const chosen = entries.filter((entry) => selection.matches(entry));
-  return encodeResponse(200, listBody(call, chosen, '{}', negotiated), negotiated);
+  return listResponse(call, chosen, '{}', negotiated);
 }

@@ -3,11 +3,11 @@ import { ConflictError, NotFoundError } from '../../schemas/errors.js';
 import type { Delete } from '../../schemas/messages/resource.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import type { ApiResponse } from '../api-request.js';
-import { encodeResponse } from '../encode.js';
+import { listResponse } from '../lists/list-response.js';
 import { negotiate } from '../negotiation.js';
 import { cacheOf, type ResourceCall } from '../resource-call.js';
 import { deleteOptionsOf, messageOf } from './delete-options.js';
-import { LIST_SHAPES, listBody, listMetadata, pageOf } from './list.js';
+import { LIST_SHAPES, listMetadata, pageOf } from './list.js';
 import { listOptionsOf } from '../lists/list-options.js';
 
 /** Deletes in flight: enough for group commit, few enough to leave room for others. */
@@ -33,5 +33,5 @@ export async function deleteCollection(call: ResourceCall): Promise<ApiResponse>
   for (let at = 0; at < entries.length; at += IN_FLIGHT_MAX) {
     await Promise.all(entries.slice(at, at + IN_FLIGHT_MAX).map((entry) => deleteEntry(call, entry, message)));
   }
-  return encodeResponse(200, listBody(call, entries, listMetadata(listed, options), negotiated), negotiated);
+  return listResponse(call, entries, listMetadata(listed, options), negotiated);
 }

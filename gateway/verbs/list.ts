@@ -4,14 +4,11 @@ import { api as limits } from '../../schemas/limits.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { CacheEntry, Page, PageQuery, ResourceCache } from '../../runtime/views/resource-cache.js';
 import type { ApiResponse } from '../api-request.js';
-import { encodeResponse } from '../encode.js';
-import { apiVersionOf } from '../../schemas/meta/group-version.js';
-import { type Negotiated, negotiate, type Shape } from '../negotiation.js';
+import { listResponse } from '../lists/list-response.js';
+import { negotiate, type Shape } from '../negotiation.js';
 import { cacheOf, type ResourceCall } from '../resource-call.js';
-import { ChunkWriter } from '../respond.js';
-import { columnDefinitions, partialEntry, tableHead, tableRow } from '../table.js';
 import { ContinueExpiredError, decodeContinue, encodeContinue } from './continue-token.js';
-import { includeObjectOf, type ListOptions, listOptionsOf } from '../lists/list-options.js';
+import { type ListOptions, listOptionsOf } from '../lists/list-options.js';
 import { TOO_OLD, malformedVersionMessage, waitForKnown, waitForVersion } from '../lists/resource-version.js';
 
 export const LIST_SHAPES: readonly Shape[] = ['object', 'table', 'partialList'];
@@ -104,55 +101,10 @@ export function listMetadata(listed: Listed, { selection, nowMs }: ListOptions):
   return JSON.stringify(selection.hasSelectors ? metadata : { ...metadata, remainingItemCount: page.remaining });
 }
 
-const COMMA = Buffer.from(',');
-const CLOSE = Buffer.from(']}\n');
-
-/** Writes the entries separated by commas, and closes the list. */
-function writeItems(
-  writer: ChunkWriter,
-  entries: readonly CacheEntry[],
-  bytesOf: (entry: CacheEntry) => Uint8Array,
-): void {
-  let isFirst = true;
-  for (const entry of entries) {
-    if (!isFirst) writer.add(COMMA);
-    isFirst = false;
-    writer.add(bytesOf(entry));
-  }
-  writer.add(CLOSE);
-}
-
-/** The body of a list in the negotiated shape. */
-export function listBody(
-  call: ResourceCall,
-  entries: readonly CacheEntry[],
-  metadata: string,
-  { shape, metaVersion }: Negotiated,
-): readonly Uint8Array[] {
-  const writer = new ChunkWriter();
-  const { definition, deps } = call;
-  if (shape === 'table') {
-    const include = includeObjectOf(call);
-    const nowMs = deps.clock.now();
-    writer.addText(tableHead(metadata, columnDefinitions(definition), metaVersion));
-    writeItems(writer, entries, (entry) => Buffer.from(tableRow(definition, entry, include, metaVersion, nowMs)));
-  } else if (shape === 'partialList') {
-    writer.addText(
-      `{"kind":"PartialObjectMetadataList","apiVersion":"${metaVersion}","metadata":${metadata},"items":[`,
-    );
-    writeItems(writer, entries, (entry) => Buffer.from(partialEntry(entry, metaVersion)));
-  } else {
-    const head = `"apiVersion":"${apiVersionOf(definition)}","metadata":${metadata}`;
-    writer.addText(`{"kind":"${definition.listKind}",${head},"items":[`);
-    writeItems(writer, entries, (entry) => entry.bytes);
-  }
-  return writer.end();
-}
-
 export async function list(call: ResourceCall): Promise<ApiResponse> {
   const negotiated = negotiate(call.request, call.query.get('pretty'), LIST_SHAPES);
   const options = listOptionsOf(call);
   const listed = await pageOf(await cacheOf(call), options);
   const { entries } = listed.page;
-  return encodeResponse(200, listBody(call, entries, listMetadata(listed, options), negotiated), negotiated);
+  return listResponse(call, entries, listMetadata(listed, options), negotiated);
 }

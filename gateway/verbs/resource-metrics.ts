@@ -7,10 +7,11 @@ import { type KubeObject, keyOf } from '../../schemas/meta/object.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import type { ApiResponse } from '../api-request.js';
 import { encodeResponse } from '../encode.js';
+import { listResponse } from '../lists/list-response.js';
 import { negotiate } from '../negotiation.js';
 import { aboutCall, type ResourceCall } from '../resource-call.js';
 import { OBJECT_SHAPES, shapeEntry } from './get.js';
-import { LIST_SHAPES, listBody } from './list.js';
+import { LIST_SHAPES } from './list.js';
 import { listOptionsOf } from '../lists/list-options.js';
 import { unstoredEntry } from './unstored-entry.js';
 
@@ -79,7 +80,7 @@ const listOf =
       what,
       listed.filter((entry) => selection.matches(entry)),
     );
-    return encodeResponse(200, listBody(call, entries, '{}', negotiated), negotiated);
+    return listResponse(call, entries, '{}', negotiated);
   };
 
 export const nodeMetricsVerbs = { get: getOf(NODES), list: listOf(NODES) };

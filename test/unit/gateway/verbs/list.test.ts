@@ -142,3 +142,21 @@ test('a request that accepts only protobuf gets a 406', async (t) => {
   const { status } = await stageWith().json('GET', PATH, undefined, { accept: 'application/vnd.kubernetes.protobuf' });
   t.is(status, 406);
 });
+
+test('other requests are served while long Tables are built, and each Table shows the state at its request', async (t) => {
+  const names = Array.from({ length: 600 }, (_, i) => `map-${1000 + i}`);
+  const stage = stageWith(...names);
+  const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
+  const order: string[] = [];
+  const tables = [1, 2].map(() => stage.json('GET', PATH, undefined, { accept }).finally(() => order.push('table')));
+  await new Promise(setImmediate);
+  await stage.json('GET', `${PATH}?limit=500`, undefined, { accept }).finally(() => order.push('page'));
+  stage.cache.remove('default/map-1599');
+  await stage.settle();
+  for (const { body } of await Promise.all(tables))
+    t.deepEqual(
+      body.rows.map((row: any) => row.cells[0]),
+      names,
+    );
+  t.deepEqual(order, ['page', 'table', 'table']);
+});

@@ -3,7 +3,7 @@ import { Selection } from '../../../../../gateway/selection.js';
 import type { ViewQuery } from '../../../../../gateway/node-queries/windows/row-view.js';
 import { RowViews } from '../../../../../gateway/node-queries/windows/row-views.js';
 import { insertInSlices, sortByValue, sortInSlices } from '../../../../../gateway/node-queries/windows/sliced-sort.js';
-import type { Sliced } from '../../../../../gateway/node-queries/windows/slicer.js';
+import type { Sliced } from '../../../../../gateway/lists/slicer.js';
 import { WindowLines } from '../../../../../gateway/node-queries/windows/window-lines.js';
 import { kinds } from '../../../../../schemas/kind-registry.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';

@@ -1,6 +1,6 @@
 /** Runs long computations in short slices, so that the thread keeps serving other requests. */
-import type { Clock } from '../../../runtime/process/clock.js';
-import type { Turn } from '../../../runtime/process/turn.js';
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Turn } from '../../runtime/process/turn.js';
 
 /** A computation that yields wherever it may be paused, which must be at least every millisecond or so. */
 export type Sliced<T> = Generator<void, T, void>;
