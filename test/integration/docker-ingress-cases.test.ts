@@ -263,8 +263,10 @@ check('proxy-body-size also limits chunked uploads', async (t) => {
     statusOf('upload.test', '/', { method: 'POST', headers, body: 'x'.repeat(bytes) });
   const chunked = { 'transfer-encoding': 'chunked' };
   t.is(await upload(1_000, chunked), 200);
-  t.is(await upload(1_100_000), 413);
-  t.is(await upload(1_100_000, chunked), 413);
+  // The proxy closes the connection with its response, so a client that is still writing may get EPIPE instead.
+  const tooLarge = 1024 * 1024 + 1;
+  t.is(await upload(0, { 'content-length': tooLarge }), 413);
+  t.is(await upload(tooLarge, chunked), 413);
 });
 
 check("a default backend receives no request for another namespace's host", async (t) => {
