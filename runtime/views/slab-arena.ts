@@ -6,8 +6,8 @@
 const slabBytes = 4 * 1024 * 1024;
 /** Slabs start small and double in size, because most types have few objects. */
 const firstSlabBytes = 16 * 1024;
-/** A slab is worth compacting if less than this fraction of it is live. */
-const sparseShare = 0.5;
+/** A slab is worth compacting if less than this fraction of it is live, so dead bytes add at most a third. */
+const sparseShare = 0.75;
 /** The most bytes moved by one compaction, which keeps the pause short. */
 const movedBytesMax = 16 * 1024 * 1024;
 
@@ -37,8 +37,8 @@ export class SlabArena {
   }
 
   /**
-   * Returns the slabs to compact: those that are mostly dead, emptiest first, up to `movedBytesMax`. Returns none
-   * unless the full slabs are large in total and at least half dead.
+   * Returns the slabs to compact: those that are sparse, emptiest first, up to `movedBytesMax`. Returns none
+   * unless the full slabs together are large and sparse too.
    */
   sparse(): ReadonlySet<Slab> {
     let total = 0;
