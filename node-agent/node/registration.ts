@@ -10,6 +10,7 @@ import { backOffMs, withJitter } from '../../schemas/back-off.js';
 import { BadRequestError, TooManyRequestsError } from '../../schemas/errors.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 import { digestOfPods } from '../../schemas/messages/session-digests.js';
+import type { Pod } from '../../schemas/meta/object.js';
 import { release } from '../../schemas/release.js';
 import { agentLimits } from '../agent-limits.js';
 import { HeartbeatSender, type HeartbeatSenderDependencies } from './heartbeat-sender.js';
@@ -31,6 +32,7 @@ export class Registration {
   readonly #heartbeats: HeartbeatSender;
   #isRegistered = false;
   #isRegistering = false;
+  #lastDigest: { readonly pods: readonly Pod[]; readonly digest: string } | undefined;
   #canResume = false;
   #stopped = false;
   #retries = 0;
@@ -122,7 +124,7 @@ export class Registration {
   async #resume(): Promise<DesiredPods | undefined> {
     const { desired, link, machine, site } = this.deps;
     const { pods, storeGeneration } = desired.snapshot();
-    const message = { storeGeneration, podsDigest: digestOfPods(pods), format: release.format, ...site.position };
+    const message = { storeGeneration, podsDigest: this.#digestOf(pods), format: release.format, ...site.position };
     try {
       const { desired: current, wantStatus, ...update } = await link.ask('resume', message);
       site.receive(update);
@@ -134,8 +136,17 @@ export class Registration {
     }
   }
 
+  /** The pods rarely change between the attempts of one outage. */
+  #digestOf(pods: readonly Pod[]): string {
+    const last = this.#lastDigest;
+    if (last?.pods.length === pods.length && last.pods.every((pod, i) => pod === pods[i])) return last.digest;
+    this.#lastDigest = { pods, digest: digestOfPods(pods) };
+    return this.#lastDigest.digest;
+  }
+
   #accept(desired: DesiredPods): void {
     if (this.#stopped) return;
+    this.#lastDigest = undefined;
     const wasResumed = this.#canResume;
     this.#isRegistered = this.#canResume = true;
     this.#retries = 0;
