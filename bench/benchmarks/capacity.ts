@@ -19,13 +19,17 @@ import { deployment } from './rollout.js';
 
 const nodes = Number(process.env['BENCH_NODES'] ?? 20_000);
 const pods = Number(process.env['BENCH_PODS']?.split(',').at(-1) ?? 300_000);
-const HOSTS = 2;
+/** A second host would cache most pods again, which does not fit into 24 GB beside the agents. */
+const HOSTS = 1;
 /** Each Deployment has its own namespace. */
 const PODS_PER_DEPLOYMENT = 1_000;
 const ROLLOUTS_AT_ONCE = 2;
 const ROLLOUT_DEADLINE_MS = 300_000;
 const POLL_MS = 250;
+const FIRST_LIST_ATTEMPTS = 10;
 
+/** Without a limit, each agent would let its heap grow as if it had the machine's memory to itself. */
+const agentHeapMb = Math.ceil(200 + (0.022 * pods) / Math.ceil(nodes / NODES_PER_AGENT));
 const namespaces = Array.from({ length: Math.ceil(pods / PODS_PER_DEPLOYMENT) }, (_, i) => `team-${i}`);
 const replicasIn = (index: number): number => Math.min(PODS_PER_DEPLOYMENT, pods - index * PODS_PER_DEPLOYMENT);
 const deploymentsIn = (namespace: string): string => `/apis/apps/v1/namespaces/${namespace}/deployments`;
@@ -36,7 +40,7 @@ export async function capacity(say: (text: string) => void): Promise<readonly Fi
     say(why);
     return [];
   }
-  const processes = await startLargeCluster(HOSTS, nodes);
+  const processes = await startLargeCluster(HOSTS, nodes, [`--max-old-space-size=${agentHeapMb}`]);
   const connection = await H2Connection.open(targetOf(processes.kubeconfig));
   try {
     await rollOut(connection, 0);
@@ -44,9 +48,10 @@ export async function capacity(say: (text: string) => void): Promise<readonly Fi
     const startedMs = performance.now();
     await grow(processes, connection, say);
     const fillSeconds = (performance.now() - startedMs) / 1_000;
+    const firstList = await timeFirstList(connection);
     const usage = startUsage(processes);
     const full = await measureApiLatencies(connection, namespaces[0]!);
-    const figures = [...usage(), ...latencyFigures(full, baseline)];
+    const figures = [...usage(), firstList, ...latencyFigures(full, baseline)];
     await verify(connection, processes);
     return [{ name: `${pods} pods ready on ${nodes} nodes`, value: `${fillSeconds.toFixed(0)} s` }, ...figures];
   } finally {
@@ -68,7 +73,27 @@ async function grow(processes: ClusterProcesses, connection: H2Connection, say: 
     };
     await Promise.all(Array.from({ length: ROLLOUTS_AT_ONCE }, work));
     const seconds = ((performance.now() - startedMs) / 1_000).toFixed(0);
-    say(`${total} nodes and ${Math.min(pods, next * PODS_PER_DEPLOYMENT)} pods are ready after ${seconds} s`);
+    const memory = namedProcesses(processes).reduce((sum, [, pid]) => sum + memoryOf(pid).rssMb, 0);
+    const ready = Math.min(pods, next * PODS_PER_DEPLOYMENT);
+    say(`${total} nodes and ${ready} pods are ready after ${seconds} s, in ${Math.round(memory)} MB`);
+  }
+}
+
+/** The gateway loads all pods for this list, unless it still follows them. A list that times out is repeated. */
+async function timeFirstList(connection: H2Connection): Promise<Figure> {
+  const startedMs = performance.now();
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await answerOf(connection, '/api/v1/pods?limit=1');
+      return {
+        name: `First list of ${pods} pods`,
+        value: ms(performance.now() - startedMs),
+        note: `attempt ${attempt}`,
+      };
+    } catch (error) {
+      if (attempt === FIRST_LIST_ATTEMPTS) throw error;
+      await pause(POLL_MS);
+    }
   }
 }
 
@@ -104,15 +129,25 @@ interface List {
   readonly metadata: { readonly continue?: string };
 }
 
-/** Returns a function that reports each process's memory, and its CPU usage since this call. */
-function startUsage({ hosts, gateway, nats, redis, nodes: agents }: ClusterProcesses): () => Figure[] {
-  const named: (readonly [string, number])[] = [
+function namedProcesses({
+  hosts,
+  gateway,
+  nats,
+  redis,
+  nodes: agents,
+}: ClusterProcesses): (readonly [string, number])[] {
+  return [
     ...hosts.map(({ pid }, i) => [`host ${i + 1}`, pid] as const),
     ['the gateway', gateway.pid],
     ['NATS', nats.pid],
     ['Redis', redis.pid],
     ...agents.map(({ pid }, i) => [`simulated agent ${i + 1}`, pid] as const),
   ];
+}
+
+/** Returns a function that reports each process's memory, and its CPU usage since this call. */
+function startUsage(processes: ClusterProcesses): () => Figure[] {
+  const named = namedProcesses(processes);
   const [sinceMs, before] = [performance.now(), named.map(([, pid]) => cpuMs(pid))];
   return () =>
     named.map(([name, pid], i) => ({

@@ -18,7 +18,8 @@ import { deployment } from './rollout.js';
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 5);
 const sizes = (process.env['BENCH_SIZES'] ?? '1,2,4').split(',').map(Number);
 const parts = (process.env['BENCH_PARTS'] ?? 'hosts,gateways,rollouts').split(',');
-const CREATES_MS = 6_000;
+/** At a tenth of a core, one full garbage collection can take several seconds. */
+const CREATES_MS = 12_000;
 const IN_FLIGHT_PER_PROCESS = 64;
 /** Enough for the compiler, and for a new gateway to stop following ConfigMaps. */
 const WARM_UP_PER_PROCESS = 8_000;

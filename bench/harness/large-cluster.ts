@@ -7,12 +7,17 @@ const CLUSTER_CIDR = '10.128.0.0/9';
 export const NODES_PER_AGENT = 2_500;
 
 /** Starts only the first agent. */
-export function startLargeCluster(hosts: number, nodes: number): Promise<ClusterProcesses> {
+export function startLargeCluster(
+  hosts: number,
+  nodes: number,
+  agentExecArgv: readonly string[] = [],
+): Promise<ClusterProcesses> {
   return ClusterProcesses.start({
     hosts,
     hostFlags: ['--cluster-cidr', CLUSTER_CIDR],
     nodes: Math.min(nodes, NODES_PER_AGENT),
     execArgv: process.execArgv,
+    nodeExecArgv: agentExecArgv,
   });
 }
 

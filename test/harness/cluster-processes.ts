@@ -106,6 +106,8 @@ export interface ClusterOptions extends TroupeOptions {
   readonly natsConfig?: string;
   /** Flags for Node.js itself, in every process. */
   readonly execArgv?: readonly string[];
+  /** Additional flags for Node.js in the agents. */
+  readonly nodeExecArgv?: readonly string[];
   /** Additional flags for the hosts. */
   readonly hostFlags?: readonly string[];
   /** Additional flags for the gateway. */
@@ -137,6 +139,7 @@ export class ClusterProcesses {
     private readonly flags: readonly string[],
     private readonly storeFlags: readonly string[],
     private readonly execArgv: readonly string[],
+    private readonly nodeExecArgv: readonly string[],
   ) {}
 
   /** Starts all processes at once. Resolves when each is ready. */
@@ -151,6 +154,7 @@ export class ClusterProcesses {
       options.flags ?? [],
       options.storeFlags ?? [],
       options.execArgv ?? [],
+      options.nodeExecArgv ?? [],
     );
     try {
       await cluster.#begin(options);
@@ -175,7 +179,8 @@ export class ClusterProcesses {
   role(role: RoleName, name: string, flags: readonly string[] = []): RoleProcess {
     const store = role === 'node' ? [] : ['--store', this.redis.url, ...this.storeFlags];
     const own = ['--bus', this.nats.url, ...store, '--name', name, ...this.flags, ...flags];
-    return new RoleProcess(role, path.join(this.dataDirectory, name), own, this.execArgv);
+    const execArgv = role === 'node' ? [...this.execArgv, ...this.nodeExecArgv] : this.execArgv;
+    return new RoleProcess(role, path.join(this.dataDirectory, name), own, execArgv);
   }
 
   async ready(): Promise<void> {
