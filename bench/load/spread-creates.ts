@@ -1,5 +1,9 @@
-/** Creates 2 kB ConfigMaps through several gateways at once, and checks that no resourceVersion is given out twice. */
-import { slotOf } from '../../runtime/snapshots/slots.js';
+/**
+ * Creates 2 kB ConfigMaps through several gateways at once, and checks that no resourceVersion is given out twice. Each
+ * client writes to one shard. With random names, all clients would soon wait for whichever host is collecting garbage,
+ * and the other hosts would not be saturated.
+ */
+import { slotOf, slotsOf } from '../../runtime/snapshots/slots.js';
 import { answerParent } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { bodyMaker, pathOf } from './bodies.js';
@@ -31,21 +35,23 @@ answerParent(async (run: SpreadRun): Promise<SpreadResult> => {
   const { targets, inFlight, countMax = Number.POSITIVE_INFINITY, durationMs = Number.POSITIVE_INFINITY } = run;
   const connections = await Promise.all(targets.map((target) => H2Connection.open(target)));
   const anyBody = bodyMaker('configmap', `${process.pid.toString(36)}-${runs++}`);
-  const nextBody = () => {
+  const nextBody = (shard: number) => {
     for (;;) {
       const body = anyBody();
-      if (!run.isOneShard || slotOf('configmaps', `default/${objectName(body)}`) === 0) return body;
+      if (slotOf('configmaps', `default/${objectName(body)}`) === shard) return body;
     }
   };
   const startedAt = performance.now();
   let [sent, created] = [0, 0];
-  const client = async (connection: H2Connection) => {
+  const client = async (index: number) => {
+    const connection = connections[index % connections.length]!;
+    const shard = run.isOneShard ? 0 : Math.floor(index / connections.length) % slotsOf('configmaps');
     while (sent < countMax && performance.now() - startedAt < durationMs) {
       sent++;
-      if (await create(connection, nextBody())) created++;
+      if (await create(connection, nextBody(shard))) created++;
     }
   };
-  await Promise.all(Array.from({ length: inFlight }, (_, i) => client(connections[i % connections.length]!)));
+  await Promise.all(Array.from({ length: inFlight }, (_, i) => client(i)));
   const tookMs = performance.now() - startedAt;
   for (const connection of connections) connection.close();
   return { created, shed: sent - created, tookMs };
