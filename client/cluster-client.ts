@@ -118,7 +118,9 @@ export class ClusterClient {
         void rejectErrorStatus(response).then(resolve, reject);
       });
       request.on('timeout', () => request.destroy(new Error(`no response within ${timeoutMs / 1000} s`)));
-      request.on('error', (error: NodeJS.ErrnoException) => reject(new Error(connectionProblem(error, this.server))));
+      request.on('error', (error: NodeJS.ErrnoException) =>
+        reject(new Error(connectionProblem(error, this.server), { cause: error })),
+      );
       request.end(body);
     });
   }

@@ -15,6 +15,7 @@ import type { FleetRecords } from '../state/fleet-records.js';
 import { toFleetSource } from '../store/etcd-members.js';
 import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { controlPlaneOf, findDrainBlocker } from './quorum-rules.js';
+import { retryRequests } from './retry-requests.js';
 
 const pollIntervalMs = 500;
 const handOverMs = 60_000;
@@ -27,7 +28,7 @@ const catchUpMs = 120_000;
 export async function assertCanDrain(name: string, options: MachinesOptions): Promise<void> {
   const directory = new FleetDirectory(options.fleet);
   const fleet = directory.read();
-  const { value: machines } = await withCluster(options, (records) => records.machines());
+  const { value: machines } = await retryRequests(() => withCluster(options, (records) => records.machines()));
   const other = machines.find((member) => member.isLeaving && member.name !== name);
   if (other)
     throw new Error(
@@ -72,8 +73,11 @@ export async function leaveOrRevert(name: string, steps: HandoverSteps): Promise
  * Marks a control-plane node as leaving, so the failover managers move its roles and assign it no new ones. Pods are
  * not affected.
  */
-export async function setLeaving(name: string, isLeaving: boolean, records: FleetRecords): Promise<void> {
-  const secret = machineSecretName(name);
+export function setLeaving(name: string, isLeaving: boolean, records: FleetRecords): Promise<void> {
+  return retryRequests(() => writeLeaving(machineSecretName(name), isLeaving, records));
+}
+
+async function writeLeaving(secret: string, isLeaving: boolean, records: FleetRecords): Promise<void> {
   for (;;) {
     const stored = await records.read<MachineRecord>(secret);
     if (!stored) return;
