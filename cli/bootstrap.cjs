@@ -22,6 +22,7 @@ const bundled = [
   'bus',
   'cli',
   'client',
+  'compose',
   'fleet',
   'gateway',
   'networking',

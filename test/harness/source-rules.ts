@@ -16,7 +16,7 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 const foundation = ['schemas', 'networking', 'bus', 'runtime'];
 const components = ['admission', 'actors', 'node-agent', 'gateway'];
-const product = [...foundation, ...components, 'client', 'server', 'fleet', 'cli'];
+const product = [...foundation, ...components, 'client', 'compose', 'server', 'fleet', 'cli'];
 const rooms = [...product, 'tools', 'bench', 'test'];
 
 /** The top-level directories that each one may import, besides itself. */
@@ -25,6 +25,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   networking: ['schemas'],
   bus: ['schemas'],
   client: ['schemas'],
+  compose: ['schemas', 'client'],
   runtime: ['schemas', 'networking', 'bus'],
   ...Object.fromEntries(components.map((name) => [name, foundation])),
   server: [...foundation, ...components],
@@ -48,7 +49,8 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
   { name: /^commander$/, where: /^(cli|tools|server\/flags|fleet\/settings)\// },
 ];
 
-const portRooms = /^(schemas|networking|admission|actors|runtime|gateway|node-agent\/(pod|node|feeds))\//;
+const portRooms =
+  /^(schemas|networking|admission|actors|runtime|gateway|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
 /** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
 const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/)/;
 const pastThePorts =
