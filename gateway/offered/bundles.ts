@@ -2,6 +2,7 @@
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
+import { helmDefinitions } from '../../schemas/helm/helm-definitions.js';
 import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -53,4 +54,11 @@ const troupe: Bundle = {
   load: async () => structuredClone(ownDefinitions),
 };
 
-export const bundles: readonly Bundle[] = [gatewayApi, troupe];
+const helm: Bundle = {
+  title: 'the API group helm.troupe.dev',
+  names: helmDefinitions,
+  isOurs: () => true,
+  load: async () => structuredClone(helmDefinitions),
+};
+
+export const bundles: readonly Bundle[] = [gatewayApi, troupe, helm];
