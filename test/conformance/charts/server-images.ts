@@ -53,12 +53,12 @@ export async function makeCurlImage(docker: Docker): Promise<void> {
 }
 
 /** Adds the shared libraries that the executables are linked against. */
-function withLibraries(programs: readonly string[]): string[] {
+export function withLibraries(programs: readonly string[]): string[] {
   const told = execFileSync('ldd', [...programs], { encoding: 'utf8' });
   return [...new Set([...programs, ...[...told.matchAll(/(\/\S+) \(0x/g)].map(([, library]) => library!)])];
 }
 
-function contentOf(paths: readonly string[]): Record<string, { content: Uint8Array; executable: boolean }> {
+export function contentOf(paths: readonly string[]): Record<string, { content: Uint8Array; executable: boolean }> {
   const files = paths.filter((file) => statSync(file).isFile());
   return Object.fromEntries(
     files.map((file) => [file, { content: readFileSync(file), executable: (statSync(file).mode & 0o100) !== 0 }]),
