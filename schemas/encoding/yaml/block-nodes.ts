@@ -59,7 +59,10 @@ function list(source: NodeSource, properties: Properties | undefined): YamlSeque
 function listOf(source: NodeSource, properties: Properties | undefined): YamlSequence {
   const { cursor } = source;
   const line = properties?.line ?? cursor.line;
-  const node: YamlSequence = source.registerAnchor({ kind: 'sequence', items: [], line }, properties);
+  const node: YamlSequence = source.registerAnchor(
+    { kind: 'sequence', items: [], line, tag: properties?.tag },
+    properties,
+  );
   while (!cursor.isAtEnd && cursor.column === cursor.indent && cursor.isAtIndicator('-')) {
     cursor.at++;
     cursor.mayBeKey = true;
@@ -78,7 +81,10 @@ function mapping(
   if (!first && !cursor.mayBeKey) cursor.fail(describeUnexpectedToken(source));
   const { column } = first ?? cursor;
   const line = properties?.line ?? (first ?? cursor).line;
-  const node: YamlMapping = source.registerAnchor({ kind: 'mapping', entries: [], line }, properties);
+  const node: YamlMapping = source.registerAnchor(
+    { kind: 'mapping', entries: [], line, tag: properties?.tag },
+    properties,
+  );
   return indented(source, column, () => {
     if (first) node.entries.push([first.node, valueOf(source, false)]);
     while (hasEntry(source)) node.entries.push(entry(source));

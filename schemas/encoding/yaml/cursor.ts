@@ -3,6 +3,12 @@
  */
 import { yamlError } from './yaml-error.js';
 
+/**
+ * Compose uses a later version of Kubernetes' YAML library. It allows more characters in anchors, `?` and a leading `:`
+ * in plain scalars inside brackets, and tabs between comment lines.
+ */
+export type YamlDialect = 'kubernetes' | 'compose';
+
 /** The start position of an implicit key (one without `?`). */
 export interface KeyStart {
   readonly at: number;
@@ -15,6 +21,7 @@ export interface KeyStart {
 const KEY_LENGTH_MAX = 1024;
 /** U+2028 and U+2029 are YAML 1.1 line breaks that are preserved inside scalars. */
 const LINE_END = /[\n\u2028\u2029]/g;
+const BLANKS_WITHOUT_TOKEN = /[ \t]*(?=[#\n])/y;
 const isLineEnd = (char: string | undefined): boolean => char === '\n' || char === '\u2028' || char === '\u2029';
 
 export class Cursor {
@@ -35,6 +42,7 @@ export class Cursor {
   constructor(
     readonly text: string,
     private readonly firstLine = 1,
+    readonly dialect: YamlDialect = 'kubernetes',
   ) {
     this.line = firstLine;
   }
@@ -124,9 +132,13 @@ export class Cursor {
 
   /** Skips whitespace, comments and line breaks. A tab is not allowed before a key. */
   skipToToken(): void {
-    for (;;) {
+    for (let followsComment = false; ; ) {
+      if (followsComment && this.dialect === 'compose') this.match(BLANKS_WITHOUT_TOKEN);
       while (this.char === ' ' || (this.char === '\t' && (this.brackets > 0 || !this.mayBeKey))) this.at++;
-      if (this.char === '#') this.restOfLine();
+      if (this.char === '#') {
+        this.restOfLine();
+        followsComment = true;
+      }
       if (!this.isAtLineEnd) return;
       this.nextLine();
       if (this.brackets === 0) this.mayBeKey = true;

@@ -1,4 +1,5 @@
 /** Parses flow nodes, which do not depend on indentation: scalars, aliases and bracketed collections. */
+import type { Cursor } from './cursor.js';
 import { plainText, quotedText } from './inline-text.js';
 import { readName, readProperties, type Properties } from './node-properties.js';
 import type { NodeSource } from './node-source.js';
@@ -30,12 +31,19 @@ function beginsPlainText({ cursor }: NodeSource): boolean {
   const { char } = cursor;
   if (char === undefined || cursor.isAtEnd || NEVER_PLAIN.test(char)) return false;
   if (char === '-') return !cursor.isAtGap(1);
-  return (char !== '?' && char !== ':') || (cursor.brackets === 0 && !cursor.isAtGap(1));
+  return (char !== '?' && char !== ':') || !isAtFlowIndicator(cursor, char);
 }
+
+/** Inside brackets, Kubernetes takes `?` and `:` as indicators even if no whitespace follows. */
+const isAtFlowIndicator = (cursor: Cursor, indicator: string): boolean =>
+  cursor.char === indicator && (cursor.isAtGap(1) || (cursor.brackets > 0 && cursor.dialect === 'kubernetes'));
 
 function sequence(source: NodeSource, properties: Properties | undefined): YamlSequence {
   const line = properties?.line ?? source.cursor.line;
-  const node: YamlSequence = source.registerAnchor({ kind: 'sequence', items: [], line }, properties);
+  const node: YamlSequence = source.registerAnchor(
+    { kind: 'sequence', items: [], line, tag: properties?.tag },
+    properties,
+  );
   inBrackets(source, ']', () => {
     const [key, value] = entry(source);
     // `[a: b]` contains a mapping with one entry.
@@ -46,7 +54,10 @@ function sequence(source: NodeSource, properties: Properties | undefined): YamlS
 
 function mapping(source: NodeSource, properties: Properties | undefined): YamlMapping {
   const line = properties?.line ?? source.cursor.line;
-  const node: YamlMapping = source.registerAnchor({ kind: 'mapping', entries: [], line }, properties);
+  const node: YamlMapping = source.registerAnchor(
+    { kind: 'mapping', entries: [], line, tag: properties?.tag },
+    properties,
+  );
   inBrackets(source, '}', () => {
     const [key, value] = entry(source);
     node.entries.push([key, value ?? source.empty()]);
@@ -83,7 +94,7 @@ function takeEnd({ cursor }: NodeSource, end: string): boolean {
 function entry(source: NodeSource): [key: YamlNode, value: YamlNode | undefined] {
   const { cursor } = source;
   const { keyStart } = cursor;
-  const isExplicit = cursor.take('?');
+  const isExplicit = isAtFlowIndicator(cursor, '?') && cursor.take('?');
   if (isExplicit) {
     cursor.mayBeKey = false;
     cursor.skipToToken();
@@ -98,8 +109,8 @@ function entry(source: NodeSource): [key: YamlNode, value: YamlNode | undefined]
   return [key, isAtEntryEnd(source) ? source.empty() : node(source)];
 }
 
-const isAtEntryEnd = ({ cursor: { char } }: NodeSource): boolean =>
-  char === ',' || char === ':' || char === ']' || char === '}';
+const isAtEntryEnd = ({ cursor }: NodeSource): boolean =>
+  cursor.char === ',' || cursor.char === ']' || cursor.char === '}' || isAtFlowIndicator(cursor, ':');
 
 function node(source: NodeSource): YamlNode {
   const properties = readProperties(source.cursor);

@@ -5,6 +5,7 @@ import { gapText } from './gap-text.js';
 
 const PLAIN_END = /[ \t\n\u2028\u2029]|:(?=[ \t\n\u2028\u2029]|$)/g;
 const PLAIN_END_IN_BRACKETS = /[ \t\n\u2028\u2029,?[\]{}]|:(?=[ \t\n\u2028\u2029]|$)/g;
+const COMPOSE_PLAIN_END_IN_BRACKETS = /[ \t\n\u2028\u2029,[\]{}]|:(?=[ \t\n\u2028\u2029]|$)/g;
 
 /**
  * Parses a plain scalar. It ends before `: `, ` #` or a line with too little indentation, and in flow context also
@@ -12,11 +13,12 @@ const PLAIN_END_IN_BRACKETS = /[ \t\n\u2028\u2029,?[\]{}]|:(?=[ \t\n\u2028\u2029
  */
 export function plainText(cursor: Cursor): string {
   const isInBrackets = cursor.brackets > 0;
+  const endInBrackets = cursor.dialect === 'compose' ? COMPOSE_PLAIN_END_IN_BRACKETS : PLAIN_END_IN_BRACKETS;
   let text = '';
   let between = '';
   cursor.mayBeKey = false;
   while (!cursor.isAtEnd && cursor.char !== '#') {
-    const word = cursor.until(isInBrackets ? PLAIN_END_IN_BRACKETS : PLAIN_END);
+    const word = cursor.until(isInBrackets ? endInBrackets : PLAIN_END);
     if (word !== '') {
       text += between + word;
       cursor.mayBeKey = false;

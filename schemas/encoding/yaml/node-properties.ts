@@ -10,6 +10,8 @@ export interface Properties {
 }
 
 const NAME = /[&*]([\w-]+)(?=[ \t\n\u2028\u2029?:,\]}%@`]|$)/y;
+/** Printable ASCII, except for `,:[]{}`. */
+const COMPOSE_NAME = /[&*]([!-+\--9;-Z\\^-z|~]+)(?=[ \t\n\u2028\u2029:,\]}]|$)/y;
 const TAG = /!(?:<([^>\s]+)>|(!?(?:[\w;/?:@&=+$,.!~*'()[\]-]|%[\da-fA-F]{2})*))(?=[ \t\n\u2028\u2029]|$)/y;
 
 /**
@@ -41,7 +43,8 @@ export function mergeProperties(
 
 /** Reads the name after `&` or `*`. */
 export function readName(cursor: Cursor): string {
-  return cursor.match(NAME)?.[1] ?? cursor.fail('did not find expected alphabetic or numeric character');
+  const name = cursor.match(cursor.dialect === 'compose' ? COMPOSE_NAME : NAME);
+  return name?.[1] ?? cursor.fail('did not find expected alphabetic or numeric character');
 }
 
 function readTag(cursor: Cursor): string {

@@ -1,6 +1,6 @@
 /** The parser state: the cursor, and the anchors defined so far. */
 import { api } from '../../limits.js';
-import { Cursor } from './cursor.js';
+import { Cursor, type YamlDialect } from './cursor.js';
 import { mergeProperties, type Properties } from './node-properties.js';
 import type { YamlNode, YamlScalar } from './yaml-node.js';
 
@@ -9,8 +9,8 @@ export class NodeSource {
   readonly #anchors = new Map<string, YamlNode>();
   #depth = 0;
 
-  constructor(text: string, firstLine: number) {
-    this.cursor = new Cursor(text, firstLine);
+  constructor(text: string, firstLine: number, dialect?: YamlDialect) {
+    this.cursor = new Cursor(text, firstLine, dialect);
   }
 
   /** Registers the node's anchor, if it has one. */
@@ -30,7 +30,7 @@ export class NodeSource {
     if (!outer) return node;
     if (node.kind === 'alias') this.cursor.fail('did not find expected node content');
     mergeProperties(this.cursor, outer, own);
-    if (node.kind === 'scalar') node.tag ??= outer.tag;
+    node.tag ??= outer.tag;
     return this.registerAnchor(node, outer);
   }
 

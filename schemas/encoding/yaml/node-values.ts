@@ -83,5 +83,5 @@ function jsonValueOf(node: YamlScalar, isText: boolean): unknown {
   return value;
 }
 
-const isMerge = (key: YamlNode): boolean =>
+export const isMerge = (key: YamlNode): boolean =>
   key.kind === 'scalar' && key.text === MERGE && (key.tag === undefined ? key.isPlain : key.tag === MERGE_TAG);

@@ -23,9 +23,7 @@ export const parseYaml = (bytes: Uint8Array): ParsedText => parseYamlText(decode
  * Parses the first document of text from `decodeText`. For `texts`, see NodeValues. Line numbers start at `firstLine`.
  */
 export function parseYamlText(text: string, texts: ReadonlySet<string> = none, firstLine = 1): ParsedText {
-  const control = text.search(CONTROL);
-  if (control >= 0)
-    throw yamlError(firstLine + text.slice(0, control).split('\n').length - 1, 'control characters are not allowed');
+  rejectControlCharacters(text, firstLine);
   const values = new NodeValues(texts);
   try {
     const value = values.valueOf(documentNode(new NodeSource(text, firstLine)));
@@ -34,6 +32,30 @@ export function parseYamlText(text: string, texts: ReadonlySet<string> = none, f
     if (error instanceof RangeError) throw new YamlSyntaxError('yaml: exceeded max depth'); // Deeply nested aliases.
     throw error;
   }
+}
+
+/** Parses all documents of a Compose file, and leaves their values to the caller. Throws YamlSyntaxError. */
+export function parseComposeNodes(bytes: Uint8Array): YamlNode[] {
+  const text = decodeText(bytes);
+  rejectControlCharacters(text, 1);
+  const source = new NodeSource(text, 1, 'compose');
+  const { cursor } = source;
+  const documents: YamlNode[] = [];
+  try {
+    for (cursor.skipToToken(); cursor.char !== undefined; cursor.skipToToken()) {
+      if (cursor.isAtSeparator('...')) cursor.at += 3;
+      else documents.push(documentNode(source));
+    }
+  } catch (error) {
+    throw error instanceof RangeError ? yamlError(cursor.line, 'exceeded max depth') : error;
+  }
+  return documents;
+}
+
+function rejectControlCharacters(text: string, firstLine: number): void {
+  const control = text.search(CONTROL);
+  if (control >= 0)
+    throw yamlError(firstLine + text.slice(0, control).split('\n').length - 1, 'control characters are not allowed');
 }
 
 function documentNode(source: NodeSource): YamlNode {

@@ -7,21 +7,24 @@ interface Positioned {
   readonly line: number;
 }
 
-export interface YamlScalar extends Positioned {
+interface Tagged extends Positioned {
+  /** `tag:yaml.org,2002:int` for `!!int`. Set afterwards if the tag is on an earlier line than the content. */
+  tag?: string;
+}
+
+export interface YamlScalar extends Tagged {
   readonly kind: 'scalar';
   readonly text: string;
   /** Unquoted, so it may resolve to a number, a boolean or null. */
   readonly isPlain: boolean;
-  /** `tag:yaml.org,2002:int` for `!!int`. Set afterwards if the tag is on an earlier line than the text. */
-  tag: string | undefined;
 }
 
-export interface YamlSequence extends Positioned {
+export interface YamlSequence extends Tagged {
   readonly kind: 'sequence';
   readonly items: YamlNode[];
 }
 
-export interface YamlMapping extends Positioned {
+export interface YamlMapping extends Tagged {
   readonly kind: 'mapping';
   readonly entries: [key: YamlNode, value: YamlNode][];
 }

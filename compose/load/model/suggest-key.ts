@@ -1,0 +1,23 @@
+/** Suggests a fix for an unknown key. */
+
+/** Returns the end of the message, or '' if there is nothing to suggest. `path` is the unknown key's full path. */
+export function suggestKey(key: string, known: readonly string[], path: string): string {
+  const limit = key.length > 4 ? 2 : 1;
+  const nearest = known
+    .filter((name) => Math.abs(name.length - key.length) <= limit)
+    .map((name) => ({ name, distance: editDistance(key.toLowerCase(), name) }))
+    .sort((a, b) => a.distance - b.distance)[0];
+  if (nearest && nearest.distance <= limit) return `: did you mean "${nearest.name}"?`;
+  return path === key ? ': services belong below "services", and your own keys must start with "x-"' : '';
+}
+
+function editDistance(from: string, to: string): number {
+  let row = Array.from({ length: to.length + 1 }, (_, index) => index);
+  for (let i = 0; i < from.length; i++) {
+    const next = [i + 1];
+    for (let j = 0; j < to.length; j++)
+      next.push(Math.min(next[j]! + 1, row[j + 1]! + 1, row[j]! + (from[i] === to[j] ? 0 : 1)));
+    row = next;
+  }
+  return row[to.length]!;
+}
