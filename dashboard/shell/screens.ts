@@ -54,6 +54,13 @@ export const SCREENS: readonly Screen[] = [
     ),
   },
   {
+    title: 'Releases',
+    path: '/releases',
+    icon: 'box',
+    key: 'h',
+    component: lazyComponent(async () => (await import('../screens/releases/releases-screen.js')).ReleasesScreen),
+  },
+  {
     title: 'Resources',
     path: '/resources',
     icon: 'resources',

@@ -17,6 +17,7 @@ import { useProblems } from '../overview/use-problems.js';
 import { hasRollouts, imagesOf, podCountsOf, podTemplateOf, shortImage } from '../rollouts/workload.js';
 import { type Application, applicationPath, groupApplications, statusOf, toneOf } from './application.js';
 import { FirstSteps } from './first-steps.js';
+import { displayNameOf, isStack } from './stack.js';
 import { useWorkloads } from './use-workloads.js';
 
 type Row = Application & ObjectStatus & { readonly images: string };
@@ -30,9 +31,11 @@ function readyText({ workloads }: Row): string {
 }
 
 const kindsText = ({ workloads }: Row): string =>
-  [...Map.groupBy(workloads, ({ kind }) => kind)]
-    .map(([kind, own]) => (own.length > 1 ? plural(own.length, kind) : kind))
-    .join(', ');
+  isStack(workloads)
+    ? `Stack of ${plural(workloads.length, 'service')}`
+    : [...Map.groupBy(workloads, ({ kind }) => kind)]
+        .map(([kind, own]) => (own.length > 1 ? plural(own.length, kind) : kind))
+        .join(', ');
 
 const COLUMNS: readonly Column<Row>[] = [
   {
@@ -100,7 +103,12 @@ export function ApplicationList(): ReactElement {
   const unhealthy = all.filter(({ health }) => health === 'error' || health === 'warning');
   const words = filter.toLowerCase().split(/\s+/);
   const rows = (show === 'unhealthy' ? unhealthy : all).filter(({ namespace, name, status, images, workloads }) => {
-    const text = [`${namespace}/${name}`, status, images, ...workloads.map(({ metadata }) => metadata.name)]
+    const text = [
+      `${namespace}/${name}`,
+      status,
+      images,
+      ...workloads.flatMap((workload) => [workload.metadata.name, displayNameOf(workload)]),
+    ]
       .join(' ')
       .toLowerCase();
     return words.every((word) => text.includes(word));

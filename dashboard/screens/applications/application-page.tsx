@@ -16,7 +16,10 @@ import { ProblemList } from '../overview/problem-list.js';
 import { useProblems } from '../overview/use-problems.js';
 import { hasRollouts, workloadId } from '../rollouts/workload.js';
 import { type Application, groupApplications, INSTANCE_LABEL, problemsOf, statusOf, toneOf } from './application.js';
+import { originOf } from './application-origin.js';
 import { EventsTab, LogsTab, MERGED_LOGS_MAX, MetricsTab, RolloutsTab } from './application-tabs.js';
+import { displayNameOf, isStack } from './stack.js';
+import { StackServices } from './stack-services.js';
 import { useWorkloads } from './use-workloads.js';
 import { WorkloadTree } from './workload-tree.js';
 
@@ -86,13 +89,14 @@ export function ApplicationPage({ namespace, name }: { namespace: string; name: 
   const own = problemsOf(workloads, problems);
   const { status, health } = statusOf(workloads, own);
   const choices = tab === 'rollouts' ? workloads.filter(({ kind }) => hasRollouts(kind)) : workloads;
-  const offersAll = tab === 'overview' || (tab === 'logs' && workloads.length <= MERGED_LOGS_MAX);
+  const offersAll =
+    tab === 'overview' || (tab === 'logs' && (isStack(workloads) || workloads.length <= MERGED_LOGS_MAX));
   const chosen = choices.find((workload) => workloadId(workload) === id) ?? (offersAll ? undefined : choices[0]);
   const options = [
-    ...(offersAll ? [{ value: '', label: 'All workloads' }] : []),
+    ...(offersAll ? [{ value: '', label: isStack(workloads) ? 'All services' : 'All workloads' }] : []),
     ...choices.map((workload) => ({
       value: workloadId(workload),
-      label: `${workload.metadata.name} (${workload.kind})`,
+      label: isStack(workloads) ? displayNameOf(workload) : `${workload.metadata.name} (${workload.kind})`,
     })),
   ];
   const choose = (workload: string): void => setQueryParams({ workload, revision: '', from: '' });
@@ -105,6 +109,7 @@ export function ApplicationPage({ namespace, name }: { namespace: string; name: 
       title={application.name}
       breadcrumb={[...BREADCRUMB, { label: namespace, href: `/applications?filter=${namespace}/` }]}
       status={<Status tone={toneOf(health)}>{status}</Status>}
+      description={originOf(workloads)}
       actions={picker}
       fill={tab === 'logs'}
     >
@@ -122,6 +127,7 @@ export function ApplicationPage({ namespace, name }: { namespace: string; name: 
                 <ProblemList problems={own} />
               </Card>
             )}
+            {isStack(workloads) && <StackServices workloads={workloads} problems={own} />}
             {ordered.slice(0, TREES_MAX).map((workload) => (
               <WorkloadTree key={workload.metadata.uid} workload={workload} problems={own} jobs={jobs} />
             ))}

@@ -2,6 +2,7 @@
 import type { ReactElement } from 'react';
 import { controllerOf, type KubeObject } from '../../../schemas/meta/object.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
+import { stackLabels } from '../../../schemas/stacks/stack-labels.js';
 import { resources } from '../../data/resource.js';
 import { cellText, useWindow } from '../../data/use-window.js';
 import { Card } from '../../ui/card.js';
@@ -14,6 +15,7 @@ import { containersOf } from '../logs/object-logs.js';
 import { cellOf, EventList } from '../overview/event-list.js';
 import { RolloutHistory } from '../rollouts/rollout-history.js';
 import { podCountsOf, podSelectorOf, workloadId } from '../rollouts/workload.js';
+import { isStack, stackOf } from './stack.js';
 import { WorkloadCard } from './workload-card.js';
 
 /** Each workload is a search of its own, and the server runs eight at once for a user. */
@@ -60,10 +62,12 @@ export function RolloutsTab({
 }
 
 export function LogsTab({ name, workloads }: { name: string; workloads: readonly KubeObject[] }): ReactElement {
-  const scopes = workloads.map((workload) => ({
-    namespace: workload.metadata.namespace!,
-    owner: workloadId(workload),
-  }));
+  const namespace = workloads[0]!.metadata.namespace!;
+  // One search covers a stack, however many services it has.
+  const scopes =
+    workloads.length > 1 && isStack(workloads)
+      ? [{ namespace, labelSelector: `${stackLabels.stack}=${stackOf(workloads[0]!)}` }]
+      : workloads.map((workload) => ({ namespace, owner: workloadId(workload) }));
   return (
     <div className="card application-logs">
       <LogViewer

@@ -6,6 +6,7 @@ import { typeOf } from '../../data/resource.js';
 import type { Tone } from '../../ui/status.js';
 import { titleOf } from '../overview/use-problems.js';
 import { hasRollouts, podTemplateOf, resourceOf } from '../rollouts/workload.js';
+import { displayNameOf, isStack, stackOf } from './stack.js';
 
 export const INSTANCE_LABEL = 'app.kubernetes.io/instance';
 
@@ -25,6 +26,7 @@ export const workloadPath = (workload: ProblemObject): string =>
   `${applicationPath(workload)}?workload=${workload.kind}/${encodeURIComponent(workload.name)}`;
 
 const applicationNameOf = (workload: KubeObject): string =>
+  stackOf(workload) ||
   workload.metadata.labels?.[INSTANCE_LABEL] ||
   podTemplateOf(workload).metadata?.labels?.[INSTANCE_LABEL] ||
   controllerOf(workload)?.name ||
@@ -35,7 +37,11 @@ export function groupApplications(workloads: readonly KubeObject[]): Application
   const top = workloads.filter((workload) => controllerOf(workload)?.kind !== 'CronJob');
   return [...Map.groupBy(top, (workload) => `${workload.metadata.namespace} ${applicationNameOf(workload)}`)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([, own]) => ({ namespace: own[0]!.metadata.namespace!, name: applicationNameOf(own[0]!), workloads: own }));
+    .map(([, own]) => ({
+      namespace: own[0]!.metadata.namespace!,
+      name: applicationNameOf(own[0]!),
+      workloads: isStack(own) ? own.sort((a, b) => (displayNameOf(a) < displayNameOf(b) ? -1 : 1)) : own,
+    }));
 }
 
 /** Problems are reported for the top owner, which may be the object of an operator. */

@@ -20,7 +20,7 @@ export function FirstSteps({ namespaces }: { namespaces: readonly string[] }): R
         title={`Nothing runs in ${namespaces.length === 1 ? namespaces[0] : 'these namespaces'} yet`}
         action={create}
       >
-        Apply your manifests with kubectl or Helm, or start here.
+        Deploy with kubectl, Helm or <code>troupe stack deploy</code>, or start here.
       </Empty>
     );
   return (

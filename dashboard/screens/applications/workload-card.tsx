@@ -10,6 +10,7 @@ import { openLogs } from '../logs/open-logs.js';
 import { PauseButton, RollbackButton } from '../rollouts/rollout-actions.js';
 import { hasRollouts, workloadRef } from '../rollouts/workload.js';
 import { statusOf, toneOf } from './application.js';
+import { displayNameOf } from './stack.js';
 
 const LOOK = { size: 'small', variant: 'ghost' } as const;
 
@@ -25,13 +26,13 @@ export function WorkloadCard({
 }): ReactElement {
   const {
     kind,
-    metadata: { namespace, name },
+    metadata: { namespace },
   } = workload;
   const { status, health } = statusOf([workload], problems);
   const title = (
     <span className="row workload-title">
       <span className="wrap">
-        <Text>{name}</Text>
+        <Text>{displayNameOf(workload)}</Text>
       </span>{' '}
       <span className="sr-only">{kind}</span> <Status tone={toneOf(health)}>{status}</Status>
     </span>

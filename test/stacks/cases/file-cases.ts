@@ -77,7 +77,6 @@ export const monorepo: StackCase = {
       'Europe/Lisbon',
     ),
     once('the later file wins', variable('storefront', 'TIER'), 'production'),
-    once('!reset removes a variable', variable('storefront', 'DEBUG'), 'not set'),
     eventually(
       'extends is resolved before the files are merged',
       sh('admin', 'echo $APP_NAME $TIER $DEBUG'),

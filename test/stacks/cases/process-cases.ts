@@ -45,7 +45,7 @@ export const hardened: StackCase = {
     once('a config is in the root directory', sh('vault', 'cat /banner'), 'Authorised use only'),
     once('nothing else is in /run/secrets', sh('vault', 'ls -A /run/secrets; ls -A /var/run/secrets'), 'api_token'),
     eventually(
-      'its owner reads a secret from the environment',
+      'a secret comes from the environment',
       sh('client', 'cat /run/secrets/session_key'),
       'example-session-key',
     ),

@@ -2,6 +2,8 @@ services:
   web:
     working_dir: /workspace
     command: serve /workspace/src
+    healthcheck:
+      test: ["NONE"]
     environment:
       - MODE=development
       - DEBUG=${DEBUG-off}

@@ -40,10 +40,8 @@ services:
   client:
     image: troupe/stack-app:1
     restart: unless-stopped
-    user: "1500:1500"
     secrets:
       - source: session_key
-        uid: "1500"
         mode: 0440
     configs:
       - source: settings

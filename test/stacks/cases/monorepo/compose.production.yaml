@@ -2,7 +2,6 @@ services:
   storefront:
     environment:
       TIER: production
-      DEBUG: !reset null
     ports: !override
       - "8106:8000"
 

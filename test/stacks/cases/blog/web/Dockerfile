@@ -2,7 +2,7 @@ FROM troupe/test-postgresql:1 AS runtime
 ARG RELEASE
 COPY . /app
 RUN echo "$RELEASE" > /app/www/release
-USER nobody
+USER postgres
 ENTRYPOINT ["/app/start"]
 
 FROM runtime AS debug

@@ -1,0 +1,12 @@
+/** Recognizes the workloads of a Compose stack. */
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import { stackAnnotations, stackLabels } from '../../../schemas/stacks/stack-labels.js';
+
+export const stackOf = ({ metadata }: KubeObject): string | undefined => metadata.labels?.[stackLabels.stack];
+
+export const isStack = (workloads: readonly KubeObject[]): boolean => workloads.every(stackOf);
+
+/** The name in the Compose file, which an object's name may not be able to spell, or else the workload's own name. */
+export function displayNameOf(workload: KubeObject): string {
+  return (stackOf(workload) && workload.metadata.annotations?.[stackAnnotations.service]) || workload.metadata.name;
+}

@@ -1,0 +1,169 @@
+/** Helm releases and Compose stacks, by keyboard, for an administrator and for an editor. Helm itself is not needed. */
+import { gzipSync } from 'node:zlib';
+import type { Locator, Page } from 'playwright-core';
+import { pathOf } from '../harness/dashboard-cluster.js';
+import type { DashboardTab } from '../harness/dashboard-tab.js';
+import { aNamespace, aWorkload, HOSTILE_TEXT } from '../harness/example-applications.js';
+import { aReleaseSecret, aStackService } from '../harness/example-releases.js';
+import { until } from '../harness/kubectl-session.js';
+import { onDashboard } from '../harness/on-dashboard.js';
+
+const on = await onDashboard({ nodes: 2 });
+
+const HELM_API = '/apis/helm.troupe.dev/v1/namespaces';
+const button = (within: Pick<Locator, 'getByRole'>, name: string) => within.getByRole('button', { name, exact: true });
+const row = (page: Page, name: RegExp) => page.getByRole('row', { name });
+const textOf = (page: Page) => page.locator('body').innerText();
+
+/** Buttons are disabled until the user's permissions are known. */
+async function press(tab: DashboardTab, target: Locator): Promise<void> {
+  await until(
+    () => target.getAttribute('aria-disabled'),
+    (value) => value === null,
+  );
+  await tab.pressOn(target);
+}
+
+on('the list downloads only the newest revision of each release, and installs no CRD', async (t, cluster) => {
+  const tab = await cluster.admin();
+  const { page } = tab;
+  const downloads: string[] = [];
+  page.on('request', (request) =>
+    downloads.push(...(/(?<=secrets\/sh\.helm\.release\.v1\.).*/.exec(request.url()) ?? [])),
+  );
+  await page.keyboard.type('gh');
+  await page.getByText('No releases yet').waitFor();
+  await cluster.apply(
+    aNamespace('shop'),
+    // As text, revision 9 would sort after 10.
+    aReleaseSecret('shop', 'web', 10, {
+      status: 'failed',
+      chartVersion: '3.0.0',
+      description: HOSTILE_TEXT,
+      password: 'third-password',
+      configMap: 'flags',
+    }),
+    aReleaseSecret('shop', 'web', 9, {
+      chartVersion: '2.0.0',
+      password: 'second-password',
+      notes: `Log in with second-password ${HOSTILE_TEXT}`,
+    }),
+    aReleaseSecret('shop', 'web', 8, { status: 'superseded' }),
+    aReleaseSecret('default', 'web', 1),
+  );
+  await row(page, /^web shop Failed web-chart 3\.0\.0 10\.4 Helm 10 /).waitFor();
+  await row(page, /^web default Deployed web-chart 1\.0\.0 /).waitFor();
+  t.deepEqual(downloads.toSorted(), ['web.v1', 'web.v10']);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+  await tab.pressOn(button(page, 'Failed or pending 1'));
+  await row(page, /^web default/).waitFor({ state: 'detached' });
+  await tab.pressOn(page.getByRole('link', { name: 'web', exact: true }));
+  await row(page, /^ConfigMap flags/).waitFor();
+  await page.getByText('<img src=x onerror=alert(1)>').waitFor();
+  t.regex(await textOf(page), /‹U\+202E›gnp\.exe/);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+  t.notRegex(
+    JSON.stringify(await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions')),
+    /helmcharts/,
+  );
+});
+
+on('values, manifests, notes and diffs stay hidden until they are revealed', async (t, cluster) => {
+  const tab = await cluster.admin();
+  const { page } = tab;
+  await tab.go('/releases/shop/web?tab=history');
+  const changes = page.getByRole('region', { name: 'Changes in revision 10' });
+  await changes.getByText('ConfigMap flags').waitFor();
+  t.regex(
+    await changes.innerText(),
+    /2\.0\.0 to web-chart 3\.0\.0\.\s+Changed\s+Values\s+Changed\s+Secret web\s+Added\s+ConfigMap flags$/,
+  );
+  t.notRegex(await page.content(), /-password/);
+  await tab.pressOn(button(page, 'Reveal values'));
+  const diff = page.getByRole('group', { name: 'Changes to Values' });
+  t.regex(await diff.innerText(), /^-\s+password: second-password\s+\+\s+password: third-password$/);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+  await tab.pressOn(button(page, 'Hide values'));
+  await tab.go('/releases/shop/web?tab=values&revision=9');
+  await page.getByText('The values are hidden').waitFor();
+  t.notRegex(await page.content(), /-password/);
+  await tab.pressOn(button(page, 'Reveal values'));
+  await page.getByText('password: second-password').waitFor();
+  t.deepEqual(await tab.accessibilityViolations(), []);
+  await tab.pressOn(button(page, 'Notes'));
+  await page.getByText('Log in with second-password <img src=x').waitFor();
+  await cluster.apply(aReleaseSecret('shop', 'web', 11, { status: 'failed' }));
+  await page.getByText('The values are hidden').waitFor();
+});
+
+on('a damaged or oversized release is reported, and the others are still listed', async (t, cluster) => {
+  const tab = await cluster.admin();
+  const contents = {
+    huge: [gzipSync(Buffer.alloc(40 * 2 ** 20, ' ')), 'it expands to more than 32 MiB'],
+    cut: [gzipSync('{"info":{}}').subarray(0, 15), "its content is not in Helm's format"],
+    other: [Buffer.from('null'), "its content is not in Helm's format"],
+  } as const;
+  for (const [name, [content, cause]] of Object.entries(contents)) {
+    await cluster.apply(aReleaseSecret('default', name, 1, { content }));
+    await tab.go(`/releases/default/${name}`);
+    await tab.page.getByText(`Cannot read the Secret sh.helm.release.v1.${name}.v1: ${cause}.`).first().waitFor();
+  }
+  await tab.go('/releases');
+  await row(tab.page, /^huge default Deployed Unreadable/).waitFor();
+  await row(tab.page, /^web default Deployed web-chart/).waitFor();
+  for (const name of Object.keys(contents))
+    t.is((await cluster.api('DELETE', pathOf(aReleaseSecret('default', name, 1)))).status, 200);
+});
+
+on('an editor sees the releases of their namespace, and why they cannot roll back', async (t, cluster) => {
+  const tab = await cluster.editor('shop');
+  const { page } = tab;
+  await tab.go('/releases');
+  await row(page, /^web shop/).waitFor();
+  t.is(await row(page, /^web default/).count(), 0);
+  await tab.go('/releases/shop/web');
+  const reason = await until(
+    () => button(page, 'Roll back').getAttribute('aria-description'),
+    (text) => !text?.startsWith('Checking'),
+  );
+  t.is(reason, 'You need permission to create helmrollbacks.helm.troupe.dev in the namespace shop.');
+  await tab.go('/releases/default/web');
+  await page.getByText('Permission needed').waitFor();
+});
+
+on('a stack is one application, whose services have the names of the Compose file', async (t, cluster) => {
+  // More services than can be merged by one search each.
+  const workers = [1, 2, 3, 4, 5].map((number) => aStackService('wiki', `job_worker${number}`));
+  await cluster.apply(
+    aNamespace('wiki'),
+    aStackService('wiki', 'my_db', { simulated: { log: 'database is ready' } }),
+    aStackService('wiki', 'web', {
+      container: { ports: [{ containerPort: 80, hostPort: 8080 }] },
+      simulated: { log: 'web is ready' },
+    }),
+    ...workers,
+  );
+  const tab = await cluster.admin();
+  const { page } = tab;
+  await tab.go('/applications?filter=my_db');
+  await row(page, /^wiki wiki .* 7\/7 Stack of 7 services/).waitFor();
+  await tab.pressOn(page.getByRole('link', { name: 'wiki', exact: true }));
+  await row(page, /^my_db .* 1\/1 /).waitFor();
+  await row(page, /^web .* 8080:80$/).waitFor();
+  await page.getByRole('heading', { name: /^my_db Deployment/ }).waitFor();
+  t.deepEqual(await tab.accessibilityViolations(), []);
+  await page.keyboard.press('l');
+  for (const line of ['database is ready', 'web is ready']) await page.getByRole('log').getByText(line).waitFor();
+  t.true((await page.getByRole('combobox', { name: 'Workload' }).innerText()).includes('my_db'));
+});
+
+on('an application links to its Helm release', async (t, cluster) => {
+  const workload = aWorkload('shop', 'web');
+  const annotations = { 'meta.helm.sh/release-name': 'web', 'meta.helm.sh/release-namespace': 'shop' };
+  await cluster.apply({ ...workload, metadata: { ...workload.metadata, annotations } });
+  const tab = await cluster.admin();
+  await tab.go('/applications/shop/web');
+  await tab.pressOn(tab.page.getByRole('link', { name: 'Helm release web' }));
+  await tab.page.getByRole('heading', { name: 'Revision 11' }).waitFor();
+  t.is(new URL(tab.page.url()).pathname, '/releases/shop/web');
+});
