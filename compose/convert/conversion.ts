@@ -14,6 +14,7 @@ export interface Facts {
 }
 
 export interface ClusterFacts {
+  /** 0 if the user may not list nodes. */
   readonly nodeCount: number;
   /** The node that shares the client's disk, if there is one. */
   readonly localNode?: string;

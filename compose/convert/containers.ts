@@ -1,0 +1,119 @@
+/** Builds a service's container, and an init container for each `pre_start` step. */
+import { posix } from 'node:path';
+import type { Container } from '../../schemas/meta/object.js';
+import type { ContainerOptions } from '../../schemas/stacks/container-options.js';
+import type { Service } from '../project.js';
+import { escapeDollars, healthOf, lifecycleOf, processOf } from './commands.js';
+import type { Manifest } from './conversion.js';
+import { environmentOf } from './environment.js';
+import type { PodVolumes } from './mounts.js';
+import { containerPortsOf, type PlannedPort } from './ports.js';
+import { resourcesOf } from './resources.js';
+import { type ServiceScope, sortedEntries } from './scope.js';
+import { securityContextOf, userOf } from './security.js';
+
+export interface PlannedContainer {
+  readonly container: Container;
+  readonly options: ContainerOptions;
+  /** Holds its variables. */
+  readonly secret: Manifest | undefined;
+}
+
+type Step = Pick<Service, 'command' | 'image' | 'user' | 'privileged' | 'working_dir' | 'environment'> & {
+  readonly per_replica?: boolean;
+};
+
+function imageOf({
+  name,
+  project,
+  service,
+  facts,
+  notices,
+  at,
+}: ServiceScope): Pick<Container, 'image' | 'imagePullPolicy'> {
+  const known = facts.images?.get(name);
+  const image = known?.reference ?? service.image ?? `${project.name}-${name}`.toLowerCase();
+  const { pull_policy: policy = 'missing' } = service;
+  const platforms = service.build?.platforms as readonly string[] | undefined;
+  if (platforms && platforms.length > 1) notices.warn('build-option', at('build', 'platforms'));
+  if (/^(refresh|daily|weekly|every_)/.test(policy)) notices.warn('pull-schedule', at('pull_policy'));
+  // A registry may have an unrelated image with the name of one that was built locally.
+  if (known?.node !== undefined || policy === 'never') return { image, imagePullPolicy: 'Never' };
+  // Kubernetes would pull `latest` at each restart, and so change the version.
+  return { image, imagePullPolicy: policy === 'always' ? 'Always' : 'IfNotPresent' };
+}
+
+function ulimitsOf({ ulimits }: Service): ContainerOptions['ulimits'] {
+  const entries = sortedEntries(ulimits).map(([name, limit]) => {
+    const { soft = 0, hard = 0 } = typeof limit === 'number' ? { soft: limit, hard: limit } : limit;
+    return [name, { soft, hard }] as const;
+  });
+  return entries.length > 0 ? Object.fromEntries(entries) : undefined;
+}
+
+const directoryOf = (path: string | undefined): string | undefined => (path ? posix.resolve('/', path) : undefined);
+
+export function mainContainer(
+  scope: ServiceScope,
+  volumes: PodVolumes,
+  ports: readonly PlannedPort[],
+): PlannedContainer {
+  const { service, objectName, at } = scope;
+  const { secret, ...variables } = environmentOf(scope, `env.${objectName}`, service.environment, at('environment'));
+  const { imageHealthcheck, ...probes } = healthOf(scope);
+  const user = userOf(service.user);
+  const securityContext = { ...user.ids, ...securityContextOf(scope) };
+  const container = {
+    name: objectName,
+    ...imageOf(scope),
+    ...processOf(scope),
+    workingDir: directoryOf(service.working_dir),
+    ...variables,
+    ports: containerPortsOf(ports),
+    volumeMounts: volumes.volumeMounts,
+    resources: resourcesOf(scope),
+    ...probes,
+    lifecycle: lifecycleOf(scope),
+    securityContext: JSON.stringify(securityContext) === '{}' ? undefined : securityContext,
+    stdin: service.stdin_open || undefined,
+    tty: service.tty || undefined,
+  };
+  const options = {
+    init: service.init || undefined,
+    ulimits: ulimitsOf(service),
+    stopSignal: service.stop_signal?.toUpperCase(),
+    user: user.named,
+    imageHealthcheck,
+    fillVolumes: volumes.fillVolumes,
+  };
+  return { container, options, secret };
+}
+
+export function initContainers(scope: ServiceScope, main: PlannedContainer): PlannedContainer[] {
+  const { service, objectName, mode, notices, at } = scope;
+  return ((service.pre_start ?? []) as readonly Step[]).map((step, i) => {
+    if (!step.per_replica && (mode.replicas > 1 || mode.kind === 'DaemonSet'))
+      notices.warn('per-replica', at('pre_start', i));
+    const name = `${objectName === `pre-start-${i}` ? 'step' : 'pre-start'}-${i}`;
+    const environment = { ...service.environment, ...step.environment };
+    const { secret, ...variables } = environmentOf(scope, `env.${objectName}.${name}`, environment, at('pre_start', i));
+    const hasOwnImage =
+      step.image !== undefined && step.image !== (service.image ?? `${scope.project.name}-${scope.name}`);
+    const user = userOf(step.user ?? (hasOwnImage ? undefined : service.user));
+    const container = {
+      name,
+      image: hasOwnImage ? step.image : main.container.image,
+      imagePullPolicy: hasOwnImage ? ('IfNotPresent' as const) : main.container.imagePullPolicy,
+      args: escapeDollars(step.command),
+      workingDir: directoryOf(step.working_dir ?? service.working_dir),
+      ...variables,
+      volumeMounts: main.container.volumeMounts,
+      securityContext: { ...user.ids, privileged: step.privileged || undefined },
+    };
+    return {
+      container,
+      options: { user: user.named, fillVolumes: hasOwnImage ? undefined : main.options.fillVolumes },
+      secret,
+    };
+  });
+}

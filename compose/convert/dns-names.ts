@@ -1,0 +1,97 @@
+/** Creates the headless Services through which services find each other by name, on any port. */
+import { ALIASES_MAX, aliasError, aliasesText, DNS_ALIASES } from '../../schemas/stacks/dns-aliases.js';
+import type { KeyPath } from '../project.js';
+import type { Manifest } from './conversion.js';
+import { type Membership, membershipsOf } from './networks.js';
+import { manifestOf, selectorOf, type ServiceScope } from './scope.js';
+
+interface DnsName {
+  readonly name: string;
+  readonly path: KeyPath;
+  /** Undefined if the name is valid on all of the service's networks. */
+  readonly network?: string;
+}
+
+interface Named {
+  readonly scope: ServiceScope;
+  readonly memberships: readonly Membership[];
+  readonly names: readonly DnsName[];
+}
+
+/** Returns the names that `links` give to each service. */
+function linkNames(scopes: readonly ServiceScope[]): Map<string, DnsName[]> {
+  const byTarget = new Map<string, DnsName[]>();
+  for (const { service, notices, at } of scopes) {
+    service.links?.forEach((link, i) => {
+      const [target = '', name] = link.split(':');
+      if (name) byTarget.set(target, [...(byTarget.get(target) ?? []), { name, path: at('links', i) }]);
+    });
+    service.external_links?.forEach((link, i) => {
+      const [target, name = target] = link.split(':');
+      if (name === target) notices.warn('external-link', at('external_links', i));
+      else notices.refuse('outside-container', at('external_links', i));
+    });
+  }
+  return byTarget;
+}
+
+function namesOf(scope: ServiceScope, memberships: readonly Membership[], linked: readonly DnsName[]): DnsName[] {
+  const { name, service, project, notices, at } = scope;
+  const written: DnsName[] = [
+    { name, path: at() },
+    ...(['container_name', 'hostname'] as const).flatMap((key) =>
+      service[key] ? { name: service[key], path: at(key) } : [],
+    ),
+    ...memberships.flatMap(({ key, aliases }) =>
+      aliases.map((alias, i) => ({ name: alias, path: at('networks', key, 'aliases', i), network: key })),
+    ),
+    ...linked,
+  ].map((entry) => ({ ...entry, name: entry.name.replace(/\.$/, '') }));
+  const valid = written.filter((entry) => {
+    const error = aliasError(entry.name);
+    return !error || notices.refuse('invalid-value', entry.path, `the DNS name ${entry.name} ${error}`);
+  });
+  // Compose's name for the container, which configuration files often contain.
+  const container = `${project.name}-${name}-1`;
+  const hasContainerName = !service.container_name && !aliasError(container);
+  return hasContainerName ? [...valid, { name: container, path: at() }] : valid;
+}
+
+/** Names are valid in the whole namespace, whereas Docker keeps those of different networks apart. */
+function checkSharedNames(all: readonly Named[]): void {
+  const owners = new Map<string, { scope: ServiceScope; networks: readonly string[] }>();
+  for (const { scope, memberships, names } of all) {
+    for (const { name, path, network } of names) {
+      const networks = network === undefined ? memberships.map(({ key }) => key) : [network];
+      const owner = owners.get(name.toLowerCase());
+      if (!owner) owners.set(name.toLowerCase(), { scope, networks });
+      else if (owner.scope !== scope && !networks.some((key) => owner.networks.includes(key)))
+        scope.notices.warn('shared-name', path, name);
+    }
+  }
+}
+
+function headlessService({ scope, memberships, names }: Named): Manifest {
+  const text = (list: readonly DnsName[]) => aliasesText(list.map(({ name }) => name));
+  const shared = memberships
+    .filter(({ isShared }) => isShared)
+    .map(({ key, label }) => [label, text(names.filter(({ network = key }) => network === key))] as const);
+  const annotations = { [DNS_ALIASES]: text(names), ...Object.fromEntries(shared) };
+  if (Object.values(annotations).join(',').split(',').length > ALIASES_MAX)
+    scope.notices.refuse('too-many', scope.at('networks'), `${ALIASES_MAX} DNS names over all its networks`);
+  // Compose resolves a name as soon as its container runs, healthy or not.
+  const spec = { clusterIP: 'None', publishNotReadyAddresses: true, selector: selectorOf(scope) };
+  return manifestOf(scope, 'Service', scope.objectName, { spec }, { annotations });
+}
+
+/** A service without a network has no name. */
+export function headlessServices(scopes: readonly ServiceScope[]): Manifest[] {
+  const linked = linkNames(scopes);
+  const all = scopes.flatMap((scope) => {
+    const memberships = membershipsOf(scope.project, scope.service);
+    if (memberships.length === 0) return [];
+    return { scope, memberships, names: namesOf(scope, memberships, linked.get(scope.name) ?? []) };
+  });
+  checkSharedNames(all);
+  return all.map(headlessService);
+}

@@ -1,0 +1,64 @@
+/** Assembles a service's pod template. */
+import type { PodTemplateSpec } from '../../schemas/meta/object.js';
+import { containerOptionsAnnotation } from '../../schemas/stacks/container-options.js';
+import { secondsOf } from './commands.js';
+import { initContainers, mainContainer } from './containers.js';
+import type { Manifest } from './conversion.js';
+import { podVolumesOf } from './mounts.js';
+import { membershipLabels, membershipsOf } from './networks.js';
+import { hashOf } from './object-names.js';
+import { type Placement, type PlannedService, schedulingOf } from './placement.js';
+import { podNetworkOf } from './pod-network.js';
+import { convertLabels, metadataOf, nonEmpty } from './scope.js';
+import { podSecurityOf } from './security.js';
+
+/** Changes with the pod's variables and files, and so replaces the pod. */
+const CONTENT_HASH = 'stack.troupe.dev/content-hash';
+/** Docker's default; Kubernetes' is 30. */
+const GRACE_SECONDS = 10;
+
+function contentHash(objects: readonly Manifest[]): Record<string, string> {
+  const contents = objects
+    .filter(({ kind }) => kind !== 'PersistentVolumeClaim')
+    .map(({ metadata: { namespace, name }, data, binaryData }) => [namespace, name, data, binaryData]);
+  return contents.length > 0 ? { [CONTENT_HASH]: hashOf(JSON.stringify(contents), 32) } : {};
+}
+
+/** `secrets` hold the containers' variables. */
+export function podTemplateOf(
+  { scope, mounts, ports }: PlannedService,
+  placement: Placement,
+): { template: PodTemplateSpec; secrets: Manifest[] } {
+  const { project, service, at } = scope;
+  const volumes = podVolumesOf(mounts, placement.anchor);
+  const main = mainContainer(scope, volumes, ports);
+  const steps = initContainers(scope, main);
+  const all = [main, ...steps];
+  const secrets = all.flatMap(({ secret }) => secret ?? []);
+
+  const labels = convertLabels(scope, service.labels, at('labels'));
+  const annotations = convertLabels(scope, service.annotations, at('annotations'));
+  const metadata = metadataOf(scope, {
+    labels: { ...labels.labels, ...membershipLabels(membershipsOf(project, service)) },
+    annotations: {
+      ...labels.annotations,
+      ...annotations.labels,
+      ...annotations.annotations,
+      ...containerOptionsAnnotation(Object.fromEntries(all.map(({ container, options }) => [container.name, options]))),
+      ...contentHash([...secrets, ...[...mounts.values()].flatMap(({ object }) => object ?? [])]),
+    },
+  });
+  const spec = {
+    initContainers: nonEmpty(steps.map(({ container }) => container)),
+    containers: [main.container],
+    volumes: volumes.volumes,
+    // A Service `cache` would otherwise set CACHE_PORT=tcp://…, which many images read as their own setting.
+    enableServiceLinks: false,
+    automountServiceAccountToken: false,
+    terminationGracePeriodSeconds: secondsOf(service.stop_grace_period) ?? GRACE_SECONDS,
+    ...podNetworkOf(scope),
+    ...podSecurityOf(scope),
+    ...schedulingOf(scope, placement),
+  };
+  return { template: { metadata, spec }, secrets };
+}
