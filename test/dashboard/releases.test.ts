@@ -1,7 +1,7 @@
 /** Helm releases and Compose stacks, by keyboard, for an administrator and for an editor. Helm itself is not needed. */
 import { gzipSync } from 'node:zlib';
 import type { Locator, Page } from 'playwright-core';
-import { pathOf } from '../harness/dashboard-cluster.js';
+import { type DashboardCluster, pathOf } from '../harness/dashboard-cluster.js';
 import type { DashboardTab } from '../harness/dashboard-tab.js';
 import { aNamespace, aWorkload, HOSTILE_TEXT } from '../harness/example-applications.js';
 import { aReleaseSecret, aStackService } from '../harness/example-releases.js';
@@ -24,6 +24,17 @@ async function press(tab: DashboardTab, target: Locator): Promise<void> {
   await tab.pressOn(target);
 }
 
+/** Writes a status until the page shows it, because the controller, which may or may not find Helm, also writes one. */
+async function showStatus(cluster: DashboardCluster, path: string, status: object, shown: Locator): Promise<void> {
+  const write = async () => {
+    await cluster.api('PATCH', `${path}/status`, JSON.stringify({ status }), { type: 'application/merge-patch+json' });
+    return shown.isVisible();
+  };
+  await until(write, Boolean);
+}
+
+const failed = (message: string) => ({ conditions: [{ type: 'Ready', status: 'False', reason: 'Failed', message }] });
+
 on('the list downloads only the newest revision of each release, and installs no CRD', async (t, cluster) => {
   const tab = await cluster.admin();
   const { page } = tab;
@@ -41,7 +52,7 @@ on('the list downloads only the newest revision of each release, and installs no
       chartVersion: '3.0.0',
       description: HOSTILE_TEXT,
       password: 'third-password',
-      configMap: 'flags',
+      claim: 'cache',
     }),
     aReleaseSecret('shop', 'web', 9, {
       chartVersion: '2.0.0',
@@ -58,7 +69,7 @@ on('the list downloads only the newest revision of each release, and installs no
   await tab.pressOn(button(page, 'Failed or pending 1'));
   await row(page, /^web default/).waitFor({ state: 'detached' });
   await tab.pressOn(page.getByRole('link', { name: 'web', exact: true }));
-  await row(page, /^ConfigMap flags/).waitFor();
+  await row(page, /^PersistentVolumeClaim cache/).waitFor();
   await page.getByText('<img src=x onerror=alert(1)>').waitFor();
   t.regex(await textOf(page), /‹U\+202E›gnp\.exe/);
   t.deepEqual(await tab.accessibilityViolations(), []);
@@ -73,10 +84,10 @@ on('values, manifests, notes and diffs stay hidden until they are revealed', asy
   const { page } = tab;
   await tab.go('/releases/shop/web?tab=history');
   const changes = page.getByRole('region', { name: 'Changes in revision 10' });
-  await changes.getByText('ConfigMap flags').waitFor();
+  await changes.getByText('PersistentVolumeClaim cache').waitFor();
   t.regex(
     await changes.innerText(),
-    /2\.0\.0 to web-chart 3\.0\.0\.\s+Changed\s+Values\s+Changed\s+Secret web\s+Added\s+ConfigMap flags$/,
+    /2\.0\.0 to web-chart 3\.0\.0\.\s+Changed\s+Values\s+Changed\s+Secret web\s+Added\s+PersistentVolumeClaim cache$/,
   );
   t.notRegex(await page.content(), /-password/);
   await tab.pressOn(button(page, 'Reveal values'));
@@ -166,4 +177,48 @@ on('an application links to its Helm release', async (t, cluster) => {
   await tab.pressOn(tab.page.getByRole('link', { name: 'Helm release web' }));
   await tab.page.getByRole('heading', { name: 'Revision 11' }).waitFor();
   t.is(new URL(tab.page.url()).pathname, '/releases/shop/web');
+});
+
+on('a HelmChart that has installed nothing is listed in its target namespace, with its error', async (t, cluster) => {
+  const tab = await cluster.admin();
+  const { page } = tab;
+  await tab.go('/releases?filter=shop/');
+  await row(page, /^web shop/).waitFor();
+  const spec = {
+    serviceAccountName: 'default',
+    chartContent: 'AAAA',
+    targetNamespace: 'shop',
+    releaseName: 'search',
+    suspend: true,
+  };
+  await cluster.apply({ apiVersion: 'helm.troupe.dev/v1', kind: 'HelmChart', metadata: { name: 'engine' }, spec });
+  await row(page, /^search shop .* HelmChart/).waitFor();
+  await tab.pressOn(page.getByRole('link', { name: 'search', exact: true }));
+  const card = page.getByRole('region', { name: 'HelmChart' });
+  const status = { ...failed('The installation failed.'), failures: 2, lastError: `Error: ${HOSTILE_TEXT}` };
+  await showStatus(cluster, `${HELM_API}/default/helmcharts/engine`, status, card.getByText('Error: <img src=x'));
+  t.regex(await card.innerText(), /default\/engine[^]*Ready[^]*Last error/);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+  await tab.go('/releases/shop/search?tab=history');
+  await page.getByText('No revisions yet').waitFor();
+});
+
+on('a rollback skips failed revisions, warns of a deleted claim, and reports its failure', async (t, cluster) => {
+  await cluster.apply(aReleaseSecret('shop', 'web', 12, { status: 'failed', claim: 'cache' }));
+  const tab = await cluster.admin();
+  const { page } = tab;
+  await tab.go('/releases/shop/web');
+  await page.getByRole('heading', { name: 'Revision 12' }).waitFor();
+  await press(tab, button(page, 'Roll back'));
+  const dialog = page.getByRole('dialog', { name: 'Roll back web?' });
+  await dialog.getByText('This can delete data').waitFor();
+  t.regex(await dialog.innerText(), /helm -n shop rollback web 9$/m);
+  t.notRegex(await page.content(), /-password/);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+  await tab.pressOn(button(dialog, 'Roll back'));
+  await dialog.waitFor({ state: 'detached' });
+  const { items } = await cluster.get(`${HELM_API}/shop/helmrollbacks`);
+  t.like(items, [{ spec: { releaseName: 'web', revision: 9 } }]);
+  const alert = page.getByRole('alert').filter({ hasText: /The rollback to revision 9 failed\s*<img src=x/ });
+  await showStatus(cluster, `${HELM_API}/shop/helmrollbacks/${items[0].metadata.name}`, failed(HOSTILE_TEXT), alert);
 });

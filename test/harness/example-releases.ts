@@ -10,8 +10,8 @@ interface RevisionOptions {
   readonly description?: string;
   readonly notes?: string;
   readonly password?: string;
-  /** Adds a ConfigMap of this name to the manifest. */
-  readonly configMap?: string;
+  /** Adds a PersistentVolumeClaim of this name to the manifest. */
+  readonly claim?: string;
   /** Replaces the compressed JSON. */
   readonly content?: Uint8Array;
 }
@@ -24,12 +24,12 @@ export function aReleaseSecret(
   version: number,
   options: RevisionOptions = {},
 ): Manifest {
-  const { status = 'deployed', chartVersion = '1.0.0', password, configMap, notes } = options;
+  const { status = 'deployed', chartVersion = '1.0.0', password, claim, notes } = options;
   const { description = version === 1 ? 'Install complete' : 'Upgrade complete' } = options;
   const documents = [
     `apiVersion: v1\nkind: Secret\nmetadata: {name: ${name}}\nstringData:\n  password: "${password ?? 'none'}"\n`,
     `apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: "${name}"\nspec:\n  replicas: 2\n`,
-    ...(configMap ? [`apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${configMap}\n`] : []),
+    ...(claim ? [`apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata:\n  name: ${claim}\n`] : []),
   ];
   const release = {
     name,

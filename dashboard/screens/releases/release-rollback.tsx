@@ -96,13 +96,14 @@ function RollbackDialog(props: { opened: Release; initial: ReleaseRevision; onCl
       {current.status === 'uninstalled' ? (
         <p>The release is uninstalled. Helm creates the objects of this revision again.</p>
       ) : (
-        <RevisionDiff from={current} to={target} isRevealed={isRevealed} />
+        <RevisionDiff from={current} to={target} isRevealed={isRevealed} isPlanned />
       )}
       {current.status.startsWith('pending-') && (
         <Notice tone="warning">Revision {current.number} is pending. Roll back only if Helm no longer runs.</Notice>
       )}
       <Notice>
-        Helm runs with your permissions, and records the rollback as a new revision. Data in volumes does not return.
+        Helm runs with your permissions, and records the rollback as a new revision. It does not restore data in
+        volumes.
         {release.helmChart && ' The HelmChart keeps the result until its spec or its values change.'}
       </Notice>
     </ConfirmDialog>

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { usePreviousWhileLoading } from '../../data/live.js';
 import { Diff } from '../../ui/diff.js';
 import { Row, Stack } from '../../ui/page.js';
-import { ErrorNotice, Loading } from '../../ui/states.js';
+import { ErrorNotice, Loading, Notice } from '../../ui/states.js';
 import { Badge } from '../../ui/status.js';
 import { plural, Text, visibleText } from '../../ui/text.js';
 import type { ReleaseRevision } from './release.js';
@@ -14,17 +14,23 @@ interface RevisionDiffProps {
   readonly from: ReleaseRevision;
   readonly to: ReleaseRevision;
   readonly isRevealed: boolean;
+  /** The change is about to be made, so its dangers are pointed out. */
+  readonly isPlanned?: boolean;
 }
 
 const CHANGES_MAX = 100;
+const HOLDS_DATA = /^(PersistentVolumeClaim|PersistentVolume|Namespace|CustomResourceDefinition) /;
 
 /** What differs between two revisions: always the names, and the lines only if they are revealed. */
-export function RevisionDiff({ from, to, isRevealed }: RevisionDiffProps): ReactElement {
+export function RevisionDiff({ from, to, isRevealed, isPlanned }: RevisionDiffProps): ReactElement {
   const loaded = usePayloads(`diff ${isRevealed}`, [from, to], (before, after) => {
     const changes = changesBetween(before, after);
     return {
       charts: [chartText(before.summary), chartText(after.summary)] as const,
       total: changes.length,
+      removedData: changes
+        .filter(({ kind, title }) => kind === 'Removed' && HOLDS_DATA.test(title))
+        .map(({ title }) => title),
       changes: changes
         .slice(0, CHANGES_MAX)
         .map(({ title, kind, ...lines }) => ({ title, kind, lines: isRevealed ? lines : undefined })),
@@ -32,9 +38,15 @@ export function RevisionDiff({ from, to, isRevealed }: RevisionDiffProps): React
   });
   const { data, error } = usePreviousWhileLoading(loaded, `${from.secret.uid} ${to.secret.uid}`);
   if (!data) return error ? <ErrorNotice title="Could not compare the revisions" error={error} /> : <Loading />;
-  const { charts, changes, total } = data;
+  const { charts, changes, total, removedData } = data;
   return (
     <Stack gap={isRevealed ? 4 : 2}>
+      {isPlanned && removedData.length > 0 && (
+        <Notice tone="warning" title="This can delete data">
+          Helm deletes these objects, unless their resource policy is <code>keep</code>:{' '}
+          <Text>{removedData.slice(0, CHANGES_MAX).join(', ')}</Text>.
+        </Notice>
+      )}
       {charts[0] !== charts[1] && (
         <p className="wrap">
           The chart changes from <Text>{charts[0]}</Text> to <Text>{charts[1]}</Text>.
