@@ -68,6 +68,7 @@ function main([command = 'up', ...rest]) {
     'check-chaos': [path.join(root, 'build', 'test', 'chaos', 'main.js')],
     'check-acme': [path.join(root, 'build', 'test', 'acme', 'main.js')],
     'check-applications': [path.join(root, 'build', 'test', 'applications', 'main.js')],
+    'check-compose': [path.join(root, 'build', 'test', 'compose-corpus', 'main.js')],
     'check-dial-out': [path.join(root, 'build', 'test', 'dial-out', 'main.js')],
     'check-ipvs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'ipvs'],
     'check-nfs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'nfs'],

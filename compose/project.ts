@@ -292,7 +292,8 @@ export class ComposeError extends Error {
     readonly reason: string,
     { file, line }: Partial<Position> = {},
   ) {
-    super(file === undefined ? reason : `${file}${line === undefined ? '' : `:${line}`}: ${reason}`);
+    const place = file === undefined ? '' : `${file}${line === undefined ? '' : `:${line}`}: `;
+    super((place + reason).replace(/\p{Cc}+/gu, ' '));
     this.file = file;
     this.line = line;
   }

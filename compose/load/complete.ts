@@ -1,11 +1,13 @@
 /** Adds what a merged project implies: the default network, dependencies, names, and the content of variable files. */
-import type { Scope } from './documents.js';
+import { type Scope, withVariables } from './documents.js';
 import { withDefaults } from './model/collections.js';
 import { type Assignment, parseEnvFile } from './text/env-file.js';
 import { childOf, entriesOf, itemsOf, mapEntries, textOf, type Tree, treeOf, withEntries } from './text/tree.js';
 
-export function addDefaults(model: Tree, name: string): Tree {
-  const services = mapEntries(childOf(model, 'services') ?? treeOf({}, model.at), completeService);
+export function addDefaults(model: Tree, name: string, scope: Scope): Tree {
+  const services = mapEntries(childOf(model, 'services') ?? treeOf({}, model.at), (each) =>
+    completeService(each, scope),
+  );
   const usesDefault = [...entriesOf(services).values()].some((each) => childOf(childOf(each, 'networks'), 'default'));
   const declared = childOf(model, 'networks');
   const networks = usesDefault ? withDefaults(declared ?? treeOf({}, model.at), { default: { ipam: {} } }) : declared;
@@ -22,17 +24,18 @@ export function addDefaults(model: Tree, name: string): Tree {
   ]);
 }
 
-function completeService(service: Tree): Tree {
+function completeService(service: Tree, scope: Scope): Tree {
   const hasNetwork = childOf(service, 'network_mode') ?? childOf(service, 'provider');
   const build = childOf(service, 'build');
   return withEntries(hasNetwork ? service : withDefaults(service, { networks: { default: null } }), [
     ['depends_on', dependenciesOf(service)],
-    ['build', build && withEntries(build, [['args', withoutUnset(childOf(build, 'args'))]])],
+    ['build', build && withEntries(build, [['args', resolveArguments(childOf(build, 'args'), scope)]])],
   ]);
 }
 
-function withoutUnset(args: Tree | undefined): Tree | undefined {
-  const set = args && mapEntries(args, (child) => (child.value === null ? undefined : child));
+/** An argument without a value takes that of the variable, or is left out. */
+function resolveArguments(args: Tree | undefined, scope: Scope): Tree | undefined {
+  const set = args && mapEntries(withVariables(args, scope), (child) => (child.value === null ? undefined : child));
   return entriesOf(set).size > 0 ? set : undefined;
 }
 
@@ -66,9 +69,9 @@ async function readInto(service: Tree, key: string, filesKey: string, { session,
   const own = childOf(service, key);
   const read = new Map<string, Assignment>();
   const lookup = (name: string): string | undefined => {
-    if (key === 'labels') return read.get(name)?.value;
+    if (key === 'labels') return undefined;
     const written = childOf(own, name)?.value;
-    return variables.get(name) ?? (typeof written === 'string' ? written : read.get(name)?.value);
+    return variables.get(name) ?? (typeof written === 'string' ? written : undefined);
   };
   for (const entry of itemsOf(files)) {
     const file = textOf(childOf(entry, 'path') ?? entry);
@@ -78,7 +81,7 @@ async function readInto(service: Tree, key: string, filesKey: string, { session,
       bytes: await session.read(file, entry.at),
       isRaw: childOf(entry, 'format')?.value === 'raw',
     };
-    for (const [name, assignment] of parseEnvFile(source, lookup, session)) read.set(name, assignment);
+    parseEnvFile(source, read, lookup, session);
   }
   const fromFiles = [...read].map(([name, { value, at }]): [string, Tree] => [
     name,

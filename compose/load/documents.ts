@@ -34,3 +34,11 @@ export function interpolateTree(tree: Tree, scope: Scope): Tree {
   if (typeof tree.value !== 'string' || !tree.value.includes('$')) return tree;
   return { ...tree, value: interpolate(tree.value, (name) => scope.variables.get(name), tree.at, scope.session) };
 }
+
+/** Gives each name without a value that of the variable, if it is set. */
+export const withVariables = (pairs: Tree, { variables, session }: Scope): Tree =>
+  mapEntries(pairs, (child, name) => {
+    const value = child.value === null ? variables.get(name) : undefined;
+    session.budget.spend(child.at, value?.length);
+    return value === undefined ? child : { ...child, value };
+  });

@@ -28,7 +28,10 @@ export async function loadProject(options: LoadOptions, ports: LoadPorts): Promi
   const documents = await readDocuments(files, session);
   const name = chooseName(options.name, documents, { session, directory, variables });
   const scope = { session, directory, variables: new Map([...variables, ['COMPOSE_PROJECT_NAME', name]]) };
-  const whole = addDefaults(topLevel.finish(await mergeDocuments(documents, scope), session)!, name);
+  const merged = await mergeDocuments(documents, scope);
+  if (!merged || entriesOf(merged).size === 0)
+    throw new ComposeError('the Compose file is empty', { file: files[0], line: 1 });
+  const whole = addDefaults(topLevel.finish(merged, session)!, name, scope);
 
   const all = childOf(whole, 'services')!;
   const disabled = entriesOf(mapEntries(all, (service) => (isEnabled(service, profiles) ? undefined : service)));

@@ -1,10 +1,11 @@
 /** Merges the documents of a project, with the projects that they include, into one tree in long syntax. */
 import { posix } from 'node:path';
-import { interpolateTree, readDocuments, type Scope, sourceOf } from './documents.js';
+import { interpolateTree, readDocuments, type Scope, sourceOf, withVariables } from './documents.js';
 import { ServiceFile } from './extends.js';
 import { withDefaults } from './model/collections.js';
-import { mergeWith, readWith } from './model/shape.js';
+import { mergeWith, readWith, rejectType } from './model/shape.js';
 import { includes, topLevel } from './model/top-level.js';
+import { ENTRY_CHARACTERS } from './text/budget.js';
 import {
   childOf,
   entriesOf,
@@ -22,25 +23,26 @@ import {
 const INCLUDE_DEPTH_MAX = 50;
 const RESOURCES = ['services', 'networks', 'volumes', 'secrets', 'configs', 'models'];
 
-/** `documents` is not empty. `including` has the files whose `include` led here. */
+/** Returns undefined if there are no documents. `including` has the files whose `include` led here. */
 export async function mergeDocuments(
   documents: readonly Tree[],
   scope: Scope,
   including: readonly string[] = [],
-): Promise<Tree> {
+): Promise<Tree | undefined> {
   let model: Tree | undefined;
   for (const document of documents) {
     const next = await readDocument(interpolateTree(document, scope), scope, [...including, document.at.file]);
     model = withoutTags(mergeWith(topLevel, model, next), scope.session.budget);
   }
   const services = childOf(model, 'services');
-  if (!services || !isMapping(services)) return model!;
+  if (!services || !isMapping(services)) return model;
   return withEntries(model!, [['services', mapEntries(services, (each) => bindToScope(each, scope))]]);
 }
 
 async function readDocument(document: Tree, scope: Scope, including: readonly string[]): Promise<Tree> {
   const included = await readIncludes(document, scope, including);
   const services = childOf(document, 'services');
+  if (services && !isMapping(services) && services.tag !== 'reset') rejectType(services, 'a mapping');
   const rest = withEntries(document, [
     ['include', undefined],
     ['services', isMapping(services) ? undefined : services],
@@ -60,17 +62,22 @@ async function readIncludes(document: Tree, scope: Scope, including: readonly st
   let merged: Tree | undefined;
   for (const entry of itemsOf(includes.finish(includes.read(written, sourceOf(scope)), scope.session))) {
     const model = await readInclude(entry, scope, including);
-    merged = mergeWith(
-      topLevel,
-      merged,
-      mapEntries(model, (child, key) => (RESOURCES.includes(key) ? child : undefined)),
-    );
+    if (!model) continue;
+    const resources = mapEntries(model, (child, key) => (RESOURCES.includes(key) ? child : undefined));
+    for (const kind of entriesOf(merged).values())
+      scope.session.budget.spend(entry.at, entriesOf(kind).size * ENTRY_CHARACTERS);
+    // Unlike with several files, the earlier one wins.
+    merged = merged ? mergeWith(topLevel, resources, merged) : resources;
   }
   return merged;
 }
 
 /** An included project has its own directory and `.env`, but the including project's variables win. */
-async function readInclude(entry: Tree, { session, variables }: Scope, including: readonly string[]): Promise<Tree> {
+async function readInclude(
+  entry: Tree,
+  { session, variables }: Scope,
+  including: readonly string[],
+): Promise<Tree | undefined> {
   const files = itemsOf(childOf(entry, 'path')).map(textOf);
   if (files.length === 0) reject(entry, 'needs a path');
   const repeated = files.find((file) => including.includes(file));
@@ -85,16 +92,9 @@ async function readInclude(entry: Tree, { session, variables }: Scope, including
 }
 
 /** Fills in what depends on the project that a service belongs to: the build context, and variables without a value. */
-function bindToScope(service: Tree, { directory, variables, session }: Scope): Tree {
-  const withValues = (pairs: Tree) =>
-    mapEntries(pairs, (child, name) => {
-      const value = child.value === null ? variables.get(name) : undefined;
-      session.budget.spend(child.at, value?.length);
-      return value === undefined ? child : { ...child, value };
-    });
+function bindToScope(service: Tree, scope: Scope): Tree {
   const change = (tree: Tree, key: string, edit: (child: Tree) => Tree) =>
     isMapping(childOf(tree, key)) ? withEntries(tree, [[key, edit(childOf(tree, key)!)]]) : tree;
-  return change(change(service, 'environment', withValues), 'build', (build) =>
-    withDefaults(change(build, 'args', withValues), { context: directory }),
-  );
+  const withValues = change(service, 'environment', (pairs) => withVariables(pairs, scope));
+  return change(withValues, 'build', (build) => withDefaults(build, { context: scope.directory }));
 }

@@ -1,14 +1,14 @@
 /** The state of one load: its file access, its warnings and its limits. */
 import { ComposeError, type ComposeWarning, type LoadPorts, type Position } from '../project.js';
-import { Budget, FILE_BYTES_MAX } from './text/budget.js';
-import { parseEnvFile } from './text/env-file.js';
+import { Budget, ENTRY_CHARACTERS, FILE_BYTES_MAX } from './text/budget.js';
+import { type Assignment, parseEnvFile } from './text/env-file.js';
 import type { Reporter } from './text/interpolate.js';
 
 export type Variables = ReadonlyMap<string, string>;
 
-/** Files can include each other many times over without a cycle. The largest public project reads about 250. */
+/** Files can include each other many times over without a cycle. */
 const READS_MAX = 5_000;
-/** Nobody reads more. */
+/** Bounds the output for a file with thousands of unset variables. */
 const WARNINGS_MAX = 200;
 
 export class Session implements Reporter {
@@ -46,13 +46,12 @@ export class Session implements Reporter {
 
   /** Adds the variables of `.env` files. Later files win over earlier ones, and `outer` wins over all. */
   async withEnvFiles(outer: Variables, files: readonly string[], at?: Position): Promise<Variables> {
-    const read = new Map<string, string>();
-    for (const file of files) {
-      const lookup = (name: string) => outer.get(name) ?? read.get(name);
-      for (const [name, { value }] of parseEnvFile({ file, bytes: await this.read(file, at) }, lookup, this))
-        read.set(name, value);
-    }
-    return files.length === 0 ? outer : new Map([...read, ...outer]);
+    const read = new Map<string, Assignment>();
+    for (const file of files)
+      parseEnvFile({ file, bytes: await this.read(file, at) }, read, (name) => outer.get(name), this);
+    if (read.size === 0) return outer;
+    this.budget.spend(at ?? {}, outer.size * ENTRY_CHARACTERS);
+    return new Map([...[...read].map(([name, { value }]) => [name, value] as const), ...outer]);
   }
 
   /** Returns the directory's `.env`, unless it is missing or a directory, such as a Python environment. */

@@ -17,6 +17,7 @@ import {
 import { anyScalarAsText, anyText } from './scalars.js';
 import {
   anything,
+  appendNew,
   mergeWith,
   readWith,
   rejectType,
@@ -92,18 +93,18 @@ export const namedMapOf = (value: Shape): Shape =>
 interface ListRules {
   /** An item replaces an earlier one that has the same identity, in its place. */
   readonly identity?: (item: Tree) => string;
-  /** Equal items are an error, even if they come from different files. */
+  /** Equal items within one file are an error. */
   readonly rejectsDuplicates?: boolean;
 }
 
-/** Later files append to a list. */
+/** Later files append the items that the list lacks. */
 export function listOf(item: Shape, { identity, rejectsDuplicates }: ListRules = {}): Shape {
   const check = (tree: Tree) => (isList(tree) ? itemsOf(tree) : rejectType(tree, 'a list'));
   const distinct = (items: readonly Tree[]) =>
     identity ? [...new Map(items.map((each) => [identity(each), each])).values()] : items;
   return unlessEmpty({
     read: (tree, source) => ({ ...tree, value: distinct(check(tree).map((each) => readWith(item, each, source))) }),
-    merge: (base, over) => ({ ...base, value: distinct([...itemsOf(base), ...itemsOf(over)]) }),
+    merge: (base, over) => ({ ...base, value: distinct(appendNew(base, over)) }),
     finish(tree, reporter) {
       const items = check(tree).flatMap((each) => item.finish(each, reporter) ?? []);
       const seen = new Set<string>();

@@ -4,7 +4,17 @@
  */
 import { posix } from 'node:path';
 import type { Reporter } from '../text/interpolate.js';
-import { isList, isMapping, reject, type Tree } from '../text/tree.js';
+import {
+  childOf,
+  entriesOf,
+  isList,
+  isMapping,
+  itemsOf,
+  reject,
+  toPlain,
+  type Tree,
+  withEntries,
+} from '../text/tree.js';
 
 export interface Source extends Reporter {
   /** Where relative paths start. */
@@ -36,7 +46,26 @@ export function mergeWith(shape: Shape, base: Tree | undefined, over: Tree): Tre
 export const replace = (_base: Tree, over: Tree): Tree => over;
 
 /** For `x-` keys, and for values that the specification leaves open. */
-export const anything: Shape = { read: (tree) => tree, merge: replace, finish: (tree) => tree };
+export const anything: Shape = {
+  read: (tree) => tree,
+  merge(base, over) {
+    if (isList(base) && isList(over)) return { ...base, value: appendNew(base, over) };
+    if (!isMapping(base) || !isMapping(over)) return over;
+    return withEntries(
+      base,
+      [...entriesOf(over)].map(([key, child]) => [key, mergeWith(anything, childOf(base, key), child)]),
+    );
+  },
+  finish: (tree) => tree,
+};
+
+/** Returns the items of `base`, followed by those of `over` that it lacks. */
+export function appendNew(base: Tree, over: Tree): Tree[] {
+  const contentOf = (item: Tree) => JSON.stringify(toPlain(item));
+  const added = new Map(itemsOf(over).map((item) => [contentOf(item), item]));
+  for (const item of itemsOf(base)) added.delete(contentOf(item));
+  return [...itemsOf(base), ...added.values()];
+}
 
 /** Adds a short syntax: `expand` turns it into the long one, and returns anything else unchanged. */
 export const withShortSyntax = (shape: Shape, expand: (tree: Tree, source: Source) => Tree): Shape => ({
@@ -86,7 +115,8 @@ export function rejectType(tree: Tree, expected: string): never {
 }
 
 /** An absolute path stays as written. */
-export function absolutePath(path: string, { directory, home }: Pick<Source, 'directory' | 'home'>): string {
+export function absolutePath(path: string, { directory, home, budget }: Source): string {
+  budget.spend({}, directory.length + (home?.length ?? 0));
   if (path.startsWith('~') && home) return posix.resolve(home, `./${path.slice(1)}`);
   return posix.isAbsolute(path) ? path : posix.resolve(directory, path);
 }

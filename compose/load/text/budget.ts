@@ -1,12 +1,15 @@
 /** Bounds the work of one load. Aliases, variables, port ranges, `extends` and `include` all multiply their input. */
 import { ComposeError, type Position } from '../../project.js';
 
-/** The largest public Compose files have about 100 kB. Also the limit for one interpolated value. */
+/** Forty times a very large Compose file. Also the limit for one interpolated value. */
 export const FILE_BYTES_MAX = 4 * 1024 * 1024;
-/** A project of 130 services uses about 30,000. At the limit, the loader needs about 300 MB. */
+/** Enough for thousands of services, and reached within seconds. */
 const VALUES_MAX = 1_000_000;
 /** Text counts as one value for every so many characters. */
 const CHARACTERS_PER_VALUE = 64;
+
+/** What it costs to copy one entry of a map without its value. */
+export const ENTRY_CHARACTERS = 8;
 
 export class Budget {
   #values = 0;

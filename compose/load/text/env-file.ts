@@ -33,12 +33,17 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /**
- * A variable in a value is taken from `outer`, and otherwise from earlier lines. A name without a value takes its value
- * from `outer`, or is left out. Errors never quote a value, which may be a password. Throws ComposeError.
+ * Adds the file's variables to `assignments`. A variable in a value is taken from `outer`, and otherwise from earlier
+ * assignments. A name without a value takes its value from `outer`, or is left out. Errors do not quote values, which
+ * may be passwords. Throws ComposeError.
  */
-export function parseEnvFile(source: EnvFile, outer: Lookup, reporter: Reporter): Map<string, Assignment> {
+export function parseEnvFile(
+  source: EnvFile,
+  assignments: Map<string, Assignment>,
+  outer: Lookup,
+  reporter: Reporter,
+): void {
   const scanner = new Scanner(source.file, decode(source));
-  const assignments = new Map<string, Assignment>();
   const lookup: Lookup = (name) => outer(name) ?? assignments.get(name)?.value;
   for (scanner.take(SPACE); scanner.char !== undefined; scanner.take(SPACE)) {
     const { at } = scanner;
@@ -54,7 +59,6 @@ export function parseEnvFile(source: EnvFile, outer: Lookup, reporter: Reporter)
     if (name === '') reporter.warn('a line without a variable name is ignored', at);
     else if (value !== undefined) assignments.set(name, { value, at });
   }
-  return assignments;
 }
 
 /** Removes a byte order mark. Invalid bytes are tolerated, because comments in other encodings are common. */

@@ -20,10 +20,7 @@ export function interpolate(template: string, lookup: Lookup, at: Position, repo
   const fail = (reason: string): never => {
     throw new ComposeError(reason, at);
   };
-  const invalid = (text: string): never =>
-    fail(
-      `invalid interpolation format in ${JSON.stringify(text.slice(0, 60))}: write \${NAME} or \${NAME:-default}, or $$ for a literal $`,
-    );
+  const invalid = () => fail('invalid interpolation format: write ${NAME} or ${NAME:-default}, or $$ for a literal $');
 
   function valueOf(name: string): string {
     const value = lookup(name);
@@ -37,8 +34,8 @@ export function interpolate(template: string, lookup: Lookup, at: Position, repo
     const plain = PLAIN.exec(text);
     if (plain) return [plain[0] === '$$' ? '$' : valueOf((plain[1] ?? plain[2])!), start + plain[0].length];
     if (text[start + 1] !== '{') return ['$', start + 1];
-    const [head, name = '', colon, operator] = WITH_OPERATOR.exec(text) ?? invalid(text.slice(start));
-    const end = closingBrace(text, start) ?? invalid(text.slice(start));
+    const [head, name = '', colon, operator] = WITH_OPERATOR.exec(text) ?? invalid();
+    const end = closingBrace(text, start) ?? invalid();
     const operand = () => expand(text.slice(start + head.length, end), depth + 1);
     const value = lookup(name);
     const isSet = value !== undefined && (colon === '' || value !== '');

@@ -27,7 +27,7 @@ export function splitShellWords(line: string): ShellWords | undefined {
     } else if (char === '"' || char === "'") {
       closer = char;
       append('');
-    } else if (char === '`' || (char === '(' && word?.endsWith('$'))) {
+    } else if (char === '`' || (char === '(' && line[index - 1] === '$')) {
       closer = char === '`' ? '`' : ')';
       append(char);
     } else if (char === '(' || char === ')') return undefined;

@@ -11,13 +11,11 @@ import { printDate, resolveScalar } from './yaml-scalar.js';
 /** The specification's deepest key has nine levels. This also stops an alias that contains itself. */
 const DEPTH_MAX = 100;
 
-/** Returns one mapping for each document. Throws ComposeError. */
+/** Returns one mapping for each document, and none for a file with only comments. Throws ComposeError. */
 export function parseTrees(file: string, bytes: Uint8Array, reporter: Reporter): Tree[] {
   try {
     const builder = new TreeBuilder(reporter);
     const trees = parseComposeNodes(bytes).map((node) => builder.build(node, { file, line: node.line, key: '' }, 0));
-    if (trees.every(({ value }) => value === null))
-      throw new ComposeError('the Compose file is empty', { file, line: 1 });
     for (const tree of trees) {
       if (tree.value === null) reject(tree, 'the YAML document is empty: remove the extra "---"');
       if (!isMapping(tree)) reject(tree, 'a Compose file must be a mapping, with a key such as "services"');
