@@ -21,6 +21,7 @@ import { addProblems } from './commands/problems/problems-command.js';
 import { addRoles, addUp } from './commands/process-commands.js';
 import { addMonitoring } from './commands/monitoring/monitoring-command.js';
 import { addSites } from './commands/sites/sites-command.js';
+import { addStack } from './commands/stack/stack-commands.js';
 import { addTop } from './commands/top/top-command.js';
 import { addUsers } from './commands/users/user-commands.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
@@ -90,6 +91,9 @@ function commandsFor(word: string): Command {
   addMonitoring(program);
   addDashboard(program);
   addClient(program);
+  addStack(program);
+  // Otherwise `-v` would print the version in `stack rm -v` and in the command of `stack exec`.
+  if (word === 'stack') program.enablePositionalOptions();
   addLogs(program);
   addProblems(program);
   addTop(program);

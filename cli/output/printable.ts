@@ -14,3 +14,10 @@ export const printable = (text: string): string =>
 /** JSON on one line, in which those characters are escaped too. JSON.stringify leaves DEL and the C1 controls. */
 export const printableJson = (value: unknown): string =>
   JSON.stringify(value).replace(UNSAFE, (character) => `\\u${escaped(character)}`);
+
+/** Sequences that only set colors. They are dropped, because showing them would make colored logs unreadable. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character is the subject
+const COLORS = /\x1b\[[0-9;]{0,40}m/g; // oxlint-disable-line no-control-regex
+
+/** Like `printable`, but drops colors and the carriage return that ends a terminal's lines. */
+export const printableLogLine = (text: string): string => printable(text.replace(/\r$/, '').replace(COLORS, ''));

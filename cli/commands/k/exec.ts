@@ -1,7 +1,7 @@
 /** `exec`: runs a command in a container over the `v5.channel.k8s.io` WebSocket protocol, and returns its exit code. */
 import { WebSocketHandler } from '@kubernetes/client-node/dist/web-socket-handler.js';
 import WebSocket from 'ws';
-import { readServerError, type Status } from '../../../client/cluster-client.js';
+import { type ClusterClient, readServerError, type Status } from '../../../client/cluster-client.js';
 import { chooseContainer, choosePod } from './pod-choice.js';
 import type { Session } from '../../../client/session.js';
 
@@ -25,26 +25,30 @@ export async function exec(
   const tty = options.tty === true && process.stdin.isTTY === true;
   if (options.tty && !tty)
     process.stderr.write('Unable to use a TTY - input is not a terminal or the right kind of file\n');
+  const where = session.at(session.types.named('pods'), pod.metadata.name);
+  const container = chooseContainer(pod, options.container);
+  return execInPod(session.client, where, command, { container, stdin: options.stdin, tty });
+}
+
+/** `podPath` is the pod's API path. `container` may be omitted if the pod has only one. */
+export async function execInPod(
+  client: ClusterClient,
+  podPath: string,
+  command: readonly string[],
+  { container, stdin = false, tty = false }: ExecOptions,
+): Promise<number> {
   const query = new URLSearchParams({
-    container: chooseContainer(pod, options.container),
+    ...(container === undefined ? {} : { container }),
     stdout: 'true',
     stderr: String(!tty),
-    stdin: String(options.stdin === true),
+    stdin: String(stdin),
     tty: String(tty),
   });
   for (const word of command) query.append('command', word);
-  const where = `${session.at(session.types.named('pods'), pod.metadata.name)}/exec?${query.toString()}`;
-  return streamExec(session, where, { stdin: options.stdin === true, tty });
-}
-
-async function streamExec(
-  session: Session,
-  where: string,
-  { stdin, tty }: { stdin: boolean; tty: boolean },
-): Promise<number> {
+  const where = `${podPath}/exec?${query.toString()}`;
   let status: Status | undefined;
   const refused = Promise.withResolvers<never>();
-  const handler = new WebSocketHandler(session.client.config, (uri, protocols, options) => {
+  const handler = new WebSocketHandler(client.config, (uri, protocols, options) => {
     const made = new WebSocket(uri, protocols, options);
     made.on(
       'unexpected-response',

@@ -2,12 +2,8 @@
 import { type ArchivedEvent, gapCauses } from '../../../schemas/logs/log-run.js';
 import type { FoundGap, FoundLine } from '../../../schemas/logs/log-search.js';
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
-import { printable } from '../../output/printable.js';
+import { printable, printableLogLine } from '../../output/printable.js';
 import type { LogsOptions } from './search-parameters.js';
-
-/** Sequences that only set colors. They are dropped, because showing them would make colored logs unreadable. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character is the subject
-const COLORS = /\x1b\[[0-9;]{0,40}m/g; // oxlint-disable-line no-control-regex
 
 function originOf(item: FoundLine | FoundGap, { allNamespaces, events, system }: LogsOptions): string {
   if (system || events) return `${item.node} ${item.container}`;
@@ -20,7 +16,7 @@ export function lineText(line: FoundLine, options: LogsOptions): string {
   const time = options.timestamps ? `${line.time} ` : '';
   if (options.events) return printable(`${time || `${line.time.slice(0, 19)}Z `}${eventText(line.text, options)}`);
   const prefix = options.prefix ? `[${originOf(line, options)}] ` : '';
-  return printable(`${time}${prefix}${line.text.replace(/\r$/, '').replace(COLORS, '')}`);
+  return printableLogLine(`${time}${prefix}${line.text}`);
 }
 
 function eventText(text: string, { allNamespaces }: LogsOptions): string {

@@ -1,0 +1,68 @@
+/** `troupe stack deploy`. */
+import { type Deployed, deployStack } from '../../../compose/deploy/deploy-stack.js';
+import { dockerCommand } from '../../../compose/deploy/docker-command.js';
+import type { PullPolicy } from '../../../compose/deploy/refresh-images.js';
+import { idOf, serviceOf } from '../../../compose/deploy/stack-objects.js';
+import { addressesText } from './addresses-text.js';
+import { loadStack, type ProjectOptions } from './load.js';
+import {
+  type ClusterOptions,
+  print,
+  printTable,
+  reporter,
+  reportingFailure,
+  shortList,
+  withApi,
+} from './stack-session.js';
+
+interface DeployFlags extends ProjectOptions, ClusterOptions {
+  readonly detach: boolean;
+  readonly timeout: number;
+  readonly dryRun: boolean;
+  readonly forceRecreate: boolean;
+  readonly build?: boolean;
+  readonly push: boolean;
+  readonly pull?: PullPolicy;
+  readonly node?: string;
+}
+
+export const deploy = (name: string | undefined, flags: DeployFlags): Promise<void> =>
+  reportingFailure(async () => {
+    const loaded = await loadStack(name, flags);
+    const stack = loaded.project.name;
+    // An empty project would prune every service.
+    if (Object.keys(loaded.project.services).length === 0)
+      throw new Error(
+        `stack ${stack} has no services to deploy${loaded.disabledServices.length > 0 ? ': pass --profile' : ''}`,
+      );
+    const { node, pull, build = true, timeout: timeoutMs, namespace } = flags;
+    const options = { ...flags, node, pull, build, timeoutMs, isExplicit: namespace !== undefined };
+    await withApi(stack, flags, async (api) => {
+      const deployed = await deployStack(api, loaded, options, { docker: dockerCommand, reporter });
+      printChanges(deployed, flags.dryRun);
+      const where = `in namespace ${api.namespace}`;
+      if (flags.dryRun) print(`Stack ${stack} can be deployed ${where}. This dry run changed nothing.`);
+      else print(`Stack ${stack} is ${flags.detach ? 'deployed' : 'ready'} ${where}.`);
+    });
+  });
+
+function printChanges({ plan, services }: Deployed, isDryRun: boolean): void {
+  const names = new Set(services.map(({ name }) => name));
+  const removed = new Set(plan.pruned.flatMap((object) => serviceOf(object) ?? []).filter((name) => !names.has(name)));
+  printTable([
+    ['SERVICE', 'CHANGE', ...(isDryRun ? [] : ['STATUS', 'PORTS'])],
+    ...services.map(({ name, change, status = '', addresses }) => [name, change, status, addressesText(addresses)]),
+    ...[...removed].map((name) => [name, 'removed']),
+  ]);
+  const shared = plan.shared.filter(({ object }) => serviceOf(object) === undefined);
+  const idsOf = (...actions: string[]) =>
+    shared.filter(({ action }) => actions.includes(action)).map(({ object }) => idOf(object));
+  const lists = {
+    [isDryRun ? 'Would create' : 'Created']: idsOf('create'),
+    [isDryRun ? 'Would update' : 'Updated']: idsOf('update', 'replace'),
+    [isDryRun ? 'Would delete' : 'Deleted']: plan.pruned.filter((object) => !serviceOf(object)).map(idOf),
+    'Kept, although the file no longer uses them': plan.unusedClaims.map(idOf),
+    'Left as they are, because their profiles are not enabled': plan.inactive,
+  };
+  for (const [title, items] of Object.entries(lists)) if (items.length > 0) print(`${title}: ${shortList(items)}`);
+}

@@ -1,0 +1,45 @@
+/** Loads the Compose project that the flags select. */
+import { loadProject } from '../../../compose/load/load-project.js';
+import { localFiles } from '../../../compose/load/local-files.js';
+import { ComposeError, type LoadedProject } from '../../../compose/project.js';
+import { reporter, userDirectory } from './stack-session.js';
+
+export interface ProjectOptions {
+  readonly file?: readonly string[];
+  readonly projectName?: string;
+  readonly envFile?: readonly string[];
+  readonly profile?: readonly string[];
+  readonly projectDirectory?: string;
+}
+
+const load = (name: string | undefined, options: ProjectOptions): Promise<LoadedProject> =>
+  loadProject(
+    {
+      workingDirectory: userDirectory(),
+      environment: process.env,
+      files: options.file,
+      name,
+      projectDirectory: options.projectDirectory,
+      envFiles: options.envFile,
+      profiles: options.profile,
+    },
+    localFiles,
+  );
+
+/** Prints the loader's warnings. Throws ComposeError. */
+export async function loadStack(name: string | undefined, options: ProjectOptions): Promise<LoadedProject> {
+  const { projectName = name } = options;
+  if (name !== undefined && projectName !== name) throw new Error('the stack has two names: omit --project-name');
+  if (projectName === '') throw new Error("the stack's name is empty: give a name, or omit the argument");
+  const loaded = await load(projectName, options);
+  for (const { reason, ...position } of loaded.warnings) reporter.warn(new ComposeError(reason, position).message);
+  return loaded;
+}
+
+/** The name of the project in the user's directory. */
+export async function defaultStackName(): Promise<string> {
+  const { project } = await load(undefined, {}).catch((error: Error) => {
+    throw new Error(`specify the stack's name, which cannot be taken from this directory: ${error.message}`);
+  });
+  return project.name;
+}

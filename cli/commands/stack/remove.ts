@@ -1,0 +1,50 @@
+/** `troupe stack rm`. */
+import { removeStack } from '../../../compose/deploy/remove-stack.js';
+import { CLAIM } from '../../../compose/deploy/stack-api.js';
+import { serviceOf } from '../../../compose/deploy/stack-objects.js';
+import { commandLine } from '../../../server/process/command-line.js';
+import {
+  type ClusterOptions,
+  missingStack,
+  print,
+  reporter,
+  reportingFailure,
+  shortList,
+  withApi,
+} from './stack-session.js';
+
+interface RemoveFlags extends ClusterOptions {
+  readonly volumes: boolean;
+  readonly dryRun: boolean;
+  readonly timeout: number;
+}
+
+export const remove = (stack: string, flags: RemoveFlags): Promise<void> =>
+  reportingFailure(() =>
+    withApi(stack, flags, async (api) => {
+      const removal = await removeStack(api, stack, { ...flags, timeoutMs: flags.timeout }, reporter);
+      if (!removal) throw await missingStack(api, stack);
+      const { deleted, keptClaims, foreign } = removal;
+      const namesOf = (wanted: string) =>
+        deleted.filter(({ kind }) => kind === wanted).map(({ metadata }) => metadata.name);
+      const services = new Set(
+        deleted.filter(({ kind }) => kind !== CLAIM).flatMap((object) => serviceOf(object) ?? []),
+      );
+      const lists = { services: [...services].toSorted(), volumes: namesOf(CLAIM), namespace: namesOf('Namespace') };
+      for (const [what, names] of Object.entries(lists))
+        if (names.length > 0) print(`${flags.dryRun ? 'Would delete' : 'Deleted'} ${what}: ${shortList(names)}`);
+      const kept = flags.dryRun ? 'Would keep' : 'Kept';
+      if (keptClaims.length > 0) {
+        const command = commandLine('stack', [
+          'rm',
+          '--volumes',
+          ...(flags.namespace ? ['-n', flags.namespace] : []),
+          stack,
+        ]);
+        print(
+          `${kept} volumes: ${shortList(keptClaims.map(({ metadata }) => metadata.name))}. \`${command}\` deletes them.`,
+        );
+      }
+      if (foreign.length > 0) print(`${kept} namespace ${api.namespace}, which also contains ${shortList(foreign)}`);
+    }),
+  );

@@ -1,0 +1,132 @@
+/** Defines `troupe stack`. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { parseDurationMs } from '../../../schemas/go/duration.js';
+import { examples } from '../../../server/process/command-line.js';
+import { parseJsonFormat } from '../../flags/shared-flags.js';
+
+const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+
+/** Compose takes seconds, and kubectl a duration. */
+function parseMs(text: string): number {
+  const ms = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
+  if (!ms) throw new InvalidArgumentError('Must be a positive number of seconds, or a duration such as 5m.');
+  return ms;
+}
+
+function parseCount(text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('Must be a non-negative integer.');
+  return Number(text);
+}
+
+const timeoutOption = (flags: string, description: string): Option =>
+  new Option(flags, description).argParser(parseMs).default(600_000, '10m');
+
+const withCluster = (command: Command, namespace = "Namespace of the stack (default: the stack's name)"): Command =>
+  command
+    .option('-n, --namespace <name>', namespace)
+    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
+    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
+
+function withProject(command: Command): Command {
+  // Swarm's and Compose's flags fill one list, because the order of the files matters.
+  const addFile = (file: string) => command.setOptionValue('file', collect(file, command.getOptionValue('file')));
+  return command
+    .argument('[name]', "Name of the stack (default: the file's `name`, or its directory's)")
+    .option('-f, --file <file>', 'Compose file, or - for stdin; repeat to merge (default: compose.yaml)', collect)
+    .option('-c, --compose-file <file>', 'Same as --file')
+    .on('option:compose-file', addFile)
+    .option('-p, --project-name <name>', 'Same as the argument')
+    .option('--env-file <file>', 'File with variables for interpolation; can be repeated (default: .env)', collect)
+    .option('--profile <name>', 'Profile to enable; can be repeated', collect)
+    .option('--project-directory <dir>', "Base of relative paths (default: the first file's directory)");
+}
+
+export function addStack(program: Command): void {
+  const stack = program
+    .command('stack')
+    .description('Run Docker Compose files')
+    .enablePositionalOptions()
+    .addHelpText('after', examples('stack', ['deploy -c compose.yaml shop', 'ps shop', 'logs -f shop', 'rm shop']));
+  addDeploy(stack);
+  addInspection(stack);
+  withCluster(stack.command('rm').alias('down'))
+    .description("Remove a stack's services. Its volumes are kept")
+    .argument('<name>', 'Name of the stack')
+    .option('-v, --volumes', "Also delete the stack's volumes and their data", false)
+    .option('--dry-run', 'Show what would be deleted', false)
+    .addOption(timeoutOption('--timeout <duration>', 'How long to wait for the deletion'))
+    .addHelpText('after', examples('stack rm', ['shop', '--volumes shop']))
+    .action(async (name, options) => (await import('./remove.js')).remove(name, options));
+  withProject(stack.command('convert'))
+    .description('Print the Kubernetes manifests for a Compose file, including its secrets. Needs no cluster')
+    .option('-n, --namespace <name>', "Namespace of the objects (default: the stack's name)")
+    .option('-o, --output <format>', 'Output format: json (default: YAML)', parseJsonFormat)
+    .addHelpText('after', examples('stack convert', ['-c compose.yaml shop']))
+    .action(async (name, options) => (await import('./convert.js')).convert(name, options));
+}
+
+function addDeploy(stack: Command): void {
+  const deploy = withProject(stack.command('deploy').alias('up'))
+    .description('Create or update a stack from Compose files, and wait until it is ready')
+    .option('-d, --detach', 'Return once the last service is applied, without waiting until it is ready', false)
+    .addOption(timeoutOption('--wait-timeout, --timeout <duration>', 'How long to wait for the services'))
+    .option('--dry-run', 'Check the stack with the cluster and show what would change', false)
+    .option('--force-recreate', 'Also restart the services that have not changed', false)
+    .option('--no-build', 'Use the images of earlier builds')
+    .option('--push', 'Push built images to their registry, so that every node can run them', false)
+    .addOption(
+      new Option('--pull <policy>', "Pull images with this machine's Docker before replacing pods").choices([
+        'always',
+        'missing',
+        'never',
+      ]),
+    )
+    .option('--node <name>', 'Node that has the sources of the bind mounts (default: this machine)');
+  // Compose's flags for what `deploy` always does.
+  for (const flag of ['--build', '--wait', '--remove-orphans']) deploy.addOption(new Option(flag).hideHelp());
+  withCluster(deploy, "Namespace to deploy into, which may exist (default: a new one with the stack's name)")
+    .addHelpText('after', examples('stack deploy', ['', '-c compose.yaml -c compose.prod.yaml shop', '--dry-run shop']))
+    .action(async (name, options) => (await import('./deploy.js')).deploy(name, options));
+}
+
+function addInspection(stack: Command): void {
+  const name = 'Name of the stack (default: that of the Compose file in this directory)';
+  withCluster(stack.command('ls').alias('list'), 'List only the stacks in this namespace')
+    .description('List stacks')
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
+    .addHelpText('after', examples('stack ls', ['', '-o json']))
+    .action(async (options) => (await import('./status.js')).showStacks(options));
+  withCluster(stack.command('ps'))
+    .description("List a stack's containers, with their status and published ports")
+    .argument('[name]', name)
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
+    .addHelpText('after', examples('stack ps', ['shop', 'shop -o json']))
+    .action(async (given, options) => (await import('./status.js')).showContainers(given, options));
+  withCluster(stack.command('logs'))
+    .description("Print the logs of a stack's containers")
+    .argument('[name]', name)
+    .argument('[services...]', 'Services to show (default: all)')
+    .option('-f, --follow', 'Stream new lines, including those of containers that start later', false)
+    .option('--tail <lines>', 'Number of most recent lines of each container (default: all)', (text) =>
+      text === 'all' ? -1 : parseCount(text),
+    )
+    .option('--since <duration>', 'Print only recent lines, e.g. 90s or 10m', parseMs)
+    .option('-t, --timestamps', 'Print the time of each line', false)
+    .option('--no-log-prefix', "Omit the service's name")
+    .addHelpText('after', examples('stack logs', ['shop', '-f --tail 20 shop web worker']))
+    .action(async (given, services, options) => (await import('./logs.js')).logs(given, services, options));
+  withCluster(stack.command('exec'))
+    .description("Run a command in a service's container. Flags go before the stack's name")
+    .argument('<name>', 'Name of the stack')
+    .argument('<service>', 'Name of the service')
+    .argument('<command...>', 'Command and its arguments')
+    .passThroughOptions()
+    .option('-T, --no-tty', 'Do not allocate a terminal (default: allocate one if this is a terminal)')
+    .option('--index <number>', 'Replica to use, from 1 for the oldest', parseCount, 1)
+    .addOption(new Option('-i, --interactive').hideHelp())
+    .addOption(new Option('-t, --tty').hideHelp())
+    .addHelpText('after', examples('stack exec', ['shop web sh', '-T shop db psql -U postgres < dump.sql']))
+    .action(async (given, service, command, options) =>
+      (await import('./exec.js')).execInService(given, service, command, options),
+    );
+}

@@ -1,0 +1,100 @@
+/** What the stack commands share: the connection, and output that is safe for a terminal. */
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { namespaceOf } from '../../../compose/convert/object-names.js';
+import { StackApi } from '../../../compose/deploy/stack-api.js';
+import { type Reporter, StackError } from '../../../compose/deploy/stack-error.js';
+import { type ContainerSummary, listContainers, listStacks } from '../../../compose/deploy/stack-status.js';
+import { commandLine } from '../../../server/process/command-line.js';
+import { printable, printableLogLine } from '../../output/printable.js';
+import { columnsOf } from '../../output/table.js';
+
+export interface ClusterOptions extends ConnectOptions {
+  readonly namespace?: string;
+}
+
+const NAMES_MAX = 10;
+
+/** npm runs scripts in the package's directory. */
+export const userDirectory = (): string =>
+  (process.env['npm_command'] === 'run' || process.env['npm_command'] === 'run-script') &&
+  process.env['npm_lifecycle_event'] === 'troupe'
+    ? (process.env['INIT_CWD'] ?? process.cwd())
+    : process.cwd();
+
+const printToStderr = (line: string) => void process.stderr.write(`${line}\n`);
+
+export const print = (line: string): void => void process.stdout.write(`${printable(line)}\n`);
+
+export function printTable(rows: readonly (readonly string[])[]): void {
+  for (const line of columnsOf(rows.map((row) => row.map(printable)))) print(line);
+}
+
+/** JSON.stringify has escaped the line breaks within strings, and `printable` escapes what else it left. */
+export function printJson(value: unknown): void {
+  const escape = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  const text = JSON.stringify(value, null, 2).replaceAll(/[^\n -~]/g, (one) =>
+    printable(one) === one ? one : escape(one),
+  );
+  process.stdout.write(`${text}\n`);
+}
+
+export const shortList = (names: readonly string[]): string =>
+  names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '');
+
+export const reporter: Reporter = {
+  progress: (line) => printToStderr(`${(performance.now() / 1_000).toFixed(1).padStart(5)}s  ${printable(line)}`),
+  warn: (line) => printToStderr(`Warning: ${printable(line)}`),
+};
+
+/** Prints the details of a failure, and rethrows it with a printable message. */
+export async function reportingFailure(work: () => Promise<void>): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    if (error instanceof StackError) for (const line of error.details) printToStderr(printableLogLine(line));
+    (error as Error).message = printable((error as Error).message);
+    throw error;
+  }
+}
+
+/** Connects for the duration of `work`. The namespace is the one in `options`, or else the stack's own. */
+export async function withApi(
+  stack: string | undefined,
+  options: ClusterOptions,
+  work: (api: StackApi) => Promise<void>,
+): Promise<void> {
+  if (options.namespace === '') throw new Error('--namespace is empty: give a name, or omit the flag');
+  const client = await ClusterClient.connect(options);
+  try {
+    await work(new StackApi(client, options.namespace ?? (stack === undefined ? undefined : namespaceOf(stack))));
+  } finally {
+    client.close();
+  }
+}
+
+/** Explains that a stack is not in the namespace of `api`, and where to find it. */
+export async function missingStack(api: StackApi, stack: string): Promise<Error> {
+  const stacks = (await listStacks(api.in(undefined)).catch(() => [])).filter(({ services }) => services > 0);
+  const elsewhere = stacks.find(({ name }) => name === stack);
+  if (elsewhere) return new Error(`stack ${stack} is in another namespace: pass --namespace ${elsewhere.namespace}`);
+  const hint =
+    stacks.length > 0
+      ? `the stacks are ${shortList(stacks.map(({ name }) => name))}`
+      : `\`${commandLine('stack', ['deploy'])}\` deploys one`;
+  return new Error(`stack ${stack} is not deployed: ${hint}`);
+}
+
+/** Throws if the stack or one of `services` does not exist. */
+export async function requireContainers(
+  api: StackApi,
+  stack: string,
+  services: readonly string[] = [],
+): Promise<ContainerSummary[]> {
+  const containers = await listContainers(api, stack);
+  if (containers.length === 0) throw await missingStack(api, stack);
+  const known = [...new Set(containers.map(({ service }) => service))];
+  const unknown = services.find((service) => !known.includes(service));
+  if (unknown !== undefined)
+    throw new Error(`stack ${stack} has no service ${unknown}: its services are ${shortList(known)}`);
+  return containers;
+}

@@ -1,0 +1,53 @@
+/** `troupe stack ls` and `troupe stack ps`. */
+import { listStacks, type StackSummary } from '../../../compose/deploy/stack-status.js';
+import { ageText } from '../../output/age-text.js';
+import { addressesText } from './addresses-text.js';
+import {
+  type ClusterOptions,
+  printJson,
+  printTable,
+  reportingFailure,
+  requireContainers,
+  withApi,
+} from './stack-session.js';
+
+interface StatusFlags extends ClusterOptions {
+  readonly output?: 'json';
+}
+
+const ageOf = (time: string): string => ageText(Math.max(0, Date.now() - Date.parse(time)));
+
+const statusOf = ({ services, ready }: StackSummary): string =>
+  services === 0 ? 'removed' : ready === services ? 'ready' : 'not ready';
+
+export const showStacks = (flags: StatusFlags): Promise<void> =>
+  reportingFailure(() =>
+    withApi(undefined, flags, async (api) => {
+      const stacks = await listStacks(api);
+      if (flags.output === 'json') return printJson(stacks);
+      if (stacks.length === 0) return void process.stderr.write('No stacks found\n');
+      printTable([
+        ['NAME', 'NAMESPACE', 'STATUS', 'SERVICES', 'VOLUMES', 'AGE'],
+        ...stacks.map((stack) => {
+          const { name, namespace, services, ready, volumes, createdAt } = stack;
+          return [name, namespace, statusOf(stack), `${ready}/${services}`, String(volumes), ageOf(createdAt)];
+        }),
+      ]);
+    }),
+  );
+
+export const showContainers = (name: string | undefined, flags: StatusFlags): Promise<void> =>
+  reportingFailure(async () => {
+    const stack = name ?? (await (await import('./load.js')).defaultStackName());
+    await withApi(stack, flags, async (api) => {
+      const containers = await requireContainers(api, stack);
+      if (flags.output === 'json') return printJson(containers);
+      printTable([
+        ['SERVICE', 'POD', 'IMAGE', 'STATUS', 'RESTARTS', 'AGE', 'NODE', 'PORTS'],
+        ...containers.map(({ service, pod = '<none>', image, status, restarts, createdAt, node = '<none>', ports }) => [
+          ...[service, pod, image, status],
+          ...[String(restarts), ageOf(createdAt), node, addressesText(ports)],
+        ]),
+      ]);
+    });
+  });

@@ -1,0 +1,150 @@
+/** `stack deploy`: gathers facts, converts, plans, and only then writes. It can be repeated after any interruption. */
+import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import { addressesOf, type PublishedAddress } from './addresses.js';
+import { buildImages, type BuildOptions, pushImages } from './build-images.js';
+import { convertStack } from './convert-stack.js';
+import type { LoadedProject } from '../project.js';
+import type { Docker } from './docker-command.js';
+import { namespaceManager, type Plan, planDeployment, type ServicePlan } from './plan.js';
+import { type PullPolicy, refreshImages } from './refresh-images.js';
+import { applyStep, Rollout, type RolloutContext, type RolloutResult } from './rollout.js';
+import { explainFailure } from './rollout-failure.js';
+import { ServiceObserver } from './service-observer.js';
+import { type Kind, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
+import type { Reporter } from './stack-error.js';
+import { idOf, selectorOf, serviceOf } from './stack-objects.js';
+import { stampWorkloads } from './stamp-workloads.js';
+import { type Survey, surveyCluster } from './survey.js';
+import { WatchedObjects } from './watched-objects.js';
+
+export interface DeployOptions extends BuildOptions {
+  /** The user chose the namespace. */
+  readonly isExplicit: boolean;
+  readonly node: string | undefined;
+  readonly pull: PullPolicy | undefined;
+  readonly forceRecreate: boolean;
+  readonly detach: boolean;
+  /** Counted from the first write, so builds are not limited. */
+  readonly timeoutMs: number;
+}
+
+export interface DeployedService {
+  readonly name: string;
+  readonly change: 'created' | 'updated' | 'restarted' | 'unchanged';
+  /** Absent in a dry run. */
+  readonly status?: string;
+  readonly addresses: readonly PublishedAddress[];
+}
+
+export interface Deployed {
+  readonly plan: Plan;
+  readonly services: readonly DeployedService[];
+}
+
+/** `api` has the stack's namespace. Throws StackError for refusals and for a failed rollout. */
+export async function deployStack(
+  api: StackApi,
+  loaded: LoadedProject,
+  options: DeployOptions,
+  ports: { docker: Docker; reporter: Reporter },
+): Promise<Deployed> {
+  const { docker, reporter } = ports;
+  const stack = loaded.project.name;
+  const survey = await surveyCluster(api, {
+    ...options,
+    stack,
+    deadlineMs: performance.now() + options.timeoutMs,
+    onWait: () => reporter.progress(`waiting until namespace ${api.namespace} is deleted`),
+  });
+  const { cluster } = survey;
+  if (options.pull === 'always' && cluster.localNode === undefined)
+    throw new Error('--pull always needs a node on this machine: set `pull_policy: always` and pass --force-recreate');
+  const convert = await convertStack(loaded, { namespace: api.namespace, cluster }, reporter);
+  const images = await buildImages(loaded, cluster, options, ports);
+  const conversion = convert(images);
+
+  const listed = survey.tenancy === 'new' ? [] : ((await api.list('Pod', selectorOf(stack))).items as Pod[]);
+  const pods = listed.filter(({ spec }) => spec.nodeName !== undefined && spec.nodeName === cluster.localNode);
+  const recreated = await refreshImages(
+    { loaded, built: images, pods, pull: options.dryRun ? 'never' : options.pull },
+    ports,
+  );
+  if (options.forceRecreate) for (const { name } of conversion.services) recreated.add(name);
+  const live = new Map(survey.objects.map((object) => [idOf(object), object]));
+  const services = stampWorkloads(conversion.services, live, recreated, new Date().toISOString());
+  const plan = await planDeployment(api, loaded, { ...conversion, services }, survey);
+  if (options.dryRun)
+    return {
+      plan,
+      services: plan.services.map((one) => ({ name: one.name, change: changeOf(one, plan), addresses: [] })),
+    };
+
+  if (options.push) await pushImages(images, docker);
+  using watched = new WatchedObjects(api);
+  await watchStack(watched, stack, plan, survey);
+  const observer = new ServiceObserver(watched, loaded.project);
+  const deadlineMs = performance.now() + options.timeoutMs;
+  const result = await carryOut(stack, plan, { api, watched, observer, reporter, deadlineMs, detach: options.detach });
+  return { plan, services: plan.services.map((service) => summarize(service, plan, result, watched)) };
+}
+
+/** Watches only the kinds that this deployment waits for. */
+async function watchStack(watched: WatchedObjects, stack: string, plan: Plan, survey: Survey): Promise<void> {
+  const replaced = [...plan.shared, ...plan.services.flatMap(({ steps }) => steps)].filter(
+    ({ action }) => action === 'replace',
+  );
+  const objects = [
+    ...plan.services.map(({ workload }) => workload),
+    ...replaced.map(({ object }) => object),
+    ...plan.pruned,
+  ];
+  const kinds = new Set<string>(['Pod', ...objects.map(({ kind }) => kind)]);
+  if (kinds.has('Deployment')) kinds.add('ReplicaSet');
+  if (plan.services.some(({ ports }) => ports.some(({ via }) => via !== 'hostPort'))) kinds.add('Service');
+  // In a new namespace there is nothing to list, so the watches open while the first objects are written.
+  const listed = survey.tenancy === 'new' ? { items: [], metadata: { resourceVersion: '0' } } : undefined;
+  await Promise.all([
+    ...[...kinds].map((kind) => watched.watch(kind as Kind, selectorOf(stack), listed)),
+    watched.watch('Event', {}, listed),
+  ]);
+}
+
+/**
+ * Removed workloads and Services go first, because a renamed service needs their ports and volumes. Other objects go
+ * last, because the old pods use them.
+ */
+async function carryOut(stack: string, plan: Plan, context: RolloutContext): Promise<RolloutResult> {
+  const { api, watched, reporter, deadlineMs } = context;
+  const goesFirst = ({ kind }: KubeObject) => [...WORKLOAD_KINDS, 'Service'].includes(kind);
+  if (plan.namespace) await api.apply(plan.namespace, false, namespaceManager(stack));
+  const first = plan.pruned.filter(goesFirst);
+  if (first.length > 0) reporter.progress(`removing ${first.map(idOf).join(', ')}`);
+  await watched.delete(first, deadlineMs);
+  await Promise.all(plan.shared.map((step) => applyStep(context, step)));
+  const result = await new Rollout(plan.services, context).run();
+  const names = plan.services.map(({ name }) => name);
+  if (result.outcome !== 'done') throw await explainFailure(api, stack, names, result);
+  await Promise.all(plan.pruned.filter((object) => !goesFirst(object)).map((object) => api.delete(object)));
+  return result;
+}
+
+function summarize(service: ServicePlan, plan: Plan, result: RolloutResult, watched: WatchedObjects): DeployedService {
+  const { name } = service;
+  const change = changeOf(service, plan);
+  const pods = watched.list<Pod>('Pod').filter((pod) => serviceOf(pod) === name);
+  return {
+    name,
+    change: change === 'unchanged' && result.restarted.has(name) ? 'restarted' : change,
+    status: result.states.get(name)!.detail,
+    addresses: addressesOf(name, pods, watched.list('Service')),
+  };
+}
+
+function changeOf({ name, steps, workloadStep }: ServicePlan, { shared, pruned }: Plan): DeployedService['change'] {
+  const prunedOwn = pruned.filter((object) => serviceOf(object) === name);
+  const hadWorkload = prunedOwn.some(({ kind }) => WORKLOAD_KINDS.includes(kind as Kind));
+  if (workloadStep.action === 'create' && !hadWorkload) return 'created';
+  const own = [workloadStep, ...steps, ...shared.filter(({ object }) => serviceOf(object) === name)];
+  if (prunedOwn.length > 0 || own.some(({ action }) => action !== 'keep' && action !== 'rerun')) return 'updated';
+  return workloadStep.action === 'rerun' ? 'restarted' : 'unchanged';
+}

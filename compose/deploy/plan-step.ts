@@ -1,0 +1,97 @@
+/** Decides by a dry run what a deployment does to one object, and whether the server would accept that. */
+import { ServerError } from '../../client/cluster-client.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import type { Manifest } from '../convert/conversion.js';
+import { CLAIM, hasCode, ignoring, type StackApi } from './stack-api.js';
+import { hasCondition, isTerminating } from './stack-objects.js';
+import { JOB_HASH, templateOf } from './stamp-workloads.js';
+
+export interface Step {
+  readonly object: Manifest;
+  /** `replace` deletes the live object first, and so does `rerun`, which is for an unchanged Job. */
+  readonly action: 'create' | 'update' | 'replace' | 'rerun' | 'keep';
+  readonly live: KubeObject | undefined;
+}
+
+/** How the server rejects a change of a selector, of a Service's cluster IP, or of a strategy that has defaults. */
+const NEEDS_REPLACEMENT = /immutable|may not change|may not be specified when strategy/;
+
+/** Throws ServerError if the server would reject the step. */
+export async function planStep(
+  api: StackApi,
+  object: Manifest,
+  live: KubeObject | undefined,
+  mustComplete = false,
+): Promise<Step> {
+  const action = await actionFor(api, object, live, mustComplete);
+  if (action === 'replace' || action === 'rerun') {
+    // The object that it replaces still counts against quotas and holds its ports.
+    const created = api.tryCreate(object).catch(unless(/exceeded quota|already allocated/));
+    await Promise.all([api.delete(live!, true), created]);
+  }
+  if (action !== 'keep' && ['Deployment', 'DaemonSet', 'Job'].includes(object.kind)) await tryPod(api, object, live);
+  return { object, action, live };
+}
+
+async function actionFor(
+  api: StackApi,
+  object: Manifest,
+  live: KubeObject | undefined,
+  mustComplete: boolean,
+): Promise<Step['action']> {
+  if (!live) {
+    await api.apply(object, true);
+    return 'create';
+  }
+  // A claim is never replaced, and keeps the size and class that it has.
+  if (object.kind === CLAIM) return 'keep';
+  if (isTerminating(live)) return 'replace';
+  if (object.kind === 'Job') return actionForJob(object, live, mustComplete);
+  try {
+    return deepEqual(contentOf(await api.apply(object, true)), contentOf(live)) ? 'keep' : 'update';
+  } catch (error) {
+    if (hasCode(error, 422) && NEEDS_REPLACEMENT.test(error.message) && object.kind !== 'Namespace') return 'replace';
+    throw error;
+  }
+}
+
+/**
+ * Compose starts every container that has exited. So does this, except for a successful Job that others wait for, if
+ * it is certain that nothing has changed. A bind mount, such as a directory of migrations, may have.
+ */
+function actionForJob(object: Manifest, live: KubeObject, mustComplete: boolean): Step['action'] {
+  if (object.metadata.annotations?.[JOB_HASH] !== live.metadata.annotations?.[JOB_HASH]) return 'replace';
+  if (hasCondition(live, 'Failed') || hasCondition(live, 'FailureTarget')) return 'rerun';
+  const hasBindMount = templateOf(object).spec?.volumes?.some(({ hostPath }) => hostPath !== undefined);
+  return hasCondition(live, 'Complete') && (!mustComplete || hasBindMount) ? 'rerun' : 'keep';
+}
+
+/** Without status and bookkeeping. Controllers add annotations at any time. */
+function contentOf({ metadata, status: _, apiVersion: _version, ...content }: KubeObject): object {
+  const annotations = Object.entries(metadata.annotations ?? {}).filter(([key]) => !key.startsWith('deployment.kub'));
+  return { ...content, labels: metadata.labels, annotations: Object.fromEntries(annotations) };
+}
+
+/** Pod Security and quotas apply to pods, so they would reject a workload only after it was written. */
+async function tryPod(api: StackApi, workload: Manifest, live: KubeObject | undefined): Promise<void> {
+  const { metadata, spec } = templateOf(workload);
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { labels: {}, ...metadata, name: workload.metadata.name },
+    spec,
+  };
+  // A user may be allowed to create workloads but not pods. A new namespace gets its service account in a moment.
+  await api
+    .tryCreate(pod)
+    .catch(unless(/cannot create resource "pods"|service ?account/i))
+    .catch(live ? unless(/exceeded quota/) : ignoring());
+}
+
+/** Returns a rejection handler that ignores the server's errors with such a message. */
+const unless =
+  (pattern: RegExp) =>
+  (error: unknown): void => {
+    if (!(error instanceof ServerError) || !pattern.test(error.message)) throw error;
+  };

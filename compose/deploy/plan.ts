@@ -1,0 +1,129 @@
+/** Plans a deployment, and finds all that the server would refuse. It writes nothing. */
+import { ServerError } from '../../client/cluster-client.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { SHARED_NETWORK_PREFIX } from '../../schemas/stacks/stack-labels.js';
+import type { Conversion, ConvertedService, Manifest } from '../convert/conversion.js';
+import type { LoadedProject } from '../project.js';
+import { planStep, type Step } from './plan-step.js';
+import { CLAIM, type StackApi } from './stack-api.js';
+import { StackError } from './stack-error.js';
+import { belongsTo, idOf, isTerminating, serviceOf } from './stack-objects.js';
+import type { Survey } from './survey.js';
+
+export interface ServicePlan extends ConvertedService {
+  /** For `objects`. */
+  readonly steps: readonly Step[];
+  readonly workloadStep: Step;
+}
+
+export interface Plan {
+  /** Undefined if the Namespace needs no change. */
+  readonly namespace: Manifest | undefined;
+  readonly shared: readonly Step[];
+  readonly services: readonly ServicePlan[];
+  /** What the file no longer has. Never a claim. */
+  readonly pruned: readonly KubeObject[];
+  /** Claims that the file no longer has. */
+  readonly unusedClaims: readonly KubeObject[];
+  /** Deployed services of inactive profiles, which Compose leaves running too. */
+  readonly inactive: readonly string[];
+}
+
+/**
+ * The server rejects a dry run in a namespace that does not exist. This one always exists and, like a new one, has no
+ * quotas or role bindings for users.
+ */
+const STAND_IN = 'kube-public';
+
+/** Stacks that share a namespace each own their labels on it. */
+export const namespaceManager = (stack: string): string => `troupe-stack-${stack}`.slice(0, 128);
+
+/** Throws StackError with every refusal. */
+export async function planDeployment(
+  api: StackApi,
+  loaded: LoadedProject,
+  conversion: Conversion,
+  survey: Survey,
+): Promise<Plan> {
+  const stack = loaded.project.name;
+  const live = new Map(survey.objects.map((object) => [idOf(object), object]));
+  const target = survey.tenancy === 'new' ? api.in(STAND_IN) : api;
+  const refusals: string[] = [];
+  const refuse = (object: Manifest | KubeObject, reason: string): undefined => {
+    const service = serviceOf(object) ?? '';
+    const { file, line } = loaded.locate(['services', service]);
+    const origin = Object.hasOwn(loaded.project.services, service) ? `${file}:${line}: services.${service}: ` : '';
+    refusals.push(`${origin}${idOf(object)}: ${reason}`);
+  };
+  const onRejection = (object: Manifest | KubeObject) => (error: unknown) => {
+    if (!(error instanceof ServerError)) throw error;
+    return refuse(object, explain(error).replaceAll(STAND_IN, api.namespace!));
+  };
+  const plan = async (object: Manifest, mustComplete?: boolean): Promise<Step | undefined> => {
+    const existing = live.get(idOf(object));
+    if (existing && !belongsTo(stack, existing))
+      return refuse(object, 'exists and does not belong to this stack: delete it, or use another namespace');
+    if (existing?.kind === CLAIM && isTerminating(existing))
+      return refuse(object, 'is being deleted: stop the pods that use it, then deploy again');
+    return planStep(target, object, existing, mustComplete).catch(onRejection(object));
+  };
+
+  const leftovers = findLeftovers(loaded, conversion, survey);
+  const namespace = namespaceChange(conversion.namespace, survey, leftovers.inactive.length > 0);
+  const [shared, services] = await Promise.all([
+    Promise.all(conversion.shared.map((object) => plan(object))),
+    Promise.all(
+      conversion.services.map(async (service) => {
+        const steps = Promise.all(service.objects.map((object) => plan(object)));
+        const [own, workloadStep] = await Promise.all([steps, plan(service.workload, service.mustComplete)]);
+        return { ...service, steps: own, workloadStep };
+      }),
+    ),
+    namespace && api.apply(namespace, true, namespaceManager(stack)).catch(onRejection(namespace)),
+    Promise.all(leftovers.pruned.map((object) => api.delete(object, true).catch(onRejection(object)))),
+  ]);
+  if (refusals.length > 0)
+    throw new StackError(`the cluster refuses stack ${stack}; nothing was changed`, refusals.toSorted());
+  return { namespace, shared: shared as Step[], services: services as ServicePlan[], ...leftovers };
+}
+
+function explain({ status, message }: ServerError): string {
+  const reason = (status.message ?? message).replace(/^pods "[^"]*" is forbidden: /, '');
+  return reason.includes('violates PodSecurity')
+    ? `${reason}. Remove these settings (published ports are hostPorts, and bind mounts are hostPath volumes), or ask an administrator for a namespace that allows them`
+    : reason;
+}
+
+function findLeftovers(
+  { project, disabledServices }: LoadedProject,
+  { shared, services }: Conversion,
+  survey: Survey,
+): Pick<Plan, 'pruned' | 'unusedClaims' | 'inactive'> {
+  const wanted = new Set([...shared, ...services.flatMap(({ objects, workload }) => [...objects, workload])].map(idOf));
+  const unwanted = survey.objects.filter((object) => belongsTo(project.name, object) && !wanted.has(idOf(object)));
+  const inactive = disabledServices.filter((name) => unwanted.some((object) => serviceOf(object) === name));
+  // An inactive service may use any shared object.
+  const unused = unwanted.filter((object) => {
+    const service = serviceOf(object);
+    return service === undefined ? inactive.length === 0 : !inactive.includes(service);
+  });
+  const unusedClaims = unused.filter(({ kind }) => kind === CLAIM);
+  return { pruned: unused.filter(({ kind }) => kind !== CLAIM), unusedClaims, inactive };
+}
+
+/** Another's namespace gets only the labels of shared networks. */
+function namespaceChange(
+  wanted: Manifest,
+  { tenancy, namespace }: Survey,
+  keepsNetworks: boolean,
+): Manifest | undefined {
+  const networksOf = (labels: Readonly<Record<string, string>> = {}) =>
+    Object.fromEntries(Object.entries(labels).filter(([key]) => key.startsWith(SHARED_NETWORK_PREFIX)));
+  const before = namespace?.metadata.labels ?? {};
+  const { name } = wanted.metadata;
+  const own = tenancy === 'guest' ? { name, labels: networksOf(wanted.metadata.labels) } : wanted.metadata;
+  const labels = { ...(keepsNetworks && networksOf(before)), ...own.labels };
+  const adds = Object.entries(labels).some(([key, value]) => before[key] !== value);
+  const removes = tenancy === 'own' && Object.keys(networksOf(before)).some((key) => !(key in labels));
+  return adds || removes ? { ...wanted, metadata: { ...own, labels } } : undefined;
+}

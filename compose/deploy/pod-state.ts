@@ -1,0 +1,137 @@
+/** Judges one pod during a deployment: still starting, ready, or failed, and why. Pure. */
+import { parseDurationMs } from '../../schemas/go/duration.js';
+import { conditionOf } from '../../schemas/meta/conditions.js';
+import type { ContainerStatus, Event, Pod } from '../../schemas/meta/object.js';
+import type { Service } from '../project.js';
+
+export interface State {
+  /** `finished` is a service without a restart policy that exited with 0, and that its Deployment would repeat. */
+  readonly phase: 'starting' | 'ready' | 'completed' | 'finished' | 'failed';
+  readonly detail: string;
+  /** The pod whose log explains a failure, and whether that is the log of an earlier run. */
+  readonly log?: { readonly pod: Pod; readonly previous: boolean };
+  /** The problem lasts until a back-off expires, even if its cause is fixed. */
+  readonly isStuck?: boolean;
+}
+
+export interface PodContext {
+  readonly service: Service;
+  /** About this pod, oldest first. */
+  readonly events: readonly Event[];
+  /** The restarts before this deployment. Undefined for a pod that is newer. */
+  readonly earlierRestarts: number | undefined;
+  /** Returns the time since the first call with this key. */
+  ageMs(key: string): number;
+  /** Other pods are stopping, and may free ports or resources. */
+  readonly isMakingRoom: boolean;
+}
+
+type Termination = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>;
+
+/** A container that exits at once is Ready for a moment. Compose first looks after the same time. */
+const SETTLE_MS = 500;
+const SETTLE_AFTER_CRASH_MS = 5_000;
+/** For problems that usually pass, such as a Secret that has not reached the node. */
+const GRACE_MS = 5_000;
+const VOLUME_GRACE_MS = 60_000;
+/** The third exit follows 10 s of back-off, and the fourth 30 s. */
+const EXITS_MAX = 3;
+/** Longer than any back-off before the last permitted exit. */
+const BACK_OFF_MS_MAX = 25_000;
+const PULL_REASONS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName', 'ImageInspectError'];
+const BLOCKING_EVENTS = ['FailedCreatePodSandBox', 'FailedMount', 'FailedAttachVolume'];
+
+export const starting = (detail: string): State => ({ phase: 'starting', detail });
+
+/** A problem that becomes a failure once it has lasted for `graceMs`. */
+export const lasting = (ageMs: number, graceMs: number, detail: string): State => ({
+  phase: ageMs >= graceMs ? 'failed' : 'starting',
+  detail,
+});
+
+export function podState(pod: Pod, context: PodContext): State {
+  const { phase, reason, message, containerStatuses: [container] = [] } = pod.status ?? {};
+  if (phase === 'Succeeded') return { phase: 'completed', detail: 'completed' };
+  if (phase === 'Failed' && reason) return { phase: 'failed', detail: `${reason}: ${message}` };
+  const crash = container && crashState(pod, container, context);
+  if (crash) return crash;
+  return container?.state?.running ? runningState(pod, container, context) : waitingState(pod, container, context);
+}
+
+function waitingState(pod: Pod, container: ContainerStatus | undefined, context: PodContext): State {
+  const { events, isMakingRoom } = context;
+  const after = (graceMs: number, key: string, detail: string) =>
+    lasting(context.ageMs(`${pod.metadata.uid} ${key}`), graceMs, detail);
+  const scheduled = conditionOf(pod.status?.conditions, 'PodScheduled');
+  if (scheduled?.status === 'False') {
+    const detail = `cannot be scheduled: ${scheduled.message?.replace(/ preemption: .*/s, '')}`;
+    if (isMakingRoom) return starting('waiting for other pods to stop');
+    return after(/unbound|provision/i.test(detail) ? VOLUME_GRACE_MS : GRACE_MS, 'unschedulable', detail);
+  }
+  const { reason = '', message = reason } = container?.state?.waiting ?? {};
+  const { image } = pod.spec.containers[0]!;
+  if (PULL_REASONS.includes(reason))
+    return { phase: 'failed', detail: `cannot pull ${image}: ${message}`, isStuck: true };
+  if (reason.endsWith('Error')) return { ...after(GRACE_MS, 'error', `cannot start: ${message}`), isStuck: true };
+  const last = events.at(-1);
+  if (last?.reason === 'Pulling') return starting(`pulling ${image}`);
+  if (!last || !BLOCKING_EVENTS.includes(last.reason ?? '')) return starting('starting');
+  const graceMs = last.reason === 'FailedCreatePodSandBox' ? GRACE_MS : VOLUME_GRACE_MS / 2;
+  return { ...after(graceMs, 'blocked', `cannot start: ${last.message}`), isStuck: true };
+}
+
+/** Returns undefined if the container has not exited during this deployment, or has recovered. */
+function crashState(pod: Pod, container: ContainerStatus, context: PodContext): State | undefined {
+  const { service, earlierRestarts } = context;
+  const { state = {}, lastState, restartCount } = container;
+  const last = state.terminated ?? lastState?.terminated;
+  const exits = restartCount - (earlierRestarts ?? 0) + (state.running ? 0 : 1);
+  if (!last || exits <= 0) return undefined;
+  const detail = describeExit(last);
+  const log = { pod, previous: state.terminated === undefined };
+  const restarts =
+    (service.restart ?? service.deploy?.restart_policy) !== undefined && pod.spec.restartPolicy !== 'Never';
+  const isFinal = !restarts && earlierRestarts === undefined;
+  const isServer = service.ports !== undefined || service.healthcheck?.test !== undefined;
+  if (last.exitCode === 0 && pod.spec.restartPolicy !== 'Always') return starting('completing');
+  if (last.exitCode === 0 && isFinal && !isServer) return { phase: 'finished', detail };
+  if (isFinal || pod.status?.phase === 'Failed' || last.reason === 'StartError')
+    return { phase: 'failed', detail, log, isStuck: true };
+  // Without a health check on its dependency, a service often exits until that accepts connections.
+  const mayWait = Object.values(service.depends_on ?? {}).some(({ condition }) => condition === 'service_started');
+  const ageMs = context.ageMs(`${pod.metadata.uid} ${restartCount} ${state.running ? 'running' : 'down'}`);
+  if (exits >= EXITS_MAX + Number(mayWait) || (!state.running && ageMs > BACK_OFF_MS_MAX))
+    return { phase: 'failed', detail: `${detail} and keeps restarting`, log, isStuck: true };
+  if (state.running && ageMs >= SETTLE_AFTER_CRASH_MS) return undefined;
+  return { phase: 'starting', detail: `${detail}; restarting`, log, isStuck: !state.running };
+}
+
+export function describeExit({ exitCode, reason, message }: Termination): string {
+  if (reason === 'StartError' || reason === 'ContainerCannotRun') return `cannot start: ${message}`;
+  return reason === 'OOMKilled' ? 'ran out of memory' : `exited with code ${exitCode}`;
+}
+
+function runningState(pod: Pod, { ready, restartCount }: ContainerStatus, context: PodContext): State {
+  const { service, events, earlierRestarts } = context;
+  const ageMs = context.ageMs(`${pod.metadata.uid} ${restartCount} running`);
+  const isProbed = pod.spec.containers[0]!.readinessProbe !== undefined;
+  if (ready && (isProbed || earlierRestarts !== undefined || ageMs >= SETTLE_MS))
+    return { phase: 'ready', detail: isProbed ? 'healthy' : 'running' };
+  if (ready) return starting('starting');
+  const log = { pod, previous: false };
+  const failure = events.findLast(({ reason }) => reason === 'Unhealthy')?.message;
+  if (failure === undefined) return { ...starting('waiting for its health check'), log };
+  const output = failure.replace(/^\w+ probe (failed|errored):?\s*/, '').trim();
+  const suffix = output === '' ? '' : `: ${output.replaceAll(/\s*\n\s*/g, ' ')}`;
+  if (isProbed && ageMs > unhealthyAfterMs(service, /timed out/.test(failure)))
+    return { phase: 'failed', detail: `is unhealthy${suffix}`, log };
+  return { ...starting(`waiting for its health check${suffix}`), log };
+}
+
+/** When Docker would report a container as unhealthy whose checks have all failed, plus time for the last result. */
+function unhealthyAfterMs({ healthcheck = {} }: Service, timesOut: boolean): number {
+  const msOf = (duration: string | undefined, byDefault: number) => parseDurationMs(duration ?? '') || byDefault;
+  const { start_period, interval, timeout, retries } = healthcheck;
+  const checkMs = Math.max(1_000, msOf(interval, 30_000)) + (timesOut ? msOf(timeout, 30_000) : 0);
+  return msOf(start_period, 0) + (retries || 3) * checkMs + 2_000;
+}

@@ -1,0 +1,138 @@
+/** Requests for the kinds that stacks use. Their paths are fixed, which saves the round trip for API discovery. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { type Call, type ClusterClient, ServerError } from '../../client/cluster-client.js';
+import { backOffMs } from '../../schemas/back-off.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import type { Manifest } from '../convert/conversion.js';
+
+const COLLECTIONS = {
+  Namespace: ['/api/v1', 'namespaces'],
+  Node: ['/api/v1', 'nodes'],
+  Pod: ['/api/v1', 'pods'],
+  Event: ['/api/v1', 'events'],
+  Service: ['/api/v1', 'services'],
+  Secret: ['/api/v1', 'secrets'],
+  ConfigMap: ['/api/v1', 'configmaps'],
+  PersistentVolumeClaim: ['/api/v1', 'persistentvolumeclaims'],
+  Deployment: ['/apis/apps/v1', 'deployments'],
+  ReplicaSet: ['/apis/apps/v1', 'replicasets'],
+  DaemonSet: ['/apis/apps/v1', 'daemonsets'],
+  Job: ['/apis/batch/v1', 'jobs'],
+  NetworkPolicy: ['/apis/networking.k8s.io/v1', 'networkpolicies'],
+} as const;
+
+export type Kind = keyof typeof COLLECTIONS;
+
+export const CLAIM = 'PersistentVolumeClaim';
+export const WORKLOAD_KINDS: readonly Kind[] = ['Deployment', 'DaemonSet', 'Job'];
+/** Every namespaced kind that the conversion produces. */
+export const STACK_KINDS: readonly Kind[] = [
+  ...WORKLOAD_KINDS,
+  'Service',
+  'Secret',
+  'ConfigMap',
+  'NetworkPolicy',
+  CLAIM,
+];
+
+export interface ObjectList {
+  readonly items: readonly KubeObject[];
+  readonly metadata: { readonly resourceVersion?: string; readonly continue?: string };
+}
+
+/** Each concurrent request needs its own TLS handshake, which costs more than a request. */
+const REQUESTS_MAX = 6;
+/** All requests are idempotent. These retries last 12 s, which covers an overload or a failover. */
+const TRIES_MAX = 7;
+const TRANSIENT_CODES = [429, 503, 504];
+
+export const hasCode = (error: unknown, ...codes: readonly number[]): error is ServerError =>
+  error instanceof ServerError && codes.includes(error.status.code ?? 0);
+
+/** Returns a rejection handler that yields undefined for these status codes. */
+export const ignoring =
+  (...codes: readonly number[]) =>
+  (error: unknown): undefined => {
+    if (!hasCode(error, ...codes)) throw error;
+  };
+
+/** Methods throw as `ClusterClient` does. Without a namespace, lists cover all namespaces. */
+export class StackApi {
+  constructor(
+    readonly client: ClusterClient,
+    readonly namespace?: string,
+    private readonly slots = { free: REQUESTS_MAX, waiting: [] as (() => void)[] },
+  ) {}
+
+  in(namespace: string | undefined): StackApi {
+    return new StackApi(this.client, namespace, this.slots);
+  }
+
+  pathOf(kind: string, name?: string): string {
+    const [root, plural] = COLLECTIONS[kind as Kind];
+    const isNamespaced = this.namespace !== undefined && kind !== 'Namespace' && kind !== 'Node';
+    const scope = isNamespaced ? `/namespaces/${encodeURIComponent(this.namespace)}` : '';
+    return `${root}${scope}/${plural}${name === undefined ? '' : `/${encodeURIComponent(name)}`}`;
+  }
+
+  /** Adds `kind` to the items, which the server omits. */
+  async list(kind: Kind, query?: Call['query']): Promise<ObjectList> {
+    const { items, metadata } = await this.request<ObjectList>('GET', this.pathOf(kind), { query });
+    return { items: items.map((item) => ({ ...item, kind })), metadata };
+  }
+
+  async listAll(kinds: readonly Kind[], query?: Call['query']): Promise<KubeObject[]> {
+    return (await Promise.all(kinds.map((kind) => this.list(kind, query)))).flatMap(({ items }) => items);
+  }
+
+  find(kind: Kind, name: string): Promise<KubeObject | undefined> {
+    return this.request<KubeObject>('GET', this.pathOf(kind, name)).catch(ignoring(404));
+  }
+
+  /** Server-side apply into this namespace. The Compose file wins over changes by others. */
+  apply(object: Manifest, isDryRun = false, fieldManager = 'troupe-stack'): Promise<KubeObject> {
+    const { kind, metadata } = object;
+    return this.request('PATCH', this.pathOf(kind, metadata.name), {
+      query: { fieldManager, fieldValidation: 'Strict', force: 'true', dryRun: isDryRun ? 'All' : undefined },
+      body: kind === 'Namespace' ? object : { ...object, metadata: { ...metadata, namespace: this.namespace } },
+      contentType: 'application/apply-patch+yaml',
+    });
+  }
+
+  /** A dry run of creating the object under a generated name. */
+  tryCreate(object: Manifest): Promise<KubeObject> {
+    const { name, namespace: _, ...metadata } = object.metadata;
+    return this.request('POST', this.pathOf(object.kind), {
+      query: { fieldValidation: 'Strict', dryRun: 'All' },
+      body: { ...object, metadata: { ...metadata, generateName: `${name}-` } },
+    });
+  }
+
+  /** Does nothing if the object is gone or was replaced. A workload remains until its pods are gone. */
+  async delete({ kind, metadata: { name, uid } }: KubeObject, isDryRun = false): Promise<void> {
+    const propagationPolicy = WORKLOAD_KINDS.includes(kind as Kind) ? 'Foreground' : 'Background';
+    const options = { propagationPolicy, preconditions: { uid }, ...(isDryRun && { dryRun: ['All'] }) };
+    const body = { kind: 'DeleteOptions', apiVersion: 'v1', ...options };
+    await this.request('DELETE', this.pathOf(kind, name), { body }).catch(ignoring(404, 409));
+  }
+
+  async request<T>(method: string, where: string, call?: Call): Promise<T> {
+    const { slots } = this;
+    if (slots.free > 0) slots.free--;
+    else await new Promise<void>((resolve) => slots.waiting.push(resolve));
+    try {
+      for (let tries = 1; ; tries++) {
+        try {
+          return await this.client.json<T>(method, where, call);
+        } catch (error) {
+          if (!hasCode(error, ...TRANSIENT_CODES) || tries === TRIES_MAX) throw error;
+        }
+        await pause(backOffMs(tries - 1, 250, 4_000));
+      }
+    } finally {
+      const next = slots.waiting.shift();
+      if (next) next();
+      else slots.free++;
+    }
+  }
+}

@@ -1,0 +1,52 @@
+/** Tells which objects belong to a stack, to one of its services, or to the current version of a workload. Pure. */
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import { controllerOf, type KubeObject, type Pod } from '../../schemas/meta/object.js';
+import { stackAnnotations, stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
+import type { Manifest } from '../convert/conversion.js';
+
+type Described = Manifest | KubeObject;
+
+export const selectorOf = (stack: string) => ({ labelSelector: `${stackLabels.stack}=${toLabelValue(stack)}` });
+
+/** Controllers copy the label to the objects that they create, which are theirs to delete. */
+export const belongsTo = (stack: string, object: KubeObject): boolean =>
+  object.metadata.labels?.[stackLabels.stack] === toLabelValue(stack) && !object.metadata.ownerReferences?.length;
+
+/** Returns the name of the Compose service as the file spells it, or undefined for an object that services share. */
+export const serviceOf = ({ metadata }: Described): string | undefined =>
+  metadata.annotations?.[stackAnnotations.service] ?? metadata.labels?.[stackLabels.service];
+
+/** Such as `Deployment/web`. Unique within a namespace. */
+export const idOf = ({ kind, metadata }: Described): string => `${kind}/${metadata.name}`;
+
+export const isTerminating = ({ metadata }: KubeObject): boolean => metadata.deletionTimestamp !== undefined;
+
+export const hasCondition = ({ status }: KubeObject, type: string): boolean =>
+  ((status?.conditions ?? []) as { type: string; status: string }[]).some(
+    (condition) => condition.type === type && condition.status === 'True',
+  );
+
+/** Returns the pods' controller for the workload's current template: the workload itself, or one of its ReplicaSets. */
+export function currentOwner(workload: KubeObject, replicaSets: readonly KubeObject[]): KubeObject | undefined {
+  if (workload.kind !== 'Deployment') return workload;
+  return replicaSets.find((set) => {
+    if (controllerOf(set)?.uid !== workload.metadata.uid) return false;
+    const { metadata, spec } = set['spec'].template;
+    const { 'pod-template-hash': _, ...labels } = metadata.labels;
+    return deepEqual({ metadata: { ...metadata, labels }, spec }, workload['spec'].template);
+  });
+}
+
+/** Whether a pod was created from the current template. `owner` is the result of `currentOwner`. */
+export function isCurrent(pod: Pod, owner: KubeObject | undefined): boolean {
+  if (!owner || controllerOf(pod)?.uid !== owner.metadata.uid) return false;
+  const generation = owner.metadata.annotations?.['deprecated.daemonset.template.generation'];
+  return owner.kind !== 'DaemonSet' || pod.metadata.labels?.['pod-template-generation'] === generation;
+}
+
+/** The number of pods that should run. Undefined until the controller of a DaemonSet has counted its nodes. */
+export function wantedPods({ kind, metadata, spec, status }: KubeObject): number | undefined {
+  if (kind === 'Deployment') return spec.replicas ?? 1;
+  if (kind === 'Job') return Math.min(spec.parallelism ?? 1, spec.completions ?? Number.POSITIVE_INFINITY);
+  return (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0) ? status.desiredNumberScheduled : undefined;
+}

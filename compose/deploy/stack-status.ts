@@ -1,0 +1,129 @@
+/** `stack ls` and `stack ps`. The fields of the results are printed as JSON, so they must not change. */
+import { conditionOf } from '../../schemas/meta/conditions.js';
+import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import { stackLabels } from '../../schemas/stacks/stack-labels.js';
+import { addressesOf, type PublishedAddress } from './addresses.js';
+import { describeExit } from './pod-state.js';
+import { CLAIM, hasCode, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
+import { hasCondition, isTerminating, selectorOf, serviceOf, wantedPods } from './stack-objects.js';
+import { templateOf } from './stamp-workloads.js';
+
+export interface StackSummary {
+  readonly name: string;
+  readonly namespace: string;
+  readonly services: number;
+  /** Services that have all their pods ready, or have completed. */
+  readonly ready: number;
+  readonly volumes: number;
+  readonly createdAt: string;
+}
+
+/** A pod, or a service that has none. */
+export interface ContainerSummary {
+  readonly service: string;
+  readonly pod?: string;
+  readonly image: string;
+  readonly state: 'pending' | 'running' | 'restarting' | 'exited' | 'stopping' | 'stopped';
+  readonly ready: boolean;
+  /** The state in words, with its cause. */
+  readonly status: string;
+  readonly exitCode?: number;
+  readonly restarts: number;
+  readonly node?: string;
+  readonly createdAt: string;
+  readonly ports: readonly PublishedAddress[];
+}
+
+/** Includes removed stacks whose volumes remain. A user who may not list all namespaces gets those of the default one. */
+export async function listStacks(api: StackApi): Promise<StackSummary[]> {
+  const read = (from: StackApi) => from.listAll([...WORKLOAD_KINDS, CLAIM], { labelSelector: stackLabels.stack });
+  const objects = await read(api).catch((error: unknown) => {
+    if (!hasCode(error, 403) || api.namespace !== undefined) throw error;
+    return read(api.in(api.client.namespace));
+  });
+  const stackOf = ({ metadata }: KubeObject) => metadata.labels![stackLabels.stack]!;
+  const groups = Map.groupBy(objects, (object) => `${stackOf(object)} ${object.metadata.namespace}`);
+  return [...groups.keys()].toSorted().map((key) => {
+    const members = groups.get(key)!;
+    const workloads = members.filter(({ kind }) => kind !== CLAIM);
+    return {
+      name: stackOf(members[0]!),
+      namespace: members[0]!.metadata.namespace!,
+      services: workloads.length,
+      ready: workloads.filter(isReady).length,
+      volumes: members.length - workloads.length,
+      createdAt: members.map(({ metadata }) => metadata.creationTimestamp).toSorted()[0]!,
+    };
+  });
+}
+
+function isReady(workload: KubeObject): boolean {
+  const { readyReplicas, numberReady, ready } = workload['status'] ?? {};
+  return (
+    hasCondition(workload, 'Complete') || (readyReplicas ?? numberReady ?? ready ?? 0) >= (wantedPods(workload) ?? 1)
+  );
+}
+
+/** Sorted by service, then by age. Empty if the namespace of `api` has no such stack. */
+export async function listContainers(api: StackApi, stack: string): Promise<ContainerSummary[]> {
+  const objects = await api.listAll([...WORKLOAD_KINDS, 'Pod', 'Service'], selectorOf(stack));
+  const { Pod: pods = [], Service: services = [], ...workloads } = Object.groupBy(objects, ({ kind }) => kind);
+  const withoutPods = Object.values(workloads)
+    .flatMap((group = []) => group)
+    .filter((workload) => !pods.some((pod) => serviceOf(pod) === serviceOf(workload)));
+  return [...(pods as Pod[]).map((pod) => summarizePod(pod, services)), ...withoutPods.map(summarizeWorkload)].sort(
+    (a, b) => (orderOf(a) < orderOf(b) ? -1 : 1),
+  );
+}
+
+const orderOf = ({ service, createdAt, pod }: ContainerSummary): string => `${service} ${createdAt} ${pod}`;
+
+function summarizePod(pod: Pod, services: readonly KubeObject[]): ContainerSummary {
+  const { metadata, spec, status } = pod;
+  const service = serviceOf(pod) ?? metadata.name;
+  const container = status?.containerStatuses?.[0];
+  return {
+    service,
+    pod: metadata.name,
+    image: spec.containers[0]?.image ?? '',
+    ...describePod(pod),
+    ready: container?.ready ?? false,
+    restarts: container?.restartCount ?? 0,
+    node: spec.nodeName,
+    createdAt: metadata.creationTimestamp,
+    ports: addressesOf(service, [pod], services),
+  };
+}
+
+function describePod(pod: Pod): Pick<ContainerSummary, 'state' | 'status' | 'exitCode'> {
+  const { phase, reason, conditions, containerStatuses } = pod.status ?? {};
+  const { state, lastState, ready } = containerStatuses?.[0] ?? {};
+  if (isTerminating(pod)) return { state: 'stopping', status: 'stopping' };
+  if (state?.running) {
+    const healthy = pod.spec.containers[0]?.readinessProbe ? 'healthy' : 'running';
+    return { state: 'running', status: ready ? healthy : 'running, not healthy' };
+  }
+  const last = state?.terminated ?? lastState?.terminated;
+  const exit = { status: reason ?? (last ? describeExit(last) : 'failed'), exitCode: last?.exitCode };
+  if (phase === 'Succeeded' || phase === 'Failed') return { state: 'exited', ...exit };
+  if (last) return { state: 'restarting', ...exit, status: `${exit.status}; restarting` };
+  return {
+    state: 'pending',
+    status: state?.waiting?.reason ?? conditionOf(conditions, 'PodScheduled')?.reason ?? 'pending',
+  };
+}
+
+function summarizeWorkload(workload: KubeObject): ContainerSummary {
+  const ended = ['Complete', 'Failed'].find((type) => hasCondition(workload, type));
+  const state = ended ? 'exited' : wantedPods(workload) === 0 ? 'stopped' : 'pending';
+  return {
+    service: serviceOf(workload) ?? workload.metadata.name,
+    image: templateOf(workload).spec?.containers[0]?.image ?? '',
+    state,
+    status: ended?.toLowerCase() ?? (state === 'stopped' ? 'has no replicas' : 'has no pods'),
+    ready: false,
+    restarts: 0,
+    createdAt: workload.metadata.creationTimestamp,
+    ports: [],
+  };
+}
