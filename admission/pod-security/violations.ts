@@ -11,6 +11,7 @@ import { privilegeChecks } from './privileges.js';
 import { seccompChecks } from './seccomp.js';
 import { securityModuleChecks } from './security-modules.js';
 import { sysctlChecks } from './sysctls.js';
+import { ulimitChecks } from './ulimits.js';
 import { userChecks } from './users.js';
 import { volumeChecks } from './volumes.js';
 
@@ -24,6 +25,7 @@ const CHECKS: readonly Check[] = [
   seccompChecks,
   securityModuleChecks,
   sysctlChecks,
+  ulimitChecks,
 ]
   .flat()
   .sort((a, b) => (sortKeyOf(a) < sortKeyOf(b) ? -1 : 1));

@@ -6,6 +6,7 @@
 import type { Readable } from 'node:stream';
 import type { BusStream } from '../../bus/stream.js';
 import type { LogOptions } from '../../schemas/messages/node-link.js';
+import type { Ulimit } from '../../schemas/stacks/container-options.js';
 import type { PodCgroup } from '../cgroups/cgroup-shares.js';
 
 export interface RuntimeInfo {
@@ -124,6 +125,11 @@ export interface ContainerSpec {
   readonly stdin: boolean;
   readonly stdinOnce: boolean;
   readonly tty: boolean;
+  /** Runs the runtime's init process as PID 1. */
+  readonly init?: boolean | undefined;
+  readonly ulimits?: Readonly<Record<string, Ulimit>> | undefined;
+  /** Replaces the image's stop signal. */
+  readonly stopSignal?: string | undefined;
   readonly resources: ContainerResources;
   readonly security: {
     readonly privileged: boolean;
@@ -173,6 +179,19 @@ export interface ImageInfo {
   readonly workingDir: string;
   readonly entrypoint: readonly string[];
   readonly command: readonly string[];
+  readonly healthcheck?: ImageHealthcheck;
+}
+
+/** An image's HEALTHCHECK. Zero stands for the default. */
+export interface ImageHealthcheck {
+  /** Includes the shell, if the check needs one. */
+  readonly command: readonly string[];
+  readonly intervalMs: number;
+  /** Without a start period, `startIntervalMs` has no effect. */
+  readonly hasStartPeriod: boolean;
+  readonly startIntervalMs: number;
+  readonly timeoutMs: number;
+  readonly retries: number;
 }
 
 export interface RegistryAuth {
@@ -287,6 +306,16 @@ export interface ContainerRuntime {
   logins?(reference: string): Promise<readonly string[]>;
   /** Streams the files of a local image as a tar archive. */
   unpackImage(id: string, into: (archive: Readable) => Promise<void>): Promise<void>;
+  /**
+   * Streams one directory of a local image as a tar archive whose root is that directory. Symlinks in `path` resolve
+   * within the image. `into` is not called if there is no such directory. Calls that overlap need different `reader`s.
+   */
+  readImageDirectory(
+    id: string,
+    path: string,
+    reader: string,
+    into: (archive: Readable) => Promise<void>,
+  ): Promise<void>;
   listImages(): Promise<readonly { id: string; names: readonly string[]; sizeBytes: number }[]>;
   /**
    * Removes one name of an image; the image is deleted with its last name. Idempotent. Throws `invalid` if a container

@@ -40,6 +40,7 @@ import { DockerEvents } from './docker/events.js';
 import { DockerExec } from './docker/exec.js';
 import { type DockerInfo, logDirectoryOf, runtimeInfo } from './docker/host-info.js';
 import { labels, type Owner, ownerFilter } from './docker/identity.js';
+import { readAllFiles, readDirectory } from './docker/image-files.js';
 import { DockerImages } from './docker/images.js';
 import { DockerLogs } from './docker/logs.js';
 import { removeNetworks } from './docker/network.js';
@@ -286,7 +287,11 @@ export class DockerRuntime implements ContainerRuntime {
   }
 
   unpackImage(id: string, into: (archive: Readable) => Promise<void>): Promise<void> {
-    return this.images.unpack(id, into);
+    return readAllFiles(this.engine, this.owner, id, into);
+  }
+
+  readImageDirectory(id: string, directory: string, reader: string, into: (archive: Readable) => Promise<void>) {
+    return readDirectory(this.engine, this.owner, id, directory, reader, into);
   }
 
   listImages() {

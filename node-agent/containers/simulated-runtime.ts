@@ -258,6 +258,8 @@ export class SimulatedRuntime implements ContainerRuntime {
   /** Does nothing, since simulated containers read no files. */
   async unpackImage(): Promise<void> {}
 
+  async readImageDirectory(): Promise<void> {}
+
   async listImages(): Promise<readonly { id: string; names: readonly string[]; sizeBytes: number }[]> {
     return [{ id: 'simulated', names: ['simulated:latest'], sizeBytes: 4_000_000 }];
   }

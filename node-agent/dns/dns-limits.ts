@@ -10,6 +10,11 @@ export const dnsLimits = {
   questionsMax: 1_000,
   /** Client queries that are waiting for a response. Many of them may share one upstream query. */
   queriesMax: 4_000,
+  /** How long a query for an alias waits for the first endpoint. musl repeats a query after 2.5 s. */
+  holdMs: 2_000,
+  holdPollMs: 20,
+  /** Further queries are answered at once. */
+  heldQueriesMax: 256,
   /** The maximum TTL of cached responses, as in Kubernetes' default CoreDNS configuration. */
   cacheSecondsMax: 30,
   cacheAnswersMax: 4_000,

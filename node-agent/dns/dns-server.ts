@@ -7,8 +7,8 @@ import { framed, messagesIn } from './tcp-frames.js';
 
 export const DNS_PORT = 53;
 
-/** Returns the response, or undefined to send none. */
-export type Reply = (message: Buffer, overTcp: boolean) => Promise<Buffer | undefined>;
+/** Returns the response, or undefined to send none. `client` is the address that the query came from. */
+export type Reply = (message: Buffer, overTcp: boolean, client: string) => Promise<Buffer | undefined>;
 
 export class DnsServer {
   private constructor(
@@ -41,7 +41,9 @@ export class DnsServer {
     }
     udp.on('error', () => undefined); // An error affects a single response, and its client retries.
     udp.on('message', (message, { address: client, port: clientPort }) => {
-      void reply(message, false).then((answer) => answer && udp.send(answer, clientPort, client, () => undefined));
+      void reply(message, false, client).then(
+        (answer) => answer && udp.send(answer, clientPort, client, () => undefined),
+      );
     });
     return new DnsServer(udp, tcp, connections, usedPort);
   }
@@ -60,7 +62,7 @@ async function serveConnection(socket: Socket, reply: Reply): Promise<void> {
   socket.setTimeout(dnsLimits.connectionIdleMs, () => socket.destroy());
   try {
     for await (const message of messagesIn(socket)) {
-      const answer = await reply(message, true);
+      const answer = await reply(message, true, socket.remoteAddress ?? '');
       if (!answer) break;
       if (!socket.write(framed(answer))) await once(socket, 'drain');
     }

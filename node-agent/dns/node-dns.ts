@@ -6,11 +6,14 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
+import { aliasFeed, sharedNetworkFeed } from '../../schemas/messages/alias-feeds.js';
 import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
 import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import { machineRoutes, findOverlappingNetwork } from '../network/machine-routes.js';
+import type { PodWorker } from '../pod/pod-worker.js';
+import { AliasAnswerer } from './alias-answerer.js';
 import { FeedRecords } from './feed-records.js';
 import { Forwarder } from './forwarder.js';
 import { loadDnsAddress, saveDnsAddress } from './saved-address.js';
@@ -37,6 +40,8 @@ export interface NodeDnsDependencies {
  */
 const FALLBACK_ADDRESSES = Array.from({ length: 16 }, (_, i) => `169.254.20.${i + 11}`);
 
+type LocalPod = Pick<PodWorker, 'pod' | 'sandbox' | 'stopped'>;
+
 export class NodeDns {
   #resolver: Resolver | undefined;
   #server: OwnServer | undefined;
@@ -62,7 +67,7 @@ export class NodeDns {
     for (const candidate of new Set([...(before ? [before] : []), address, ...FALLBACK_ADDRESSES].filter(isFree))) {
       const dns = new NodeDns(deps, candidate);
       try {
-        dns.#server = await OwnServer.start(candidate, (message, overTcp) => dns.#reply(message, overTcp));
+        dns.#server = await OwnServer.start(candidate, (...query) => dns.#reply(...query));
         await dns.#firewall.start();
         await saveDnsAddress(dataDirectory, candidate);
         return dns;
@@ -75,16 +80,29 @@ export class NodeDns {
   }
 
   /** `ingressAddressOf` returns the address at which pods reach a host name that this node's ingress proxy serves. */
-  serveFrom(subscriptions: FeedSubscriptions, ingressAddressOf?: (name: string) => string | undefined): void {
+  serveFrom(
+    subscriptions: FeedSubscriptions,
+    ingressAddressOf?: (name: string) => string | undefined,
+    pods: () => Iterable<LocalPod> = () => [],
+  ): void {
     const { clock, domain, upstream } = this.deps;
     const feeds = {
       services: subscriptions.subscribe(serviceFeed),
       ends: subscriptions.subscribe(endpointSliceFeed),
       namespaces: subscriptions.subscribe(namespaceFeed),
     };
+    const [zone, records] = [{ domain, addresses: [this.address] }, new FeedRecords(feeds, () => clock.now())];
     this.#resolver = new Resolver({
-      zone: { domain, addresses: [this.address] },
-      records: new FeedRecords(feeds, () => clock.now()),
+      zone,
+      records,
+      aliases: new AliasAnswerer({
+        clock,
+        zone,
+        records,
+        aliases: subscriptions.subscribe(aliasFeed),
+        networks: subscriptions.subscribe(sharedNetworkFeed),
+        podAt: (address) => podAt(pods(), address)?.pod.metadata,
+      }),
       areRecordsMissing: () => Object.values(feeds).some(({ isDamaged }) => isDamaged),
       ingressAddressOf,
       forwarder: new Forwarder({
@@ -104,14 +122,22 @@ export class NodeDns {
    * Queries that arrive before the records are dropped, and clients retry within seconds. A bug here must not crash the
    * agent.
    */
-  async #reply(message: Buffer, overTcp: boolean): Promise<Buffer | undefined> {
+  async #reply(message: Buffer, overTcp: boolean, client: string): Promise<Buffer | undefined> {
     try {
-      return await this.#resolver?.reply(message, overTcp);
+      return await this.#resolver?.reply(message, overTcp, client);
     } catch (error) {
       this.deps.logger.error({ error: (error as Error).stack }, 'failed to answer DNS query');
       return undefined;
     }
   }
+}
+
+/** Host-network pods share their address, and that of a stopped sandbox may have been given to another pod. */
+function podAt(pods: Iterable<LocalPod>, address: string): LocalPod | undefined {
+  for (const one of pods)
+    if (one.sandbox?.running && one.sandbox.ips.includes(address) && !one.stopped && !one.pod.spec.hostNetwork)
+      return one;
+  return undefined;
 }
 
 function explainError({ code, message }: NodeJS.ErrnoException): string {

@@ -1,4 +1,5 @@
 /** Answers DNS queries: cluster names from the cluster's records, all others from upstream servers. */
+import type { AliasAnswerer } from './alias-answerer.js';
 import { answerOf, TTL_SECONDS, type Zone } from './answerer.js';
 import type { ClusterRecords } from './cluster-records.js';
 import { dnsLimits } from './dns-limits.js';
@@ -21,6 +22,7 @@ import { questionOf } from './upstream-query.js';
 export interface ResolverDependencies {
   readonly zone: Zone;
   readonly records: ClusterRecords;
+  readonly aliases?: Pick<AliasAnswerer, 'knows' | 'answer'>;
   /** Whether `records` is known to be incomplete. Cluster names without an answer then get SERVFAIL. */
   readonly areRecordsMissing?: () => boolean;
   readonly forwarder: Pick<Forwarder, 'forward'>;
@@ -37,13 +39,16 @@ export class Resolver {
   constructor(private readonly deps: ResolverDependencies) {}
 
   /** Returns undefined if the message must be ignored. Malformed input never causes a rejection. */
-  async reply(message: Buffer, overTcp: boolean): Promise<Buffer | undefined> {
+  async reply(message: Buffer, overTcp: boolean, client = ''): Promise<Buffer | undefined> {
     const query = readQuery(message);
     if (!query) return undefined;
     if (!('question' in query)) return codeOnly(query);
     if (query.class !== INTERNET) return codeOnly({ ...query, code: responseCodes.refused });
     const limitBytes = overTcp ? MESSAGE_BYTES_MAX : udpLimit(query);
-    const own = answerOf(this.deps.records, this.deps.zone, query.name, query.type);
+    const { records, zone, aliases } = this.deps;
+    let own = answerOf(records, zone, query.name, query.type);
+    if (own?.code !== responseCodes.noError && aliases?.knows(query.name))
+      own = (await aliases.answer(query.name, query.type, client)) ?? own;
     if (own?.answers.length === 0 && this.deps.areRecordsMissing?.()) return failureReply(query, 'silence');
     if (own && own.externalTarget === undefined)
       return fitted(query, writeAnswer(query, rotateAddresses(own, query.id), TTL_SECONDS), limitBytes);

@@ -1,6 +1,7 @@
 /** Translates a container of a pod spec into the spec that the runtime creates. Pure. */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { milliOf, valueOf } from '../../schemas/meta/quantity.js';
+import { CONTAINER_OPTIONS } from '../../schemas/stacks/container-options.js';
 import { cpuQuotaOf, cpuSharesOf } from '../cgroups/cgroup-parent.js';
 import type {
   ContainerResources,
@@ -12,14 +13,18 @@ import type {
 } from '../containers/container-runtime.js';
 import { ContainerConfigError } from './environment.js';
 import { expand } from '../../schemas/kinds/pod/expansion.js';
+import { healthcheckLabel } from './healthcheck-label.js';
 import { oomScoreOf } from './oom-score.js';
 import type { ContainerKind } from './pod-facts.js';
 import { serializeFootprint } from './pod-footprint.js';
+import { optionsOf } from './pod-options.js';
 import { resourcesText } from './resizing.js';
 import { runtimeLabels } from './runtime-labels.js';
 import { sysctlName } from './sysctl-name.js';
 
 const CPU_PERIOD_MICROS = 100_000;
+/** A runtime may truncate a larger number to that of root. */
+const USER_ID_MAX = 2 ** 31 - 1;
 
 export interface ContainerInputs {
   readonly kind: ContainerKind;
@@ -38,12 +43,14 @@ export interface ContainerInputs {
   readonly targetId?: string | undefined;
 }
 
-/** Throws ContainerConfigError if the security context forbids the image's user. */
+/** Throws ContainerConfigError if the security context forbids the user, or if the container's options are invalid. */
 export function containerSpec(pod: Pod, container: Container, inputs: ContainerInputs): ContainerSpec {
   const lookUp = (name: string) => inputs.environment.get(name);
   const expanded = (texts: readonly string[] | undefined) => texts?.map((text) => expand(text, lookUp));
   const command = expanded(container.command);
   const args = expanded(container.args);
+  const options = optionsOf(pod, container);
+  const { init, ulimits, stopSignal, user } = options;
   return {
     pod: identityOf(pod),
     name: container.name,
@@ -60,8 +67,11 @@ export function containerSpec(pod: Pod, container: Container, inputs: ContainerI
     stdin: container.stdin ?? false,
     stdinOnce: container.stdinOnce ?? false,
     tty: container.tty ?? false,
+    ...(init === undefined ? {} : { init }),
+    ...(ulimits && { ulimits }),
+    ...(stopSignal && { stopSignal }),
     resources: resourcesOf(pod, container, inputs.nodeMemoryBytes),
-    security: securityOf(pod, container, inputs),
+    security: securityOf(pod, container, inputs, user),
     ...(inputs.cgroupParent ? { cgroupParent: inputs.cgroupParent } : {}),
     targetId: inputs.targetId,
     labels: {
@@ -70,6 +80,10 @@ export function containerSpec(pod: Pod, container: Container, inputs: ContainerI
       [runtimeLabels.image]: container.image ?? '',
       [runtimeLabels.resources]: resourcesText(pod, container),
       [runtimeLabels.imageId]: inputs.image.repoDigests[0] ?? inputs.image.id,
+      // Set even if it is empty, because a container inherits the labels of its image.
+      ...(pod.metadata.annotations?.[CONTAINER_OPTIONS] && {
+        [runtimeLabels.healthcheck]: healthcheckLabel(container, inputs.image, options),
+      }),
     },
   };
 }
@@ -97,16 +111,18 @@ function securityOf(
   pod: Pod,
   container: Container,
   { image, seccompDefault }: ContainerInputs,
+  namedUser: string | undefined,
 ): ContainerSpec['security'] {
   const own = container.securityContext;
   const shared = pod.spec.securityContext;
   const user = own?.runAsUser ?? shared?.runAsUser;
   const group = own?.runAsGroup ?? shared?.runAsGroup;
-  checkNonRoot(pod, container, user, image);
+  checkNonRoot(pod, container, user, namedUser ?? image.user);
   const groups = [...(shared?.supplementalGroups ?? []), ...(shared?.fsGroup === undefined ? [] : [shared.fsGroup])];
   const seccomp = (own?.seccompProfile ?? shared?.seccompProfile) as Profile | undefined;
   return {
     privileged: own?.privileged ?? false,
+    ...(namedUser === undefined ? {} : { user: namedUser }),
     ...(user === undefined && group === undefined ? {} : { user: userText(user, group, image) }),
     ...(groups.length > 0 ? { groups } : {}),
     capabilitiesAdd: own?.capabilities?.add ?? [],
@@ -156,15 +172,15 @@ function seccompOf(profile: Profile): ContainerSpec['security']['seccomp'] {
   return profile.type === 'Localhost' ? { localhostPath: profile.localhostProfile ?? '' } : 'default';
 }
 
-function checkNonRoot(pod: Pod, container: Container, user: number | undefined, image: ImageInfo): void {
+function checkNonRoot(pod: Pod, container: Container, user: number | undefined, imageUser: string): void {
   if (!(container.securityContext?.runAsNonRoot ?? pod.spec.securityContext?.runAsNonRoot)) return;
   const where = `(pod: "${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})", container: ${container.name})`;
   if (user === 0) throw new ContainerConfigError(`container's runAsUser breaks non-root policy ${where}`);
   if (user !== undefined) return;
-  const name = image.user.split(':')[0] ?? '';
-  if (name === '' || name === '0')
+  const name = imageUser.split(':')[0] ?? '';
+  if (/^0*$/.test(name))
     throw new ContainerConfigError(`container has runAsNonRoot and image will run as root ${where}`);
-  if (/^\d+$/.test(name)) return;
+  if (/^\d+$/.test(name) && Number(name) <= USER_ID_MAX) return;
   throw new ContainerConfigError(
     `container has runAsNonRoot and image has non-numeric user (${name}), cannot verify user is non-root ${where}`,
   );

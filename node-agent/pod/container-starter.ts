@@ -12,11 +12,13 @@ import { containerSpec } from './container-spec.js';
 import { qosOf } from './oom-score.js';
 import { linkVariables } from './service-variables.js';
 import { ContainerConfigError, environmentOf } from './environment.js';
+import { fillVolumes } from './fill-volumes.js';
 import { allocateDevices } from './granted-devices.js';
 import { ensureImage } from './image-puller.js';
 import { prepareImageVolumes } from './image-volumes.js';
 import { fieldOf, resourceFieldOf } from './pod-fields.js';
 import { type ContainerKind, isSidecar } from './pod-facts.js';
+import { optionsOf } from './pod-options.js';
 import type { PodServices } from './pod-services.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
@@ -66,6 +68,7 @@ export async function createContainer(services: PodServices, order: StartRequest
       cgroupParent: podCgroupParent(services.machine.cgroupDriver, qosOf(pod), pod.metadata.uid),
       targetId: order.targetId(),
     });
+    await fillVolumes(services, order, optionsOf(pod, container).fillVolumes ?? [], image, mounts);
     const labels = { ...spec.labels, ...simulatedLabels(pod, isSidecar(container)) };
     const id = await services.runtime.createContainer(sandbox.id, { ...spec, labels });
     services.event(pod, 'Normal', 'Created', 'Container created', container.name);

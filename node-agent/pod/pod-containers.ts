@@ -11,6 +11,7 @@ import { createContainer, type StartRequest, startContainer } from './container-
 import { ContainerConfigError } from './environment.js';
 import { goDuration } from '../../schemas/go/format-duration.js';
 import { type Handler, hookFailure, runHook } from './hooks.js';
+import { withHealthcheck } from './healthcheck-label.js';
 import { containerNamed, type ContainerKind, graceSecondsOf, podText, allContainerStatuses } from './pod-facts.js';
 import { currentOf, type KillDecision, killForFailedProbe } from './pod-observation.js';
 import { PodRecord } from './pod-record.js';
@@ -270,7 +271,13 @@ export class PodContainers {
     const container = containerNamed(this.#host.pod, name);
     const current = currentOf(this.#host.pod, this.record, name);
     if (container && current?.state === 'running' && !observed?.starting)
-      this.#probes.add(this.#host.pod, container, current, this.podIP, earlierProbeResults(current, status));
+      this.#probes.add(
+        this.#host.pod,
+        withHealthcheck(this.#host.pod, container, current),
+        current,
+        this.podIP,
+        earlierProbeResults(current, status),
+      );
   }
 
   /** Adopts containers that an earlier agent started. */

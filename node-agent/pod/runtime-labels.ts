@@ -15,6 +15,8 @@ export const runtimeLabels = {
   resources: 'io.troupe.resources',
   /** The value of status.imageID: a repository digest if there is one. */
   imageId: 'io.troupe.image-id',
+  /** The readiness probe that the container's options result in (healthcheck-label.ts). */
+  healthcheck: 'io.troupe.healthcheck',
   /** On a sandbox: the node resources that its pod occupies (pod-footprint.ts). */
   holding: 'io.troupe.holding',
 } as const;

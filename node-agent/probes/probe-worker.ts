@@ -35,6 +35,7 @@ export class ProbeWorker {
   /** Whether a threshold has been reached at least once. */
   hasDecided = false;
   #count = 0;
+  #hasSucceeded = false;
 
   constructor(options: ProbeWorkerOptions) {
     this.#options = options;
@@ -58,7 +59,8 @@ export class ProbeWorker {
   }
 
   get #periodMs(): number {
-    return (this.#options.probe.periodSeconds || 10) * 1_000;
+    const { periodSeconds, startIntervalSeconds = Infinity } = this.#options.probe;
+    return Math.min(periodSeconds || 10, this.#hasSucceeded ? Infinity : startIntervalSeconds) * 1_000;
   }
 
   #schedule(ms: number): void {
@@ -86,6 +88,7 @@ export class ProbeWorker {
       return; // An error says nothing about the container: Docker may be unavailable.
     }
     const success = result.kind === 'success';
+    this.#hasSucceeded ||= success;
     if (result.kind === 'success' && result.warning !== undefined)
       this.#options.onWarning(`${type} probe warning: ${result.warning}`);
     this.#count = this.#last === success ? this.#count + 1 : 1;

@@ -7,7 +7,10 @@ import type { ExecSlots } from './exec-slots.js';
 import { type HttpGet, httpRequest, portOf } from './http-request.js';
 import type { HttpProbeRequest, ProbeTransport } from './probe-transport.js';
 
-export type Probe = NonNullable<Container['readinessProbe']>;
+export type Probe = NonNullable<Container['readinessProbe']> & {
+  /** The period until the first success, if it is shorter. Set by the container's options. */
+  readonly startIntervalSeconds?: number;
+};
 
 export interface ProbeTarget {
   readonly container: Container;

@@ -95,6 +95,8 @@ export class ContainedRoot {
 async function tryAsCurrentUser(task: RootTask): Promise<string | undefined> {
   // Directories that a non-root user creates in a volume do not keep the volume's group.
   if (task.kind === 'sub-path') return 'preparing a subPath requires root';
+  // For other users, tar silently leaves out the owners.
+  if (task.kind === 'fill') return 'filling a volume requires root';
   return performRootTask(task).then(() => undefined, messageOf);
 }
 

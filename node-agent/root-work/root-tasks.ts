@@ -4,6 +4,7 @@ import { type PodCgroup, applyPodCgroups } from '../cgroups/cgroup-shares.js';
 import { removePodCgroup } from '../cgroups/pod-cgroup.js';
 import { killExecuted } from '../containers/docker/kill-executed.js';
 import { bindSubPath } from '../volumes/bind-sub-path.js';
+import type { FillTask } from '../volumes/fill-volume.js';
 import { applyFsGroup, type FsGroup } from '../volumes/fs-group.js';
 import { type HostPath, prepareHostPath } from '../volumes/host-path.js';
 import { isMounted, mountTmpfs, unmountBelow } from '../volumes/mounts.js';
@@ -21,6 +22,8 @@ export type RootTask =
   | { readonly kind: 'host-path'; readonly hostPath: HostPath }
   /** Bind-mounts a volume's subPath at `target`. */
   | { readonly kind: 'sub-path'; readonly volume: string; readonly subPath: string; readonly target: string }
+  /** Copies an image's files into an empty volume. */
+  | ({ readonly kind: 'fill' } & FillTask)
   | { readonly kind: 'unmount'; readonly path: string }
   /** Unmounts everything in a directory, then deletes it. */
   | { readonly kind: 'remove'; readonly path: string }
@@ -47,6 +50,8 @@ export async function performRootTask(task: RootTask): Promise<void> {
       return prepareHostPath(task.hostPath);
     case 'sub-path':
       return bindSubPath(task);
+    case 'fill':
+      return (await import('../volumes/fill-volume.js')).fillVolume(task);
     case 'unmount':
       return unmountBelow(task.path);
     case 'remove':

@@ -16,13 +16,14 @@ import { ImageDirectories } from './image-directories.js';
 import { machineDns, machineHosts } from './machine-names.js';
 import { nfsTask } from './nfs.js';
 import { PodDirectories } from './pod-directories.js';
-import { type PodVolumes, VolumeError, type VolumeImage, type VolumeSources } from './pod-volumes.js';
+import { type PodVolumes, type ReadArchive, VolumeError, type VolumeImage, type VolumeSources } from './pod-volumes.js';
 import type { PublishedVolumes } from './published-volumes.js';
 import { ScratchVolumes } from './scratch-volumes.js';
 import { StoredVolumes } from './stored-volumes.js';
 import { mayHaveDriver, usedVolumes } from './used-volumes.js';
 import { hasContent } from './volume-content.js';
 import { readVolumeFile } from './volume-file.js';
+import type { VolumeFiller } from './volume-filler.js';
 import { claimedVolumes, imageVolumes, VolumeDirectories } from './volume-directories.js';
 import { WrittenVolumes } from './written-volumes.js';
 
@@ -56,6 +57,7 @@ export class DiskVolumes implements PodVolumes {
   private readonly drivers: DriverVolumes;
   private readonly stored: StoredVolumes;
   private readonly images: ImageDirectories;
+  private filler: Promise<VolumeFiller> | undefined;
 
   constructor(private readonly options: DiskVolumesOptions) {
     this.root = resolve(options.root);
@@ -152,6 +154,11 @@ export class DiskVolumes implements PodVolumes {
 
   populateImageVolume({ metadata: { uid } }: Pod, volume: string, image: () => Promise<VolumeImage>): Promise<void> {
     return this.images.linkVolume(this.pods.volume(uid, volume), image);
+  }
+
+  async fill(pod: Pod, volume: string, path: string, read: ReadArchive): Promise<void> {
+    this.filler ??= import('./volume-filler.js').then(({ VolumeFiller }) => new VolumeFiller(this.pods, this.asRoot));
+    return (await this.filler).fill(pod, volume, path, read);
   }
 
   async release(podUid: string): Promise<void> {

@@ -34,6 +34,9 @@ export interface VolumeImage {
   unpack(into: (archive: Readable) => Promise<void>): Promise<void>;
 }
 
+/** Passes a directory of an image to `into` as a tar archive, unless the image has no such directory. */
+export type ReadArchive = (into: (archive: Readable) => Promise<void>) => Promise<void>;
+
 /** Thrown by `prepare`: the pod stays ContainerCreating with a FailedMount event of this message. */
 export class VolumeError extends Error {
   override readonly name = 'VolumeError';
@@ -64,6 +67,11 @@ export interface PodVolumes {
    * error of `image`.
    */
   populateImageVolume(pod: Pod, volume: string, image: () => Promise<VolumeImage>): Promise<void>;
+  /**
+   * Copies an image's files into the volume at `path` if that is empty, and gives it their directory's owner and mode.
+   * Throws VolumeError, or RuntimeError `unavailable`.
+   */
+  fill(pod: Pod, volume: string, path: string, read: ReadArchive): Promise<void>;
   /** Deletes the emptyDir volumes of a terminated pod. */
   removeScratch(pod: Pod): Promise<void>;
   /**

@@ -50,6 +50,8 @@ export class SimulatedVolumes implements PodVolumes {
     await image();
   }
 
+  async fill(): Promise<void> {}
+
   async removeScratch(_pod: Pod): Promise<void> {}
 
   async release(): Promise<void> {}

@@ -1,4 +1,5 @@
 /** The list of all node feeds. node-link-feeds.ts describes how feeds work. */
+import { aliasFeed, sharedNetworkFeed } from './alias-feeds.js';
 import { ingressClassFeed, ingressFeed } from './ingress-feeds.js';
 import { ingressProxyNodeFeed } from './ingress-proxy-node-feed.js';
 import {
@@ -29,6 +30,8 @@ export const nodeFeeds: readonly NodeFeed<unknown>[] = [
   serviceFeed,
   endpointSliceFeed,
   namespaceFeed,
+  aliasFeed,
+  sharedNetworkFeed,
   zoneFeed,
   podRangesFeed,
   serviceRangeFeed,

@@ -14,6 +14,8 @@ export interface ContainerOptions {
   readonly user?: string;
   /** Uses the image's HEALTHCHECK, if it has one, as the readiness probe. Not allowed with a `readinessProbe`. */
   readonly imageHealthcheck?: HealthcheckTiming;
+  /** The period of the readiness probe until its first success, if that is shorter: Compose's `start_interval`. */
+  readonly startIntervalSeconds?: number;
   /** Names of claim or emptyDir volumes that are filled, while empty, with the image's files at the mount path. */
   readonly fillVolumes?: readonly string[];
 }

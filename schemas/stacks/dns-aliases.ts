@@ -1,4 +1,5 @@
 /** The annotations that give a Service further DNS names. See docs/guides/services-and-dns.md. */
+import { SHARED_NETWORK_PREFIX } from './stack-labels.js';
 
 /**
  * Comma-separated names that resolve like the Service's own name for pods in its namespace: `my_db,db.internal`. Case
@@ -24,4 +25,21 @@ export function aliasError(name: string): string | undefined {
   if (name.length > ALIAS_LENGTH_MAX) return `must be no more than ${ALIAS_LENGTH_MAX} characters`;
   if (ALIAS.test(name)) return undefined;
   return "must consist of labels of 1 to 63 letters, digits, '-' or '_', separated by '.'";
+}
+
+interface AliasAnnotation {
+  readonly key: string;
+  /** The same as `key` for a shared network, and otherwise undefined. */
+  readonly network: string | undefined;
+  /** Not validated. */
+  readonly names: readonly string[];
+}
+
+export function aliasAnnotations(annotations: Readonly<Record<string, string>> = {}): AliasAnnotation[] {
+  return Object.keys(annotations).flatMap((key) => {
+    const network = key.startsWith(SHARED_NETWORK_PREFIX) ? key : undefined;
+    if (key !== DNS_ALIASES && network === undefined) return [];
+    const names = annotations[key]!.split(',').map((name) => name.trim());
+    return [{ key, network, names: names.filter((name) => name !== '') }];
+  });
 }

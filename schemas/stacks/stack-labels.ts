@@ -28,6 +28,10 @@ export const SHARED_NETWORK_PREFIX = 'shared-network.troupe.dev/';
  */
 export const sharedNetworkLabel = (network: string): string => `${SHARED_NETWORK_PREFIX}${toLabelValue(network)}`;
 
+/** Returns the keys of the shared networks that the labels of a pod or Namespace join. */
+export const sharedNetworksOf = (labels: Readonly<Record<string, string>> = {}): string[] =>
+  Object.keys(labels).filter((key) => key.startsWith(SHARED_NETWORK_PREFIX) && labels[key] === MEMBER);
+
 /** Returns all labels for an object of a stack or of one of its services. `stack` must be a valid label value. */
 export function labelsOfStack(stack: string, service?: string): Record<string, string> {
   return {

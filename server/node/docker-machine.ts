@@ -194,7 +194,7 @@ export async function startDocker(
   });
   damage.sendTo(agent);
   if (tunnel) localApi?.follow({ agent, tunnel, guarded, reportDamage: damage.report, deps });
-  dns?.serveFrom(agent.feeds, ingressProxy.addressFor);
+  dns?.serveFrom(agent.feeds, ingressProxy.addressFor, () => agent.pods);
   await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
     ingressProxy.openToPods(gateway);
     const api = await openApiEndpoint(gateway, deps, tunnel);

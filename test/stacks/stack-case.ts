@@ -42,6 +42,8 @@ export interface RunningStack {
   exec(service: string, command: readonly string[], project?: string): Promise<{ code: number; stdout: string }>;
   /** Returns what a service has logged, without prefixes. */
   logs(service: string): Promise<string>;
+  /** Replaces the containers of all services, as `--force-recreate` does. */
+  recreate(): Promise<void>;
   /** The copy of the project's directory, into which bind mounts write. */
   readonly directory: string;
 }

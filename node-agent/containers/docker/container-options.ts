@@ -1,5 +1,6 @@
 /** Translates a ContainerSpec into Docker's create options. Pure. */
 import type { ContainerCreateOptions, HostConfig, MountSettings } from 'dockerode';
+import type { Ulimit } from '../../../schemas/stacks/container-options.js';
 import type { ContainerResources, ContainerSpec, Device, Mount } from '../container-runtime.js';
 import { containerLabels, containerNameOf, type Owner } from './identity.js';
 
@@ -58,6 +59,8 @@ const deviceOf = ({ hostPath, containerPath, permissions }: Device) => ({
   PathInContainer: containerPath,
   CgroupPermissions: permissions,
 });
+
+const ulimitOf = ([name, { soft, hard }]: [string, Ulimit]) => ({ Name: name, Soft: soft, Hard: hard });
 
 function namespaceOptions(sandbox: SandboxNamespaces, target: string | undefined): Partial<HostConfig> {
   const joined = `container:${sandbox.id}`;
@@ -122,7 +125,8 @@ export function containerOptions(
     Tty: spec.tty,
     OpenStdin: spec.stdin,
     StdinOnce: spec.stdinOnce,
-    Healthcheck: { Test: ['NONE'] }, // Kubernetes ignores the image's health check.
+    ...(spec.stopSignal === undefined ? {} : { StopSignal: spec.stopSignal }),
+    Healthcheck: { Test: ['NONE'] }, // Kubernetes ignores it, and the agent runs it if the pod asks for it.
     HostConfig: {
       ...namespaceOptions(sandbox, spec.targetId),
       ...resourceOptions(spec.resources),
@@ -132,6 +136,8 @@ export function containerOptions(
       ...(sandbox.runtimeHandler === undefined ? {} : { Runtime: sandbox.runtimeHandler }),
       ...(spec.devices?.length ? { Devices: spec.devices.map(deviceOf) } : {}),
       ...(spec.cdiDevices?.length ? { DeviceRequests: [{ Driver: 'cdi', DeviceIDs: [...spec.cdiDevices] }] } : {}),
+      ...(spec.init === undefined ? {} : { Init: spec.init }),
+      ...(spec.ulimits ? { Ulimits: Object.entries(spec.ulimits).map(ulimitOf) } : {}),
       Mounts: spec.mounts.map(mountOf) as MountSettings[],
       LogConfig: LOG_CONFIG,
     },

@@ -1,8 +1,7 @@
 /** Looks up, pulls, lists and removes images in Docker's store. */
-import type { Readable } from 'node:stream';
 import type { ImageInspectInfo } from 'dockerode';
 import type { Clock } from '../../../runtime/process/clock.js';
-import { type ImageInfo, type RegistryAuth, RuntimeError } from '../container-runtime.js';
+import { type ImageHealthcheck, type ImageInfo, type RegistryAuth, RuntimeError } from '../container-runtime.js';
 import { formatImageReference, type ImageReference, parseImageReference } from '../image-reference.js';
 import { asRuntimeError, type Engine, messageOf } from './engine.js';
 import { jsonLines } from './json-lines.js';
@@ -11,7 +10,37 @@ import { PULL_SILENCE_MS, type PullProgress, PullWatch } from './pull-watch.js';
 const listOf = (value: string | readonly string[] | null | undefined) =>
   typeof value === 'string' ? [value] : [...(value ?? [])];
 
+const NANOSECONDS_PER_MS = 1e6;
+
+/** The fields of an image's configuration that the type definitions lack. */
+interface HealthConfig {
+  readonly Shell?: readonly string[] | null;
+  readonly Healthcheck?: {
+    readonly Test?: readonly string[] | null;
+    readonly Interval?: number;
+    readonly StartPeriod?: number;
+    readonly StartInterval?: number;
+    readonly Timeout?: number;
+    readonly Retries?: number;
+  } | null;
+}
+
+function healthcheckOf({ Healthcheck, Shell }: HealthConfig): ImageHealthcheck | undefined {
+  const { Test, Interval = 0, StartPeriod = 0, StartInterval = 0, Timeout = 0, Retries = 0 } = Healthcheck ?? {};
+  const [form, ...words] = Test ?? [];
+  if ((form !== 'CMD' && form !== 'CMD-SHELL') || words.length === 0) return undefined;
+  return {
+    command: form === 'CMD' ? words : [...(Shell?.length ? Shell : ['/bin/sh', '-c']), ...words],
+    intervalMs: Interval / NANOSECONDS_PER_MS,
+    hasStartPeriod: StartPeriod > 0,
+    startIntervalMs: StartInterval / NANOSECONDS_PER_MS,
+    timeoutMs: Timeout / NANOSECONDS_PER_MS,
+    retries: Retries,
+  };
+}
+
 function infoOf(found: ImageInspectInfo): ImageInfo {
+  const healthcheck = healthcheckOf((found.Config ?? {}) as HealthConfig);
   return {
     id: found.Id,
     repoDigests: found.RepoDigests ?? [],
@@ -21,6 +50,7 @@ function infoOf(found: ImageInspectInfo): ImageInfo {
     workingDir: found.Config?.WorkingDir ?? '',
     entrypoint: listOf(found.Config?.Entrypoint),
     command: listOf(found.Config?.Cmd),
+    ...(healthcheck && { healthcheck }),
   };
 }
 
@@ -90,23 +120,6 @@ export class DockerImages {
       names: [...(RepoDigests ?? []), ...(RepoTags ?? [])].filter((name) => !name.startsWith('<none>')),
       sizeBytes: Size,
     }));
-  }
-
-  /**
-   * Exports a container that never runs, since the engine has no other way to read an image's files. A container left
-   * by an earlier attempt is replaced.
-   */
-  async unpack(id: string, into: (archive: Readable) => Promise<void>): Promise<void> {
-    const name = `troupe-image-${id.replace(/^.*:/, '').slice(0, 24)}-${process.pid}`;
-    const remove = () => this.engine.find((docker) => docker.getContainer(name).remove({ force: true }));
-    await remove();
-    const options = { name, Image: id, Cmd: ['none'], NetworkDisabled: true };
-    await this.engine.runLimited((docker) => docker.createContainer(options));
-    try {
-      await into(await this.engine.read(`/containers/${name}/export`, {}));
-    } finally {
-      await remove();
-    }
   }
 
   /** Untagged parent images are kept, because they may belong to a user's build. */

@@ -6,6 +6,7 @@ import { validateLabels } from '../../meta/label-selector.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Label, dns1123Subdomain, portNumber, qualifiedName } from '../../meta/names.js';
 import type { Service } from '../../meta/object.js';
+import { ALIASES_MAX, aliasAnnotations, aliasError } from '../../stacks/dns-aliases.js';
 import { ratcheted } from '../ratcheting.js';
 import { endpointIp, looseCidr, looseIp } from './ip-rules.js';
 import { serviceAddressChangeErrors, serviceAddressErrors } from './service-address-rules.js';
@@ -29,6 +30,20 @@ const BALANCERS_ONLY = "may only be used when `type` is 'LoadBalancer'";
 const SOURCE_RANGES = 'service.beta.kubernetes.io/load-balancer-source-ranges';
 const TOPOLOGY_HINTS = 'service.kubernetes.io/topology-aware-hints';
 const TOPOLOGY_MODE = 'service.kubernetes.io/topology-mode';
+
+function checkAliases(errors: FieldError[], { annotations }: Service['metadata']): void {
+  let count = 0;
+  for (const { key, names } of aliasAnnotations(annotations)) {
+    const path = `metadata.annotations[${key}]`;
+    count += names.length;
+    if (count > ALIASES_MAX)
+      return void errors.push(ratcheted(forbidden(path, `a Service may have at most ${ALIASES_MAX} DNS aliases`)));
+    for (const name of names) {
+      const error = aliasError(name);
+      if (error !== undefined) errors.push(ratcheted(invalid(path, name, error)));
+    }
+  }
+}
 
 function checkTopology(errors: FieldError[], { annotations = {} }: Service['metadata']): void {
   const [mode, hints] = [annotations[TOPOLOGY_MODE], annotations[TOPOLOGY_HINTS]];
@@ -119,6 +134,7 @@ export function validateService(service: Service): FieldError[] {
   const { metadata, spec = {} } = service;
   const errors = validateObjectMeta(metadata, RULES);
   checkTopology(errors, metadata);
+  checkAliases(errors, metadata);
   checkType(errors, spec);
   checkServicePorts(errors, spec);
   if (spec.selector) validateLabels(errors, spec.selector, 'spec.selector');

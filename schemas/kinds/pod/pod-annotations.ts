@@ -1,7 +1,11 @@
-/** Validation of the pod annotations that Kubernetes interprets. */
+/** Validation of the pod annotations that Kubernetes or Troupe interprets. */
 import type { IPodSpec } from 'kubernetes-models/v1';
 import { forbidden, invalid } from '../../meta/field-errors.js';
+import type { PodSpec } from '../../meta/object.js';
+import { CONTAINER_OPTIONS } from '../../stacks/container-options.js';
+import { readContainerOptions } from '../../stacks/read-container-options.js';
 import type { Input } from '../input.js';
+import { ratcheted } from '../ratcheting.js';
 import { parseDeletionCost } from './deletion-cost.js';
 import { checkDescendingPath, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
@@ -47,13 +51,18 @@ export function checkPodAnnotations(errors: Errors, path: Path, annotations: Ann
       checkSeccompName(errors, path, key, value);
     } else if (key.startsWith(APPARMOR)) {
       checkAppArmorName(errors, path, key, value, spec);
+    } else if (key === CONTAINER_OPTIONS) {
+      const options = readContainerOptions(value, spec as PodSpec);
+      if (typeof options === 'string') errors.push(ratcheted(invalid(path.key(key), value, options)));
     }
   }
 }
 
-/** AppArmor and mirror pod annotations are immutable. */
+/** AppArmor and mirror pod annotations are immutable, as are container options, which Pod Security has admitted. */
 export function checkPodAnnotationUpdate(errors: Errors, path: Path, next: Annotations, previous: Annotations): void {
   if (next === previous) return;
+  if (next?.[CONTAINER_OPTIONS] !== previous?.[CONTAINER_OPTIONS])
+    errors.push(forbidden(path.key(CONTAINER_OPTIONS), 'may not add, remove or update container options'));
   for (const key in previous) {
     if (next?.[key] === previous[key]) continue;
     if (key.startsWith(APPARMOR))

@@ -11,6 +11,7 @@ import {
   routeFeeds,
 } from '../../../../schemas/messages/gateway-feeds.js';
 import { ingressClassFeed, ingressFeed } from '../../../../schemas/messages/ingress-feeds.js';
+import { aliasFeed, sharedNetworkFeed } from '../../../../schemas/messages/alias-feeds.js';
 import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
 import { runtimeHandlers } from '../../../../schemas/messages/node-feeds.js';
 import type { NodeFeed } from '../../../../schemas/messages/node-link-feeds.js';
@@ -41,6 +42,8 @@ export const unfilteredFeeds: readonly NodeFeed<unknown>[] = [
 export const filings: readonly Filing<unknown>[] = [
   ...unfilteredFeeds.map((feed) => filing(feed, () => [groups.all])),
   filing(namespaceFeed),
+  filing(aliasFeed),
+  filing(sharedNetworkFeed),
   filing(namespaceLabelFeed),
   filing(ingressFeed, ingressGroups),
   filing(gatewayFeed),

@@ -1,5 +1,6 @@
 /** Computes what the nodes of one site receive. docs/edge/services.md states the rules. */
 import { namespaceOf } from '../../../../networking/gateway-api/gateway-sources.js';
+import { aliasFeed, sharedNetworkFeed } from '../../../../schemas/messages/alias-feeds.js';
 import { ingressFeed } from '../../../../schemas/messages/ingress-feeds.js';
 import { ingressProxyNodeFeed } from '../../../../schemas/messages/ingress-proxy-node-feed.js';
 import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
@@ -57,6 +58,7 @@ export function computeSiteContent(query: TableQuery, site: string, inUse: Itera
   const shared = query.labelled(serviceFeed, groups.shared);
   const [ingresses, gateways] = [selectIngresses(query, site, own), selectGateways(query, site, own)];
   const services = query.pick(serviceFeed, [...own, ...shared.keys(), ...ingresses.authServices, ...gateways.services]);
+  const namespaces = new Set(Array.from(services.keys(), namespaceOf));
   const nodes = tables.nodes.read(groups.site(site), reader);
   const others = [...sharedPeers(query)].flatMap((node) => [...tables.nodes.read(groups.key(node), reader)]);
   const addresses = new Set([...nodes.values()].flatMap((node) => node.addresses));
@@ -65,7 +67,9 @@ export function computeSiteContent(query: TableQuery, site: string, inUse: Itera
       ...unfilteredFeeds.map((feed) => [feed.name, query.read(feed, groups.all)] as const),
       [serviceFeed.name, new Map(Array.from(services, ([key, item]) => [key, withOwnNodeIPs(item, addresses)]))],
       [endpointSliceFeed.name, selectSlices(query, site, services.keys(), shared)],
-      [namespaceFeed.name, query.pick(namespaceFeed, new Set(Array.from(services.keys(), namespaceOf)))],
+      [namespaceFeed.name, query.pick(namespaceFeed, namespaces)],
+      [aliasFeed.name, query.pick(aliasFeed, services.keys())],
+      [sharedNetworkFeed.name, query.pick(sharedNetworkFeed, namespaces)],
       [podRangesFeed.name, columnOf([...Array.from(nodes, markAsOwn), ...others], 'range')],
       [zoneFeed.name, columnOf([...nodes], 'zone')],
       [ingressProxyNodeFeed.name, columnOf([...nodes], 'isProxy')],
