@@ -32,7 +32,8 @@ export function healthcheckLabel(
   { imageHealthcheck, startIntervalSeconds }: ContainerOptions,
 ): string {
   const start = startIntervalSeconds === undefined ? undefined : { startIntervalSeconds };
-  if (healthcheck && imageHealthcheck) return JSON.stringify({ ...probeOf(healthcheck), ...imageHealthcheck, ...start });
+  if (healthcheck && imageHealthcheck)
+    return JSON.stringify({ ...probeOf(healthcheck), ...imageHealthcheck, ...start });
   return readinessProbe && start ? JSON.stringify({ ...readinessProbe, ...start }) : '';
 }
 
