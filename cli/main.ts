@@ -14,6 +14,7 @@ import { addDoctor } from './commands/doctor/doctor-command.js';
 import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
 import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
 import { addFailoverManager } from './commands/fleet/failover-manager-command.js';
+import { addHelm } from './commands/helm/helm-command.js';
 import { addLogs } from './commands/logs/logs-command.js';
 import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
@@ -45,6 +46,8 @@ async function main(argv: readonly string[]): Promise<void> {
   try {
     // The client parses its own arguments, because commander would consume the `--` in `exec POD -- COMMAND`.
     if (word === 'k' || word === 'kubectl') process.exitCode = await (await import('./commands/k/main.js')).k(rest);
+    else if (word === 'helm' && !/^(-h|--help)$/.test(rest[0] ?? ''))
+      await (await import('./commands/helm/main.js')).runHelm(rest);
     else await run(await commandFor(word, rest[0]), args);
   } catch (error) {
     process.stderr.write(
@@ -94,6 +97,7 @@ function commandsFor(word: string): Command {
   addStack(program);
   // Otherwise `-v` would print the version in `stack rm -v` and in the command of `stack exec`.
   if (word === 'stack') program.enablePositionalOptions();
+  addHelm(program);
   addLogs(program);
   addProblems(program);
   addTop(program);

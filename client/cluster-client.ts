@@ -2,7 +2,7 @@
  * A minimal API client. @kubernetes/client-node parses the kubeconfig, but requests use plain HTTPS so that tables and
  * watch events arrive exactly as the server sends them.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import https, { type RequestOptions } from 'node:https';
 import path from 'node:path';
@@ -10,6 +10,7 @@ import { buffer, text } from 'node:stream/consumers';
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { parseJson } from '../schemas/encoding/parse-json.js';
 import { decodeText } from '../schemas/encoding/yaml/decode-text.js';
+import { requireKubeconfigFiles } from './kubeconfig-files.js';
 import { startCommand } from './start-command.js';
 
 export interface Status {
@@ -128,15 +129,8 @@ export class ClusterClient {
   }
 }
 
-function loadInto(config: KubeConfig, { kubeconfig, data }: ConnectOptions): KubeConfig {
-  const chosen = kubeconfig ?? (data && path.join(data, 'admin.kubeconfig'));
-  const file = chosen ?? (process.env['KUBECONFIG'] || path.join('.troupe', 'admin.kubeconfig'));
-  const files = chosen ? [chosen] : file.split(path.delimiter).filter(Boolean);
-  if (!files.some((name) => existsSync(name))) {
-    throw new Error(
-      `kubeconfig ${file} not found: \`${startCommand()}\` starts a cluster and writes ./.troupe/admin.kubeconfig; use --data DIR or KUBECONFIG to select another`,
-    );
-  }
+function loadInto(config: KubeConfig, options: ConnectOptions): KubeConfig {
+  const files = requireKubeconfigFiles(options);
   if (files.length > 1) config.loadFromDefault();
   else {
     // The file may be UTF-16, which PowerShell writes when output is redirected.

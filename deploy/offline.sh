@@ -1,6 +1,6 @@
 #!/bin/sh
-# Offline installer for Troupe and the Debian packages that `troupe init`, `troupe join` and Ingresses need. The
-# packages are appended to this script.
+# Offline installer for Troupe, Helm and the Debian packages that `troupe init`, `troupe join` and Ingresses need.
+# The packages are appended to this script.
 set -eu
 if [ "$(id -u)" != 0 ]; then echo "$0: only root can install packages: run it with sudo" >&2; exit 1; fi
 # PACKAGE:COMMAND pairs. Test for the command, because another package may provide it: docker.io would remove docker-ce.
@@ -29,7 +29,7 @@ apt() {
 }
 apt update
 # shellcheck disable=SC2046,SC2086 # Several names.
-apt install -y --reinstall --no-install-recommends --no-remove troupe $(missing_of "$engine") $missing
+apt install -y --reinstall --no-install-recommends --no-remove troupe troupe-helm $(missing_of "$engine") $missing
 if [ -d /run/systemd/system ]; then
   for name in $missing; do systemctl disable "$(echo "$name" | sed s/etcd-server/etcd/)"; done
 fi

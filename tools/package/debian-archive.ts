@@ -44,6 +44,11 @@ export async function makeDebianArchive(source: Source, directory: string, file:
   };
   const control = readFileSync(path.join(debian, 'control'), 'utf8').replaceAll(/@(\w+)@/g, (_, name) => values[name]!);
   writeFileSync(path.join(directory, 'DEBIAN/control'), control);
+  await packDebianTree(source, directory, file);
+}
+
+/** Packs a file tree that has its DEBIAN/control. */
+export async function packDebianTree(source: Source, directory: string, file: string): Promise<void> {
   await seal(directory, source);
   // Debian 12 and later support zstd, which compresses fifty times as fast as xz for a quarter more size.
   const packing = ['--root-owner-group', '-Zzstd', '-z12', '--threads-max=1'];

@@ -1,6 +1,6 @@
 /**
- * Builds a single-file installer for air-gapped machines, with Troupe's .deb and all Debian packages that a cluster
- * needs. Sandbox images are built on each machine.
+ * Builds a single-file installer for air-gapped machines, with Troupe's .deb, Helm and all Debian packages that a
+ * cluster needs. Sandbox images are built on each machine.
  */
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { machineSuite, withPackages } from '../debian-package.js';
 import { enginePackages } from '../../server/node/docker-engine.js';
 import { makeDebianArchive } from './debian-archive.js';
+import { makeHelmPackage } from './helm-package.js';
 import type { Source } from './runtime-files.js';
 import { makeScriptArchive } from './script-archive.js';
 import { hashOf } from './seal.js';
@@ -28,7 +29,9 @@ export async function makeOfflineInstaller(source: Source, directory: string, fi
   mkdirSync(repository);
   const own = path.join(repository, 'troupe.deb');
   await makeDebianArchive(source, tree, own);
-  const entries = [await entryOf(own)];
+  const helm = path.join(repository, 'troupe-helm.deb');
+  await makeHelmPackage(source, path.join(directory, 'helm'), helm);
+  const entries = [await entryOf(own), await entryOf(helm)];
   await withPackages(directory, { names: packages, suite, has: '' }, async (archives) => {
     for (const archive of archives.toSorted()) {
       const entry = await entryOf(archive);

@@ -10,7 +10,7 @@ import { commandStart } from '../../../server/process/command-line.js';
 const ignoredFlags = ['--force', '--all'];
 
 /** Returns an error message if npm consumed one of the command's flags. npm exports those as `npm_config_NAME`. */
-export function checkNpmFlags(command: Command | undefined, environment: NodeJS.ProcessEnv): string | undefined {
+export function checkNpmFlags(command: Command | undefined, environment: NodeJS.ProcessEnv, start = commandStart('k')): string | undefined {
   if (!command || !['k', 'troupe'].includes(environment['npm_lifecycle_event'] ?? '')) return undefined;
   const isConsumed = (flag: string) =>
     environment[`npm_config_${flag.replace(/^-+/, '').replaceAll('-', '_').toLowerCase()}`] !== undefined;
@@ -18,7 +18,7 @@ export function checkNpmFlags(command: Command | undefined, environment: NodeJS.
   const lost = flags.filter((flag) => !ignoredFlags.includes(flag) && isConsumed(flag));
   if (consumedNamespaceFlag(environment)) lost.unshift('-n');
   if (lost.length === 0) return undefined;
-  return `npm consumed ${lost.join(' ')}, so nothing was done: put -- first, as in ${commandStart('k')} ${command.name()} …`;
+  return `npm consumed ${lost.join(' ')}, so nothing was done: put -- first, as in ${start} ${command.name()} …`;
 }
 
 /**

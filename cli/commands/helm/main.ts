@@ -1,0 +1,49 @@
+/** `troupe helm`: replaces this process with Helm, which so gets the terminal, the signals and the exit code. */
+import path from 'node:path';
+import { Command } from 'commander';
+import { kubeconfigFiles, requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
+import { fetchedHelmDirectory, findHelm, type FoundHelm } from '../../../server/helm/find-helm.js';
+import { commandStart } from '../../../server/process/command-line.js';
+import { Progress } from '../../../server/process/progress.js';
+import { confirm, isInteractive } from '../../../server/process/prompt.js';
+import { checkNpmFlags } from '../k/npm-flags.js';
+import { type HelmInvocation, needsKubeconfig, splitArguments } from './split-arguments.js';
+
+/** Without one of these, Helm would change another release or change it in another way. */
+const GUARDED_FLAGS = '--namespace --dry-run --values --set --kubeconfig --kube-context --keep-history --data';
+
+/** Returns only after `--fetch` without a Helm command. Throws a one-line Error if Helm cannot be started. */
+export async function runHelm(words: readonly string[]): Promise<void> {
+  const guarded = GUARDED_FLAGS.split(' ').reduce((command, flag) => command.option(flag), new Command('helm'));
+  const lost = checkNpmFlags(guarded, process.env, commandStart(''));
+  if (lost !== undefined) throw new Error(lost);
+  const invocation = splitArguments(words);
+  const { args, fetch, helm } = invocation;
+  if (fetch && helm !== undefined) throw new Error('--fetch and --helm cannot be used together');
+  // KUBECONFIG is set even if the file is missing, so that Helm never falls back to the cluster in ~/.kube/config.
+  const files = (needsKubeconfig(args) ? requireKubeconfigFiles : kubeconfigFiles)(invocation);
+  const KUBECONFIG = files.map((file) => path.resolve(file)).join(path.delimiter);
+  const found = fetch ? await download() : await findOrOffer(invocation);
+  if (fetch && args.length === 0) return;
+  // npm runs scripts in the package's directory, but paths of charts and values are relative to the user's.
+  if (process.env['npm_lifecycle_event'] === 'troupe') process.chdir(process.env['INIT_CWD'] ?? '.');
+  process.execve!(found.path, [found.path, ...args], { ...process.env, KUBECONFIG });
+}
+
+async function findOrOffer({ helm, yes }: HelmInvocation): Promise<FoundHelm> {
+  const found = await findHelm(helm);
+  if ('path' in found) return found;
+  if (helm !== undefined || !(yes || isInteractive())) throw new Error(found.reason);
+  const { HELM_VERSION, helmArchiveUrl } = await import('../../../server/helm/fetch-helm.js');
+  const question = `Helm 4 is not installed. Download Helm ${HELM_VERSION} from ${helmArchiveUrl().origin} to ${fetchedHelmDirectory()}?`;
+  if (!yes && !(await confirm(question, true))) throw new Error(found.reason);
+  return download();
+}
+
+async function download(): Promise<FoundHelm> {
+  const progress = new Progress();
+  const { fetchHelm } = await import('../../../server/helm/fetch-helm.js');
+  const found = await fetchHelm(fetchedHelmDirectory(), progress);
+  progress.print(`Installed Helm ${found.version} as ${found.path}.`);
+  return found;
+}
