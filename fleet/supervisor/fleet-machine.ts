@@ -22,8 +22,10 @@ import {
 import { CA_POLL_MS } from '../../server/cluster/ca-watcher.js';
 import { readUnnoticedExpiryMs, waitForLeaseFile } from '../../server/node/machine-site.js';
 import { machineAddress } from '../../server/process/machine-address.js';
+import { MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import { runRedisCommand } from '../store/redis-command.js';
+import { watchManifests } from '../manifests/watch-manifests.js';
 import { nextControlPlaneChange } from './control-plane-watch.js';
 import { hasInvalidCertificate, ensureFleetCertificates } from '../state/fleet-ca.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
@@ -92,6 +94,7 @@ export class FleetMachine {
     context.cleanups.push(runDaily(context.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
     void this.#watchClockAndAddress();
     this.#watchPodLease();
+    this.#watchManifests();
     if (usesUpdateStream(this.#fleet)) return this.#followUpdates(settings);
     if (!localControlPlaneNode(this.#fleet)) void this.#watchControlPlane();
     if (!runsControlPlane(this.#fleet)) return;
@@ -240,6 +243,20 @@ export class FleetMachine {
       this.supervisor.kill('node');
     };
     void watchPodLease({ readOverdueMs, waitForLease, killAgent, clock }, stop.signal);
+  }
+
+  #watchManifests(): void {
+    const { context } = this;
+    const { data, machine: node } = this.#fleet;
+    const directory = path.join(data, MANIFESTS_DIRECTORY);
+    if (runsControlPlane(this.#fleet)) {
+      const own = path.join(data, 'gateway', 'admin.kubeconfig');
+      const kubeconfig = servesApi(this.#fleet) ? own : this.directory.kubeconfig;
+      const isMember = (name: string) =>
+        this.#machines.some((record) => record.name === name && Boolean(record.address ?? record.nonVoting));
+      if (!isTrial()) context.cleanups.push(watchManifests({ ...context, directory, kubeconfig, node, isMember }));
+    } else if (existsSync(directory))
+      context.progress.print(`troupe: ${directory} is ignored, because this machine is not a control-plane node`);
   }
 
   /** Polls for changes that raise no event: jumps of the machine's clock and a new IP address. */

@@ -4,6 +4,7 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
 import { helmDefinitions } from '../../schemas/helm/helm-definitions.js';
 import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
+import { manifestFileDefinition } from '../../schemas/manifests/manifest-file.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { alertReceiverDefinition } from '../../schemas/monitoring/alert-receiver.js';
@@ -45,7 +46,13 @@ const gatewayApi: Bundle = {
   },
 };
 
-const ownDefinitions = [siteDefinition, logSinkDefinition, alertReceiverDefinition, prometheusMetricDefinition];
+const ownDefinitions = [
+  siteDefinition,
+  logSinkDefinition,
+  alertReceiverDefinition,
+  prometheusMetricDefinition,
+  manifestFileDefinition,
+];
 
 const troupe: Bundle = {
   title: 'the API group troupe.dev',

@@ -3,6 +3,7 @@ import type { CacheEntry } from '../views/resource-cache.js';
 import { controllerOf, type KubeObject, type Pod } from '../../schemas/meta/object.js';
 import { byCondition, findInNamespace, findInNode, findInSecret, findInService } from './cluster-findings.js';
 import { type Finding, MINUTE } from './finding.js';
+import { findInManifestFile } from './manifest-findings.js';
 import { findInPod } from './pod-findings.js';
 import { findInClaim, findInVolume } from './storage-findings.js';
 import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from './workload-findings.js';
@@ -59,6 +60,7 @@ export const rules: readonly Rule[] = [
       2 * MINUTE,
     ),
   },
+  { type: 'manifestfiles.troupe.dev', find: findInManifestFile },
   { type: 'logsinks.troupe.dev', find: (sink) => sinkRules.flatMap((rule) => rule(sink)) },
   {
     type: 'alertreceivers.troupe.dev',

@@ -28,6 +28,7 @@ export const problemReasons = {
   CertificateExpiring: ['CertificateExpiring', 'warning'],
   APIServiceDown: ['KubeAggregatedAPIDown', 'warning'],
   DeletionStuck: ['KubeDeletionStuck', 'warning'],
+  ManifestFailed: ['ManifestFailed', 'warning'],
   LogSinkFailing: ['LogSinkFailing', 'warning'],
   LogSinkLagging: ['LogSinkLagging', 'warning'],
   AlertReceiverFailing: ['AlertReceiverFailing', 'warning'],

@@ -6,6 +6,9 @@ import { mountPoints } from '../../node-agent/volumes/mounts.js';
 /** A new ext4 file system has this directory, and fsck needs it. */
 export const LOST_AND_FOUND = 'lost+found';
 
+/** The administrator's directory of manifests, which may be filled before the first start. */
+export const MANIFESTS_DIRECTORY = 'manifests';
+
 /** Lists a directory without `lost+found`. Returns nothing if it does not exist. */
 export const entriesIn = (directory: string): readonly string[] =>
   existsSync(directory) ? readdirSync(directory).filter((name) => name !== LOST_AND_FOUND) : [];
@@ -37,7 +40,7 @@ export function dataDirectoryProblem(data: string, isControlPlane: boolean, tabl
   if (!existsSync(data) && isLink(data)) return `${data} is a dangling symbolic link: create its target, ${other}`;
   const real = nearestReal(data);
   if (!statSync(real).isDirectory()) return `${real} is not a directory: remove it, ${other}`;
-  const [entry] = entriesIn(data);
+  const entry = entriesIn(data).find((name) => name !== MANIFESTS_DIRECTORY);
   if (entry !== undefined) return `the data directory ${data} is not empty (it has ${entry}): empty it, ${other}`;
   const { point, options } = mountOf(data, table);
   const option = ['ro', 'noexec'].find((candidate) => options.includes(candidate));

@@ -1,10 +1,10 @@
 /** Reads objects from YAML or JSON files, directories or stdin, as kubectl does. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
 import { readDocuments } from '../../../schemas/encoding/yaml/read-documents.js';
 import { commandText, shellWord } from '../../../server/process/command-line.js';
 import type { ApiObject } from '../../../client/session.js';
+import { unpackItems } from '../../../client/unpack-items.js';
 
 /** Returns the objects in file and document order, with lists flattened. Throws an Error that names the file. */
 export function readManifests(files: readonly string[]): ApiObject[] {
@@ -34,7 +34,7 @@ function objectsIn(bytes: Uint8Array, file: string): ApiObject[] {
   return parseManifest(bytes, file).flatMap(({ value, duplicates }) => {
     // For a duplicate key the last value wins, as in kubectl, which prints no warning.
     for (const duplicate of duplicates) process.stderr.write(`Warning: ${file}: ${duplicate}\n`);
-    return unpackItems(value, file);
+    return unpackItems(value, (message) => new Error(`error: ${file}: ${message}`));
   });
 }
 
@@ -44,24 +44,4 @@ function parseManifest(bytes: Uint8Array, file: string) {
   } catch (error) {
     throw new Error(`error: error parsing ${file}: ${(error as Error).message}`, { cause: error });
   }
-}
-
-/** Returns an object, or the items of a list. Items of a typed list such as ConfigMapList may omit their kind. */
-function unpackItems(value: unknown, file: string): ApiObject[] {
-  if (!isJsonObject(value) || !isName(value['kind']) || !isName(value['apiVersion']))
-    throw new Error(`error: ${file}: each object needs apiVersion and kind`);
-  const { apiVersion, kind, items } = value;
-  if (!Array.isArray(items)) return [withMetadata(value, apiVersion, kind)];
-  const itemKind = kind.replace(/List$/, '');
-  return items.flatMap((item: unknown) => {
-    const isTyped = !isJsonObject(item) || itemKind === '' || item['kind'] || item['apiVersion'];
-    return unpackItems(isTyped ? item : { apiVersion, kind: itemKind, ...item }, file);
-  });
-}
-
-const isName = (value: unknown): value is string => typeof value === 'string' && value !== '';
-
-function withMetadata(object: JsonObject, apiVersion: string, kind: string): ApiObject {
-  const { metadata } = object;
-  return { ...object, apiVersion, kind, metadata: { name: '', ...(isJsonObject(metadata) ? metadata : {}) } };
 }

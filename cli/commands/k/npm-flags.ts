@@ -10,7 +10,11 @@ import { commandStart } from '../../../server/process/command-line.js';
 const ignoredFlags = ['--force', '--all'];
 
 /** Returns an error message if npm consumed one of the command's flags. npm exports those as `npm_config_NAME`. */
-export function checkNpmFlags(command: Command | undefined, environment: NodeJS.ProcessEnv, start = commandStart('k')): string | undefined {
+export function checkNpmFlags(
+  command: Command | undefined,
+  environment: NodeJS.ProcessEnv,
+  start = commandStart('k'),
+): string | undefined {
   if (!command || !['k', 'troupe'].includes(environment['npm_lifecycle_event'] ?? '')) return undefined;
   const isConsumed = (flag: string) =>
     environment[`npm_config_${flag.replace(/^-+/, '').replaceAll('-', '_').toLowerCase()}`] !== undefined;

@@ -13,7 +13,10 @@ import { type EmbeddedOptions, startEmbeddedCluster } from '../../../server/embe
 import { fileLogger } from '../../../server/process/file-logger.js';
 import { persistMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
-import type { MachineOptions } from '../../../server/node/machine.js';
+import { machineName, type MachineOptions } from '../../../server/node/machine.js';
+import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
+import { watchManifests } from '../../../fleet/manifests/watch-manifests.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
 import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
 import { dashboardPortsOf, loopbackUrl } from '../../../server/dashboard/loopback-ports.js';
@@ -134,7 +137,12 @@ async function startInForeground(
     authorizationMode,
   });
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
-  stopOnSignals(cluster, dataDirectory, machine, progress);
+  const stopManifests = applyManifests(cluster, dataDirectory, options.bus !== undefined, progress);
+  const stop = () => {
+    stopManifests();
+    return cluster.stop();
+  };
+  stopOnSignals({ ...cluster, stop }, dataDirectory, machine, progress);
   announce({ ...cluster, dashboard }, apiPorts, machine, progress);
   // Unlike the port, the host is not reused: a flag from an earlier start must not expose the API.
   if (!api && persisted?.apiHost !== undefined && persisted.apiHost !== defaultHost)
@@ -147,6 +155,20 @@ async function startInForeground(
   if (options.demo) await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
   if (process.connected) (await import('./detached-start.js')).reportReady();
   // From here on, the API's socket keeps the process alive.
+}
+
+/** On a shared store, other machines may have the same files. An embedded cluster survives a change of hostname. */
+function applyManifests({ kubeconfigPath }: Cluster, dataDirectory: string, isShared: boolean, progress: Progress) {
+  const node = isShared ? machineName() : 'local';
+  return watchManifests({
+    directory: path.join(dataDirectory, MANIFESTS_DIRECTORY),
+    kubeconfig: kubeconfigPath,
+    node,
+    isMember: (name) => name === node || (isShared && name !== 'local'),
+    clock: new SystemClock(),
+    logger: fileLogger(path.join(dataDirectory, 'troupe.log')),
+    progress,
+  });
 }
 
 /** The two clusters would remove each other's containers. */
