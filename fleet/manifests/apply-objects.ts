@@ -105,7 +105,17 @@ function rejected(manifest: Manifest, error: unknown): Failure {
   const { code = 0, message = error.message } = error.status;
   const field = FIELD.exec(message)?.slice(1).find(Boolean);
   // A namespace may be missing, or a webhook not running yet. A manifest of the wrong shape gets a 500 too.
-  return failure(manifest, message, field, field === undefined && (code === 404 || code === 429 || code >= 500));
+  const isTransient = field === undefined && (code === 404 || code === 429 || code >= 500);
+  return failure(manifest, withoutContent(message, manifest.object), field, isTransient);
+}
+
+/** The API quotes the request or a value, but the message goes to the log, the ManifestFile and alert receivers. */
+function withoutContent(message: string, { kind }: ApiObject): string {
+  const cause = message
+    .replace(/^failed to create typed patch object \([^)]*\): /, '')
+    .replace(/^.* is invalid: patch: Invalid value: ".*\}": /s, '')
+    .replace(/, got &value\.\w+\{.*/g, '');
+  return kind === 'Secret' ? cause.replace(/Invalid value: "(?:\\.|[^"\\])*"/g, 'Invalid value') : cause;
 }
 
 /** Resolves to undefined if the object does not exist. */
