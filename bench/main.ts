@@ -16,6 +16,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   kubernetes: async () => (await import('./benchmarks/kubernetes.js')).kubernetes,
   autoscalers: async () => (await import('./benchmarks/autoscalers.js')).autoscaling,
   docker: async () => (await import('./benchmarks/docker.js')).docker,
+  stack: async () => (await import('./benchmarks/stack.js')).stack,
   memory: async () => (await import('./benchmarks/memory.js')).memory,
   network: async () => (await import('./benchmarks/network.js')).network,
   edge: async () => (await import('./benchmarks/ingress-proxy.js')).ingressProxy,

@@ -2,27 +2,12 @@
  * Rejects pods that a node cannot run regardless of free resources, like the kubelet's admission and with its messages.
  * Pure.
  */
+import { SAFE_SYSCTLS } from '../../schemas/kinds/pod/safe-sysctls.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { appArmorOf } from '../pod/container-spec.js';
 import type { PodVerdict } from '../pod/pod-status.js';
 import { type Pressure, findPressureRejection } from './pressure.js';
 import { sysctlName } from '../pod/sysctl-name.js';
-
-/** The sysctls that Kubernetes considers safe. */
-const SAFE_SYSCTLS = new Set([
-  'kernel.shm_rmid_forced',
-  'net.ipv4.ip_local_port_range',
-  'net.ipv4.tcp_syncookies',
-  'net.ipv4.ping_group_range',
-  'net.ipv4.ip_unprivileged_port_start',
-  'net.ipv4.ip_local_reserved_ports',
-  'net.ipv4.tcp_keepalive_time',
-  'net.ipv4.tcp_fin_timeout',
-  'net.ipv4.tcp_keepalive_intvl',
-  'net.ipv4.tcp_keepalive_probes',
-  'net.ipv4.tcp_rmem',
-  'net.ipv4.tcp_wmem',
-]);
 
 const OS_LABEL = 'kubernetes.io/os';
 

@@ -9,7 +9,7 @@ import { type FileHandle, lstat, mkdir, readdir, realpath, rename, rmdir } from 
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { applyFsGroup, type FsGroup } from './fs-group.js';
-import { below, copyOwnerAndMode, inDirectory, removeTree, TreeCopy } from './untrusted-tree.js';
+import { below, copyOwnerAndMode, inDirectory, joined, removeTree, TreeCopy } from './untrusted-tree.js';
 
 export interface FillTask {
   readonly volume: string;
@@ -83,9 +83,10 @@ async function stage(files: string, staging: string): Promise<void> {
 
 /** Never replaces a file, which a running container may have written in the meantime. */
 async function finish(committed: FileHandle, root: FileHandle): Promise<void> {
-  for (const name of await namesIn(committed)) {
-    if (isLeftover(name) || (await lstat(below(root, name)).catch(ignoring('ENOENT')))) continue;
-    await rename(below(committed, name), below(root, name)).catch(ignoring('ENOENT'));
+  const [from, to] = [below(committed, ''), below(root, '')];
+  for (const name of await readdir(from, 'buffer')) {
+    if (isLeftover(name.toString()) || (await lstat(joined(to, name)).catch(ignoring('ENOENT')))) continue;
+    await rename(joined(from, name), joined(to, name)).catch(ignoring('ENOENT'));
   }
   await copyOwnerAndMode(await committed.stat(), root);
   await root.sync();

@@ -22,7 +22,7 @@ type Path = string | Buffer;
 
 export const below = (parent: fs.FileHandle, name: string): string => `/proc/self/fd/${parent.fd}/${name}`;
 
-const joined = (directory: Path, name: Buffer): Buffer => Buffer.concat([Buffer.from(directory), name]);
+export const joined = (directory: Path, name: Buffer): Buffer => Buffer.concat([Buffer.from(directory), name]);
 
 /** Rejects if the last component of the path is not a real directory. */
 export async function inDirectory<T>(path: Path, work: (directory: fs.FileHandle) => Promise<T>): Promise<T> {

@@ -23,7 +23,7 @@ export async function checkInLab(
 
 async function run(machines: number, check: Parameters<typeof checkInLab>[1], progress: Progress): Promise<boolean> {
   if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
-  const [nats, redis] = [await server('nats-server', progress), await server('redis-server', progress)];
+  const [nats, redis] = [await findServer('nats-server', progress), await findServer('redis-server', progress)];
   const kubectl = await ensureKubectl(path.join(buildFolder, 'kubectl'), progress);
   if (kubectl.kind === 'absent') throw new Error(kubectl.reason);
   process.env['TROUPE_TEST_KUBECTL'] = kubectl.binary;
@@ -36,7 +36,8 @@ async function run(machines: number, check: Parameters<typeof checkInLab>[1], pr
   }
 }
 
-async function server(program: string, progress: Progress): Promise<string> {
+/** Returns the path of a server, which is fetched if the machine lacks it. */
+export async function findServer(program: string, progress: Progress): Promise<string> {
   const found = await ensureServer(program, path.join(buildFolder, program), progress);
   if (found.kind === 'found') return found.binary;
   throw new Error(found.reason);

@@ -41,13 +41,16 @@ export interface ProcessOwner {
   readonly env?: Readonly<Record<string, string>>;
   /** A command prefix that runs it in another network namespace. The prefix must exec the command. */
   readonly entering?: readonly string[];
+  /** The arguments of Node.js that start Troupe. The default is `troupeEntryPoint`. */
+  readonly program?: readonly string[];
 }
 
 const spawnOptions = ({ uid, gid, env }: ProcessOwner = {}) => ({ uid, gid, env: { ...process.env, ...env } });
 
-function commandOf(args: readonly string[], { entering = [] }: ProcessOwner = {}): [string, string[]] {
-  const [program, ...line] = [...entering, process.execPath, troupeEntryPoint, ...args];
-  return [program!, line];
+function commandOf(args: readonly string[], owner: ProcessOwner = {}): [string, string[]] {
+  const { entering = [], program = [troupeEntryPoint] } = owner;
+  const [executable, ...line] = [...entering, process.execPath, ...program, ...args];
+  return [executable!, line];
 }
 
 export interface ExitResult {

@@ -1,6 +1,6 @@
 /** What a case of `check:stacks` provides, and what it may do with a running stack. */
 
-export interface StackCase {
+export interface StackProject {
   /** The directory under test/stacks/cases, which is copied before each run. Also the name of the project. */
   readonly name: string;
   /** Compose files, relative to the directory. Without any, both tools must find them. */
@@ -8,14 +8,15 @@ export interface StackCase {
   readonly profiles?: readonly string[];
   /** Added to the environment of the command. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Created beforehand with `docker network create` for Compose. */
-  readonly externalNetworks?: readonly string[];
-  /** Another project, which is deployed first. Its `name` is also a directory under test/stacks/cases. */
-  readonly companion?: Pick<StackCase, 'name' | 'files' | 'profiles' | 'environment'>;
+}
+
+export interface StackCase extends StackProject {
+  /** Another project, which is deployed first. */
+  readonly companion?: StackProject;
   /** Asked once each, in order, after the command has returned. */
   readonly questions: readonly Question[];
   /** Written after the questions. Read back then, after a redeployment and after `kill -9` of Troupe. */
-  readonly data?: StoredData;
+  readonly data: StoredData;
   /** Whether the case also runs on three machines, where bind mounts and `build` are not available. */
   readonly runsOnLab?: boolean;
 }
@@ -31,7 +32,7 @@ export interface Question {
 
 export interface StoredData {
   write(stack: RunningStack): Promise<unknown>;
-  read(stack: RunningStack): Promise<string>;
+  readonly read: Question['ask'];
   readonly expected: string;
 }
 

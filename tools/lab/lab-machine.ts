@@ -54,12 +54,12 @@ export function controlPlanePlan(options: ControlPlaneOptions): MachinePlan {
 }
 
 /** `number` starts at 1. */
-export function workerPlan(number: number): MachinePlan {
+export function workerPlan(number: number, dnsUpstream = ''): MachinePlan {
   return {
     name: `machine-${number}`,
     address: machineAddress(number),
     startFunction: 'run_node',
-    settings: {},
+    settings: { LAB_DNS_UPSTREAM: dnsUpstream },
   };
 }
 

@@ -25,6 +25,8 @@ export interface LabOptions {
   readonly nats: string;
   readonly redis: string;
   readonly serviceCidr?: string | undefined;
+  /** In the format of `troupe node --dns-upstream`. */
+  readonly dnsUpstream?: string;
   /** Called when a machine is powered off or on again. */
   readonly onPowerChange: (machine: LabMachine) => void;
 }
@@ -41,11 +43,11 @@ export class Lab {
 
   private constructor(
     readonly network: LabNetwork,
-    { machines, onPowerChange, ...programs }: LabOptions,
+    { machines, onPowerChange, dnsUpstream, ...programs }: LabOptions,
   ) {
     const begin = (plan: MachinePlan) => new LabMachine(plan, this, onPowerChange);
     this.controlPlane = begin(controlPlanePlan({ ...programs, apiPort: network.apiPort }));
-    this.machines = Array.from({ length: machines }, (_, index) => begin(workerPlan(index + 1)));
+    this.machines = Array.from({ length: machines }, (_, index) => begin(workerPlan(index + 1, dnsUpstream)));
   }
 
   get kubeconfig(): string {

@@ -84,7 +84,8 @@ run_node() {
   start_engine "$LAB_FOLDER" -H unix:///run/docker.sock --exec-opt native.cgroupdriver=cgroupfs
   export DOCKER_HOST="unix://$LAB_FOLDER/docker.sock"
   export TROUPE_READY_FD=8
-  until troupe node --bus "$LAB_BUS" --runtime docker --data "$LAB_FOLDER/node" 8>> "$LAB_FOLDER/ready"; do sleep 1; done &
+  until troupe node --bus "$LAB_BUS" --runtime docker --data "$LAB_FOLDER/node" \
+    ${LAB_DNS_UPSTREAM:+--dns-upstream "$LAB_DNS_UPSTREAM"} 8>> "$LAB_FOLDER/ready"; do sleep 1; done &
 }
 
 # A fresh machine, with the servers' binaries but no Troupe installation. Its /etc and /var/lib are private and survive

@@ -17,5 +17,5 @@ export const cases: readonly StackCase[] = [
   shop,
 ];
 
-/** Five long-running services with health checks, and no build. */
-export const BENCHMARK_CASE = shop.name;
+/** Five long-running services with health checks, and no build. Its first question goes through the published port. */
+export const BENCHMARK_CASE = shop;

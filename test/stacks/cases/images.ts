@@ -11,15 +11,15 @@ import { root } from '../../harness/source-rules.js';
 
 const dockerfiles = path.join(root, 'test', 'stacks', 'cases', 'images');
 
-/** Builds `troupe/stack-NAME:1` for each directory in `images/`. Idempotent. */
-export async function makeStackImages(docker: Docker): Promise<void> {
+/** Builds `troupe/stack-NAME:1` for each directory in `images/`. Returns their names. Idempotent. */
+export async function makeStackImages(docker: Docker): Promise<string[]> {
   const missing = whyNoServers();
   if (missing) throw new Error(`cannot build the stacks' images: ${missing}`);
   await makeServerImages(docker);
   const nginx = await findNginx();
   const { [nginx]: program, ...libraries } = contentOf(withLibraries([nginx]));
   await buildBusyboxImage(docker, 'troupe/stack-nginx-base:1', { files: { ...libraries, '/usr/bin/nginx': program! } });
-  for (const name of readdirSync(dockerfiles)) await build(docker, name);
+  return Promise.all(readdirSync(dockerfiles).map((name) => build(docker, name)));
 }
 
 /** Returns the machine's nginx, or else Debian's, which is unpacked where `npm test` keeps it. */
@@ -31,10 +31,11 @@ async function findNginx(): Promise<string> {
   throw new Error(`cannot build the nginx image: ${server.kind === 'absent' ? server.reason : 'no /usr/sbin/nginx'}`);
 }
 
-async function build(docker: Docker, name: string): Promise<void> {
+async function build(docker: Docker, name: string): Promise<string> {
   const context = path.join(dockerfiles, name);
   const options = { t: `troupe/stack-${name}:1`, networkmode: 'none' };
   const output = await text(await docker.buildImage({ context, src: readdirSync(context) }, options));
   const { error } = JSON.parse(output.trim().split('\n').at(-1) ?? '{}') as { error?: string };
   if (error) throw new Error(`cannot build ${options.t}: ${error}\n${output}`);
+  return options.t;
 }

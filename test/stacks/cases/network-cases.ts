@@ -8,6 +8,11 @@ export const queue: StackCase = {
   questions: [
     eventually('the API has the merged environment', get(8102, `${API}/name`), 'job API'),
     eventually('three workers reach an undeclared port by a name with an underscore', get(8102, `${API}/workers`), '3'),
+    eventually(
+      'the API has a log',
+      async (stack) => (await stack.logs('job_api')).trim(),
+      'job API listens on port 8000',
+    ),
     once('the API queues jobs', post(8102, `${API}/jobs`, 'red green blue'), 'queued'),
     eventually('the workers finish the jobs', get(8102, `${API}/results`), 'BLUE\nGREEN\nRED'),
     eventually('container_name resolves', sh('job_worker', 'redis-cli -h queue_redis ping'), 'PONG'),

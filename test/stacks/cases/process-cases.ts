@@ -1,5 +1,5 @@
 /** Cases about how containers are built, ordered, limited and replicated. */
-import type { StackCase } from '../stack-case.js';
+import type { RunningStack, StackCase } from '../stack-case.js';
 import { API, eventually, get, once, post, posted, reach, sh, variable, write } from './questions.js';
 
 export const blog: StackCase = {
@@ -54,9 +54,15 @@ export const hardened: StackCase = {
       sh('client', 'cat /etc/app/settings.ini'),
       'vault = http://vault:8000\nhome = $HOME',
     ),
+    once('stop_signal stops the service', recreateAndReadStops, 'SIGUSR1'),
   ],
   data: posted(8107, `${API}/notes`, 'sealed', 'from the image\nsealed'),
 };
+
+async function recreateAndReadStops(stack: RunningStack): Promise<string> {
+  await stack.recreate();
+  return sh('vault', 'cat /srv/data/stops')(stack);
+}
 
 const memoryLimit = 'cat /sys/fs/cgroup/memory.max || cat /sys/fs/cgroup/memory/memory.limit_in_bytes';
 const cpuLimit = "cut -d ' ' -f 1 /sys/fs/cgroup/cpu.max || cat /sys/fs/cgroup/cpu/cpu.cfs_quota_us";
