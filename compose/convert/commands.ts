@@ -1,7 +1,7 @@
 /** The commands of a container: its process, health check and hooks. */
 import { parseDurationMs } from '../../schemas/go/duration.js';
 import type { Container } from '../../schemas/meta/object.js';
-import type { HealthcheckTiming } from '../../schemas/stacks/container-options.js';
+import type { ContainerOptions } from '../../schemas/stacks/container-options.js';
 import type { Duration } from '../project.js';
 import { nonEmpty, type ServiceScope } from './scope.js';
 
@@ -9,6 +9,8 @@ export const INT32_MAX = 2 ** 31 - 1;
 /** Docker's defaults. */
 const HEALTHCHECK = { periodSeconds: 30, timeoutSeconds: 30, failureThreshold: 3 };
 const START_INTERVAL_SECONDS = 5;
+/** The most that container options allow: a day, or that many retries. */
+const TIMING_MAX = 86_400;
 
 /** A pod replaces `$(NAME)` and `$$` in its commands and probes. */
 export const escapeDollars = (words: readonly string[] | null | undefined): string[] | undefined =>
@@ -28,20 +30,25 @@ export function processOf({ service, notices, at }: ServiceScope): Pick<Containe
   return { command: escapeDollars(command) };
 }
 
-export interface Health extends Pick<Container, 'readinessProbe' | 'startupProbe'> {
-  readonly imageHealthcheck?: HealthcheckTiming;
-}
+export type Health = Pick<Container, 'readinessProbe'> &
+  Pick<ContainerOptions, 'imageHealthcheck' | 'startIntervalSeconds'>;
+
+/** Zero stands for the default. */
+const timingOf = (value = 0): number | undefined => Math.min(TIMING_MAX, value) || undefined;
 
 /** There is no liveness probe, because Compose does not restart an unhealthy container. */
 export function healthOf({ service: { healthcheck = {} }, notices, at }: ServiceScope): Health {
   const [form, ...words] = healthcheck.test ?? [];
   if (healthcheck.disable || form === 'NONE') return {};
   const timing = {
-    periodSeconds: secondsOf(healthcheck.interval) || undefined,
-    timeoutSeconds: secondsOf(healthcheck.timeout) || undefined,
-    failureThreshold: Math.min(INT32_MAX, healthcheck.retries ?? 0) || undefined,
+    periodSeconds: timingOf(secondsOf(healthcheck.interval)),
+    timeoutSeconds: timingOf(secondsOf(healthcheck.timeout)),
+    failureThreshold: timingOf(healthcheck.retries),
   };
-  if (form === undefined) return { imageHealthcheck: timing };
+  const startIntervalSeconds = secondsOf(healthcheck.start_period)
+    ? (timingOf(secondsOf(healthcheck.start_interval)) ?? START_INTERVAL_SECONDS)
+    : undefined;
+  if (form === undefined) return { imageHealthcheck: timing, startIntervalSeconds };
   if (words.length === 0) return notices.refuse('invalid-value', at('healthcheck', 'test'), 'needs a command') ?? {};
 
   const readinessProbe = {
@@ -50,10 +57,7 @@ export function healthOf({ service: { healthcheck = {} }, notices, at }: Service
     timeoutSeconds: timing.timeoutSeconds ?? HEALTHCHECK.timeoutSeconds,
     failureThreshold: timing.failureThreshold ?? HEALTHCHECK.failureThreshold,
   };
-  const periodSeconds = secondsOf(healthcheck.start_interval) || START_INTERVAL_SECONDS;
-  if (!secondsOf(healthcheck.start_period) || periodSeconds >= readinessProbe.periodSeconds) return { readinessProbe };
-  // The startup probe only shortens the interval until the first success; it must never restart the container.
-  return { readinessProbe, startupProbe: { ...readinessProbe, periodSeconds, failureThreshold: INT32_MAX } };
+  return { readinessProbe, startIntervalSeconds };
 }
 
 /** Unlike other commands, those of hooks are not expanded. */

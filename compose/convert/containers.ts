@@ -60,7 +60,7 @@ export function mainContainer(
 ): PlannedContainer {
   const { service, objectName, at } = scope;
   const { secret, ...variables } = environmentOf(scope, `env.${objectName}`, service.environment, at('environment'));
-  const { imageHealthcheck, ...probes } = healthOf(scope);
+  const { readinessProbe, ...health } = healthOf(scope);
   const user = userOf(service.user);
   const securityContext = { ...user.ids, ...securityContextOf(scope) };
   const container = {
@@ -72,18 +72,19 @@ export function mainContainer(
     ports: containerPortsOf(ports),
     volumeMounts: volumes.volumeMounts,
     resources: resourcesOf(scope),
-    ...probes,
+    readinessProbe,
     lifecycle: lifecycleOf(scope),
     securityContext: JSON.stringify(securityContext) === '{}' ? undefined : securityContext,
     stdin: service.stdin_open || undefined,
     tty: service.tty || undefined,
   };
   const options = {
-    init: service.init || undefined,
+    // Docker also starts no init process in the host's PID namespace.
+    init: (service.init && service.pid !== 'host') || undefined,
     ulimits: ulimitsOf(service),
     stopSignal: service.stop_signal?.toUpperCase(),
     user: user.named,
-    imageHealthcheck,
+    ...health,
     fillVolumes: volumes.fillVolumes,
   };
   return { container, options, secret };

@@ -43,7 +43,7 @@ function dnsConfigOf({ service }: ServiceScope): PodSpec['dnsConfig'] {
 export function podNetworkOf(scope: ServiceScope): Partial<PodSpec> {
   const isHost = usesHostNetwork(scope.project, scope.service);
   const { uts } = scope.service;
-  if (uts && !isHost) scope.notices.refuse('shared-namespace', scope.at('uts'), `${uts} without network_mode: host`);
+  if (uts && !isHost) scope.notices.refuse('shared-namespace', scope.at('uts'), 'host without network_mode: host');
   return {
     hostNetwork: isHost || undefined,
     ...hostnameOf(scope, isHost),

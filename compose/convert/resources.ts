@@ -20,7 +20,7 @@ const cpuQuantity = (cpus = 0): string | undefined =>
 
 function gpuCount({ notices }: ServiceScope, requests: DeviceRequests | undefined, path: KeyPath): number {
   return (requests ?? []).reduce((sum, { driver = 'nvidia', capabilities = ['gpu'], count = -1 }, i) => {
-    if (driver !== 'nvidia') notices.refuse('device-request', [...path, i, 'driver'], `the driver ${driver}`);
+    if (driver !== 'nvidia') notices.refuse('device-request', [...path, i, 'driver'], `the driver ${String(driver)}`);
     else if (capabilities.includes('tpu')) notices.refuse('device-request', [...path, i, 'capabilities'], 'a TPU');
     else if (count < 0) notices.warn('one-gpu', [...path, i]);
     return sum + (count < 0 ? 1 : count);

@@ -24,7 +24,7 @@ export interface ServiceScope extends ProjectScope {
   readonly service: Service;
   readonly mode: RunMode;
   /** Returns the path of a key of this service. */
-  at(...keys: KeyPath): KeyPath;
+  readonly at: (...keys: KeyPath) => KeyPath;
 }
 
 export interface Metadata {

@@ -4,12 +4,15 @@ import { deployment } from '../../schemas/kinds/apps/deployment.js';
 import { job } from '../../schemas/kinds/batch/job.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { persistentVolumeClaim } from '../../schemas/kinds/storage/persistent-volume-claim.js';
-import type { KubeObject } from '../../schemas/meta/object.js';
+import type { KubeObject, PodTemplateSpec } from '../../schemas/meta/object.js';
 import { isQuantity } from '../../schemas/meta/quantity.js';
+import { CONTAINER_OPTIONS } from '../../schemas/stacks/container-options.js';
+import { readContainerOptions } from '../../schemas/stacks/read-container-options.js';
 import type { KeyPath } from '../project.js';
 import { INT32_MAX } from './commands.js';
 import type { Manifest } from './conversion.js';
 import type { PlannedService } from './placement.js';
+import type { ServiceScope } from './scope.js';
 
 const KINDS = new Map<string, KindDefinition>(
   [deployment, daemonSet, job, persistentVolumeClaim].map((kind) => [kind.kind, kind]),
@@ -40,6 +43,22 @@ const ORIGINS: readonly (readonly [field: RegExp, ...keys: string[]])[] = [
   [/annotations/, 'annotations', 'labels'],
 ];
 
+/** The keys from which a container option can stem. */
+const OPTION_KEYS = new Map([
+  ['ulimits', 'ulimits'],
+  ['stopSignal', 'stop_signal'],
+  ['user', 'user'],
+]);
+
+/** The server's message would quote the whole annotation. */
+function validateOptions({ notices, at }: ServiceScope, workload: Manifest): void {
+  const { metadata, spec } = (workload.spec as { template: PodTemplateSpec }).template;
+  const error = readContainerOptions(metadata?.annotations?.[CONTAINER_OPTIONS] ?? '{}', spec!);
+  if (typeof error !== 'string') return;
+  const key = OPTION_KEYS.get(error.split(' ')[0]!);
+  notices.refuse('invalid-value', key ? at(key) : at(), error);
+}
+
 function errorsOf(manifest: Manifest): { field: string; message: string }[] {
   const kind = KINDS.get(manifest.kind);
   if (!kind) return [];
@@ -54,7 +73,9 @@ export function validateObjects({ scope, mounts }: PlannedService, workload: Man
   const { service, mode, notices, at } = scope;
   const refuse = (path: KeyPath, message: string) => notices.refuse('invalid-value', path, message);
   if (mode.replicas > INT32_MAX) refuse(at(service.scale ? 'scale' : 'deploy'), 'too many replicas');
+  validateOptions(scope, workload);
   for (const { field, message } of errorsOf(workload)) {
+    if (field.includes(CONTAINER_OPTIONS)) continue;
     const [, ...keys] = ORIGINS.find(([pattern]) => pattern.test(field)) ?? [];
     const key = keys.find((candidate) => service[candidate] !== undefined);
     refuse(key ? at(key) : at(), `${field.replace(/^spec\.template\.(spec\.)?/, '')}: ${message}`);

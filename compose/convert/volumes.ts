@@ -12,7 +12,9 @@ import { planTmpfs } from './tmpfs.js';
 const DEFAULT_SIZE = '1Gi';
 
 function planClaim(scope: ServiceScope, name: string, path: KeyPath, volume?: Volume, own?: Metadata): PlannedMount {
-  const setting = (key: string) => (volume?.[key] === undefined ? undefined : String(volume[key]));
+  // An extension can hold any YAML. What is not a name or a quantity fails validation.
+  const setting = (key: string): string | undefined =>
+    typeof volume?.[key] === 'string' ? volume[key] : JSON.stringify(volume?.[key]);
   const spec = {
     accessModes: ['ReadWriteOnce'],
     storageClassName: setting('x-storage-class'),

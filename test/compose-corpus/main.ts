@@ -1,11 +1,13 @@
 /**
  * `npm run check:compose -- [DIR]` compares the loader with `docker compose config`: on the tests' own projects, on
  * generated ones, and on every Compose file below DIR. `--record` saves Compose's answers to the own projects.
+ * It then converts the files below DIR for a real server; `--verbose` prints why each one is refused.
  */
 import { parseArgs } from 'node:util';
 import { localFiles } from '../../compose/load/local-files.js';
 import { cases } from './cases/cases.js';
 import { askLoader, differences } from './compare.js';
+import { convertPublic } from './convert-stage.js';
 import { generatedCases } from './generated-cases.js';
 import { askComposeAbout, type OwnCases, optionsOf, portsOf } from './own-case.js';
 import { publicFiles } from './public-files.js';
@@ -14,7 +16,7 @@ import { writeAnswers } from './recorded-answers.js';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { record: { type: 'boolean' }, generated: { type: 'string', default: '300' } },
+  options: { record: { type: 'boolean' }, verbose: { type: 'boolean' }, generated: { type: 'string', default: '300' } },
 });
 const [corpus] = positionals;
 
@@ -51,6 +53,7 @@ const answers = await compareOwn('own projects', cases);
 if (values.record) writeAnswers(answers);
 if (Number(values.generated) > 0) await compareOwn('generated projects', generatedCases(Number(values.generated)));
 if (corpus) await comparePublic(corpus);
+if (corpus) await convertPublic(corpus, values.verbose ?? false);
 
 async function compareOwn(stage: string, all: OwnCases): Promise<Map<string, Answer>> {
   const tally = new Tally(stage);
