@@ -22,6 +22,16 @@ export function secondsOf(duration: Duration | undefined): number | undefined {
   return ms === undefined ? undefined : Math.min(INT32_MAX, Math.ceil(ms / 1_000));
 }
 
+/** Docker rejects these too, or else would wait forever. */
+export function checkDurations({ service: { healthcheck = {}, stop_grace_period }, notices, at }: ServiceScope): void {
+  const check = (duration: Duration | undefined, ...keys: string[]) => {
+    if (duration?.startsWith('-')) notices.refuse('invalid-value', at(...keys), 'must not be negative');
+  };
+  check(stop_grace_period, 'stop_grace_period');
+  for (const key of ['interval', 'timeout', 'start_period', 'start_interval'] as const)
+    check(healthcheck[key], 'healthcheck', key);
+}
+
 export function processOf({ service, notices, at }: ServiceScope): Pick<Container, 'command' | 'args'> {
   const { entrypoint, command } = service;
   const isCleared = entrypoint && entrypoint.length <= 1 && !entrypoint[0];

@@ -1,6 +1,6 @@
 /** Publishes ports: as host ports of a single container, and through Services otherwise. */
 import type { INetworkPolicyPort } from 'kubernetes-models/networking.k8s.io/v1';
-import { portName, portNumber } from '../../schemas/meta/names.js';
+import { portName, portNumber, qualifiedName } from '../../schemas/meta/names.js';
 import type { Container } from '../../schemas/meta/object.js';
 import type { KeyPath, Port } from '../project.js';
 import type { Manifest, PublishedPort } from './conversion.js';
@@ -24,6 +24,17 @@ const targetKey = ({ target, protocol }: PublishedPort): string => `${target}/${
 const distinct = <T>(list: readonly T[], keyOf: (item: T) => string): T[] =>
   [...Map.groupBy(list, keyOf).values()].map(([first]) => first!);
 
+/** Undefined for all addresses. */
+const addressOf = ({ host_ip: address }: Port): string | undefined => (address === '0.0.0.0' ? undefined : address);
+
+/** Whether another entry publishes the same on all addresses, as files for IPv4 and IPv6 do with `[::]`. */
+const isCovered = (port: Port, all: readonly Port[]): boolean =>
+  addressOf(port) !== undefined &&
+  all.some(
+    (other) =>
+      !addressOf(other) && (['target', 'published', 'protocol'] as const).every((key) => other[key] === port[key]),
+  );
+
 function planPort(scope: ServiceScope, source: Port, path: KeyPath): PlannedPort | undefined {
   const { service, mode, notices } = scope;
   const { target } = source;
@@ -32,7 +43,7 @@ function planPort(scope: ServiceScope, source: Port, path: KeyPath): PlannedPort
   if (!isProtocol(protocol)) return notices.refuse('invalid-value', path, 'the protocol must be tcp, udp or sctp');
   if (portNumber(target).length > 0 || (published !== 0 && portNumber(published).length > 0))
     return notices.refuse('invalid-value', path, 'a port must be between 1 and 65535');
-  const hostIP = source.host_ip === '0.0.0.0' ? undefined : source.host_ip;
+  const hostIP = addressOf(source);
   const port = { source, path, target, protocol };
   if (!published && !hostIP) return { ...port, via: 'NodePort' };
 
@@ -56,7 +67,6 @@ function withoutSecondHostPorts({ notices }: ServiceScope, ports: readonly Plann
     const earlier = first.get(targetKey(port));
     if (!earlier) first.set(targetKey(port), port);
     if (!earlier) return port;
-    if (!earlier.hostIP && earlier.published === port.published) return [];
     notices.warn(port.hostIP ? 'second-address' : 'second-port', port.path, targetKey(port));
     return port.hostIP ? [] : { ...port, via: 'LoadBalancer' };
   });
@@ -72,7 +82,9 @@ export function planPorts(scope: ServiceScope): PlannedPort[] {
     return notices.warn('not-applicable', at('ports'), 'has no network that reaches the host') ?? [];
   if (ports.length > PORTS_MAX) return notices.refuse('too-many', at('ports'), `${PORTS_MAX} published ports`) ?? [];
 
-  const planned = ports.flatMap((port, i) => planPort(scope, port, at('ports', i)) ?? []);
+  const planned = ports.flatMap((port, i) =>
+    isCovered(port, ports) ? [] : (planPort(scope, port, at('ports', i)) ?? []),
+  );
   const unique = distinct(planned, (port) => `${targetKey(port)} ${port.published} ${port.hostIP}`);
   const serviceNames = new Map<string, string>();
   return withoutSecondHostPorts(scope, unique).map((port) => {
@@ -133,7 +145,7 @@ export function publishingServices(scope: ServiceScope, ports: readonly PlannedP
         port: published,
         targetPort: target,
         protocol,
-        appProtocol: source.app_protocol,
+        appProtocol: qualifiedName(source.app_protocol ?? '').length === 0 ? source.app_protocol : undefined,
       })),
     };
     return manifestOf(scope, 'Service', name, { spec });

@@ -9,7 +9,7 @@ import { isQuantity } from '../../schemas/meta/quantity.js';
 import { CONTAINER_OPTIONS } from '../../schemas/stacks/container-options.js';
 import { readContainerOptions } from '../../schemas/stacks/read-container-options.js';
 import type { KeyPath } from '../project.js';
-import { INT32_MAX } from './commands.js';
+import { checkDurations, INT32_MAX } from './commands.js';
 import type { Manifest } from './conversion.js';
 import type { PlannedService } from './placement.js';
 import type { ServiceScope } from './scope.js';
@@ -73,6 +73,7 @@ export function validateObjects({ scope, mounts }: PlannedService, workload: Man
   const { service, mode, notices, at } = scope;
   const refuse = (path: KeyPath, message: string) => notices.refuse('invalid-value', path, message);
   if (mode.replicas > INT32_MAX) refuse(at(service.scale ? 'scale' : 'deploy'), 'too many replicas');
+  checkDurations(scope);
   validateOptions(scope, workload);
   for (const { field, message } of errorsOf(workload)) {
     if (field.includes(CONTAINER_OPTIONS)) continue;

@@ -12,7 +12,7 @@ const PROGRESS_DEADLINE_SECONDS = 600;
 function rollingUpdateOf(planned: PlannedService, template: PodTemplateSpec): object | undefined {
   const { service, mode, notices, at } = planned.scope;
   const { order, parallelism = 1 } = service.deploy?.update_config ?? {};
-  const step = parallelism === 0 ? '100%' : parallelism;
+  const step = parallelism === 0 ? '100%' : Math.min(INT32_MAX, parallelism);
   if (order === 'start-first') {
     if (!isOnePerNode(planned) && !template.spec?.hostNetwork) return { maxSurge: step, maxUnavailable: 0 };
     notices.warn('stop-first', at('deploy', 'update_config', 'order'));

@@ -105,3 +105,14 @@ test('extra hosts are grouped by address', async (t) => {
   const conversion = await convert(web('extra_hosts: ["a:192.0.2.1", "host.docker.internal:host-gateway"]'));
   t.deepEqual(podOf(conversion).hostAliases, [{ ip: '192.0.2.1', hostnames: ['a', 'host.docker.internal'] }]);
 });
+
+test('an entry for IPv6 beside one for all addresses adds nothing, in either order', async (t) => {
+  for (const keys of ['ports: ["[::]:80:80", "0.0.0.0:80:80"]', 'scale: 2, ports: ["80:80", "[::]:80:80"]']) {
+    const conversion = await convert(web(keys));
+    t.deepEqual([conversion.refusals, conversion.warnings], [[], []]);
+    t.deepEqual(
+      serviceOf(conversion).ports.map(({ published, hostIP }) => [published, hostIP]),
+      [[80, undefined]],
+    );
+  }
+});
