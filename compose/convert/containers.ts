@@ -1,8 +1,9 @@
 /** Builds a service's container, and an init container for each `pre_start` step. */
 import { posix } from 'node:path';
+import { validateImageReference } from '../../schemas/kinds/pod/image-reference.js';
 import type { Container } from '../../schemas/meta/object.js';
 import type { ContainerOptions } from '../../schemas/stacks/container-options.js';
-import type { Service } from '../project.js';
+import type { KeyPath, Service } from '../project.js';
 import { escapeDollars, healthOf, lifecycleOf, processOf } from './commands.js';
 import type { Manifest } from './conversion.js';
 import { environmentOf } from './environment.js';
@@ -23,14 +24,15 @@ type Step = Pick<Service, 'command' | 'image' | 'user' | 'privileged' | 'working
   readonly per_replica?: boolean;
 };
 
-function imageOf({
-  name,
-  project,
-  service,
-  facts,
-  notices,
-  at,
-}: ServiceScope): Pick<Container, 'image' | 'imagePullPolicy'> {
+/** The server accepts any text, and only the node would reject it. An unset variable often leaves `app:`. */
+function checkImage({ notices }: ServiceScope, image: string | undefined, path: KeyPath): void {
+  const error = image && validateImageReference(image);
+  if (error) notices.refuse('invalid-value', path, `"${image}": ${error}`);
+}
+
+function imageOf(scope: ServiceScope): Pick<Container, 'image' | 'imagePullPolicy'> {
+  const { name, project, service, facts, notices, at } = scope;
+  checkImage(scope, service.image, at('image'));
   const known = facts.images?.get(name);
   const image = known?.reference ?? service.image ?? `${project.name}-${name}`.toLowerCase();
   const { pull_policy: policy = 'missing' } = service;
@@ -100,6 +102,7 @@ export function initContainers(scope: ServiceScope, main: PlannedContainer): Pla
     const { secret, ...variables } = environmentOf(scope, `env.${objectName}.${name}`, environment, at('pre_start', i));
     const hasOwnImage =
       step.image !== undefined && step.image !== (service.image ?? `${scope.project.name}-${scope.name}`);
+    if (hasOwnImage) checkImage(scope, step.image, at('pre_start', i, 'image'));
     const user = userOf(step.user ?? (hasOwnImage ? undefined : service.user));
     const container = {
       name,

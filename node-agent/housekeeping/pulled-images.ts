@@ -3,7 +3,7 @@
  * also has images that its user built or loaded. The list is persisted across restarts. If it is lost, the images stay.
  */
 import type { Clock } from '../../runtime/process/clock.js';
-import { formatImageReference, parseImageReference } from '../containers/image-reference.js';
+import { formatImageReference, parseImageReference } from '../../schemas/kinds/pod/image-reference.js';
 import type { PersistedText } from './persisted-text.js';
 
 export interface PulledImage {

@@ -2,7 +2,7 @@
  * Selects the unused images that a node in a site keeps, because downloading them again could take hours: the previous
  * and the next version of each application. Pure.
  */
-import { parseImageReference } from '../containers/image-reference.js';
+import { parseImageReference } from '../../schemas/kinds/pod/image-reference.js';
 import type { PulledImage } from './pulled-images.js';
 
 /** The images of a repository that the node has not used for this long belong to an application that was removed. */

@@ -12,7 +12,7 @@ import {
   type RegistryAuth,
   RuntimeError,
 } from '../containers/container-runtime.js';
-import { validateImageReference } from '../containers/image-reference.js';
+import { validateImageReference } from '../../schemas/kinds/pod/image-reference.js';
 import { agentLimits } from '../agent-limits.js';
 import { isRegistryUnreachable } from '../offline/registry-errors.js';
 import { goDuration } from '../../schemas/go/format-duration.js';

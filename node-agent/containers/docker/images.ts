@@ -2,7 +2,11 @@
 import type { ImageInspectInfo } from 'dockerode';
 import type { Clock } from '../../../runtime/process/clock.js';
 import { type ImageHealthcheck, type ImageInfo, type RegistryAuth, RuntimeError } from '../container-runtime.js';
-import { formatImageReference, type ImageReference, parseImageReference } from '../image-reference.js';
+import {
+  formatImageReference,
+  type ImageReference,
+  parseImageReference,
+} from '../../../schemas/kinds/pod/image-reference.js';
 import { asRuntimeError, type Engine, messageOf } from './engine.js';
 import { jsonLines } from './json-lines.js';
 import { PULL_SILENCE_MS, type PullProgress, PullWatch } from './pull-watch.js';

@@ -55,6 +55,7 @@ const refused: Cases = [
   ['too-many', web('ports: ["10000-12000:10000-12000/udp"]')],
   ['invalid-value', web('extra_hosts: ["my_host:10.0.0.1"]')],
   ['invalid-value', web('restart: sometimes')],
+  ['invalid-value', 'services: {web: {image: "app:${UNSET}"}}'],
   ['invalid-value', web('healthcheck: {interval: -1s}')],
   ['invalid-value', web('mem_limit: 1m, mem_reservation: 2m')],
   ['invalid-value', web('user: "99999999999"')],

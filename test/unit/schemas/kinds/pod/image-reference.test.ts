@@ -3,7 +3,7 @@ import {
   formatImageReference,
   parseImageReference,
   validateImageReference,
-} from '../../../../node-agent/containers/image-reference.js';
+} from '../../../../../schemas/kinds/pod/image-reference.js';
 
 const full = (text: string) => {
   const reference = parseImageReference(text);
