@@ -21,6 +21,7 @@ import { defaultStorageClass } from './plugins/default-storage-class.js';
 import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
+import { helmChartPermissions, helmRollbackRequester } from './plugins/helm-requester.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
 import { mutatingAdmissionWebhook } from './plugins/mutating-admission-webhook.js';
@@ -74,6 +75,8 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     namespaceLifecycle,
     enforced(limitRanger(caches)),
     certificateRequester,
+    helmRollbackRequester,
+    helmChartPermissions(authorizer),
     serviceAccountPlugin(lookup, clock, random),
     enforced(nodeRestriction(lookup, authorizer)),
     taintNodesByCondition,

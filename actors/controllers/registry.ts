@@ -74,6 +74,8 @@ import { AttachDetachController } from './storage/attach-detach-controller.js';
 import { VolumeBindingController } from './storage/volume-binding-controller.js';
 import type { SinkLookup } from '../../runtime/log-sinks/sink-lookup.js';
 import { LogSinkController } from './log-sinks/log-sink-controller.js';
+import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
+import { HelmController } from './helm/helm-controller.js';
 
 export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
@@ -112,6 +114,8 @@ export interface ControllerRegistryDependencies {
   readonly imagePullsMax?: number | undefined;
   /** Without it, LogSinks get neither Events nor a status. */
   readonly logSinks?: SinkLookup;
+  /** Without it, HelmCharts and HelmRollbacks are ignored. */
+  readonly helm?: OpenHelmSession | undefined;
 }
 
 const byNamespace = (create: ControllerShard['create']): ControllerShard => new ControllerShard(create, true);
@@ -120,7 +124,7 @@ const byNamespace = (create: ControllerShard['create']): ControllerShard => new 
 export function controllerShards(dependencies: ControllerRegistryDependencies): readonly ControllerShard[] {
   const { namespaceGuards, heartbeats, directories, usage, records, tokens, nodeGraceMs } = dependencies;
   const { apis, servers, frontProxy, ca, balancerPool, rangesSeed = dependencies.caCertificatePem } = dependencies;
-  const { sites, explainPlacement, imagePullsMax } = dependencies;
+  const { sites, explainPlacement, imagePullsMax, helm } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
     byNamespace(() => [new WorkloadController(replicaSetWorkload)]),
@@ -184,6 +188,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [
       new PolicyStatusController(kinds),
       ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
+      ...(helm ? [new HelmController({ kinds, guards: namespaceGuards, openSession: helm })] : []),
     ]),
   ];
 }

@@ -46,6 +46,7 @@ import {
 import { bindPod, markPodEvicted } from './pod.js';
 import { checkDeletePreconditions, checkPreconditions } from './preconditions.js';
 import { replicasWarnings } from './replicas-warning.js';
+import { isAttemptGuard } from '../../schemas/helm/helm-attempt.js';
 import { isReservationGuard, RESERVATION_LOST, withReservations } from './allocation.js';
 import { encodeCanonical, readManagedFields, splice, findSpliceOffset } from '../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -90,6 +91,7 @@ export class ResourceActor implements ResourceBehaviour {
   }
 
   guardError(guard: Guard, context: ResourceContext): StatusError {
+    if (isAttemptGuard(guard)) return new ForbiddenError(errorSubjectOf(context), 'this Helm attempt was superseded');
     if (isReservationGuard(guard)) return new ConflictError(errorSubjectOf(context), RESERVATION_LOST);
     if (guard.name.startsWith(closedDefinition)) return definitionTerminating(errorSubjectOf(context));
     if (guard.name.startsWith('closed/')) {

@@ -5,6 +5,7 @@
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
+import type { Delegation } from '../../runtime/reconcile/helm-runner.js';
 import type { TokenIssuer, TokenSubject } from '../verbs/token-request.js';
 import type { TokenVerifier } from './authenticator.js';
 import type { RecordStore } from './certificates.js';
@@ -18,6 +19,11 @@ const RECORD = 'keys/service-accounts';
 const CACHED_USERS_MAX = 4096;
 /** Tolerance for clock skew. */
 const LEEWAY_SECONDS = 60;
+
+/** The issuer and audience of delegated tokens, so that nothing takes one for a service account token. */
+const DELEGATION = 'troupe.dev/delegation';
+/** Longer than the longest run of Helm. The token usually expires earlier, with the objects that it is bound to. */
+const DELEGATION_SECONDS = 6 * 3_600;
 
 /** The resource types that a token can be bound to, by claim. */
 const TYPES = { serviceaccount: 'serviceaccounts', pod: 'pods', secret: 'secrets', node: 'nodes' } as const;
@@ -104,6 +110,20 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
       audiences: claims.aud,
       credential: credentialOf(claims),
     };
+  }
+
+  /** Issues a token for any user, which DelegatedTokens verifies. */
+  delegate(delegation: Delegation): string {
+    const exp = Math.floor(this.clock.now() / 1000) + DELEGATION_SECONDS;
+    return this.#signToken({ iss: DELEGATION, aud: [DELEGATION], exp, delegation });
+  }
+
+  /** Checks the signature and the expiry, but not the objects that the token is bound to. */
+  readDelegation(token: string): Delegation | undefined {
+    const parsed = parseWebToken(token);
+    if (parsed?.claims['iss'] !== DELEGATION || !this.#known.some((key) => isSignedBy(parsed, key))) return undefined;
+    const { exp, delegation } = parsed.claims as { exp: number; delegation: Delegation };
+    return this.clock.now() / 1000 > exp ? undefined : delegation;
   }
 
   #signToken(claims: object): string {

@@ -5,6 +5,7 @@
 import type { Ask } from '../../bus/bus.js';
 import { NotServedHereError } from '../../bus/bus.js';
 import { InternalError, RequestEntityTooLargeError, ServiceUnavailableError } from '../../schemas/errors.js';
+import { attemptGuard } from '../../schemas/helm/helm-attempt.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Guard } from '../../schemas/messages/resource.js';
 import { encodeCanonical } from '../../schemas/meta/canonical.js';
@@ -77,6 +78,7 @@ export class LiveResourceContext implements ResourceContext {
     if (!shard.isOwned) throw new MovedError(ask.address);
     const reason = write.kind === 'check' ? undefined : dependencies.store.writeBlocker?.(states.type);
     if (reason !== undefined) throw new InternalError(reason);
+    const attempt = (ask.message as { attempt?: string } | undefined)?.attempt;
     const { outcome, entry } = await dependencies.commits.commit(
       states,
       {
@@ -84,7 +86,7 @@ export class LiveResourceContext implements ResourceContext {
         token,
         key: current?.key ?? copyString(key),
         expected: current?.revision ?? 0,
-        guards,
+        guards: attempt ? [attemptGuard(attempt), ...(guards ?? [])] : guards,
         write,
         previous: current && { labels: current.labels, fields: current.fields },
         selectables: object && { labels: object.metadata.labels, fields: fieldsOf(this.definition, object) },

@@ -3,7 +3,7 @@
  * time. It stores a guard `closed/<uid>` beside the type's objects.
  *
  * Reservations are revoked in the same way, with `reservation/<uid>` as the UID. A write that depends on the
- * reservation can then no longer be committed.
+ * reservation can then no longer be committed. So are the runs of Helm (schemas/helm/helm-attempt.ts).
  */
 export abstract class NamespaceGuards {
   /** Once this resolves, no object of `type` can be created in the namespace with this UID. Idempotent. */

@@ -9,6 +9,7 @@ import { resourceQuota } from '../../schemas/kinds/core/resource-quota.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { ask as limits } from '../../schemas/limits.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
+import { HELM_ATTEMPT } from '../../schemas/helm/helm-attempt.js';
 import type { QuotaAccounting } from '../../schemas/messages/quota-accounting.js';
 import type { Bind, Create, Delete, Evict, Patch, Replace, Written } from '../../schemas/messages/resource.js';
 import { type KubeObject, keyOfObject, type ObjectKey } from '../../schemas/meta/object.js';
@@ -57,7 +58,7 @@ export class ActorResourceClient extends ResourceClient {
     private readonly seen?: RevisionsSeen,
   ) {
     super();
-    this.#asks = new ObjectAsks(deps, originator.class, seen);
+    this.#asks = new ObjectAsks(deps, originator.class, seen, originator.extra?.[HELM_ATTEMPT]?.[0]);
     this.#admission = deps.admission.forOriginator(originator);
   }
 

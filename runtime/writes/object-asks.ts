@@ -29,6 +29,8 @@ export class ObjectAsks {
     private readonly deps: ObjectAsksDependencies,
     private readonly from: Originator['class'],
     private readonly seen?: RevisionsSeen,
+    /** The run of Helm that makes the writes, if any. */
+    private readonly attempt?: string,
   ) {}
 
   async write<M extends WriteMethod>(
@@ -38,8 +40,15 @@ export class ObjectAsks {
     message: Parameters<ResourceProtocol[M]>[0],
     options: AskOptions,
   ): Promise<Written> {
-    const { from } = this;
-    const ask = { type, name, method, message, from, ...this.#idOf(options) };
+    const { from, attempt } = this;
+    const ask = {
+      type,
+      name,
+      method,
+      message: attempt ? { ...message, attempt } : message,
+      from,
+      ...this.#idOf(options),
+    };
     const answer = (await this.deps.directory.ask(ask)) as Written;
     const written =
       answer.stored instanceof StoredObject ? answer : { ...answer, stored: StoredObject.revive(answer.stored) };

@@ -10,6 +10,7 @@ import { BootstrapTokens } from '../../gateway/access/bootstrap-tokens.js';
 import type { ClusterCertificates } from '../../gateway/access/certificates.js';
 import { trustedPem } from '../../gateway/access/stored-ca.js';
 import type { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
+import { DelegatedTokens } from '../../gateway/access/delegated-tokens.js';
 import { TokenChain } from '../../gateway/access/token-chain.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import { versionInfo } from '../../gateway/discovery/version.js';
@@ -132,7 +133,8 @@ export class ApiServerFactory {
     this.permissions.follow(authorizer ?? new AllowAuthenticated());
     const { bus, clock } = this.ports;
     const others = new BootstrapTokens(this.caches, clock, controls?.issued);
-    const tokens = new TokenChain(access.tokens, others);
+    const delegated = new DelegatedTokens(access.tokens, this.gatewayOptions().client, others);
+    const tokens = new TokenChain(access.tokens, delegated);
     const proxy = new HttpProxy(bus);
     const fairness = new Fairness({ ...this.ports, caches: this.caches });
     const podStreams = new LazyStreams(async () => {

@@ -12,6 +12,7 @@ import { knownClusterId } from '../node/cluster-id.js';
 import type { IngressProxyFlag } from '../control-plane/ingress-proxy-switch.js';
 import type { ProcessContext } from '../process/process-ports.js';
 import type { BalancerPoolFlag } from '../flags/balancer-pool-flag.js';
+import type { HelmFlag } from '../flags/helm-flag.js';
 import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import type { NodeGraceFlag } from '../flags/node-grace-flag.js';
 import { type MachineOptions, startMachine } from '../node/machine.js';
@@ -30,6 +31,7 @@ export interface AllInOneOptions
     BalancerPoolFlag,
     NodeGraceFlag,
     ImagePullsFlag,
+    HelmFlag,
     TracingFlags,
     IngressProxyFlag,
     ServiceRangeFlag {

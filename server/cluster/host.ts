@@ -24,6 +24,8 @@ import { followCertificates } from '../auth/served-certificates.js';
 import { parseServiceRangeFlag, ensureServiceRange } from '../control-plane/service-ranges.js';
 import { loadSchedulerConfiguration, type SchedulingOptions } from '../control-plane/scheduler-config.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../flags/balancer-pool-flag.js';
+import type { HelmFlag } from '../flags/helm-flag.js';
+import { lazyHelm } from '../helm/lazy-helm.js';
 import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../flags/node-grace-flag.js';
 import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags.js';
@@ -59,6 +61,7 @@ export interface HostOptions
     SchedulingOptions,
     NodeGraceFlag,
     ImagePullsFlag,
+    HelmFlag,
     TracingFlags,
     PodRangeFlags,
     AdmissionFlags,
@@ -95,6 +98,7 @@ export async function startHostProcess(
     BalancerPoolFlag &
     NodeGraceFlag &
     ImagePullsFlag &
+    HelmFlag &
     TracingFlags &
     IngressProxyFlag &
     ServiceRangeFlag,
@@ -145,6 +149,8 @@ export async function startHostProcess(
     context,
     context.tokenRules,
   );
+  const client = container.resolve(ComponentClients).clientFor('gateway');
+  const api = { url: () => findApiUrl(client), caPem: () => trustedPem(ca) };
   const clusterHost = await container.resolve(ClusterHostFactory).start(sharing, {
     get caCertificatePem() {
       return trustedPem(ca);
@@ -159,10 +165,11 @@ export async function startHostProcess(
     balancerPool,
     nodeGraceMs,
     imagePullsMax: options.maxConcurrentImagePulls,
+    helm: lazyHelm({ helm: options.helm, dataDirectory: context.dataDirectory, api, tokens }),
   });
   const changed = (next: ClusterCertificates) => {
     ({ ca } = next);
-    return publishCa(next, clusterHost.running.controllers, container.resolve(ComponentClients).clientFor('gateway'));
+    return publishCa(next, clusterHost.running.controllers, client);
   };
   // Gateways cannot write, so hosts renew.
   followCertificates(certificates, context, changed, onCaChange(store, context));
@@ -185,13 +192,8 @@ export async function startHostProcess(
   addWriteSeries(context.metrics.host, clusterHost.running.commits, clusterHost.running.resources);
   context.metrics.host.collect(() => shardSeries(admin.report()));
   if (!isWatched) addProcessSeries(context.metrics.host); // Otherwise the gateway reports this process.
-  const client = container.resolve(ComponentClients).clientFor('gateway');
-  const api = {
-    url: () => findApiUrl(client),
-    caPem: () => trustedPem(ca),
-    token: () => issueMonitoringToken(client, tokens),
-  };
-  startHostMonitoring({ ...context, name, bus, client, api });
+  const token = () => issueMonitoringToken(client, tokens);
+  startHostMonitoring({ ...context, name, bus, client, api: { ...api, token } });
   return {
     bus: untraced,
     caches,

@@ -53,6 +53,8 @@ import { maintainCertificates, whenInvalid } from '../auth/served-certificates.j
 import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
+import type { HelmFlag } from '../flags/helm-flag.js';
+import { lazyHelm } from '../helm/lazy-helm.js';
 import { loadTracing } from '../process/tracing.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';
@@ -60,7 +62,7 @@ import { issueMonitoringToken } from '../monitoring/api-access.js';
 import { startHostMonitoring } from '../monitoring/host-monitoring.js';
 import { addWriteSeries } from '../monitoring/host-series.js';
 
-export interface EmbeddedOptions extends EncryptionOptions, TracingFlags {
+export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, HelmFlag {
   readonly dataDirectory: string;
   readonly apiHost: string;
   /** Tried in order; 0 picks a free one. */
@@ -162,6 +164,7 @@ async function startComponents(
   const { dashboardPorts } = options;
   const dashboardPort = dashboardPorts && (await startLocalDashboard(served.server, dashboardPorts, context));
   const services6 = await loadServiceRange6(caches, serviceRange6);
+  const api = { url: async () => served.url, caPem: () => served.server.tls.caPem };
   const facts = {
     caCertificatePem: certificates.ca.certificatePem,
     rangesSeed: certificates.ca.firstPem,
@@ -172,6 +175,7 @@ async function startComponents(
     balancerPool: options.balancerPool,
     nodeGraceMs: options.nodeGraceMs,
     imagePullsMax: options.imagePullsMax,
+    helm: lazyHelm({ helm: options.helm, dataDirectory: context.dataDirectory, api, tokens }),
     serviceRange,
   };
   await controlPlane.run(container.resolve(ClusterActors).definitions(facts), []);
@@ -218,12 +222,8 @@ async function startComponents(
   const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, context, whenInvalid(context));
   addWriteSeries(context.metrics.host, container.resolve(GroupCommit), container.resolve(ResourceHost));
   const client = controlPlane.clients.clientFor('gateway');
-  const api = {
-    url: async () => served.url,
-    caPem: () => served.server.tls.caPem,
-    token: () => issueMonitoringToken(client, tokens),
-  };
-  startHostMonitoring({ ...context, name: 'local', bus, client, api });
+  const token = () => issueMonitoringToken(client, tokens);
+  startHostMonitoring({ ...context, name: 'local', bus, client, api: { ...api, token } });
   const notice = openAccessWarning(authorization);
   return { url: served.url, port: served.port, dashboardPort, controlPlane, caches, kubeconfigPath, notice };
 }

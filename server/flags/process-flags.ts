@@ -8,6 +8,7 @@ import { withBalancerPool } from './balancer-pool-flag.js';
 import { withLocalDashboardFlags } from './dashboard-flags.js';
 import { withIngressProxyFlags } from './ingress-proxy-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
+import { withHelmFlag } from './helm-flag.js';
 import { withImagePulls } from './image-pulls-flag.js';
 import { withLogArchiveFlags } from './log-archive-flags.js';
 import { withNodeGrace } from './node-grace-flag.js';
@@ -119,7 +120,9 @@ export function defineUp(program: Command): Command {
   // Added last, because the help lists flags in this order.
   return addEncryptionFlag(
     withIngressProxyFlags(
-      withBalancerPool(withImagePulls(withNodeGrace(withTracing(withAccessFlags(withLogArchiveFlags(up)))))),
+      withBalancerPool(
+        withHelmFlag(withImagePulls(withNodeGrace(withTracing(withAccessFlags(withLogArchiveFlags(up)))))),
+      ),
     ),
   );
 }
@@ -171,7 +174,7 @@ function withClusterFlags(command: Command, usesStore: boolean): Command {
 /** Defines `host` without an action. */
 export function defineHost(program: Command): Command {
   const host = withBalancerPool(
-    withImagePulls(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true)))),
+    withHelmFlag(withImagePulls(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true))))),
   );
   return withAuditFlags(withTokenFlags(withAdmissionFlags(withTracingEndpoint(host))))
     .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')

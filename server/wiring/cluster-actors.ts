@@ -19,6 +19,7 @@ import { NO_ROUTES } from '../../runtime/views/pod-routes.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
+import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
 
 export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper'];
@@ -38,6 +39,7 @@ export interface ClusterFacts {
   readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
   readonly imagePullsMax?: number | undefined;
+  readonly helm?: OpenHelmSession | undefined;
   /**
    * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they
    * run. Absent for a store that cannot lose commits.

@@ -76,6 +76,7 @@ export class ClusterControllers {
       balancerPool,
       nodeGraceMs,
       imagePullsMax: facts.imagePullsMax,
+      helm: facts.helm,
       namespaceGuards: new StoreNamespaceGuards(this.ports.store),
     });
   }

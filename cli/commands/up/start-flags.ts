@@ -40,6 +40,7 @@ function flagsOf(options: UpOptions): Flags {
     '--scheduler-config': options.schedulerConfig,
     '--node-monitor-grace-period': options.nodeMonitorGracePeriod,
     '--max-concurrent-image-pulls': options.maxConcurrentImagePulls,
+    '--helm': options.helm,
     '--tracing-endpoint': options.tracingEndpoint,
     '--tracing-sample-ratio': options.tracingSampleRatio,
     '--rebalance': options.rebalance,

@@ -5,6 +5,7 @@ import { apiPortsOf } from '../../../server/api/api-ports.js';
 import type { AuthorizationMode } from '../../../server/auth/authorization.js';
 import { resolveMachineOptions, type MachineChoice } from '../../../server/node/resolve-machine-options.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../../../server/flags/balancer-pool-flag.js';
+import type { HelmFlag } from '../../../server/flags/helm-flag.js';
 import type { ImagePullsFlag } from '../../../server/flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
@@ -41,6 +42,7 @@ export interface UpOptions
     LocalDashboardFlags,
     NodeGraceFlag,
     ImagePullsFlag,
+    HelmFlag,
     TracingFlags {
   readonly config?: string;
   readonly data: string;
@@ -217,6 +219,7 @@ async function startCluster(
         ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
         nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
         maxConcurrentImagePulls: options.maxConcurrentImagePulls,
+        helm: options.helm,
         tracingEndpoint: options.tracingEndpoint,
         tracingSampleRatio: options.tracingSampleRatio,
         ...(encryptionConfig !== undefined && { encryptionConfig }),
@@ -248,6 +251,7 @@ async function startCluster(
     balancerPool: parseBalancerFlags(options),
     nodeGraceMs: parseNodeGraceMs(options),
     imagePullsMax: options.maxConcurrentImagePulls,
+    helm: options.helm,
     tracingEndpoint: options.tracingEndpoint,
     tracingSampleRatio: options.tracingSampleRatio,
     serviceRanges: parseServiceRangeFlag(options.serviceCidr),

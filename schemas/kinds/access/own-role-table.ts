@@ -22,6 +22,13 @@ gateway-controller
   read gateway.networking.k8s.io:backendtlspolicies,gatewayclasses,gateways,grpcroutes,httproutes,listenersets,referencegrants,tcproutes,tlsroutes
   patch,update gateway.networking.k8s.io:backendtlspolicies/status,gatewayclasses/status,gateways/status,grpcroutes/status,httproutes/status,listenersets/status,tcproutes/status,tlsroutes/status
   record events
+helm-controller
+  get,list,patch,update,watch helm.troupe.dev:helmcharts
+  delete,get,list,watch helm.troupe.dev:helmrollbacks
+  patch,update helm.troupe.dev:helmcharts/status,helmrollbacks/status
+  read :secrets,serviceaccounts
+  create,delete,get coordination.k8s.io:leases
+  record events
 ingress-controller
   create,list,watch networking.k8s.io:ingressclasses
   read networking.k8s.io:ingresses

@@ -1,0 +1,137 @@
+/** Decides whether a HelmChart needs Helm, and computes its status. Pure. */
+import { createHash } from 'node:crypto';
+import { backOffMs } from '../../../schemas/back-off.js';
+import type { HelmChart, HelmChartStatus, HelmCondition } from '../../../schemas/helm/helm-chart.js';
+import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
+import { formatTime, parseTime } from '../../../schemas/meta/time.js';
+import { isPending, type Revision } from './release-history.js';
+
+export interface ChartFacts {
+  /** See `hashInputs`. */
+  readonly inputs: string;
+  /** Newest first. */
+  readonly revisions: readonly Revision[];
+  /** The key of an older HelmChart for the same release. */
+  readonly rival: string | undefined;
+  /** The keys of the dependencies that are not Ready. */
+  readonly awaited: readonly string[];
+  readonly nowMs: number;
+}
+
+export type ChartDecision =
+  | { readonly kind: 'deploy' }
+  | { readonly kind: 'report'; readonly status: HelmChartStatus; readonly againMs?: number };
+
+const RETRY_FIRST_MS = 2_000;
+const RETRY_MAX_MS = 300_000;
+/** These failures create no revision, and their fix changes nothing that the controller watches. */
+const CHEAP = ['HelmNotFound', 'ServiceAccountNotFound', 'Forbidden', 'ReleaseLocked', 'Interrupted'];
+const CHEAP_RETRY_MAX_MS = 20_000;
+/** Helm's errors can quote whole manifests. */
+const MESSAGE_LENGTH_MAX = 2_000;
+
+const sortKeys = (_: string, value: unknown): unknown =>
+  value && typeof value === 'object' && !Array.isArray(value)
+    ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+    : value;
+
+export const hashOf = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value, sortKeys)).digest('hex').slice(0, 32);
+
+/** Hashes everything whose change causes an upgrade. `digestOf` looks up a Secret in the HelmChart's namespace. */
+export function hashInputs({ spec }: HelmChart, digestOf: (name: string) => string | undefined): string {
+  const { suspend: _, dependsOn: __, deletionPolicy: ___, ...rest } = spec;
+  return hashOf([rest, (spec.valuesSecrets ?? []).map(({ name, ignoreUpdates }) => ignoreUpdates || digestOf(name))]);
+}
+
+/** Returns the conditions of a HelmChart or HelmRollback with a new Ready condition. */
+export function withReady(
+  { metadata, status }: Pick<HelmChart, 'metadata'> & { status?: Pick<HelmChartStatus, 'conditions'> },
+  [ready, reason, text]: readonly [HelmCondition['status'], string, string],
+  nowMs: number,
+): readonly HelmCondition[] {
+  const message = text.length > MESSAGE_LENGTH_MAX ? `${text.slice(0, MESSAGE_LENGTH_MAX).toWellFormed()}…` : text;
+  const condition = { type: 'Ready', status: ready, reason, message, observedGeneration: metadata.generation } as const;
+  return setCondition<HelmCondition>(status?.conditions, condition, formatTime(nowMs));
+}
+
+export const statusWith = (
+  chart: HelmChart,
+  ready: Parameters<typeof withReady>[1],
+  nowMs: number,
+  fields: HelmChartStatus = {},
+): HelmChartStatus => ({
+  ...chart.status,
+  ...fields,
+  observedGeneration: chart.metadata.generation,
+  conditions: withReady(chart, ready, nowMs),
+});
+
+export const noFailures = {
+  failures: undefined,
+  failedInputs: undefined,
+  lastError: undefined,
+  nextAttemptTime: undefined,
+};
+
+export function statusAfterFailure(
+  chart: HelmChart,
+  { reason, message }: { readonly reason: string; readonly message: string },
+  inputs: string,
+  nowMs: number,
+): HelmChartStatus {
+  const earlier = chart.status?.failedInputs === inputs ? (chart.status.failures ?? 0) : 0;
+  const delayMs = backOffMs(earlier, RETRY_FIRST_MS, CHEAP.includes(reason) ? CHEAP_RETRY_MAX_MS : RETRY_MAX_MS);
+  const status = statusWith(chart, ['False', reason, message], nowMs);
+  const lastError = conditionOf(status.conditions, 'Ready')?.message;
+  return {
+    ...status,
+    failures: earlier + 1,
+    failedInputs: inputs,
+    lastError,
+    nextAttemptTime: formatTime(nowMs + delayMs),
+  };
+}
+
+/** The time until a failed attempt with these inputs is repeated, or 0. A wrong clock cannot postpone it for long. */
+export function retryDelayMs({ status }: HelmChart, inputs: string, nowMs: number): number {
+  const delayMs =
+    status?.failedInputs === inputs && status.nextAttemptTime ? parseTime(status.nextAttemptTime) - nowMs : 0;
+  return delayMs > 0 && delayMs <= RETRY_MAX_MS ? delayMs : 0;
+}
+
+export const isReady = (chart: HelmChart | undefined): boolean =>
+  conditionOf(chart?.status?.conditions, 'Ready')?.status === 'True' &&
+  chart?.status?.observedGeneration === chart?.metadata.generation;
+
+export function decideChart(chart: HelmChart, { inputs, revisions, rival, awaited, nowMs }: ChartFacts): ChartDecision {
+  const { status = {}, spec } = chart;
+  const report = (ready: Parameters<typeof withReady>[1], fields?: HelmChartStatus) =>
+    ({ kind: 'report', status: statusWith(chart, ready, nowMs, fields) }) as const;
+  if (rival) return report(['False', 'ReleaseConflict', `The HelmChart ${rival} manages the same release.`]);
+  const deployed = revisions.find((revision) => revision.status === 'deployed');
+  const revision = deployed?.number ?? status.revision;
+  if (status.appliedInputs === inputs && (deployed || (revisions[0] && isPending(revisions[0])))) {
+    const note =
+      deployed?.isOurs === false ? ' It was not created from this spec, and stays until the spec changes.' : '';
+    return report(['True', 'Deployed', `Revision ${revision} is deployed.${note}`], { revision, ...noFailures });
+  }
+  const ready = conditionOf(status.conditions, 'Ready');
+  // A rollback is the usual response to a failing upgrade, and the next retry must not undo it.
+  const isRolledBack =
+    revisions[0] === deployed && deployed?.isOurs === false && revisions.some(({ isOurs }) => isOurs);
+  if (
+    status.failedInputs === inputs &&
+    isRolledBack &&
+    (deployed.number > (status.revision ?? 0) || ready?.reason === 'RolledBack')
+  ) {
+    const message = `The upgrade failed, and revision ${revision} replaced it. Change the spec to try again.`;
+    return report(['False', 'RolledBack', message], { revision, nextAttemptTime: undefined });
+  }
+  if (spec.suspend) return report(['Unknown', 'Suspended', 'spec.suspend is set.']);
+  if (awaited.length > 0)
+    return report(['Unknown', 'DependencyNotReady', `Waiting for the HelmChart ${awaited.join(', ')}.`]);
+  const againMs = retryDelayMs(chart, inputs, nowMs);
+  if (againMs > 0 && ready?.status === 'False') return { ...report(['False', ready.reason, ready.message]), againMs };
+  return { kind: 'deploy' };
+}

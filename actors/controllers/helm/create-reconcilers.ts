@@ -1,0 +1,22 @@
+/** The part of the Helm controller that is loaded on first use. */
+import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
+import type { OpenHelmSession } from '../../../runtime/reconcile/helm-runner.js';
+import { ChartReconciler, type FindCharts } from './chart-reconciler.js';
+import { type LockDependencies, ReleaseLocks } from './release-locks.js';
+import { RollbackReconciler } from './rollback-reconciler.js';
+
+export interface Reconcilers {
+  readonly charts: ChartReconciler;
+  readonly rollbacks: RollbackReconciler;
+}
+
+export function createReconcilers(
+  deps: Pick<LockDependencies, 'kinds' | 'guards'> & { readonly openSession: OpenHelmSession },
+  context: ControllerContext,
+  stopping: AbortSignal,
+  findCharts: FindCharts,
+): Reconcilers {
+  const openSession: LockDependencies['openSession'] = (delegation) => deps.openSession(delegation, stopping);
+  const locks = new ReleaseLocks({ ...deps, openSession, clock: context.clock });
+  return { charts: new ChartReconciler(context, locks, findCharts), rollbacks: new RollbackReconciler(context, locks) };
+}

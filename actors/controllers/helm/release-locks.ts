@@ -1,0 +1,99 @@
+/**
+ * Ensures that only one Helm writes to a release. Each attempt creates the release's Lease anew, and gets a token that
+ * is valid only while that Lease exists. A request that was authenticated earlier may still be in flight, so an attempt
+ * that did not finish is also closed in the store, which then commits none of its writes.
+ */
+import { createHash } from 'node:crypto';
+import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
+import type { Clock } from '../../../runtime/process/clock.js';
+import { type Delegation, HelmError, type HelmSession } from '../../../runtime/reconcile/helm-runner.js';
+import type { NamespaceGuards } from '../../../runtime/reconcile/namespace-guards.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
+import { attemptGuardUid, HELM_ATTEMPT } from '../../../schemas/helm/helm-attempt.js';
+import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
+import { keyOf } from '../../../schemas/meta/object.js';
+import { inBatches } from '../in-batches.js';
+import { unlessGone } from '../write-errors.js';
+
+export interface LockDependencies {
+  readonly kinds: Pick<KindCatalog, 'stored'>;
+  readonly guards: NamespaceGuards;
+  readonly clock: Clock;
+  readonly openSession: (delegation: Delegation) => Promise<HelmSession>;
+}
+
+const LEASES = 'leases.coordination.k8s.io';
+const NAMESPACE = 'kube-system';
+/** How long an attempt's guards stay closed. No authenticated write is in flight for longer. */
+const CLOSED_MS = 24 * 3_600_000;
+/** After these, Helm has not seen the response to each of its requests. */
+const UNFINISHED = ['Interrupted', 'LimitExceeded'];
+/** Each Helm needs 50 to 300 MB. Rollbacks are urgent, so they do not queue behind other releases' upgrades. */
+const HELMS_MAX = { chart: 4, rollback: 6 };
+/** How often an object that waits for its turn is reconciled. */
+export const QUEUED_MS = 1_000;
+
+const idOf = ({ namespace, name }: ReleaseName): string => keyOf(namespace, name);
+
+export class ReleaseLocks {
+  /** The releases on which this process works. */
+  readonly #busy = new Set<string>();
+
+  constructor(private readonly deps: LockDependencies) {}
+
+  /** Runs `work` unless this process works on the release already, or runs too many Helms. */
+  tryAlone<T>(release: ReleaseName, purpose: keyof typeof HELMS_MAX, work: () => Promise<T>): Promise<T> | undefined {
+    if (this.#busy.has(idOf(release)) || this.#busy.size >= HELMS_MAX[purpose]) return undefined;
+    this.#busy.add(idOf(release));
+    return work().finally(() => this.#busy.delete(idOf(release)));
+  }
+
+  /** Fences any earlier attempt, in whichever process it runs, then runs `work`. Throws HelmError or StatusError. */
+  async attempt<T>(
+    client: ResourceClient,
+    release: ReleaseName,
+    { user, boundTo }: Delegation,
+    work: (session: HelmSession) => Promise<T>,
+  ): Promise<T> {
+    const name = `helm-${createHash('sha256').update(idOf(release)).digest('hex').slice(0, 32)}`;
+    const key = keyOf(NAMESPACE, name);
+    const unlock = (uid: string) => unlessGone(client.delete(LEASES, key, { preconditions: { uid } }));
+    const earlier = (await client.read(LEASES, key))?.object.metadata.uid;
+    if (earlier) {
+      await this.#fence(earlier);
+      await unlock(earlier);
+    }
+    const metadata = { namespace: NAMESPACE, name };
+    const lease = {
+      apiVersion: 'coordination.k8s.io/v1',
+      kind: 'Lease',
+      metadata,
+      spec: { holderIdentity: idOf(release) },
+    };
+    const { uid } = (await client.create(LEASES, lease)).stored.object.metadata;
+    let session: HelmSession | undefined;
+    let mayStillWrite = false;
+    try {
+      session = await this.deps.openSession({
+        user: { ...user, extra: { ...user.extra, [HELM_ATTEMPT]: [uid] } },
+        boundTo: [{ type: LEASES, key, uid }, ...boundTo],
+      });
+      return await work(session);
+    } catch (error) {
+      mayStillWrite = session !== undefined && error instanceof HelmError && UNFINISHED.includes(error.reason);
+      throw error;
+    } finally {
+      await session?.close();
+      if (mayStillWrite) await this.#fence(uid);
+      await unlock(uid);
+    }
+  }
+
+  async #fence(attempt: string): Promise<void> {
+    const { kinds, guards, clock } = this.deps;
+    const [types, uid] = [kinds.stored.map(({ type }) => type), attemptGuardUid(attempt)];
+    await inBatches(types, (type) => guards.close(type, uid));
+    // A guard that is left behind wastes a few bytes.
+    clock.after(CLOSED_MS, () => void inBatches(types, (type) => guards.open(type, uid)).catch(() => {}));
+  }
+}

@@ -1,0 +1,64 @@
+/** The port through which the Helm controller runs Helm, and calls the API with the same credentials. */
+import type { AccessUser } from '../../schemas/cel/values/authorizer.js';
+import type { HelmChartSpec, ReleaseName } from '../../schemas/helm/helm-chart.js';
+import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
+
+/** Permission to act as `user` for as long as all the objects exist. */
+export interface Delegation {
+  readonly user: AccessUser;
+  readonly boundTo: readonly { readonly type: string; readonly key: ObjectKey; readonly uid: string }[];
+}
+
+/** `reason` goes into the Ready condition. After `Interrupted`, writes may still be in flight. */
+export class HelmError extends Error {
+  constructor(
+    readonly reason: string,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+export interface ChartRequest {
+  readonly release: ReleaseName;
+  readonly spec: HelmChartSpec;
+  /** YAML documents, of which later ones override earlier ones. */
+  readonly values: readonly string[];
+  readonly login?: { readonly username: string; readonly password: string } | undefined;
+  /** The content of a Docker configuration file. */
+  readonly dockerConfig?: string | undefined;
+}
+
+export interface LoadedChart {
+  /** `sha256:HEX`. */
+  readonly digest: string;
+  /** The CRDs in the `crds` directories of the chart and its enabled subcharts. */
+  readonly definitions: readonly KubeObject[];
+  /** Whether values are not validated, because a schema could make Helm read another file or URL. */
+  readonly isSchemaSkipped: boolean;
+  /** `revision` is the number that the new revision is expected to get. */
+  deploy(verb: 'install' | 'upgrade', revision: number): Promise<void>;
+}
+
+export interface ApiCall {
+  readonly method: 'GET' | 'PUT' | 'PATCH' | 'DELETE';
+  readonly path: string;
+  readonly body?: object;
+  /** Both default to JSON. */
+  readonly contentType?: string;
+  readonly accept?: string;
+}
+
+/** All methods throw HelmError. */
+export interface HelmSession {
+  /** Returns the response's body, whatever its status code. */
+  request(call: ApiCall): Promise<{ readonly code: number; readonly body: KubeObject }>;
+  loadChart(request: ChartRequest): Promise<LoadedChart>;
+  rollback(release: ReleaseName, revision: number): Promise<void>;
+  uninstall(release: ReleaseName, spec: HelmChartSpec): Promise<void>;
+  /** Removes the session's files. Never rejects. */
+  close(): Promise<void>;
+}
+
+/** `signal` kills Helm. Throws HelmError if Helm is not installed. */
+export type OpenHelmSession = (delegation: Delegation, signal: AbortSignal) => Promise<HelmSession>;

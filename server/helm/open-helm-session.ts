@@ -1,0 +1,119 @@
+/** Runs the real Helm for the Helm controller, with a token of its own and a directory that is removed afterwards. */
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { request } from 'node:https';
+import path from 'node:path';
+import { json } from 'node:stream/consumers';
+import { type ApiCall, type Delegation, HelmError, type HelmSession } from '../../runtime/reconcile/helm-runner.js';
+import { parseDurationMs } from '../../schemas/go/duration.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { findHelm } from './find-helm.js';
+import { HelmWorkspace, toFlags } from './helm-workspace.js';
+import { type ChangeRelease, loadChart } from './load-chart.js';
+
+export interface HelmOptions {
+  /** The value of `--helm`. */
+  readonly helm: string | undefined;
+  readonly dataDirectory: string;
+  readonly api: { url(): Promise<string>; caPem(): string };
+  readonly tokens: { delegate(delegation: Delegation): string };
+}
+
+interface ApiAccess {
+  readonly url: string;
+  readonly caPem: string;
+  readonly token: string;
+}
+
+const REQUEST_MS = 60_000;
+/** Helm applies its timeout to each hook and to the resources, so the whole command gets a multiple of it. */
+const TIMEOUTS_PER_COMMAND = 4;
+const STARTUP_MS = 120_000;
+const FAILED = {
+  install: 'InstallFailed',
+  upgrade: 'UpgradeFailed',
+  rollback: 'RollbackFailed',
+  uninstall: 'UninstallFailed',
+};
+
+/** By directory. A killed process leaves its sessions' files, which the next one removes once. */
+const prepared = new Map<string, Promise<void>>();
+
+async function prepare(parent: string): Promise<void> {
+  for (const name of await readdir(parent).catch(() => [])) await remove(path.join(parent, name));
+}
+
+const remove = (directory: string) => rm(directory, { recursive: true, force: true }).catch(() => {});
+
+/** Reports a failure of this machine, such as a full disk, in the object's status too. */
+const asHelmError = (reason: string, subject: string) => (error: Error) => {
+  throw error instanceof HelmError ? error : new HelmError(reason, `${subject}: ${error.message}`);
+};
+const failLocally = asHelmError('LocalError', "cannot prepare Helm's files");
+const failToConnect = asHelmError('Interrupted', 'cannot reach the API');
+
+export async function openHelmSession(
+  options: HelmOptions,
+  delegation: Delegation,
+  signal: AbortSignal,
+): Promise<HelmSession> {
+  const found = await findHelm(options.helm);
+  if ('reason' in found) throw new HelmError('HelmNotFound', found.reason);
+  const url = await options.api.url().catch(failToConnect);
+  const access = { url, caPem: options.api.caPem(), token: options.tokens.delegate(delegation) };
+  const parent = path.resolve(options.dataDirectory, 'helm-runs');
+  await (prepared.get(parent) ?? prepared.set(parent, prepare(parent)).get(parent));
+  await mkdir(parent, { recursive: true, mode: 0o700 }).catch(failLocally);
+  const directory = await mkdtemp(path.join(parent, 'run-')).catch(failLocally);
+  const workspace = new HelmWorkspace({ executable: found.path, directory, signal });
+  const change: ChangeRelease = async (verb, { namespace, name }, { timeout = '5m', flags, args = [] }) => {
+    const KUBECONFIG = await workspace.write('kubeconfig', kubeconfigOf(access)).catch(failLocally);
+    const deadlineMs = STARTUP_MS + TIMEOUTS_PER_COMMAND * (parseDurationMs(timeout) ?? 0);
+    const line = [verb, ...toFlags({ namespace, timeout }), ...flags, '--', name, ...args];
+    await workspace.run(line, { environment: { KUBECONFIG }, reason: FAILED[verb], deadlineMs });
+  };
+  return {
+    request: (call) => send(access, call, signal).catch(failToConnect),
+    loadChart: (chart) => loadChart(workspace, chart, change).catch(failLocally),
+    // Pruning the history could delete the revision that a repeated attempt needs.
+    rollback: (release, revision) =>
+      change('rollback', release, {
+        flags: toFlags({ 'server-side': true, 'force-conflicts': true, 'history-max': 0 }),
+        args: [String(revision)],
+      }),
+    uninstall: (release, { timeout }) => change('uninstall', release, { timeout, flags: ['--ignore-not-found'] }),
+    close: () => remove(directory),
+  };
+}
+
+const kubeconfigOf = ({ url, caPem, token }: ApiAccess) => ({
+  apiVersion: 'v1',
+  kind: 'Config',
+  clusters: [
+    { name: 'troupe', cluster: { server: url, 'certificate-authority-data': Buffer.from(caPem).toString('base64') } },
+  ],
+  users: [{ name: 'troupe', user: { token } }],
+  contexts: [{ name: 'troupe', context: { cluster: 'troupe', user: 'troupe' } }],
+  'current-context': 'troupe',
+});
+
+function send(
+  { url, caPem, token }: ApiAccess,
+  call: ApiCall,
+  stopping: AbortSignal,
+): ReturnType<HelmSession['request']> {
+  const { method, body, contentType = 'application/json', accept = 'application/json' } = call;
+  const headers = {
+    authorization: `Bearer ${token}`,
+    'content-type': contentType,
+    accept,
+    'user-agent': 'troupe-helm-controller',
+  };
+  const signal = AbortSignal.any([stopping, AbortSignal.timeout(REQUEST_MS)]);
+  return new Promise((resolve, reject) => {
+    request(url + call.path, { method, headers, ca: caPem, signal, agent: false }, (response) => {
+      json(response).then((parsed) => resolve({ code: response.statusCode!, body: parsed as KubeObject }), reject);
+    })
+      .on('error', reject)
+      .end(body && JSON.stringify(body));
+  });
+}
