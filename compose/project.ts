@@ -259,7 +259,7 @@ export interface LoadedProject {
   readonly disabledServices: readonly string[];
   readonly warnings: readonly ComposeWarning[];
   /** Returns where a key of `project` was written. For a default or a missing key, that is its nearest ancestor. */
-  locate(path: KeyPath): Position;
+  readonly locate: (path: KeyPath) => Position;
 }
 
 export interface LoadOptions {

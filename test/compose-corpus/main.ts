@@ -1,7 +1,7 @@
 /**
  * `npm run check:compose -- [DIR]` compares the loader with `docker compose config`: on the tests' own projects, on
- * generated ones, and on every Compose file below DIR. `--record` saves Compose's answers to the own projects.
- * It then converts the files below DIR for a real server; `--verbose` prints why each one is refused.
+ * generated ones, and on every Compose file below DIR. It then converts the files below DIR for a real server.
+ * README.md describes the options and the comparison.
  */
 import { parseArgs } from 'node:util';
 import { localFiles } from '../../compose/load/local-files.js';
@@ -32,6 +32,8 @@ class Tally {
     const found = differences(ours, theirs);
     this.#counts[found.length > 0 ? 'different' : 'error' in ours ? 'rejected' : 'equal']++;
     if (found.length > 0) console.log([`FAIL ${name}`, ...found.slice(0, 8)].join('\n     '));
+    if (values.verbose && 'error' in ours && 'error' in theirs)
+      console.log(`${name}\n     loader:  ${ours.error}\n     Compose: ${theirs.error}`);
     const done = Object.values(this.#counts).reduce((sum, count) => sum + count);
     if (done % 100 === 0) process.stderr.write(`  ${done} done\n`);
   }

@@ -115,6 +115,17 @@ export const path: Shape = {
   finish: anyText.finish,
 };
 
+const REMOTE_FILE = /^([a-z][\w+-]*:\/\/|git@)/;
+
+/** A file that `include` or `extends` names. Compose can also fetch these from Git repositories and OCI registries. */
+export const composeFile: Shape = {
+  ...path,
+  read: (tree, source) =>
+    REMOTE_FILE.test(textOf(tree))
+      ? reject(tree, 'remote Compose files are not supported: download the file, and give its path')
+      : path.read(tree, source),
+};
+
 /** A list of words, or a string that is split into words. */
 export const command: Shape = optional({
   read: (tree) => (isList(tree) || typeof tree.value === 'string' ? tree : rejectType(tree, 'a string or a list')),
@@ -129,6 +140,8 @@ export const command: Shape = optional({
         `${tree.at.key}: everything from "${operator}" on is dropped, because no shell runs the command: use sh -c '…'`,
         tree.at,
       );
+    if (words.some((word) => word.includes('\u00a0')))
+      reporter.warn(`${tree.at.key}: a no-break space does not separate words: replace it with a space`, tree.at);
     return treeOf(words, tree.at);
   },
 });

@@ -27,6 +27,7 @@ import {
   anyTextOrNumber,
   bytes,
   command,
+  composeFile,
   decimal,
   duration,
   flag,
@@ -217,4 +218,7 @@ function orSingleScalar(list: Shape): Shape {
 }
 
 /** `extends` is resolved before services are merged, so it is not among their keys. */
-export const extendsReference = orOnly('service', fields({ service: anyText, file: path }, { required: ['service'] }));
+export const extendsReference = orOnly(
+  'service',
+  fields({ service: anyText, file: composeFile }, { required: ['service'] }),
+);

@@ -24,11 +24,11 @@ export interface Source extends Reporter {
 
 export interface Shape {
   /** Checks the structure, expands short syntax, and makes paths absolute. Is not called for null. */
-  read(tree: Tree, source: Source): Tree;
+  readonly read: (tree: Tree, source: Source) => Tree;
   /** Merges two results of `read`, neither of which is null. If absent, the later value wins. */
-  merge?(base: Tree, over: Tree): Tree;
+  readonly merge?: (base: Tree, over: Tree) => Tree;
   /** Checks and converts the merged value. Returns undefined to leave the key out. */
-  finish(tree: Tree, reporter: Reporter): Tree | undefined;
+  readonly finish: (tree: Tree, reporter: Reporter) => Tree | undefined;
 }
 
 /** Null is kept until `finish`, because in an override file it means "no change". */

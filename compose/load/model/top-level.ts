@@ -1,7 +1,7 @@
 /** The top-level keys of a Compose file. */
 import { childOf, entriesOf, isMapping, itemsOf, reject, textOf, type Tree, withEntries } from '../text/tree.js';
 import { fields, labels, listOf, mapOf, namedMapOf, orOnly, orSingle, texts } from './collections.js';
-import { anyFlag, anyText, anyTextOrNumber, flag, integer, path, text } from './scalars.js';
+import { anyFlag, anyText, anyTextOrNumber, composeFile, flag, integer, path, text } from './scalars.js';
 import { service } from './service.js';
 import { absolutePath, anything, refined, type Shape, type Source, withShortSyntax } from './shape.js';
 
@@ -107,7 +107,12 @@ export const topLevel = fields({
   ),
 });
 
-const paths = orSingle(listOf(path));
 export const includes = listOf(
-  orOnly('path', fields({ path: paths, env_file: paths, project_directory: path }, { required: ['path'] })),
+  orOnly(
+    'path',
+    fields(
+      { path: orSingle(listOf(composeFile)), env_file: orSingle(listOf(path)), project_directory: path },
+      { required: ['path'] },
+    ),
+  ),
 );

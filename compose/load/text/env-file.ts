@@ -43,7 +43,14 @@ export function parseEnvFile(
   outer: Lookup,
   reporter: Reporter,
 ): void {
-  const scanner = new Scanner(source.file, decode(source));
+  const { file } = source;
+  const text = decode(source);
+  if (/\r./.test(text) && !text.includes('\n'))
+    reporter.warn(`${file} is read as one line, because its lines end in CR: save it with LF or CRLF`, {
+      file,
+      line: 1,
+    });
+  const scanner = new Scanner(file, text);
   const lookup: Lookup = (name) => outer(name) ?? assignments.get(name)?.value;
   for (scanner.take(SPACE); scanner.char !== undefined; scanner.take(SPACE)) {
     const { at } = scanner;

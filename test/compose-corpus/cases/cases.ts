@@ -4,7 +4,8 @@ import { discovery } from './discovery.js';
 import { keys } from './keys.js';
 import { merging } from './merging.js';
 import { rejected } from './rejected.js';
+import { reported } from './reported.js';
 import { reuse } from './reuse.js';
 import { savedFiles } from './saved-files.js';
 
-export const cases: OwnCases = { ...savedFiles, ...discovery, ...keys, ...merging, ...reuse, ...rejected };
+export const cases: OwnCases = { ...savedFiles, ...discovery, ...keys, ...merging, ...reuse, ...reported, ...rejected };

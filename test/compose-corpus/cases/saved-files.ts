@@ -32,6 +32,8 @@ export const savedFiles: OwnCases = {
   'files without a final line break': saved((text) => text.trimEnd()),
   'files with trailing spaces': saved((text) => text.replaceAll('\n', '  \n')),
   'a Compose file with CR': saved((text) => text.replaceAll('\n', '\r'), same),
+  'a .env with CR': saved(same, (text) => text.replaceAll('\n', '\r')),
+  'a command with no-break spaces': web('command: serve\u00a0--port 80'),
   'a Compose file in UTF-16': saved(utf16, same),
   'a .env in UTF-16': saved(same, utf16),
   'a .env in Latin-1': saved(same, (text) => Buffer.from(`# café\n${text}`, 'latin1')),
@@ -73,6 +75,13 @@ export const savedFiles: OwnCases = {
         'x-a: &a.b/c {image: a, user: a}\nx-b: &b {user: b, hostname: b}\nservices:\n  web:\n    image: web\n    <<: [*a.b/c, *b]\n  db: *a.b/c\n',
     },
   },
+  'values that look like code': web(
+    'command: echo $A\nuser: $B\nenv_file: a.env\nlabels: {__proto__: a, constructor: $toString, b: $C}',
+    {
+      environment: { A: '$(id) `id`', B: 'a\nprivileged: true', C: '!reset *a ${B}' },
+      tree: { 'a.env': 'A=$(id)\nB="`id`"\nC=a; id\n__proto__=a\n' },
+    },
+  ),
   interpolation: web(
     'labels:\n  $A: $A ${A} $$A $ 5$ $(a) $1\n  b: ${E:-d} ${E-d} ${N-d} ${A:+r} ${E:+r} ${E+r} ${N:-${E:-$A}} ${A:?} ${E?}\n  c: ${N:-{"a":{"b":1\\}}} ${A:-x}}\n  d: $V\n  e: ${A:-${N:?}}',
     { environment: { A: 'a', E: '', V: '$A: [x' } },

@@ -91,6 +91,18 @@ test('an unset variable, a truncated command and an unquoted date each cause one
   t.regex(found[2]!, /^6 services.web.labels.day: .* quote it/);
 });
 
+test('invisible characters that change the meaning cause a warning', async (t) => {
+  const reasonsOf = async (name: string) => (await load(cases[name]!)).warnings.map(({ reason }) => reason).join();
+  t.regex(await reasonsOf('a .env with CR'), /\.env is read as one line/);
+  t.regex(await reasonsOf('a command with no-break spaces'), /no-break space does not separate words/);
+  t.is(await reasonsOf('files with byte order marks and CRLF'), '');
+});
+
+test('a remote file is refused with the fix', async (t) => {
+  t.regex(await errorOf(file('include: [oci://registry.example/app]')), /^compose.yaml:1: .*download the file/);
+  t.regex(await errorOf(web('extends: {file: "git@git.example:a.git", service: a}')), /^compose.yaml:4: .*remote/);
+});
+
 test('extension keys are kept, and disabled services are listed', async (t) => {
   const loaded = await load(file('services: {a: {image: a, x-b: [1]}, b: {image: b, profiles: [b]}}'));
   t.deepEqual(loaded.project.services['a']?.['x-b'], [1]);
