@@ -8,6 +8,7 @@ import { examples, commandLine } from '../server/process/command-line.js';
 import { troupeVersion } from '../server/process/version.js';
 import { parseDirectory } from '../server/flags/shared-flags.js';
 import { addAccess } from './commands/access/access-commands.js';
+import { addAddon } from './commands/addon/addon-command.js';
 import { addChaos } from './commands/chaos/chaos-commands.js';
 import { addDashboard } from './commands/dashboard/dashboard-command.js';
 import { addDoctor } from './commands/doctor/doctor-command.js';
@@ -98,6 +99,7 @@ function commandsFor(word: string): Command {
   // Otherwise `-v` would print the version in `stack rm -v` and in the command of `stack exec`.
   if (word === 'stack') program.enablePositionalOptions();
   addHelm(program);
+  addAddon(program);
   addLogs(program);
   addProblems(program);
   addTop(program);

@@ -1,6 +1,7 @@
 /** Applies objects server-side: namespaces and CRDs first, then the rest in their order. */
 import { text } from 'node:stream/consumers';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
+import { findObject } from '../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../client/resource-types.js';
 import type { ApiObject } from '../../client/session.js';
 import { FILE_ANNOTATION } from '../../schemas/manifests/manifest-file.js';
@@ -117,10 +118,3 @@ function withoutContent(message: string, { kind }: ApiObject): string {
     .replace(/, got &value\.\w+\{.*/g, '');
   return kind === 'Secret' ? cause.replace(/Invalid value: "(?:\\.|[^"\\])*"/g, 'Invalid value') : cause;
 }
-
-/** Resolves to undefined if the object does not exist. */
-export const findObject = (client: ClusterClient, where: string): Promise<ApiObject | undefined> =>
-  client.get<ApiObject>(where).catch((error: unknown) => {
-    if (error instanceof ServerError && error.status.code === 404) return undefined;
-    throw error;
-  });

@@ -4,12 +4,12 @@
  */
 import { createHmac, randomBytes } from 'node:crypto';
 import type { ClusterClient } from '../../client/cluster-client.js';
+import { findObject } from '../../client/find-object.js';
 import type { ApiObject } from '../../client/session.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { FileCondition, ManifestFile, ManifestFileStatus } from '../../schemas/manifests/manifest-file.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { formatTime } from '../../schemas/meta/time.js';
-import { findObject } from './apply-objects.js';
 import { consistencyOf, type FileState } from './file-ownership.js';
 import { hashOf } from './plan-files.js';
 

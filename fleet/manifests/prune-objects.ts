@@ -1,9 +1,9 @@
 /** Deletes the objects that were removed from a file. */
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
+import { findObject } from '../../client/find-object.js';
 import { pathOf, type ResourceType } from '../../client/resource-types.js';
 import type { ApiObject } from '../../client/session.js';
 import { FILE_ANNOTATION, type InventoryEntry } from '../../schemas/manifests/manifest-file.js';
-import { findObject } from './apply-objects.js';
 import { isHelmChart } from './embed-archive.js';
 import { groupOf, typeOf } from './object-keys.js';
 

@@ -1,0 +1,62 @@
+/** Defines `troupe addon`. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { parseDurationMs } from '../../../schemas/go/duration.js';
+import { examples } from '../../../server/process/command-line.js';
+import { parseJsonFormat } from '../../flags/shared-flags.js';
+
+const withCluster = (command: Command): Command =>
+  command
+    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
+    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
+
+function parseTimeout(text: string): number {
+  const ms = parseDurationMs(text) ?? 0;
+  if (ms <= 0) throw new InvalidArgumentError('Use a duration such as 90s or 10m.');
+  return ms;
+}
+
+/** Longer than Helm's own 5 minutes, so that Helm's error is shown. */
+const timeoutOption = () =>
+  new Option('--timeout <duration>', 'How long to wait').argParser(parseTimeout).default(600_000, '10m');
+
+export function addAddon(program: Command): void {
+  const addon = program
+    .command('addon')
+    .alias('addons')
+    .description('Install add-ons from a catalogue of pinned Helm charts')
+    .addHelpText('after', examples('addon', ['list', 'enable keda', 'status', 'disable keda']));
+  withCluster(addon.command('list'))
+    .alias('ls')
+    .description('List the catalogue')
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
+    .addHelpText('after', examples('addon list', ['']))
+    .action(async (options) => (await import('./show.js')).listAddons(options));
+  withCluster(addon.command('enable'))
+    .description('Install an add-on, or change it. Settings that you omit keep their values')
+    .argument('<name>', 'An add-on of the catalogue')
+    .option(
+      '-f, --values <file>',
+      'Chart values, which replace those given before; repeatable; "" removes them',
+      (file: string, files: readonly string[] = []) => [...files, file],
+    )
+    .option('--upgrade', "Move an enabled add-on to the catalogue's version")
+    .option('--repo <url>', 'Download the chart from this mirror')
+    .addOption(new Option('--archive <file>', 'Use this chart archive instead of downloading it').conflicts('repo'))
+    .option('--no-wait', 'Do not wait until the add-on is ready')
+    .addOption(timeoutOption())
+    .addHelpText('after', examples('addon enable', ['keda', 'keda --values values.yaml', 'keda --upgrade']))
+    .action(async (name, options) => (await import('./enable.js')).enableAddon(name, options));
+  withCluster(addon.command('disable'))
+    .description('Uninstall an add-on. Its namespace, its CRDs and all volumes are kept')
+    .argument('<name>', 'An add-on of the catalogue')
+    .option('--force', 'Uninstall it even if objects depend on it')
+    .addOption(timeoutOption())
+    .addHelpText('after', examples('addon disable', ['keda']))
+    .action(async (name, options) => (await import('./disable.js')).disableAddon(name, options));
+  withCluster(addon.command('status'))
+    .description('Show the enabled add-ons; exits with 1 unless they are ready')
+    .argument('[name]', 'Show only this add-on')
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
+    .addHelpText('after', examples('addon status', ['', 'keda -o json']))
+    .action(async (name, options) => (await import('./show.js')).showAddonStatus(name, options));
+}

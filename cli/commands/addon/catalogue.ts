@@ -1,0 +1,52 @@
+/** The add-ons that `troupe addon` offers. `check:addons` must install an entry's archive before it is listed here. */
+import type { ApiObject } from '../../../client/session.js';
+
+export interface Addon {
+  /** Also the name of the chart, of the release and of the HelmChart. */
+  readonly name: string;
+  readonly description: string;
+  readonly repo: string;
+  readonly version: string;
+  /** From the `index.yaml` that the chart's project publishes. */
+  readonly digest: string;
+  readonly namespace: string;
+  /** Troupe's defaults, which `--values` overrides. */
+  readonly values: object;
+  /** The objects that stop working without the add-on, by the API path of their list. */
+  readonly dependents: Readonly<Record<string, (object: ApiObject) => boolean>>;
+}
+
+const usesNfsDriver = ({ spec }: ApiObject): boolean =>
+  (spec as { csi?: { driver?: string } } | undefined)?.csi?.driver === 'nfs.csi.k8s.io';
+
+export const catalogue: readonly Addon[] = [
+  {
+    name: 'csi-driver-nfs',
+    description: 'Provisions ReadWriteMany volumes on your NFS server',
+    repo: 'https://raw.githubusercontent.com/kubernetes-csi/csi-driver-nfs/master/charts',
+    version: '4.13.4',
+    digest: 'sha256:3b923d981776f37b19808a3ad790d88517ff437ffce6fa1b97e3a10bb5f771a6',
+    namespace: 'kube-system',
+    values: {},
+    dependents: { '/api/v1/persistentvolumes': usesNfsDriver },
+  },
+  {
+    name: 'keda',
+    description: 'Scales workloads on queues, schedules and other events',
+    repo: 'https://kedacore.github.io/charts',
+    version: '2.20.2',
+    digest: 'sha256:db60b1fa60f0565fefa4ce2f87e855b6a8854363ee82962fbe28a12a70d64c4c',
+    namespace: 'keda',
+    // The CRDs are templates, so an uninstallation would delete them together with the users' objects.
+    values: { crds: { additionalAnnotations: { 'helm.sh/resource-policy': 'keep' } } },
+    dependents: { '/apis/keda.sh/v1alpha1/scaledobjects': () => true, '/apis/keda.sh/v1alpha1/scaledjobs': () => true },
+  },
+];
+
+/** Throws one line for an unknown name. */
+export function findAddon(name: string): Addon {
+  const addon = catalogue.find((entry) => entry.name === name);
+  if (addon) return addon;
+  const names = catalogue.map((entry) => entry.name).join(', ');
+  throw new Error(`unknown add-on ${JSON.stringify(name)}: choose one of ${names}, or write a HelmChart`);
+}
