@@ -67,6 +67,7 @@ function main([command = 'up', ...rest]) {
     'check-operators': [path.join(root, 'build', 'test', 'conformance', 'operators', 'main.js')],
     'check-chaos': [path.join(root, 'build', 'test', 'chaos', 'main.js')],
     'check-acme': [path.join(root, 'build', 'test', 'acme', 'main.js')],
+    'check-addons': [path.join(root, 'build', 'test', 'addons', 'main.js')],
     'check-applications': [path.join(root, 'build', 'test', 'applications', 'main.js')],
     'check-compose': [path.join(root, 'build', 'test', 'compose-corpus', 'main.js')],
     'check-dial-out': [path.join(root, 'build', 'test', 'dial-out', 'main.js')],

@@ -45,9 +45,34 @@ function withPosition<T>(file: string, firstLine: number, work: () => T): T {
   }
 }
 
+/** The parser reports an unclosed quote at the end of the document. This finds the line on which it opens. */
+function readOrLocateQuote(document: string) {
+  const isUnclosed = (text: string): boolean => {
+    try {
+      readDocuments(Buffer.from(text));
+      return false;
+    } catch (error) {
+      return (error as Error).message.endsWith('found unexpected end of stream');
+    }
+  };
+  try {
+    return readDocuments(Buffer.from(document));
+  } catch (error) {
+    if (!isUnclosed(document)) throw error;
+    const lines = document.split('\n');
+    let [closed, open] = [0, lines.length];
+    while (open - closed > 1) {
+      const middle = (closed + open) >> 1;
+      if (isUnclosed(lines.slice(0, middle).join('\n'))) open = middle;
+      else closed = middle;
+    }
+    throw new Error(`line ${open}: a quoted string is not closed`, { cause: error });
+  }
+}
+
 function manifestsIn(file: string, document: string, firstLine: number): Manifest[] {
   const values = withPosition(file, firstLine, () =>
-    readDocuments(Buffer.from(document)).map(({ value, duplicates: [duplicate] }) => {
+    readOrLocateQuote(document).map(({ value, duplicates: [duplicate] }) => {
       // kubectl keeps the last value. Here, a forgotten separator would prune the object before it.
       if (duplicate !== undefined) throw new Error(`${duplicate}; is a --- missing?`);
       return value;

@@ -11,7 +11,10 @@ import { newDataDirectory, removeTroupe, runTroupe, TroupeProcess } from '../har
 /** Six lines each, and one for the separator. */
 const configMaps = (namespace: string, ...names: readonly string[]): string =>
   names
-    .map((name) => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  namespace: ${namespace}\ndata: {a: b}\n`)
+    .map(
+      (name) =>
+        `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  namespace: ${namespace}\ndata: {a: b}\n`,
+    )
     .join('---\n');
 
 const data = newDataDirectory();
@@ -62,7 +65,7 @@ test.serial('a broken file is reported with its line, and prunes nothing', async
     [`${one}\tb: c\n`, /^Invalid: broken\.yaml:7: /],
     [then('kind: ConfigMap\nmetadata:\n  name: a\n name: b\n'), /^Invalid: broken\.yaml:11: /],
     [then('kind: ConfigMap\nmetadata:\n  name: a\n name: b\n').replaceAll('\n', '\r\n'), /^Invalid: broken\.yaml:11: /],
-    [then('data: {a: "cut off'), /^Invalid: broken\.yaml:8: /],
+    [then('kind: "ConfigMap\nmetadata:\n  name: a\n'), /^Invalid: broken\.yaml:8: /],
     [then('# a comment\napiVersion: v1\n'), /^Invalid: broken\.yaml:9: each object needs apiVersion and kind$/],
     [then('apiVersion: v1\nkind: ConfigMap\nmetadata: {}\n'), /^Invalid: broken\.yaml:10: .*needs metadata\.name$/],
     [configMaps('broken', 'two') + one, /^Invalid: broken\.yaml:7: .*is a --- missing\?$/],
@@ -168,7 +171,8 @@ test.serial("a node's differing copy is reported instead of applied, even after 
 
 test.serial("the API accepts the translation of k3s' HelmChart, whose values survive a deleted config", async (t) => {
   const directory = await directoryFor(t, 'k3s');
-  const head = (kind: string) => `apiVersion: helm.cattle.io/v1\nkind: ${kind}\nmetadata: {name: web, namespace: k3s}\n`;
+  const head = (kind: string) =>
+    `apiVersion: helm.cattle.io/v1\nkind: ${kind}\nmetadata: {name: web, namespace: k3s}\n`;
   await directory.save({
     'chart.yaml': `${head('HelmChart')}spec: {chart: web, repo: "http://127.0.0.1:9", set: {image.tag: "2"}}`,
     'config.yaml': `${head('HelmChartConfig')}spec: {valuesContent: "replicas: 3"}`,

@@ -61,7 +61,11 @@ export function addonObjects(addon: Addon, chart: HelmChart | undefined, changes
     values: changes.values ?? chart?.spec.values,
   };
   const metadata = { name, namespace: ADDON_NAMESPACE, annotations: { [VERSION_ANNOTATION]: version ?? '' } };
-  const objects: ApiObject[] = [account, binding, { apiVersion: `${HELM_GROUP}/v1`, kind: 'HelmChart', metadata, spec }];
+  const objects: ApiObject[] = [
+    account,
+    binding,
+    { apiVersion: `${HELM_GROUP}/v1`, kind: 'HelmChart', metadata, spec },
+  ];
   return objects.map((object) => ({ ...object, metadata: { ...object.metadata, labels: { [ADDON_LABEL]: name } } }));
 }
 

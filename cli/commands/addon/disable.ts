@@ -32,7 +32,8 @@ export async function disableAddon(name: string, options: DisableOptions): Promi
 
 async function deleteOwn(client: ClusterClient, where: string): Promise<void> {
   const live = await findObject(client, where);
-  if (live && isAddon(live)) await client.json('DELETE', where, { body: { preconditions: { uid: live.metadata.uid } } });
+  if (live && isAddon(live))
+    await client.json('DELETE', where, { body: { preconditions: { uid: live.metadata.uid } } });
 }
 
 async function assertUnused(client: ClusterClient, { name, dependents }: Addon): Promise<void> {

@@ -59,7 +59,9 @@ async function assertNoRelease(client: ClusterClient, { name, namespace }: Addon
   const [found] = (await client.get<{ items: readonly ApiObject[] }>('/api/v1/secrets', query)).items;
   if (!found) return;
   const where = found.metadata.namespace ?? namespace;
-  throw new Error(`cannot enable ${name}: Helm has already installed it in the namespace ${where}; keep or uninstall it`);
+  throw new Error(
+    `cannot enable ${name}: Helm has already installed it in the namespace ${where}; keep or uninstall it`,
+  );
 }
 
 function readSmallFile(file: string): Buffer {
