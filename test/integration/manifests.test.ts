@@ -72,7 +72,7 @@ test.serial('a broken file is reported with its line, and prunes nothing', async
     [`${one}<<<<<<< HEAD\na: b\n=======\n`, /^Invalid: broken\.yaml:[78]: /],
     [Buffer.concat([Buffer.from(`${one}# caf`), Buffer.from([0xe9, 0x0a])]), /^Invalid: broken\.yaml:7: /],
     ['', /^Invalid: broken\.yaml:1: the file is empty/],
-    [then(configMaps('broken', 'two').replace('data:', 'dta:')), /^Failed: broken\.yaml:13: ConfigMap two: .*dta/],
+    [then(configMaps('broken', 'two').replace('data: {', 'dta: {')), /^Failed: broken\.yaml:13: ConfigMap two: .*dta/],
     [then(configMaps('broken', 'Two')), /^Failed: broken\.yaml:11: ConfigMap Two: .*metadata\.name/],
     [then(configMaps('broken', 'two').replace('Map', 'map')), /^Waiting: broken\.yaml:9: .*no matches for kind/],
   ];

@@ -14,6 +14,7 @@ import { dataDirectory } from './data-directory.js';
 import { earlyWorker } from './early-worker.js';
 import { formats } from './formats.js';
 import { machines } from './machines.js';
+import { manifests } from './manifests.js';
 import { manual } from './manual.js';
 import { movingIn } from './moving-in.js';
 import { movingVolumes } from './moving-volumes.js';
@@ -37,6 +38,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'early-worker': earlyWorker,
   formats,
   machines,
+  manifests,
   manual,
   'moving-in': movingIn,
   'moving-volumes': movingVolumes,

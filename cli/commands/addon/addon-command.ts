@@ -23,6 +23,7 @@ export function addAddon(program: Command): void {
   const addon = program
     .command('addon')
     .alias('addons')
+    .helpCommand(false)
     .description('Install add-ons from a catalogue of pinned Helm charts')
     .addHelpText('after', examples('addon', ['list', 'enable keda', 'status', 'disable keda']));
   withCluster(addon.command('list'))
