@@ -13,7 +13,7 @@ import { resourcesOf } from './resources.js';
 import { type ServiceScope, sortedEntries } from './scope.js';
 import { securityContextOf, userOf } from './security.js';
 
-export interface PlannedContainer {
+interface PlannedContainer {
   readonly container: Container;
   readonly options: ContainerOptions;
   /** Holds its variables. */

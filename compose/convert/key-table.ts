@@ -4,7 +4,7 @@
  */
 import type { RefusalCode, WarningCode } from './reasons.js';
 
-export type KeyRule =
+type KeyRule =
   | { readonly handling: 'mapped' }
   | { readonly handling: 'ignored'; readonly code: WarningCode }
   | { readonly handling: 'refused'; readonly code: RefusalCode };

@@ -31,6 +31,9 @@ interface Outcome {
 async function tryFile(client: ClusterClient, options: LoadOptions, documented: readonly string[]): Promise<Outcome> {
   try {
     const loaded = await loadProject(options, localFiles);
+    // A file whose services all have profiles would pass without a single object.
+    if (Object.keys(loaded.project.services).length === 0 && !options.profiles)
+      return await tryFile(client, { ...options, profiles: ['*'] }, documented);
     const built = Object.entries(loaded.project.services).filter(([, { build }]) => build);
     const facts = {
       cluster: CLUSTER,
