@@ -129,6 +129,14 @@ test.serial('linked directories are followed, and backups and skipped files are 
   t.true(directory.lines.some((line) => line.includes('notes.txt: ignored')));
 });
 
+test.serial('files with any name are applied, and files with similar names stay apart', async (t) => {
+  const directory = await directoryFor(t, 'names');
+  const files = ['a/app.yaml', 'z/app.yaml', 'a-app.yaml', 'my_app.v2.yaml', 'Über uns (1).yaml', '日本.yaml'];
+  await directory.save(Object.fromEntries(files.map((file, at) => [file, configMaps('names', `c${at}`)])));
+  t.is(await namesIn('names'), 'c0 c1 c2 c3 c4 c5');
+  for (const file of files) t.is(await directory.condition(file), 'Applied: applied 1 object');
+});
+
 test.serial('a custom resource may precede its CRD', async (t) => {
   const directory = await directoryFor(t, 'custom');
   const version = { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } };
