@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { ComposeError, type LoadOptions } from '../project.js';
 import type { Session, Variables } from './session.js';
+import { assertLocalFile } from './text/remote-file.js';
 
 interface Discovered {
   readonly files: readonly string[];
@@ -36,6 +37,7 @@ export async function discover(options: LoadOptions, session: Session): Promise<
   );
   const usesDefault = envFiles.length === 0 && !/^(1|t|true)$/i.test(own.get('COMPOSE_DISABLE_ENV_FILE') ?? '');
 
+  for (const file of options.files ?? []) assertLocalFile(file);
   let files = (options.files ?? []).map(absolute);
   const start = directoryOf(files);
   let variables = await session.withEnvFiles(own, usesDefault ? await session.defaultEnvFiles(start) : envFiles);

@@ -1,6 +1,7 @@
 /** The shapes of single values. Numbers and booleans may be written as strings, since interpolation produces strings. */
 import { parseDurationNanos } from '../../../schemas/go/duration.js';
 import { parseDouble, parseInteger } from '../../../schemas/go/numbers.js';
+import { assertLocalFile } from '../text/remote-file.js';
 import { splitShellWords } from '../text/shell-words.js';
 import { isList, itemsOf, quote, reject, type Scalar, textOf, type Tree, treeOf } from '../text/tree.js';
 import { absolutePath, optional, refined, rejectType, replace, type Shape, unlessEmpty } from './shape.js';
@@ -115,15 +116,13 @@ export const path: Shape = {
   finish: anyText.finish,
 };
 
-const REMOTE_FILE = /^([a-z][\w+-]*:\/\/|git@)/;
-
-/** A file that `include` or `extends` names. Compose can also fetch these from Git repositories and OCI registries. */
+/** A file that `include` or `extends` names. */
 export const composeFile: Shape = {
   ...path,
-  read: (tree, source) =>
-    REMOTE_FILE.test(textOf(tree))
-      ? reject(tree, 'remote Compose files are not supported: download the file, and give its path')
-      : path.read(tree, source),
+  read(tree, source) {
+    assertLocalFile(textOf(tree), tree.at);
+    return path.read(tree, source);
+  },
 };
 
 /** A list of words, or a string that is split into words. */

@@ -99,6 +99,7 @@ test('invisible characters that change the meaning cause a warning', async (t) =
 });
 
 test('a remote file is refused with the fix', async (t) => {
+  t.regex(await errorOf({ tree: {}, files: ['https://git.example/a.git'] }), /^remote Compose files are not/);
   t.regex(await errorOf(file('include: [oci://registry.example/app]')), /^compose.yaml:1: .*download the file/);
   t.regex(await errorOf(web('extends: {file: "git@git.example:a.git", service: a}')), /^compose.yaml:4: .*remote/);
 });
