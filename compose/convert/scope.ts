@@ -89,7 +89,7 @@ export const projectScopeOf = ({ loaded, project, facts, namespace, names, notic
 
 /** Keys that decide on network membership and ownership, or that controllers set. */
 const RESERVED =
-  /(^|\.)troupe\.dev\/|^app\.kubernetes\.io\/(name|instance|managed-by)$|^batch\.kubernetes\.io\/|^(pod-template-(hash|generation)|controller-(uid|revision-hash)|job-name)$/;
+  /(^|(?<!^simulated)\.)troupe\.dev\/|^app\.kubernetes\.io\/(name|instance|managed-by)$|^batch\.kubernetes\.io\/|^(pod-template-(hash|generation)|controller-(uid|revision-hash)|job-name)$/;
 
 /** Converts Docker labels. Those whose value Kubernetes does not accept in a label become annotations. */
 export function convertLabels(

@@ -1,12 +1,12 @@
 /** Builds the services' images, and tags each with its ID, so that a pod's template changes when its image does. */
 import type { ClusterFacts, ImageFact } from '../convert/conversion.js';
-import { ComposeError, type LoadedProject } from '../project.js';
+import { ComposeError, type LoadedProject, type Service } from '../project.js';
 import { buildCall, imageNameOf, SERVICE_CONTEXT } from './build-call.js';
-import type { Docker } from './docker-command.js';
+import type { Docker, DockerCall } from './docker-command.js';
 import type { Reporter } from './stack-error.js';
 
 export interface BuildOptions {
-  /** If false, the images of earlier builds are used. */
+  /** If false, the images of earlier builds are used, or else those in the registry. */
   readonly build: boolean;
   /** The images go to a registry, so that any node can run them. */
   readonly push: boolean;
@@ -14,52 +14,97 @@ export interface BuildOptions {
   readonly dryRun: boolean;
 }
 
+interface BuildPorts {
+  readonly docker: Docker;
+  readonly reporter: Reporter;
+}
+
 const ID_LENGTH = 12;
+const SET_IMAGE = 'set `image` to a name in a registry that the nodes can reach';
+const PUSH_FIX = `${SET_IMAGE}, and pass --push`;
 
 /**
- * Returns the image of each service that has a `build` or names a built image. Builds run one after another: images
+ * Returns the image of each service that was built here or names such an image. Builds run one after another: images
  * may be based on each other, and concurrent builds of the same steps yield IDs that the cache does not reproduce.
  */
 export async function buildImages(
   loaded: LoadedProject,
-  { localNode }: ClusterFacts,
+  cluster: ClusterFacts,
   options: BuildOptions,
-  { docker, reporter }: { docker: Docker; reporter: Reporter },
+  ports: BuildPorts,
 ): Promise<Map<string, ImageFact>> {
   const { services } = loaded.project;
-  const node = options.push ? undefined : localNode;
-  const calls = buildOrder(loaded).map((name) => ({ name, call: buildCall(loaded, name) }));
-  const refuse = (name: string, reason: string) =>
-    new ComposeError(`service ${name} ${reason}`, loaded.locate(['services', name, 'build']));
-  for (const { name } of calls) {
-    if (options.push && services[name]!.image === undefined)
-      throw refuse(name, 'cannot be pushed: set its `image` to a name in a registry that the nodes can reach');
-    if (!options.push && node === undefined)
-      throw refuse(
-        name,
-        "is built on this machine, which is not one of the cluster's nodes: set its `image` and pass --push",
-      );
+  const node = options.push ? undefined : cluster.localNode;
+  const names: string[] = [];
+  for (const name of buildOrder(loaded))
+    if (options.build || options.push || !(await isFromRegistry(services[name]!, cluster, ports.docker)))
+      names.push(name);
+  for (const name of names) {
+    const reason = whyUnreachable(services[name]!, cluster, options);
+    if (reason) throw refusal(loaded, name, reason);
   }
+  const calls = new Map(options.build ? names.map((name) => [name, buildCall(loaded, name)]) : []);
   const images = new Map<string, ImageFact>();
-  for (const { name, call } of calls) {
-    const image = imageNameOf(loaded, name);
-    if (options.build && options.dryRun)
-      reporter.warn(`${name}: a dry run does not build, so its image may change too`);
-    else if (options.build) {
-      reporter.progress(`${name}: building ${image}`);
-      if (!(await docker.run(call))) throw refuse(name, "failed to build: see docker's output above");
-    }
-    const { id } = (await docker.inspect(image)) ?? {};
-    if (id === undefined && !(options.dryRun && options.build))
-      throw refuse(name, `has no image ${image} on this machine: deploy without --no-build`);
-    const reference = id ? `${repositoryOf(image)}:${id.replace(/^\w+:/, '').slice(0, ID_LENGTH)}` : image;
-    if (id && !options.dryRun && !(await docker.run({ args: ['tag', '--', id, reference] })))
-      throw refuse(name, `failed to tag its image as ${reference}: see docker's output above`);
-    images.set(name, { reference, node });
-    for (const [other, { build, image: named }] of Object.entries(services))
-      if (!build && named !== undefined && withTag(named) === withTag(image)) images.set(other, { reference, node });
+  for (const name of names) {
+    const fact = { reference: await buildImage(loaded, name, calls.get(name), options.dryRun, ports), node };
+    images.set(name, fact);
+    for (const [other, { build, image }] of Object.entries(services))
+      if (!build && image !== undefined && withTag(image) === withTag(imageNameOf(loaded, name)))
+        images.set(other, fact);
   }
+  if (images.size > 0 && node !== undefined && cluster.nodeCount > 1)
+    ports.reporter.warn(
+      `only node ${node} has the images of ${[...images.keys()].join(', ')}, so they run there. To use all nodes, ${PUSH_FIX}`,
+    );
   return images;
+}
+
+const refusal = (loaded: LoadedProject, name: string, reason: string): ComposeError =>
+  new ComposeError(`service ${name} ${reason}`, loaded.locate(['services', name, 'build']));
+
+/** Whether the service's `image` is not from an earlier deployment's build. The nodes then pull it, as under Swarm. */
+async function isFromRegistry({ image }: Service, { localNode }: ClusterFacts, docker: Docker): Promise<boolean> {
+  if (image === undefined) return false;
+  const local = localNode === undefined ? undefined : await docker.inspect(image).catch(() => undefined);
+  if (!local || local.repoDigests.length > 0) return true;
+  return (await docker.inspect(referenceOf(image, local.id))) === undefined;
+}
+
+function whyUnreachable({ image }: Service, cluster: ClusterFacts, { push }: BuildOptions): string | undefined {
+  if (push) return image === undefined ? `cannot be pushed: ${SET_IMAGE}` : undefined;
+  if (cluster.localNode !== undefined) return undefined;
+  const doubt = cluster.nodeCount === 0 ? 'you may not list the nodes' : "it is not one of the cluster's nodes";
+  const fix = image === undefined ? PUSH_FIX : 'pass --push, or --no-build if the registry has the image';
+  return `would be built on this machine, but ${doubt}: ${fix}`;
+}
+
+/** Returns the image's reference. Without `call`, it uses the result of an earlier build. */
+async function buildImage(
+  loaded: LoadedProject,
+  name: string,
+  call: DockerCall | undefined,
+  isDryRun: boolean,
+  { docker, reporter }: BuildPorts,
+): Promise<string> {
+  const image = imageNameOf(loaded, name);
+  if (call && isDryRun) reporter.warn(`${name}: a dry run does not build, so its image may change too`);
+  else if (call) {
+    reporter.progress(`${name}: building ${image}`);
+    const instead = loaded.project.services[name]!.image === undefined ? '' : `, or pass --no-build to pull ${image}`;
+    if (!(await docker.run(call))) throw refusal(loaded, name, `failed to build: see docker's output above${instead}`);
+  }
+  const { id } = (await docker.inspect(image)) ?? {};
+  if (id === undefined && call && isDryRun) return image;
+  if (id === undefined)
+    throw refusal(
+      loaded,
+      name,
+      `has no image ${image} on this machine: ${call ? 'select a builder that loads its images into Docker' : 'deploy without --no-build'}`,
+    );
+  const reference = referenceOf(image, id);
+  if (!isDryRun && !(await docker.run({ args: ['tag', '--', id, reference] })))
+    throw refusal(loaded, name, `failed to tag its image as ${reference}: see docker's output above`);
+  return reference;
 }
 
 export async function pushImages(images: ReadonlyMap<string, ImageFact>, docker: Docker): Promise<void> {
@@ -69,6 +114,8 @@ export async function pushImages(images: ReadonlyMap<string, ImageFact>, docker:
 }
 
 const repositoryOf = (image: string): string => image.replace(/:[^:/]*$/, '');
+const referenceOf = (image: string, id: string): string =>
+  `${repositoryOf(image)}:${id.replace(/^\w+:/, '').slice(0, ID_LENGTH)}`;
 const withTag = (image: string): string => (repositoryOf(image) === image ? `${image}:latest` : image);
 
 /** Lists the services that have a `build`, each after those that it depends on or takes a context from. */

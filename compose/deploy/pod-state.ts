@@ -64,7 +64,7 @@ function waitingState(pod: Pod, container: ContainerStatus | undefined, context:
     lasting(context.ageMs(`${pod.metadata.uid} ${key}`), graceMs, detail);
   const scheduled = conditionOf(pod.status?.conditions, 'PodScheduled');
   if (scheduled?.status === 'False') {
-    const detail = `cannot be scheduled: ${scheduled.message?.replace(/ preemption: .*/s, '')}`;
+    const detail = describeUnschedulable(pod, scheduled.message ?? '');
     if (isMakingRoom) return starting('waiting for other pods to stop');
     return after(/unbound|provision/i.test(detail) ? VOLUME_GRACE_MS : GRACE_MS, 'unschedulable', detail);
   }
@@ -80,6 +80,14 @@ function waitingState(pod: Pod, container: ContainerStatus | undefined, context:
   return { ...after(graceMs, 'blocked', `cannot start: ${last.message}`), isStuck: true };
 }
 
+/** The scheduler does not name the port that is taken, and appends what it has tried in vain. */
+function describeUnschedulable({ spec }: Pod, message: string): string {
+  const reason = message.replace(/\.? (no new claims to deallocate|preemption:).*/s, '');
+  const ports = (spec.containers[0]!.ports ?? []).flatMap(({ hostPort }) => hostPort ?? []);
+  const hint = reason.includes('free ports') ? ` (another pod publishes port ${ports.slice(0, 5).join(' or ')})` : '';
+  return `cannot be scheduled: ${reason}${hint}`;
+}
+
 /** Returns undefined if the container has not exited during this deployment, or has recovered. */
 function crashState(pod: Pod, container: ContainerStatus, context: PodContext): State | undefined {
   const { service, earlierRestarts } = context;
@@ -93,7 +101,7 @@ function crashState(pod: Pod, container: ContainerStatus, context: PodContext): 
     (service.restart ?? service.deploy?.restart_policy) !== undefined && pod.spec.restartPolicy !== 'Never';
   const isFinal = !restarts && earlierRestarts === undefined;
   const isServer = service.ports !== undefined || service.healthcheck?.test !== undefined;
-  if (last.exitCode === 0 && pod.spec.restartPolicy !== 'Always') return starting('completing');
+  if (last.exitCode === 0 && pod.spec.restartPolicy !== 'Always') return starting('running to completion');
   if (last.exitCode === 0 && isFinal && !isServer) return { phase: 'finished', detail };
   if (isFinal || pod.status?.phase === 'Failed' || last.reason === 'StartError')
     return { phase: 'failed', detail, log, isStuck: true };

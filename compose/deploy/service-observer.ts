@@ -95,7 +95,7 @@ export class ServiceObserver {
     if (workload.kind !== 'Job' && (done.length > wanted || old.some((pod) => !isTerminating(pod))))
       return starting('stopping its old pods');
     const ready = done.find(({ phase }) => phase === 'ready');
-    if (!ready && wanted > 0) return starting('completing');
+    if (!ready && wanted > 0) return starting('running to completion');
     return this.#balancerState(service) ?? { phase: 'ready', detail: ready ? ready.detail + count : 'has no replicas' };
   }
 

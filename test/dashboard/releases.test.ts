@@ -4,9 +4,10 @@ import type { Locator, Page } from 'playwright-core';
 import { type DashboardCluster, pathOf } from '../harness/dashboard-cluster.js';
 import type { DashboardTab } from '../harness/dashboard-tab.js';
 import { aNamespace, aWorkload, HOSTILE_TEXT } from '../harness/example-applications.js';
-import { aReleaseSecret, aStackService } from '../harness/example-releases.js';
+import { aReleaseSecret } from '../harness/example-releases.js';
 import { until } from '../harness/kubectl-session.js';
 import { onDashboard } from '../harness/on-dashboard.js';
+import { StackCli } from '../harness/stack-cli.js';
 
 const on = await onDashboard({ nodes: 2 });
 
@@ -143,17 +144,15 @@ on('an editor sees the releases of their namespace, and why they cannot roll bac
 });
 
 on('a stack is one application, whose services have the names of the Compose file', async (t, cluster) => {
+  const logging = (line: string) => ({ image: 'app', annotations: { 'simulated.troupe.dev/log': line } });
   // More services than can be merged by one search each.
-  const workers = [1, 2, 3, 4, 5].map((number) => aStackService('wiki', `job_worker${number}`));
-  await cluster.apply(
-    aNamespace('wiki'),
-    aStackService('wiki', 'my_db', { simulated: { log: 'database is ready' } }),
-    aStackService('wiki', 'web', {
-      container: { ports: [{ containerPort: 80, hostPort: 8080 }] },
-      simulated: { log: 'web is ready' },
-    }),
-    ...workers,
-  );
+  const workers = [1, 2, 3, 4, 5].map((number) => [`job_worker${number}`, { image: 'app' }]);
+  const services = {
+    my_db: { ...logging('database is ready'), volumes: ['data:/data'] },
+    web: { ...logging('web is ready'), ports: ['8080:80'] },
+    ...Object.fromEntries(workers),
+  };
+  await new StackCli(cluster.troupe.kubeconfig).deploy('wiki', { services, volumes: { data: {} } });
   const tab = await cluster.admin();
   const { page } = tab;
   await tab.go('/applications?filter=my_db');

@@ -1,8 +1,6 @@
-/** Helm releases as Helm 4 stores them, and the workloads of a Compose stack, for tests that run neither tool. */
+/** Helm releases as Helm 4 stores them, for tests that do not run it. */
 import { gzipSync } from 'node:zlib';
-import { labelsOfStack, stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import type { Manifest } from './dashboard-cluster.js';
-import { aWorkload, type ExampleOptions } from './example-applications.js';
 
 interface RevisionOptions {
   readonly status?: string;
@@ -56,17 +54,5 @@ export function aReleaseSecret(
       labels: { name, owner: 'helm', status, version: String(version) },
     },
     data: { release: Buffer.from(content.toString('base64')).toString('base64') },
-  };
-}
-
-/** The Deployment of a service in the stack `stack`, which is also its namespace. */
-export function aStackService(stack: string, service: string, options: ExampleOptions = {}): Manifest {
-  const workload = aWorkload(stack, service.replaceAll('_', '-'), { replicas: 1, ...options });
-  const spec = workload['spec'] as { template: { metadata: { labels: object } } };
-  const labels = { ...spec.template.metadata.labels, ...labelsOfStack(stack, service) };
-  return {
-    ...workload,
-    metadata: { ...workload.metadata, labels, annotations: { [stackAnnotations.service]: service } },
-    spec: { ...spec, template: { ...spec.template, metadata: { ...spec.template.metadata, labels } } },
   };
 }

@@ -10,11 +10,13 @@ import Docker from 'dockerode';
 import { makeServerImages, whyNoServers } from '../conformance/charts/server-images.js';
 import { whyNoCluster } from '../harness/cluster-processes.js';
 import { findServer } from '../harness/debian-binary.js';
+import { TEST_IMAGE } from '../harness/images.js';
 import { findKubectl } from '../harness/kubectl.js';
 import { installCommand, scriptOf } from '../harness/manual.js';
 import { freePort } from '../harness/nats-server.js';
 import { type IsolatedMachine, onIsolatedMachine } from '../harness/isolated-machine.js';
 import { root } from '../harness/source-rules.js';
+import { noUpstream } from '../harness/troupe-process.js';
 
 const kubectl = findKubectl();
 const whyNoKubectl = kubectl.binary === undefined ? kubectl.why : undefined;
@@ -103,6 +105,31 @@ unless(whyNoTutorial, onIsolatedMachine)(
     t.regex(output, /^ok$/m);
   },
 );
+
+onIsolatedMachine("the Compose guide's stack is built, updated and removed, and keeps its data", async (t, machine) => {
+  // Tests reach no registry, so Debian's busybox takes the place of the official image.
+  const docker = new Docker({ socketPath: new URL(machine.owner.env!['DOCKER_HOST']!).pathname });
+  await docker.getImage(TEST_IMAGE).tag({ repo: 'busybox', tag: '1.37' });
+  const script = [
+    `troupe up --detach ${noUpstream.join(' ')}`,
+    scriptOf('guides/compose.md', 'Deploy a stack'),
+    'echo "ENV RELEASE=2" >> Dockerfile',
+    'troupe stack deploy shop',
+    'echo kept | troupe stack exec shop file_store tee /data/note.txt',
+    'troupe stack rm shop',
+    'troupe stack deploy --no-build shop',
+    `troupe stack exec shop web sh -c 'echo "$RELEASE $(wget -qO- file_store:9000/note.txt)"'`,
+    `troupe stack exec shop web sh -c 'exit 3' || echo "code $?"`,
+    scriptOf('guides/compose.md', 'Remove a stack'),
+  ];
+  const output = await run(t, script.join('\n'), machine);
+  t.regex(output, /^web +created +healthy +\S+:8080->8000\/tcp$/m);
+  t.regex(output, /^Hello$/m);
+  t.regex(output, /^file_store +unchanged +healthy\nweb +updated /m);
+  t.regex(output, /^2 kept$/m);
+  t.regex(output, /^code 3$/m);
+  t.regex(output, /^Deleted volumes: shop-data-/m);
+});
 
 unless(whyNoKubectl, onIsolatedMachine)(
   'one node is installed, shared, restored and uninstalled',

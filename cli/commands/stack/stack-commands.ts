@@ -45,6 +45,7 @@ export function addStack(program: Command): void {
   const stack = program
     .command('stack')
     .description('Run Docker Compose files')
+    .helpCommand(false)
     .enablePositionalOptions()
     .addHelpText('after', examples('stack', ['deploy -c compose.yaml shop', 'ps shop', 'logs -f shop', 'rm shop']));
   addDeploy(stack);
@@ -72,7 +73,7 @@ function addDeploy(stack: Command): void {
     .addOption(timeoutOption('--wait-timeout, --timeout <duration>', 'How long to wait for the services'))
     .option('--dry-run', 'Check the stack with the cluster and show what would change', false)
     .option('--force-recreate', 'Also restart the services that have not changed', false)
-    .option('--no-build', 'Use the images of earlier builds')
+    .option('--no-build', "Use the images of earlier builds, or else pull each service's `image`")
     .option('--push', 'Push built images to their registry, so that every node can run them', false)
     .addOption(
       new Option('--pull <policy>', "Pull images with this machine's Docker before replacing pods").choices([
