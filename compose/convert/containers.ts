@@ -8,6 +8,7 @@ import { escapeDollars, healthOf, lifecycleOf, processOf } from './commands.js';
 import type { Manifest } from './conversion.js';
 import { environmentOf } from './environment.js';
 import type { PodVolumes } from './mounts.js';
+import { usesHostNetwork } from './networks.js';
 import { containerPortsOf, type PlannedPort } from './ports.js';
 import { resourcesOf } from './resources.js';
 import { type ServiceScope, sortedEntries } from './scope.js';
@@ -87,6 +88,7 @@ export function mainContainer(
     stopSignal: service.stop_signal?.toUpperCase(),
     user: user.named,
     ...health,
+    dockerDns: !usesHostNetwork(scope.project, service) || undefined,
     fillVolumes: volumes.fillVolumes,
   };
   return { container, options, secret };

@@ -225,6 +225,7 @@ export class DockerRuntime implements ContainerRuntime {
     // An adopted sandbox did not wait for its policies in `createSandbox`.
     if (interfaces?.waitForPolicies && !(await this.sandboxes.namespaces(sandboxId)).hostNetwork)
       await interfaces.waitForPolicies(spec.pod.uid);
+    if (spec.dockerDnsServer) await this.sandboxes.redirectDockerDns(sandboxId, spec.dockerDnsServer);
     return this.containers.create(sandboxId, spec);
   }
 

@@ -25,6 +25,8 @@ export interface PodInterfaces {
    * `rejoin` can be skipped.
    */
   checkConnected?(): Promise<((address: string) => boolean) | undefined>;
+  /** Forwards a connected sandbox's DNS queries for 127.0.0.11 to `server`. Idempotent. */
+  redirectDockerDns?(pid: number, address: string, server: string): Promise<void>;
   /** Whether new connections still arrive at a terminating pod, so that it should wait. */
   hasNewClients?(address: string): boolean;
   /** Enforces the pod's network policies on these addresses until `release`. Idempotent. */

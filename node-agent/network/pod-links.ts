@@ -125,6 +125,10 @@ export class PodLinks implements PodInterfaces {
     return this.#joinOnce(pid, address, () => this.#rejoin(pid, address));
   }
 
+  async redirectDockerDns(pid: number, address: string, server: string): Promise<void> {
+    await (await import('./docker-dns.js')).redirectDockerDns(pid, address, server);
+  }
+
   hasNewClients(address: string): boolean {
     return this.#clients.get(address)?.areArriving() ?? false;
   }

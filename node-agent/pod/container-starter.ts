@@ -1,9 +1,11 @@
 /** Takes one container from spec to running: image, environment, mounts, create, start. Each step can be retried. */
+import { parseIp } from '../../schemas/go/ip-address.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../cgroups/cgroup-parent.js';
 import { type ContainerState, RuntimeError, type Sandbox } from '../containers/container-runtime.js';
 import { simulatedLabels } from '../containers/simulated-container.js';
 import { withSimulatedSecrets } from '../containers/simulated-secrets.js';
+import { dnsOf } from '../network/resolv-conf.js';
 import { VolumeError } from '../volumes/pod-volumes.js';
 import { agentLimits } from '../agent-limits.js';
 import { devicesOf } from './container-devices.js';
@@ -68,9 +70,11 @@ export async function createContainer(services: PodServices, order: StartRequest
       cgroupParent: podCgroupParent(services.machine.cgroupDriver, qosOf(pod), pod.metadata.uid),
       targetId: order.targetId(),
     });
-    await fillVolumes(services, order, optionsOf(pod, container).fillVolumes ?? [], image, mounts);
+    const options = optionsOf(pod, container);
+    await fillVolumes(services, order, options.fillVolumes ?? [], image, mounts);
+    const dns = options.dockerDns && { dockerDnsServer: await dnsServerOf(services, pod) };
     const labels = { ...spec.labels, ...simulatedLabels(pod, isSidecar(container)) };
-    const id = await services.runtime.createContainer(sandbox.id, { ...spec, labels });
+    const id = await services.runtime.createContainer(sandbox.id, { ...spec, ...dns, labels });
     services.event(pod, 'Normal', 'Created', 'Container created', container.name);
     return id;
   } catch (error) {
@@ -87,6 +91,11 @@ export async function startContainer(services: PodServices, order: StartRequest,
     throw new StartError('RunContainerError', (error as Error).message, undefined);
   }
   services.event(order.pod, 'Normal', 'Started', 'Container started', order.container.name);
+}
+
+async function dnsServerOf({ volumes, clusterDns }: PodServices, pod: Pod): Promise<string | undefined> {
+  const { servers } = dnsOf(pod, await volumes.hostDns(), clusterDns);
+  return servers.find((server) => parseIp(server)?.family === 'IPv4');
 }
 
 function asStartError(error: unknown, otherwise: string): Error {

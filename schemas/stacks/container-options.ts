@@ -16,6 +16,8 @@ export interface ContainerOptions {
   readonly imageHealthcheck?: HealthcheckTiming;
   /** The period of the readiness probe until its first success, if that is shorter: Compose's `start_interval`. */
   readonly startIntervalSeconds?: number;
+  /** Makes the pod's DNS server answer at 127.0.0.11 too, as in Docker's networks. Not allowed with `hostNetwork`. */
+  readonly dockerDns?: boolean;
   /** Names of claim or emptyDir volumes that are filled, while empty, with the image's files at the mount path. */
   readonly fillVolumes?: readonly string[];
 }

@@ -87,6 +87,10 @@ const RULES: Readonly<Record<keyof ContainerOptions, Rule>> = {
   },
   startIntervalSeconds: (value) =>
     isInteger(value, 1, TIMING_MAX) ? undefined : `must be an integer from 1 to ${TIMING_MAX}`,
+  dockerDns(value, _container, { hostNetwork }) {
+    if (typeof value !== 'boolean') return 'must be true or false';
+    return value && hostNetwork ? 'cannot be used with hostNetwork' : undefined;
+  },
   fillVolumes: (value, container, spec) =>
     Array.isArray(value)
       ? value.map((name) => fillError(name, container, spec)).find(Boolean)

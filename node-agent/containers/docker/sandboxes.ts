@@ -157,6 +157,14 @@ export class DockerSandboxes {
     return namespacesOf(found);
   }
 
+  /** Does nothing for a sandbox on one of Docker's own networks. */
+  async redirectDockerDns(id: string, server: string): Promise<void> {
+    const found = await this.inspect(id);
+    const address = (found?.Config.Labels as Labels | undefined)?.[labels.address];
+    if (!found?.State.Running || address === undefined) return;
+    await this.interfaces?.redirectDockerDns?.(found.State.Pid, address, server).catch(startFailed);
+  }
+
   /** Returns the sandbox's host PID and addresses, for port-forward. Throws `not-found`. */
   async target(id: string): Promise<{ pid: number; hostNetwork: boolean; ips: readonly string[] }> {
     const found = await this.inspect(id);

@@ -63,6 +63,10 @@ export class DeferredLinks implements PodInterfaces {
     await this.#links?.rejoin(pid, address);
   }
 
+  async redirectDockerDns(pid: number, address: string, server: string): Promise<void> {
+    await this.#links?.redirectDockerDns?.(pid, address, server);
+  }
+
   async checkConnected(): Promise<((address: string) => boolean) | undefined> {
     return this.#links?.checkConnected?.();
   }

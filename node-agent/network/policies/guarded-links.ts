@@ -108,6 +108,10 @@ export class GuardedLinks implements PodInterfaces {
     await this.links?.rejoin(pid, address);
   }
 
+  async redirectDockerDns(pid: number, address: string, server: string): Promise<void> {
+    await this.links?.redirectDockerDns?.(pid, address, server);
+  }
+
   async checkConnected(): Promise<((address: string) => boolean) | undefined> {
     return this.links?.checkConnected?.();
   }

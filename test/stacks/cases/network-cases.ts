@@ -29,6 +29,7 @@ export const proxy: StackCase = {
   questions: [
     eventually('the proxy routes to an alias', get(8103, '/site/name'), 'site'),
     eventually('the proxy routes to a service on two networks', get(8103, '/api/name'), 'api'),
+    eventually("nginx finds a service through Docker's resolver address", get(8103, '/resolved'), 'site'),
     once('an unknown route is not found', get(8103, '/admin'), 'status 404'),
     once('a config keeps its dollar signs', get(8103, '/host', { headers: { host: 'shop.test' } }), 'shop.test'),
     eventually('an alias with a dot resolves', reach('api', 'site.internal', 8000), 'open'),
