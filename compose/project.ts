@@ -260,6 +260,8 @@ export interface LoadedProject {
   readonly warnings: readonly ComposeWarning[];
   /** Returns where a key of `project` was written. For a default or a missing key, that is its nearest ancestor. */
   readonly locate: (path: KeyPath) => Position;
+  /** Whether a file has this key of `project`, as opposed to a default or a missing key. */
+  readonly isWritten: (path: KeyPath) => boolean;
 }
 
 export interface LoadOptions {

@@ -5,7 +5,7 @@ import { checkKeys } from './check-keys.js';
 import type { Conversion, ConvertedService, Facts, Manifest } from './conversion.js';
 import { headlessServices } from './dns-names.js';
 import { planMounts } from './mounts.js';
-import { membershipLabels, membershipsOf, policiesOf } from './networks.js';
+import { membershipLabels, membershipsOf, policiesOf, withNamedNetworksShared } from './networks.js';
 import { compareText, Notices } from './notices.js';
 import { namespaceOf, ServiceNames } from './object-names.js';
 import { type Placement, type PlannedService, placeServices } from './placement.js';
@@ -77,7 +77,7 @@ function namespaceManifest(scope: ProjectScope): Manifest {
 
 /** Pure and deterministic. Bad input does not throw: the result lists every refusal. */
 export function convertProject(loaded: LoadedProject, facts: Facts): Conversion {
-  const { project } = loaded;
+  const project = withNamedNetworksShared(loaded);
   const notices = new Notices(loaded);
   const namespace = facts.namespace ?? namespaceOf(project.name);
   const scope = { loaded, project, facts, namespace, notices, names: new ServiceNames(Object.keys(project.services)) };

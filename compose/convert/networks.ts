@@ -1,7 +1,7 @@
 /** Turns Compose networks into pod labels and NetworkPolicies. */
 import type { INetworkPolicyPeer, INetworkPolicyPort } from 'kubernetes-models/networking.k8s.io/v1';
 import { MEMBER, networkLabel, sharedNetworkLabel } from '../../schemas/stacks/stack-labels.js';
-import type { Network, Project, Service } from '../project.js';
+import type { LoadedProject, Network, Project, Service } from '../project.js';
 import type { Manifest } from './conversion.js';
 import { uniqueName } from './object-names.js';
 import {
@@ -36,14 +36,22 @@ export const usesHostNetwork = (project: Project, service: Service): boolean =>
     return network?.external === true && network.name === 'host';
   });
 
+/** Makes each network with a `name` attachable, since the name may equal its default and then not show the intent. */
+export function withNamedNetworksShared({ project, isWritten }: LoadedProject): Project {
+  const networks = Object.entries(project.networks ?? {}).map(([key, network]): [string, Network] => [
+    key,
+    isWritten(['networks', key, 'name']) ? { ...network, attachable: true } : network,
+  ]);
+  return { ...project, networks: Object.fromEntries(networks) };
+}
+
 export function membershipsOf(project: Project, service: Service): Membership[] {
   if (usesHostNetwork(project, service)) return [];
   if (service.network_mode === 'bridge' || service.network_mode === 'default')
     return [{ key: BRIDGE, network: { name: BRIDGE }, label: networkLabel(BRIDGE), isShared: false, aliases: [] }];
   return sortedEntries(service.networks).map(([key, joined]) => {
-    const defaultName = `${project.name}_${key}`;
-    const network = entryOf(project.networks, key) ?? { name: defaultName };
-    const isShared = Boolean(network.external || network.attachable) || network.name !== defaultName;
+    const network = entryOf(project.networks, key) ?? { name: `${project.name}_${key}` };
+    const isShared = Boolean(network.external || network.attachable);
     const label = isShared ? sharedNetworkLabel(network.name) : networkLabel(key);
     return { key, network, label, isShared, aliases: joined?.aliases ?? [] };
   });

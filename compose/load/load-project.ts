@@ -52,6 +52,7 @@ export async function loadProject(options: LoadOptions, ports: LoadPorts): Promi
       const { file, line } = originOf(model, path);
       return { file, line };
     },
+    isWritten: (path) => originOf(model, path) !== originOf(model, path.slice(0, -1)),
   };
 }
 

@@ -14,7 +14,9 @@ export async function redirectDockerDns(pid: number, address: string, server: st
     `add table ${TABLE}`,
     `add chain ${TABLE} output { type nat hook output priority -100; }`,
     `flush chain ${TABLE} output`,
-    ...['udp', 'tcp'].map((kind) => `add rule ${TABLE} output ip daddr ${DOCKER_DNS} ${kind} dport 53 dnat to ${server}`),
+    ...['udp', 'tcp'].map(
+      (kind) => `add rule ${TABLE} output ip daddr ${DOCKER_DNS} ${kind} dport 53 dnat to ${server}`,
+    ),
   ];
   await inside('nft', ['-f', '-'], `${rules.join('\n')}\n`);
 }

@@ -102,20 +102,23 @@ check('two pods fill a shared claim once, and a later pod finds their changes', 
   t.deepEqual(await new Docker().listContainers({ all: true, filters: { label: ['io.troupe.type=image'] } }), []);
 });
 
-check('an alias resolves for pods in its namespace, also at 127.0.0.11, and not for others', async (t, { k, namespace }) => {
-  const metadata = { name: 'db', annotations: { [DNS_ALIASES]: 'My_DB, db.internal' } };
-  const spec = { clusterIP: 'None', selector: { app: 'db' }, publishNotReadyAddresses: true };
-  const other = k.in('default');
-  await k.apply({ apiVersion: 'v1', kind: 'Service', metadata, spec }, await podWith('db', { dockerDns: true }));
-  await other.apply(await podWith('outsider', {}));
-  await Promise.all([allReady(k), allReady(other)]);
-  // ping prints the address before it sends, and sends only on `lo`.
-  const find = async (from: KubectlSession, pod: string, name: string) =>
-    /^PING \S+ \((.+?)\)/.exec((await from.run(`exec ${pod} -- ping -c1 -W1 -I lo ${name}`)).stdout)?.[1];
-  const { podIP } = (await k.get('pod db')).status;
-  for (const name of ['my_db', 'db.internal', 'my_db.']) t.is(await find(k, 'db', name), podIP, name);
-  t.true((await inPod(k, 'db', 'nslookup -type=a my_db. 127.0.0.11')).includes(podIP));
-  t.is(await find(other, 'outsider', `db.${namespace}`), podIP);
-  t.is(await find(other, 'outsider', `my_db.${namespace}`), undefined);
-  await other.ok('delete pod outsider');
-});
+check(
+  'an alias resolves for pods in its namespace, also at 127.0.0.11, and not for others',
+  async (t, { k, namespace }) => {
+    const metadata = { name: 'db', annotations: { [DNS_ALIASES]: 'My_DB, db.internal' } };
+    const spec = { clusterIP: 'None', selector: { app: 'db' }, publishNotReadyAddresses: true };
+    const other = k.in('default');
+    await k.apply({ apiVersion: 'v1', kind: 'Service', metadata, spec }, await podWith('db', { dockerDns: true }));
+    await other.apply(await podWith('outsider', {}));
+    await Promise.all([allReady(k), allReady(other)]);
+    // ping prints the address before it sends, and sends only on `lo`.
+    const find = async (from: KubectlSession, pod: string, name: string) =>
+      /^PING \S+ \((.+?)\)/.exec((await from.run(`exec ${pod} -- ping -c1 -W1 -I lo ${name}`)).stdout)?.[1];
+    const { podIP } = (await k.get('pod db')).status;
+    for (const name of ['my_db', 'db.internal', 'my_db.']) t.is(await find(k, 'db', name), podIP, name);
+    t.true((await inPod(k, 'db', 'nslookup -type=a my_db. 127.0.0.11')).includes(podIP));
+    t.is(await find(other, 'outsider', `db.${namespace}`), podIP);
+    t.is(await find(other, 'outsider', `my_db.${namespace}`), undefined);
+    await other.ok('delete pod outsider');
+  },
+);

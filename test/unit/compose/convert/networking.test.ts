@@ -67,6 +67,16 @@ test('an external network and the named network of another stack meet on one lab
   }
 });
 
+test('a network whose name is written can be joined, even if that is its default name', async (t) => {
+  const isShared = async (network: string) => {
+    const { namespace } = await convert(web('networks: [edge]', `networks: {edge: ${network}}`));
+    return sharedNetworkLabel('shop_edge') in namespace.metadata.labels;
+  };
+  t.true(await isShared('{name: shop_edge}'));
+  t.false(await isShared('{driver: bridge}'));
+  t.false(await isShared('null'));
+});
+
 test('published ports are host ports, and only those beyond loopback are open to other networks', async (t) => {
   const conversion = await convert(web('ports: ["53:53", "53:53/udp", "[::]:53:53", "127.0.0.1:8080:80"]'));
   t.deepEqual(containerOf(conversion).ports, [

@@ -28,7 +28,7 @@ test('a plain service is a Deployment with the defaults of Docker rather than th
     terminationGracePeriodSeconds: 10,
     securityContext: { seccompProfile: { type: 'RuntimeDefault' } },
   });
-  t.deepEqual(optionsOfWeb(conversion), { imageHealthcheck: {} });
+  t.deepEqual(optionsOfWeb(conversion), { dockerDns: true, imageHealthcheck: {} });
 });
 
 test('the restart policy and the mode decide the kind of workload', async (t) => {
@@ -114,8 +114,9 @@ test("a start period shortens the interval until the first success, also of the 
     web('healthcheck: {test: [CMD, ok], timeout: 1500ms, start_period: 1m, start_interval: 2s}'),
   );
   t.like(containerOf(own).readinessProbe, { periodSeconds: 30, timeoutSeconds: 2, failureThreshold: 3 });
-  t.deepEqual(optionsOfWeb(own), { startIntervalSeconds: 2 });
+  t.deepEqual(optionsOfWeb(own), { dockerDns: true, startIntervalSeconds: 2 });
   t.deepEqual(optionsOfWeb(await convert(web('healthcheck: {interval: 48h, start_period: 1m}'))), {
+    dockerDns: true,
     imageHealthcheck: { periodSeconds: 86_400 },
     startIntervalSeconds: 5,
   });
@@ -141,6 +142,7 @@ test('numeric users go into the security context, and what a pod cannot express 
   );
   const keys = 'user: "app:6", init: true, stop_signal: SIGINT, ulimits: {core: 0}, healthcheck: {disable: true}';
   t.deepEqual(optionsOfWeb(await convert(web(keys))), {
+    dockerDns: true,
     user: 'app:6',
     init: true,
     stopSignal: 'SIGINT',
