@@ -10,7 +10,7 @@ export interface Manifest {
   readonly object: ApiObject;
   readonly file: string;
   /** Formats a message as `FILE:LINE: Kind name: message`, with the line of `field` or of the object. */
-  describe(message: string, field?: string): string;
+  readonly describe: (message: string, field?: string) => string;
 }
 
 /** The inventory must fit into one object, together with that of the file's previous version. */

@@ -38,7 +38,7 @@ export function addAddon(program: Command): void {
     .option(
       '-f, --values <file>',
       'Chart values, which replace those given before; repeatable; "" removes them',
-      (file: string, files: readonly string[] = []) => [...files, file],
+      (file: string, files: readonly string[] | undefined) => [...(files ?? []), file],
     )
     .option('--upgrade', "Move an enabled add-on to the catalogue's version")
     .option('--repo <url>', 'Download the chart from this mirror')
