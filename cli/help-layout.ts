@@ -38,6 +38,7 @@ const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'Network options:': /^(network|dns|service-(cidr|driver)|load-balancer|(cluster|node)-cidr)/,
   'Ingress proxy options:': /^edge/,
   'Dashboard options:': /^(no-)?dashboard/,
+  'Helm options:': /^helm/,
   'Authentication and authorization options:': /^(auth|token-|requestheader-|service-account-)/,
   'Admission options:': /admission/,
   'Audit options:': /^audit-/,
