@@ -14,6 +14,7 @@ import { reshardingMutations } from './hosts/resharding-mutations.js';
 import { routingMutations } from './full/routing-mutations.js';
 import { storeMutations } from './stores/store-mutations.js';
 import { sinkMutations } from './sinks/sink-mutations.js';
+import { helmMutations } from './helm/helm-mutations.js';
 
 export interface JudgedMutation extends Mutation {
   readonly by: SimulationKind;
@@ -33,4 +34,5 @@ export const allMutations: readonly JudgedMutation[] = [
   ...siteMutations.map((mutation) => ({ ...mutation, by: 'sites' as const })),
   ...storeMutations.map((mutation) => ({ ...mutation, by: 'stores' as const })),
   ...sinkMutations.map((mutation) => ({ ...mutation, by: 'sinks' as const })),
+  ...helmMutations.map((mutation) => ({ ...mutation, by: 'helm' as const })),
 ];

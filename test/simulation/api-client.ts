@@ -96,7 +96,7 @@ export class ApiClient {
   }
 }
 
-function requestOf(method: string, target: string, body: object | undefined, contentType: string): ApiRequest {
+export function requestOf(method: string, target: string, body: object | undefined, contentType: string): ApiRequest {
   const bytes = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
   const headers = bytes ? { 'content-type': contentType, 'content-length': String(bytes.length) } : {};
   return { method, target, headers: { accept: 'application/json', ...headers }, body: bytes, identity: ADMIN };

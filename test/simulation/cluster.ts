@@ -7,7 +7,7 @@ import type { Pod } from '../../schemas/meta/object.js';
 import { Auditor } from './auditor.js';
 import { type FaultKind, Faults } from './faults.js';
 import { PodIdentityAudit } from './pod-identity-audit.js';
-import { type CrashPoint, SimControlPlane } from './sim-control-plane.js';
+import { type ControlPlaneDependencies, type CrashPoint, SimControlPlane } from './sim-control-plane.js';
 import { SimMachine } from './sim-machine.js';
 import type { SimProcess } from './world/sim-process.js';
 import type { SeededRandom } from './world/seeded-random.js';
@@ -36,6 +36,8 @@ export class Cluster {
   readonly machines = new Map<string, SimMachine>();
   /** Connects the control plane to the engines of LogSinks. */
   connectEngine: ConnectEngine | undefined;
+  /** Runs Helm for the control plane. */
+  openHelmSession: ControlPlaneDependencies['openHelmSession'];
   readonly #bus: SimBus;
   readonly #store: MemoryStore;
   readonly #operator: SimProcess;
@@ -88,6 +90,7 @@ export class Cluster {
       store: this.#store,
       diesAt,
       connectEngine: this.connectEngine,
+      openHelmSession: this.openHelmSession,
       onUnknown: () => this.#die('flush failed'),
       isDiskBroken: () => this.faults.isDiskBroken,
     });

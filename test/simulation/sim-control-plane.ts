@@ -17,6 +17,7 @@ import { judged } from './controller-judge.js';
 import type { SimProcess } from './world/sim-process.js';
 import type { SimBus } from './world/sim-bus.js';
 import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
+import type { Delegation, HelmSession } from '../../runtime/reconcile/helm-runner.js';
 
 const CA = 'simulated';
 
@@ -28,6 +29,7 @@ export interface ControlPlaneDependencies {
   readonly bus: SimBus;
   readonly store: SnapshotStore;
   readonly connectEngine?: ConnectEngine | undefined;
+  readonly openHelmSession?: ((delegation: Delegation, parent: SimProcess) => HelmSession) | undefined;
   /** Called at each crash point. Returns true if the process crashes there. */
   readonly diesAt: (point: CrashPoint) => boolean;
   /** Called when a commit's outcome is unknown. With the embedded store, the process must then exit. */
@@ -71,7 +73,9 @@ export class SimControlPlane {
       bootstrapObjects({ caCertificatePem: CA, apiHost: '127.0.0.1', apiPort: 6443, serviceAddress: '10.96.0.1' }),
     );
     const tokens = { issue: async () => ({ token: 'simulated', expiresAtMs: clock.now() + 3_600_000 }) };
-    const facts = { caCertificatePem: CA, tokens, csrSigner: inertCa, frontProxy };
+    const { openHelmSession } = this.parts;
+    const helm = openHelmSession && (async (delegation: Delegation) => openHelmSession(delegation, life));
+    const facts = { caCertificatePem: CA, tokens, csrSigner: inertCa, frontProxy, helm };
     const controllers = container
       .resolve(ClusterControllers)
       .shards(facts)

@@ -22,6 +22,7 @@ interface Options {
   readonly sites?: true;
   readonly stores?: true;
   readonly sinks?: true;
+  readonly helm?: true;
 }
 
 function wholeNumber(text: string): number {
@@ -43,6 +44,7 @@ const values = new Command('npm run simulate --')
   .option('--sites', 'Simulate a site with long partitions, offline reboots and wrong clocks')
   .option('--stores', 'Like --hosts, with types that move between two store servers')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
+  .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
   .option('--lines <n>', 'Number of trace lines to print for a failed seed', wholeNumber, 40)
   .option('--about <text>', 'Print the trace lines that contain this text, even if the seed passes')
   .option('--stop', 'Stop at the first failure')
@@ -67,7 +69,8 @@ Examples:
 
 const MANY_SEEDS = 1_000;
 const kind: SimulationKind =
-  (['full', 'hosts', 'keepers', 'sites', 'stores', 'sinks'] as const).find((flag) => values[flag]) ?? 'clusters';
+  (['full', 'hosts', 'keepers', 'sites', 'stores', 'sinks', 'helm'] as const).find((flag) => values[flag]) ??
+  'clusters';
 const first = values.seed ?? values.from;
 const count = values.seed === undefined ? (values.seeds ?? 100) : 1;
 const isMany = count >= MANY_SEEDS;

@@ -5,6 +5,7 @@ import { runFailoverSimulation } from './failover/run-failover-simulation.js';
 import { runClusterSimulation } from './run-cluster-simulation.js';
 import { runSiteSimulation } from './sites/run-site-simulation.js';
 import { runSinkSimulation } from './sinks/run-sink-simulation.js';
+import { runHelmSimulation } from './helm/run-helm-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -26,8 +27,9 @@ export interface SeedReport {
  * - `sites`: a single-process cluster with a site that loses its link.
  * - `stores`: like `hosts`, with types that move between two store servers.
  * - `sinks`: a single-process cluster that ships logs to faulty engines.
+ * - `helm`: a single-process cluster whose Helms are killed, paused and orphaned.
  */
-export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites' | 'stores' | 'sinks';
+export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites' | 'stores' | 'sinks' | 'helm';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
@@ -37,6 +39,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   sites: runSiteSimulation,
   stores: (seed) => runHostSimulation(seed, true),
   sinks: runSinkSimulation,
+  helm: runHelmSimulation,
 };
 
 /** The flag of `npm run simulate` that selects this kind. */
