@@ -4,6 +4,7 @@ import { controllerOf, type KubeObject, type Pod } from '../../schemas/meta/obje
 import { byCondition, findInNamespace, findInNode, findInSecret, findInService } from './cluster-findings.js';
 import { type Finding, MINUTE } from './finding.js';
 import { findInManifestFile } from './manifest-findings.js';
+import { findInHelmChart } from './helm-findings.js';
 import { findInPod } from './pod-findings.js';
 import { findInClaim, findInVolume } from './storage-findings.js';
 import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from './workload-findings.js';
@@ -61,6 +62,7 @@ export const rules: readonly Rule[] = [
     ),
   },
   { type: 'manifestfiles.troupe.dev', find: findInManifestFile },
+  { type: 'helmcharts.helm.troupe.dev', find: findInHelmChart },
   { type: 'logsinks.troupe.dev', find: (sink) => sinkRules.flatMap((rule) => rule(sink)) },
   {
     type: 'alertreceivers.troupe.dev',

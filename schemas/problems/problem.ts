@@ -28,6 +28,7 @@ export const problemReasons = {
   CertificateExpiring: ['CertificateExpiring', 'warning'],
   APIServiceDown: ['KubeAggregatedAPIDown', 'warning'],
   DeletionStuck: ['KubeDeletionStuck', 'warning'],
+  HelmChartFailed: ['HelmChartFailed', 'warning'],
   ManifestFailed: ['ManifestFailed', 'warning'],
   LogSinkFailing: ['LogSinkFailing', 'warning'],
   LogSinkLagging: ['LogSinkLagging', 'warning'],

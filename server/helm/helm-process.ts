@@ -86,5 +86,6 @@ function errorOf({ args, reason, environment }: HelmInvocation, errors: string, 
   const cause = args[0] === 'repo' ? /Unable to get an update.*/s.exec(output.toString())?.[0] : undefined;
   const message =
     (cause ?? /^Error: (.*)/ms.exec(errors)?.[1] ?? errors).replace(/\s+/g, ' ').trim() || `helm ${args[0]} failed`;
-  return new HelmError(environment?.['KUBECONFIG'] && API_LOST.test(message) ? 'Interrupted' : reason, message);
+  const isApiLost = environment?.['KUBECONFIG'] && API_LOST.test(message) && !message.includes('webhook');
+  return new HelmError(isApiLost ? 'Interrupted' : reason, message);
 }

@@ -24,27 +24,28 @@ const HOOKS = 'pre-install,post-upgrade,pre-rollback';
 const chartContent = chartArchive({
   'templates/first.yaml': configMapTemplate('first'),
   'templates/second.yaml': `{{ if eq .Values.value "one" }}${configMapTemplate('second')}{{ end }}`,
+  'templates/third.yaml': `{{ if eq .Values.value "two" }}${configMapTemplate('third')}{{ end }}`,
   'templates/hook.yaml': configMapTemplate('hook', 'printf "%s %v" .Values.value .Release.IsInstall', HOOKS),
 }).toString('base64');
 
-/** Each with the values of the ConfigMaps `first`, `second` and `hook` afterwards. */
+/** Each with the values of the ConfigMaps `first`, `second`, `third` and `hook` afterwards. */
 const operations = [
   {
     name: 'install',
     reason: 'Deployed',
-    values: ['one', 'one', 'one true'],
+    values: ['one', 'one', undefined, 'one true'],
     start: (ns: HelmNamespace, release: string) => ns.install(release, { chartContent, values: { value: 'one' } }),
   },
   {
     name: 'upgrade',
     reason: 'Deployed',
-    values: ['two', undefined, 'two false'],
+    values: ['two', undefined, 'two', 'two false'],
     start: (ns: HelmNamespace, release: string) => ns.change(release, { values: { value: 'two' } }),
   },
   {
     name: 'rollback',
     reason: 'RolledBack',
-    values: ['one', 'one', 'one true'],
+    values: ['one', 'one', undefined, 'one true'],
     start: (ns: HelmNamespace, release: string) => ns.rollBack(release, 1),
   },
 ] as const;
@@ -131,13 +132,13 @@ async function sweep(
       for (const [i, release] of releases.entries()) {
         const history = await ns.history(release);
         const found = await Promise.all(
-          ['first', 'second', 'hook'].map((suffix) => ns.valueOf(`${release}-${suffix}`)),
+          ['first', 'second', 'third', 'hook'].map((suffix) => ns.valueOf(`${release}-${suffix}`)),
         );
         t.deepEqual(found, [...values], `${name} of ${release}`);
         t.regex(history.join(), /^((failed|superseded),)*deployed$/, `${name} of ${release}`);
         await ns.reaches(resources[i]!, reason);
       }
-      console.error(`${t.title.slice(0, 40)}…: ${name}, steps ${hit.join(', ') || 'none'}`);
+      console.error(`  interrupted the ${name} at steps ${hit.join(', ') || 'none'}`);
     }
   }
 }

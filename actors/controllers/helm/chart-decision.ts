@@ -25,8 +25,10 @@ export type ChartDecision =
 const RETRY_FIRST_MS = 2_000;
 const RETRY_MAX_MS = 300_000;
 /** These failures create no revision, and their fix changes nothing that the controller watches. */
-const CHEAP = ['HelmNotFound', 'ServiceAccountNotFound', 'Forbidden', 'ReleaseLocked', 'Interrupted'];
+const CHEAP = ['HelmNotFound', 'ServiceAccountNotFound', 'Forbidden', 'ReleaseLocked'];
 const CHEAP_RETRY_MAX_MS = 20_000;
+/** An interruption is retried as quickly, unless it keeps happening. */
+const QUICK_INTERRUPTIONS_MAX = 10;
 /** Helm's errors can quote whole manifests. */
 const MESSAGE_LENGTH_MAX = 2_000;
 
@@ -81,7 +83,8 @@ export function statusAfterFailure(
   nowMs: number,
 ): HelmChartStatus {
   const earlier = chart.status?.failedInputs === inputs ? (chart.status.failures ?? 0) : 0;
-  const delayMs = backOffMs(earlier, RETRY_FIRST_MS, CHEAP.includes(reason) ? CHEAP_RETRY_MAX_MS : RETRY_MAX_MS);
+  const isQuick = CHEAP.includes(reason) || (reason === 'Interrupted' && earlier < QUICK_INTERRUPTIONS_MAX);
+  const delayMs = backOffMs(earlier, RETRY_FIRST_MS, isQuick ? CHEAP_RETRY_MAX_MS : RETRY_MAX_MS);
   const status = statusWith(chart, ['False', reason, message], nowMs);
   const lastError = conditionOf(status.conditions, 'Ready')?.message;
   return {

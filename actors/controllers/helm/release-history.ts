@@ -14,6 +14,7 @@ export interface Revision {
 }
 
 interface ReleaseRecord {
+  readonly manifest?: string;
   readonly info?: { readonly description?: string };
   readonly chart?: { readonly metadata?: { readonly version?: string } };
 }
@@ -65,12 +66,17 @@ export class ReleaseHistory {
     return decode(await this.#call('GET', revision));
   }
 
-  /** Helm refuses to upgrade a pending release, and reads the status from the record and not from the label. */
-  async markFailed(revision: Revision): Promise<void> {
+  /**
+   * Helm refuses to upgrade a pending release, and reads the status from the record and not from the label. A rollback
+   * deletes only objects that the newest revision lists, so that revision also gets those of `previous`, which may still
+   * exist.
+   */
+  async markFailed(revision: Revision, previous?: Revision): Promise<void> {
     const secret = await this.#call('GET', revision);
     const record = decode(secret);
     const info = { ...record.info, status: 'failed', description: `Did not finish (was ${revision.status})` };
-    const encoded = gzipSync(JSON.stringify({ ...record, info })).toString('base64');
+    const manifest = previous ? mergeManifests([await this.read(previous), record]) : record.manifest;
+    const encoded = gzipSync(JSON.stringify({ ...record, info, manifest })).toString('base64');
     const metadata = { ...secret.metadata, labels: { ...secret.metadata.labels, status: 'failed' } };
     await this.#call('PUT', revision, {
       ...secret,
@@ -87,6 +93,11 @@ export class ReleaseHistory {
     const path = secretPath(this.release.namespace, secretName);
     return callApi(this.session, { method, path, ...(body && { body }) }, 'ReleaseUnreadable');
   }
+}
+
+function mergeManifests(records: readonly ReleaseRecord[]): string {
+  const documents = new Set(records.flatMap(({ manifest = '' }) => manifest.split(/^---\n/m)));
+  return Array.from(documents, (document) => document && `---\n${document}`).join('');
 }
 
 function decode(secret: KubeObject): ReleaseRecord {

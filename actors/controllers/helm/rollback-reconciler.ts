@@ -92,8 +92,8 @@ function delegate({ spec: { requester } }: HelmRollback): Delegation {
 }
 
 async function unlock(history: ReleaseHistory): Promise<void> {
-  const [newest] = await history.list();
-  if (newest && isPending(newest)) await history.markFailed(newest);
+  const [newest, previous] = await history.list();
+  if (newest && isPending(newest)) await history.markFailed(newest, previous);
 }
 
 /** Returns the number of the new revision. */

@@ -34,6 +34,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   LogSinkFailing: 'Log sink failing',
   LogSinkLagging: 'Log sink lagging',
   AlertReceiverFailing: 'Alert receiver failing',
+  HelmChartFailed: 'Helm release failing',
   ManifestFailed: 'Manifest file not applied',
 };
 

@@ -16,8 +16,8 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ],
   [
     'a return to the previous spec is no change',
-    'actors/controllers/helm/chart-reconciler.js',
-    'appliedInputs: undefined',
+    'actors/controllers/helm/deploy-chart.js',
+    'await beforeChange();',
     '',
   ],
 ];

@@ -132,8 +132,9 @@ export class SimHelm {
     if (wasSuperseded) this.count('request of an orphan');
     if (user && wasSuperseded) cluster.world.broken("a superseded Helm's token is invalid", `attempt ${attempt}`);
     if (!user) return { code: 401, body: {} as KubeObject };
+    const isKilled = method !== 'GET' && this.#hits('Helm killed', 0.04);
     const answered = (async () => {
-      if (method !== 'GET' && this.#hits('write delayed', 0.08)) await this.#pause();
+      if (method !== 'GET' && this.#hits('write delayed', isKilled ? 0.8 : 0.08)) await this.#pause();
       const isLate = method !== 'GET' && this.#writer > attempt;
       if (isLate) this.count('late write');
       const response = await this.#onServer(({ gateway }) =>
@@ -147,7 +148,7 @@ export class SimHelm {
       }
       return { code: response.status, body: responseObject(response) };
     })();
-    if (!this.#hits('Helm killed', 0.02)) return answered;
+    if (!isKilled) return answered;
     answered.catch(() => {});
     throw interrupted('killed with a request in flight');
   }
