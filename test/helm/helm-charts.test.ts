@@ -1,15 +1,17 @@
 /** HelmCharts and HelmRollbacks with the real Helm: their life cycle, their sources, and the limits of their permissions. */
+import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
+import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { waitFor } from '../harness/deadlines.js';
 import { chartArchive, configMapTemplate, helmChartOf, helmRollbackOf } from '../harness/helm-charts.js';
 import { removeTroupe, startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
-import { HelmNamespace, whyNoHelm } from './helm-cluster.js';
+import { HelmNamespace, helmPath, whyNoHelm } from './helm-cluster.js';
 
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const content = (files: Parameters<typeof chartArchive>[0]) => ({
@@ -101,6 +103,34 @@ inNamespace(
     );
   },
 );
+
+inNamespace(
+  'a failed rollback hook blocks nothing, and a release that another Helm left pending waits for a rollback',
+  async (t, ns) => {
+    const hook =
+      'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: {{ .Values.hook }}, annotations: {helm.sh/hook: pre-rollback}}';
+    await ns.reaches(
+      await ns.install('app', { ...content({ ...plain, 'templates/hook.yaml': hook }), values: { hook: 'Not_Valid' } }),
+      'Deployed',
+    );
+    await ns.reaches(await ns.change('app', { values: { hook: 'valid' } }), 'Deployed');
+    await ns.reaches(await ns.rollBack('app', 1), 'RollbackFailed');
+    t.deepEqual(await ns.history('app'), ['superseded', 'deployed', 'failed']);
+    const ownHelm = ['rollback', 'app', '1', '--namespace', ns.name, '--kubeconfig', troupe!.kubeconfig];
+    await t.throwsAsync(promisify(execFile)(helmPath!, ownHelm), { message: /Not_Valid/ });
+    await ns.reaches(await ns.change('app', { values: { a: 1 } }), 'ReleaseLocked');
+    await ns.reaches(await ns.rollBack('app', 2), 'RolledBack');
+    t.deepEqual(await ns.history('app'), ['superseded', 'superseded', 'failed', 'failed', 'deployed']);
+  },
+);
+
+inNamespace('a deleted service account does not block the deletion of a HelmChart', async (t, ns) => {
+  const chart = await ns.install('app', { ...content(plain), deletionPolicy: 'Uninstall' });
+  await ns.reaches(chart, 'Deployed');
+  for (const resource of ['serviceaccounts/installer', chart]) await ns.send('DELETE', ns.path(resource));
+  await waitFor(async () => !(await ns.get(chart)));
+  t.deepEqual(await ns.history('app'), ['deployed']);
+});
 
 const definition = (plural: string, ...fields: string[]) => {
   const openAPIV3Schema = {

@@ -120,7 +120,12 @@ async function sweep(
         [resource, (await ns.get(resource)).metadata.resourceVersion] as const;
       const since = new Map([await versionOf('secrets'), await versionOf('configmaps')]);
       const held = hit.map((step) => gate.hold(`r${step}`, step));
-      const resources = await Promise.all(releases.map((release) => start(ns, release)));
+      const resources: string[] = [];
+      for (const step of group.toReversed()) {
+        resources.unshift(await start(ns, `r${step}`));
+        // An operation that has fewer steps finishes before the fault.
+        if (!hit.includes(step)) await ns.reaches(resources[0]!, reason);
+      }
       const passes = await Promise.all(held);
       const helms = hit.map((step) => latestFor(`r${step}`));
       const resume = helms.length > 0 ? await faults[rounds++ % faults.length]!(helms) : undefined;

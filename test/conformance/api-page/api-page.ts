@@ -1,4 +1,5 @@
 /** Renders the page that compares the served API with Kubernetes v1.36. It has no side effects. */
+import { helmDefinitions } from '../../../schemas/helm/helm-definitions.js';
 import { type ApiRow, verbNames } from './stable-api.js';
 
 const verbs = Object.values(verbNames);
@@ -66,6 +67,33 @@ version. These differences are intentional:
 | gives \`DeleteOptions\` and \`WatchEvent\` one group and version | they are the same in all |
 | has its own descriptions of operations and parameters | some parameters have no effect here, and their descriptions say so |`;
 
+type Described = Readonly<Record<string, { readonly type: string; readonly description: string }>>;
+
+/** Lists the fields of each type's spec, as its CRD describes them. */
+function helmSection(): string {
+  const tables = helmDefinitions.map(({ spec: { names, versions } }) => {
+    const schema = versions[0]!.schema!.openAPIV3Schema as {
+      description: string;
+      properties: { spec: { properties: Described } };
+    };
+    const rows = Object.entries(schema.properties.spec.properties).map(
+      ([name, { type, description }]) => `| \`${name}\` | ${type} | ${description} |`,
+    );
+    return [
+      `### ${names.kind}`,
+      '',
+      schema.description,
+      '',
+      '| Field of `spec` | Type | Description |',
+      '| --- | --- | --- |',
+      ...rows,
+    ].join('\n');
+  });
+  const intro =
+    'These namespaced custom resources are installed on first use. See [HelmChart objects](../guides/helm-charts.md).';
+  return ['## helm.troupe.dev/v1', intro, ...tables].join('\n\n');
+}
+
 export function apiPage(stable: readonly ApiRow[], served: readonly ApiRow[]): string {
   const rows = compared(stable, served);
   const wanting = shortcomings(stable, served).length;
@@ -83,6 +111,8 @@ serves. ${rows.length - wanting} of ${rows.length} rows match Kubernetes. An emp
 \`npm run docs:api\` generates this page from a running API server.
 
 ${sections.join('\n\n')}
+
+${helmSection()}
 
 ${openApiSection}
 `;
