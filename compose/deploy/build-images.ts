@@ -66,8 +66,7 @@ const refusal = (loaded: LoadedProject, name: string, reason: string): ComposeEr
 async function isFromRegistry({ image }: Service, { localNode }: ClusterFacts, docker: Docker): Promise<boolean> {
   if (image === undefined) return false;
   const local = localNode === undefined ? undefined : await docker.inspect(image).catch(() => undefined);
-  if (!local || local.repoDigests.length > 0) return true;
-  return (await docker.inspect(referenceOf(image, local.id))) === undefined;
+  return !local || (await docker.inspect(referenceOf(image, local.id))) === undefined;
 }
 
 function whyUnreachable({ image }: Service, cluster: ClusterFacts, { push }: BuildOptions): string | undefined {
@@ -107,8 +106,14 @@ async function buildImage(
   return reference;
 }
 
-export async function pushImages(images: ReadonlyMap<string, ImageFact>, docker: Docker): Promise<void> {
-  for (const reference of new Set([...images.values()].map((image) => image.reference)))
+/** Also pushes the names in the file, which a deployment with `--no-build` from another machine uses. */
+export async function pushImages(
+  loaded: LoadedProject,
+  images: ReadonlyMap<string, ImageFact>,
+  docker: Docker,
+): Promise<void> {
+  const references = [...images].flatMap(([name, { reference }]) => [reference, withTag(imageNameOf(loaded, name))]);
+  for (const reference of new Set(references))
     if (!(await docker.run({ args: ['push', '--', reference] })))
       throw new Error(`failed to push ${reference}: see docker's output above`);
 }

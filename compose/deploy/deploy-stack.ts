@@ -79,10 +79,10 @@ export async function deployStack(
       services: plan.services.map((one) => ({ name: one.name, change: changeOf(one, plan), addresses: [] })),
     };
 
-  if (options.push) await pushImages(images, docker);
+  if (options.push) await pushImages(loaded, images, docker);
   using watched = new WatchedObjects(api);
   await watchStack(watched, stack, plan, survey);
-  const observer = new ServiceObserver(watched, loaded.project);
+  const observer = new ServiceObserver(watched, loaded.project, docker);
   const deadlineMs = performance.now() + options.timeoutMs;
   const result = await carryOut(stack, plan, { api, watched, observer, reporter, deadlineMs, detach: options.detach });
   return { plan, services: plan.services.map((service) => summarize(service, plan, result, watched)) };

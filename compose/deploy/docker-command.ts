@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
+import type { Service } from '../project.js';
 
 export interface DockerCall {
   readonly args: readonly string[];
@@ -14,6 +15,17 @@ export interface LocalImage {
   /** `sha256:…` */
   readonly id: string;
   readonly repoDigests: readonly string[];
+  /** The timing of its HEALTHCHECK, if it has one. */
+  readonly healthcheck?: Service['healthcheck'];
+}
+
+interface Inspected {
+  readonly Id: string;
+  readonly RepoDigests?: string[] | null;
+  /** Durations are in nanoseconds. */
+  readonly Config?: {
+    readonly Healthcheck?: Partial<Record<'Interval' | 'Timeout' | 'StartPeriod' | 'Retries', number>>;
+  };
 }
 
 export interface Docker {
@@ -33,14 +45,20 @@ export const dockerCommand: Docker = {
   },
 
   async inspect(image) {
-    const format = '--format={"id":{{json .Id}},"repoDigests":{{json .RepoDigests}}}';
-    const child = spawn('docker', ['image', 'inspect', format, '--', image], { stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn('docker', ['image', 'inspect', '--', image], { stdio: ['ignore', 'pipe', 'pipe'] });
     const closed = once(child, 'close').catch(explainStartFailure);
     const [[code], output, errors] = await Promise.all([closed, text(child.stdout), text(child.stderr)]);
     if (code !== 0 && /no such image/i.test(errors)) return undefined;
     if (code !== 0) throw new Error(`docker cannot inspect the image ${image}: ${errors.trim().split('\n').at(-1)}`);
-    const { id, repoDigests } = JSON.parse(output) as { id: string; repoDigests: string[] | null };
-    return { id, repoDigests: repoDigests ?? [] };
+    const [{ Id, RepoDigests, Config }] = JSON.parse(output) as [Inspected];
+    const check = Config?.Healthcheck;
+    const healthcheck = check && {
+      interval: `${check.Interval ?? 0}ns`,
+      timeout: `${check.Timeout ?? 0}ns`,
+      start_period: `${check.StartPeriod ?? 0}ns`,
+      retries: check.Retries,
+    };
+    return { id: Id, repoDigests: RepoDigests ?? [], healthcheck };
   },
 };
 

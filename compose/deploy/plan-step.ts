@@ -68,7 +68,8 @@ function actionForJob(object: Manifest, live: KubeObject, mustComplete: boolean)
 }
 
 /** Without status and bookkeeping. Controllers add annotations at any time. */
-function contentOf({ metadata, status: _, apiVersion: _version, ...content }: KubeObject): object {
+function contentOf(object: KubeObject): object {
+  const { metadata, status: _, apiVersion: _version, ...content } = object;
   const annotations = Object.entries(metadata.annotations ?? {}).filter(([key]) => !key.startsWith('deployment.kub'));
   return { ...content, labels: metadata.labels, annotations: Object.fromEntries(annotations) };
 }

@@ -16,6 +16,8 @@ export interface State {
 
 export interface PodContext {
   readonly service: Service;
+  /** The timing of the image's health check, if it is known. Without it, only the deployment's timeout ends the wait. */
+  inheritedCheck(): Service['healthcheck'];
   /** About this pod, oldest first. */
   readonly events: readonly Event[];
   /** The restarts before this deployment. Undefined for a pod that is newer. */
@@ -131,13 +133,14 @@ function runningState(pod: Pod, { ready, restartCount }: ContainerStatus, contex
   if (failure === undefined) return { ...starting('waiting for its health check'), log };
   const output = failure.replace(/^\w+ probe (failed|errored):?\s*/, '').trim();
   const suffix = output === '' ? '' : `: ${output.replaceAll(/\s*\n\s*/g, ' ')}`;
-  if (isProbed && ageMs > unhealthyAfterMs(service, /timed out/.test(failure)))
+  const inherited = isProbed ? {} : context.inheritedCheck();
+  if (inherited && ageMs > unhealthyAfterMs({ ...inherited, ...service.healthcheck }, /timed out/.test(failure)))
     return { phase: 'failed', detail: `is unhealthy${suffix}`, log };
   return { ...starting(`waiting for its health check${suffix}`), log };
 }
 
 /** When Docker would report a container as unhealthy whose checks have all failed, plus time for the last result. */
-function unhealthyAfterMs({ healthcheck = {} }: Service, timesOut: boolean): number {
+function unhealthyAfterMs(healthcheck: NonNullable<Service['healthcheck']>, timesOut: boolean): number {
   const msOf = (duration: string | undefined, byDefault: number) => parseDurationMs(duration ?? '') || byDefault;
   const { start_period, interval, timeout, retries } = healthcheck;
   const checkMs = Math.max(1_000, msOf(interval, 30_000)) + (timesOut ? msOf(timeout, 30_000) : 0);

@@ -1,7 +1,8 @@
 /** Judges the services of a running deployment from the watched pods, ReplicaSets, Services and Events. */
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Condition, Event, KubeObject, Pod } from '../../schemas/meta/object.js';
-import type { Project } from '../project.js';
+import type { Project, Service } from '../project.js';
+import type { Docker } from './docker-command.js';
 import type { ServicePlan } from './plan.js';
 import { lasting, podState, type State, starting } from './pod-state.js';
 import { currentOwner, hasCondition, isCurrent, isTerminating, serviceOf, wantedPods } from './stack-objects.js';
@@ -25,12 +26,14 @@ function hasStarted({ status }: Pod): boolean {
 export class ServiceObserver {
   readonly #earlierRestarts: ReadonlyMap<string, number>;
   readonly #ignored = new Set<string>();
+  readonly #checksByImage = new Map<string, Service['healthcheck']>();
   readonly #firstSeenMs = new Map<string, number>();
 
   /** Call before the first write, once the pods are listed. */
   constructor(
     private readonly watched: WatchedObjects,
     private readonly project: Project,
+    private readonly docker: Docker,
   ) {
     const pods = watched.list<Pod>('Pod');
     this.#earlierRestarts = new Map(pods.map((pod) => [pod.metadata.uid, restartsOf(pod)]));
@@ -125,11 +128,24 @@ export class ServiceObserver {
   #podState(name: string, pod: Pod): State {
     return podState(pod, {
       service: this.project.services[name]!,
+      inheritedCheck: () => this.#checkOf(pod.spec.containers[0]!.image!),
       events: this.#eventsOf(pod),
       earlierRestarts: this.#earlierRestarts.get(pod.metadata.uid),
       ageMs: (key) => this.#ageMs(key),
       isMakingRoom: this.#isMakingRoom(),
     });
+  }
+
+  /** The first call inspects the image in the background. This machine may have neither the image nor Docker. */
+  #checkOf(image: string): Service['healthcheck'] {
+    if (!this.#checksByImage.has(image)) {
+      this.#checksByImage.set(image, undefined);
+      this.docker.inspect(image).then(
+        (local) => this.#checksByImage.set(image, local?.healthcheck),
+        () => {},
+      );
+    }
+    return this.#checksByImage.get(image);
   }
 
   #isMakingRoom(): boolean {

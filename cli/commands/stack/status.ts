@@ -45,8 +45,14 @@ export const showContainers = (name: string | undefined, flags: StatusFlags): Pr
       printTable([
         ['SERVICE', 'POD', 'IMAGE', 'STATUS', 'RESTARTS', 'AGE', 'NODE', 'PORTS'],
         ...containers.map(({ service, pod = '<none>', image, status, restarts, createdAt, node = '<none>', ports }) => [
-          ...[service, pod, image, status],
-          ...[String(restarts), ageOf(createdAt), node, addressesText(ports)],
+          service,
+          pod,
+          image,
+          status,
+          String(restarts),
+          ageOf(createdAt),
+          node,
+          addressesText(ports),
         ]),
       ]);
     });

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { ClusterFacts } from '../../../../compose/convert/conversion.js';
-import { buildImages, type BuildOptions } from '../../../../compose/deploy/build-images.js';
+import { buildImages, pushImages, type BuildOptions } from '../../../../compose/deploy/build-images.js';
 import type { Docker, DockerCall, LocalImage } from '../../../../compose/deploy/docker-command.js';
 import { refreshImages } from '../../../../compose/deploy/refresh-images.js';
 import { findLocalNode } from '../../../../compose/deploy/survey.js';
@@ -90,8 +90,18 @@ test('--no-build uses an earlier build, and leaves any other image to the nodes'
     build(services, LOCAL, { build: false }, portsWith(images));
   t.is((await withImages(() => BUILT))['web']?.node, 'here');
   t.deepEqual(await withImages(() => undefined), {});
-  t.deepEqual(await withImages(() => ({ ...BUILT, repoDigests: ['registry/web@sha256:1'] })), {});
+  t.deepEqual(await withImages((name) => (name === 'registry/web:1' ? BUILT : undefined)), {});
   t.deepEqual(await build(services, REMOTE, { build: false }), {});
+});
+
+test("a push includes the file's own tag", async (t) => {
+  const { docker, calls } = portsWith();
+  const loaded = await load({ services: { web: { build: '.', image: 'registry/web' } } });
+  await pushImages(loaded, new Map([['web', { reference: 'registry/web:0123' }]]), docker);
+  t.deepEqual(
+    calls.map(({ args }) => args.join(' ')),
+    ['push -- registry/web:0123', 'push -- registry/web:latest'],
+  );
 });
 
 test('a dry run neither builds nor tags', async (t) => {

@@ -42,6 +42,13 @@ test('a container is unhealthy only after its start period and all its retries',
   t.is(judge(running(false), service, 83_000, { events }), 'failed: is unhealthy: no response');
 });
 
+test("an image's health check fails by the image's timing, and never by a guess", (t) => {
+  const events = [{ reason: 'Unhealthy', message: 'Readiness probe failed: ' } as Event];
+  const inheritedCheck = () => ({ interval: '1000000000ns', start_period: '0ns' });
+  t.is(judge(running(false), {}, 6_000, { events, inheritedCheck }), 'failed: is unhealthy');
+  t.regex(judge(running(false), {}, 500_000, { events, inheritedCheck: () => undefined }), /^starting/);
+});
+
 test('a taken port is named, and is no failure while old pods stop', (t) => {
   const message = "1 node(s) didn't have free ports. no new claims to deallocate, preemption: not helpful";
   const status = { conditions: [{ type: 'PodScheduled', status: 'False', message }] };
