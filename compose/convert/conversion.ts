@@ -22,7 +22,7 @@ export interface ClusterFacts {
   readonly chosenNode?: string;
   /** The InternalIP of the chosen, local or only node, which `host-gateway` in `extra_hosts` stands for. */
   readonly hostAddress?: string;
-  /** What the stack's namespace contains. Needed only if `usesExternalObjects` is true. */
+  /** What the stack's namespace contains. Needed only for external volumes, secrets and configs. */
   readonly existing?: ExistingObjects;
 }
 

@@ -1,5 +1,5 @@
 /** Tells the caller which facts `convertProject` needs. */
-import type { LoadedProject, Project } from '../project.js';
+import type { LoadedProject } from '../project.js';
 import { wantsUpload } from './bind-mounts.js';
 import type { ClusterFacts, NeededFile } from './conversion.js';
 
@@ -14,7 +14,3 @@ export function neededFiles(loaded: LoadedProject, cluster?: ClusterFacts): Need
     if (file && !external) needed.set(file, true);
   return [...needed].map(([path, read]) => ({ path, read }));
 }
-
-/** Whether the conversion needs `ClusterFacts.existing`. */
-export const usesExternalObjects = ({ volumes, secrets, configs }: Project): boolean =>
-  [volumes, secrets, configs].some((section) => Object.values(section ?? {}).some(({ external }) => external));
