@@ -115,7 +115,7 @@ check(
     const find = async (from: KubectlSession, pod: string, name: string) =>
       /^PING \S+ \((.+?)\)/.exec((await from.run(`exec ${pod} -- ping -c1 -W1 -I lo ${name}`)).stdout)?.[1];
     const { podIP } = (await k.get('pod db')).status;
-    for (const name of ['my_db', 'db.internal', 'my_db.']) t.is(await find(k, 'db', name), podIP, name);
+    for (const name of ['my_db', 'DB.Internal', 'my_db.']) t.is(await find(k, 'db', name), podIP, name);
     t.true((await inPod(k, 'db', 'nslookup -type=a my_db. 127.0.0.11')).includes(podIP));
     t.is(await find(other, 'outsider', `db.${namespace}`), podIP);
     t.is(await find(other, 'outsider', `my_db.${namespace}`), undefined);

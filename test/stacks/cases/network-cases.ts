@@ -48,6 +48,7 @@ export const proxy: StackCase = {
     ),
     once('an exposed port is not published', get(9000, `${API}/name`), 'no response'),
     once('hostname is set', sh('api', 'hostname'), 'api-host'),
+    once('and resolves for other services', reach('site', 'api-host', 9000), 'open'),
   ],
   data: posted(8103, '/api/items', 'order 42'),
 };
