@@ -22,7 +22,7 @@ export interface AliasDependencies {
   readonly aliases: FeedItems<readonly AliasItem[]>;
   readonly networks: FeedItems<readonly string[]>;
   /** Returns the pod of this node that has an address. */
-  podAt(address: string): Client | undefined;
+  readonly podAt: (address: string) => Client | undefined;
 }
 
 interface Owner {

@@ -1,6 +1,5 @@
 /** A case's projects on one platform, as a user sees them: through commands and published ports. */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import Docker from 'dockerode';
 import { dockerOptions } from '../../node-agent/containers/docker-address.js';
@@ -10,7 +9,7 @@ import { type CommandResult, type Platform, runOn } from './platform.js';
 import type { HttpRequest, RunningStack, StackCase, StackProject } from './stack-case.js';
 
 export class DeployedStack implements RunningStack {
-  readonly #parent = mkdtempSync(path.join(tmpdir(), 'troupe-stack-'));
+  readonly #parent: string;
   /** In the order of deployment. */
   readonly #projects: readonly StackProject[];
   /** What the last command in a container printed to stderr, which may explain a wrong answer. */
@@ -21,6 +20,7 @@ export class DeployedStack implements RunningStack {
     private readonly platform: Platform,
     private readonly own: StackCase,
   ) {
+    this.#parent = mkdtempSync(path.join(platform.directory, 'projects-'));
     this.#projects = own.companion ? [own.companion, own] : [own];
     for (const { name } of this.#projects)
       cpSync(path.join(ownRoot, 'test', 'stacks', 'cases', name), path.join(this.#parent, name), { recursive: true });
@@ -50,11 +50,10 @@ export class DeployedStack implements RunningStack {
 
   async http(port: number, route: string, request: HttpRequest = {}): Promise<{ status: number; body: string }> {
     const { method = 'GET', body, headers = {} } = request;
-    const curl = [
-      ...['curl', '--silent', '--max-time', String(deadlineFor(2_000) / 1_000), '--write-out', '%{http_code}'],
-      ...['--request', method, ...(body === undefined ? [] : ['--data-raw', body])],
-      ...Object.entries(headers).flatMap(([name, value]) => ['--header', `${name}: ${value}`]),
-    ];
+    const curl = ['curl', '--silent', '--request', method, '--write-out', '%{http_code}'];
+    curl.push('--max-time', String(deadlineFor(2_000) / 1_000));
+    if (body !== undefined) curl.push('--data-raw', body);
+    for (const [name, value] of Object.entries(headers)) curl.push('--header', `${name}: ${value}`);
     for (const host of this.platform.hosts) {
       const { stdout } = await this.#run(this.own, [...curl, `http://${host}:${port}${route}`]);
       if (!/\d{3}$/.test(stdout)) throw new Error(`curl did not run: ${this.lastError}`);

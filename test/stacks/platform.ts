@@ -9,6 +9,8 @@ import type { StackProject } from './stack-case.js';
 export interface Platform {
   readonly name: string;
   readonly tool: Tool;
+  /** For the user's files. It is removed with the platform. */
+  readonly directory: string;
   readonly engines: readonly DockerAddress[];
   /** The command prefix that enters the user's network namespace. */
   readonly entering: readonly string[];
@@ -46,7 +48,7 @@ export async function runOn(
   environment: Readonly<Record<string, string>> = {},
 ): Promise<CommandResult> {
   const [program, ...args] = [...platform.entering, 'env', `--chdir=${directory}`, ...command];
-  const env = { PATH: process.env['PATH'], ...platform.environment, ...environment };
+  const env = { PATH: process.env['PATH'], HOME: platform.directory, ...platform.environment, ...environment };
   const child = spawn(program!, args, { env, stdio: ['ignore', 'pipe', 'pipe'], timeout: deadlineFor(45_000) });
   const [[code], stdout, stderr] = await Promise.all([once(child, 'close'), text(child.stdout), text(child.stderr)]);
   return { code: code ?? -1, stdout, stderr };

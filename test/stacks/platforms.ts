@@ -1,6 +1,4 @@
 /** Starts the platforms that the check and the benchmark compare. All need root, and none can reach another network. */
-import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import Docker from 'dockerode';
 import { dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
@@ -18,15 +16,11 @@ import { composeTool, troupeProgram, troupeTool } from './tools.js';
 const LAB_MACHINES = 3;
 
 async function startMachine(): Promise<Omit<Platform, 'name' | 'tool'>> {
-  const { engine, entering, stop } = await startTestEngine(undefined, { isolateMounts: true });
+  const { engine, entering, stop } = await startTestEngine(undefined, { isolateMounts: true, isolateResolvers: true });
   if (engine.kind === 'absent') throw new Error(engine.reason);
-  const home = path.dirname(new URL(dockerHostOf(engine.docker)).pathname);
-  // Docker's DNS server forwards unknown names to the resolvers in this file.
-  const resolvers = path.join(home, 'resolv.conf');
-  writeFileSync(resolvers, 'nameserver 127.0.0.1\n');
-  execFileSync(entering[0]!, [...entering.slice(1), 'mount', '--bind', resolvers, '/etc/resolv.conf']);
-  const environment = { HOME: home, DOCKER_HOST: dockerHostOf(engine.docker) };
-  return { engines: [engine.docker], entering, environment, hosts: ['127.0.0.1'], stop };
+  const directory = path.dirname(new URL(dockerHostOf(engine.docker)).pathname);
+  const environment = { DOCKER_HOST: dockerHostOf(engine.docker) };
+  return { directory, engines: [engine.docker], entering, environment, hosts: ['127.0.0.1'], stop };
 }
 
 async function startCompose(): Promise<Platform> {
@@ -37,7 +31,10 @@ async function startTroupe(): Promise<Platform> {
   const machine = await startMachine();
   const as = { entering: machine.entering, env: machine.environment, program: troupeProgram };
   const troupe = new TroupeProcess({ runtime: 'docker', as });
-  const stop = () => removeTroupe(troupe).finally(() => machine.stop());
+  const stop = async () => {
+    await removeTroupe(troupe);
+    await machine.stop();
+  };
   await stopOnFailure(troupe.ready(), stop);
   const environment = { ...machine.environment, KUBECONFIG: troupe.kubeconfig };
   return { ...machine, name: 'troupe', tool: troupeTool, environment, crash: () => troupe.crash(), stop };
@@ -53,7 +50,8 @@ async function startLab(progress: Progress): Promise<Platform> {
     tool: troupeTool,
     engines: lab.machines.map(({ docker }) => docker),
     entering: ['nsenter', `--net=/proc/${lab.network.pid}/ns/net`],
-    environment: { HOME: lab.controlPlane.directory, KUBECONFIG: lab.kubeconfig },
+    directory: lab.controlPlane.directory,
+    environment: { KUBECONFIG: lab.kubeconfig },
     hosts: lab.machines.map(({ plan }) => plan.address),
     crash: () => crashLab(lab),
     stop: () => lab.stop(),
@@ -78,6 +76,9 @@ export async function withPlatforms<T>(
 ): Promise<T> {
   if (process.getuid?.() !== 0) throw new Error('the stacks run in network namespaces, which requires root');
   const starting = names.map((name) => STARTERS[name](progress));
+  const stop = () => Promise.allSettled(starting.map(async (platform) => (await platform).stop()));
+  const interrupt = () => void stop().then(() => process.exit(130));
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
   try {
     const platforms = await progress.step(`Starting ${names.join(', ')}`, () => Promise.all(starting));
     const [first, ...others] = platforms.flatMap(({ engines }) => engines);
@@ -87,6 +88,7 @@ export async function withPlatforms<T>(
     });
     return await work(platforms);
   } finally {
-    await Promise.allSettled(starting.map(async (platform) => (await platform).stop()));
+    await stop();
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
   }
 }

@@ -62,9 +62,15 @@ done
 mount --move /mnt /var/lib || exit 1
 `;
 
+const hideResolvers = `
+echo 'nameserver 127.0.0.1' > resolv.conf && mount --bind resolv.conf /etc/resolv.conf || exit 1
+`;
+
 export interface TestEngineOptions {
   /** Gives the engine, and commands that enter it, a mount namespace with a /var/lib/kubelet of their own. */
   readonly isolateMounts?: boolean;
+  /** With `isolateMounts`: the engine and its DNS server get no resolver but loopback, which refuses at once. */
+  readonly isolateResolvers?: boolean;
 }
 
 export interface TestEngine {
@@ -101,11 +107,12 @@ export async function testEngine(dataDirectory: string, progress: Progress): Pro
 /** Requires root, dockerd, containerd and busybox. The engine's files are in a new directory below `parent`. */
 export async function startTestEngine(
   parent = parentDirectory,
-  { isolateMounts }: TestEngineOptions = {},
+  { isolateMounts, isolateResolvers }: TestEngineOptions = {},
 ): Promise<OwnEngine> {
   const directory = mkdtempSync(path.join(parent, 'troupe-engine-'));
   const namespaces = isolateMounts ? ['--net', '--mount', '--propagation=slave'] : ['--net'];
-  const args = [directory, engineFunctions, isolateMounts ? hideKubeletDirectory : ''];
+  const mounting = hideKubeletDirectory + (isolateResolvers ? hideResolvers : '');
+  const args = [directory, engineFunctions, isolateMounts ? mounting : ''];
   const shell = spawn('unshare', [...namespaces, 'sh', '-c', script, 'troupe-test-engine', ...args], {
     detached: true, // Ctrl-C must stop the tests first, and the engine after them.
     stdio: 'pipe',

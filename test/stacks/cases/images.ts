@@ -10,8 +10,10 @@ import { contentOf, makeServerImages, whyNoServers, withLibraries } from '../../
 import { root } from '../../harness/source-rules.js';
 
 const dockerfiles = path.join(root, 'test', 'stacks', 'cases', 'images');
+/** The base of the image that `blog` builds. */
+const BLOG_BASE = 'troupe/test-postgresql:1';
 
-/** Builds `troupe/stack-NAME:1` for each directory in `images/`. Returns their names. Idempotent. */
+/** Builds `troupe/stack-NAME:1` for each directory in `images/`. Returns the names that the stacks use. Idempotent. */
 export async function makeStackImages(docker: Docker): Promise<string[]> {
   const missing = whyNoServers();
   if (missing) throw new Error(`cannot build the stacks' images: ${missing}`);
@@ -19,7 +21,8 @@ export async function makeStackImages(docker: Docker): Promise<string[]> {
   const nginx = await findNginx();
   const { [nginx]: program, ...libraries } = contentOf(withLibraries([nginx]));
   await buildBusyboxImage(docker, 'troupe/stack-nginx-base:1', { files: { ...libraries, '/usr/bin/nginx': program! } });
-  return Promise.all(readdirSync(dockerfiles).map((name) => build(docker, name)));
+  const built = await Promise.all(readdirSync(dockerfiles).map((name) => build(docker, name)));
+  return [...built, BLOG_BASE];
 }
 
 /** Returns the machine's nginx, or else Debian's, which is unpacked where `npm test` keeps it. */
