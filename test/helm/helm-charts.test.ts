@@ -334,7 +334,7 @@ inNamespace("a chart reads none of the host's files or variables, and cannot exh
   await ns.reaches(await rendering('files', `.Files.Get "${file}"`), 'Deployed');
   t.is(await ns.valueOf('files-map'), '');
   t.regex((await ns.reaches(await rendering('env', 'env "HOME"'), 'InstallFailed')).message, /"env" not defined/);
-  await ns.reaches(await rendering('memory', 'until 200000000 | len'), 'LimitExceeded');
+  await ns.reaches(await rendering('memory', 'repeat 2000000000 "x" | sha256sum'), 'LimitExceeded');
   for (const spec of [
     { chart: file },
     { chart: '--post-renderer=x', repo: 'http://127.0.0.1' },

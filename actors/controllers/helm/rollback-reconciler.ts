@@ -87,7 +87,7 @@ export class RollbackReconciler {
 
 function delegate({ spec: { requester } }: HelmRollback): Delegation {
   if (!requester?.username) throw new HelmError('Forbidden', 'the HelmRollback has no requester; create it again');
-  const { username: name, uid, groups = [], extra } = requester;
+  const { username: name, uid, groups, extra } = requester;
   return { user: { name, uid, groups, extra }, boundTo: [] };
 }
 
