@@ -88,6 +88,7 @@ export function mainContainer(
     stopSignal: service.stop_signal?.toUpperCase(),
     user: user.named,
     ...health,
+    keepUndeclaredVolumes: scope.mode.kind !== 'Job' || undefined,
     dockerDns: !usesHostNetwork(scope.project, service) || undefined,
     fillVolumes: volumes.fillVolumes,
   };

@@ -58,6 +58,7 @@ export class Rollout {
       if (this.#error) throw this.#error;
       for (const service of this.services) this.#observe(service);
       const outcome = this.#outcome() ?? (performance.now() > deadlineMs ? 'timeout' : undefined);
+      if (outcome) this.#warnOfVolumes();
       if (outcome) return { states: this.#states, restarted: this.#restarted, outcome };
       for (const service of this.services) {
         if (this.#begun.has(service.name) || !service.dependsOn.every((one) => this.#isMet(one))) continue;
@@ -69,6 +70,12 @@ export class Rollout {
       const pending = [...this.#begun].filter((name) => (this.#states.get(name)?.phase ?? 'starting') === 'starting');
       this.context.reporter.progress(`still waiting for ${pending.join(', ')}`);
     }
+  }
+
+  #warnOfVolumes(): void {
+    const { observer, reporter } = this.context;
+    for (const [name, workload] of this.#applied)
+      for (const warning of observer.volumeWarningsOf(name, workload)) reporter.warn(warning);
   }
 
   #inBackground(work: Promise<unknown>): void {

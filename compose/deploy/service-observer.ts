@@ -1,6 +1,7 @@
 /** Judges the services of a running deployment from the watched pods, ReplicaSets, Services and Events. */
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Condition, Event, KubeObject, Pod } from '../../schemas/meta/object.js';
+import { UNDECLARED_VOLUME } from '../../schemas/stacks/container-options.js';
 import type { Project, Service } from '../project.js';
 import type { Docker } from './docker-command.js';
 import type { ServicePlan } from './plan.js';
@@ -62,6 +63,13 @@ export class ServiceObserver {
     if (hasCondition(workload, 'Complete')) return { phase: 'completed', detail: 'completed', isStarted };
     const states = pods.current.map((pod) => this.#podState(service.name, pod));
     return { ...(this.#problemOf(workload, states) ?? this.#progressOf(service, workload, pods, states)), isStarted };
+  }
+
+  /** Returns what the nodes report about data that the service's pods do not keep. */
+  volumeWarningsOf(name: string, workload: KubeObject): string[] {
+    const { current } = this.#podsOf(name, this.watched.latest(workload) ?? workload);
+    const events = current.flatMap((pod) => this.#eventsOf(pod)).filter(({ reason }) => reason === UNDECLARED_VOLUME);
+    return [...new Set(events.map(({ message }) => `${name}: ${message}`))];
   }
 
   #problemOf(workload: KubeObject, states: readonly State[]): State | undefined {
@@ -129,7 +137,7 @@ export class ServiceObserver {
     return podState(pod, {
       service: this.project.services[name]!,
       inheritedCheck: () => this.#checkOf(pod.spec.containers[0]!.image!),
-      events: this.#eventsOf(pod),
+      events: this.#eventsOf(pod).filter(({ reason }) => reason !== UNDECLARED_VOLUME),
       earlierRestarts: this.#earlierRestarts.get(pod.metadata.uid),
       ageMs: (key) => this.#ageMs(key),
       isMakingRoom: this.#isMakingRoom(),

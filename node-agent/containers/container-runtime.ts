@@ -182,6 +182,8 @@ export interface ImageInfo {
   readonly entrypoint: readonly string[];
   readonly command: readonly string[];
   readonly healthcheck?: ImageHealthcheck;
+  /** The paths that it declares with VOLUME. */
+  readonly volumes?: readonly string[];
 }
 
 /** An image's HEALTHCHECK. Zero stands for the default. */

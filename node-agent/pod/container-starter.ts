@@ -24,6 +24,7 @@ import { optionsOf } from './pod-options.js';
 import type { PodServices } from './pod-services.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
+import { mountUndeclaredVolumes } from './undeclared-volumes.js';
 
 export interface StartRequest {
   readonly pod: Pod;
@@ -54,6 +55,8 @@ export async function createContainer(services: PodServices, order: StartRequest
   try {
     const environment = await environmentFor(services, order);
     const mounts = await buildMounts(services, order, environment);
+    const options = optionsOf(pod, container);
+    if (options.keepUndeclaredVolumes) mounts.push(...(await mountUndeclaredVolumes(services, order, image, mounts)));
     const granted = await allocateDevices(services, order);
     const spec = containerSpec(pod, container, {
       kind,
@@ -70,7 +73,6 @@ export async function createContainer(services: PodServices, order: StartRequest
       cgroupParent: podCgroupParent(services.machine.cgroupDriver, qosOf(pod), pod.metadata.uid),
       targetId: order.targetId(),
     });
-    const options = optionsOf(pod, container);
     await fillVolumes(services, order, options.fillVolumes ?? [], image, mounts);
     const dns = options.dockerDns && { dockerDnsServer: await dnsServerOf(services, pod) };
     const labels = { ...spec.labels, ...simulatedLabels(pod, isSidecar(container)) };

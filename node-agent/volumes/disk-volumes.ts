@@ -148,6 +148,10 @@ export class DiskVolumes implements PodVolumes {
     return this.pods.readFile(podUid, name, bytesMax);
   }
 
+  createPodDirectory(podUid: string, name: string): Promise<string> {
+    return this.pods.createDirectory(podUid, name);
+  }
+
   removeScratch(pod: Pod): Promise<void> {
     return this.scratch.remove(pod);
   }

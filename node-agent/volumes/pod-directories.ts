@@ -37,6 +37,14 @@ export class PodDirectories {
     return path;
   }
 
+  /** Leaves the mode of an existing directory alone. */
+  async createDirectory(podUid: string, name: string): Promise<string> {
+    const path = this.#file(podUid, name);
+    await mkdir(join(this.of(podUid), 'files'), { recursive: true, mode: 0o700 });
+    if (await mkdir(path, { recursive: true })) await chmod(path, 0o755);
+    return path;
+  }
+
   /** Returns the last `bytesMax` bytes, as the kubelet does for termination messages. Empty if the file is missing. */
   async readFile(podUid: string, name: string, bytesMax: number): Promise<string> {
     const file = await open(this.#file(podUid, name)).catch((error: NodeJS.ErrnoException) => {

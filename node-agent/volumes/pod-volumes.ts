@@ -62,6 +62,8 @@ export interface PodVolumes {
    */
   writeFile(podUid: string, name: string, content: string, mode: number): Promise<string>;
   readFile(podUid: string, name: string, bytesMax: number): Promise<string>;
+  /** Creates a directory that is deleted with the pod, and returns its host path. */
+  createPodDirectory(podUid: string, name: string): Promise<string>;
   /**
    * Populates an image volume. `image` is called only if the volume is not populated yet. Throws VolumeError or the
    * error of `image`.

@@ -50,6 +50,10 @@ export class SimulatedVolumes implements PodVolumes {
     await image();
   }
 
+  async createPodDirectory(podUid: string, name: string): Promise<string> {
+    return `/simulated/${podUid}/${name}`;
+  }
+
   async fill(): Promise<void> {}
 
   async removeScratch(_pod: Pod): Promise<void> {}

@@ -3,6 +3,9 @@
 /** A JSON object that maps the names of containers and init containers to their `ContainerOptions`. Immutable. */
 export const CONTAINER_OPTIONS = 'troupe.dev/container-options';
 
+/** The reason of the Warning event for `keepUndeclaredVolumes`. */
+export const UNDECLARED_VOLUME = 'UndeclaredVolume';
+
 export interface ContainerOptions {
   /** Runs the runtime's init process as PID 1, which forwards signals and reaps zombies. */
   readonly init?: boolean;
@@ -18,6 +21,8 @@ export interface ContainerOptions {
   readonly startIntervalSeconds?: number;
   /** Makes the pod's DNS server answer at 127.0.0.11 too, as in Docker's networks. Not allowed with `hostNetwork`. */
   readonly dockerDns?: boolean;
+  /** Keeps the image's VOLUME paths at which nothing is mounted until the pod is deleted, and warns about them. */
+  readonly keepUndeclaredVolumes?: boolean;
   /** Names of claim or emptyDir volumes that are filled, while empty, with the image's files at the mount path. */
   readonly fillVolumes?: readonly string[];
 }

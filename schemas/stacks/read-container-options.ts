@@ -91,6 +91,7 @@ const RULES: Readonly<Record<keyof ContainerOptions, Rule>> = {
     if (typeof value !== 'boolean') return 'must be true or false';
     return value && hostNetwork ? 'cannot be used with hostNetwork' : undefined;
   },
+  keepUndeclaredVolumes: (value) => (typeof value === 'boolean' ? undefined : 'must be true or false'),
   fillVolumes: (value, container, spec) =>
     Array.isArray(value)
       ? value.map((name) => fillError(name, container, spec)).find(Boolean)

@@ -15,8 +15,10 @@ const check = await onCluster({ runtime: 'docker', flags: ['--dns-upstream', '12
 
 const IMAGE = 'troupe/test-options:1';
 const DOCKERFILE = `FROM ${TEST_IMAGE}
-RUN echo app:x:1234:1235::/:/bin/sh >> /etc/passwd && mkdir -p /srv/data/sub && cd /srv/data && echo seed > sub/file \\
+RUN echo app:x:1234:1235::/:/bin/sh >> /etc/passwd && mkdir -p /srv/kept && echo image > /srv/kept/starts \\
+  && chown -R 1234 /srv/kept && mkdir -p /srv/data/sub && cd /srv/data && echo seed > sub/file \\
   && ln -s /etc/passwd link && chown -Rh 1234:1235 . && chmod 640 sub/file && chmod 750 . && ln -s /srv/data /data
+VOLUME /srv/kept/ /srv/mounted
 HEALTHCHECK --interval=1s --retries=1 CMD test "$(cat /tmp/state)" = up
 `;
 let built: Promise<unknown> | undefined;
@@ -120,5 +122,21 @@ check(
     t.is(await find(other, 'outsider', `db.${namespace}`), podIP);
     t.is(await find(other, 'outsider', `my_db.${namespace}`), undefined);
     await other.ok('delete pod outsider');
+  },
+);
+
+check(
+  "an image's VOLUME survives a restart of the container, with a warning unless it is mounted",
+  async (t, { k }) => {
+    const script = 'cd /srv/kept; echo start >> starts; touch new && [ $(wc -l < starts) = 3 ] && exec sleep 100000';
+    const container = { volumeMounts: [{ name: 'own', mountPath: '/srv/mounted/' }] };
+    const more = { command: ['sh', '-c', script], container, pod: { volumes: [{ name: 'own', emptyDir: {} }] } };
+    await k.apply(await podWith('p', { keepUndeclaredVolumes: true, user: 'app' }, more));
+    await until(
+      () => statusOf(k, 'p'),
+      (status) => status?.restartCount > 0 && status.ready,
+    );
+    t.is(await inPod(k, 'p', 'cat /srv/kept/starts'), 'image\nstart\nstart\n');
+    t.regex(await k.ok('describe pod p'), /UndeclaredVolume .* VOLUME \/srv\/kept is lost/);
   },
 );

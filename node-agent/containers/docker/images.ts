@@ -55,6 +55,7 @@ function infoOf(found: ImageInspectInfo): ImageInfo {
     entrypoint: listOf(found.Config?.Entrypoint),
     command: listOf(found.Config?.Cmd),
     ...(healthcheck && { healthcheck }),
+    ...(found.Config?.Volumes && { volumes: Object.keys(found.Config.Volumes) }),
   };
 }
 

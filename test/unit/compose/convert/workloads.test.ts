@@ -17,6 +17,9 @@ import {
 
 const workloadSpec = async (keys: string) => specOf(serviceOf(await convert(web(keys))).workload);
 
+/** The options of every long-running service on a network. */
+const always = { dockerDns: true, keepUndeclaredVolumes: true };
+
 test('a plain service is a Deployment with the defaults of Docker rather than those of Kubernetes', async (t) => {
   const conversion = await convert(web(''));
   t.deepEqual([conversion.warnings, conversion.refusals], [[], []]);
@@ -28,7 +31,7 @@ test('a plain service is a Deployment with the defaults of Docker rather than th
     terminationGracePeriodSeconds: 10,
     securityContext: { seccompProfile: { type: 'RuntimeDefault' } },
   });
-  t.deepEqual(optionsOfWeb(conversion), { dockerDns: true, imageHealthcheck: {} });
+  t.deepEqual(optionsOfWeb(conversion), { ...always, imageHealthcheck: {} });
 });
 
 test('the restart policy and the mode decide the kind of workload', async (t) => {
@@ -114,9 +117,9 @@ test("a start period shortens the interval until the first success, also of the 
     web('healthcheck: {test: [CMD, ok], timeout: 1500ms, start_period: 1m, start_interval: 2s}'),
   );
   t.like(containerOf(own).readinessProbe, { periodSeconds: 30, timeoutSeconds: 2, failureThreshold: 3 });
-  t.deepEqual(optionsOfWeb(own), { dockerDns: true, startIntervalSeconds: 2 });
+  t.deepEqual(optionsOfWeb(own), { ...always, startIntervalSeconds: 2 });
   t.deepEqual(optionsOfWeb(await convert(web('healthcheck: {interval: 48h, start_period: 1m}'))), {
-    dockerDns: true,
+    ...always,
     imageHealthcheck: { periodSeconds: 86_400 },
     startIntervalSeconds: 5,
   });
@@ -142,7 +145,7 @@ test('numeric users go into the security context, and what a pod cannot express 
   );
   const keys = 'user: "app:6", init: true, stop_signal: SIGINT, ulimits: {core: 0}, healthcheck: {disable: true}';
   t.deepEqual(optionsOfWeb(await convert(web(keys))), {
-    dockerDns: true,
+    ...always,
     user: 'app:6',
     init: true,
     stopSignal: 'SIGINT',
