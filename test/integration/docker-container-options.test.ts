@@ -45,8 +45,9 @@ check('a container runs under an init process, with its ulimits, user name and s
   const command = ['sh', '-c', 'trap "echo got USR1; exit" USR1; echo waiting; sleep 100000 & wait'];
   await k.apply(await podWith('p', options, { command, pod: { terminationGracePeriodSeconds: 30 } }));
   await allReady(k);
-  const facts = 'cat /proc/1/comm; ulimit -Sn; ulimit -Hn; id -u; id -g';
-  t.is(await inPod(k, 'p', facts), 'docker-init\n500\n600\n1234\n1235\n');
+  // Not `ulimit`, because runc sometimes raises the soft limit of a process that it execs.
+  const facts = "cat /proc/1/comm; awk '/open files/ { print $4, $5 }' /proc/1/limits; id -u; id -g";
+  t.is(await inPod(k, 'p', facts), 'docker-init\n500 600\n1234\n1235\n');
   const logs = k.start('logs -f p');
   await logs.prints(/waiting/);
   await k.ok('delete pod p');

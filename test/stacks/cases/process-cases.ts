@@ -36,7 +36,7 @@ export const hardened: StackCase = {
       '0000000000000000\n1',
     ),
     once('an init process comes first', sh('vault', 'grep -c init /proc/1/comm'), '1'),
-    once('ulimits apply', sh('vault', 'ulimit -Sn; ulimit -Hn'), '2048\n4096'),
+    once('ulimits apply', sh('vault', "awk '/open files/ { print $4, $5 }' /proc/1/limits"), '2048 4096'),
     once('the root is read-only', sh('vault', 'awk \'$2 == "/" { print substr($4, 1, 2) }\' /proc/mounts'), 'ro'),
     once('a tmpfs is writable', write('vault', '/tmp/scratch'), 'written'),
     once('a tmpfs has its size', sh('vault', "df -m /var/cache/app | awk 'NR == 2 { print $1, $2 }'"), 'tmpfs 8'),
