@@ -9,7 +9,7 @@ const FLAG_WIDTH_MAX = 32;
 
 const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Single-node cluster commands:': ['up', 'down', 'status'],
-  'Workload commands:': ['dashboard', 'k', 'logs', 'problems', 'top'],
+  'Workload commands:': ['dashboard', 'k', 'stack', 'helm', 'addon', 'logs', 'problems', 'top'],
   'Multi-node cluster commands:': [
     'init',
     'join',
@@ -38,6 +38,7 @@ const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'Network options:': /^(network|dns|service-(cidr|driver)|load-balancer|(cluster|node)-cidr)/,
   'Ingress proxy options:': /^edge/,
   'Dashboard options:': /^(no-)?dashboard/,
+  'Helm options:': /^helm/,
   'Authentication and authorization options:': /^(auth|token-|requestheader-|service-account-)/,
   'Admission options:': /admission/,
   'Audit options:': /^audit-/,

@@ -8,12 +8,14 @@ import { examples, commandLine } from '../server/process/command-line.js';
 import { troupeVersion } from '../server/process/version.js';
 import { parseDirectory } from '../server/flags/shared-flags.js';
 import { addAccess } from './commands/access/access-commands.js';
+import { addAddon } from './commands/addon/addon-command.js';
 import { addChaos } from './commands/chaos/chaos-commands.js';
 import { addDashboard } from './commands/dashboard/dashboard-command.js';
 import { addDoctor } from './commands/doctor/doctor-command.js';
 import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
 import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
 import { addFailoverManager } from './commands/fleet/failover-manager-command.js';
+import { addHelm } from './commands/helm/helm-command.js';
 import { addLogs } from './commands/logs/logs-command.js';
 import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
@@ -21,6 +23,7 @@ import { addProblems } from './commands/problems/problems-command.js';
 import { addRoles, addUp } from './commands/process-commands.js';
 import { addMonitoring } from './commands/monitoring/monitoring-command.js';
 import { addSites } from './commands/sites/sites-command.js';
+import { addStack } from './commands/stack/stack-commands.js';
 import { addTop } from './commands/top/top-command.js';
 import { addUsers } from './commands/users/user-commands.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
@@ -44,6 +47,8 @@ async function main(argv: readonly string[]): Promise<void> {
   try {
     // The client parses its own arguments, because commander would consume the `--` in `exec POD -- COMMAND`.
     if (word === 'k' || word === 'kubectl') process.exitCode = await (await import('./commands/k/main.js')).k(rest);
+    else if (word === 'helm' && !/^(-h|--help)$/.test(rest[0] ?? ''))
+      await (await import('./commands/helm/main.js')).runHelm(rest);
     else await run(await commandFor(word, rest[0]), args);
   } catch (error) {
     process.stderr.write(
@@ -90,6 +95,11 @@ function commandsFor(word: string): Command {
   addMonitoring(program);
   addDashboard(program);
   addClient(program);
+  addStack(program);
+  // Otherwise `-v` would print the version in `stack rm -v` and in the command of `stack exec`.
+  if (word === 'stack') program.enablePositionalOptions();
+  addHelm(program);
+  addAddon(program);
   addLogs(program);
   addProblems(program);
   addTop(program);

@@ -2,7 +2,9 @@
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
+import { helmDefinitions } from '../../schemas/helm/helm-definitions.js';
 import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
+import { manifestFileDefinition } from '../../schemas/manifests/manifest-file.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { alertReceiverDefinition } from '../../schemas/monitoring/alert-receiver.js';
@@ -44,7 +46,13 @@ const gatewayApi: Bundle = {
   },
 };
 
-const ownDefinitions = [siteDefinition, logSinkDefinition, alertReceiverDefinition, prometheusMetricDefinition];
+const ownDefinitions = [
+  siteDefinition,
+  logSinkDefinition,
+  alertReceiverDefinition,
+  prometheusMetricDefinition,
+  manifestFileDefinition,
+];
 
 const troupe: Bundle = {
   title: 'the API group troupe.dev',
@@ -53,4 +61,11 @@ const troupe: Bundle = {
   load: async () => structuredClone(ownDefinitions),
 };
 
-export const bundles: readonly Bundle[] = [gatewayApi, troupe];
+const helm: Bundle = {
+  title: 'the API group helm.troupe.dev',
+  names: helmDefinitions,
+  isOurs: () => true,
+  load: async () => structuredClone(helmDefinitions),
+};
+
+export const bundles: readonly Bundle[] = [gatewayApi, troupe, helm];

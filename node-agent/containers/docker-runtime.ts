@@ -40,6 +40,7 @@ import { DockerEvents } from './docker/events.js';
 import { DockerExec } from './docker/exec.js';
 import { type DockerInfo, logDirectoryOf, runtimeInfo } from './docker/host-info.js';
 import { labels, type Owner, ownerFilter } from './docker/identity.js';
+import { readAllFiles, readDirectory } from './docker/image-files.js';
 import { DockerImages } from './docker/images.js';
 import { DockerLogs } from './docker/logs.js';
 import { removeNetworks } from './docker/network.js';
@@ -224,6 +225,7 @@ export class DockerRuntime implements ContainerRuntime {
     // An adopted sandbox did not wait for its policies in `createSandbox`.
     if (interfaces?.waitForPolicies && !(await this.sandboxes.namespaces(sandboxId)).hostNetwork)
       await interfaces.waitForPolicies(spec.pod.uid);
+    if (spec.dockerDnsServer) await this.sandboxes.redirectDockerDns(sandboxId, spec.dockerDnsServer);
     return this.containers.create(sandboxId, spec);
   }
 
@@ -286,7 +288,11 @@ export class DockerRuntime implements ContainerRuntime {
   }
 
   unpackImage(id: string, into: (archive: Readable) => Promise<void>): Promise<void> {
-    return this.images.unpack(id, into);
+    return readAllFiles(this.engine, this.owner, id, into);
+  }
+
+  readImageDirectory(id: string, directory: string, reader: string, into: (archive: Readable) => Promise<void>) {
+    return readDirectory(this.engine, this.owner, id, directory, reader, into);
   }
 
   listImages() {

@@ -1,9 +1,11 @@
 /** Takes one container from spec to running: image, environment, mounts, create, start. Each step can be retried. */
+import { parseIp } from '../../schemas/go/ip-address.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../cgroups/cgroup-parent.js';
 import { type ContainerState, RuntimeError, type Sandbox } from '../containers/container-runtime.js';
 import { simulatedLabels } from '../containers/simulated-container.js';
 import { withSimulatedSecrets } from '../containers/simulated-secrets.js';
+import { dnsOf } from '../network/resolv-conf.js';
 import { VolumeError } from '../volumes/pod-volumes.js';
 import { agentLimits } from '../agent-limits.js';
 import { devicesOf } from './container-devices.js';
@@ -12,14 +14,17 @@ import { containerSpec } from './container-spec.js';
 import { qosOf } from './oom-score.js';
 import { linkVariables } from './service-variables.js';
 import { ContainerConfigError, environmentOf } from './environment.js';
+import { fillVolumes } from './fill-volumes.js';
 import { allocateDevices } from './granted-devices.js';
 import { ensureImage } from './image-puller.js';
 import { prepareImageVolumes } from './image-volumes.js';
 import { fieldOf, resourceFieldOf } from './pod-fields.js';
 import { type ContainerKind, isSidecar } from './pod-facts.js';
+import { optionsOf } from './pod-options.js';
 import type { PodServices } from './pod-services.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
+import { mountUndeclaredVolumes } from './undeclared-volumes.js';
 
 export interface StartRequest {
   readonly pod: Pod;
@@ -50,6 +55,8 @@ export async function createContainer(services: PodServices, order: StartRequest
   try {
     const environment = await environmentFor(services, order);
     const mounts = await buildMounts(services, order, environment);
+    const options = optionsOf(pod, container);
+    if (options.keepUndeclaredVolumes) mounts.push(...(await mountUndeclaredVolumes(services, order, image, mounts)));
     const granted = await allocateDevices(services, order);
     const spec = containerSpec(pod, container, {
       kind,
@@ -66,8 +73,10 @@ export async function createContainer(services: PodServices, order: StartRequest
       cgroupParent: podCgroupParent(services.machine.cgroupDriver, qosOf(pod), pod.metadata.uid),
       targetId: order.targetId(),
     });
+    await fillVolumes(services, order, options.fillVolumes ?? [], image, mounts);
+    const dns = options.dockerDns && { dockerDnsServer: await dnsServerOf(services, pod) };
     const labels = { ...spec.labels, ...simulatedLabels(pod, isSidecar(container)) };
-    const id = await services.runtime.createContainer(sandbox.id, { ...spec, labels });
+    const id = await services.runtime.createContainer(sandbox.id, { ...spec, ...dns, labels });
     services.event(pod, 'Normal', 'Created', 'Container created', container.name);
     return id;
   } catch (error) {
@@ -84,6 +93,11 @@ export async function startContainer(services: PodServices, order: StartRequest,
     throw new StartError('RunContainerError', (error as Error).message, undefined);
   }
   services.event(order.pod, 'Normal', 'Started', 'Container started', order.container.name);
+}
+
+async function dnsServerOf({ volumes, clusterDns }: PodServices, pod: Pod): Promise<string | undefined> {
+  const { servers } = dnsOf(pod, await volumes.hostDns(), clusterDns);
+  return servers.find((server) => parseIp(server)?.family === 'IPv4');
 }
 
 function asStartError(error: unknown, otherwise: string): Error {

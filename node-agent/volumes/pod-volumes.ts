@@ -34,6 +34,9 @@ export interface VolumeImage {
   unpack(into: (archive: Readable) => Promise<void>): Promise<void>;
 }
 
+/** Passes a directory of an image to `into` as a tar archive, unless the image has no such directory. */
+export type ReadArchive = (into: (archive: Readable) => Promise<void>) => Promise<void>;
+
 /** Thrown by `prepare`: the pod stays ContainerCreating with a FailedMount event of this message. */
 export class VolumeError extends Error {
   override readonly name = 'VolumeError';
@@ -59,11 +62,18 @@ export interface PodVolumes {
    */
   writeFile(podUid: string, name: string, content: string, mode: number): Promise<string>;
   readFile(podUid: string, name: string, bytesMax: number): Promise<string>;
+  /** Creates a directory that is deleted with the pod, and returns its host path. */
+  createPodDirectory(podUid: string, name: string): Promise<string>;
   /**
    * Populates an image volume. `image` is called only if the volume is not populated yet. Throws VolumeError or the
    * error of `image`.
    */
   populateImageVolume(pod: Pod, volume: string, image: () => Promise<VolumeImage>): Promise<void>;
+  /**
+   * Copies an image's files into the volume at `path` if that is empty, and gives it their directory's owner and mode.
+   * Throws VolumeError, or RuntimeError `unavailable`.
+   */
+  fill(pod: Pod, volume: string, path: string, read: ReadArchive): Promise<void>;
   /** Deletes the emptyDir volumes of a terminated pod. */
   removeScratch(pod: Pod): Promise<void>;
   /**

@@ -1,0 +1,69 @@
+/** Runs the `docker` command, never through a shell. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
+import type { Service } from '../project.js';
+
+export interface DockerCall {
+  readonly args: readonly string[];
+  readonly stdin?: string;
+  /** Added to this process's variables. */
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+export interface LocalImage {
+  /** `sha256:…` */
+  readonly id: string;
+  readonly repoDigests: readonly string[];
+  /** The timing of its HEALTHCHECK, if it has one. */
+  readonly healthcheck?: Service['healthcheck'];
+}
+
+interface Inspected {
+  readonly Id: string;
+  readonly RepoDigests?: string[] | null;
+  /** Durations are in nanoseconds. */
+  readonly Config?: {
+    readonly Healthcheck?: Partial<Record<'Interval' | 'Timeout' | 'StartPeriod' | 'Retries', number>>;
+  };
+}
+
+export interface Docker {
+  /** Shows the command's output on stderr. Resolves with whether it succeeded. Throws if it cannot be started. */
+  run(call: DockerCall): Promise<boolean>;
+  /** Returns undefined if the image is missing. Throws if the engine is unavailable. */
+  inspect(image: string): Promise<LocalImage | undefined>;
+}
+
+export const dockerCommand: Docker = {
+  async run({ args, stdin, environment }) {
+    const child = spawn('docker', args, { env: { ...process.env, ...environment }, stdio: ['pipe', 2, 2] });
+    // The exit code reports why it did not read its input.
+    child.stdin!.on('error', () => {}).end(stdin);
+    const [code] = await once(child, 'close').catch(explainStartFailure);
+    return code === 0;
+  },
+
+  async inspect(image) {
+    const child = spawn('docker', ['image', 'inspect', '--', image], { stdio: ['ignore', 'pipe', 'pipe'] });
+    const closed = once(child, 'close').catch(explainStartFailure);
+    const [[code], output, errors] = await Promise.all([closed, text(child.stdout), text(child.stderr)]);
+    if (code !== 0 && /no such image/i.test(errors)) return undefined;
+    if (code !== 0) throw new Error(`docker cannot inspect the image ${image}: ${errors.trim().split('\n').at(-1)}`);
+    const [{ Id, RepoDigests, Config }] = JSON.parse(output) as [Inspected];
+    const check = Config?.Healthcheck;
+    const healthcheck = check && {
+      interval: `${check.Interval ?? 0}ns`,
+      timeout: `${check.Timeout ?? 0}ns`,
+      start_period: `${check.StartPeriod ?? 0}ns`,
+      retries: check.Retries,
+    };
+    return { id: Id, repoDigests: RepoDigests ?? [], healthcheck };
+  },
+};
+
+function explainStartFailure({ code, message }: NodeJS.ErrnoException): never {
+  throw new Error(
+    `cannot run docker: ${code === 'ENOENT' ? 'it is not on the PATH; install the Docker CLI' : message}`,
+  );
+}

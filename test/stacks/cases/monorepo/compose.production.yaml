@@ -1,0 +1,9 @@
+services:
+  storefront:
+    environment:
+      TIER: production
+    ports: !override
+      - "8106:8000"
+
+  admin:
+    ports: !reset []
