@@ -19,7 +19,8 @@ export async function mountUndeclaredVolumes(
 ): Promise<Mount[]> {
   const { volumes, runtime } = services;
   const taken = new Set(['/', ...mounts.map(({ containerPath }) => posix.resolve('/', containerPath))]);
-  const paths = [...new Set(image.volumes?.map((path) => posix.resolve('/', path))).difference(taken)];
+  const declared = new Set(image.volumes?.map((path) => posix.resolve('/', path)));
+  const paths = [...declared].filter((path) => !taken.has(path));
   if (paths.length > PATHS_MAX) throw new ContainerConfigError(`the image declares more than ${PATHS_MAX} volumes`);
   const added: Mount[] = [];
   for (const containerPath of paths) {

@@ -27,7 +27,7 @@ const isInteger = (value: unknown, min: number, max = Number.MAX_SAFE_INTEGER): 
   typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
 
 /** Returns why a text cannot be a stop signal, or undefined if it can. */
-export function stopSignalError(signal: string): string | undefined {
+function stopSignalError(signal: string): string | undefined {
   const name = signal.toUpperCase().replace(/^SIG/, '');
   const isNumber = /^[1-9]\d?$/.test(signal) && Number(signal) <= SIGNAL_NUMBER_MAX;
   return isNumber || SIGNALS.includes(name) || REAL_TIME_SIGNAL.test(name)
@@ -36,7 +36,7 @@ export function stopSignalError(signal: string): string | undefined {
 }
 
 /** Returns why a resource cannot have this limit, or undefined if it can. */
-export function ulimitError(name: string, limit: unknown): string | undefined {
+function ulimitError(name: string, limit: unknown): string | undefined {
   if (!ULIMITS.includes(name)) return `has the unknown resource ${JSON.stringify(name)}; use ${ULIMITS.join(', ')}`;
   const { soft, hard, ...others } = isObject(limit) ? limit : ({} as Fields);
   if (!isInteger(soft, UNLIMITED) || !isInteger(hard, UNLIMITED) || Object.keys(others).length > 0)
