@@ -22,7 +22,7 @@ const parts = (process.env['BENCH_PARTS'] ?? 'hosts,gateways,rollouts').split(',
 const CREATES_MS = 12_000;
 const IN_FLIGHT_PER_PROCESS = 64;
 /** Enough for the compiler, and for a new gateway to stop following ConfigMaps. */
-const WARM_UP_PER_PROCESS = 8_000;
+const WARM_UP_CREATES = 32_000;
 const [NAMESPACES, REPLICAS, NODES] = [50, 4, 10];
 
 type Say = (text: string) => void;
@@ -57,7 +57,7 @@ async function creates(cluster: GrowingCluster, tier: Tier, say: Say): Promise<F
   for (const size of sizes) {
     await (tier === 'hosts' ? cluster.growTo(size, 1) : cluster.growTo(1, size));
     const inFlight = IN_FLIGHT_PER_PROCESS * size;
-    await cluster.create({ inFlight, countMax: WARM_UP_PER_PROCESS * size });
+    await cluster.create({ inFlight, countMax: WARM_UP_CREATES });
     await measure(`Creates with ${size} of the ${tier}`, { inFlight });
   }
   const [size, inFlight] = [sizes.at(-1)!, IN_FLIGHT_PER_PROCESS];
