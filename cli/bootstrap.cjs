@@ -58,6 +58,7 @@ function main([command = 'up', ...rest]) {
   installIfStale();
   if (command === 'install') return;
   const node = pinnedNode();
+  const flags = acceptsServerFlags(node) ? serverFlags : [];
   if (command === 'build') for (const stamp of [buildStamp, dashboardStamp]) fs.rmSync(stamp, { force: true });
   const program = {
     test: [path.join(root, 'build', 'tools', 'test-runner', 'run-tests.js')],
@@ -89,12 +90,12 @@ function main([command = 'up', ...rest]) {
     'check-network-load': [path.join(root, 'build', 'test', 'network-load', 'main.js')],
     package: [path.join(root, 'build', 'tools', 'package', 'main.js')],
     lab: [path.join(root, 'build', 'tools', 'lab', 'main.js')],
-    bench: [...serverFlags, path.join(root, 'build', 'bench', 'main.js')],
+    bench: [...flags, path.join(root, 'build', 'bench', 'main.js')],
     'bench-scheduler': [path.join(root, 'build', 'bench', 'scheduler', 'main.js')],
   }[command];
   buildIfStale(node, command !== 'build' && !program);
   if (command === 'build') return checkDashboardTypes(node);
-  become(node, [...(program ?? [...serverFlags, path.join(root, 'build', 'bundle', 'main.js'), command]), ...rest]);
+  become(node, [...(program ?? [...flags, path.join(root, 'build', 'bundle', 'main.js'), command]), ...rest]);
 }
 
 /**
@@ -182,6 +183,12 @@ function unlessStamped(stamp, state, work) {
 function isNewEnough() {
   const [major, minor] = process.versions.node.split('.').map(Number);
   return major > 24 || (major === 24 && minor >= 7);
+}
+
+/** The flags only tune V8, and a Node that is later than the pinned one may have dropped one. */
+function acceptsServerFlags(node) {
+  if (node !== process.execPath || process.versions.node.startsWith('24.')) return true;
+  return spawnSync(node, [...serverFlags, '-e', '']).status === 0;
 }
 
 function pinnedNode() {

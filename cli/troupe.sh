@@ -39,5 +39,8 @@ if [ "$node" = node ] && ! node -e 'const [a, b] = process.versions.node.split("
 fi
 
 read -r flags < "$root/cli/node-flags"
+# The flags only tune V8, and a later Node on the PATH may have dropped one.
+# shellcheck disable=SC2086 # Several flags.
+if [ "$node" = node ] && ! node $flags -e '' 2> /dev/null; then flags=; fi
 # shellcheck disable=SC2086 # Several flags.
 exec "$node" $flags "$root/build/bundle/main.js" "$@"
