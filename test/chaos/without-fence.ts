@@ -6,16 +6,22 @@ import { fileURLToPath } from 'node:url';
 import { setTimeout as pause } from 'node:timers/promises';
 import { chaosRun, type RunResult, type RunScene } from './chaos-run.js';
 
-const frozenMs = 4_000;
+const frozenMs = 2_000;
+/** This many commits show that another host has taken over, and has served the writes that were waiting. */
+const takeoverWrites = 40;
+const takeoverMs = 60_000;
 const togetherMs = 8_000;
 const mutant = (name: string) => fileURLToPath(new URL(`./mutants/${name}.js`, import.meta.url));
 
 /** Freezes a host until others own its shards, then resumes it, so that those shards have two owners. */
-async function twoOwners({ cluster, diary }: RunScene): Promise<void> {
+async function twoOwners({ cluster, diary, traffic }: RunScene): Promise<void> {
   const [first] = cluster.hosts;
-  await diary.during(`SIGSTOP of ${first!.process.name} for ${frozenMs / 1_000} s`, async () => {
+  await first!.process.signal('SIGUSR2', 'blind from now on');
+  await diary.during(`SIGSTOP of ${first!.process.name} until another host has taken over`, async () => {
     first!.process.freeze();
     await pause(frozenMs);
+    const target = traffic.revisions + takeoverWrites;
+    for (const end = Date.now() + takeoverMs; traffic.revisions < target && Date.now() < end; ) await pause(50);
     first!.process.thaw();
     await pause(togetherMs);
   });
@@ -28,6 +34,8 @@ export function runOfMutants(
   say: (line: string) => void,
 ): Promise<RunResult> {
   const size = { hosts: 2, gateways: 2, agents: 1, nodesPerAgent: 1 };
-  const traffic = { writers: 8, names: 6, thinkMs: 30, recoveryMs: 5_000 };
+  // A violation needs a write that waits in the frozen host's socket and can succeed twice. Each writer leaves one
+  // write there, and about one in five can.
+  const traffic = { writers: 40, names: 6, thinkMs: 150, recoveryMs: 5_000 };
   return chaosRun({ seed, size, traffic, hostHook: mutant(name), say }, twoOwners);
 }

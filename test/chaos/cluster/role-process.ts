@@ -97,6 +97,13 @@ export class RoleProcess {
     if (hasTimedOut) throw new Error(`${this.name} did not leave within ${leaveDeadlineMs / 1_000} s: ${this.#output}`);
   }
 
+  /** Sends a signal, and waits until the process prints `reply`. */
+  async signal(signal: NodeJS.Signals, reply: string): Promise<void> {
+    this.#child?.kill(signal);
+    for (const end = Date.now() + readyDeadlineMs; !this.#output.includes(reply); await pause(20))
+      if (this.hasCrashed || Date.now() > end) throw new Error(`${this.name} did not answer ${signal}: ${this.#output}`);
+  }
+
   freeze(): void {
     this.#child?.kill('SIGSTOP');
   }
