@@ -87,9 +87,9 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#site = new SiteLink(self, deps);
   }
 
-  async start(): Promise<void> {
+  async start(abandoned: AbortSignal): Promise<void> {
     const machineSite = await this.#site.readMachineSite();
-    await this.#pods.start();
+    await this.#pods.start(abandoned);
     this.#site.start(machineSite);
     this.#subscription = this.self.bus.serve(nodeUpSubject(this.self.name), async (ask) => {
       const method = parseUpMethod(ask.method);

@@ -60,14 +60,17 @@ export class PodFeed {
     if (!this.#stopped) this.#publish({ configChanged: { kind, namespace, name, serial: ++this.configSerial } });
   }
 
-  async start(): Promise<void> {
+  async start(abandoned: AbortSignal): Promise<void> {
     if (this.#stopped) return;
     const { loaded, release } = this.pods.hold(this.self.name);
     this.#release = release;
-    await loaded.catch((error: unknown) => {
+    try {
+      await loaded;
+      abandoned.throwIfAborted(); // Listening would displace the listener of the node's next link.
+    } catch (error) {
       release(); // An actor that fails to start is not stopped.
       throw error;
-    });
+    }
     this.pods.listen(this.self.name, this.#listener);
   }
 

@@ -52,7 +52,11 @@ export interface ActorContext {
  * the actor's protocol are its message handlers.
  */
 export interface Actor {
-  start?(): Promise<void>;
+  /**
+   * `abandoned` is aborted if the shard is released meanwhile. The actor's next instance may then already run on this
+   * host, so this one must not touch what the host keeps by the actor's name. An actor whose start throws is not stopped.
+   */
+  start?(abandoned: AbortSignal): Promise<void>;
   stop?(): void;
 }
 

@@ -61,6 +61,8 @@ interface ActorShard {
   readonly token: OwnerToken;
   readonly activations: Map<string, Activation>;
   readonly records: AskRecords;
+  /** Aborted when the shard is dropped. */
+  readonly dropped: AbortController;
   subscription: Subscription | undefined;
   isOwned: boolean;
   pending: number;
@@ -135,6 +137,7 @@ export class ActorHost implements ShardServer {
       token,
       activations: new Map(),
       records: new AskRecords(this.dependencies.recordsClock ?? this.dependencies.clock),
+      dropped: new AbortController(),
       subscription: undefined,
       isOwned: true,
       pending: 0,
@@ -181,6 +184,7 @@ export class ActorHost implements ShardServer {
     if (!shard) return;
     this.#shards.delete(`${type}#${slot}`);
     shard.isOwned = false;
+    shard.dropped.abort(new ServiceUnavailableError(`a shard of ${type} moved to another host`));
     shard.subscription?.unsubscribe();
     for (const activation of shard.activations.values()) stopActivation(activation);
   }
@@ -263,7 +267,7 @@ export class ActorHost implements ShardServer {
     const context = this.createContext(shard.definition.type, name, formatToken(shard.token));
     const activation: Activation = {
       context,
-      started: this.#start(shard.definition, context),
+      started: this.#start(shard, context),
       actor: undefined,
       pending: 0,
       crashes: known?.crashes ?? 0,
@@ -287,9 +291,9 @@ export class ActorHost implements ShardServer {
     return activation;
   }
 
-  async #start(definition: ActorDefinition, context: ActorContext): Promise<Actor> {
+  async #start({ definition, dropped }: ActorShard, context: ActorContext): Promise<Actor> {
     const actor = definition.create(context);
-    await actor.start?.();
+    await actor.start?.(dropped.signal);
     return actor;
   }
 

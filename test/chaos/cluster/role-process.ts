@@ -101,7 +101,8 @@ export class RoleProcess {
   async signal(signal: NodeJS.Signals, reply: string): Promise<void> {
     this.#child?.kill(signal);
     for (const end = Date.now() + readyDeadlineMs; !this.#output.includes(reply); await pause(20))
-      if (this.hasCrashed || Date.now() > end) throw new Error(`${this.name} did not answer ${signal}: ${this.#output}`);
+      if (this.hasCrashed || Date.now() > end)
+        throw new Error(`${this.name} did not answer ${signal}: ${this.#output}`);
   }
 
   freeze(): void {

@@ -27,6 +27,12 @@ export const routingMutations: readonly Mutation[] = [
     replace: 'return false;',
   },
   {
+    name: 'a node link that was dropped while it started displaces its successor',
+    module: 'actors/node-links/pod-feed.js',
+    find: 'abandoned.throwIfAborted();',
+    replace: '',
+  },
+  {
     name: 'a shard of a controller reconciles all namespaces',
     module: 'runtime/reconcile/namespace-shard.js',
     find: 'return last.slot === this.slot;',

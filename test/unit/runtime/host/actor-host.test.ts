@@ -58,3 +58,20 @@ test('a resident actor starts soon after a long store outage, which is not logge
   t.true(hasStarted);
   t.deepEqual(errors, []);
 });
+
+test('an actor that is still starting learns that its shard was dropped, and its successor is unaffected', async (t) => {
+  const clock = new ManualClock();
+  const shards = new OwnedShards(new MemoryStore({ clock, turn: new SystemTurn(), incarnation: 'a' }), 'a');
+  await shards.claimAll(['auctioneer']);
+  const host = new ActorHost({ bus: new MemoryBus(), shards, clock, logger: silentLogger }, () => ({}) as ActorContext);
+  const signals: AbortSignal[] = [];
+  const start = (abandoned: AbortSignal) => new Promise<void>(() => signals.push(abandoned));
+  host.define({ type: 'auctioneer', resident: ['main'], create: () => ({ start }) });
+  const tokens = new Map([[0, shards.token('auctioneer', 0)!]]);
+  await host.open('auctioneer', tokens);
+  await host.open('auctioneer', tokens);
+  t.deepEqual(
+    signals.map(({ aborted }) => aborted),
+    [true, false],
+  );
+});
