@@ -84,6 +84,7 @@ function main([command = 'up', ...rest]) {
     'check-life': [path.join(root, 'build', 'test', 'lifecycle', 'main.js')],
     'check-operations': [path.join(root, 'build', 'test', 'operations', 'main.js')],
     'check-packages': [path.join(root, 'build', 'test', 'packages', 'main.js')],
+    'check-platforms': [path.join(root, 'build', 'test', 'platforms', 'main.js')],
     'check-stacks': [path.join(root, 'build', 'test', 'stacks', 'main.js')],
     'check-store': [path.join(root, 'build', 'test', 'store-faults', 'main.js')],
     'check-gateway': [path.join(root, 'build', 'test', 'gateway-api', 'main.js')],

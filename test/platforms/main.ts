@@ -1,0 +1,104 @@
+/** `npm run check:platforms -- CASE…` runs the main job on imitations of the machines that users have. */
+import path from 'node:path';
+import { Progress } from '../../server/process/progress.js';
+import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';
+import { findServer } from '../harness/check-in-lab.js';
+import type { Platform } from './platform.js';
+
+/** The files in cases/, with the slowest last. */
+const CASES = ['new-docker', 'podman', 'desktop', 'non-root', 'firewalld', 'input-drop', 'virtual-machine'];
+
+interface Outcome {
+  readonly name: string;
+  readonly passed: boolean;
+  readonly seconds: number;
+  readonly facts: readonly string[];
+}
+
+const build = path.resolve(import.meta.dirname, '..', '..');
+const progress = new Progress();
+/** The clean-ups of the running case. */
+const teardowns: (() => unknown)[] = [];
+
+class CaseProgress extends Progress {
+  constructor(private readonly name: string) {
+    super();
+  }
+
+  override step<T>(title: string, work: () => Promise<T>): Promise<T> {
+    return super.step(`${this.name}: ${title}`, work);
+  }
+
+  override print(line: string): void {
+    super.print(`${this.name}: ${line}`);
+  }
+}
+
+const describe = (error: unknown): string =>
+  (process.env['TROUPE_DEBUG'] ? (error as Error).stack : undefined) ?? (error as Error).message;
+
+/** Runs all clean-ups, and returns the errors of those that failed. */
+async function tearDown(): Promise<string[]> {
+  const errors: string[] = [];
+  for (let undo = teardowns.pop(); undo; undo = teardowns.pop()) {
+    try {
+      await undo();
+    } catch (error) {
+      errors.push(`clean-up failed: ${describe(error)}`);
+    }
+  }
+  return errors;
+}
+
+async function runCase(name: string): Promise<Outcome> {
+  const [startedAt, own] = [performance.now(), new CaseProgress(name)];
+  const facts: string[] = [];
+  const errors: string[] = [];
+  try {
+    const { platform } = (await import(`./cases/${name}.js`)) as { platform: Platform };
+    facts.push(platform.summary);
+    await platform.run({ progress: own, teardown: (undo) => teardowns.push(undo), note: (fact) => facts.push(fact) });
+  } catch (error) {
+    errors.push(describe(error));
+  }
+  errors.push(...(await tearDown()));
+  for (const error of errors) own.print(`FAILED: ${error}`);
+  const seconds = Math.round((performance.now() - startedAt) / 1_000);
+  const causes = errors.map((error) => error.split('\n', 1)[0]!);
+  return { name, passed: errors.length === 0, seconds, facts: [...facts, ...causes] };
+}
+
+async function findPrograms(): Promise<void> {
+  const kubectl = await ensureKubectl(path.join(build, 'kubectl'), progress);
+  if (kubectl.kind === 'absent') throw new Error(kubectl.reason);
+  const haproxy = await findServer('haproxy', progress);
+  process.env['TROUPE_TEST_KUBECTL'] = kubectl.binary;
+  process.env['TROUPE_TEST_PROGRAM'] ??= path.join(build, 'bundle', 'main.js');
+  if (path.isAbsolute(haproxy)) process.env['PATH'] += `:${path.dirname(haproxy)}`;
+}
+
+async function main(asked: readonly string[]): Promise<boolean> {
+  const unknown = asked.find((name) => !CASES.includes(name));
+  if (unknown !== undefined) throw new Error(`unknown case "${unknown}"; valid names are ${CASES.join(', ')}`);
+  if (process.getuid?.() !== 0)
+    throw new Error('this check creates namespaces and starts engines, which requires root');
+  await findPrograms();
+  for (const signal of ['SIGINT', 'SIGTERM'] as const)
+    process.once(signal, () => void tearDown().then(() => process.exit(1)));
+  const outcomes: Outcome[] = [];
+  for (const name of asked.length > 0 ? asked : CASES) outcomes.push(await runCase(name));
+  const width = Math.max(...outcomes.map(({ name }) => name.length));
+  process.stdout.write('\n');
+  for (const { name, passed, seconds, facts } of outcomes) {
+    const columns = [name.padEnd(width), passed ? 'passed' : 'FAILED', `${seconds} s`.padStart(6), facts.join('; ')];
+    process.stdout.write(`${columns.join('  ')}\n`);
+  }
+  return outcomes.every(({ passed }) => passed);
+}
+
+try {
+  if (!(await main(process.argv.slice(2)))) process.exitCode = 1;
+} catch (error) {
+  progress.print(`troupe: ${describe(error)}`);
+  process.exitCode = 1;
+}
