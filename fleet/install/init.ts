@@ -23,6 +23,7 @@ import { ensureProcessKeys } from '../state/own-keys.js';
 import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
 import { assertNoProblems } from '../state/preflight.js';
+import { printDataPathResult } from './data-path-result.js';
 import { prepareMachine, startMachine } from './machine-lifecycle.js';
 import { planMachine, formatPlan } from './machine-plan.js';
 import { poolProblems } from '../settings/pool-problems.js';
@@ -117,6 +118,7 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
   const processes = ensureProcessKeys(directory.directory, true, options.runtime);
   directory.writeMachines([{ name: fleet.machine, address, since, ...processes, ...recordSettings(own) }]);
   await startMachine({ ...options, progress }, true);
+  await printDataPathResult(options.data, progress);
   const token = await createInitialToken(directory, fleet, ports);
   if (options.kubeconfigMerge)
     await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(directory.kubeconfig, progress);

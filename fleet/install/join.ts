@@ -23,6 +23,7 @@ import { ensureProcessKeys } from '../state/own-keys.js';
 import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
 import { assertNoProblems } from '../state/preflight.js';
+import { printDataPathResult } from './data-path-result.js';
 import { prepareMachine, restartMachine, startMachine } from './machine-lifecycle.js';
 import { type MachineSetupOptions, recordSettings } from './init.js';
 import { planMachine, formatPlan } from './machine-plan.js';
@@ -127,6 +128,7 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   }
   directory.write(fleet); // From here on, the machine counts as joined.
   await startMachine({ ...options, progress }, runsHosts);
+  await printDataPathResult(options.data, progress);
   const role = nonVoting
     ? ` as a non-voting control-plane node with ${hosts} ${hosts === 1 ? 'host' : 'hosts'}`
     : ' as a control-plane node';

@@ -17,6 +17,7 @@ const BODY_BYTES_MAX = 64 * 1024 ** 2;
 
 export function readNodeNetwork(call: ResourceCall): Promise<ApiResponse> {
   const filters = ['namespace', 'service'].map((name): [string, string] => [name, call.query.get(name) ?? '']);
+  if (call.query.get('test') === 'true') filters.push(['test', 'true']);
   return readStatus(call, `/network?${new URLSearchParams(filters).toString()}`, 'does not route Service addresses');
 }
 

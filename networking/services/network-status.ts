@@ -1,6 +1,7 @@
 /** The service network status that a node serves at `/network`, for `troupe network`. */
 import type { Claim } from './frontend-claims.js';
 import type { ServiceEndpoint } from './choose-endpoints.js';
+import type { DataPathReport } from './data-path.js';
 
 export interface NetworkStatus {
   readonly node: string;
@@ -29,6 +30,8 @@ export interface NetworkStatus {
   readonly frontsInAll: number;
   /** The probe results. Present only if the query names one Service. */
   readonly tried?: readonly ProbedEndpoint[];
+  /** The result of a new data path test. Present only with `test=true`, which older versions ignore. */
+  readonly dataPath?: DataPathReport | undefined;
 }
 
 export const reportedFrontendsMax = 5_000;

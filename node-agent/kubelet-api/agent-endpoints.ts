@@ -130,7 +130,10 @@ export class AgentEndpoints {
 
   async #network(query: URLSearchParams, response: ServerResponse): Promise<boolean> {
     const [namespace, service] = ['namespace', 'service'].map((name) => query.get(name) || undefined);
-    return sendStatus(response, await this.deps.reports?.network?.({ namespace, service }));
+    const { reports } = this.deps;
+    const dataPath = query.get('test') === 'true' ? await reports?.testDataPath?.() : undefined;
+    const status = await reports?.network?.({ namespace, service });
+    return sendStatus(response, status && { ...status, dataPath });
   }
 
   async #edgeRequests(query: URLSearchParams, response: ServerResponse): Promise<boolean> {

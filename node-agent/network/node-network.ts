@@ -11,6 +11,8 @@ import type { NodeNetworkContext } from '../../networking/services/frontends.js'
 import type { NetworkQuery, NetworkStatus } from '../../networking/services/network-status.js';
 import { PairedAddresses } from '../../networking/services/paired-addresses.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
+import { SwitchableRules } from './data-path/switchable-rules.js';
+import type { TestedNetwork } from './data-path/tested-network.js';
 import { addForwardRules } from './forwarding.js';
 import { markOf } from './machines/paths-removal.js';
 import { hasTable, findExecutable, runExecutable } from './executables.js';
@@ -22,7 +24,7 @@ import { gatewayOf } from '../../networking/services/pod-gateway.js';
 import { choosePodRange, POD_POOLS } from './pod-range.js';
 import { NftServiceRules } from './services/nft-service-rules.js';
 import type { PodNetworkConfig, RuleTableConfig } from './services/rule-table.js';
-import type { ServiceDriver } from './services/service-driver.js';
+import type { DriverChoice } from './services/service-driver.js';
 import type { ServiceRules } from './services/service-rules.js';
 import { HealthChecks } from './services/health-checks.js';
 import { listeningPorts } from './services/listening-ports.js';
@@ -40,7 +42,7 @@ export interface NodeNetworkOptions {
   readonly services: string;
   /** The IPv6 Service range, such as `fd00:10:96::/112`. Absent in an IPv4-only cluster. */
   readonly services6?: string | undefined;
-  readonly driver: ServiceDriver;
+  readonly driver: DriverChoice;
   /** The IPv6 pod range assigned by the control plane. If absent, it is derived from the cluster id. */
   readonly pods6?: string | undefined;
   /** The MTU of pod interfaces. A default applies if absent. */
@@ -76,7 +78,7 @@ export class NodeNetwork {
   private constructor(
     private readonly options: NodeNetworkOptions,
     readonly links: PodLinks,
-    private readonly rules: ServiceRules,
+    private readonly rules: SwitchableRules,
     /** The pod range, to be persisted for the next start. */
     readonly pods: string,
     /** The machine's address on the pod network. */
@@ -93,7 +95,7 @@ export class NodeNetwork {
     const six = paired && pairedConfig(four, paired, options.services6!);
     const mark = markOf(options.clusterId);
     const interfaces = interfacesOf(mark);
-    const context = { ...four, six, interfaces, table: tableOf(options.clusterId), driver: options.driver };
+    const context = { ...four, six, interfaces, table: tableOf(options.clusterId), driver: options.driver.current };
     const addresses = new PodAddresses(pods);
     addresses.hold(gateway);
     try {
@@ -103,7 +105,8 @@ export class NodeNetwork {
       throw new NoNetworkError((error as Error).message);
     }
     const links = new PodLinks({ ...options, addresses, gateway, paired, mark });
-    const rules = await serviceRules(context, options);
+    const openRules = (driver: DriverChoice['current']) => serviceRules({ ...context, driver }, options);
+    const rules = new SwitchableRules(await openRules(context.driver), options.driver, openRules);
     if (!(await hasTable(context.table))) await rules.load([]);
     return new NodeNetwork(options, links, rules, context.pods, gateway);
   }
@@ -142,6 +145,7 @@ export class NodeNetwork {
         ...this.options,
         ...this.#context!,
         ...follower.applied,
+        driver: this.options.driver.current,
         zone: follower.zone,
         table: tableOf(this.options.clusterId),
         pods: this.pods,
@@ -150,6 +154,12 @@ export class NodeNetwork {
       })
     );
   };
+
+  /** Undefined until `follow` has been called. */
+  get tested(): TestedNetwork | undefined {
+    const [follower, { links, rules, pods }, { driver, services }] = [this.#follower, this, this.options];
+    return follower && { links, rules, driver, pods, services, problem: () => follower.applied.problem };
+  }
 
   /** Sets the pod ranges of other machines. */
   setRemotePodRanges(ranges: ReadonlySet<string>): void {

@@ -33,6 +33,21 @@ export class PodAddresses {
     return undefined;
   }
 
+  /**
+   * Takes the highest usable address without disturbing the order of allocation. Returns undefined if it is the last
+   * one, which a pod may need.
+   */
+  borrow(isUsable: (address: string) => boolean): string | undefined {
+    const free: string[] = [];
+    for (let index = sizeOf(this.range) - 2n; index >= FIRST && free.length < 2; index--) {
+      const address = ipText({ family: this.range.family, value: this.range.base + index });
+      if (!this.#taken.has(address) && isUsable(address)) free.push(address);
+    }
+    if (free.length < 2) return undefined;
+    this.#taken.add(free[0]!);
+    return free[0];
+  }
+
   /** Reserves an address that is already in use, such as that of a previous agent's pod. */
   hold(address: string): void {
     this.#taken.add(address);

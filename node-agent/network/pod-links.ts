@@ -40,6 +40,14 @@ export interface PodLinksOptions {
   readonly clock: Clock;
 }
 
+export interface ProbeLink {
+  readonly address: string;
+  /** The host side of the veth pair. */
+  readonly device: string;
+  /** Deletes the veth pair and releases the address. Never rejects. */
+  remove(): Promise<void>;
+}
+
 export class PodLinks implements PodInterfaces {
   /** Sandbox → its address. */
   readonly #held = new Map<string, string>();
@@ -123,6 +131,21 @@ export class PodLinks implements PodInterfaces {
   /** Completes the setup of a pod whose agent may have exited before connecting it. */
   rejoin(pid: number, address: string): Promise<void> {
     return this.#joinOnce(pid, address, () => this.#rejoin(pid, address));
+  }
+
+  /** Connects a process of the data path test like a pod, with a spare address. Throws one line if there is none. */
+  async joinProbe(pid: number): Promise<ProbeLink> {
+    const { addresses, addressOwners } = this.options;
+    if (this.#processes.areRemote) throw new Error('pods use the Docker network');
+    const [isConnected, owners] = [await this.checkConnected(), addressOwners?.()];
+    const address = addresses.borrow((candidate) => !isConnected(candidate) && !owners?.has(candidate));
+    if (address === undefined) throw new Error(`the pod CIDR ${ipRangeText(addresses.range)} has no address to spare`);
+    const remove = async () => {
+      await runExecutable('nsenter', [...ipInside(pid), 'link', 'del', 'eth0']).catch(() => undefined);
+      addresses.release(address);
+    };
+    await this.#join(pid, address).catch((error: Error) => remove().then(() => Promise.reject(error)));
+    return { address, device: this.#nameOf(address), remove };
   }
 
   async redirectDockerDns(pid: number, address: string, server: string): Promise<void> {

@@ -5,6 +5,7 @@ import type { Condition, Node } from '../../schemas/meta/object.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { quantityOfMilli } from '../../schemas/meta/quantity.js';
 import { formatTime } from '../../schemas/meta/time.js';
+import { DATA_PATH_CONDITION, type DataPathCondition } from '../../networking/services/data-path.js';
 import { type NetworkCondition, NETWORK_CONDITION } from '../../networking/services/node-network-condition.js';
 import type { RuntimeInfo } from '../containers/container-runtime.js';
 import type { DeviceCounts } from '../devices/device-plugins.js';
@@ -34,6 +35,8 @@ export interface NodeOptions {
   readonly network?: () => NetworkCondition;
   /** Returns the ingress proxy's condition, or undefined while no proxy is needed. */
   readonly ingressProxyCondition?: () => IngressProxyCondition | undefined;
+  /** Returns the result of the last data path test, or undefined before the first. */
+  readonly dataPathCondition?: () => DataPathCondition | undefined;
   /**
    * Returns the device counts of the node's device plugins, if there are any. The plugins themselves prevent
    * overcommitment.
@@ -153,12 +156,13 @@ function featuresOf(info: RuntimeInfo | undefined): object {
 function conditionsOf(
   down: string | undefined,
   pressures: readonly Pressure[],
-  { network, ingressProxyCondition }: NodeOptions,
+  { network, ingressProxyCondition, dataPathCondition }: NodeOptions,
   before: readonly Condition[],
   nowMs: number,
 ): Condition[] {
   const networkStatus = network?.();
   const served = ingressProxyCondition?.();
+  const tested = dataPathCondition?.();
   const ready: ConditionTuple = down
     ? ['Ready', 'False', 'KubeletNotReady', down]
     : ['Ready', 'True', 'KubeletReady', 'kubelet is posting ready status'];
@@ -170,6 +174,7 @@ function conditionsOf(
     ...(served
       ? [[INGRESS_PROXY_CONDITION, served.status, served.reason, served.message] satisfies ConditionTuple]
       : []),
+    ...(tested ? [[DATA_PATH_CONDITION, tested.status, tested.reason, tested.message] satisfies ConditionTuple] : []),
     ready,
   ];
   const time = formatTime(nowMs);

@@ -9,6 +9,7 @@ import type { IngressProxyStatus } from '../../networking/proxy/ingress-proxy-st
 import { InternalError } from '../../schemas/errors.js';
 import type { PodStreamOpen, StreamOpen } from '../../schemas/messages/node-link.js';
 import type { ClaimUsage, UsageSample } from '../../schemas/messages/node-usage.js';
+import type { DataPathReport } from '../../networking/services/data-path.js';
 import type { NetworkQuery, NetworkStatus } from '../../networking/services/network-status.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { AgentEndpoints } from '../kubelet-api/agent-endpoints.js';
@@ -24,6 +25,8 @@ import { serveStream } from '../pod/pod-streams.js';
 export interface NodeReports {
   /** How the node handles Service addresses. */
   readonly network?: ((question: NetworkQuery) => Promise<NetworkStatus | undefined>) | undefined;
+  /** Runs the data path test. */
+  readonly testDataPath?: (() => Promise<DataPathReport>) | undefined;
   /** The status of the ingress proxy. */
   readonly ingressProxy?: (() => Promise<IngressProxyStatus | undefined>) | undefined;
   /** The ingress proxy's metrics, in Prometheus format. */

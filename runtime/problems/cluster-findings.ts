@@ -1,11 +1,14 @@
 /** Finds what is wrong with nodes, namespaces, load balancers, certificates and extensions. Pure. */
 import { X509Certificate } from 'node:crypto';
 import { INGRESS_PROXY_CONDITION } from '../../networking/proxy/node-condition.js';
-import type { KubeObject, Secret, Service } from '../../schemas/meta/object.js';
+import { DATA_PATH_CONDITION } from '../../networking/services/data-path.js';
+import { takenPortsOf } from '../../networking/services/node-network-condition.js';
+import type { KubeObject, Node, Secret, Service } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import type { ProblemReason } from '../../schemas/problems/problem.js';
 import {
   type AnyCondition,
+  argumentsOf,
   conditionWith,
   type Finding,
   MINUTE,
@@ -31,7 +34,24 @@ export const byCondition =
     return [{ reason, sinceMs: sinceOf(object, condition), graceMs, cause: text, advice }];
   };
 
+/** The grace period covers the node's first retry. */
+const dataPathRule = byCondition(
+  DATA_PATH_CONDITION,
+  'False',
+  'DataPathBlocked',
+  'The data path test failed',
+  'Apply the fix on the machine. The node repeats the test until it passes.',
+  30 * SECOND,
+);
+
+/** A node whose Service routing was switched off keeps its last result. */
+const findBlockedDataPath = (node: KubeObject): Finding[] =>
+  dataPathRule(node).flatMap((finding) =>
+    takenPortsOf(node as Node) ? { ...finding, command: `troupe doctor --node ${argumentsOf(node)}` } : [],
+  );
+
 const nodeRules = [
+  findBlockedDataPath,
   byCondition(
     'DiskPressure',
     'True',

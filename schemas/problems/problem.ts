@@ -7,6 +7,7 @@ export const problemReasons = {
   NodeNotReady: ['KubeNodeNotReady', 'critical'],
   NodePressure: ['KubeNodePressure', 'critical'],
   NodeNetworkUnavailable: ['KubeNodeNetworkUnavailable', 'critical'],
+  DataPathBlocked: ['DataPathBlocked', 'critical'],
   IngressProxyDown: ['IngressProxyDown', 'critical'],
   OOMKilled: ['KubeContainerOOMKilled', 'critical'],
   CrashLoop: ['KubePodCrashLooping', 'critical'],

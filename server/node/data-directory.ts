@@ -18,6 +18,7 @@ import { cacheDirectory } from './machine-caches.js';
 import { siteFiles } from './machine-site.js';
 import { machineFiles } from './persisted-machine.js';
 import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy.js';
+import { dataPathFile } from './data-path-file.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
 import { sinkCursorsFile } from './sink-cursors-file.js';
 
@@ -33,6 +34,7 @@ const clusterFiles = [
   ...siteFiles,
   sinkCursorsFile,
   networkFile,
+  dataPathFile,
   policyCheckpointFile,
   cacheDirectory,
   ingressProxyFile,

@@ -24,6 +24,7 @@ import type { Machine, MachineOptions, MachineDependencies } from './machine.js'
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import { LocalApiSwitch } from './local-api-switch.js';
 import { openCaches } from './machine-caches.js';
+import { openDataPath } from './machine-data-path.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
 import { createArchiveOpener } from './machine-logs.js';
@@ -124,6 +125,9 @@ export async function startDocker(
   const isDnsExternal = machine.dns === 'external';
   const dns = isDnsExternal ? undefined : await openNodeDns(docker, deps, upstream);
   const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
+  const testedDns =
+    dnsServer === undefined ? undefined : { address: dnsServer, domain: CLUSTER_DOMAIN, isExternal: isDnsExternal };
+  const dataPath = network && (await openDataPath(network, testedDns, () => agent.statusChanged(), deps));
   const options: NodeAgentOptions = {
     ...agents,
     clusterDns: dnsServer === undefined ? undefined : { servers: [dnsServer], domain: CLUSTER_DOMAIN },
@@ -133,6 +137,7 @@ export async function startDocker(
     podsMax: Math.min(podsMaxOf(totalmem()), deps.isMultiNode && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
     network: () => toNetworkCondition(network?.taken),
     ingressProxyCondition: () => ingressProxy.condition,
+    dataPathCondition: () => dataPath?.monitor.condition,
     volumesInUse: () => plugins?.volumesInUse,
     devices: () => plugins?.devices?.counts,
     annotations: {
@@ -179,6 +184,7 @@ export async function startDocker(
       (id) => runtime.stats(id),
       {
         network: network?.status,
+        testDataPath: dataPath && (() => dataPath.monitor.test()),
         ingressProxy: ingressProxy.status,
         edgeMetrics: ingressProxy.metrics,
         countRequests: ingressProxy.countRequests,
@@ -211,10 +217,12 @@ export async function startDocker(
   const isUndecided = deps.network === 'undecided';
   const reportSwitch =
     isUndecided && (await import('./network-switch-preview.js')).previewNetworkSwitch(agent.feeds, deps);
+  const started = agent.start().then(() => void dataPath?.monitor.test());
   return {
     nodeNames: [nodeName],
-    registered: reportSwitch ? agent.start().then(reportSwitch) : agent.start(),
+    registered: reportSwitch ? started.then(reportSwitch) : started,
     async stop() {
+      await dataPath?.stop();
       await agent.stop();
       await ingressProxy.stop();
       await metrics.stop();

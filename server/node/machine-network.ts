@@ -10,7 +10,7 @@ import type { PodInterfaces } from '../../node-agent/containers/pod-interfaces.j
 import type { NftHostPorts } from '../../node-agent/network/host-ports/nft-host-ports.js';
 import type { NodeNetwork, NodeNetworkOptions } from '../../node-agent/network/node-network.js';
 import type { GuardedLinks } from '../../node-agent/network/policies/guarded-links.js';
-import { type ServiceDriver, usualDriver } from '../../node-agent/network/services/service-driver.js';
+import { chooseDriver, type ServiceDriver } from '../../node-agent/network/services/service-driver.js';
 import type { ReportDamage } from '../../node-agent/offline/checkpoint-file.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
@@ -60,6 +60,8 @@ export interface MachineNetwork {
   readonly taken: readonly string[];
   /** The status that `troupe network` shows. */
   readonly status: NodeNetwork['status'];
+  /** What the data path test uses. Undefined until Services are routed. */
+  readonly tested: NodeNetwork['tested'];
   /** Whether a pod address belongs to a node of this node's site. */
   isInOwnSite?(address: string): boolean;
   /**
@@ -110,8 +112,8 @@ export async function openNetwork(
     return without('an older version created this cluster; start with --network on to enable it');
   if (process.geteuid?.() !== 0) return without('it requires root');
   const { NodeNetwork: Network, NoNetworkError } = await import('../../node-agent/network/node-network.js');
-  const driver =
-    requestedDriver ?? persisted?.driver ?? (persisted?.pods === undefined ? await usualDriver() : 'nftables');
+  const previous = persisted?.driver ?? (persisted?.pods === undefined ? undefined : 'nftables');
+  const driver = await chooseDriver(requestedDriver ?? previous);
   // In a multi-node cluster, the control plane provides this later.
   const { services6 = persisted?.services6 } = deps;
   const pods6 = persisted?.pods6;
@@ -120,8 +122,8 @@ export async function openNetwork(
     if (network === 'on' && deps.isMultiNode) return await openMultiNodeNetwork(options, deps);
     const opened = await Network.open(options);
     const { pods } = opened;
-    if (pods !== persisted?.pods || driver !== persisted?.driver || services6 !== persisted?.services6)
-      persist(dataDirectory, { network, pods, pods6, driver, services, services6 });
+    if (pods !== persisted?.pods || driver.current !== persisted?.driver || services6 !== persisted?.services6)
+      persist(dataDirectory, { network, pods, pods6, driver: driver.current, services, services6 });
     if (network === 'on') return asSingleNodeNetwork(opened);
     await opened.removeRules();
     return undefined;
@@ -135,6 +137,9 @@ const asSingleNodeNetwork = (network: NodeNetwork): MachineNetwork => ({
   links: network.links,
   get taken() {
     return network.taken;
+  },
+  get tested() {
+    return network.tested;
   },
   status: network.status,
   follow: async (feeds, _, placeOf) => network.follow(feeds, await placeOf(network)),
@@ -151,7 +156,7 @@ async function openMultiNodeNetwork(
     machine: machineAddress(),
     machine6: machineAddress6(),
     onRanges: (ranges) =>
-      persist(dataDirectory, { network: 'on', ...ranges, driver: options.driver, services: options.services }),
+      persist(dataDirectory, { network: 'on', ...ranges, driver: options.driver.current, services: options.services }),
     print: (line) => progress.print(line),
   });
 }
@@ -209,6 +214,11 @@ export const readServiceRange = (dataDirectory: string): string | undefined => r
 export function persistServiceRange(dataDirectory: string, services: string): void {
   const persisted = readPersisted(dataDirectory);
   if (persisted) persist(dataDirectory, { ...persisted, services });
+}
+
+export function persistDriver(dataDirectory: string, driver: ServiceDriver): void {
+  const persisted = readPersisted(dataDirectory);
+  if (persisted) persist(dataDirectory, { ...persisted, driver });
 }
 
 function readPersisted(dataDirectory: string): PersistedNetwork | undefined {

@@ -62,7 +62,7 @@ async function startWith({ isIpv6Off, isInTheWay, ...item }: GivenRange): Promis
     pods: undefined,
     services: '10.96.0.0/12',
     ...kept,
-    driver: 'nftables',
+    driver: { current: 'nftables', isOnTrial: false },
     machine: '127.0.0.1',
     machine6: undefined,
     onRanges: (ranges) => void (kept = ranges),

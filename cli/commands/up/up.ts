@@ -10,6 +10,7 @@ import type { ImagePullsFlag } from '../../../server/flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { createDataDirectory } from '../../../server/node/data-directory.js';
+import { awaitDataPathReport } from '../../../server/node/data-path-file.js';
 import { type EmbeddedOptions, startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
 import { fileLogger } from '../../../server/process/file-logger.js';
 import { persistMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
@@ -155,7 +156,10 @@ async function startInForeground(
     await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(kubeconfigPath, progress);
   const docker = machine.runtime === 'docker' ? machine.docker : undefined;
   if (options.demo) await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
-  if (process.connected) (await import('./detached-start.js')).reportReady();
+  if (process.connected) {
+    await awaitDataPathReport(dataDirectory); // The parent prints only the output up to here.
+    (await import('./detached-start.js')).reportReady();
+  }
   // From here on, the API's socket keeps the process alive.
 }
 

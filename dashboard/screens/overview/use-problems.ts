@@ -10,6 +10,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   NodeNotReady: 'Node not ready',
   NodePressure: 'Node under pressure',
   NodeNetworkUnavailable: 'Network unavailable',
+  DataPathBlocked: 'Pod traffic blocked',
   IngressProxyDown: 'Ingress proxy down',
   OOMKilled: 'Out of memory',
   CrashLoop: 'Crash loop',

@@ -116,6 +116,10 @@ export class ClusterNetwork {
     return this.#network?.taken ?? [];
   }
 
+  get tested(): NodeNetwork['tested'] {
+    return this.#network?.tested;
+  }
+
   readonly status: NodeNetwork['status'] = async (question) => this.#network?.status(question);
 
   isInOwnSite(address: string): boolean {

@@ -1,0 +1,97 @@
+/**
+ * Connects from one test pod to another, to a Service, to DNS and to the API. No NetworkPolicy selects the test pods.
+ * The Service's only endpoint is the second test pod, and its address is the first of the Service CIDR, which is never
+ * allocated.
+ */
+import type { DataPathCheck, DataPathTarget } from '../../../networking/services/data-path.js';
+import type { Frontend } from '../../../networking/services/frontends.js';
+import { type Clock, sleep } from '../../../runtime/process/clock.js';
+import { apiServiceOf } from '../../../schemas/addresses/service-ranges.js';
+import { ipText, parseIpRange } from '../../../schemas/go/ip-address.js';
+import { DNS_PORT } from '../../dns/dns-server.js';
+import { recordTypes } from '../../dns/message-format.js';
+import { questionOf, upstreamQuery } from '../../dns/upstream-query.js';
+import { explainFailure } from './explain-failure.js';
+import { type Connection, PROBE_PORT, ProbePod } from './probe-pod.js';
+import type { TestedNetwork, TestedNode } from './tested-network.js';
+
+/** A failure counts only if it happens again after this pause. */
+const CONFIRM_PAUSE_MS = 500;
+
+interface Attempt extends Connection {
+  readonly target: DataPathTarget;
+  /** Why a failure would say nothing about this node's data path. */
+  readonly excuse?: () => string | undefined;
+}
+
+/** Rejects with one line if the test cannot run. */
+export async function probeDataPath(network: TestedNetwork, node: TestedNode, clock: Clock): Promise<DataPathCheck[]> {
+  const pods: ProbePod[] = [];
+  try {
+    for (let i = 0; i < 2; i++) pods.push(await ProbePod.start(network.links));
+    const [client, server] = pods as [ProbePod, ProbePod];
+    const service = testFrontend(network.services, server.link.address);
+    await network.rules.setTestFrontend(service);
+    const attempts = attemptsOf(service, network, node);
+    const errors = await connectTwice(client, attempts, clock);
+    const checks = attempts.map(async (attempt): Promise<DataPathCheck> => {
+      const { target, address, port, datagram } = attempt;
+      const [check, detail] = [{ target, address: `${address}:${port}` }, errors.get(attempt)];
+      if (detail === undefined) return { ...check, outcome: 'passed' };
+      const excuse = attempt.excuse?.();
+      if (excuse !== undefined) return { ...check, outcome: 'skipped', detail: excuse };
+      const to = { address, port, protocol: datagram ? 'UDP' : 'TCP' } as const;
+      const frontend = target === 'service' ? service : network.rules.frontendAt(to);
+      return { ...check, outcome: 'failed', detail, ...(await explainFailure(network, client.link, to, frontend)) };
+    });
+    return [...(await Promise.all(checks)), ...(node.dns ? [] : [DNS_DISABLED])];
+  } finally {
+    await network.rules.setTestFrontend().finally(() => Promise.all(pods.map((pod) => pod.stop())));
+  }
+}
+
+const DNS_DISABLED: DataPathCheck = { target: 'dns', address: '', outcome: 'skipped', detail: 'it is disabled' };
+
+const testFrontend = (services: string, endpoint: string): Frontend => ({
+  kind: 'clusterIP',
+  address: ipText({ family: 'IPv4', value: parseIpRange(services)!.base }),
+  protocol: 'TCP',
+  port: PROBE_PORT,
+  ends: [{ address: endpoint, port: PROBE_PORT }],
+  whenEmpty: 'refuse',
+});
+
+function attemptsOf(service: Frontend, network: TestedNetwork, node: TestedNode): readonly Attempt[] {
+  const { host, port } = apiServiceOf(network.services);
+  const excuse = () => (node.isOnline() ? undefined : 'the node is offline');
+  return [
+    { target: 'pod', ...service.ends[0]! },
+    { target: 'service', address: service.address, port: service.port },
+    ...(node.dns ? [dnsAttempt(node.dns, network)] : []),
+    { target: 'api', address: host, port, excuse },
+  ];
+}
+
+function dnsAttempt(
+  { address, domain, isExternal }: NonNullable<TestedNode['dns']>,
+  { rules }: TestedNetwork,
+): Attempt {
+  const question = questionOf(`kubernetes.default.svc.${domain}`, recordTypes.A);
+  const datagram = upstreamQuery(1, { question, checkingDisabled: false, wantsSignatures: false });
+  const ends = rules.frontendAt({ address, protocol: 'UDP', port: DNS_PORT })?.ends ?? [];
+  const isServedByPods = isExternal || ends.some((end) => end.address !== address);
+  const excuse = () => (isServedByPods ? 'pods serve it, which may be down or isolated by a NetworkPolicy' : undefined);
+  return { target: 'dns', address, port: DNS_PORT, datagram, excuse };
+}
+
+/** Returns the errors of the attempts that failed both times. */
+async function connectTwice(client: ProbePod, attempts: readonly Attempt[], clock: Clock) {
+  const failing = async (some: readonly Attempt[]) => {
+    const errors = await client.connect(some);
+    return new Map(some.flatMap((attempt, i) => (errors[i] === undefined ? [] : [[attempt, errors[i]] as const])));
+  };
+  const first = await failing(attempts);
+  if (first.size === 0) return first;
+  await sleep(clock, CONFIRM_PAUSE_MS);
+  return failing([...first.keys()]);
+}

@@ -1,0 +1,56 @@
+/**
+ * `data-path.json` in a node's data directory holds the last result of its data path test. Commands on the same machine
+ * read it, because a worker has no credentials for the API.
+ */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { DataPathReport } from '../../networking/services/data-path.js';
+import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
+import { runningCluster } from '../process/run-file.js';
+
+export const dataPathFile = 'data-path.json';
+/** Makes the agent test its data path again. */
+export const TEST_SIGNAL = 'SIGUSR2';
+
+/** Longer than a test that waits for the Services, and then fails with both drivers. */
+const DEADLINE_MS = 45_000;
+const POLL_MS = 50;
+
+export interface DataPathState {
+  /** The agent that handles TEST_SIGNAL. The signal would kill an agent of an older version. */
+  readonly pid?: number;
+  /** The number of this agent's tests. */
+  readonly tests: number;
+  readonly report?: DataPathReport | undefined;
+}
+
+export const writeDataPathState = (dataDirectory: string, state: DataPathState): Promise<void> =>
+  writeFileAtomic(path.join(dataDirectory, dataPathFile), `${JSON.stringify(state)}\n`, 0o600);
+
+/** Returns undefined unless the file belongs to the running agent. */
+function readState(dataDirectory: string): DataPathState | undefined {
+  try {
+    const state = JSON.parse(readFileSync(path.join(dataDirectory, dataPathFile), 'utf8')) as DataPathState;
+    return state.pid !== undefined && state.pid === runningCluster(dataDirectory)?.pid ? state : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Waits for a result. Returns undefined if the running agent does not test its data path, or has exited. */
+export async function awaitDataPathReport(dataDirectory: string, afterTests = 0): Promise<DataPathReport | undefined> {
+  for (const endMs = Date.now() + DEADLINE_MS; Date.now() < endMs; await pause(POLL_MS)) {
+    const state = readState(dataDirectory);
+    if (!state || state.tests > afterTests) return state?.report;
+  }
+  return { time: '', checks: [], skipped: `the node reported no result within ${DEADLINE_MS / 1_000} s` };
+}
+
+/** Like `awaitDataPathReport`, but makes the agent run a new test. */
+export async function requestDataPathReport(dataDirectory: string): Promise<DataPathReport | undefined> {
+  const state = readState(dataDirectory);
+  if (!state) return undefined;
+  process.kill(state.pid!, TEST_SIGNAL);
+  return awaitDataPathReport(dataDirectory, state.tests);
+}

@@ -1,0 +1,59 @@
+/** Connects the data path test to the node's output, its status and its data directory. */
+import { dataPathLines } from '../../networking/services/data-path.js';
+import { DataPathMonitor } from '../../node-agent/network/data-path/data-path-monitor.js';
+import type { TestedNode } from '../../node-agent/network/data-path/tested-network.js';
+import { type DataPathState, TEST_SIGNAL, writeDataPathState } from './data-path-file.js';
+import type { MachineDependencies } from './machine.js';
+import { type MachineNetwork, persistDriver } from './machine-network.js';
+
+export interface MachineDataPath {
+  readonly monitor: Pick<DataPathMonitor, 'condition' | 'test'>;
+  stop(): Promise<void>;
+}
+
+/** No test runs until one is requested. */
+export async function openDataPath(
+  network: MachineNetwork,
+  dns: TestedNode['dns'],
+  onStatusChanged: () => void,
+  { dataDirectory, bus, clock, logger, progress }: MachineDependencies,
+): Promise<MachineDataPath> {
+  let state: DataPathState = { pid: process.pid, tests: 0 };
+  let saved = Promise.resolve();
+  const save = (next: DataPathState): Promise<void> => {
+    state = next;
+    saved = saved
+      .then(() => writeDataPathState(dataDirectory, next))
+      .catch((error: Error) =>
+        logger.warn({ error: error.message }, 'failed to save the result of the data path test'),
+      );
+    return saved;
+  };
+  const monitor = new DataPathMonitor({
+    clock,
+    network: () => network.tested,
+    async probe(tested) {
+      const { probeDataPath } = await import('../../node-agent/network/data-path/probe-data-path.js');
+      return probeDataPath(tested, { dns, isOnline: () => bus.isConnected() }, clock);
+    },
+    onFallback: () => persistDriver(dataDirectory, 'nftables'),
+    onReport(report, isNews) {
+      if (isNews) {
+        progress.print(dataPathLines(report).join('\n'));
+        onStatusChanged();
+      }
+      void save({ ...state, tests: state.tests + 1, report });
+    },
+  });
+  const onSignal = () => void monitor.test();
+  process.on(TEST_SIGNAL, onSignal);
+  await save(state);
+  return {
+    monitor,
+    async stop() {
+      await monitor.stop();
+      await save({ tests: state.tests, report: state.report });
+      process.off(TEST_SIGNAL, onSignal);
+    },
+  };
+}
