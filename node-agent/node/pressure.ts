@@ -8,7 +8,12 @@ import type { PodVerdict } from '../pod/pod-status.js';
 export type Pressure = 'MemoryPressure' | 'DiskPressure' | 'PIDPressure';
 
 /** A node condition without its timestamps. */
-export type ConditionTuple = readonly [type: string, status: 'True' | 'False', reason: string, message: string];
+export type ConditionTuple = readonly [
+  type: string,
+  status: 'True' | 'False' | 'Unknown',
+  reason: string,
+  message: string,
+];
 
 interface PressureTexts {
   /** The condition's reason and message, and the event's reason. */
