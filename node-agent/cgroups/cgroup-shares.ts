@@ -1,13 +1,23 @@
 /**
- * Writes pod-level cgroup settings. Docker creates a pod's cgroup without any, so requests would otherwise have no
+ * Applies pod-level cgroup settings. Docker creates a pod's cgroup without any, so requests would otherwise have no
  * effect between pods.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { PodCgroupResources } from '../../schemas/kinds/pod/pod-cgroup-resources.js';
+import { readCounters } from './cgroup-counters.js';
 import { podCgroupPath } from './cgroup-paths.js';
-import { cpuQuotaOf, cpuSharesOf } from './cgroup-parent.js';
+import {
+  cpuSettings,
+  hasSetting,
+  memorySetting,
+  type Setting,
+  sharesOfWeight,
+  weightSetting,
+} from './cgroup-settings.js';
+import { CGROUP_MOUNT, directoriesIn, isUnifiedMount, textOf } from './cgroup-tree.js';
+import { forgetStoppedUnits } from './pod-cgroup.js';
+import { SystemdUnits } from './systemd-units.js';
 
 /** `parent` is the CgroupParent of the pod's containers. */
 export interface PodCgroup {
@@ -15,113 +25,111 @@ export interface PodCgroup {
   readonly share: PodCgroupResources;
 }
 
-const MOUNT = '/sys/fs/cgroup';
-const PERIOD_MICROS = 100_000;
-/** cgroup v1 reads back a memory limit of -1 as the largest whole number of pages. */
-const UNBOUNDED_BYTES_MIN = 2 ** 62;
-
-/** Maps file paths below the cgroup mount to their contents. */
-type Settings = Readonly<Record<string, string>>;
-
-/** cgroup v1 has a separate hierarchy for each controller. */
-function legacySettings(directory: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodCgroupResources): Settings {
-  return {
-    [`cpu${directory}/cpu.shares`]: String(cpuSharesOf(cpuMillis)),
-    [`cpu${directory}/cpu.cfs_quota_us`]: String(cpuQuotaOf(cpuMillisMax ?? 0) ?? -1),
-    [`memory${directory}/memory.limit_in_bytes`]: String(memoryBytesMax || -1),
-  };
-}
-
-function unifiedSettings(directory: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodCgroupResources): Settings {
-  return {
-    [`${directory}/cpu.weight`]: String(cpuWeightOf(cpuSharesOf(cpuMillis))),
-    [`${directory}/cpu.max`]: `${cpuQuotaOf(cpuMillisMax ?? 0) ?? 'max'} ${PERIOD_MICROS}`,
-    [`${directory}/memory.max`]: String(memoryBytesMax || 'max'),
-  };
-}
-
-/** Converts CPU shares to a cgroup v2 weight as container runtimes do: 2 is 1, 1024 is 100, 262144 is 10000. */
-export function cpuWeightOf(shares: number): number {
-  if (shares <= 2) return 1;
-  if (shares >= 262_144) return 10_000;
-  const power = Math.log2(shares);
-  return Math.ceil(10 ** ((power * power + 125 * power) / 612 - 7 / 34));
-}
-
-/** The inverse of `cpuWeightOf`, up to rounding. */
-function sharesOfWeight(weight: number): number {
-  const power = (-125 + Math.sqrt(125 ** 2 + 4 * 612 * (Math.log10(weight) + 7 / 34))) / 2;
-  return 2 ** power;
-}
+/** One write to a cgroup file, or one request to systemd. */
+type Change = () => Promise<void>;
 
 /**
- * Applies each pod's settings and gives each QoS class the combined weight of its pods. Idempotent. Missing cgroups are
- * skipped, because the pod may be terminating or on another machine. So are values that the kernel rejects, such as
- * less memory than is in use; each container also has its own limits.
+ * Applies each pod's settings and gives each QoS class the combined weight of its pods. Idempotent, and starts no
+ * process if nothing has changed. Missing cgroups are skipped, because the pod may be terminating or on another
+ * machine. So is a memory limit below the current usage; each container also has its own limits. Rejects with the first
+ * failure after trying all changes, so the kernel has the settings even while systemd does not respond.
  */
-export async function applyPodCgroups(pods: readonly PodCgroup[], mount = MOUNT): Promise<void> {
-  const isUnified = existsSync(join(mount, 'cgroup.controllers'));
-  const tiers = new Set<string>();
-  for (const { parent, share } of pods) {
-    const directory = podCgroupPath(parent);
-    await write(mount, isUnified ? unifiedSettings(directory, share) : legacySettings(directory, share));
-    if (isUnified) await enableGroupOomKill(join(mount, directory));
-    tiers.add(dirname(directory));
+export async function applyPodCgroups(
+  pods: readonly PodCgroup[],
+  mount = CGROUP_MOUNT,
+  units = new SystemdUnits(),
+): Promise<void> {
+  const failures: unknown[] = [];
+  for (const change of new CgroupChanges(mount, units).of(pods)) await change().catch((error) => failures.push(error));
+  if (failures.length > 0) throw failures[0];
+  await forgetStoppedUnits(mount, units);
+}
+
+/** Whether `applyPodCgroups` would change nothing in the cgroups that this process sees. Does not require root. */
+export const arePodCgroupsCurrent = (pods: readonly PodCgroup[], mount = CGROUP_MOUNT, units = new SystemdUnits()) =>
+  new CgroupChanges(mount, units).of(pods).next().done === true;
+
+/** Yields each change only when the previous one is done, so it is based on the files as they are then. */
+class CgroupChanges {
+  readonly #isUnified: boolean;
+
+  constructor(
+    private readonly mount: string,
+    private readonly units: SystemdUnits,
+  ) {
+    this.#isUnified = isUnifiedMount(mount);
   }
-  for (const tier of tiers) await updateQosWeight(mount, tier, isUnified);
-}
 
-async function write(mount: string, settings: Settings): Promise<void> {
-  for (const [file, text] of Object.entries(settings)) {
-    const path = join(mount, file);
-    const known = textOf(path);
-    if (known === undefined || known === text || (text === '-1' && Number(known) > UNBOUNDED_BYTES_MIN)) continue;
-    await writeFile(path, text).catch((error: NodeJS.ErrnoException) => {
-      if (error.code === 'EACCES' || error.code === 'EPERM' || error.code === 'EROFS') throw error;
-    });
+  *of(pods: readonly PodCgroup[]): Generator<Change> {
+    const tiers = new Set<string>();
+    for (const { parent, share } of pods) {
+      const directory = podCgroupPath(parent);
+      if (this.#isUnified) yield* this.#groupOomKill(directory);
+      const memory = this.#memory(directory, share.memoryBytesMax);
+      yield* this.#set(directory, [...cpuSettings(directory, share, this.#isUnified), ...memory]);
+      tiers.add(dirname(directory));
+    }
+    for (const tier of tiers) yield* this.#qosWeight(tier);
   }
-}
 
-/**
- * Makes the OOM killer kill a whole container rather than one process, since a partly killed application is of no use.
- */
-async function enableGroupOomKill(directory: string): Promise<void> {
-  for (const name of directoriesIn(directory)) await write(directory, { [`${name}/memory.oom.group`]: '1' });
-}
-
-/**
- * Sets a QoS class's weight from all pod cgroups that the kernel has in it, because other agents may have pods there
- * too.
- */
-async function updateQosWeight(mount: string, tier: string, isUnified: boolean): Promise<void> {
-  const name = /(burstable|besteffort)(?:\.slice)?$/.exec(tier)?.[1];
-  if (!name) return; // Guaranteed pods have no QoS cgroup.
-  const [root, file] = isUnified ? [tier, 'cpu.weight'] : [`cpu${tier}`, 'cpu.shares'];
-  let shares = 0;
-  for (const pod of name === 'burstable' ? directoriesIn(join(mount, root)) : []) {
-    const own = Number(textOf(join(mount, root, pod, file)));
-    if (own > 0) shares += isUnified ? sharesOfWeight(own) : own;
+  *#set(directory: string, settings: readonly Setting[]): Generator<Change> {
+    const unit = basename(directory);
+    const exists = settings.some(({ file }) => this.#read(file) !== undefined);
+    if (exists && unit.endsWith('.slice') && this.units.isRunning) {
+      const properties = settings.map(({ property }) => property);
+      // Earlier versions wrote only the files.
+      if (!this.units.hasProperties(unit) || settings.some((setting) => this.#differs(setting)))
+        yield () => this.units.setProperties(unit, properties);
+    }
+    for (const setting of settings) yield* this.#write(setting);
   }
-  const whole = Math.min(262_144, Math.max(2, Math.round(shares)));
-  await write(mount, { [`${root}/${file}`]: String(isUnified ? cpuWeightOf(whole) : whole) });
-}
 
-/**
- * Reads synchronously: these files are in kernel memory, and the thread pool would cost ten times as much. Writes are
- * asynchronous, because they can block until memory is reclaimed.
- */
-function textOf(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8').trim();
-  } catch {
-    return undefined;
+  /** cgroup v1 rejects a limit below the usage, whereas v2 would kill the pod's containers to meet it. */
+  #memory(directory: string, bytes: number | undefined): Setting[] {
+    const setting = memorySetting(directory, bytes, this.#isUnified);
+    if (!bytes || !this.#isUnified || !this.#differs(setting)) return [setting];
+    const used = readCounters((_, name) => this.#read(join(directory, name)) ?? '', true)?.workingSetBytes ?? 0;
+    return used < bytes ? [setting] : [];
   }
-}
 
-function directoriesIn(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? entry.name : []));
-  } catch {
-    return [];
+  /** Makes the OOM killer kill a whole container, not one process, since a partly killed application is of no use. */
+  *#groupOomKill(directory: string): Generator<Change> {
+    for (const name of directoriesIn(join(this.mount, directory))) {
+      if (name.endsWith('.scope') && this.units.isRunning && !this.units.hasProperties(name))
+        yield () => this.units.keepGroupOomKill(name);
+      yield* this.#write({ file: join(directory, name, 'memory.oom.group'), text: '1' });
+    }
+  }
+
+  /** Counts all pod cgroups that the kernel has in the QoS class, because other agents may have pods there too. */
+  *#qosWeight(tier: string): Generator<Change> {
+    const name = /(burstable|besteffort)(?:\.slice)?$/.exec(tier)?.[1];
+    if (!name) return; // Guaranteed pods have no QoS cgroup.
+    const [root, file] = this.#isUnified ? [tier, 'cpu.weight'] : [`cpu${tier}`, 'cpu.shares'];
+    let shares = 0;
+    for (const pod of name === 'burstable' ? directoriesIn(join(this.mount, root)) : []) {
+      const own = Number(this.#read(join(root, pod, file)));
+      if (own > 0) shares += this.#isUnified ? sharesOfWeight(own) : own;
+    }
+    const whole = Math.min(262_144, Math.max(2, Math.round(shares)));
+    yield* this.#set(tier, [weightSetting(tier, whole, this.#isUnified)]);
+  }
+
+  /** Asynchronous, because a write can block until memory is reclaimed. Values that the kernel rejects are skipped. */
+  *#write(setting: Pick<Setting, 'file' | 'text'>): Generator<Change> {
+    if (!this.#differs(setting)) return;
+    yield () =>
+      writeFile(join(this.mount, setting.file), setting.text).catch((error: NodeJS.ErrnoException) => {
+        if (error.code === 'EACCES' || error.code === 'EPERM' || error.code === 'EROFS') throw error;
+      });
+  }
+
+  #differs(setting: Pick<Setting, 'file' | 'text'>): boolean {
+    const known = this.#read(setting.file);
+    return known !== undefined && !hasSetting(known, setting);
+  }
+
+  #read(file: string): string | undefined {
+    return textOf(join(this.mount, file));
   }
 }

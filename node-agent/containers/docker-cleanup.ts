@@ -6,6 +6,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import type { DockerAddress } from './docker-address.js';
 import { Engine } from './docker/engine.js';
+import type { DockerInfo } from './docker/host-info.js';
 import { labels } from './docker/identity.js';
 import { needsCgroupRemoval } from '../cgroups/pod-cgroup.js';
 import { removeForcibly } from './docker/remove.js';
@@ -49,6 +50,8 @@ export async function removeClusterFromDocker(options: {
       if (needsCgroupRemoval(parent)) await options.asRoot({ kind: 'cgroup', parent }).catch(() => {});
     }),
   );
+  const { CgroupDriver }: DockerInfo = await engine.call((docker) => docker.info());
+  if (CgroupDriver === 'systemd') await options.asRoot({ kind: 'remove-slices' }).catch(() => {});
   const networks = await engine.call((docker) => docker.listNetworks({ filters }));
   for (const { Id } of networks) await engine.call((docker) => docker.getNetwork(Id).remove()).catch(ignoreNotFound);
   return { containers: containers.length, sandboxes: sandboxes.length, networks: networks.length };

@@ -29,7 +29,7 @@ import {
   RuntimeError,
 } from './container-runtime.js';
 import type { CredentialProviders } from './credential-providers.js';
-import type { PodCgroup } from '../cgroups/cgroup-shares.js';
+import { arePodCgroupsCurrent, type PodCgroup } from '../cgroups/cgroup-shares.js';
 import type { DockerAddress } from './docker-address.js';
 import type { StartAsRoot } from './docker-root-process.js';
 import { DockerContainers } from './docker/containers.js';
@@ -109,6 +109,7 @@ export class DockerRuntime implements ContainerRuntime {
   /** The pod cgroup settings that were last applied. */
   private shared = '';
   private isAdopted = false;
+  private areSlicesPrepared = false;
   /**
    * The previous listing. Exited and still-running containers are not inspected again, which would dominate an idle
    * agent's CPU use.
@@ -136,11 +137,22 @@ export class DockerRuntime implements ContainerRuntime {
   async info(): Promise<RuntimeInfo> {
     this.sandboxes.prepare().catch(() => {}); // Prepare early. Creating the first sandbox reports any failure.
     const info: DockerInfo = await this.engine.call((docker) => docker.info());
+    if (info.CgroupDriver === 'systemd') this.prepareSlices();
     const here = { name: hostname(), kernel: release() };
     const directory = this.options.isRootless ? undefined : logDirectoryOf(info, here);
     // An agent in a container may not see the engine's files.
     this.logDirectory = directory !== undefined && existsSync(directory) ? directory : undefined;
     return runtimeInfo(info, here);
+  }
+
+  /** In the background, because an earlier version may have left thousands of slices. */
+  private prepareSlices(): void {
+    if (this.areSlicesPrepared) return;
+    this.areSlicesPrepared = true;
+    this.options.asRoot({ kind: 'prepare-slices' }).catch((error: Error) => {
+      this.areSlicesPrepared = false;
+      this.options.logger.warn({ error: error.message }, 'failed to stop the systemd slices of deleted pods');
+    });
   }
 
   async list(): Promise<{ sandboxes: readonly Sandbox[]; containers: readonly ContainerState[] }> {
@@ -244,7 +256,8 @@ export class DockerRuntime implements ContainerRuntime {
   async applyPodCgroups(pods: readonly PodCgroup[]): Promise<void> {
     const { asRoot } = this.options;
     const text = JSON.stringify(pods);
-    if (this.options.isRootless && text === this.shared) return; // Avoids starting a root helper process for nothing.
+    // Avoids starting a root helper process for nothing.
+    if (this.options.isRootless && text === this.shared && arePodCgroupsCurrent(pods)) return;
     await asRoot({ kind: 'shares', pods });
     this.shared = text;
   }

@@ -310,7 +310,7 @@ export class NodeAgent {
       event: this.recordPodEvent,
       recordPull: async (...image) => this.#housekeeping?.recordPull(...image),
       requiredCredentials: async (...image) => this.#housekeeping?.requiredCredentials(...image),
-      applyPodCgroups: () => this.#shares.apply(),
+      applyPodCgroups: (uid) => this.#shares.apply(uid),
       changed: (actor) => {
         this.#shares.changed();
         this.logs.podChanged(actor);

@@ -1,6 +1,6 @@
 /**
  * Applies pod-level cgroup settings through the runtime: promptly for changed pods, and periodically for all, because
- * systemd resets them when it reloads.
+ * another process may have changed or recreated the cgroups.
  */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { podCgroupResourcesOf } from '../../schemas/kinds/pod/pod-cgroup-resources.js';
@@ -27,6 +27,8 @@ export class PodCgroupSync {
   /** The settings last applied, by cgroup parent. */
   #applied = new Map<string, PodCgroup>();
   #allDueMs = 0;
+  /** Updates run one at a time, so that a slow one cannot overwrite newer settings. */
+  #last = Promise.resolve();
   /** Cached, because all pods are examined whenever one of them changes. */
   readonly #cgroups = new WeakMap<Pod, PodCgroup>();
 
@@ -54,8 +56,16 @@ export class PodCgroupSync {
     this.#due?.cancel();
   }
 
-  /** Resolves once the settings are applied. Never rejects, since containers also have their own limits. */
-  async apply(): Promise<void> {
+  /**
+   * Resolves once the settings are applied. The pod `uid` is included even if it has not changed. Never rejects, since
+   * containers also have their own limits.
+   */
+  apply(uid?: string): Promise<void> {
+    this.#last = this.#last.then(() => this.#apply(uid));
+    return this.#last;
+  }
+
+  async #apply(uid: string | undefined): Promise<void> {
     const { runtime, clock } = this.deps;
     const pods = this.#pods();
     const before = this.#applied;
@@ -66,7 +76,10 @@ export class PodCgroupSync {
     if (isAllDue) this.#allDueMs = clock.monotonic() + agentLimits.sharesAgainMs;
     // Include removed pods once more, so that the weight of their QoS class is recalculated.
     const gone = [...before.values()].filter(({ parent }) => !this.#applied.has(parent));
-    const due = [...pods.filter((pod) => isAllDue || !deepEqual(pod, before.get(pod.parent))), ...gone];
+    const named = [...this.deps.pods()].find((actor) => actor.uid === uid);
+    const forced = named && this.#cgroupOf(named)?.parent;
+    const isDue = (pod: PodCgroup) => isAllDue || pod.parent === forced || !deepEqual(pod, before.get(pod.parent));
+    const due = [...pods.filter(isDue), ...gone];
     let waitMs = this.#allDueMs - clock.monotonic();
     try {
       if (due.length > 0) await runtime.applyPodCgroups?.(due);

@@ -223,9 +223,11 @@ export class PodContainers {
   /** Applies the pod's current resources to a running container. Idempotent. */
   async resize(container: Container, id: string): Promise<void> {
     const { runtime, machine } = this.services;
-    await this.services.applyPodCgroups(); // Update the pod's cgroup first: a container cannot have more than its pod.
+    const applyPodCgroup = () => this.services.applyPodCgroups(this.#host.pod.metadata.uid);
+    await applyPodCgroup(); // Update the pod's cgroup first: a container cannot have more than its pod.
     try {
       await runtime.updateResources(id, resourcesOf(this.#host.pod, container, machine.memoryBytes));
+      await applyPodCgroup(); // systemd clears memory.oom.group when it changes a container's limits.
       this.record.setResized(id, { resources: resourcesText(this.#host.pod, container) });
     } catch (error) {
       this.record.setResized(id, { resizeError: (error as Error).message });

@@ -80,8 +80,8 @@ export interface PodServices {
   readonly random: Random;
   readonly logger: Logger;
   readonly machine: MachineFacts;
-  /** Applies the current pod-level cgroup settings of all pods. Never rejects. */
-  applyPodCgroups(): Promise<void>;
+  /** Applies the pod-level cgroup settings of this pod, and of all that have changed. Never rejects. */
+  applyPodCgroups(podUid: string): Promise<void>;
   /** Records an Event. Never throws or blocks. */
   event(pod: Pod, type: 'Normal' | 'Warning', reason: string, message: string, container?: string): void;
   /** Records an image pull. `isNew` means that the node had no image with this name before. */

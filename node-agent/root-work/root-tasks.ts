@@ -1,7 +1,7 @@
 /** Tasks that require root. Each is idempotent and plain data, so a non-root agent can send it to a root process. */
 import { lchown, rm } from 'node:fs/promises';
 import { type PodCgroup, applyPodCgroups } from '../cgroups/cgroup-shares.js';
-import { removePodCgroup } from '../cgroups/pod-cgroup.js';
+import { preparePodSlices, removePodCgroup, removePodSlices } from '../cgroups/pod-cgroup.js';
 import { killExecuted } from '../containers/docker/kill-executed.js';
 import { bindSubPath } from '../volumes/bind-sub-path.js';
 import type { FillTask } from '../volumes/fill-volume.js';
@@ -32,7 +32,11 @@ export type RootTask =
   /** Applies pod-level cgroup settings. */
   | { readonly kind: 'shares'; readonly pods: readonly PodCgroup[] }
   /** Removes the cgroup of a deleted pod. */
-  | { readonly kind: 'cgroup'; readonly parent: string };
+  | { readonly kind: 'cgroup'; readonly parent: string }
+  /** Makes systemd stop empty pod slices, and stops those that exist. */
+  | { readonly kind: 'prepare-slices' }
+  /** Removes the slices and their configuration, unless pods remain. */
+  | { readonly kind: 'remove-slices' };
 
 export type RootWork = (task: RootTask) => Promise<void>;
 
@@ -63,6 +67,10 @@ export async function performRootTask(task: RootTask): Promise<void> {
       return applyPodCgroups(task.pods);
     case 'cgroup':
       return removePodCgroup(task.parent);
+    case 'prepare-slices':
+      return preparePodSlices();
+    case 'remove-slices':
+      return removePodSlices();
   }
 }
 

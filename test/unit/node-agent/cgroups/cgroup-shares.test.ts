@@ -2,7 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { cpuWeightOf, type PodCgroup, applyPodCgroups } from '../../../../node-agent/cgroups/cgroup-shares.js';
+import { cpuWeightOf } from '../../../../node-agent/cgroups/cgroup-settings.js';
+import { type PodCgroup, applyPodCgroups } from '../../../../node-agent/cgroups/cgroup-shares.js';
+import { SystemdUnits } from '../../../../node-agent/cgroups/systemd-units.js';
 
 /** Creates a fake cgroup mount from a map of file paths to contents. `now` reads those files back. */
 function aMount(t: ExecutionContext, files: Readonly<Record<string, string>>) {
@@ -17,6 +19,7 @@ function aMount(t: ExecutionContext, files: Readonly<Record<string, string>>) {
   return { mount, now };
 }
 
+const withoutSystemd = new SystemdUnits('/nonexistent');
 const GiB = 1024 ** 3;
 const share = { cpuMillis: 500, cpuMillisMax: 1_000, memoryBytesMax: GiB };
 const free = { cpuMillis: 0, cpuMillisMax: undefined, memoryBytesMax: undefined };
@@ -36,7 +39,7 @@ test('cgroup v1: a pod gets its shares and limits, and its QoS tier sums the sha
     { parent: '/troupe/besteffort/pod2', share: free },
     { parent: '/troupe/burstable/gone', share },
   ];
-  await applyPodCgroups(pods, mount);
+  await applyPodCgroups(pods, mount, withoutSystemd);
   t.deepEqual(now(), {
     'cpu/troupe/burstable/cpu.shares': '768',
     'cpu/troupe/burstable/pod1/cpu.shares': '512',
@@ -48,7 +51,7 @@ test('cgroup v1: a pod gets its shares and limits, and its QoS tier sums the sha
   });
 });
 
-test('cgroup v2 with systemd: a pod gets its weight and limits, and containers are OOM-killed as a group', async (t) => {
+test('cgroup v2: a pod gets its weight and limits, and containers are OOM-killed as a group', async (t) => {
   const tier = 'troupe.slice/troupe-burstable.slice';
   const pod = `${tier}/troupe-burstable-podu_1.slice`;
   const { mount, now } = aMount(t, {
@@ -59,7 +62,7 @@ test('cgroup v2 with systemd: a pod gets its weight and limits, and containers a
     [`${pod}/memory.max`]: 'max',
     [`${pod}/docker-1.scope/memory.oom.group`]: '0',
   });
-  await applyPodCgroups([{ parent: 'troupe-burstable-podu_1.slice', share }], mount);
+  await applyPodCgroups([{ parent: 'troupe-burstable-podu_1.slice', share }], mount, withoutSystemd);
   t.deepEqual(now(), {
     'cgroup.controllers': 'cpu memory',
     [`${tier}/cpu.weight`]: '59',

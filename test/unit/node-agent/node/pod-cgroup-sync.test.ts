@@ -24,7 +24,7 @@ function openShares() {
     shares.changed();
     await clock.advance(agentLimits.sharesDelayMs);
   };
-  return { stage, run };
+  return { stage, run, shares };
 }
 
 test('a pod cgroup is applied only when that pod is added, resized or removed', async (t) => {
@@ -52,4 +52,11 @@ test('after a failure, the next change applies all pod cgroups', async (t) => {
   stage.isRefused = false;
   await run(running('a'), running('b'));
   t.deepEqual(stage.told, ['a', 'ab']);
+});
+
+test('a pod that is being resized is applied even if it has not changed', async (t) => {
+  const { stage, run, shares } = openShares();
+  await run(running('a'), running('b'));
+  await shares.apply('b');
+  t.deepEqual(stage.told, ['ab', 'b']);
 });
