@@ -1,0 +1,146 @@
+/** Checks pods' cgroups under systemd: limits, weights, resizing, statistics, OOM kills and removal. */
+import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { V1Job, V1Pod } from '@kubernetes/client-node';
+import { aPod } from '../harness/a-workload.js';
+import { deadlineFor } from '../harness/deadlines.js';
+import { TEST_IMAGE as image } from '../harness/images.js';
+import { until } from '../harness/kubectl-session.js';
+import { type Step, type StepContext, untilPrints } from './systemd-step.js';
+
+const MiB = 1_048_576;
+const BURSTABLE = '/sys/fs/cgroup/troupe.slice/troupe-burstable.slice';
+const PODS = Number(process.env['TROUPE_VM_PODS'] ?? 200);
+const HELD_MIB = 16;
+
+/** The cgroup directories of the pod `limited` and of its container. */
+async function cgroupsOf({ k }: StepContext): Promise<{ pod: string; container: string }> {
+  const { metadata, status }: V1Pod = await k.get('pod limited');
+  const pod = `${BURSTABLE}/troupe-burstable-pod${metadata!.uid!.replaceAll('-', '_')}.slice`;
+  return { pod, container: `${pod}/docker-${status!.containerStatuses![0]!.containerID!.split('//')[1]}.scope` };
+}
+
+/** Waits for the settings, and checks that a reload keeps them while the agent is frozen and cannot write them again. */
+async function assertLimits(context: StepContext, weight: number, quota: number, mebibytes: number): Promise<void> {
+  const { pod, container } = await cgroupsOf(context);
+  const read = `cat ${pod}/cpu.weight ${BURSTABLE}/cpu.weight ${pod}/cpu.max ${pod}/memory.max ${container}/memory.max ${container}/memory.oom.group`;
+  const expected = [weight, weight, `${quota} 100000`, mebibytes * MiB, mebibytes * MiB, 1].join('\n');
+  await untilPrints(context.server, read, expected);
+  const reload = `
+    freezer=/sys/fs/cgroup/system.slice/troupe-machine.service/cgroup.freeze
+    trap 'echo 0 > $freezer' EXIT
+    echo 1 > $freezer
+    systemctl daemon-reload
+    systemctl show -p Id troupe.slice > /dev/null # systemd answers after it has rewritten the cgroups.
+    ${read}`;
+  assert.equal(await context.server.run(reload), expected);
+}
+
+export const limits: Step = async (context) => {
+  const resources = { requests: { cpu: '100m', memory: '32Mi' }, limits: { cpu: '255m', memory: '64Mi' } };
+  const command = ['sh', '-c', `dd if=/dev/zero of=/dev/shm/held bs=1M count=${HELD_MIB}; exec sleep 100000`];
+  await context.k.apply(aPod('limited', { image, command, container: { resources } }));
+  await context.k.ok('wait --for=condition=Ready pod/limited');
+  await assertLimits(context, 17, 26_000, 64);
+};
+
+export const assertResized: Step = (context) => assertLimits(context, 59, 60_000, 96);
+
+export const resize: Step = async (context) => {
+  const before = await cgroupsOf(context);
+  const resources = { requests: { cpu: '500m' }, limits: { cpu: '600m', memory: '96Mi' } };
+  const patch = JSON.stringify({ spec: { containers: [{ name: 'main', resources }] } });
+  await context.k.ok(['patch', 'pod', 'limited', '--subresource', 'resize', '-p', patch]);
+  await assertResized(context);
+  assert.deepEqual(await cgroupsOf(context), before, 'the container was restarted');
+};
+
+interface Figures {
+  readonly cpu: { readonly usageCoreNanoSeconds: number };
+  readonly memory: { readonly workingSetBytes: number };
+}
+
+export const statistics: Step = async (context) => {
+  const { k, server } = context;
+  const { container } = await cgroupsOf(context);
+  const kernelMicros = Number(await server.run(`sed -n 's/^usage_usec //p' ${container}/cpu.stat`));
+  const read = async () => {
+    const summary: { pods: (Figures & { podRef: { name: string }; containers: Figures[] })[] } = JSON.parse(
+      await k.ok('get --raw /api/v1/nodes/vm/proxy/stats/summary'),
+    );
+    return summary.pods.find(({ podRef }) => podRef.name === 'limited');
+  };
+  // The container sleeps, so its counter hardly moves.
+  const isRight = (figures?: Figures) =>
+    figures !== undefined && Math.abs(figures.cpu.usageCoreNanoSeconds / 1_000 / kernelMicros - 1) < 0.1;
+  const pod = (await until(read, (found) => isRight(found?.containers[0])))!;
+  for (const { memory } of [pod, pod.containers[0]!]) {
+    const mebibytes = memory.workingSetBytes / MiB;
+    assert.ok(mebibytes >= HELD_MIB && mebibytes < HELD_MIB + 8, `${mebibytes} MiB reported, ${HELD_MIB} MiB held`);
+  }
+  await until(
+    () => k.run('top pod limited --no-headers'),
+    ({ stdout }) => /\s(1[6-9]|2[0-3])Mi/.test(stdout),
+  );
+};
+
+export const oomKill: Step = async ({ k, server }) => {
+  const container = { resources: { limits: { memory: '16Mi' } } };
+  const allocate = 'dd if=/dev/zero of=/dev/null bs=64M count=1';
+  const scripts = { 'oom-main': `exec ${allocate}`, 'oom-child': `${allocate}; exec sleep 100000` };
+  for (const [name, script] of Object.entries(scripts)) {
+    const pod = { restartPolicy: 'Never' };
+    await k.apply(aPod(name, { image, command: ['sh', '-c', script], container, pod }));
+  }
+  for (const name of Object.keys(scripts)) {
+    await k.ok(`wait --for=jsonpath={.status.phase}=Failed pod/${name}`);
+    const { status }: V1Pod = await k.get(`pod ${name}`);
+    const { reason, exitCode } = status!.containerStatuses![0]!.state!.terminated!;
+    assert.deepEqual({ name, reason, exitCode }, { name, reason: 'OOMKilled', exitCode: 137 });
+  }
+  await k.ok(['delete', 'pod', ...Object.keys(scripts)]);
+  assert.equal(await server.run('systemctl --failed --no-legend'), '');
+};
+
+/** Prints each pod that has a unit, a cgroup or stored properties. */
+export const LIST_SLICES = `{
+  systemctl list-units --all --plain --no-legend 'troupe-*.slice'
+  find /sys/fs/cgroup /run/systemd -type d -name 'troupe-*'
+} | grep -o 'pod[0-9a-f_]*\\.slice' | sort -u`;
+
+export const finishedPods: Step = async ({ k, server, progress, note }) => {
+  const before = await server.run(LIST_SLICES);
+  // The pod network has no part in this, and would double the time under emulation.
+  const lean = { hostNetwork: true, automountServiceAccountToken: false, enableServiceLinks: false };
+  const containers = [{ name: 'main', image, command: ['true'], resources: { requests: { cpu: '10m' } } }];
+  const spec = {
+    completions: PODS,
+    parallelism: 4,
+    template: { spec: { ...lean, restartPolicy: 'Never', containers } },
+  };
+  await k.apply({ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'many' }, spec });
+  for (let done = 0, changedMs = performance.now(); done < PODS; ) {
+    await pause(10_000);
+    const { succeeded = 0, failed = 0 } = ((await k.get('job many')) as V1Job).status!;
+    assert.equal(failed, 0, 'a pod failed');
+    if (Math.floor(succeeded / 20) > Math.floor(done / 20)) progress.print(`${succeeded} of ${PODS} pods finished`);
+    if (succeeded > done) [done, changedMs] = [succeeded, performance.now()];
+    assert.ok(performance.now() - changedMs < deadlineFor(), `the Job is stuck after ${done} pods`);
+  }
+  await untilPrints(server, LIST_SLICES, before); // The pods still exist, as those of a CronJob do.
+  note(`${PODS} finished pods left no slice`);
+};
+
+export const leakedSlices: Step = async ({ server, k }) => {
+  const before = await server.run(LIST_SLICES);
+  const containerOf = () => k.ok('get pod limited -o jsonpath={.status.containerStatuses[0].containerID}');
+  const container = await containerOf();
+  // As an earlier version leaves them: loaded without Troupe's drop-in.
+  await server.run(`
+    rm -rf /run/systemd/system/troupe-.slice.d
+    systemctl start troupe-pod0_1.slice troupe-burstable-pod0_2.slice troupe-besteffort-pod0_3.slice`);
+  assert.equal((await server.run(LIST_SLICES)).match(/^pod0_\d\.slice$/gm)?.length, 3);
+  await server.run('systemctl kill --signal KILL troupe-machine'); // systemd starts it again.
+  await untilPrints(server, LIST_SLICES, before);
+  assert.equal(await server.run(`docker inspect -f '{{.State.Running}}' ${container.split('//')[1]}`), 'true');
+};

@@ -1,0 +1,88 @@
+/** The process that runs the `virtual-machine` case of `check:platforms`. README.md describes its variables. */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { installDebianPackages } from '../../server/process/debian-install.js';
+import { onPath } from '../../server/node/docker-engine.js';
+import { Progress } from '../../server/process/progress.js';
+import { type KubectlSession, until } from '../harness/kubectl-session.js';
+import { freePort } from '../harness/nats-server.js';
+import { finishedPods, leakedSlices, limits, oomKill, resize, statistics } from './cgroup-steps.js';
+import { debianDisk } from './debian-disk.js';
+import { DebianServer } from './debian-server.js';
+import { buildPackage, init, install, mainJob, networkd, reboot, reset } from './machine-steps.js';
+import { fetchKubeconfig, kubectlFor, type Step } from './systemd-step.js';
+
+const PACKAGES = { 'qemu-system-x86_64': 'qemu-system-x86', mke2fs: 'e2fsprogs', busybox: 'busybox-static' };
+
+const progress = new Progress();
+let archive: Promise<string> | undefined;
+
+/** In order. Each step relies on what `init`, `main-job`, `limits` and `resize` have created before it. */
+const steps: Readonly<Record<string, Step>> = {
+  install: async (context) => install(context, await archive!),
+  init,
+  'main-job': mainJob,
+  networkd,
+  limits,
+  resize,
+  statistics,
+  'oom-kill': oomKill,
+  'leaked-slices': leakedSlices,
+  reboot,
+  'finished-pods': finishedPods,
+  reset,
+};
+
+async function runSteps(server: DebianServer, names: readonly string[]): Promise<void> {
+  if (names.includes('install')) archive = buildPackage();
+  await Promise.all([progress.step('Booting', () => server.boot()), archive]);
+  const context = { server, k: kubectlFor(server), progress, note: (fact: string) => process.send?.(fact) };
+  if (!names.includes('init') && names.some((name) => name !== 'install')) {
+    await fetchKubeconfig(server);
+    await progress.step('Waiting for the API', () => untilReady(context.k));
+  }
+  for (const name of names) {
+    await progress
+      .step(name, () => steps[name]!(context))
+      .catch(async (error: Error) => {
+        const log = await server.run('journalctl -u troupe-machine -n 40 -o cat').catch(() => '');
+        throw new Error(`${name}: ${error.message}\n\nThe end of Troupe's log:\n${log}`);
+      });
+  }
+}
+
+const untilReady = (k: KubectlSession) =>
+  until(
+    () => k.run('get --raw /readyz'),
+    ({ code }) => code === 0,
+  );
+
+async function main(): Promise<void> {
+  const names = process.env['TROUPE_VM_STEPS']?.split(',') ?? Object.keys(steps);
+  const unknown = names.find((name) => !Object.hasOwn(steps, name));
+  if (unknown !== undefined)
+    throw new Error(`unknown step "${unknown}"; valid names are ${Object.keys(steps).join(', ')}`);
+  if (process.arch !== 'x64') throw new Error('the virtual machine is built from amd64 packages, on an amd64 machine');
+  const missing = Object.entries(PACKAGES).flatMap(([program, name]) => (onPath(program) ? [] : [name]));
+  if (missing.length > 0) await installDebianPackages(missing, progress);
+  const image = await debianDisk(progress);
+  const kept = process.env['TROUPE_VM_DIR'];
+  const directory = kept ?? mkdtempSync('/var/tmp/troupe-vm-');
+  mkdirSync(directory, { recursive: true });
+  if (kept === undefined) process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+  const ports = { shell: await freePort(), api: await freePort(), ingress: await freePort() };
+  const server = new DebianServer(image, directory, ports);
+  try {
+    await runSteps(server, names);
+  } finally {
+    if (kept !== undefined) await server.run('sync').catch(() => {});
+    await server.powerOff();
+  }
+}
+
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
+try {
+  await main();
+} catch (error) {
+  progress.print((error as Error).message);
+  process.exitCode = 1;
+}
