@@ -29,8 +29,8 @@ const engineFunctions = fileURLToPath(new URL('../../../tools/engine.sh', import
 const script = `
 trap 'cd /; rm -rf "$1"' EXIT
 cd "$1"
-eval "$3"
 . "$2"
+eval "$3"
 start_engine "$1" > /dev/null || exit 1
 # Like most machines, it has a non-loopback address.
 busybox ip link add outside type bridge
@@ -38,7 +38,7 @@ busybox ip address add 192.168.77.2/24 dev outside
 busybox ip link set outside up
 end_engine() {
   kill $dockerd; wait $dockerd
-  kill $containerd; wait $containerd
+  [ -z "$containerd" ] || { kill $containerd; wait $containerd; }
 }
 while read -r _; do
   end_engine
@@ -71,6 +71,8 @@ export interface TestEngineOptions {
   readonly isolateMounts?: boolean;
   /** With `isolateMounts`: the engine and its DNS server get no resolver but loopback, which refuses at once. */
   readonly isolateResolvers?: boolean;
+  /** With `isolateMounts`: shell commands that run before the engine starts. They may redefine `start_engine`. */
+  readonly setUp?: string;
 }
 
 export interface TestEngine {
@@ -107,11 +109,11 @@ export async function testEngine(dataDirectory: string, progress: Progress): Pro
 /** Requires root, dockerd, containerd and busybox. The engine's files are in a new directory below `parent`. */
 export async function startTestEngine(
   parent = parentDirectory,
-  { isolateMounts, isolateResolvers }: TestEngineOptions = {},
+  { isolateMounts, isolateResolvers, setUp = '' }: TestEngineOptions = {},
 ): Promise<OwnEngine> {
   const directory = mkdtempSync(path.join(parent, 'troupe-engine-'));
   const namespaces = isolateMounts ? ['--net', '--mount', '--propagation=slave'] : ['--net'];
-  const mounting = hideKubeletDirectory + (isolateResolvers ? hideResolvers : '');
+  const mounting = hideKubeletDirectory + (isolateResolvers ? hideResolvers : '') + setUp;
   const args = [directory, engineFunctions, isolateMounts ? mounting : ''];
   const shell = spawn('unshare', [...namespaces, 'sh', '-c', script, 'troupe-test-engine', ...args], {
     detached: true, // Ctrl-C must stop the tests first, and the engine after them.

@@ -1,0 +1,61 @@
+/** Starts the Docker or Podman of Debian sid, without installing it. */
+import Docker from 'dockerode';
+import { dockerOptions } from '../../node-agent/containers/docker-address.js';
+import { type OwnEngine, startTestEngine } from '../../tools/test-runner/test-engine.js';
+import { debianRoot } from './debian-root.js';
+import type { PlatformContext } from './platform.js';
+
+export interface NewerEngine extends OwnEngine {
+  readonly docker: Docker;
+}
+
+/**
+ * In the engine's mount namespace, sid's programs and libraries cover the machine's, and its settings fill in for those
+ * that the machine lacks. /run is empty, so that no other engine's socket is found.
+ */
+const upgradeTo = (root: string): string => `
+mount -t overlay -o 'lowerdir=${root}/usr:/usr' overlay /usr || exit 1
+mount -t overlay -o 'lowerdir=/etc:${root}/etc' overlay /etc || exit 1
+mount -t tmpfs -o mode=755 tmpfs /run || exit 1
+mount --make-rshared /
+# npm puts an unrelated nft on the PATH.
+export PATH=/usr/sbin:/usr/bin
+`;
+
+/** `$1` is the engine's directory. Docker 29 makes the containerd image store and this minimum version its defaults. */
+const DOCKER = `
+echo '{"features": {"containerd-snapshotter": true}}' > "$1/features.json"
+dockerd() { shift 2; DOCKER_MIN_API_VERSION=1.44 exec /usr/sbin/dockerd --config-file "$engine/features.json" "$@"; }
+`;
+
+/** The socket is also where Podman's own unit puts it. */
+const PODMAN = `
+start_engine() {
+  busybox ip link set lo up || return 1
+  printf '[storage]\\ndriver = "overlay"\\ngraphroot = "%s/storage"\\nrunroot = "/run/containers"\\n' "$1" > "$1/storage.conf"
+  printf '[containers]\\ndefault_ulimits = ["nofile=1024:1024", "nproc=4096:4096"]\\n[engine]\\ncgroup_manager = "cgroupfs"\\nevents_logger = "file"\\nlock_type = "file"\\n[network]\\nnetwork_config_dir = "%s/networks"\\n' "$1" > "$1/containers.conf"
+  mount -t tmpfs tmpfs /var/cache && mkdir /run/podman && ln -s "$1/docker.sock" /run/podman/podman.sock || return 1
+  CONTAINERS_STORAGE_CONF=$1/storage.conf CONTAINERS_CONF=$1/containers.conf \\
+    podman system service --time 0 "unix://$1/docker.sock" < /dev/null &
+  dockerd=$!
+}
+`;
+
+const ENGINES = {
+  docker: { wanted: { suite: 'sid', packages: ['docker.io'] }, setUp: DOCKER },
+  podman: {
+    wanted: { suite: 'sid', packages: ['podman', 'runc', 'netavark', 'nftables', 'iptables'], configure: true },
+    setUp: PODMAN,
+  },
+} as const;
+
+/** The engine is removed after the case. */
+export async function startNewerEngine(context: PlatformContext, name: keyof typeof ENGINES): Promise<NewerEngine> {
+  const { wanted, setUp } = ENGINES[name];
+  const root = await debianRoot(wanted, context.progress);
+  const options = { isolateMounts: true, isolateResolvers: true, setUp: upgradeTo(root) + setUp };
+  const own = await context.progress.step('Starting the engine', () => startTestEngine(undefined, options));
+  context.teardown(own.stop);
+  if (own.engine.kind === 'absent') throw new Error(own.engine.reason);
+  return { ...own, docker: new Docker(dockerOptions(own.engine.docker)) };
+}
