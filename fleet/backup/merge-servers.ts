@@ -14,7 +14,8 @@ import { RedisTypeCopy } from '../../runtime/snapshots/redis/redis-type-copy.js'
 import { STORE_MAP_RECORD } from '../../runtime/snapshots/servers/route-when-needed.js';
 import { HOME, readMap, serverOf } from '../../runtime/snapshots/servers/store-map.js';
 import type { Newest } from '../../runtime/snapshots/snapshot-store.js';
-import { findExecutable } from '../../server/node/docker-engine.js';
+import { programPath } from '../../server/dependencies/inspect-dependency.js';
+import { dependencyProblem } from '../../server/dependencies/plan-dependencies.js';
 import type { StoreOptions } from '../store/store-access.js';
 import { type StoreSession, withStoreSession } from '../store/store-session.js';
 import { withTemporaryRedis } from '../store/temporary-redis.js';
@@ -34,8 +35,9 @@ export function mergeServers(flags: StoreOptions, file: string): Promise<void> {
   const merge = async (session: StoreSession): Promise<void> => {
     const { map, options } = session;
     if (map.move) throw new Error(`${map.move.type} is being moved to ${map.move.to}: try again when that has ended`);
-    const executable = findExecutable('redis-server');
-    if (!executable) throw new Error('redis-server is not installed on this machine, and is needed to write the file');
+    const problem = dependencyProblem('redis');
+    if (problem) throw new Error(`cannot write the file on this machine. ${problem.cause}: ${problem.fix}`);
+    const executable = programPath('redis');
     const [directory, database] = [path.dirname(file), Number(new URL(options.url).pathname.slice(1))];
     const redis = { executable, directory, database, port: await findFreePort(), cluster: options.cluster };
     await withTemporaryRedis({ ...redis, durability: 'memory' }, async (store) => {

@@ -17,6 +17,8 @@ import { FleetDirectory } from '../state/fleet-directory.js';
 import { eraOf } from '../supervisor/peer-reports.js';
 import { type MachineSetupOptions, createInitialToken, buildFleetConfig, recordSettings } from '../install/init.js';
 import { emptyDirectory } from '../../server/process/machine-directories.js';
+import { programPath } from '../../server/dependencies/inspect-dependency.js';
+import { redisTool } from '../state/server-programs.js';
 import { planMachine, formatPlan } from '../install/machine-plan.js';
 import { ensureProcessKeys } from '../state/own-keys.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
@@ -107,7 +109,7 @@ async function writeStore(file: string, { storeOffset }: Backup, { data }: Fleet
   try {
     const base = path.join(directory, name);
     await pipeline(createReadStream(file, { start: storeOffset }), createWriteStream(base, { mode: 0o600 }));
-    await run('redis-check-rdb', [base]);
+    await run(redisTool(programPath('redis'), 'check-rdb'), [base]);
     writeFileSync(path.join(directory, 'appendonly.aof.manifest'), `file ${name} seq 1 type b\n`, { mode: 0o600 });
     await run('chown', ['-R', `${serviceUsers.redis}:`, own]);
     flushTreeSync(own);
@@ -116,7 +118,7 @@ async function writeStore(file: string, { storeOffset }: Backup, { data }: Fleet
     const { stdout, message } = error as Error & { stdout?: string };
     const reason = stdout?.trim().split('\n').at(-1) || message;
     throw new Error(
-      `Redis failed to read the snapshot in the backup (${reason}): install a Redis version at least as new as the one that wrote it`,
+      `Redis failed to read the snapshot in the backup (${reason}): install the same server, Redis or Valkey, as the one that wrote it, in at least that version`,
     );
   }
 }

@@ -3,10 +3,11 @@ import path from 'node:path';
 import { parseProxy, proxyVariablesOf } from '../../bus/nats/https-proxy.js';
 import { parseJoinToken } from '../../schemas/fleet/join-token.js';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
-import { onPath } from '../../server/node/docker-engine.js';
+import { DEPENDENCIES } from '../../server/dependencies/dependency-table.js';
+import { localSoftware } from '../../server/dependencies/plan-dependencies.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { entriesIn } from '../../server/process/machine-directories.js';
-import { missingPackages } from '../install/machine-plan.js';
+import { dependenciesOf } from '../install/machine-plan.js';
 import { ENROLMENT_FILE, writeEnrolment } from './enrolment-file.js';
 import { ENROLMENT_UNIT, installEnrolmentUnit } from './enrolment-unit.js';
 
@@ -28,7 +29,10 @@ export function prepareImage(
   const proxyHost = proxy && parseProxy(proxy.httpsProxy).hostname;
   writeEnrolment({ token, runtime, data, proxy });
   installEnrolmentUnit();
-  const packages = missingPackages({ isControl: false, hasVoter: false, runtime }, onPath);
+  const { manager, inspect } = localSoftware();
+  const packages = dependenciesOf({ isControl: false, hasVoter: false, runtime })
+    .filter((name) => inspect(name).kind === 'missing')
+    .map((name) => DEPENDENCIES[name].packages[manager?.tool ?? 'apt-get'][0]);
   return [
     `Wrote ${ENROLMENT_FILE} and ${ENROLMENT_UNIT}.`,
     proxyHost && `Machines will use the proxy at ${proxyHost}, from HTTPS_PROXY.`,

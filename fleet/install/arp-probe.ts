@@ -5,6 +5,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { sources } from '../../node-agent/network/perl/sources.mjs';
+import { installCommand } from '../../server/dependencies/plan-dependencies.js';
 
 const timeoutMs = 20_000;
 
@@ -17,6 +18,6 @@ export async function probeAddress(device: string, address: string): Promise<str
     return stdout || undefined;
   } catch (error) {
     const { stderr, code } = error as { stderr?: string; code?: unknown };
-    throw new Error(code === 'ENOENT' ? 'perl is missing: apt-get install perl-base' : stderr?.trim() || 'timed out');
+    throw new Error(code === 'ENOENT' ? `perl is missing: ${installCommand('perl')}` : stderr?.trim() || 'timed out');
   }
 }

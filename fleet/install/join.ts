@@ -24,6 +24,7 @@ import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
 import { assertNoProblems } from '../state/preflight.js';
 import { printDataPathResult } from './data-path-result.js';
+import { compareSnapshotFormats } from '../state/snapshot-format.js';
 import { prepareMachine, restartMachine, startMachine } from './machine-lifecycle.js';
 import { type MachineSetupOptions, recordSettings } from './init.js';
 import { planMachine, formatPlan } from './machine-plan.js';
@@ -85,11 +86,17 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
     isNonVoting: token.isNonVoting,
     hasVoter: storeAddress !== undefined,
   });
-  assertNoProblems([...plan.problems, ...(await addressProblems(target.facts.fleet, own, token))]);
+  const formats = isControl ? compareSnapshotFormats(plan.snapshotFormat, target.facts.snapshotFormat) : {};
+  assertNoProblems([
+    ...plan.problems,
+    ...(formats.problem ? [formats.problem] : []),
+    ...(await addressProblems(target.facts.fleet, own, token)),
+  ]);
   progress.print(`Adding ${machine} to cluster ${cluster}:\n${formatPlan(plan)}`);
   const controlPlaneNodes = target.facts.fleet.controlMachines.length + (token.isReplacing ? 0 : 1);
   const warning = isControl ? availabilityWarning(target.facts.fleet, controlPlaneNodes) : undefined;
   if (warning !== undefined) progress.print(`Warning: ${warning}.`);
+  if (formats.warning) progress.print(formats.warning);
   if (options.dryRun) return progress.print(dryRunNotice);
   await prepareMachine(plan, directory.directory, progress);
   const risk = isControl ? natsClusteringWarning(natsVersion()) : undefined;

@@ -9,24 +9,20 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { runsControlPlane, troupeProcesses } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { installDebianPackages, runVisibly } from '../../server/process/debian-install.js';
+import { installPackages } from '../../server/dependencies/install-dependencies.js';
+import { runVisibly } from '../../server/process/debian-install.js';
 import type { Progress } from '../../server/process/progress.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { machineUnit } from './machine-unit.js';
 import { updateInstallManifest } from '../state/install-manifest.js';
 import { hasSystemd, type MachinePlan, unitFile } from './machine-plan.js';
+import { programsToRecord } from '../state/server-programs.js';
 import { clearProcessStatus, readProcessStatus } from '../state/process-status.js';
 
 const readyDeadlineMs = 120_000;
 const pollIntervalMs = 200;
 const stopDeadlineMs = 90_000;
-/** Systemd service names by Debian package. */
-const serviceOf: Readonly<Record<string, string>> = {
-  'redis-server': 'redis-server',
-  'nats-server': 'nats-server',
-  'etcd-server': 'etcd',
-};
 
 export interface StartMachineOptions {
   readonly fleet: string;
@@ -37,14 +33,16 @@ export interface StartMachineOptions {
 }
 
 /** Installs packages and creates users. Call it before writing the machine's own files. */
-export async function prepareMachine({ manifest }: MachinePlan, directory: string, progress: Progress): Promise<void> {
+export async function prepareMachine(
+  { manifest, servers }: MachinePlan,
+  directory: string,
+  progress: Progress,
+): Promise<void> {
   // Service users must be able to reach their directories. Secrets are written with explicit modes.
   process.umask(0o022);
   updateInstallManifest(directory, manifest);
-  if (manifest.packages.length > 0) await installDebianPackages(manifest.packages, progress);
-  // Otherwise Debian's own services would start next to Troupe's at the next boot.
-  const services = manifest.packages.flatMap((name) => serviceOf[name] ?? []);
-  if (hasSystemd() && services.length > 0) await runVisibly('systemctl', ['disable', '--now', ...services]);
+  await installPackages(manifest.packages, progress);
+  updateInstallManifest(directory, { ...manifest, programs: programsToRecord(servers) });
   for (const user of manifest.users)
     await runVisibly('useradd', ['--system', '--user-group', '--no-create-home', '--shell', '/usr/sbin/nologin', user]);
 }

@@ -7,11 +7,18 @@ import { freemem } from 'node:os';
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { engineExecutables, onPath } from '../../server/node/docker-engine.js';
+import { type DependencyName, ENGINE_DEPENDENCIES } from '../../server/dependencies/dependency-table.js';
+import { programPath } from '../../server/dependencies/inspect-dependency.js';
+import { type DependencyPlan, planDependencies } from '../../server/dependencies/plan-dependencies.js';
+import { systemSocket } from '../../server/node/docker-address.js';
+import { isEngineReachable, onPath } from '../../server/node/docker-engine.js';
+import { Progress } from '../../server/process/progress.js';
 import { userExists } from '../supervisor/launcher.js';
 import { dataDirectoryProblem, entriesIn, mountOf } from '../../server/process/machine-directories.js';
 import { type InstallManifest, readInstallManifest } from '../state/install-manifest.js';
 import { findPortConflicts } from '../state/port-conflicts.js';
+import { SERVER_NAMES, type ServerName, serverProblems } from '../state/server-programs.js';
+import { snapshotFormat, snapshotFormatOf } from '../state/snapshot-format.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
 import { sharedAddressProblems } from './shared-addresses.js';
 
@@ -35,12 +42,6 @@ export interface PlanOptions {
   readonly name: string;
 }
 
-/** For each Debian package, an executable whose presence shows that it is installed. */
-const packagesOf = {
-  control: { 'redis-server': 'redis-server', 'nats-server': 'nats-server' },
-  voter: { 'etcd-server': 'etcd' },
-  docker: engineExecutables,
-};
 const memoryMinBytes = 500_000_000;
 
 export interface MachinePlan {
@@ -49,30 +50,47 @@ export interface MachinePlan {
   readonly problems: readonly string[];
   /** Port numbers by purpose. */
   readonly ports: Readonly<Record<string, number>>;
+  readonly servers: readonly ServerName[];
+  /** That of the Redis or Valkey that is installed, or will be. */
+  readonly snapshotFormat: number | undefined;
 }
 
-/** The Debian packages that must be installed. `has` checks whether an executable exists. */
-export function missingPackages(
-  { isControl, hasVoter, runtime }: Pick<PlanOptions, 'isControl' | 'hasVoter' | 'runtime'>,
-  has: (executable: string) => boolean,
-): readonly string[] {
-  const wanted = {
-    ...(isControl ? packagesOf.control : {}),
-    ...(isControl && hasVoter ? packagesOf.voter : {}),
-    ...(runtime === 'docker' ? packagesOf.docker : {}),
-  };
-  // Pods can run without these, so their absence does not block a machine that has no apt-get.
-  const isOptional = (executable: string) => ['busybox', 'ipvsadm'].includes(executable) && !has('apt-get');
-  return Object.entries(wanted).flatMap(([name, executable]) =>
-    has(executable) || isOptional(executable) ? [] : [name],
-  );
+/** The programs that a machine with this role runs. Upgrades need tar. */
+export function dependenciesOf({
+  isControl,
+  hasVoter,
+  runtime,
+}: Pick<PlanOptions, 'isControl' | 'hasVoter' | 'runtime'>): readonly DependencyName[] {
+  return [
+    ...(isControl ? (['redis', 'nats'] as const) : []),
+    ...(isControl && hasVoter ? (['etcd'] as const) : []),
+    ...(runtime === 'docker' ? ENGINE_DEPENDENCIES : []),
+    ...(runtime === 'docker' || (isControl && hasVoter) ? (['perl'] as const) : []),
+    'setpriv',
+    'tar',
+  ];
+}
+
+const isRootOnLinux = (): boolean => process.platform === 'linux' && process.getuid?.() === 0;
+
+async function planPackages(names: readonly DependencyName[]): Promise<DependencyPlan> {
+  if (!isRootOnLinux()) return { packages: [], problems: [] };
+  // An engine from a snap has no dockerd on the PATH. A second engine would take over its socket.
+  const hasOtherEngine =
+    names.includes('docker') && !onPath('dockerd') && (await isEngineReachable({ socketPath: systemSocket }));
+  return planDependencies(hasOtherEngine ? names.filter((name) => name !== 'docker') : names, new Progress());
 }
 
 export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
   const { directory, data, isControl, isNonVoting, newFleet } = options;
-  const packages = missingPackages(options, onPath);
   const needed = isControl ? Object.values(serviceUsers) : isNonVoting ? [serviceUsers.host, serviceUsers.gateway] : [];
   const users = needed.filter((name) => !userExists(name));
+  const dependencies = dependenciesOf(options);
+  const { packages, versions, problems } = await planPackages(
+    users.length > 0 ? [...dependencies, 'useradd'] : dependencies,
+  );
+  const servers = SERVER_NAMES.filter((name) => dependencies.includes(name));
+  const redisPackage = packages.find((name) => /^(redis|valkey)/.test(name));
   const units = hasSystemd() ? [unitFile] : [];
   const ports = isControl ? portsOf(options.ports) : isNonVoting ? nonVotingPortsOf(options.ports) : {};
   const earlier = readInstallManifest(directory)?.folders ?? [];
@@ -81,7 +99,17 @@ export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
   return {
     manifest: { packages, users, units, folders: [directory, data], existing, mounts: { [data]: mountOf(data).point } },
     ports,
-    problems: [...findProblems(options, packages), ...addressProblems, ...(await findPortConflicts(ports))],
+    servers,
+    snapshotFormat: redisPackage
+      ? snapshotFormat(redisPackage, versions!.get(redisPackage)!)
+      : snapshotFormatOf(programPath('redis')),
+    problems: [
+      ...findProblems(options),
+      ...problems,
+      ...servers.flatMap((name) => serverProblems(name)),
+      ...addressProblems,
+      ...(await findPortConflicts(ports)),
+    ],
   };
 }
 
@@ -94,15 +122,17 @@ const portsOf = ({ api, join, nats, redis }: FleetPorts) => ({
 
 const nonVotingPortsOf = ({ api, join }: FleetPorts) => ({ 'Kubernetes API': api, settings: join });
 
-function findProblems(
-  { fleet, directory, data, name, isControl, isNonVoting = false }: PlanOptions,
-  packages: readonly string[],
-): readonly string[] {
+function findProblems({
+  fleet,
+  directory,
+  data,
+  name,
+  isControl,
+  isNonVoting = false,
+}: PlanOptions): readonly string[] {
   const reset = commandLine('reset');
   return [
-    process.platform === 'linux' && process.getuid?.() === 0
-      ? undefined
-      : 'this command requires root on Linux: run it with sudo',
+    isRootOnLinux() ? undefined : 'this command requires root on Linux: run it with sudo',
     // Without the fleet file, an earlier attempt was rejected or interrupted. The next attempt reuses its keys.
     existsSync(fleet)
       ? `this machine already belongs to a cluster: run \`${reset}\` to leave it`
@@ -113,10 +143,6 @@ function findProblems(
     isMachineName(name)
       ? undefined
       : `${JSON.stringify(name)} is not a valid machine name: use --name with lowercase letters, digits and dashes, such as m1`,
-    onPath('setpriv') ? undefined : 'setpriv is missing: apt-get install util-linux',
-    packages.length > 0 && !onPath('apt-get')
-      ? `required packages are missing, and apt-get is not available: install ${packages.join(', ')} manually`
-      : undefined,
     freemem() < memoryMinBytes
       ? 'less than 500 MB of memory is free: stop other processes, or use a larger machine'
       : undefined,

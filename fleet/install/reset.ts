@@ -3,6 +3,7 @@ import { existsSync, lstatSync, realpathSync, rmdirSync, rmSync } from 'node:fs'
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { commandLine } from '../../server/process/command-line.js';
+import { findPackageManager } from '../../server/dependencies/package-manager.js';
 import { isDataDirectory } from '../../server/node/data-directory.js';
 import { runVisibly } from '../../server/process/debian-install.js';
 import { takeDown } from '../../server/lifecycle/down.js';
@@ -148,6 +149,6 @@ function formatSummary({ packages }: InstallManifest, machine: string | undefine
     `The cluster still lists this machine: run \`${commandLine('machines', ['remove', machine])}\` on a control-plane node.`;
   const stay =
     packages.length > 0 &&
-    `These Debian packages remain installed: ${packages.join(', ')}. Remove them with apt-get remove.`;
+    `These packages remain installed: ${packages.join(', ')}. Remove them with ${findPackageManager()?.tool ?? 'apt-get'} remove.`;
   return ['Troupe has been removed from this machine.', forget, stay].filter(Boolean).join('\n');
 }

@@ -17,6 +17,8 @@ export interface FleetFacts {
   readonly hasTunnel?: boolean;
   /** Whether the node admits non-voting control-plane nodes. */
   readonly hasNonVoting?: boolean;
+  /** The RDB version that the node's Redis or Valkey writes. Absent in earlier releases, and on non-voting nodes. */
+  readonly snapshotFormat?: number | undefined;
   /** Set by a drained non-voting node once its hosts and its gateway have stopped. */
   readonly isDrained?: boolean;
 }

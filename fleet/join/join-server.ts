@@ -17,6 +17,8 @@ import { UpdateFeed } from './update-feed.js';
 import type { RolloutWatch } from '../rollout/rollout-watch.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
+import { serverProgram } from '../state/server-programs.js';
+import { snapshotFormatOf } from '../state/snapshot-format.js';
 import type { FleetFacts, JoinResult, JoinRequest, WorkerUpdate } from './join-messages.js';
 import { workerSettings } from '../settings/join-settings.js';
 import { handleSettingsRequest } from '../settings/settings-endpoint.js';
@@ -45,11 +47,14 @@ export interface JoinServerDependencies {
 export class JoinServer {
   readonly #listener: JoinListener;
   readonly #public: PublicListener;
+  readonly #snapshotFormat: number | undefined;
   readonly #feed: FactsFeed;
   readonly #updates: UpdateFeed;
   readonly #unauthenticated: UnauthenticatedConnections;
 
   constructor(private readonly deps: JoinServerDependencies) {
+    this.#snapshotFormat =
+      localControlPlaneNode(deps.fleet()) && snapshotFormatOf(serverProgram(deps.directory.directory, 'redis'));
     this.#feed = new FactsFeed(() => this.#facts(), deps.clock);
     this.#updates = new UpdateFeed(() => this.#workerUpdates(), deps.clock);
     this.#unauthenticated = new UnauthenticatedConnections(deps.clock);
@@ -146,6 +151,7 @@ export class JoinServer {
       hasSettings: true,
       hasTunnel: true,
       hasNonVoting: true,
+      snapshotFormat: this.#snapshotFormat,
       ...(this.deps.isDrained?.() && { isDrained: true }),
     };
   }

@@ -11,7 +11,7 @@ import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { commandLine, displayPath } from '../../server/process/command-line.js';
-import { findExecutable } from '../../server/node/docker-engine.js';
+import { programPath } from '../../server/dependencies/inspect-dependency.js';
 import { down } from '../../server/lifecycle/down.js';
 import { createFleet, buildFleetConfig, type InitOptions } from '../install/init.js';
 import { emptyDirectory } from '../../server/process/machine-directories.js';
@@ -75,7 +75,7 @@ async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[],
     path.join(data, 'node', claimedVolumes),
   ];
   const volumes = new Set(existsSync(oldVolumes) ? readdirSync(oldVolumes) : []);
-  const executable = findExecutable('redis-server') ?? 'redis-server';
+  const executable = programPath('redis');
   const redis = { executable, directory: path.join(data, 'redis'), port: ports.redis, cluster };
   ensureDirectory(data, 0o711);
   try {

@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { onPath } from '../../server/node/docker-engine.js';
+import { dependencyProblem } from '../../server/dependencies/plan-dependencies.js';
 import { machineAddress } from '../../server/process/machine-address.js';
 import { Progress } from '../../server/process/progress.js';
 import { runningCluster } from '../../server/process/run-file.js';
@@ -100,8 +100,9 @@ async function moveOwnNode(change: AddressChange, directory: FleetDirectory, pro
 
 /** Validates virtual IPs given as flags, as `init` does. */
 async function newSharedAddressProblem(change: AddressChange, directory: FleetDirectory): Promise<string | undefined> {
-  if (change.storeAddress !== undefined && !onPath('etcd'))
-    return '--store-address requires etcd: run `apt-get install etcd-server`, then `systemctl disable --now etcd`';
+  const etcd = change.storeAddress === undefined ? undefined : dependencyProblem('etcd');
+  if (etcd)
+    return `--store-address requires etcd. ${etcd.cause}: ${etcd.fix}, then run \`systemctl disable --now etcd\``;
   const none = { storeAddress: undefined, apiAddress: undefined };
   const given = withOwnAddress({ ...directory.read(), ...none }, change, interfaceOf(change.address));
   const inPool = poolProblems({ ...given, controlMachines: [] }, directory.readSettings().flags);

@@ -8,7 +8,7 @@ import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { entriesIn, isMountPoint } from '../../server/process/machine-directories.js';
 
 export interface InstallManifest {
-  /** Debian packages. `reset` leaves them installed. */
+  /** The distribution's packages. `reset` leaves them installed. */
   readonly packages: readonly string[];
   readonly users: readonly string[];
   /** Directories, which are removed with their contents. */
@@ -19,6 +19,8 @@ export interface InstallManifest {
   readonly existing?: readonly string[];
   /** The mount point that each data directory was on. */
   readonly mounts?: Readonly<Record<string, string>>;
+  /** The paths of servers that a search of the PATH might not find again, by dependency. */
+  readonly programs?: Readonly<Partial<Record<string, string>>>;
 }
 
 const emptyManifest: InstallManifest = { packages: [], users: [], folders: [], units: [] };
@@ -44,7 +46,7 @@ export function missingMount(made: InstallManifest | undefined, data: string): s
 /** Merges with the existing manifest, so that whatever a failed attempt created stays listed. */
 export function updateInstallManifest(directory: string, made: InstallManifest): void {
   const before = readInstallManifest(directory) ?? emptyManifest;
-  const both = (name: Exclude<keyof InstallManifest, 'mounts'>) => [
+  const both = (name: Exclude<keyof InstallManifest, 'mounts' | 'programs'>) => [
     ...new Set([...(before[name] ?? []), ...(made[name] ?? [])]),
   ];
   const all: InstallManifest = {
@@ -54,6 +56,7 @@ export function updateInstallManifest(directory: string, made: InstallManifest):
     units: both('units'),
     existing: both('existing'),
     mounts: { ...before.mounts, ...made.mounts },
+    programs: made.programs ?? {},
   };
   ensureDirectory(directory, 0o755);
   writeFileAtomicSync(fileIn(directory), `${JSON.stringify(all, undefined, 2)}\n`, 0o600);

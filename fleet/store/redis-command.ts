@@ -1,7 +1,8 @@
-/** Runs a command on one of the fleet's Redis servers as the admin user, using redis-cli. */
+/** Runs a command on one of the fleet's Redis servers as the admin user, using redis-cli or valkey-cli. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { FleetDirectory } from '../state/fleet-directory.js';
+import { redisTool, serverProgram } from '../state/server-programs.js';
 
 const run = promisify(execFile);
 
@@ -17,7 +18,8 @@ export async function runRedisCommand(
   try {
     // Without -e, redis-cli exits with 0 after an error reply.
     const flags = ['-e', '--no-auth-warning', '--user', 'troupe.admin'];
-    return (await run('redis-cli', [...connection, ...flags, ...args], options)).stdout;
+    const cli = redisTool(serverProgram(directory.directory, 'redis'), 'cli');
+    return (await run(cli, [...connection, ...flags, ...args], options)).stdout;
   } catch (error) {
     const { stdout, stderr, message } = error as Error & { stdout?: string; stderr?: string };
     const reason = `${stderr ?? ''}${stdout ?? ''}`.trim().split('\n').at(-1) || message;

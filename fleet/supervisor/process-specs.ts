@@ -15,7 +15,8 @@ import {
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { CONTROL_PLANE_LABEL } from '../../server/flags/node-registration-flags.js';
 import { isNodeSetting } from '../settings/setting-flags.js';
-import { findExecutable } from '../../server/node/docker-engine.js';
+import { etcdEnvironment } from '../../server/dependencies/dependency-table.js';
+import { redisTool, serverProgram } from '../state/server-programs.js';
 import { redisSettings, etcdConfig } from '../failover/server-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { joinAddresses } from '../state/join-addresses.js';
@@ -106,7 +107,7 @@ function natsSpec(directory: FleetDirectory, fleet: Fleet, machines: readonly Ma
   const own = path.join(fleet.data, 'nats');
   return {
     name: 'nats',
-    command: findExecutable('nats-server') ?? 'nats-server',
+    command: serverProgram(directory.directory, 'nats'),
     args: ['--config', path.join(own, 'nats.conf')],
     user: serviceUsers.nats,
     files: { ...certificateFiles(directory), 'nats.conf': natsConfig(fleet, machines, own) },
@@ -119,14 +120,15 @@ function redisSpec(directory: FleetDirectory, fleet: Fleet, machines: readonly M
   const own = path.join(fleet.data, 'redis');
   const passwords = { admin: directory.secret('redisAdmin'), replica: directory.secret('redisReplica') };
   const location = { directory: own, data: own, memoryBytes: Math.floor(totalmem() / memoryShare) };
-  const redisCli = `redis-cli --no-auth-warning --user troupe.admin --tls --cacert ${own}/${tlsFiles.ca} -p ${fleet.ports.redis}`;
+  const command = serverProgram(directory.directory, 'redis');
+  const redisCli = `"$0" --no-auth-warning --user troupe.admin --tls --cacert ${own}/${tlsFiles.ca} -p ${fleet.ports.redis}`;
   // Applies the failover settings to a server that was started before the cluster became highly available.
   const changes = Object.entries(redisSettings).filter(([name]) => /^(repl|min)-/.test(name));
   const sets = [['tls-cert-file', `${own}/${tlsFiles.certificate}`], ...changes];
   const reloadCommands = ['ACL LOAD', ...sets.map(([name, value]) => `CONFIG SET ${name} ${value}`)].join('\\n');
   return {
     name: 'redis',
-    command: findExecutable('redis-server') ?? 'redis-server',
+    command,
     args: [path.join(own, 'redis.conf')],
     user: serviceUsers.redis,
     files: {
@@ -138,6 +140,7 @@ function redisSpec(directory: FleetDirectory, fleet: Fleet, machines: readonly M
       'sh',
       '-c',
       `printf '${reloadCommands}\\n' | REDISCLI_AUTH=$(cat '${directory.path('redisAdmin')}') ${redisCli}`,
+      redisTool(command, 'cli'),
     ],
   };
 }
@@ -151,7 +154,8 @@ function etcdSpec(directory: FleetDirectory, fleet: Fleet): ProcessSpec {
   };
   return {
     name: 'voter',
-    command: findExecutable('etcd') ?? 'etcd',
+    command: serverProgram(directory.directory, 'etcd'),
+    environment: etcdEnvironment(),
     args: ['--config-file', path.join(own, 'voter.json')],
     user: serviceUsers.voter,
     files: {

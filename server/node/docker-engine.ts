@@ -1,5 +1,5 @@
 /**
- * Makes sure that a Docker Engine is available: pings the selected one or, as root on Debian, installs docker.io and
+ * Makes sure that a Docker Engine is available: pings the selected one or, as root, installs the distribution's and
  * starts dockerd, with or without systemd.
  */
 import { spawn } from 'node:child_process';
@@ -8,7 +8,10 @@ import http from 'node:http';
 import path from 'node:path';
 import { type DockerAddress, dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
 import { systemSocket } from './docker-address.js';
-import { installDebianPackages, runVisibly } from '../process/debian-install.js';
+import { debianPackages, ENGINE_DEPENDENCIES } from '../dependencies/dependency-table.js';
+import { searchedDirectories } from '../dependencies/inspect-dependency.js';
+import type { Software } from '../dependencies/plan-dependencies.js';
+import { runVisibly } from '../process/debian-install.js';
 import type { Progress } from '../process/progress.js';
 import { confirm, isInteractive } from '../process/prompt.js';
 
@@ -20,23 +23,11 @@ interface InstallOptions {
   /** Install without asking. Without this, nothing is installed in a non-interactive session. */
   readonly assumeYes: boolean;
   readonly progress: Progress;
-  /** Whether an executable is installed. */
-  readonly has?: (executable: string) => boolean;
+  readonly software?: Software;
 }
 
-/**
- * The Debian packages for the engine, the Service network and the demo. Each maps to an executable whose presence shows
- * that the software is installed, by whatever means.
- */
-export const engineExecutables: Readonly<Record<string, string>> = {
-  'docker.io': 'dockerd',
-  iptables: 'iptables',
-  'busybox-static': 'busybox',
-  iproute2: 'ip',
-  nftables: 'nft',
-  ipvsadm: 'ipvsadm',
-};
-export const enginePackages = Object.keys(engineExecutables);
+/** The Debian packages for the engine, the Service network and the demo. */
+export const enginePackages = debianPackages(ENGINE_DEPENDENCIES);
 
 const startTriesMax = 100;
 const startPauseMs = 300;
@@ -60,22 +51,24 @@ const withoutRoot = (reason: string): string =>
   reason.startsWith('no ') ? `${reason}, and only root can install or start one` : reason;
 
 /**
- * Installs the Debian packages if the user agrees, but starts nothing. Returns why dockerd is still missing, or
- * undefined if it is installed.
+ * Installs the distribution's packages if the user agrees, but starts nothing. Returns why no usable dockerd is
+ * installed, or undefined if one is.
  */
-export async function installEngine({
-  assumeYes,
-  progress,
-  has = onPath,
-}: InstallOptions): Promise<string | undefined> {
-  if (has('dockerd')) return undefined;
+export async function installEngine({ assumeYes, progress, software }: InstallOptions): Promise<string | undefined> {
+  const { dependencyProblem, localSoftware, planDependencies } = await import('../dependencies/plan-dependencies.js');
+  const machine = software ?? localSoftware();
+  const problem = dependencyProblem('docker', machine);
+  if (!problem) return undefined;
+  if (machine.inspect('docker').kind === 'unusable') return `${problem.cause}: ${problem.fix}`;
   const reason = 'dockerd is not installed';
-  if (!has('apt-get')) return reason;
-  if (!assumeYes && !isInteractive()) return `${reason} (pass --yes to install Debian's docker.io)`;
-  const question = "No Docker Engine is installed. Install Debian's docker.io with apt-get?";
-  if (!assumeYes && !(await confirm(question, true))) return reason;
-  await installDebianPackages(enginePackages, progress);
-  return has('dockerd') ? undefined : reason;
+  if (!machine.manager) return reason;
+  const { tool } = machine.manager;
+  if (!assumeYes && !isInteractive()) return `${reason} (pass --yes to install it with ${tool})`;
+  if (!assumeYes && !(await confirm(`No Docker Engine is installed. Install one with ${tool}?`, true))) return reason;
+  const { packages, problems } = await planDependencies([...ENGINE_DEPENDENCIES, 'perl'], progress, machine);
+  if (problems.length > 0) return problems.join('; ');
+  await (await import('../dependencies/install-dependencies.js')).installPackages(packages, progress);
+  return dependencyProblem('docker', machine)?.cause;
 }
 
 async function startDaemon(
@@ -132,13 +125,11 @@ function describePingError(docker: DockerAddress, { code, message }: NodeJS.Errn
 
 export const onPath = (executable: string): boolean => findExecutable(executable) !== undefined;
 
-/** Returns an executable's absolute path. Skips node_modules/.bin, where `nft` is an unrelated JavaScript tool. */
-export function findExecutable(executable: string): string | undefined {
-  const directories = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`
-    .split(':')
-    .filter((directory) => !directory.endsWith('/node_modules/.bin'));
-  return directories.map((directory) => path.resolve(directory, executable)).find((file) => existsSync(file));
-}
+/** Returns an executable's absolute path. */
+export const findExecutable = (executable: string): string | undefined =>
+  searchedDirectories()
+    .map((directory) => path.resolve(directory, executable))
+    .find((file) => existsSync(file));
 
 function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));

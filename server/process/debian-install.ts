@@ -7,16 +7,29 @@ import type { Progress } from './progress.js';
 const policyFile = '/usr/sbin/policy-rc.d';
 const exitSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 
+const apt = (...args: string[]): Promise<void> =>
+  runVisibly('apt-get', ['-o', 'DPkg::Lock::Timeout=120', '-q', ...args], {
+    ...process.env,
+    DEBIAN_FRONTEND: 'noninteractive',
+    // Otherwise Ubuntu's needrestart restarts unrelated services after the installation.
+    NEEDRESTART_SUSPEND: '1',
+  });
+
+/** One broken repository makes apt-get fail, although it has updated the others. Its output shows which. */
+export const updateDebianLists = (progress: Progress): Promise<void> =>
+  progress.step('Updating Debian package lists', () =>
+    apt('update').catch(() => progress.print('Warning: not all package lists were updated.')),
+  );
+
 /** Rejects if apt-get fails, whose output goes to stderr. Idempotent. */
-export async function installDebianPackages(names: readonly string[], progress: Progress): Promise<void> {
-  const apt = (...args: string[]) =>
-    runVisibly('apt-get', ['-o', 'DPkg::Lock::Timeout=120', '-q', ...args], {
-      ...process.env,
-      DEBIAN_FRONTEND: 'noninteractive',
-    });
-  await progress.step('Updating Debian package lists', () => apt('update'));
+export async function installDebianPackages(
+  names: readonly string[],
+  progress: Progress,
+  flags: readonly string[] = [],
+): Promise<void> {
+  await updateDebianLists(progress);
   await progress.step(`Installing Debian packages ${names.join(', ')}`, () =>
-    withoutServices(() => apt('install', '-y', '--no-install-recommends', ...names)),
+    withoutServices(() => apt('install', '-y', '--no-install-recommends', ...flags, ...names)),
   );
 }
 

@@ -64,7 +64,11 @@ async function fetch(executable: string, packageName: string, suite: string, dir
   const [binary] = globSync(path.join(directory, 'usr', '{bin,sbin}', executable));
   if (!binary) throw new Error(`Debian's package has no ${executable}`);
   const libraries = globSync(path.join(directory, 'usr', 'lib', '*-linux-gnu*')).join(':');
-  const script = path.join(directory, executable);
-  writeFileSync(script, `#!/bin/sh\nLD_LIBRARY_PATH='${libraries}' exec '${binary}' "$@"\n`);
-  chmodSync(script, 0o755);
+  const tools = executable === 'redis-server' ? ['redis-cli', 'redis-check-rdb'] : [];
+  for (const name of [...tools, executable]) {
+    const script = path.join(directory, name);
+    const program = path.join(path.dirname(binary), name);
+    writeFileSync(script, `#!/bin/sh\nLD_LIBRARY_PATH='${libraries}' exec '${program}' "$@"\n`);
+    chmodSync(script, 0o755);
+  }
 }

@@ -12,9 +12,11 @@ import { ClusterClient } from '../../../client/cluster-client.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { nodeStates } from '../../../fleet/settings/node-states.js';
 import { SLOW_LINK_TIMEOUT_MS } from '../../../fleet/state/open-request.js';
+import { searchedServers } from '../../../fleet/state/server-programs.js';
 import { joinAddresses } from '../../../fleet/state/join-addresses.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
+import { dependencyFindings } from './dependencies.js';
 import { modeFinding } from './files.js';
 import { bad, type Finding, warn, ok } from '../../../schemas/findings/finding.js';
 import { flagFindings } from './flags.js';
@@ -34,6 +36,7 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
     ...(problems.length > 0 ? problems : [ok('processes', `all processes of ${fleet.machine} are ready`)]),
     reachability,
     ...fileFindings(directory),
+    ...dependencyFindings(searchedServers(directory.directory, fleet)),
   ];
   if (!localControlPlaneNode(fleet)) return local;
   const encryption = encryptionConfigOf(directory);

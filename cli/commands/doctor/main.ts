@@ -8,6 +8,7 @@ import { ClusterClient } from '../../../client/cluster-client.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
+import { dependencyFindings } from './dependencies.js';
 import { modeFinding } from './files.js';
 import type { Finding, Verdict } from '../../../schemas/findings/finding.js';
 import { type Flags, flagFindings } from './flags.js';
@@ -44,6 +45,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
       ...(run?.flags ? flagFindings(run.flags, start) : []),
       ...certificateFindings(client, anonymous.certificate, `restart the cluster to renew it: ${start()}`),
       ...fileFindings(directory),
+      ...dependencyFindings([]),
       ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
     ];
     report(findings, output, ' To change flags, stop the cluster first; its data is kept.');

@@ -3,12 +3,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
 import { putBusyboxImage } from '../../../node-agent/containers/docker-local-image.js';
+import { DEPENDENCIES } from '../../../server/dependencies/dependency-table.js';
+import { findPackageManager } from '../../../server/dependencies/package-manager.js';
+import { installCommand } from '../../../server/dependencies/plan-dependencies.js';
 import { installDebianPackages } from '../../../server/process/debian-install.js';
-import { onPath } from '../../../server/node/docker-engine.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 
-const busyboxPaths = ['/bin/busybox', '/usr/bin/busybox'];
+const busyboxPaths = ['/bin/busybox', '/usr/bin/busybox', '/usr/sbin/busybox'];
 
 interface InstallOptions {
   /** Install missing packages without asking. */
@@ -41,14 +43,17 @@ export async function buildDemoImage(
 async function staticBusybox({ yes, progress }: InstallOptions): Promise<string> {
   const found = await firstStatic();
   if (found) return found;
-  const missing = 'the demo image requires a static busybox: apt-get install busybox-static';
-  if (process.getuid?.() !== 0 || !onPath('apt-get')) throw new Error(missing);
+  const missing = `the demo image requires a static busybox: ${installCommand('busybox')}`;
+  const manager = findPackageManager();
+  if (process.getuid?.() !== 0 || !manager) throw new Error(missing);
+  const [name] = DEPENDENCIES.busybox.packages[manager.tool] as [string];
   if (!yes && !isInteractive()) throw new Error(`${missing} (or pass --yes to install it)`);
-  if (!yes && !(await confirm('The demo image requires the Debian package busybox-static. Install it?', true)))
+  if (!yes && !(await confirm(`The demo image requires the package ${name}. Install it?`, true)))
     throw new Error(missing);
-  await installDebianPackages(['busybox-static'], progress);
+  // Debian's busybox-static replaces its busybox, which `manager.install` would refuse.
+  await (manager.tool === 'apt-get' ? installDebianPackages([name], progress) : manager.install([name], progress));
   const installed = await firstStatic();
-  if (!installed) throw new Error('busybox-static was installed, but /bin/busybox is not static');
+  if (!installed) throw new Error(`${name} was installed, but its busybox is not static`);
   return installed;
 }
 

@@ -8,6 +8,7 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { ensureEngine, installEngine, findEngineProblem } from '../../../../server/node/docker-engine.js';
 import { Progress } from '../../../../server/process/progress.js';
+import { packageManagerWith, softwareWith } from '../dependencies/fake-software.js';
 import { tlsFiles } from '../../../harness/tls-files.js';
 
 async function listening(t: ExecutionContext, server: Server): Promise<{ host: string; port: number }> {
@@ -57,7 +58,7 @@ test('an explicitly configured engine that is unreachable is neither installed n
 });
 
 test('without a terminal, Docker is not installed unless --yes is given', async (t) => {
-  const onDebian = { progress: new Progress(), has: (program: string) => program === 'apt-get' };
-  const why = await installEngine({ ...onDebian, assumeYes: false });
-  t.is(why, "dockerd is not installed (pass --yes to install Debian's docker.io)");
+  const software = softwareWith({}, packageManagerWith('dnf', { 'moby-engine': '27.5.1' }));
+  const why = await installEngine({ progress: new Progress(), software, assumeYes: false });
+  t.is(why, 'dockerd is not installed (pass --yes to install it with dnf)');
 });

@@ -1,0 +1,53 @@
+/**
+ * The version of the RDB format that a Redis or Valkey server writes. A replica starts from a snapshot of the primary,
+ * so each control-plane node must be able to read that of the others.
+ */
+import path from 'node:path';
+import { inspectDependency, isAtLeast } from '../../server/dependencies/inspect-dependency.js';
+
+/** Valkey's own versions start here. Both projects read all versions up to `LAST_COMMON`. */
+const FIRST_OF_VALKEY = 80;
+const LAST_COMMON = 11;
+
+/** Newest first. */
+const FORMATS = [
+  { isValkey: true, since: '9.0', format: FIRST_OF_VALKEY, servers: 'Valkey 9 or newer' },
+  { isValkey: false, since: '8.6', format: 13, servers: 'Redis 8.6 or newer' },
+  { isValkey: false, since: '7.4', format: 12, servers: 'Redis 7.4 to 8.4' },
+  { isValkey: true, since: '7.2', format: LAST_COMMON, servers: 'Redis 7.2, or Valkey 7.2 to 8.1' },
+  { isValkey: false, since: '7.2', format: LAST_COMMON, servers: 'Redis 7.2, or Valkey 7.2 to 8.1' },
+  { isValkey: false, since: '7.0', format: 10, servers: 'Redis 7.0' },
+];
+
+/** `name` is that of a program or a package, or the server's banner. */
+export const snapshotFormat = (name: string, version: string): number | undefined =>
+  FORMATS.find(({ isValkey, since }) => isValkey === /valkey/i.test(name) && isAtLeast(version, since))?.format;
+
+/** Undefined if the server's version is unknown. */
+export function snapshotFormatOf(server: string): number | undefined {
+  const state = inspectDependency('redis', [path.dirname(server)], [path.basename(server)]);
+  if (state.kind !== 'usable' || !state.version) return undefined;
+  // Valkey also installs itself as redis-server.
+  return snapshotFormat(`${path.basename(server)} ${state.banner}`, state.version);
+}
+
+const canRead = (own: number, other: number): boolean =>
+  own >= other && (other <= LAST_COMMON || other >= FIRST_OF_VALKEY || own < FIRST_OF_VALKEY);
+
+/** A `problem` prevents a control-plane node from joining. Pure. */
+export function compareSnapshotFormats(
+  own: number | undefined,
+  cluster: number | undefined,
+): { readonly problem?: string; readonly warning?: string } {
+  if (own === undefined || cluster === undefined || own === cluster) return {};
+  const [ours, theirs] = [own, cluster].map(
+    (wanted) => FORMATS.find(({ format }) => format === wanted)?.servers ?? `a server with RDB version ${wanted}`,
+  );
+  return canRead(own, cluster)
+    ? {
+        warning: `Warning: this machine has ${ours}, and the cluster ${theirs}. The other control-plane nodes cannot replicate from this one after a failover: upgrade their servers too.`,
+      }
+    : {
+        problem: `this machine has ${ours}, which cannot replicate from the cluster's ${theirs}: install the same server and version on the PATH`,
+      };
+}

@@ -1,0 +1,30 @@
+/** Installs the packages of a plan, and leaves none of the distribution's servers running or enabled. */
+import { existsSync } from 'node:fs';
+import { runVisibly } from '../process/debian-install.js';
+import type { Progress } from '../process/progress.js';
+import { DEPENDENCIES } from './dependency-table.js';
+import { findPackageManager } from './package-manager.js';
+
+const UNIT_DIRECTORIES = ['/usr/lib/systemd/system', '/lib/systemd/system'];
+
+/** Requires root. Rejects if the package manager fails, whose output goes to stderr. */
+export async function installPackages(packages: readonly string[], progress: Progress): Promise<void> {
+  const manager = findPackageManager();
+  if (packages.length === 0 || !manager) return;
+  const servers = Object.values(DEPENDENCIES).filter(({ hasUnusedService }) => hasUnusedService);
+  const units = packages
+    .filter((name) => servers.some((server) => server.packages[manager.tool].includes(name)))
+    .map((name) => `${name === 'etcd-server' ? 'etcd' : name}.service`);
+  try {
+    await manager.install(packages, progress);
+  } finally {
+    // Also after a failure, because the next attempt does not install the same packages again.
+    await disableUnits(units.filter((unit) => UNIT_DIRECTORIES.some((one) => existsSync(`${one}/${unit}`))));
+  }
+}
+
+/** They would start next to Troupe's own servers at the next boot. systemctl also works in a disk image. */
+async function disableUnits(units: readonly string[]): Promise<void> {
+  if (units.length === 0 || !existsSync('/bin/systemctl')) return;
+  await runVisibly('systemctl', ['disable', ...(existsSync('/run/systemd/system') ? ['--now'] : []), ...units]);
+}
