@@ -20,7 +20,10 @@ if [ ! -e $policy ]; then made=$policy; printf '#!/bin/sh\nexit 101\n' > $policy
 missing_of() {
   for one in $1; do command -v "${one#*:}" > /dev/null || echo "${one%:*}"; done
 }
+if command -v valkey-server > /dev/null; then servers=${servers#redis-server:* }; fi
 missing=$(missing_of "$servers")
+# A separate package since Debian 13.
+for one in "$folder"/docker-cli_*; do if [ -e "$one" ]; then engine="$engine docker-cli:docker"; fi; done
 
 echo "deb [trusted=yes] file:$folder ./" > "$folder/sources.list"
 apt() {

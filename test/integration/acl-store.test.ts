@@ -72,7 +72,9 @@ real('a gateway reads only the keys of its own cluster, and cannot write, even i
   for (const command of never) t.true(await refused(gateway, ...command), command.join(' '));
   const sha = (await gateway.script('LOAD', "return redis.call('HSET', KEYS[1], 'rev', 2)")) as string;
   t.true(await refused(gateway, 'EVALSHA', sha, 1, own));
-  await t.throwsAsync(gateway.call('EVALSHA_RO', sha, 1, own), { message: /can't run this command/ });
+  await t.throwsAsync(gateway.call('EVALSHA_RO', sha, 1, own), {
+    message: /can't run this command|has no permissions to run/,
+  });
   t.is(await host.hget(own, 'rev'), '1');
 });
 

@@ -6,7 +6,6 @@ import { execFile } from 'node:child_process';
 import { chmodSync, cpSync, globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { debianArchitecture } from './architecture.js';
 import { type Source, stageRuntimeFiles } from './runtime-files.js';
 import { seal } from './seal.js';
 
@@ -20,16 +19,19 @@ export async function stageInstalledFiles(source: Source, directory: string): Pr
   symlinkSync('../lib/troupe/cli/troupe.sh', path.join(directory, 'usr/bin/troupe'));
 }
 
+/** Adds the systemd units, and the files that they expect in /etc/troupe. */
+export function stageUnits(source: Source, directory: string): void {
+  const systemd = path.join(source.root, 'deploy/systemd');
+  for (const unit of globSync('*.service', { cwd: systemd }))
+    cpSync(path.join(systemd, unit), path.join(directory, 'usr/lib/systemd/system', unit));
+  cpSync(path.join(systemd, 'etc'), path.join(directory, installDirectory, 'deploy/systemd/etc'), { recursive: true });
+}
+
 /** Builds the package at `file`. `directory` is an empty staging directory. */
 export async function makeDebianArchive(source: Source, directory: string, file: string): Promise<void> {
   await stageInstalledFiles(source, directory);
-  const deploy = path.join(source.root, 'deploy');
-  for (const unit of globSync('*.service', { cwd: path.join(deploy, 'systemd') }))
-    cpSync(path.join(deploy, 'systemd', unit), path.join(directory, 'usr/lib/systemd/system', unit));
-  cpSync(path.join(deploy, 'systemd/etc'), path.join(directory, installDirectory, 'deploy/systemd/etc'), {
-    recursive: true,
-  });
-  const debian = path.join(deploy, 'debian');
+  stageUnits(source, directory);
+  const debian = path.join(source.root, 'deploy/debian');
   cpSync(path.join(debian, 'needrestart.conf'), path.join(directory, 'etc/needrestart/conf.d/troupe.conf'));
   cpSync(path.join(source.root, 'LICENSE'), path.join(directory, 'usr/share/doc/troupe/copyright'));
   const { stdout: size } = await run('du', ['-sk', '--apparent-size', directory]);
@@ -39,7 +41,7 @@ export async function makeDebianArchive(source: Source, directory: string, file:
   }
   const values: Readonly<Record<string, string>> = {
     VERSION: source.version,
-    ARCHITECTURE: debianArchitecture(),
+    ARCHITECTURE: source.architecture.debian,
     SIZE: size.split('\t')[0]!,
   };
   const control = readFileSync(path.join(debian, 'control'), 'utf8').replaceAll(/@(\w+)@/g, (_, name) => values[name]!);

@@ -4,7 +4,6 @@ import path from 'node:path';
 import { fetchHelm } from '../../server/helm/fetch-helm.js';
 import { fetchedHelmDirectory, PACKAGED_HELM_DIRECTORY, probeHelm } from '../../server/helm/find-helm.js';
 import { Progress } from '../../server/process/progress.js';
-import { debianArchitecture } from './architecture.js';
 import { packDebianTree } from './debian-archive.js';
 import type { Source } from './runtime-files.js';
 
@@ -25,7 +24,7 @@ export async function makeHelmPackage(source: Source, directory: string, file: s
   const control = [
     'Package: troupe-helm',
     `Version: ${helm.version.slice(1)}`,
-    `Architecture: ${debianArchitecture()}`,
+    `Architecture: ${source.architecture.debian}`,
     'Section: admin',
     'Priority: optional',
     'Maintainer: Troupe <root@localhost>',

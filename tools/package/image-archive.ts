@@ -19,7 +19,6 @@ import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { createGzip } from 'node:zlib';
 import { machineSuite, withPackages } from '../debian-package.js';
-import { debianArchitecture } from './architecture.js';
 import { stageInstalledFiles } from './debian-archive.js';
 import type { Source } from './runtime-files.js';
 import { archive, hashOf, seal } from './seal.js';
@@ -95,9 +94,9 @@ async function unpackDebianPackages(directory: string): Promise<void> {
     cpSync(path.join(directory, 'usr/share/base-passwd', `${name}.master`), path.join(directory, 'etc', name));
 }
 
-function configOf({ seconds }: Source, layers: readonly string[]) {
+function configOf({ seconds, architecture }: Source, layers: readonly string[]) {
   return {
-    architecture: debianArchitecture(),
+    architecture: architecture.debian,
     os: 'linux',
     created: new Date(seconds * 1_000).toISOString(),
     config: {

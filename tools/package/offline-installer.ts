@@ -7,7 +7,7 @@ import { cpSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { machineSuite, withPackages } from '../debian-package.js';
-import { enginePackages } from '../../server/node/docker-engine.js';
+import { debianPackages, ENGINE_DEPENDENCIES } from '../../server/dependencies/dependency-table.js';
 import { makeDebianArchive } from './debian-archive.js';
 import { makeHelmPackage } from './helm-package.js';
 import type { Source } from './runtime-files.js';
@@ -15,7 +15,7 @@ import { makeScriptArchive } from './script-archive.js';
 import { hashOf } from './seal.js';
 
 const run = promisify(execFile);
-const packages = [...enginePackages, 'redis-server', 'nats-server', 'etcd-server', 'haproxy', 'libstdc++6'];
+const packages = [...debianPackages([...ENGINE_DEPENDENCIES, 'redis', 'nats', 'etcd', 'haproxy']), 'libstdc++6'];
 
 /** Builds the installer at `file`. `directory` is an empty staging directory. */
 export async function makeOfflineInstaller(source: Source, directory: string, file: string): Promise<void> {
@@ -32,7 +32,8 @@ export async function makeOfflineInstaller(source: Source, directory: string, fi
   const helm = path.join(repository, 'troupe-helm.deb');
   await makeHelmPackage(source, path.join(directory, 'helm'), helm);
   const entries = [await entryOf(own), await entryOf(helm)];
-  await withPackages(directory, { names: packages, suite, has: '' }, async (archives) => {
+  const names = suite === 'bookworm' ? packages : [...packages, ...debianPackages(['dockerClient'])];
+  await withPackages(directory, { names, suite, has: '' }, async (archives) => {
     for (const archive of archives.toSorted()) {
       const entry = await entryOf(archive);
       if (/^Priority: required$/m.test(entry)) continue; // Every Debian system has it.
@@ -45,7 +46,7 @@ export async function makeOfflineInstaller(source: Source, directory: string, fi
 }
 
 /** Returns a package's entry for an apt repository's Packages file. */
-async function entryOf(archive: string): Promise<string> {
+export async function entryOf(archive: string): Promise<string> {
   const { stdout: control } = await run('dpkg-deb', ['--field', archive]);
   const facts = {
     Filename: `./${path.basename(archive)}`,

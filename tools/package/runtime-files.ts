@@ -3,39 +3,41 @@
  * npm nor a compiler.
  */
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
+import { stageLinuxBinaries } from '../../server/process/linux-binaries.js';
+import type { Architecture } from './architecture.js';
 
 const run = promisify(execFile);
 const bundle = path.join('build', 'bundle');
 /** The main entry point, and those of the child process and the threads that it starts. */
 const entries = ['main.js', 'root-worker.js', 'lease-worker.js', 'log-worker.js'];
-/** troupe.sh looks for Node in this directory. */
-const nodeDirectory = path.join('node_modules', 'troupe');
+/** troupe.sh looks for Node here. */
+const nodeFile = 'node_modules/troupe/bin/node';
 const nativeModule = 'lmdb';
-/** Selects the prebuilt native modules for Node-API and glibc. */
-const nativeBuilds = 'node_modules/@{lmdb,msgpackr-extract}/*/node.napi.glibc.node';
 
 export interface Source {
   /** A checkout that has been built. */
   readonly root: string;
   readonly version: string;
+  /** Of the machines that will run the package. */
+  readonly architecture: Architecture;
   /** The modification time of all files, in seconds since the epoch, which makes builds reproducible. */
   readonly seconds: number;
 }
 
 /** Reads the version and the commit time of a checkout. */
-export async function readSource(root: string): Promise<Source> {
+export async function readSource(root: string, architecture: Architecture): Promise<Source> {
   const { version } = packageJson(root);
   const committed = async () => (await run('git', ['log', '-1', '--format=%ct'], { cwd: root })).stdout;
   const seconds = Number(process.env['SOURCE_DATE_EPOCH'] ?? (await committed().catch(() => '1')));
-  return { root, version, seconds };
+  return { root, version, architecture, seconds };
 }
 
 /** Copies the runtime files into an empty directory. */
-export async function stageRuntimeFiles({ root }: Source, directory: string): Promise<void> {
+export async function stageRuntimeFiles({ root, architecture }: Source, directory: string): Promise<void> {
   const copy = (name: string) => cpSync(path.join(root, name), path.join(directory, name), { recursive: true });
   const { files, ...rest } = packageJson(root);
   for (const name of files.filter((file) => file !== bundle)) copy(name);
@@ -44,7 +46,8 @@ export async function stageRuntimeFiles({ root }: Source, directory: string): Pr
     path.join(directory, 'package.json'),
     `${JSON.stringify({ ...rest, scripts: undefined }, undefined, 2)}\n`,
   );
-  await stageNode(directory);
+  await stageLinuxBinaries(root, architecture.cpu, directory);
+  if (architecture.cpu === process.arch) await strip(path.join(directory, nodeFile));
 }
 
 const packageJson = (root: string): { version: string; files: readonly string[] } =>
@@ -78,23 +81,17 @@ async function moduleFiles(root: string): Promise<readonly string[]> {
     format: 'esm',
   });
   const loaded = Object.keys(metafile.inputs).filter((name) => name.startsWith('node_modules'));
-  const natives = globSync(nativeBuilds, { cwd: root });
-  const homes = new Set([...loaded, ...natives].map((name) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(name)![0]));
+  const homes = new Set(loaded.map((name) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(name)![0]));
   const about = globSync(
     [...homes].map((home) => `${home}/{package.json,index.js,LICENSE*}`),
     { cwd: root },
   );
-  return [...loaded, ...natives, ...about, `node_modules/${nativeModule}/dict`];
+  return [...loaded, ...about, `node_modules/${nativeModule}/dict`];
 }
 
-/** Stripping its symbols makes Node a sixth smaller. */
-async function stageNode(directory: string): Promise<void> {
-  const target = path.join(directory, nodeDirectory);
-  mkdirSync(path.join(target, 'bin'), { recursive: true });
-  const node = path.join(target, 'bin', 'node');
-  await run('strip', ['-o', node, process.execPath]).catch((error: NodeJS.ErrnoException) => {
-    throw error.code === 'ENOENT' ? new Error('strip is not installed: run `apt-get install binutils`') : error;
+/** Removing its symbols makes Node a sixth smaller. binutils can do that only for this machine's architecture. */
+async function strip(node: string): Promise<void> {
+  await run('strip', [node]).catch((error: NodeJS.ErrnoException) => {
+    throw error.code === 'ENOENT' ? new Error('strip is not installed: install the package binutils') : error;
   });
-  const license = path.resolve(process.execPath, '..', '..', 'LICENSE');
-  if (existsSync(license)) cpSync(license, path.join(target, 'LICENSE'));
 }
