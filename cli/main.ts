@@ -24,6 +24,7 @@ import { addRoles, addUp } from './commands/process-commands.js';
 import { addMonitoring } from './commands/monitoring/monitoring-command.js';
 import { addSites } from './commands/sites/sites-command.js';
 import { addStack } from './commands/stack/stack-commands.js';
+import { addSupportBundle } from './commands/support-bundle/support-bundle-command.js';
 import { addTop } from './commands/top/top-command.js';
 import { addUsers } from './commands/users/user-commands.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
@@ -89,6 +90,7 @@ function commandsFor(word: string): Command {
   addDown(program);
   addStatus(program);
   addDoctor(program);
+  addSupportBundle(program);
   addCerts(program);
   addFleet(program);
   addSites(program);

@@ -14,7 +14,7 @@ function octal(value: number, digits: number): string {
   return `${value.toString(8).padStart(digits, '0')}\0`;
 }
 
-function header(entry: TarEntry): Buffer {
+function header(entry: TarEntry, timeSeconds: number): Buffer {
   if (Buffer.byteLength(entry.name) > 100) throw new RangeError(`tar entry name too long: ${entry.name}`);
   const block = Buffer.alloc(BLOCK);
   block.write(entry.name, 0);
@@ -22,7 +22,7 @@ function header(entry: TarEntry): Buffer {
   block.write(octal(0, 7), 108);
   block.write(octal(0, 7), 116);
   block.write(octal(entry.kind === 'file' ? entry.content.length : 0, 11), 124);
-  block.write(octal(0, 11), 136); // A fixed time makes the archive, and so the image, reproducible.
+  block.write(octal(timeSeconds, 11), 136);
   block.write('        ', 148);
   block.write(TYPE_FLAGS[entry.kind], 156);
   if (entry.kind === 'symlink') block.write(entry.target, 157);
@@ -33,11 +33,14 @@ function header(entry: TarEntry): Buffer {
   return block;
 }
 
-/** Returns the archive's bytes. Throws RangeError for a name over 100 bytes. */
-export function tarArchive(entries: readonly TarEntry[]): Buffer {
+/**
+ * Returns the archive's bytes. The default time makes the archive, and so an image, reproducible. Throws RangeError for a
+ * name over 100 bytes.
+ */
+export function tarArchive(entries: readonly TarEntry[], timeSeconds = 0): Buffer {
   const parts: Uint8Array[] = [];
   for (const entry of entries) {
-    parts.push(header(entry));
+    parts.push(header(entry, timeSeconds));
     if (entry.kind !== 'file') continue;
     parts.push(entry.content, Buffer.alloc((BLOCK - (entry.content.length % BLOCK)) % BLOCK));
   }

@@ -19,9 +19,9 @@ const POLL_MS = 50;
 
 export interface DataPathState {
   /** The agent that handles TEST_SIGNAL. The signal would kill an agent of an older version. */
-  readonly pid?: number;
-  /** The number of this agent's tests. */
-  readonly tests: number;
+  readonly pid?: number | undefined;
+  /** The number of tests that TEST_SIGNAL requested and that have finished. */
+  readonly requests: number;
   readonly report?: DataPathReport | undefined;
 }
 
@@ -39,10 +39,10 @@ function readState(dataDirectory: string): DataPathState | undefined {
 }
 
 /** Waits for a result. Returns undefined if the running agent does not test its data path, or has exited. */
-export async function awaitDataPathReport(dataDirectory: string, afterTests = 0): Promise<DataPathReport | undefined> {
+export async function awaitDataPathReport(dataDirectory: string, requestsMin = 0): Promise<DataPathReport | undefined> {
   for (const endMs = Date.now() + DEADLINE_MS; Date.now() < endMs; await pause(POLL_MS)) {
     const state = readState(dataDirectory);
-    if (!state || state.tests > afterTests) return state?.report;
+    if (!state || (state.report && state.requests >= requestsMin)) return state?.report;
   }
   return { time: '', checks: [], skipped: `the node reported no result within ${DEADLINE_MS / 1_000} s` };
 }
@@ -52,5 +52,5 @@ export async function requestDataPathReport(dataDirectory: string): Promise<Data
   const state = readState(dataDirectory);
   if (!state) return undefined;
   process.kill(state.pid!, TEST_SIGNAL);
-  return awaitDataPathReport(dataDirectory, state.tests);
+  return awaitDataPathReport(dataDirectory, state.requests + 1);
 }

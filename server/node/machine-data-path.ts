@@ -18,7 +18,7 @@ export async function openDataPath(
   onStatusChanged: () => void,
   { dataDirectory, bus, clock, logger, progress }: MachineDependencies,
 ): Promise<MachineDataPath> {
-  let state: DataPathState = { pid: process.pid, tests: 0 };
+  let state: DataPathState = { pid: process.pid, requests: 0 };
   let saved = Promise.resolve();
   const save = (next: DataPathState): Promise<void> => {
     state = next;
@@ -34,7 +34,11 @@ export async function openDataPath(
     network: () => network.tested,
     async probe(tested) {
       const { probeDataPath } = await import('../../node-agent/network/data-path/probe-data-path.js');
-      return probeDataPath(tested, { dns, isOnline: () => bus.isConnected() }, clock);
+      return probeDataPath(
+        tested,
+        { dns, isOnline: () => bus.isConnected(), findFirewallProblems: async () => [] },
+        clock,
+      );
     },
     onFallback: () => persistDriver(dataDirectory, 'nftables'),
     onReport(report, isNews) {
@@ -42,17 +46,17 @@ export async function openDataPath(
         progress.print(dataPathLines(report).join('\n'));
         onStatusChanged();
       }
-      void save({ ...state, tests: state.tests + 1, report });
+      void save({ ...state, report });
     },
   });
-  const onSignal = () => void monitor.test();
+  const onSignal = () => void monitor.test().then(() => save({ ...state, requests: state.requests + 1 }));
   process.on(TEST_SIGNAL, onSignal);
   await save(state);
   return {
     monitor,
     async stop() {
       await monitor.stop();
-      await save({ tests: state.tests, report: state.report });
+      await save({ ...state, pid: undefined });
       process.off(TEST_SIGNAL, onSignal);
     },
   };

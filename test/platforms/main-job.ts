@@ -8,6 +8,7 @@ import { aDeployment, aPod } from '../harness/a-workload.js';
 import { deadlineFor, slowness } from '../harness/deadlines.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
+import { runTroupe } from '../harness/troupe-process.js';
 
 export interface MainJobTarget {
   /** Its `entering` prefix is the user's side: the Ingress and the forwarded port are requested from there. */
@@ -100,6 +101,13 @@ export async function runMainJob(target: MainJobTarget, progress: Progress): Pro
     } finally {
       await forward.stop();
     }
+  });
+  await step('troupe doctor', async () => {
+    const args = ['doctor', '--kubeconfig', k.kubeconfig, '--data-path'];
+    const { stdout } = await runTroupe(args, { entering: k.entering }).catch((error: Error & { stdout: string }) => {
+      throw new Error(`${error.message}${error.stdout}`);
+    });
+    assert.match(stdout, /^ok +data path: on .*, a test pod reached another pod, a Service, DNS and the API/);
   });
   await step('Volume that outlives its pod', async () => {
     await k.ok('delete pod client');

@@ -17,6 +17,8 @@ import { joinAddresses } from '../../../fleet/state/join-addresses.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { dependencyFindings } from './dependencies.js';
+import { dataPathFindings, localDataPathFindings } from './data-path.js';
+import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { modeFinding } from './files.js';
 import { bad, type Finding, warn, ok } from '../../../schemas/findings/finding.js';
 import { flagFindings } from './flags.js';
@@ -28,8 +30,7 @@ const readLog = 'read the log (journalctl -u troupe-machine, or run.log in the d
 /** A worker has no kubeconfig, so only its own state is checked. Throws if nothing can be checked. */
 export async function fleetFindings(directory: FleetDirectory): Promise<Finding[]> {
   const fleet = directory.read();
-  if (process.getuid?.() !== 0) throw new Error(`only root can read the files of ${fleet.machine}: run this with sudo`);
-  if (!runningCluster(path.join(fleet.data, 'machine'))) throw new Error(describeStopped(fleet));
+  assertInspectable(fleet);
   const problems = machineProblems(fleet).map((problem) => bad('processes', problem, readLog));
   const reachability = await reachabilityFinding(directory, fleet);
   const local = [
@@ -37,6 +38,8 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
     reachability,
     ...fileFindings(directory),
     ...dependencyFindings(searchedServers(directory.directory, fleet)),
+    // A failure of the API is reported below.
+    ...(await fleetDataPathFindings(directory).catch(() => ownDataPathFindings(fleet))),
   ];
   if (!localControlPlaneNode(fleet)) return local;
   const encryption = encryptionConfigOf(directory);
@@ -52,6 +55,28 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
     await settingsFinding(directory),
     availabilityFinding(fleet, reachability),
   ];
+}
+
+function assertInspectable(fleet: Fleet): void {
+  if (process.getuid?.() !== 0) throw new Error(`only root can read the files of ${fleet.machine}: run this with sudo`);
+  if (!runningCluster(path.join(fleet.data, 'machine'))) throw new Error(describeStopped(fleet));
+}
+
+/** A control-plane node tests all nodes, or the one named `only`. Any other machine can test only itself. */
+export async function fleetDataPathFindings(directory: FleetDirectory, only?: string): Promise<Finding[]> {
+  const fleet = directory.read();
+  assertInspectable(fleet);
+  if (!localControlPlaneNode(fleet)) {
+    if ((only ?? fleet.machine) === fleet.machine) return ownDataPathFindings(fleet);
+    throw new Error(`${fleet.machine} can test only itself: run this on a control-plane node, or pass --kubeconfig`);
+  }
+  const client = await ClusterClient.connect({ kubeconfig: directory.kubeconfig });
+  return dataPathFindings(client, only).finally(() => client.close());
+}
+
+async function ownDataPathFindings({ data, machine }: Fleet): Promise<Finding[]> {
+  const agent = path.join(data, 'node');
+  return readPersistedMachine(agent)?.runtime === 'docker' ? localDataPathFindings(agent, machine) : [];
 }
 
 async function apiFindings(directory: FleetDirectory): Promise<Finding[]> {

@@ -1,4 +1,4 @@
-/** `troupe doctor`: runs read-only security checks and suggests a fix for each problem. */
+/** `troupe doctor`: tests the data path, checks the security settings, and suggests a fix for each problem. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
@@ -9,6 +9,7 @@ import { runningCluster } from '../../../server/process/run-file.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { dependencyFindings } from './dependencies.js';
+import { dataPathFindings } from './data-path.js';
 import { modeFinding } from './files.js';
 import type { Finding, Verdict } from '../../../schemas/findings/finding.js';
 import { type Flags, flagFindings } from './flags.js';
@@ -18,6 +19,10 @@ import { serverFindings } from './servers.js';
 export interface DoctorOptions {
   readonly data?: string;
   readonly fleet?: string;
+  readonly kubeconfig?: string;
+  /** Either of these two restricts the checks to the data path. */
+  readonly dataPath?: boolean;
+  readonly node?: string;
   readonly output?: string;
   /** For a multi-process cluster. */
   readonly bus?: string;
@@ -27,7 +32,12 @@ export interface DoctorOptions {
 /** Sets the exit code to 1 if any check is `bad`. Throws if no cluster is running. */
 export async function runDoctor(options: DoctorOptions): Promise<void> {
   const { data = defaultData, output, bus, store } = options;
-  const fleet = selectFleet(options);
+  const fleet = options.kubeconfig === undefined ? selectFleet(options) : undefined;
+  const isDataPathOnly = options.dataPath === true || options.node !== undefined;
+  if (isDataPathOnly && fleet)
+    return report(await (await import('./fleet.js')).fleetDataPathFindings(fleet, options.node), output, '');
+  if (isDataPathOnly || options.kubeconfig !== undefined)
+    return report(await (await import('./remote.js')).remoteFindings(options, isDataPathOnly), output, '');
   if (fleet) {
     if ((bus ?? store) !== undefined)
       throw new Error('--bus and --store do not apply: a fleet runs its own NATS and Redis');
@@ -47,6 +57,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
       ...fileFindings(directory),
       ...dependencyFindings([]),
       ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
+      ...(await dataPathFindings(client)),
     ];
     report(findings, output, ' To change flags, stop the cluster first; its data is kept.');
     if (!run) process.stderr.write(separateProcessesNote);

@@ -12,11 +12,13 @@ import { DNS_PORT } from '../../dns/dns-server.js';
 import { recordTypes } from '../../dns/message-format.js';
 import { questionOf, upstreamQuery } from '../../dns/upstream-query.js';
 import { explainFailure } from './explain-failure.js';
+import { PacketTrace } from './packet-trace.js';
 import { type Connection, PROBE_PORT, ProbePod } from './probe-pod.js';
 import type { TestedNetwork, TestedNode } from './tested-network.js';
 
-/** A failure counts only if it happens again after this pause. */
-const CONFIRM_PAUSE_MS = 500;
+const CONFIRM_PAUSE_MS = 300;
+/** After this long, a failure is reported without a trace. */
+const TRACE_START_MS = 3_000;
 
 interface Attempt extends Connection {
   readonly target: DataPathTarget;
@@ -33,7 +35,7 @@ export async function probeDataPath(network: TestedNetwork, node: TestedNode, cl
     const service = testFrontend(network.services, server.link.address);
     await network.rules.setTestFrontend(service);
     const attempts = attemptsOf(service, network, node);
-    const errors = await connectTwice(client, attempts, clock);
+    const { errors, trace } = await confirmFailures(client, await connectAll(client, attempts), clock);
     const checks = attempts.map(async (attempt): Promise<DataPathCheck> => {
       const { target, address, port, datagram } = attempt;
       const [check, detail] = [{ target, address: `${address}:${port}` }, errors.get(attempt)];
@@ -42,7 +44,9 @@ export async function probeDataPath(network: TestedNetwork, node: TestedNode, cl
       if (excuse !== undefined) return { ...check, outcome: 'skipped', detail: excuse };
       const to = { address, port, protocol: datagram ? 'UDP' : 'TCP' } as const;
       const frontend = target === 'service' ? service : network.rules.frontendAt(to);
-      return { ...check, outcome: 'failed', detail, ...(await explainFailure(network, client.link, to, frontend)) };
+      const dropped = trace?.find([to, ...(frontend?.ends ?? [])]);
+      const obstacle = await explainFailure({ target, client: client.link, frontend, dropped }, network, node);
+      return { ...check, outcome: 'failed', detail, ...obstacle };
     });
     return [...(await Promise.all(checks)), ...(node.dns ? [] : [DNS_DISABLED])];
   } finally {
@@ -84,14 +88,24 @@ function dnsAttempt(
   return { target: 'dns', address, port: DNS_PORT, datagram, excuse };
 }
 
-/** Returns the errors of the attempts that failed both times. */
-async function connectTwice(client: ProbePod, attempts: readonly Attempt[], clock: Clock) {
-  const failing = async (some: readonly Attempt[]) => {
-    const errors = await client.connect(some);
-    return new Map(some.flatMap((attempt, i) => (errors[i] === undefined ? [] : [[attempt, errors[i]] as const])));
-  };
-  const first = await failing(attempts);
-  if (first.size === 0) return first;
-  await sleep(clock, CONFIRM_PAUSE_MS);
-  return failing([...first.keys()]);
+/** Returns the error of each attempt that failed. */
+async function connectAll(client: ProbePod, attempts: readonly Attempt[]): Promise<Map<Attempt, string>> {
+  const errors = await client.connect(attempts);
+  return new Map(attempts.flatMap((attempt, i) => (errors[i] === undefined ? [] : [[attempt, errors[i]] as const])));
+}
+
+/** Repeats failed attempts while their packets are traced. A failure counts only if it happens again. */
+async function confirmFailures(client: ProbePod, first: ReadonlyMap<Attempt, string>, clock: Clock) {
+  if ([...first.keys()].every(({ excuse }) => excuse?.() !== undefined)) return { errors: first };
+  const [trace, endMs] = [new PacketTrace(client.link), clock.monotonic() + TRACE_START_MS];
+  try {
+    // nft gives no sign when it has begun to trace, and a rejected connection is over at once.
+    for (let errors = first, isTracing = false; ; isTracing = trace.hasPackets) {
+      await sleep(clock, CONFIRM_PAUSE_MS);
+      errors = await connectAll(client, [...errors.keys()]);
+      if (errors.size === 0 || isTracing || clock.monotonic() > endMs) return { errors, trace };
+    }
+  } finally {
+    await trace.stop();
+  }
 }

@@ -11,8 +11,8 @@ import { sources } from '../perl/sources.mjs';
 import type { PodLinks, ProbeLink } from '../pod-links.js';
 
 export const PROBE_PORT = 8_080;
-/** Covers two retransmissions of a SYN. */
-const WAIT_SECONDS = 4;
+/** Covers a retransmitted SYN. */
+const WAIT_SECONDS = 3;
 /** Only a process that hangs lives this long. */
 const LIFETIME_MS = 120_000;
 

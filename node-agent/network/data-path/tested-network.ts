@@ -14,9 +14,16 @@ export interface TestedNetwork {
   problem(): string | undefined;
 }
 
+export interface Obstacle {
+  readonly cause: string;
+  readonly fix: string;
+}
+
 export interface TestedNode {
   /** The nameserver that pods get. Undefined if cluster DNS is disabled. */
   readonly dns: { readonly address: string; readonly domain: string; readonly isExternal: boolean } | undefined;
   /** Whether the node is connected to its control plane. */
   isOnline(): boolean;
+  /** Reads the configuration of the machine's firewall. Never rejects. */
+  findFirewallProblems(): Promise<readonly Obstacle[]>;
 }

@@ -1,0 +1,29 @@
+/** The checks of `troupe doctor` that need only the API, and so work from any machine. */
+import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import { type Finding, ok, warn } from '../../../schemas/findings/finding.js';
+import type { FindingList } from '../../../schemas/findings/finding-list.js';
+import { dataPathFindings } from './data-path.js';
+
+/** Throws one line if the API is unreachable. */
+export async function remoteFindings(
+  options: ConnectOptions & { readonly node?: string },
+  isDataPathOnly: boolean,
+): Promise<Finding[]> {
+  const client = await ClusterClient.connect(options);
+  try {
+    const security = isDataPathOnly ? [] : await securityFindings(client);
+    const dataPath = await dataPathFindings(client, options.node);
+    return [...security, ...(dataPath.length > 0 ? dataPath : [ok('data path', 'simulated nodes carry no traffic')])];
+  } finally {
+    client.close();
+  }
+}
+
+async function securityFindings(client: ClusterClient): Promise<readonly Finding[]> {
+  try {
+    return (await client.get<FindingList>('/troupe/v1/findings')).findings;
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    return [warn('security settings', `not checked: ${error.message}`, 'run this on a control-plane node')];
+  }
+}

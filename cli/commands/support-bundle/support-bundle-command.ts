@@ -1,0 +1,29 @@
+/** Defines `troupe support-bundle`. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { parseDirectory } from '../../../server/flags/shared-flags.js';
+import { examples } from '../../../server/process/command-line.js';
+
+const TIMEOUT_SECONDS = 60;
+const TIMEOUT_SECONDS_MAX = 3_600;
+
+function parseSeconds(text: string): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= TIMEOUT_SECONDS_MAX) return Number(text);
+  throw new InvalidArgumentError(`Use a number of seconds from 1 to ${TIMEOUT_SECONDS_MAX}.`);
+}
+
+export function addSupportBundle(program: Command): void {
+  program
+    .command('support-bundle')
+    .description('Collect versions, rules, logs and problems into one file, without secrets')
+    .argument('[file]', 'File to create (default: troupe-support-TIME.tar.gz)')
+    .option(
+      '--data-dir, --data <dir>',
+      `Data directory of the cluster or node; if no cluster runs there, this machine's fleet is used (default: "./.troupe")`,
+      parseDirectory,
+    )
+    .addOption(new Option('--fleet <file>', "Path to this machine's fleet file").conflicts('data'))
+    .option('--kubeconfig <file>', 'Kubeconfig for the API, for example on a worker (default: that of the cluster)')
+    .option('--timeout <seconds>', 'Leave out what has not been collected by then', parseSeconds, TIMEOUT_SECONDS)
+    .addHelpText('after', examples('support-bundle', ['', '--data /var/lib/troupe /tmp/report.tar.gz']))
+    .action(async (file, options) => (await import('./main.js')).writeSupportBundle(file, options));
+}
