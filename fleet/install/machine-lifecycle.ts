@@ -20,7 +20,8 @@ import { hasSystemd, type MachinePlan, unitFile } from './machine-plan.js';
 import { programsToRecord } from '../state/server-programs.js';
 import { clearProcessStatus, readProcessStatus } from '../state/process-status.js';
 
-const readyDeadlineMs = 120_000;
+/** A single-board computer with an SD card, or an emulated machine, needs minutes. */
+const readyDeadlineMs = 300_000;
 const pollIntervalMs = 200;
 const stopDeadlineMs = 90_000;
 

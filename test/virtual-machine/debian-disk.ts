@@ -6,7 +6,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Progress } from '../../server/process/progress.js';
 import { withPackages } from '../../tools/debian-package.js';
-import { cachedDirectory, debianRoot } from '../platforms/debian-root.js';
+import { cachedDirectory, commandIn, debianRoot } from '../platforms/debian-root.js';
 
 const run = promisify(execFile);
 const suite = 'trixie';
@@ -17,6 +17,8 @@ const KERNEL = 'linux-image-cloud-amd64';
 const settings = path.resolve(import.meta.dirname, '../../../test/virtual-machine/server-settings.sh');
 
 export interface DebianDisk {
+  /** The command that runs the QEMU of Debian 13, which emulates faster than that of Debian 12. */
+  readonly qemu: readonly string[];
   readonly kernel: string;
   /** A raw image that is shared, so boot a copy. */
   readonly disk: string;
@@ -33,10 +35,12 @@ export async function debianDisk(progress: Progress): Promise<DebianDisk> {
     const root = await debianRoot({ suite, packages: PACKAGES.split(' '), configure: true }, progress);
     await progress.step('Building the disk image', () => build(root, path.join(into, 'root'), filesIn(into)));
   });
-  return filesIn(directory);
+  const emulator = await debianRoot({ suite, packages: ['qemu-system-x86'] }, progress);
+  const firmware = ['qemu', 'seabios'].flatMap((name) => ['-L', path.join(emulator, 'usr/share', name)]);
+  return { ...filesIn(directory), qemu: [...commandIn(emulator, 'usr/bin/qemu-system-x86_64'), ...firmware] };
 }
 
-async function build(shared: string, root: string, { kernel, disk }: DebianDisk): Promise<void> {
+async function build(shared: string, root: string, { kernel, disk }: Omit<DebianDisk, 'qemu'>): Promise<void> {
   await run('cp', ['-a', shared, root]);
   const has = readFileSync(path.join(root, 'var/lib/dpkg/status'), 'utf8');
   await withPackages(path.dirname(root), { names: [KERNEL], suite, has }, async (archives) => {

@@ -15,7 +15,8 @@ export type Ports = Readonly<Record<keyof typeof GUEST_PORTS, number>>;
 const BOOT_DEADLINE_MS = 600_000;
 const SCRIPT_DEADLINE_MS = 900_000;
 /** Without address randomization, QEMU can reuse the code that it has translated for an earlier process. */
-const FAST_UNDER_EMULATION = 'norandmaps nokaslr mitigations=off init_on_alloc=0 audit=0 nowatchdog tsc=reliable';
+const FAST_UNDER_EMULATION =
+  'norandmaps nokaslr mitigations=off init_on_alloc=0 hardened_usercopy=off randomize_kstack_offset=off audit=0 nowatchdog preempt=none tsc=reliable';
 const KERNEL_LINE = `root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet panic=-1 no_timer_check ${FAST_UNDER_EMULATION}`;
 
 export class DebianServer {
@@ -41,11 +42,16 @@ export class DebianServer {
       ['-accel', 'tcg,thread=multi,tb-size=1024', '-cpu', 'Nehalem', '-smp', '2', '-m', '3072'],
       ['-nodefaults', '-no-reboot', '-display', 'none', '-serial', `file:${log}`, '-device', 'virtio-rng-pci'],
       ['-drive', `file=${disk},format=raw,if=none,id=disk,cache=unsafe`, '-device', 'nvme,drive=disk,serial=1'],
-      ['-netdev', `user,id=net,restrict=on,ipv6=off,${forwards.join()}`, '-device', 'virtio-net-pci,netdev=net'],
+      [
+        '-netdev',
+        `user,id=net,restrict=on,ipv6=off,${forwards.join()}`,
+        '-device',
+        'virtio-net-pci,netdev=net,romfile=',
+      ],
       ['-kernel', this.image.kernel, '-append', `${KERNEL_LINE} ${kernelArguments}`],
     ];
     // QEMU exits with this process, however that ends.
-    const qemu = spawn('setpriv', ['--pdeathsig', 'KILL', 'qemu-system-x86_64', ...args.flat()], {
+    const qemu = spawn('setpriv', ['--pdeathsig', 'KILL', ...this.image.qemu, ...args.flat()], {
       stdio: ['ignore', 'ignore', 'inherit'],
     });
     this.#qemu = qemu;

@@ -11,7 +11,7 @@ import { DebianServer } from './debian-server.js';
 import { buildPackage, init, install, mainJob, networkd, reboot, reset } from './machine-steps.js';
 import { fetchKubeconfig, kubectlFor, type Step } from './systemd-step.js';
 
-const PACKAGES = { 'qemu-system-x86_64': 'qemu-system-x86', mke2fs: 'e2fsprogs', busybox: 'busybox-static' };
+const PACKAGES = { mke2fs: 'e2fsprogs', busybox: 'busybox-static' };
 
 const progress = new Progress();
 let archive: Promise<string> | undefined;

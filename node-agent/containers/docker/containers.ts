@@ -3,6 +3,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { ContainerInspectInfo } from 'dockerode';
+import { OomKills } from '../../cgroups/oom-kills.js';
 import {
   type ContainerResources,
   type ContainerSpec,
@@ -74,6 +75,8 @@ function checkMemory({ memoryBytes }: ContainerResources): void {
 }
 
 export class DockerContainers {
+  private readonly oomKills = new OomKills();
+
   constructor(
     private readonly engine: Engine,
     private readonly owner: Owner,
@@ -87,6 +90,7 @@ export class DockerContainers {
       oomScoreAdjMin: await this.sandboxes.oomScoreAdjMin(),
       seccompProfile: await this.seccompProfile(spec),
     };
+    if (spec.cgroupParent) this.oomKills.watch(spec.cgroupParent);
     const options = containerOptions(spec, this.owner, sandbox, machine);
     try {
       return (await this.engine.urgent((docker) => docker.createContainer(createRequest(options)))).id;
@@ -104,7 +108,17 @@ export class DockerContainers {
 
   async find(id: string): Promise<ContainerState | undefined> {
     const found = await this.inspect(id);
-    return found && containerStateOf(found);
+    return found && containerStateOf(this.withOomKill(found));
+  }
+
+  /** Adds an OOM kill that the engine has missed. */
+  private withOomKill(found: ContainerInspectInfo): ContainerInspectInfo {
+    const { State: state, HostConfig: config } = found;
+    if (!config.CgroupParent) return found;
+    if (state.Running) this.oomKills.watch(config.CgroupParent);
+    const wasKilled = !state.Running && (state.OOMKilled || state.ExitCode === SIGKILL_EXIT);
+    if (!wasKilled || !this.oomKills.explains(config.CgroupParent, found.Id)) return found;
+    return { ...found, State: { ...state, OOMKilled: true } };
   }
 
   /**

@@ -11,6 +11,11 @@ import { parseServerInfo } from './server-info.js';
 /** A reply that should be immediate is overdue after this time. */
 const OVERDUE_MS = 300;
 /**
+ * On a slow machine most replies are overdue, and the TLS handshakes of the probes would delay them further. So after
+ * this many overdue replies have arrived within the period, only much later ones are probed.
+ */
+const FALSE_ALARMS = { max: 3, periodMs: 60_000, overdueMs: 3_000 };
+/**
  * A reachable machine accepts a TCP connection within this time, however busy it is. Each attempt sends a new SYN,
  * which reaches the current holder of the address.
  */
@@ -29,20 +34,33 @@ export interface FailoverProbeDependencies {
 
 export class FailoverProbe {
   #isProbing = false;
+  /** When the latest overdue replies arrived, oldest first. */
+  #falseAlarmsMs: readonly number[] = [];
 
   constructor(private readonly dependencies: FailoverProbeDependencies) {}
 
   /** Calls `onOther` if `answer` is overdue and a server with a different run id replies at the address first. */
   watchReply(answer: Promise<unknown>, runId: string, onOther: () => void): void {
     let isSettled = false;
-    const timer = this.dependencies.clock.after(OVERDUE_MS, () => {
-      if (!this.#isProbing) void this.#probe(runId, () => isSettled, onOther);
+    const { clock } = this.dependencies;
+    const timer = clock.after(this.#overdueMs(), () => {
+      if (this.#isProbing) return;
+      void this.#probe(runId, () => isSettled, onOther);
+      const onArrived = () =>
+        (this.#falseAlarmsMs = [...this.#falseAlarmsMs, clock.monotonic()].slice(-FALSE_ALARMS.max));
+      answer.then(onArrived, () => {});
     });
     const onSettled = () => {
       isSettled = true;
       timer.cancel();
     };
     answer.then(onSettled, onSettled);
+  }
+
+  #overdueMs(): number {
+    const oldestMs = this.#falseAlarmsMs.at(-FALSE_ALARMS.max) ?? Number.NEGATIVE_INFINITY;
+    const isSlow = this.dependencies.clock.monotonic() - oldestMs < FALSE_ALARMS.periodMs;
+    return isSlow ? FALSE_ALARMS.overdueMs : OVERDUE_MS;
   }
 
   async #probe(runId: string, isSettled: () => boolean, onOther: () => void): Promise<void> {
