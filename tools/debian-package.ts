@@ -48,6 +48,8 @@ export interface DebianPackages {
    * downloaded.
    */
   readonly has: string | undefined;
+  /** For example `arm64`. The default is this machine's. */
+  readonly architecture?: string;
 }
 
 /**
@@ -61,7 +63,7 @@ export async function withPackages(
   const apt = path.join(directory, 'apt');
   try {
     await prepare(apt, wanted);
-    await run('apt-get', ['-q', ...options(apt), 'update']);
+    await run('apt-get', ['-q', ...options(apt, wanted), 'update']);
     const fetched = await download(apt, wanted);
     if (fetched.length === 0) throw new Error('apt-get downloaded nothing');
     await work(fetched);
@@ -78,17 +80,19 @@ async function prepare(apt: string, { suite, has }: DebianPackages): Promise<voi
   writeFileSync(path.join(apt, 'status'), has ?? '');
 }
 
-async function download(apt: string, { names, suite, has }: DebianPackages): Promise<string[]> {
+async function download(apt: string, wanted: DebianPackages): Promise<string[]> {
+  const { names, suite, has } = wanted;
   const command =
     has === undefined
       ? ['download', ...names.map((name) => `${name}/${suite}`)]
       : ['-y', '--download-only', '--no-install-recommends', 'install', ...names];
-  await run('apt-get', ['-q', ...options(apt), ...command], { cwd: apt });
+  await run('apt-get', ['-q', ...options(apt, wanted), ...command], { cwd: apt });
   return globSync([path.join(apt, '*.deb'), path.join(apt, 'cache/archives/*.deb')]);
 }
 
-function options(apt: string): string[] {
+function options(apt: string, { architecture }: DebianPackages): string[] {
   const settings = {
+    ...(architecture && { 'APT::Architecture': architecture, 'APT::Architectures': architecture }),
     'Dir::Etc::SourceList': path.join(apt, 'sources.list'),
     'Dir::Etc::SourceParts': '/dev/null',
     'Dir::Etc::Preferences': '/dev/null',

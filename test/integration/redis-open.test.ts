@@ -55,7 +55,9 @@ real('a read-only replica is rejected, and the error asks for the primary', asyn
 real('a promoted replica is not used before its data is on its own disk', async (t) => {
   const master = await startRedis(t);
   await master.control.mset(Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`key-${i}`, 'value'])));
-  const replica = await startRedis(t, { replicaOf: master, settings: { 'rdb-key-save-delay': '60000' } });
+  // After a load from disk, Valkey 9.1 reuses the snapshot as its append-only file, and has nothing left to write.
+  const settings = { 'rdb-key-save-delay': '60000', 'repl-diskless-load': 'swapdb' };
+  const replica = await startRedis(t, { replicaOf: master, settings });
   while (!/master_link_status:up/.test(await replica.control.info())) await pause(20);
   await replica.control.call('REPLICAOF', 'NO', 'ONE');
   const early = await refused(t, replica.url, {}, /still writing its append-only file/);

@@ -4,24 +4,27 @@
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
+import type { Progress } from '../../server/process/progress.js';
 import { debianMirror, withPackages } from '../../tools/debian-package.js';
+import { cachedDirectory } from '../platforms/debian-root.js';
 
 const run = promisify(execFile);
-const SUITE = 'bookworm';
+export const SUITE = 'bookworm';
 const outputMax = 64 * 1_048_576;
 
-/** Idempotent: reuses an existing, complete root filesystem. */
-export async function makeDebian(root: string): Promise<void> {
-  const isWhole = path.join(root, 'is-whole');
-  if (existsSync(isWhole)) return;
-  rmSync(root, { recursive: true, force: true });
-  const options = ['--variant=minbase', '--include=systemd-sysv', SUITE, root, await debianMirror()];
-  await run('debootstrap', options, { maxBuffer: outputMax });
-  writeFileSync(isWhole, '');
+/** Returns the root filesystem, which all checkouts share. */
+export async function minimalDebian(progress: Progress): Promise<string> {
+  const directory = await cachedDirectory('bare-debian', async (into) => {
+    const options = ['--variant=minbase', '--include=systemd-sysv', SUITE, `${into}/root`, await debianMirror()];
+    await progress.step('Building a minimal Debian system', () =>
+      run('debootstrap', options, { maxBuffer: outputMax }),
+    );
+  });
+  return path.join(directory, 'root');
 }
 
 /** Returns the PID of the machine's init process, or undefined if the machine exits before reporting it. */
@@ -36,7 +39,7 @@ async function firstProcess(supply: ChildProcess): Promise<string | undefined> {
 export class BareDebian {
   private constructor(
     /** The PID of its init process. */
-    private readonly pid: string,
+    readonly pid: string,
     private readonly ended: Promise<unknown>,
     private readonly disk: string,
   ) {}
@@ -85,7 +88,7 @@ export class BareDebian {
   }
 
   /** Runs a shell script as root and returns its output. Rejects with the output if a command fails. */
-  async types(script: string): Promise<string> {
+  async types(script: string, onLine?: (line: string) => void): Promise<string> {
     const shell = [
       'env',
       '-i',
@@ -96,7 +99,9 @@ export class BareDebian {
       `exec 2>&1\n${script}`,
     ];
     try {
-      return (await run('nsenter', ['-a', '-t', this.pid, ...shell], { maxBuffer: outputMax })).stdout;
+      const running = run('nsenter', ['-a', '-t', this.pid, ...shell], { maxBuffer: outputMax });
+      if (onLine) createInterface(running.child.stdout!).on('line', onLine);
+      return (await running).stdout;
     } catch (error) {
       const { stdout, message } = error as { stdout?: string; message: string };
       throw new Error(`${script.trim()}\n\n${stdout ?? message}`);

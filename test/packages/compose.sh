@@ -1,4 +1,4 @@
-# deploy/compose, which lies in the folder $1, by Debian's docker-compose and with the image of `npm run package`.
+# Runs deploy/compose, which is in the directory $1, with Debian's docker-compose. The image has Troupe in $2.
 docker tag "$(docker images -q troupe)" troupe:local
 compose() { docker-compose -f "$folder/compose.yaml" "$@"; }
 folder=$1
@@ -11,7 +11,7 @@ for _ in $(seq 60); do
   if compose exec -T gateway-1 cat /data/admin.kubeconfig > /root/admin.kubeconfig; then break; fi
   sleep 1
 done
-k apply -f /usr/lib/troupe/deploy/examples/hello.yaml || { compose logs --tail 10; exit 1; }
+k apply -f "$2/deploy/examples/hello.yaml" || { compose logs --tail 10; exit 1; }
 k rollout status deployment/hello
 compose kill host-1 host-2
 k scale deployment/hello --replicas 5

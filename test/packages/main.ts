@@ -1,29 +1,41 @@
 /**
  * `npm run check:packages -- PACKAGE…` tests the output of `npm run package` on a minimal Debian 12 without a network,
  * npm or a compiler. Each package must run workloads, its systemd units must start and stop correctly, and `troupe
- * reset` must restore the machine to its state before `troupe init`.
+ * reset` must restore the machine to its state before `troupe init`. `arm64` runs that .deb under emulation, and
+ * `dockerfile` builds and runs deploy/compose/Dockerfile.
  */
 import { execFileSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import path from 'node:path';
 import { Progress } from '../../server/process/progress.js';
 import { scriptOf } from '../harness/manual.js';
-import { BareDebian, makeDebian } from './bare-debian.js';
+import { findArchitecture } from '../../tools/package/architecture.js';
+import { debianRoot } from '../platforms/debian-root.js';
+import { checkArm64 } from './arm64.js';
+import { BareDebian, minimalDebian, SUITE } from './bare-debian.js';
+import { buildDockerfile } from './dockerfile.js';
+import { fedoraRoot, imitateFedora } from './fedora.js';
+import { aptRepository } from './local-mirrors.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');
-const debian = path.join(build, 'bare-debian');
+const own = findArchitecture(process.arch);
 const progress = new Progress();
 
 interface Way {
+  /** The machine's root filesystem. The default is a minimal Debian. */
+  readonly root?: (progress: Progress) => Promise<string>;
   readonly install: (machine: BareDebian) => Promise<unknown>;
   /** Scripts from this directory, with their arguments. */
   readonly steps: readonly (readonly string[])[];
 }
 
+const dockerRoot = (): Promise<string> =>
+  debianRoot({ suite: SUITE, packages: ['docker.io', 'docker-compose', 'systemd-sysv'], configure: true }, progress);
+
 /** How each package is installed, and which scripts test it. */
 const ways: Readonly<Record<string, Way>> = {
   file: {
-    install: (machine) => installAsDocumented(machine, 'troupe-*[0-9]', 'Single file'),
+    install: (machine) => installAsDocumented(machine, `troupe-*-${own.debian}`, 'Single file'),
     steps: [['main-job.sh']],
   },
   deb: {
@@ -31,18 +43,38 @@ const ways: Readonly<Record<string, Way>> = {
       await machine.installs(['iproute2', 'nftables']); // The package's dependencies.
       // The machine has no network from which to fetch recommended packages.
       await machine.types('echo \'APT::Install-Recommends "false";\' > /etc/apt/apt.conf.d/no-recommends');
-      await installAsDocumented(machine, '*.deb', 'Debian package');
+      await installAsDocumented(machine, `*_${own.debian}.deb`, 'Debian package');
+      machine.copies(
+        await aptRepository(await minimalDebian(progress), ['redis-server', 'nats-server']),
+        'srv/repository',
+      );
     },
-    steps: [['main-job.sh'], ['upgrade.sh', '/root/troupe_*.deb']],
+    steps: [['main-job.sh'], ['upgrade.sh', '/root/troupe_*.deb'], ['apt.sh']],
+  },
+  rpm: {
+    root: fedoraRoot,
+    async install(machine) {
+      await imitateFedora(machine, progress);
+      await installAsDocumented(machine, `*.${own.rpm}.rpm`, 'RPM package');
+    },
+    steps: [['main-job.sh'], ['rpm-upgrade.sh', '/root/troupe-*.rpm'], ['dnf.sh']],
   },
   image: {
+    root: dockerRoot,
     async install(machine) {
-      await machine.installs(['docker.io', 'docker-compose']);
       machine.copies(path.resolve(build, '../deploy/compose'), 'root/compose');
       await machine.types('systemctl start docker');
       await installAsDocumented(machine, '*-image.tar.gz', 'Container image');
     },
-    steps: [['image.sh'], ['compose.sh', '/root/compose']],
+    steps: [['image.sh'], ['compose.sh', '/root/compose', '/usr/lib/troupe']],
+  },
+  dockerfile: {
+    root: dockerRoot,
+    async install(machine) {
+      await machine.types('systemctl start docker');
+      await buildDockerfile(machine, progress);
+    },
+    steps: [['compose.sh', '/root/troupe/deploy/compose', '/opt/troupe']],
   },
   offline: {
     async install(machine) {
@@ -69,16 +101,27 @@ function packageCalled(pattern: string): string {
 
 async function main(names: readonly string[]): Promise<void> {
   if (process.getuid?.() !== 0) throw new Error('this check starts machines, which requires root');
-  const chosen = Object.entries(ways).filter(([name]) => names.length === 0 || names.includes(name));
-  if (chosen.length < names.length) throw new Error(`unknown package; valid names are ${Object.keys(ways).join(', ')}`);
-  const making = [path.join(build, 'tools/package/main.js'), ...chosen.map(([name]) => name)];
-  execFileSync(process.execPath, making, { stdio: 'inherit' });
-  await progress.step('Building a minimal Debian system', () => makeDebian(debian));
-  for (const [name, way] of chosen) await onMachine(name, way);
+  const known = [...Object.keys(ways), 'arm64'];
+  if (names.some((name) => !known.includes(name)))
+    throw new Error(`unknown package; valid names are ${known.join(', ')}`);
+  for (const name of names.length > 0 ? names : known) {
+    if (name === 'arm64') {
+      buildPackage('deb', '--arch', 'arm64');
+      await checkArm64(packageCalled('*_arm64.deb'), progress);
+    } else {
+      if (name !== 'dockerfile') buildPackage(name);
+      await onMachine(name, ways[name]!);
+    }
+    progress.print(`${name}: passed`);
+  }
 }
 
-async function onMachine(name: string, { install, steps }: Way): Promise<void> {
-  const machine = await BareDebian.start(debian);
+function buildPackage(...args: readonly string[]): void {
+  execFileSync(process.execPath, [path.join(build, 'tools/package/main.js'), ...args], { stdio: 'inherit' });
+}
+
+async function onMachine(name: string, { root = minimalDebian, install, steps }: Way): Promise<void> {
+  const machine = await BareDebian.start(await root(progress));
   try {
     await progress.step(`${name}: installing`, () => install(machine));
     for (const [script, ...words] of steps) {

@@ -1,0 +1,27 @@
+/** Imitates Fedora with Debian's dnf and rpm, and a local repository that has Fedora's package names. */
+import { execFile } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import type { Progress } from '../../server/process/progress.js';
+import { debianRoot } from '../platforms/debian-root.js';
+import { type BareDebian, SUITE } from './bare-debian.js';
+
+const PACKAGES = ['dnf', 'rpm', 'createrepo-c', 'rpmlint', 'systemd-sysv', 'passwd', 'iproute2', 'nats-server'];
+const VALKEY_PROGRAMS = ['valkey-server', 'valkey-cli', 'valkey-check-rdb'];
+
+export const fedoraRoot = (progress: Progress): Promise<string> =>
+  debianRoot({ suite: SUITE, packages: PACKAGES, configure: true }, progress);
+
+export async function imitateFedora(machine: BareDebian, progress: Progress): Promise<void> {
+  const valkey = await debianRoot({ suite: 'trixie', packages: ['valkey-server'] }, progress);
+  const programs = VALKEY_PROGRAMS.map((name) => `/usr/bin/${name}`);
+  const { stdout } = await promisify(execFile)('chroot', [valkey, 'ldd', ...programs]);
+  const libraries = [...new Set(stdout.match(/\/\S+(?= \(0x)/g))];
+  for (const [directory, files] of Object.entries({ bin: programs, lib: libraries }))
+    for (const file of files)
+      cpSync(path.join(valkey, file), machine.fileIn(`opt/valkey/${directory}/${path.basename(file)}`), {
+        dereference: true,
+      });
+  await machine.does('fedora.sh');
+}
