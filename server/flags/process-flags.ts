@@ -39,7 +39,7 @@ const serviceRangeHelp =
 const secondRangeHelp = 'for dual-stack, add an IPv6 CIDR: 10.96.0.0/12,fd00:10:96::/112';
 const networkHelp = 'Route Service addresses to pods (default: as at the last start; on in a new cluster)';
 const serviceDriverHelp =
-  'Service proxy implementation (default: as at the last start; on a new node, ipvs if the kernel supports it)';
+  'Service proxy implementation (default: as at the last start; on a new node, ipvs if it works on this machine)';
 const ingressProxyHelp =
   'Run the ingress proxy for Ingresses and Gateways (default: as at the last start; on in a new cluster)';
 const rebalanceHelp = 'Evict pods from overloaded or no longer eligible nodes when a better node has room';

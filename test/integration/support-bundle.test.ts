@@ -86,7 +86,8 @@ const planted: readonly object[] = [
     metadata: { name: 'shop' },
     spec: {
       chart: 'shop',
-      repo: `https://user:${canary('url')}@127.0.0.1:9`,
+      repo: `https://127.0.0.1:9/${canary('url')}`,
+      serviceAccountName: 'default',
       suspend: true,
       valuesContent: `key: ${canary('values')}`,
       values: { nested: { key: canary('structured') } },

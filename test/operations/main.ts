@@ -11,6 +11,7 @@ import { caRotation } from './ca-rotation.js';
 import { backups } from './backups.js';
 import { clocks, clocksSetAhead } from './clocks.js';
 import { dataDirectory } from './data-directory.js';
+import { dataPath } from './data-path.js';
 import { earlyWorker } from './early-worker.js';
 import { formats } from './formats.js';
 import { machines } from './machines.js';
@@ -35,6 +36,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   backups,
   clocks,
   'data-directory': dataDirectory,
+  'data-path': dataPath,
   'early-worker': earlyWorker,
   formats,
   machines,
@@ -56,7 +58,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'wrong-clock': wrongClock,
 };
 /** The scenarios that run real containers, and how many machines each needs. */
-const machinesWithDocker: Readonly<Record<string, number>> = { manual: 3, 'moving-volumes': 1 };
+const machinesWithDocker: Readonly<Record<string, number>> = { 'data-path': 2, manual: 3, 'moving-volumes': 1 };
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
 async function main(names: readonly string[]): Promise<void> {

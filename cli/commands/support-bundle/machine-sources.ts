@@ -22,6 +22,7 @@ const COMMANDS: Readonly<Record<string, string>> = {
   'network/nftables.txt': 'nft --handle list ruleset',
   'network/iptables.txt': 'iptables-save -c',
   'network/ip6tables.txt': 'ip6tables-save -c',
+  'network/iptables-legacy.txt': 'iptables-legacy-save -c',
   'network/ufw.txt': 'ufw status verbose',
   'network/firewalld.txt': 'firewall-cmd --list-all-zones',
   'network/addresses.txt': 'ip -details address',
@@ -33,7 +34,6 @@ const COMMANDS: Readonly<Record<string, string>> = {
 };
 
 const FILES: Readonly<Record<string, string>> = {
-  'machine/os-release.txt': '/etc/os-release',
   'machine/meminfo.txt': '/proc/meminfo',
   'machine/cgroups.txt': '/proc/cgroups',
   'machine/cgroup-controllers.txt': '/sys/fs/cgroup/cgroup.controllers',
@@ -49,7 +49,9 @@ const versionsSource: Source = {
   async collect() {
     const system = { platform: process.platform, architecture: process.arch, kernel: os.release() };
     const machine = { cpus: os.availableParallelism(), memoryBytes: os.totalmem(), load: os.loadavg() };
-    return { kind: 'json', value: { troupe: troupeVersion, node: process.version, ...system, ...machine } };
+    const release = await readFile('/etc/os-release', 'utf8').catch(() => '');
+    const [, distribution] = /^PRETTY_NAME="?([^"\n]*)/m.exec(release) ?? [];
+    return { kind: 'json', value: { troupe: troupeVersion, node: process.version, distribution, ...system, ...machine } };
   },
 };
 
