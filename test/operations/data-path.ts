@@ -29,7 +29,10 @@ export const dataPath: Scenario = async (lab, progress) => {
 
   await progress.step('a user needs get on nodes/network', async () => {
     const grant = async (name: string, resource: string) => {
-      const [head, rules] = [{ apiVersion: `${RBAC}/v1`, metadata: { name } }, [{ apiGroups: [''], resources: [resource], verbs: ['get', 'list'] }]];
+      const [head, rules] = [
+        { apiVersion: `${RBAC}/v1`, metadata: { name } },
+        [{ apiGroups: [''], resources: [resource], verbs: ['get', 'list'] }],
+      ];
       await create(m1, { ...head, kind: 'ClusterRole', rules });
       const roleRef = { apiGroup: RBAC, kind: 'ClusterRole', name };
       await create(m1, { ...head, kind: 'ClusterRoleBinding', roleRef, subjects: [{ kind: 'User', name: 'vera' }] });
@@ -54,7 +57,7 @@ export const dataPath: Scenario = async (lab, progress) => {
 
   await progress.step('support bundles', async () => {
     const password = shell(m1, 'cat /etc/troupe/redis-admin.password').trim();
-    shell(m1, `echo 'rejected ${password}' >> /var/lib/troupe/host/host.log`);
+    shell(m1, `echo 'rejected ${password}' >> /var/lib/troupe-machine/host/host.log`);
     for (const machine of [m1, m2]) {
       assert.match(await outputOf(machine, 'support-bundle', '/var/lib/bundle.tar.gz'), /^Wrote /m);
       const text = shell(machine, 'tar -xzOf /var/lib/bundle.tar.gz');
@@ -67,6 +70,8 @@ export const dataPath: Scenario = async (lab, progress) => {
     block(m1, 'iif != lo tcp dport 6443 reject');
     assert.match(await doctor(m2), /^bad .*cannot reach the API at 10\.250\.0\.1:6443 either\. Fix: on 10\.250\.0\.1/);
     block(m1, 'iif != lo meta l4proto tcp reject with tcp reset');
-    await eventually(async () => assert.match(await doctor(m2), /^ok .*the API was not tested, because the node is offline/));
+    await eventually(async () =>
+      assert.match(await doctor(m2), /^ok .*the API was not tested, because the node is offline/),
+    );
   });
 };

@@ -19,7 +19,7 @@ export interface BundleTarget {
 }
 
 const DEFAULT_DATA = './.troupe';
-const DEFAULT_FLEET_DATA = '/var/lib/troupe';
+const DEFAULT_FLEET_DATA = '/var/lib/troupe-machine';
 
 /** A damaged fleet file must not prevent a bundle. */
 function dataOf(fleet: FleetDirectory): string {

@@ -51,7 +51,10 @@ const versionsSource: Source = {
     const machine = { cpus: os.availableParallelism(), memoryBytes: os.totalmem(), load: os.loadavg() };
     const release = await readFile('/etc/os-release', 'utf8').catch(() => '');
     const [, distribution] = /^PRETTY_NAME="?([^"\n]*)/m.exec(release) ?? [];
-    return { kind: 'json', value: { troupe: troupeVersion, node: process.version, distribution, ...system, ...machine } };
+    return {
+      kind: 'json',
+      value: { troupe: troupeVersion, node: process.version, distribution, ...system, ...machine },
+    };
   },
 };
 
