@@ -48,6 +48,8 @@ async function main(argv: readonly string[]): Promise<void> {
   try {
     // The client parses its own arguments, because commander would consume the `--` in `exec POD -- COMMAND`.
     if (word === 'k' || word === 'kubectl') process.exitCode = await (await import('./commands/k/main.js')).k(rest);
+    else if (word === 'node-container')
+      await (await import('./commands/node-container/main.js')).runInNodeContainer(rest);
     else if (word === 'helm' && !/^(-h|--help)$/.test(rest[0] ?? ''))
       await (await import('./commands/helm/main.js')).runHelm(rest);
     else await run(await commandFor(word, rest[0]), args);

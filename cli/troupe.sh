@@ -1,12 +1,19 @@
 #!/bin/sh
 # `troupe`: finds Troupe's Node and execs it, so that no launcher stays in memory beside a server.
-self=$(readlink -f "$0")
-root=${self%/*/*}
+self=$0
+case $self in */*) ;; *) self=./$self ;; esac
+# Not every readlink has -f.
+while [ -L "$self" ]; do
+  target=$(readlink "$self")
+  case $target in /*) self=$target ;; *) self=${self%/*}/$target ;; esac
+done
+root=$(CDPATH='' cd -P -- "${self%/*}/.." && pwd) || exit
 node=node
 
 # npm installs Node inside the package, where it affects neither other packages nor a project's PATH.
 find_node() {
-  for place in "$root/node_modules/troupe" "$root"/node_modules/node-linux-* "$root"/../node-linux-*; do
+  for place in "$root/node_modules/troupe" "$root"/node_modules/node-linux-* "$root"/../node-linux-* \
+    "$root"/node_modules/node-*darwin-* "$root"/../node-*darwin-*; do
     if [ -x "$place/bin/node" ]; then
       node=$place/bin/node
       return
@@ -26,6 +33,11 @@ export MALLOC_ARENA_MAX=2
 # In a checkout, any Node from 18 on installs the pinned one, which compiles what changed and then runs the command.
 if [ -e "$root/cli/bootstrap.cjs" ]; then
   if [ "$node" = node ]; then
+    # An older Node could not even parse the launcher.
+    if ! node -e 'process.exit(parseInt(process.versions.node) >= 18 ? 0 : 1)' 2> /dev/null; then
+      echo "troupe: Node 18 or newer not found (the PATH has $(node --version 2> /dev/null || echo none)): install it from https://nodejs.org" >&2
+      exit 1
+    fi
     node "$root/cli/bootstrap.cjs" install || exit
     find_node
   fi

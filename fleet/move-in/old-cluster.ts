@@ -11,6 +11,7 @@ import { isEncrypted } from '../../runtime/snapshots/encryption/is-encrypted.js'
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import { ENFORCED } from '../../schemas/kinds/core/enforcement.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
+import { readContainerRecord } from '../../server/node/container/container-record.js';
 import { commandLine, dataFlag, displayPath } from '../../server/process/command-line.js';
 import { type PersistedMachine, readPersistedMachine } from '../../server/node/persisted-machine.js';
 import { machineName } from '../../server/node/machine.js';
@@ -40,6 +41,10 @@ export async function withOldCluster<T>(dir: string, work: (old: OldCluster) => 
   if (!existsSync(file))
     throw new Error(
       `${displayPath(dir)} has no store that this user can read: --from must be the data directory of \`${commandLine('up')}\``,
+    );
+  if (readContainerRecord(dir))
+    throw new Error(
+      `the cluster in ${displayPath(dir)} runs its node in a container, and its volumes cannot be moved: create a new cluster, and apply your manifests to it`,
     );
   if (runningCluster(dir))
     throw new Error(

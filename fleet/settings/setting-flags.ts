@@ -38,6 +38,7 @@ export const excludedFlags: Readonly<Record<string, string>> = {
   '--data': chosenOnJoin,
   '--name': chosenOnJoin,
   '--runtime': chosenOnJoin,
+  '--node-container': 'the nodes of a fleet run on their machines, as root',
   '--nodes': oneNode,
   '--node-shapes': oneNode,
   '--bus': ownServers,

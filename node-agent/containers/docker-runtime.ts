@@ -74,6 +74,8 @@ export interface DockerRuntimeOptions {
   readonly interfaces?: PodInterfaces | undefined;
   /** Forwards host ports to the pods that `interfaces` has connected. */
   readonly hostPorts?: HostPorts | undefined;
+  /** Docker's network mode for hostNetwork pods, if the agent runs in a container. */
+  readonly hostNetwork?: string | undefined;
   /** Docker configuration files with registry credentials. They need not exist. */
   readonly loginFiles?: readonly string[];
   readonly credentials?: Pick<CredentialProviders, 'loginsFor'> | undefined;
@@ -127,6 +129,7 @@ export class DockerRuntime implements ContainerRuntime {
       options.network,
       options.interfaces,
       options.hostPorts,
+      options.hostNetwork,
     );
     this.containers = new DockerContainers(this.engine, this.owner, this.sandboxes);
     this.images = new DockerImages(this.engine, clock);

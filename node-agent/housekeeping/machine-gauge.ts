@@ -14,6 +14,12 @@ export interface MachineGauge {
 }
 
 export class LinuxGauge implements MachineGauge {
+  /**
+   * If containers run on another machine, evicting pods frees neither memory nor PIDs here, so these are not observed.
+   * On macOS, `freemem` also counts only unused pages, of which a healthy system has few.
+   */
+  constructor(private readonly isEngineElsewhere = false) {}
+
   async observe(dataDirectory: string, imageDirectory: string | undefined): Promise<Observations> {
     const pods = await statfs(dataDirectory);
     // An agent that is not root may lack access.
@@ -21,11 +27,11 @@ export class LinuxGauge implements MachineGauge {
     const bytes = ({ bsize, blocks, bavail }: typeof pods) => ({ capacity: blocks * bsize, available: bavail * bsize });
     const inodes = ({ files, ffree }: typeof pods) => ({ capacity: files, available: ffree });
     return {
-      'memory.available': { capacity: totalmem(), available: freemem() },
+      ...(!this.isEngineElsewhere && { 'memory.available': { capacity: totalmem(), available: freemem() } }),
       'nodefs.available': bytes(pods),
       'nodefs.inodesFree': inodes(pods),
       ...(images && { 'imagefs.available': bytes(images), 'imagefs.inodesFree': inodes(images) }),
-      ...processes(),
+      ...(!this.isEngineElsewhere && processes()),
     };
   }
 

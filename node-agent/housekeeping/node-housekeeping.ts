@@ -25,6 +25,8 @@ export interface HousekeepingOptions {
   readonly print: (line: string) => void;
   /** How long a shutdown waits for pods. Undefined disables graceful node shutdown. */
   readonly shutdownSeconds?: number | undefined;
+  /** Containers run on another machine than the agent. */
+  readonly isEngineElsewhere?: boolean;
   readonly gauge?: MachineGauge;
   /** Persists the list of pulled images. Defaults to a file in the data directory. */
   readonly imageList?: PersistedText;
@@ -55,7 +57,7 @@ export class NodeHousekeeping implements Housekeeping {
     private readonly options: HousekeepingOptions,
     private readonly agent: HousekeepingContext,
   ) {
-    this.#gauge = options.gauge ?? new LinuxGauge();
+    this.#gauge = options.gauge ?? new LinuxGauge(options.isEngineElsewhere);
     this.#imageList = options.imageList ?? new FileText(path.join(options.dataDirectory, pulledImagesFile));
   }
 

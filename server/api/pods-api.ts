@@ -12,8 +12,11 @@ import { tlsOf } from '../auth/served-certificates.js';
 
 const defaultPort = 6443;
 
-/** Resolves with the port, or with undefined if none could be opened. */
-export type OpenPodsApi = (address: string) => Promise<number | undefined>;
+/**
+ * Resolves with the port, or with undefined if none could be opened. `relay` is where pods connect, if another process
+ * passes their connections on to `address`.
+ */
+export type OpenPodsApi = (address: string, relay?: Listener) => Promise<number | undefined>;
 
 type Listener = NonNullable<BootstrapConfig['podListener']>;
 
@@ -24,13 +27,13 @@ export const createPodsApiOpener =
     logger: Logger,
     publish?: (listener: Listener) => Promise<void>,
   ): OpenPodsApi =>
-  async (address) => {
-    const port = await listen(server.serverForPods(), address, [defaultPort, 0]).catch((error: Error) => {
+  async (address, relay) => {
+    const port = await listen(server.serverForPods(), address, relay ? [0] : [defaultPort, 0]).catch((error: Error) => {
       logger.warn({ address, error: error.message }, 'failed to open the API listener for pods on this node');
       return undefined;
     });
     if (port === undefined) return undefined;
-    publish?.({ address, port }).catch((error: Error) => {
+    publish?.(relay ?? { address, port }).catch((error: Error) => {
       logger.warn(
         { address, error: error.message },
         'failed to publish the endpoint of the Service default/kubernetes',

@@ -42,6 +42,8 @@ const serviceDriverHelp =
   'Service proxy implementation (default: as at the last start; on a new node, ipvs if it works on this machine)';
 const ingressProxyHelp =
   'Run the ingress proxy for Ingresses and Gateways (default: as at the last start; on in a new cluster)';
+const nodeContainerHelp =
+  "Run a new cluster's node in a privileged container, which gives Services without root (default: on if the Docker Engine runs on another machine, as with Docker Desktop)";
 const rebalanceHelp = 'Evict pods from overloaded or no longer eligible nodes when a better node has room';
 
 /** The file is read by cli/config-file.ts. */
@@ -73,6 +75,7 @@ export function defineUp(program: Command): Command {
       'Container runtime: docker or simulated (default: docker if available)',
       parseRuntimeName,
     )
+    .addOption(new Option('--node-container <switch>', nodeContainerHelp).choices(['on', 'off']))
     .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)

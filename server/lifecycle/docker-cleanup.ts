@@ -27,6 +27,8 @@ export class DockerCleanup {
   constructor(
     private readonly dataDirectory: string,
     private readonly progress: Progress,
+    /** No agent can have the log archive open. In a directory of `troupe node`, one may. */
+    private readonly ownsArchive = existsSync(path.join(dataDirectory, 'admin.kubeconfig')),
   ) {}
 
   /** Runs a file operation as root. Use it after `remove`. */
@@ -62,11 +64,11 @@ export class DockerCleanup {
   }
 
   async #removeFrom(docker: DockerAddress, clusterId: string, kills: boolean): Promise<void> {
-    const { clock, progress, asRoot } = this;
+    const { clock, progress, asRoot, dataDirectory, ownsArchive } = this;
     if (process.geteuid?.() !== 0) this.#root = new ContainedRoot({ docker, clusterId, clock });
     if (!kills) {
       const { terminatePods } = await import('./pod-shutdown.js');
-      await terminatePods({ docker, clusterId, clock, asRoot, progress, dataDirectory: this.dataDirectory });
+      await terminatePods({ docker, clusterId, clock, asRoot, progress, dataDirectory, ownsArchive });
     }
     const removed = await progress.step('Removing containers', () =>
       removeClusterFromDocker({ docker, clusterId, clock, asRoot }),

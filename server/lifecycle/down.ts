@@ -12,6 +12,7 @@ import {
   isClusterFile,
   assertWritable,
 } from '../node/data-directory.js';
+import { readContainerRecord } from '../node/container/container-record.js';
 import { DockerCleanup } from './docker-cleanup.js';
 import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../process/machine-directories.js';
 import { Progress } from '../process/progress.js';
@@ -50,15 +51,21 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
   const claims = purge ? claimsWithVolumes(dataDirectory) : [];
   if (claims.length > 0)
     progress.print(`The data directory holds the volumes of these PersistentVolumeClaims: ${shortList(claims)}.`);
+  const container = readContainerRecord(dataDirectory);
+  if (purge && container)
+    progress.print("The node's Docker volume holds the cluster's persistent volumes, if it has any.");
+  const mayHaveClaims = claims.length > 0 || (purge && container !== undefined);
   if (running && purge && !yes && !(await confirmPurge(running, dataDirectory))) return 'Nothing was changed.';
-  if (!running && claims.length > 0 && !yes && isInteractive() && !(await confirm('Delete them too?', false)))
+  if (!running && mayHaveClaims && !yes && isInteractive() && !(await confirm('Delete them too?', false)))
     return 'Nothing was changed.';
   if (running) await progress.step(`Stopping Troupe (process ${running.pid})`, () => stop(running, dataDirectory));
   removeRunFile(dataDirectory);
   if (keepPods)
     return `Pods keep running. \`${commandLine('up', dataFlag(dataDirectory))}\` manages them again, with the same or different flags.`;
   await (await import('../../node-agent/dns/stale-address.js')).removeStaleDnsAddress(dataDirectory);
-  const cleanup = new DockerCleanup(dataDirectory, progress);
+  const cleanup = container
+    ? new (await import('./container-node-cleanup.js')).ContainerNodeCleanup(container.docker, dataDirectory, progress)
+    : new DockerCleanup(dataDirectory, progress);
   await cleanup.remove(purge && !yes, purge); // A purge deletes the volumes, so pods need no graceful stop.
   try {
     await cleanup.asRoot({ kind: 'unmount', path: path.join(dataDirectory, 'pods') });

@@ -1,5 +1,4 @@
 /** `troupe down`: gracefully terminates a cluster's pods after its process has stopped. */
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { KillerServices } from '../../node-agent/pod/container-killer.js';
@@ -22,6 +21,7 @@ export interface PodShutdownOptions {
   readonly progress: Progress;
   /** The directory with the agent's saved pod state. */
   readonly dataDirectory: string;
+  readonly ownsArchive: boolean;
 }
 
 const reportEveryMs = 5_000;
@@ -32,15 +32,13 @@ const namedMax = 5;
  * Throws RuntimeError.
  */
 export async function terminatePods(options: PodShutdownOptions): Promise<void> {
-  const { docker, clusterId, clock, asRoot, dataDirectory, progress } = options;
+  const { docker, clusterId, clock, asRoot, dataDirectory, progress, ownsArchive } = options;
   const known = (await new FileAgentState(path.join(dataDirectory, 'agent.json')).load())?.pods ?? [];
   const logger = silentLogger;
   const event: KillerServices['event'] = ({ metadata: { namespace, name } }, type, _reason, message, container) => {
     if (type === 'Warning') progress.print(`${namespace}/${name}, container ${container}: ${message}`);
   };
   const nodeNames = await nodesInDocker(docker, clusterId, clock);
-  // In a directory of `troupe node`, an agent may still have the archive open.
-  const ownsArchive = existsSync(path.join(dataDirectory, 'admin.kubeconfig'));
   for (const nodeName of nodeNames) {
     const runtime = new DockerRuntime({ docker, nodeName, clusterId, clock, logger, asRoot });
     const services = { runtime, clock, logger, transport: new NetworkProbeTransport(), event };

@@ -15,9 +15,12 @@ export interface RunningCluster {
 const defaultDataDirectory = './.troupe';
 const dataFlags = ['--data', '--data-dir'];
 
-/** Sorted by data directory. Empty on systems without /proc. */
-export function runningClusters(processes = '/proc'): RunningCluster[] {
-  const directories = new Set(pidsIn(processes).flatMap((pid) => dataDirectoriesOf(path.join(processes, pid))));
+/** Sorted by data directory. On systems without /proc, such as macOS, only the `likely` directories are examined. */
+export function runningClusters(processes = '/proc', likely: readonly string[] = []): RunningCluster[] {
+  const pids = pidsIn(processes);
+  const directories = new Set(
+    pids.length === 0 ? likely : pids.flatMap((pid) => dataDirectoriesOf(path.join(processes, pid))),
+  );
   return [...directories].toSorted().flatMap((directory) => {
     const run = runningCluster(directory);
     return run ? [{ directory, run, since: statSync(path.join(directory, 'run.json')).mtime }] : [];

@@ -14,6 +14,7 @@ import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { displayPath } from '../process/command-line.js';
+import { containerRecordFile } from './container/container-record.js';
 import { cacheDirectory } from './machine-caches.js';
 import { siteFiles } from './machine-site.js';
 import { machineFiles } from './persisted-machine.js';
@@ -33,6 +34,7 @@ const clusterFiles = [
   ...machineFiles,
   ...siteFiles,
   sinkCursorsFile,
+  containerRecordFile,
   networkFile,
   dataPathFile,
   policyCheckpointFile,

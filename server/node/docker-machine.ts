@@ -69,6 +69,7 @@ export async function startDocker(
 ): Promise<Machine> {
   const {
     docker,
+    engineLocation,
     upstream,
     reserved,
     thresholds: chosen,
@@ -80,13 +81,13 @@ export async function startDocker(
   const [{ DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost }, network, caches] =
     await Promise.all([
       loadDocker(),
-      openNetwork({ ...deps, addressOwners: () => addressOwnersOf(agent.pods) }, serviceDriver),
+      openNetwork({ ...deps, engineLocation, addressOwners: () => addressOwnersOf(agent.pods) }, serviceDriver),
       openCaches(deps, damage.report),
     ]);
-  const { bus, clock, random, turn, logger, clusterId, policies = true } = deps;
+  const { bus, clock, random, turn, logger, clusterId, policies = true, inContainer } = deps;
   const thresholds = chosen ?? defaultThresholds(deps.isControlPlane);
   const root = await containedRoot({ docker, clusterId, clock });
-  const privileges = { asRoot: root?.run ?? performRootTask, isRootless: root !== undefined };
+  const privileges = { asRoot: root?.run ?? inContainer?.asRoot ?? performRootTask, isRootless: root !== undefined };
   const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
   const hostPorts = await openHostPorts(deps, network);
   const logRoots = logRootsOf(docker, deps.dataDirectory);
@@ -99,7 +100,8 @@ export async function startDocker(
     logger,
     interfaces: guarded ?? network?.links,
     hostPorts,
-    loginFiles: registryCredentialFiles(),
+    hostNetwork: inContainer?.hostNetwork,
+    loginFiles: inContainer?.loginFiles ?? registryCredentialFiles(),
     credentials: await credentialsOf(machine, deps),
     ...privileges,
     ...(root && { startAsRoot: root.start }),
@@ -107,10 +109,11 @@ export async function startDocker(
   const mayInstall = edgeFlags.yes === true;
   const metrics = openMachineMetrics(deps, { thresholds, routesServices: network !== undefined, mayInstall });
   metrics.work.instrument(runtime);
-  const plugins = root ? undefined : await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers));
+  const hasKubeletDirectory = !root && !inContainer;
+  const plugins = hasKubeletDirectory ? await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers)) : undefined;
   const volumes = new DiskVolumes({
     plugins,
-    published: root ? undefined : await publishedVolumes(deps),
+    published: hasKubeletDirectory ? await publishedVolumes(deps) : undefined,
     root: path.join(deps.dataDirectory, 'pods'),
     clock,
     ...privileges,
@@ -123,7 +126,9 @@ export async function startDocker(
   const addresses = addressesOf(nodeName);
   const capacity = { 'ephemeral-storage': diskOf(deps.dataDirectory) };
   const isDnsExternal = machine.dns === 'external';
-  const dns = isDnsExternal ? undefined : await openNodeDns(docker, deps, upstream);
+  // Pods on Docker's network reach the DNS address only if the engine has this process's network namespace.
+  const isDnsReachable = network !== undefined || (!inContainer && engineLocation !== 'elsewhere');
+  const dns = isDnsExternal || !isDnsReachable ? undefined : await openNodeDns(docker, deps, upstream);
   const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
   const testedDns =
     dnsServer === undefined ? undefined : { address: dnsServer, domain: CLUSTER_DOMAIN, isExternal: isDnsExternal };
@@ -195,7 +200,11 @@ export async function startDocker(
     ),
     logArchive: createArchiveOpener(deps, machine.logs, logRoots),
     historyDirectory: path.join(deps.dataDirectory, historyDirectory),
-    loadHousekeeping: createHousekeeping(deps, { thresholds, shutdownSeconds }),
+    loadHousekeeping: createHousekeeping(deps, {
+      thresholds,
+      shutdownSeconds,
+      isEngineElsewhere: engineLocation === 'elsewhere',
+    }),
     options,
   });
   damage.sendTo(agent);
@@ -220,6 +229,7 @@ export async function startDocker(
   const started = agent.start().then(() => void dataPath?.monitor.test());
   return {
     nodeNames: [nodeName],
+    feeds: agent.feeds,
     registered: reportSwitch ? started.then(reportSwitch) : started,
     async stop() {
       await dataPath?.stop();

@@ -23,7 +23,7 @@ export interface HousekeepingContext {
 /** The housekeeping code is loaded lazily. */
 export function createHousekeeping(
   { dataDirectory, isControlPlane, progress }: HousekeepingContext,
-  more: Pick<HousekeepingOptions, 'thresholds' | 'shutdownSeconds'>,
+  more: Pick<HousekeepingOptions, 'thresholds' | 'shutdownSeconds' | 'isEngineElsewhere'>,
 ): LoadHousekeeping {
   const images = { highPercent: 85, lowPercent: 80, ...(isControlPlane && { freeBytes: LAPTOP_FREE_BYTES }) };
   const print = progress.print.bind(progress);

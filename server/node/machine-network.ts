@@ -17,6 +17,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { NodeNetworkContext } from '../../networking/services/frontends.js';
 import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
+import type { EngineLocation } from './engine-location.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import type { Progress } from '../process/progress.js';
 
@@ -40,6 +41,7 @@ interface NetworkDependencies {
   readonly network?: NetworkSwitch | 'undecided';
   /** The cluster may have other nodes, so the control plane assigns this node's pod CIDR. */
   readonly isMultiNode?: boolean;
+  readonly engineLocation?: EngineLocation | undefined;
   readonly serviceRange: string;
   readonly services6?: string | undefined;
   readonly addressOwners?: NodeNetworkOptions['addressOwners'];
@@ -110,7 +112,14 @@ export async function openNetwork(
   };
   if (network === 'undecided')
     return without('an older version created this cluster; start with --network on to enable it');
-  if (process.geteuid?.() !== 0) return without('it requires root');
+  const useContainer = 'start a new cluster with --node-container on';
+  if (deps.engineLocation === 'elsewhere')
+    return without(
+      `the Docker Engine runs on another machine, so cluster DNS and network probes fail too; ${deps.isMultiNode ? 'use an engine on this one' : useContainer}`,
+    );
+  if (process.geteuid?.() !== 0 && deps.engineLocation === 'rootless')
+    return without('it requires an engine that runs as root');
+  if (process.geteuid?.() !== 0) return without(`it requires root${deps.isMultiNode ? '' : `; or ${useContainer}`}`);
   const { NodeNetwork: Network, NoNetworkError } = await import('../../node-agent/network/node-network.js');
   const previous = persisted?.driver ?? (persisted?.pods === undefined ? undefined : 'nftables');
   const driver = await chooseDriver(requestedDriver ?? previous);

@@ -8,6 +8,8 @@ import type { CredentialProvider } from '../../node-agent/containers/credential-
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import type { ServiceDriver } from '../../node-agent/network/services/service-driver.js';
+import type { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
+import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
 import type { ProcessMetrics } from '../../runtime/metrics/metrics-registry.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -18,6 +20,8 @@ import { STANDS_IN_FOR } from '../../schemas/kinds/storage/directory-volumes.js'
 import { dns1123Subdomain, labelValue } from '../../schemas/meta/names.js';
 import type { IngressProxyFlags } from '../flags/ingress-proxy-flags.js';
 import type { LogArchiveLimits } from '../flags/log-archive-flags.js';
+import type { ContainerNodeOptions } from './container/container-node.js';
+import type { EngineLocation } from './engine-location.js';
 import { createArchiveOpener } from './machine-logs.js';
 import type { NetworkSwitch } from './machine-network.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
@@ -30,6 +34,9 @@ export type MachineOptions = { readonly logs?: LogArchiveLimits } & (
   | {
       readonly runtime: 'docker';
       readonly docker: DockerAddress;
+      readonly engineLocation?: EngineLocation;
+      /** Set if the agent runs in a container on the engine's machine, with these options instead of the others. */
+      readonly container?: ContainerNodeOptions;
       readonly unsafeSysctls?: readonly string[];
       readonly seccompDefault?: boolean | undefined;
       readonly reserved?: Readonly<Record<string, string>> | undefined;
@@ -87,10 +94,19 @@ export interface MachineDependencies {
   readonly openPort?: OpenKubeletPort;
   /** Absent if pods can reach the API only through the endpoints of its Service. */
   readonly openPodsApi?: OpenPodsApi | undefined;
+  /** Set in the node's container. */
+  readonly inContainer?: {
+    /** Docker's network mode for hostNetwork pods. */
+    readonly hostNetwork: string;
+    readonly asRoot: RootWork;
+    readonly loginFiles: readonly string[];
+  };
 }
 
 export interface Machine {
   readonly nodeNames: readonly string[];
+  /** Absent unless this process runs the agent of a real node. */
+  readonly feeds?: FeedSubscriptions;
   /** Resolves when all nodes are registered. */
   readonly registered: Promise<void>;
   /** Stops the agents. Containers keep running. */
@@ -102,6 +118,11 @@ export interface Machine {
  * Throws if a node name is invalid.
  */
 export async function startMachine(options: MachineOptions, deps: MachineDependencies): Promise<Machine> {
+  if (options.runtime === 'docker' && options.container) {
+    const { startContainerNode } = await import('./container/container-node.js');
+    const name = machineName(options.container.name);
+    return startContainerNode(options.docker, { ...options.container, name }, deps);
+  }
   const nodeNames = nodeNamesOf(options, deps.name);
   const { bus, progress } = deps;
   const apiService = apiServiceOf(deps.serviceRange);
@@ -169,8 +190,9 @@ export function machineName(host = hostname()): string {
 /**
  * Preloads the agent's modules. That takes as long as opening the store, and can overlap with its disk I/O. Idempotent.
  */
-export async function loadMachine({ runtime }: MachineOptions): Promise<unknown> {
-  return runtime === 'docker'
+export async function loadMachine(options: MachineOptions): Promise<unknown> {
+  if (options.runtime === 'docker' && options.container) return undefined;
+  return options.runtime === 'docker'
     ? (await import('./docker-machine.js')).loadDocker()
     : import('../../node-agent/node/simulated-fleet.js');
 }

@@ -80,7 +80,8 @@ async function resolveRuntime(
     const { seccompDefault, serviceDriver, dns, yes } = options;
     const edge = { ...pickIngressProxyFlags(options), yes };
     const own = { unsafeSysctls, seccompDefault, reserved, thresholds, shutdownSeconds, upstream, serviceDriver, edge };
-    return { runtime: 'docker', docker: engine.docker, providers, dns, ...own };
+    const engineLocation = await (await import('./engine-location.js')).locateEngine(engine.docker);
+    return { runtime: 'docker', docker: engine.docker, engineLocation, providers, dns, ...own };
   }
   if (options.runtime === 'docker')
     throw new Error(
@@ -116,13 +117,9 @@ function warnSimulatedNodes(nodes: number, persisted: PersistedMachine | undefin
   progress.print(`--nodes ${nodes} creates simulated nodes, which run no real containers.${left}`);
 }
 
-/** Warns if the engine may be remote, or differs from the one used at the last start. */
+/** Warns if the engine differs from the one used at the last start. */
 function warnAboutEngine(docker: DockerAddress, persisted: PersistedMachine | undefined, progress: Progress): void {
   const dockerHost = dockerHostOf(docker);
-  if ('host' in docker && !/^(localhost|::1|127\..*)$/.test(docker.host))
-    progress.print(
-      `The Docker Engine at ${dockerHost} must run on this machine, because pod volumes are local directories.`,
-    );
   const before = persisted?.docker && dockerHostOf(persisted.docker);
   if (before !== undefined && before !== dockerHost)
     progress.print(`Using the Docker Engine at ${dockerHost}; existing containers at ${before} are left there.`);

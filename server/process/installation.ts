@@ -4,7 +4,7 @@ import path from 'node:path';
 
 /** This file is compiled into build/server/process, and bundled into build/bundle. */
 const isBundled = path.basename(import.meta.dirname) === 'bundle';
-const rootDirectory = path.resolve(import.meta.dirname, isBundled ? '../..' : '../../..');
+export const rootDirectory = path.resolve(import.meta.dirname, isBundled ? '../..' : '../../..');
 
 export const isCheckout = existsSync(path.join(rootDirectory, 'cli', 'bootstrap.cjs'));
 

@@ -2,6 +2,7 @@
  * `run.json` in the data directory identifies the running process, so that a second `troupe up` can attach to it and
  * `troupe down` can stop it.
  */
+import { spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -47,10 +48,13 @@ export function runningCluster(dataDirectory: string): RunFile | undefined {
   } catch {
     return undefined;
   }
-  return startTicksOf(run.pid) === run.startTicks ? run : undefined;
+  const started = startTicksOf(run.pid);
+  // Older versions recorded no start time on macOS.
+  const isSame = started === run.startTicks || (run.startTicks === '' && process.platform !== 'linux');
+  return started !== undefined && isSame ? run : undefined;
 }
 
-/** Reads field 22 of /proc/PID/stat. Without /proc, returns an empty string if the process exists. */
+/** Reads field 22 of /proc/PID/stat. Without /proc, returns the start time that ps(1) reports. */
 function startTicksOf(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -59,11 +63,8 @@ function startTicksOf(pid: number): string | undefined {
     return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
   } catch {
     if (process.platform === 'linux') return undefined;
-    try {
-      process.kill(pid, 0);
-      return '';
-    } catch {
-      return undefined;
-    }
+    const options = { encoding: 'utf8', env: { LC_ALL: 'C', TZ: 'UTC', PATH: '/bin:/usr/bin' } } as const;
+    const { status, stdout } = spawnSync('ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)], options);
+    return status === 0 ? /^\s*[^Z\s]\S*\s+(.*\S)/.exec(stdout)?.[1] : undefined;
   }
 }

@@ -2,7 +2,7 @@
  * Tests the entry point of the npm scripts in a minimal checkout, whose npm, compiler and bundler only record their
  * calls.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
@@ -15,6 +15,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
@@ -42,7 +43,7 @@ function aCheckout(t: ExecutionContext): Checkout {
     writeFileSync(path.join(folder, file), text);
   };
   const called = (name: string) => `require('node:fs').appendFileSync(${JSON.stringify(log)}, '${name}\\n');`;
-  for (const name of ['bootstrap.cjs', 'node-flags'])
+  for (const name of ['bootstrap.cjs', 'node-flags', 'troupe.sh'])
     cpSync(path.join(root, 'cli', name), path.join(folder, 'cli', name));
   for (const file of ['package-lock.json', 'tsconfig.json', 'cli/main.ts', 'tools/openapi/generate.ts']) put(file, '');
   // With HANG set, the install lasts until the process that started it is killed.
@@ -148,4 +149,70 @@ test('if npm waits for an unresponsive registry, a line reports it and names a c
   writeFileSync(fast, 'const wait = setTimeout; globalThis.setTimeout = (work, ms) => wait(work, ms / 1_000);\n');
   t.is(await codeOf(start('install', { NODE_OPTIONS: `--require ${fast}` })), 0);
   t.deepEqual(calls(), ['said']);
+});
+
+/** The environment in which every Node claims to be that version on that platform. */
+function pretending({ folder }: Checkout, version: string, platform = 'linux', arch = 'x64'): NodeJS.ProcessEnv {
+  const file = path.join(folder, 'pretend.cjs');
+  const define = (object: string, name: string, value: string) =>
+    `Object.defineProperty(${object}, '${name}', { value: '${value}' });`;
+  const lines = [define('process.versions', 'node', version), define('process', 'platform', platform)];
+  writeFileSync(file, [...lines, define('process', 'arch', arch)].join('\n'));
+  return { NODE_OPTIONS: `--require ${file}`, PATH: `${folder}/path:${path.dirname(process.execPath)}:/usr/bin:/bin` };
+}
+
+const runScript = (script: string, env: NodeJS.ProcessEnv) => spawnSync('sh', [script, 'up'], { env, encoding: 'utf8' });
+
+test('a Node that cannot run Troupe is reported in one line, before anything is installed', (t) => {
+  const checkout = aCheckout(t);
+  const cases = [
+    ['22.1.0', 'freebsd', /^troupe: npm has no Node 24 package for freebsd-x64, and this is Node 22.1.0: .*\n$/],
+    ['12.22.9', 'darwin', /^troupe: Node 18 or newer not found .*nodejs.org\n$/],
+    ['24.21.0', 'win32', /^troupe: .*use WSL2.*\n$/],
+  ] as const;
+  for (const [version, platform, message] of cases) {
+    const { status, stderr } = runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, version, platform));
+    t.regex(stderr, message);
+    t.is(status, 1);
+  }
+  t.deepEqual(checkout.calls(), []);
+});
+
+test('on macOS, an older Node hands over to the Node 24 that npm installs', (t) => {
+  const { optionalDependencies } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  for (const arch of ['arm64', 'x64']) {
+    const checkout = aCheckout(t);
+    const name = Object.keys(optionalDependencies).find((candidate) => candidate.endsWith(`darwin-${arch}`));
+    const install = `mkdir -p node_modules/${name}/bin; ln -s ${process.execPath} node_modules/${name}/bin/node`;
+    writeFileSync(path.join(checkout.folder, 'path', 'npm'), `#!/bin/sh\n${install}\n`);
+    const { stderr } = runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, '20.19.0', 'darwin', arch));
+    t.deepEqual(checkout.calls(), ['compile', 'run'], stderr);
+  }
+});
+
+test('a later Node starts without the V8 flags if it rejects one, in a checkout and in a package', (t) => {
+  const checkout = aCheckout(t);
+  const inCheckout = (name: string) => path.join(checkout.folder, name);
+  writeFileSync(inCheckout('build/bundle/main.js'), 'process.stdout.write(JSON.stringify(process.execArgv));');
+  for (const isPackage of [false, true]) {
+    if (isPackage) rmSync(inCheckout('cli/bootstrap.cjs'));
+    const flagsWith = (flags: string) => {
+      writeFileSync(inCheckout('cli/node-flags'), `${flags}\n`);
+      return runScript(inCheckout('cli/troupe.sh'), pretending(checkout, '99.0.0')).stdout;
+    };
+    t.is(flagsWith('--max-semi-space-size=32'), '["--max-semi-space-size=32"]');
+    t.is(flagsWith('--max-semi-space-size=32 --dropped-by-v8'), '[]');
+  }
+});
+
+test('the launcher finds its package through relative links, with a readlink that has no -f', (t) => {
+  const checkout = aCheckout(t);
+  const inCheckout = (name: string) => path.join(checkout.folder, name);
+  rmSync(inCheckout('cli/bootstrap.cjs'));
+  writeFileSync(inCheckout('path/readlink'), '#!/bin/sh\n[ "$1" != -f ] && exec /bin/readlink "$@"\n', { mode: 0o755 });
+  mkdirSync(inCheckout('a b/bin'), { recursive: true });
+  symlinkSync('../../path/troupe', inCheckout('a b/bin/troupe'));
+  symlinkSync('../cli/troupe.sh', inCheckout('path/troupe'));
+  const { stderr } = runScript(inCheckout('a b/bin/troupe'), pretending(checkout, '24.21.0'));
+  t.deepEqual(checkout.calls(), ['run'], stderr);
 });

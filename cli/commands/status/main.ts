@@ -40,7 +40,9 @@ interface StatusOptions {
 
 export async function showStatus({ output, data }: StatusOptions): Promise<void> {
   const wanted = data === undefined ? undefined : path.resolve(data);
-  const running = runningClusters().filter(({ directory }) => wanted === undefined || directory === wanted);
+  const running = runningClusters('/proc', [wanted ?? path.resolve('.troupe')]).filter(
+    ({ directory }) => wanted === undefined || directory === wanted,
+  );
   const fleets = runningFleets(FLEET_FILE).filter(({ fleet }) => wanted === undefined || fleet.data === wanted);
   const clusters = await Promise.all([...running.map(statusOf), ...fleets.map(fleetStatusOf)]);
   const lines = output === 'json' ? [JSON.stringify(clusters, undefined, 2)] : linesOf(clusters, wanted);

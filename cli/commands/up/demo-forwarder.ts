@@ -1,6 +1,7 @@
 /** A small round-robin HTTP proxy in front of the demo's ready pods. It works without Service routing. */
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import type { Session } from '../../../client/session.js';
 import type { ReadyPod, ReadyPods } from './ready-pods.js';
 
 const podPort = 8080;
@@ -9,14 +10,17 @@ const portsTried = 20;
 const answerDeadlineMs = 5_000;
 const connectionsMax = 200;
 
-/** Responds on behalf of a simulated pod, which has no network. */
-export type SimulatedResponder = (pod: ReadyPod, request: IncomingMessage, response: ServerResponse) => void;
+/** Responds on behalf of a pod whose address cannot be reached. */
+export type Responder = (pod: ReadyPod, request: IncomingMessage, response: ServerResponse) => void;
 
-/** Listens on 127.0.0.1:8080 or the next free port, and resolves with the URL. Does not keep the process alive. */
-export async function startForwarder(pods: ReadyPods, simulate?: SimulatedResponder): Promise<string> {
-  const server = http.createServer((request, response) => answer(pods.roundRobin(), request, response, simulate));
+/**
+ * Listens on 127.0.0.1:8080 or the next free port, and resolves with the URL. `sparesFirstPort` leaves 8080 to the
+ * ingress proxy of a user without root. Does not keep the process alive.
+ */
+export async function startForwarder(pods: ReadyPods, respond?: Responder, sparesFirstPort = false): Promise<string> {
+  const server = http.createServer((request, response) => answer(pods.roundRobin(), request, response, respond));
   server.maxConnections = connectionsMax;
-  for (let port = firstPort; ; port++) {
+  for (let port = firstPort + Number(sparesFirstPort); ; port++) {
     try {
       await listen(server, port < firstPort + portsTried ? port : 0);
       server.unref();
@@ -32,14 +36,14 @@ function answer(
   pods: readonly ReadyPod[],
   request: IncomingMessage,
   response: ServerResponse,
-  simulate?: SimulatedResponder,
+  respond?: Responder,
 ): void {
   const [pod, ...others] = pods;
   if (!pod)
     return void response
       .writeHead(503, { 'content-type': 'text/plain', 'retry-after': '1' })
       .end('No hello pod is ready.\n');
-  if (simulate) return simulate(pod, request, response);
+  if (respond) return respond(pod, request, response);
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return void response.writeHead(405, { allow: 'GET, HEAD' }).end();
   const options = {
@@ -63,6 +67,24 @@ function answer(
   });
   onward.end();
 }
+
+/** Reaches the pod through the API's proxy. */
+export const proxyResponder =
+  ({ client }: Session): Responder =>
+  ({ name }, { method, url = '/' }, response) => {
+    if (method !== 'GET' && method !== 'HEAD') return void response.writeHead(405, { allow: 'GET, HEAD' }).end();
+    // The request has the administrator's credentials, so no path may lead out of the pod's proxy.
+    if (!/^(\/[\w-]*)+$/.test(url)) return void response.writeHead(404).end();
+    const where = `/api/v1/namespaces/default/pods/${name}:${podPort}/proxy${url}`;
+    client.open(method, where, { accept: '*/*' }, answerDeadlineMs).then(
+      (found) => {
+        const type = found.headers['content-type'] ?? 'text/plain';
+        found.pipe(response.writeHead(200, { 'content-type': type, 'cache-control': 'no-store', 'x-pod': name }));
+        found.on('error', () => response.destroy());
+      },
+      (error: Error) => response.writeHead(502, { 'content-type': 'text/plain' }).end(`${error.message}\n`),
+    );
+  };
 
 function listen(server: http.Server, port: number): Promise<void> {
   return new Promise((resolve, reject) => {

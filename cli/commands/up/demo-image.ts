@@ -7,9 +7,11 @@ import { DEPENDENCIES } from '../../../server/dependencies/dependency-table.js';
 import { findPackageManager } from '../../../server/dependencies/package-manager.js';
 import { installCommand } from '../../../server/dependencies/plan-dependencies.js';
 import { installDebianPackages } from '../../../server/process/debian-install.js';
+import { exampleFile } from '../../../server/process/installation.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 
+export const DEMO_IMAGE = 'troupe.local/hello:1';
 const busyboxPaths = ['/bin/busybox', '/usr/bin/busybox', '/usr/sbin/busybox'];
 
 interface InstallOptions {
@@ -19,12 +21,8 @@ interface InstallOptions {
 }
 
 /** Throws a one-line Error if no static busybox exists and none may be installed. */
-export async function buildDemoImage(
-  docker: DockerAddress,
-  tag: string,
-  directory: string,
-  options: InstallOptions,
-): Promise<void> {
+export async function buildDemoImage(docker: DockerAddress, options: InstallOptions): Promise<void> {
+  const directory = exampleFile('hello');
   const busybox = await staticBusybox(options);
   const file = (name: string, executable = false) => ({
     content: readFileSync(path.join(directory, name), 'utf8'),
@@ -37,7 +35,7 @@ export async function buildDemoImage(
     '/www/cgi-bin/index.cgi': file('index.cgi', true),
     '/www/cgi-bin/who': file('who.cgi', true),
   };
-  await putBusyboxImage(docker, tag, { busybox, files, changes: ['CMD ["/bin/serve"]', 'EXPOSE 8080'] });
+  await putBusyboxImage(docker, DEMO_IMAGE, { busybox, files, changes: ['CMD ["/bin/serve"]', 'EXPOSE 8080'] });
 }
 
 async function staticBusybox({ yes, progress }: InstallOptions): Promise<string> {

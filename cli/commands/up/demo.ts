@@ -2,10 +2,13 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { buildDemoImage } from './demo-image.js';
-import { type SimulatedResponder, startForwarder } from './demo-forwarder.js';
+import { buildDemoImage, DEMO_IMAGE } from './demo-image.js';
+import { proxyResponder, type Responder, startForwarder } from './demo-forwarder.js';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
+import { knownClusterId } from '../../../server/node/cluster-id.js';
+import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { onPath } from '../../../server/node/docker-engine.js';
 import { exampleFile } from '../../../server/process/installation.js';
 import { apply } from '../k/apply.js';
@@ -22,7 +25,6 @@ export interface DemoOptions {
   readonly progress: Progress;
 }
 
-const image = 'troupe.local/hello:1';
 const replicas = 3;
 const readyDeadlineMs = 60_000;
 const pollMs = 100;
@@ -44,8 +46,11 @@ async function run(options: DemoOptions): Promise<void> {
   const { kubeconfigPath, docker, progress } = options;
   const directory = exampleFile('hello');
   progress.print('');
+  const isInContainer = docker !== undefined && readContainerRecord(path.dirname(kubeconfigPath)) !== undefined;
   if (docker)
-    await progress.step(`Building the demo image ${image}`, () => buildDemoImage(docker, image, directory, options));
+    await progress.step(`Building the demo image ${DEMO_IMAGE}`, () =>
+      isInContainer ? buildInNodeContainer(docker, options) : buildDemoImage(docker, options),
+    );
   const session = await openSession({ kubeconfig: kubeconfigPath, namespace: 'default' });
   const lines: string[] = [];
   const failed = await apply(
@@ -59,9 +64,24 @@ async function run(options: DemoOptions): Promise<void> {
   await progress.step('Waiting for the demo pods', () => untilReady(pods, options));
   const url = await startForwarder(
     pods,
-    docker ? undefined : simulatedResponder(readFileSync(path.join(directory, 'page.html'), 'utf8')),
+    isInContainer
+      ? proxyResponder(session)
+      : docker
+        ? undefined
+        : simulatedResponder(readFileSync(path.join(directory, 'page.html'), 'utf8')),
+    isInContainer,
   );
-  announce(url, pods, options);
+  announce(url, pods, { ...options, isInContainer });
+}
+
+/** The container has a busybox for the engine's architecture. */
+async function buildInNodeContainer(docker: DockerAddress, { kubeconfigPath, progress }: DemoOptions): Promise<void> {
+  const [{ NodeContainers }, { runNodeProcess }] = await Promise.all([
+    import('../../../server/node/container/node-containers.js'),
+    import('../../../server/node/container/node-process.js'),
+  ]);
+  const clusterId = knownClusterId(path.dirname(kubeconfigPath))!;
+  await runNodeProcess(new NodeContainers(docker, clusterId, new SystemClock()), 'demo-image', progress);
 }
 
 async function untilReady(pods: ReadyPods, options: DemoOptions): Promise<void> {
@@ -76,20 +96,20 @@ async function untilReady(pods: ReadyPods, options: DemoOptions): Promise<void> 
   }
 }
 
-function announce(url: string, pods: ReadyPods, options: DemoOptions): void {
-  const { docker, progress } = options;
+function announce(url: string, pods: ReadyPods, options: DemoOptions & { readonly isInContainer: boolean }): void {
+  const { docker, progress, isInContainer } = options;
   progress.print(
     `\nThe demo is running: ${pods.count} pods${docker ? '' : ' (simulated, so Troupe responds on their behalf)'}.`,
   );
   progress.print(`  Open        ${url}  (each request goes to the next pod)`);
   const [pod] = pods.roundRobin();
-  if (pod && docker) progress.print(`  One pod     http://${pod.ip}:8080/  (${pod.name} directly)`);
+  if (pod && docker && !isInContainer) progress.print(`  One pod     http://${pod.ip}:8080/  (${pod.name} directly)`);
   const scale = ['scale', 'deployment', 'hello', '--replicas=5'];
   progress.print(`  Then try    ${onPath('kubectl') ? `kubectl ${scale.join(' ')}` : clientLine(options, ...scale)}`);
 }
 
 /** Serves the demo page for a simulated pod, with a note that no container is involved. */
-function simulatedResponder(page: string): SimulatedResponder {
+function simulatedResponder(page: string): Responder {
   return ({ name, ip, node }, { url }, response) => {
     if (url === '/cgi-bin/who')
       return void response

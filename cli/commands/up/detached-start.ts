@@ -1,6 +1,6 @@
 /** `troupe up --detach`: starts the cluster in a background process, and exits once it is ready. */
 import { spawn } from 'node:child_process';
-import { closeSync, constants, openSync, readFileSync } from 'node:fs';
+import { closeSync, constants, existsSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { createDataDirectory } from '../../../server/node/data-directory.js';
@@ -8,12 +8,27 @@ import type { Progress } from '../../../server/process/progress.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { describeDashboard } from './dashboard-line.js';
 
+const PROGRESS_POLL_MS = 200;
+
 /** Prints the child's output up to that point. If the child exits instead, its exit code is passed on. */
-export async function startDetached(dataDirectory: string, logName: string, progress: Progress): Promise<void> {
+export async function startDetached(
+  dataDirectory: string,
+  logName: string,
+  flags: readonly string[],
+  progress: Progress,
+): Promise<void> {
   const isNew = createDataDirectory(dataDirectory);
   const log = path.join(dataDirectory, logName);
-  const code = await spawnUntilReady(log);
-  const output = readFileSync(log, 'utf8');
+  let shown = 0;
+  // What follows the announcement is held back, because its dashboard line is replaced.
+  const following = setInterval(() => {
+    const [early = ''] = readLog(log).split(/^Troupe is (?:ready|already running)/m, 1);
+    const end = Math.max(shown, early.lastIndexOf('\n') + 1);
+    process.stderr.write(early.slice(shown, end));
+    shown = end;
+  }, PROGRESS_POLL_MS);
+  const code = await spawnUntilReady(log, flags).finally(() => clearInterval(following));
+  const output = readLog(log).slice(shown);
   // The child writes to a log, so it has printed no login link.
   const dashboard = await describeDashboard(runningCluster(dataDirectory)?.dashboardUrl, dataDirectory);
   process.stderr.write(output.replace(/(?<=^ {2}Dashboard +)\S.*/m, () => dashboard));
@@ -28,16 +43,18 @@ export async function startDetached(dataDirectory: string, logName: string, prog
   );
 }
 
+const readLog = (log: string): string => (existsSync(log) ? readFileSync(log, 'utf8') : '');
+
 /**
  * Resolves with undefined once the child is ready, or with its exit code if it exits first. The child gets its own
  * session, so it outlives the terminal.
  */
-function spawnUntilReady(log: string): Promise<number | undefined> {
+function spawnUntilReady(log: string, flags: readonly string[]): Promise<number | undefined> {
   // Append mode lets the file be truncated for rotation while the process writes to it.
   const output = openSync(log, constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND, 0o600);
   const line = process.argv.slice(1).filter((word) => word !== '--detach' && word !== '-d' && word !== '--');
   // The configuration file may set `detach` too.
-  line.push('--no-detach');
+  line.push('--no-detach', ...flags);
   const child = spawn(process.execPath, [...process.execArgv, ...line], {
     detached: true,
     stdio: ['ignore', output, output, 'ipc'],

@@ -1,6 +1,7 @@
 /** Prints how to reach the cluster and what to try next, at the end of every start. */
 import path from 'node:path';
 import { commandLine, dataFlag, shellWord, displayPath } from '../../../server/process/command-line.js';
+import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { onPath } from '../../../server/node/docker-engine.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
 import type { Progress } from '../../../server/process/progress.js';
@@ -16,6 +17,9 @@ export interface ClusterInfo {
 export function printNextSteps({ url, kubeconfigPath, runtime, dashboard }: ClusterInfo, progress: Progress): void {
   progress.print(`  API         ${url}`);
   progress.print(`  kubeconfig  ${displayPath(kubeconfigPath)}`);
+  const [httpPort] = readContainerRecord(path.dirname(kubeconfigPath))?.edgePorts.split(',') ?? [];
+  if (httpPort && runtime === 'docker')
+    progress.print(`  Ingresses   http://localhost${httpPort === '80' ? '' : `:${httpPort}`}`);
   progress.print(`  Dashboard   ${dashboard}\n`);
   progress.print('Try next:');
   for (const command of commandsFor(kubeconfigPath, runtime)) progress.print(`  ${command}`);

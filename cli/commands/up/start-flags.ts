@@ -19,6 +19,7 @@ function flagsOf(options: UpOptions): Flags {
   const flags = {
     '--api': api && `${api.host}:${api.port}`,
     '--runtime': options.runtime,
+    '--node-container': options.nodeContainer,
     '--nodes': options.nodes,
     '--node-shapes': options.nodeShapes,
     '--allowed-unsafe-sysctls': options.allowedUnsafeSysctls,
@@ -63,7 +64,14 @@ function flagsOf(options: UpOptions): Flags {
 /** Also includes the values chosen for flags that were not given. */
 export function effectiveFlags(options: UpOptions, machine: MachineOptions, url: string): Flags {
   const nodes = machine.runtime === 'docker' ? 1 : machine.nodes;
-  return { '--api': new URL(url).host, ...flagsOf(options), '--runtime': machine.runtime, '--nodes': String(nodes) };
+  const container = machine.runtime === 'docker' && machine.container && { '--node-container': 'on' };
+  return {
+    '--api': new URL(url).host,
+    ...flagsOf(options),
+    ...container,
+    '--runtime': machine.runtime,
+    '--nodes': String(nodes),
+  };
 }
 
 /** Returns the flags, such as `--nodes 5` or `--rebalance`, that differ from those of the running cluster. */

@@ -24,6 +24,7 @@ import type { NetworkSwitch } from '../../../server/node/machine-network.js';
 import { dashboardPortsOf, loopbackUrl } from '../../../server/dashboard/loopback-ports.js';
 import type { LocalDashboardFlags } from '../../../server/flags/dashboard-flags.js';
 import { describeDashboard } from './dashboard-line.js';
+import { askForNodeContainer, locateNode } from './node-location.js';
 import { printNextSteps } from './next-steps.js';
 import { Progress } from '../../../server/process/progress.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
@@ -62,6 +63,7 @@ export interface UpOptions
   readonly edge?: IngressProxySetting;
   readonly serviceCidr?: string;
   readonly kubeconfigMerge?: boolean;
+  readonly nodeContainer?: 'on' | 'off' | undefined;
   /** Run the cluster in the background, and exit once it is ready. */
   readonly detach?: boolean;
 }
@@ -88,16 +90,23 @@ export async function up(options: UpOptions): Promise<void> {
   // The demo's page is served by the process that got `--demo`, so that one must be detached too.
   if (running && !(options.detach && options.demo))
     return (await import('./attach.js')).attach(running, dataDirectory, options, progress);
+  const answer = await askForNodeContainer(options, dataDirectory);
   if (options.detach)
     return (await import('./detached-start.js')).startDetached(
       dataDirectory,
       running ? 'demo.log' : 'up.log',
+      answer ? ['--node-container', answer] : [],
       progress,
     );
   const isNew = createDataDirectory(dataDirectory);
   if (options.config !== undefined) holdDataDirectoryOpen(dataDirectory);
   try {
-    await startInForeground(options, dataDirectory, scheduler, progress);
+    await startInForeground(
+      { ...options, nodeContainer: answer ?? options.nodeContainer },
+      dataDirectory,
+      scheduler,
+      progress,
+    );
   } catch (error) {
     if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataDirectory);
     throw error;
@@ -113,7 +122,8 @@ async function startInForeground(
   const persisted = readPersistedMachine(dataDirectory);
   const options = { ...given, authorizationMode: given.authorizationMode ?? persisted?.authorizationMode };
   const { authorizationMode, api } = options;
-  const machine = await resolveMachineOptions(options, dataDirectory, progress);
+  const resolved = await resolveMachineOptions(options, dataDirectory, progress);
+  const machine = await locateNode(resolved, options, dataDirectory, progress);
   if (machine.runtime === 'docker') assertNotRunningCopy(dataDirectory);
   const apiPorts = apiPortsOf(api?.port, persisted?.apiPort);
   const dashboardPorts =
@@ -278,7 +288,7 @@ function announce(
     progress.print(`Port ${wanted} is in use, so the API listens on ${cluster.port}.`);
   const nodes =
     machine.runtime === 'docker'
-      ? 'containers run in Docker'
+      ? `containers run in Docker${machine.container ? ', and so does the node' : ''}`
       : `${machine.nodes} simulated node${machine.nodes === 1 ? '' : 's'}`;
   // performance.now() counts from the process's start.
   progress.print(`\nTroupe is ready after ${(performance.now() / 1000).toFixed(2)} s (${nodes}).`);

@@ -28,6 +28,8 @@ export interface SandboxEnvironment {
   readonly image: string;
   /** The Docker network for pods that do not use the host network. */
   readonly network: string;
+  /** The network mode of pods that use the host network. */
+  readonly hostNetwork?: string | undefined;
   readonly oomScoreAdjMin: number;
   /** Set if the agent assigns the address and connects the sandbox itself. */
   readonly address?: string | undefined;
@@ -45,7 +47,7 @@ const IPV6_ON = { 'net.ipv6.conf.all.disable_ipv6': '0', 'net.ipv6.conf.default.
 export function sandboxOptions(
   spec: SandboxSpec,
   owner: Owner,
-  { image, network, oomScoreAdjMin, address, secondAddress, hasIpv6 }: SandboxEnvironment,
+  { image, network, hostNetwork = 'host', oomScoreAdjMin, address, secondAddress, hasIpv6 }: SandboxEnvironment,
 ): ContainerCreateOptions {
   const ports = portOptions(spec.hostNetwork || address ? [] : spec.ports);
   return {
@@ -64,7 +66,7 @@ export function sandboxOptions(
     // time.
     ...(address && { NetworkDisabled: true }),
     HostConfig: {
-      NetworkMode: spec.hostNetwork ? 'host' : address ? 'none' : network,
+      NetworkMode: spec.hostNetwork ? hostNetwork : address ? 'none' : network,
       ...(spec.hostNetwork ? { UTSMode: 'host' } : {}),
       IpcMode: spec.hostIPC ? 'host' : 'shareable',
       ...(spec.hostPID ? { PidMode: 'host' } : {}),

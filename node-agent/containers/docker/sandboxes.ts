@@ -39,7 +39,7 @@ function namespacesOf(found: ContainerInspectInfo): SandboxNamespaces {
   const { NetworkMode, PidMode, IpcMode } = found.HostConfig;
   return {
     id: found.Id,
-    hostNetwork: NetworkMode === 'host',
+    hostNetwork: /^(host$|container:)/.test(NetworkMode ?? ''),
     hostPID: PidMode === 'host',
     hostIPC: IpcMode === 'host',
     sharedPid: found.Config.Labels[labels.sharedPid] === 'true',
@@ -78,6 +78,7 @@ export class DockerSandboxes {
     private readonly network = DEFAULT_NETWORK,
     private readonly interfaces?: PodInterfaces,
     private readonly hostPorts?: HostPorts,
+    private readonly hostNetwork?: string,
   ) {}
 
   async create(spec: SandboxSpec, isWanted = () => true): Promise<Sandbox> {
@@ -235,7 +236,7 @@ export class DockerSandboxes {
     const oomScoreAdjMin = await this.oomScoreAdjMin();
     const address = needsDocker(spec) ? undefined : await this.takeAddress(spec).catch(startFailed);
     const secondAddress = address && this.interfaces?.pairOf?.(address);
-    const given = { address, secondAddress, hasIpv6 };
+    const given = { address, secondAddress, hasIpv6, hostNetwork: this.hostNetwork };
     const surroundings = { image: PAUSE_IMAGE, network: this.network, oomScoreAdjMin, ...given };
     const options = sandboxOptions(spec, this.owner, surroundings);
     try {

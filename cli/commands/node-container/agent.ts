@@ -1,0 +1,111 @@
+/** The node agent in the node's container. It talks to `troupe up` on its standard input and output. */
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import path from 'node:path';
+import type { Link } from '../../../bus/link/link.js';
+import { LinkStreams } from '../../../bus/link/link-streams.js';
+import { LinkedBus } from '../../../bus/link/linked-bus.js';
+import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
+import type { Logger } from '../../../runtime/process/logger.js';
+import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
+import { LogMirror } from '../../../server/node/container/log-mirror.js';
+import type { NodePoll, NodePollReply, NodeStart, RelayedServer } from '../../../server/node/container/messages.js';
+import { dialAsStream, streamOfSocket } from '../../../server/node/container/socket-stream.js';
+import { awaitDataPathReport, requestDataPathReport } from '../../../server/node/data-path-file.js';
+import { type Machine, startMachine } from '../../../server/node/machine.js';
+import { persistMachine } from '../../../server/node/persisted-machine.js';
+import { resolveMachineOptions } from '../../../server/node/resolve-machine-options.js';
+import { listen } from '../../../server/process/listen.js';
+import { processPorts } from '../../../server/process/process-ports.js';
+import { Progress } from '../../../server/process/progress.js';
+import { writeRunFile } from '../../../server/process/run-file.js';
+import type { EngineMachine } from './engine-machine.js';
+import { findOfferedPorts } from './offered-ports.js';
+
+const USUAL_PORTS = { api: 6_443, kubelet: 10_250 };
+/** For all pods of the node together. */
+const CONNECTIONS_MAX = 1_024;
+
+/** Resolves when the link has closed and the agent has stopped. `onPoll` is called while `troupe up` is alive. */
+export async function runAgent(link: Link, opening: Promise<EngineMachine>, onPoll: () => void): Promise<void> {
+  let machine: Machine | undefined;
+  const streams = new LinkStreams(link);
+  link.handle('start', async (start: NodeStart) => {
+    const engineMachine = await opening;
+    machine = await startAgent(start, engineMachine, link, streams);
+    const services = start.context.network === 'on' ? machine.feeds?.subscribe(serviceFeed) : undefined;
+    const mirror = new LogMirror(engineMachine.dataDirectory);
+    let addresses: ReadonlyMap<number, string> = new Map();
+    link.handle('poll', async (pieces: NodePoll): Promise<NodePollReply> => {
+      onPoll();
+      addresses = await findOfferedPorts(services?.items.values() ?? []);
+      return { ports: [...addresses.keys()], cursors: mirror.append(pieces) };
+    });
+    link.handle('data-path', (testsAgain: boolean) =>
+      (testsAgain ? requestDataPathReport : awaitDataPathReport)(engineMachine.dataDirectory),
+    );
+    streams.handle('port', (port: number) => dialAsStream(addresses.get(port) ?? '127.0.0.1', port));
+  });
+  await link.closed;
+  await machine?.stop();
+}
+
+async function startAgent(
+  { choice, context, isIngressProxyOff, hasPodsApi, logins }: NodeStart,
+  { dataDirectory, hostNetwork, asRoot }: EngineMachine,
+  link: Link,
+  streams: LinkStreams,
+): Promise<Machine> {
+  const ports = processPorts(relayingLogger(link), new Progress());
+  const options = await resolveMachineOptions({ ...choice, runtime: 'docker' }, dataDirectory, ports.progress);
+  // The clean-up of `troupe down` finds the pods by these two files.
+  writeFileAtomicSync(path.join(dataDirectory, 'cluster-id'), `${context.clusterId}\n`, 0o644);
+  persistMachine(dataDirectory, options);
+  writeRunFile(dataDirectory, { url: '', runtime: 'docker' });
+  const loginFiles = logins.map((text, index) => {
+    writeFileSync(`/run/logins-${index}.json`, text, { mode: 0o600 });
+    return `/run/logins-${index}.json`;
+  });
+  const relay = (kind: RelayedServer['kind'], address: string) => relayServer(kind, address, link, streams);
+  return startMachine(options, {
+    ...ports,
+    ...context,
+    bus: new LinkedBus(link, streams),
+    dataDirectory,
+    isControlPlane: true,
+    ingressProxy: { host: '127.0.0.1', isOff: isIngressProxyOff },
+    openPort: (_node, address) => relay('kubelet', address),
+    openPodsApi: hasPodsApi ? (address) => relay('api', address) : undefined,
+    inContainer: { hostNetwork, asRoot, loginFiles },
+  });
+}
+
+function relayingLogger(link: Link): Logger {
+  const write = (level: keyof Logger) => (fields: Record<string, unknown>, message: string) => {
+    if (level === 'debug' && process.env['TROUPE_LOG_LEVEL'] !== 'debug') return;
+    link.notify('log', [level, JSON.parse(JSON.stringify(fields)), message]);
+  };
+  return { debug: write('debug'), info: write('info'), warn: write('warn'), error: write('error') };
+}
+
+/** Listens on behalf of a server of `troupe up`, and returns the port. */
+async function relayServer(
+  kind: RelayedServer['kind'],
+  address: string,
+  link: Link,
+  streams: LinkStreams,
+): Promise<number | undefined> {
+  let target: number | undefined;
+  const server = createServer({ allowHalfOpen: true }, (socket) =>
+    streams.connect(streamOfSocket(socket), 'server', target),
+  );
+  server.maxConnections = CONNECTIONS_MAX;
+  const start = async (host: string, port: number): Promise<number> => {
+    await once(server.listen({ host, port }), 'listening');
+    return (server.address() as AddressInfo).port;
+  };
+  const port = await listen({ start }, address, [USUAL_PORTS[kind], 0]);
+  target = await link.call('open-server', { kind, address, port } satisfies RelayedServer);
+  return target ? port : undefined;
+}

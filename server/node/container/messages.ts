@@ -1,0 +1,41 @@
+/** What `troupe up` and the process in the node's container send each other. Both are always of the same build. */
+import type { MachineDependencies } from '../machine.js';
+import type { MachineChoice } from '../resolve-machine-options.js';
+import type { LogCursors, LogPiece } from './log-mirror.js';
+
+/** Where the container has the engine's socket. */
+export const ENGINE_SOCKET = '/engine.sock';
+/** Where the container has Troupe's files. */
+export const INSTALLATION = '/opt/troupe';
+
+/** The argument of the call `start`, which returns once the node is registered. */
+export interface NodeStart {
+  readonly choice: MachineChoice;
+  readonly context: Pick<MachineDependencies, 'clusterId' | 'serviceRange' | 'services6' | 'network' | 'policies'> & {
+    readonly name: string;
+  };
+  readonly isIngressProxyOff: boolean;
+  /** Whether pods get a route to the API. */
+  readonly hasPodsApi: boolean;
+  /** The user's Docker configuration files, reduced to their registry credentials. */
+  readonly logins: readonly string[];
+}
+
+/** The argument of the call `poll`, which also shows the container that `troupe up` is alive. */
+export type NodePoll = readonly LogPiece[];
+
+export interface NodePollReply {
+  /** The TCP ports to offer on the user's loopback address. */
+  readonly ports: readonly number[];
+  readonly cursors: LogCursors;
+}
+
+/** The argument of the call `open-server`: the container listens on behalf of the API server. */
+export interface RelayedServer {
+  readonly kind: 'api' | 'kubelet';
+  readonly address: string;
+  readonly port: number;
+}
+
+/** The output of a command other than the agent, once it has succeeded. */
+export const DONE = 'done\n';

@@ -1,0 +1,142 @@
+/**
+ * The node's objects in the engine: a volume with its data, a container that only holds its network namespace, and the
+ * container in which its processes run. The last one can thus be replaced while pods keep their network.
+ */
+import { hostname } from 'node:os';
+import { Readable } from 'node:stream';
+import type { ContainerCreateOptions } from 'dockerode';
+import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
+import { Engine } from '../../../node-agent/containers/docker/engine.js';
+import type { DockerInfo } from '../../../node-agent/containers/docker/host-info.js';
+import { ensurePauseImage, PAUSE_IMAGE } from '../../../node-agent/containers/docker/pause-image.js';
+import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
+import type { Clock } from '../../../runtime/process/clock.js';
+import type { Progress } from '../../process/progress.js';
+import { nodeContainerName } from './container-record.js';
+import { ENGINE_SOCKET } from './messages.js';
+import { packNodeFiles } from './node-files.js';
+import { ensureNodeImage, NODE_IMAGE, removeOtherNodeImages } from './node-image.js';
+
+/** Not the label of the cluster's pods, which the agent removes from inside the container. */
+const LABEL = 'io.troupe.node-of';
+/** In addition to Docker's defaults. `Privileged` requests every capability, and fails where the engine lacks one. */
+const CAPABILITIES = ['DAC_READ_SEARCH', 'NET_ADMIN', 'NET_RAW', 'SYS_ADMIN', 'SYS_CHROOT', 'SYS_NICE', 'SYS_PTRACE'];
+/** As for the kubelet. */
+const OOM_SCORE_ADJ = -999;
+const NO_LOG = { Type: 'none', Config: {} };
+
+export class NodeContainers {
+  readonly engine: Engine;
+  /** Of the container and of the volume. */
+  readonly name: string;
+  readonly #networkName: string;
+  /** Read once, because a checkout may be rebuilt while this process runs. */
+  #files: Buffer | undefined;
+
+  constructor(
+    private readonly docker: DockerAddress,
+    readonly clusterId: string,
+    clock: Clock,
+  ) {
+    this.engine = new Engine(docker, clock);
+    this.name = nodeContainerName(clusterId);
+    this.#networkName = `${this.name}-network`;
+  }
+
+  /** Starts what is not running, and copies this build of Troupe in. Idempotent. */
+  async ensure(progress: Pick<Progress, 'print'>): Promise<void> {
+    const { engine, name } = this;
+    await ensureNodeImage(engine, progress);
+    const [network, node] = await Promise.all([this.#inspect(this.#networkName), this.#inspect(name)]);
+    if (!network?.State.Running || !node?.State.Running || !node.Config.Image.endsWith(NODE_IMAGE)) {
+      await removeForcibly(engine, name);
+      if (!network?.State.Running) await this.#startNetwork();
+      await engine.call((docker) => docker.createVolume({ Name: name, Labels: { [LABEL]: this.clusterId } }));
+      await this.#startNode();
+      await removeOtherNodeImages(engine);
+    }
+    const files = (this.#files ??= packNodeFiles());
+    await engine.call((docker) => docker.getContainer(name).putArchive(Readable.from([files]), { path: '/' }));
+  }
+
+  async exist(): Promise<boolean> {
+    return (await this.#inspect(this.#networkName)) !== undefined;
+  }
+
+  /** Idempotent. */
+  async remove(withVolume: boolean): Promise<void> {
+    for (const name of [this.name, this.#networkName]) await removeForcibly(this.engine, name);
+    if (withVolume) await this.engine.find((docker) => docker.getVolume(this.name).remove());
+  }
+
+  #inspect(name: string) {
+    return this.engine.find((docker) => docker.getContainer(name).inspect());
+  }
+
+  async #startNetwork(): Promise<void> {
+    await ensurePauseImage(this.engine);
+    await this.#replace({
+      name: this.#networkName,
+      Image: PAUSE_IMAGE,
+      HostConfig: { NetworkMode: 'bridge', CapDrop: ['ALL'], ReadonlyRootfs: true, LogConfig: NO_LOG },
+    });
+  }
+
+  /** An engine does not report where its socket is on its own machine, or which capabilities it can grant. */
+  async #startNode(): Promise<void> {
+    const errors: Error[] = [];
+    for (const socket of socketCandidates(this.docker, await this.engine.call((docker) => docker.info())))
+      for (const mayAdjustOomScore of [true, false]) {
+        try {
+          return await this.#replace(this.#nodeOptions(socket, mayAdjustOomScore));
+        } catch (error) {
+          errors.push(error as Error);
+        }
+      }
+    await removeForcibly(this.engine, this.name);
+    throw new Error(`failed to start the node's container: ${errors[1]!.message}`);
+  }
+
+  async #replace(options: ContainerCreateOptions & { readonly name: string }): Promise<void> {
+    await removeForcibly(this.engine, options.name);
+    const Labels = { [LABEL]: this.clusterId };
+    const container = await this.engine.call((docker) => docker.createContainer({ ...options, Labels }));
+    await this.engine.call(() => container.start(), 'start-failed');
+  }
+
+  #nodeOptions(socket: string, mayAdjustOomScore: boolean) {
+    const hostConfig = {
+      NetworkMode: `container:${this.#networkName}`,
+      PidMode: 'host',
+      UTSMode: 'host',
+      UsernsMode: 'host',
+      CgroupnsMode: 'host',
+      CapAdd: mayAdjustOomScore ? [...CAPABILITIES, 'SYS_RESOURCE'] : CAPABILITIES,
+      ...(mayAdjustOomScore && { OomScoreAdj: OOM_SCORE_ADJ }),
+      SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
+      MaskedPaths: [],
+      ReadonlyPaths: [],
+      Tmpfs: { '/run': 'mode=755' },
+      LogConfig: NO_LOG,
+      // The engine's directories are mounted from inside, because Docker Desktop translates the paths of bind mounts.
+      Mounts: [
+        { Type: 'bind' as const, Source: socket, Target: ENGINE_SOCKET },
+        { Type: 'volume' as const, Source: this.name, Target: '/volume' },
+      ],
+    };
+    const Env = [`DOCKER_HOST=unix://${ENGINE_SOCKET}`, 'MALLOC_ARENA_MAX=2'];
+    return { name: this.name, Image: NODE_IMAGE, Entrypoint: ['sleep', 'infinity'], Env, HostConfig: hostConfig };
+  }
+}
+
+/**
+ * The paths at which the engine's machine may have its socket. Docker Desktop's raw socket bypasses the proxy that
+ * would look for pods' volumes on the user's machine.
+ */
+function socketCandidates(docker: DockerAddress, info: DockerInfo): string[] {
+  const usual = '/var/run/docker.sock';
+  if (info.OperatingSystem.includes('Docker Desktop')) return [`${usual}.raw`, usual];
+  // Colima's socket is in the shared home directory: its machine sees the file, but cannot connect to it.
+  const own = 'socketPath' in docker ? docker.socketPath : usual;
+  return [...new Set(info.Name === hostname() ? [own, usual] : [usual, own])];
+}

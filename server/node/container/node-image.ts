@@ -1,0 +1,106 @@
+/**
+ * The image of the node's container: Node.js and the programs that the agent runs. Troupe's own files are copied in at
+ * each start, so most upgrades keep the image.
+ */
+import { hash } from 'node:crypto';
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import type { Engine } from '../../../node-agent/containers/docker/engine.js';
+import { tarArchive } from '../../../node-agent/containers/tar-archive.js';
+import type { Progress } from '../../process/progress.js';
+
+/** The version is that of the Node.js packages in package.json. */
+export const BASE_IMAGE = 'node:24.21.0-bookworm-slim';
+export const NODE_PACKAGES = ['busybox-static', 'haproxy', 'iproute2', 'netbase', 'nftables'];
+const REPOSITORY = 'troupe/node';
+
+/** The container shares the PID namespace of the engine's machine, and uses that machine's own systemctl. */
+const RECIPE = String.raw`FROM ${BASE_IMAGE}
+RUN apt-get update \
+  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ${NODE_PACKAGES.join(' ')} \
+  && rm -rf /var/lib/apt/lists/* \
+  && printf '#!/bin/sh\nexec nsenter -t 1 -m systemctl "$@"\n' > /usr/local/bin/systemctl \
+  && chmod 755 /usr/local/bin/systemctl
+`;
+
+export const NODE_IMAGE = `${REPOSITORY}:${hash('sha256', RECIPE).slice(0, 12)}`;
+
+const REPORT_EVERY_MS = 10_000;
+/** The longest time without output from the build. */
+const SILENCE_MS_MAX = 600_000;
+const PROXY_VARIABLES = ['http_proxy', 'https_proxy', 'no_proxy'];
+
+interface BuildMessage {
+  readonly stream?: string;
+  readonly status?: string;
+  readonly progressDetail?: { readonly current?: number; readonly total?: number };
+  readonly error?: string;
+  readonly errorDetail?: { readonly message?: string };
+}
+
+/** Builds the image unless the engine has it. Throws a one-line Error. */
+export async function ensureNodeImage(engine: Engine, progress: Pick<Progress, 'print'>): Promise<void> {
+  if (await engine.find((docker) => docker.getImage(NODE_IMAGE).inspect())) return;
+  progress.print(`Building the node's image ${NODE_IMAGE} from ${BASE_IMAGE} (only once) …`);
+  await build(engine, progress).catch((error: Error) => {
+    throw new Error(
+      `failed to build the node's image: ${error.message}. The engine must reach Docker Hub and Debian's packages once; without them, load ${NODE_IMAGE} from another machine (see docs/install/node-container.md)`,
+    );
+  });
+}
+
+/** Removes the images of other versions. The engine refuses while another cluster uses one. */
+export async function removeOtherNodeImages(engine: Engine): Promise<void> {
+  const images = await engine.call((docker) => docker.listImages({ filters: { reference: [REPOSITORY] } }));
+  for (const tag of images.flatMap(({ RepoTags }) => RepoTags ?? []))
+    if (/^troupe\/node:[0-9a-f]{12}$/.test(tag) && tag !== NODE_IMAGE)
+      await engine.call((docker) => docker.getImage(tag).remove()).catch(() => {});
+}
+
+async function build(engine: Engine, progress: Pick<Progress, 'print'>): Promise<void> {
+  const context = tarArchive([{ kind: 'file', name: 'Dockerfile', content: Buffer.from(RECIPE), mode: 0o644 }]);
+  const options = { t: NODE_IMAGE, forcerm: true, buildargs: proxySettings() };
+  const output = (await engine.call((docker) => docker.buildImage(Readable.from([context]), options))) as Readable;
+  let [last, aptError, lastAt] = ['waiting for the engine', '', performance.now()];
+  const reporting = setInterval(() => {
+    if (performance.now() - lastAt > SILENCE_MS_MAX) output.destroy(new Error(`no progress after "${last}"`));
+    else progress.print(`  ${last}`);
+  }, REPORT_EVERY_MS);
+  try {
+    for await (const line of createInterface({ input: output })) {
+      if (line.trim() === '') continue;
+      const message = JSON.parse(line) as BuildMessage;
+      const error = message.errorDetail?.message ?? message.error;
+      if (error !== undefined) throw new Error(aptError || error.replaceAll(/\s+/g, ' '));
+      [last, lastAt] = [describe(message) ?? last, performance.now()];
+      // The engine's own error only quotes the command.
+      aptError ||= /(?:W: Failed to fetch|\bE:) .*/.exec(textOf(message))?.[0] ?? '';
+    }
+  } finally {
+    clearInterval(reporting);
+    output.destroy();
+  }
+}
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the engine colours a command's error output
+const textOf = ({ stream = '' }: BuildMessage): string => stream.replaceAll(/\u001b\[\d+m/g, '');
+
+function describe(message: BuildMessage): string | undefined {
+  const { status, progressDetail: { current = 0, total } = {} } = message;
+  if (status !== undefined) return total ? `${status}: ${Math.floor((100 * current) / total)} % of a layer` : status;
+  return (
+    textOf(message)
+      .trim()
+      .split(/[\r\n]/)
+      .at(-1)
+      ?.slice(0, 100) || undefined
+  );
+}
+
+/** A proxy on the user's loopback address cannot be reached from a container. */
+function proxySettings(): Record<string, string> {
+  const given = PROXY_VARIABLES.map(
+    (name) => [name, process.env[name] ?? process.env[name.toUpperCase()] ?? ''] as const,
+  );
+  return Object.fromEntries(given.filter(([, value]) => value && !/(\/\/|@)(localhost|127\.|\[::1\])/.test(value)));
+}
