@@ -4,7 +4,6 @@
  */
 import { hostname } from 'node:os';
 import { Readable } from 'node:stream';
-import type { ContainerCreateOptions } from 'dockerode';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
 import { Engine } from '../../../node-agent/containers/docker/engine.js';
 import type { DockerInfo } from '../../../node-agent/containers/docker/host-info.js';
@@ -24,6 +23,8 @@ const CAPABILITIES = ['DAC_READ_SEARCH', 'NET_ADMIN', 'NET_RAW', 'SYS_ADMIN', 'S
 /** As for the kubelet. */
 const OOM_SCORE_ADJ = -999;
 const NO_LOG = { Type: 'none', Config: {} };
+
+type ContainerCreateOptions = Parameters<Engine['docker']['createContainer']>[0];
 
 export class NodeContainers {
   readonly engine: Engine;
