@@ -1,4 +1,4 @@
-/** Computes the cgroup paths that Docker uses for pods and containers, relative to the cgroup root. Pure. */
+/** Computes the cgroup paths that the engines use for pods and containers, relative to the cgroup root. Pure. */
 
 /** Returns a pod's cgroup path. Dashes in systemd slice names denote nesting: `a-b.slice` is inside `a.slice`. */
 export function podCgroupPath(parent: string): string {
@@ -7,5 +7,8 @@ export function podCgroupPath(parent: string): string {
   return parts.map((_, i) => `/${parts.slice(0, i + 1).join('-')}.slice`).join('');
 }
 
-export const containerCgroupPath = (parent: string, id: string): string =>
-  `${podCgroupPath(parent)}/${parent.endsWith('.slice') ? `docker-${id}.scope` : id}`;
+export function containerCgroupPath(parent: string, id: string, runtimeName = 'docker'): string {
+  const isPodman = runtimeName === 'podman';
+  if (parent.endsWith('.slice')) return `${podCgroupPath(parent)}/${isPodman ? 'libpod' : 'docker'}-${id}.scope`;
+  return `${parent}/${isPodman ? 'libpod-' : ''}${id}`;
+}

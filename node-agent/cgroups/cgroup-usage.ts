@@ -53,7 +53,9 @@ export class CgroupUsage implements UsageReader, CounterReader {
   async pod(pod: MeteredPod, withDetails: boolean): Promise<PodUsage> {
     await nextTurn();
     const { cgroup, containers } = pod;
-    const directories = containers.map(({ state }) => (cgroup ? containerCgroupPath(cgroup, state.id) : undefined));
+    const directories = containers.map(({ state }) =>
+      cgroup ? containerCgroupPath(cgroup, state.id, pod.runtimeName) : undefined,
+    );
     if (this.engine && !this.#isLocal(directories[0])) return engineUsage(this.engine, pod);
     return {
       whole: this.#group(cgroup && podCgroupPath(cgroup), withDetails),
@@ -64,7 +66,9 @@ export class CgroupUsage implements UsageReader, CounterReader {
 
   async counters(pod: MeteredPod): Promise<PodCounters> {
     await nextTurn();
-    const directories = pod.containers.map(({ state }) => pod.cgroup && containerCgroupPath(pod.cgroup, state.id));
+    const directories = pod.containers.map(
+      ({ state }) => pod.cgroup && containerCgroupPath(pod.cgroup, state.id, pod.runtimeName),
+    );
     const containers = directories.map((directory) => {
       const read = (controller: string, name: string) =>
         textOf(path.join(this.mount, this.#isUnified ? '' : controller, directory!, name));
@@ -76,8 +80,8 @@ export class CgroupUsage implements UsageReader, CounterReader {
   }
 
   /** Returns a container's usage, or undefined if its cgroup is not on this machine. `cgroup` is the pod's cgroup. */
-  container(cgroup: string, id: string): Usage | undefined {
-    const directory = containerCgroupPath(cgroup, id);
+  container(cgroup: string, id: string, runtimeName?: string): Usage | undefined {
+    const directory = containerCgroupPath(cgroup, id, runtimeName);
     return this.#isLocal(directory) ? this.#group(directory, false) : undefined;
   }
 
@@ -102,7 +106,10 @@ export class CgroupUsage implements UsageReader, CounterReader {
   /** A pod's containers share a network namespace, so the counters of any of their processes will do. */
   #networkOf(directory: string | undefined): NetworkTraffic[] {
     if (directory === undefined) return [];
-    const [first] = textOf(this.#processesOf(directory)).split('\n');
+    // crun moves the processes into a child cgroup.
+    const [first] = (textOf(this.#processesOf(directory)) || textOf(this.#processesOf(`${directory}/container`))).split(
+      '\n',
+    );
     return first ? networkOf(textOf(`/proc/${first}/net/dev`)) : [];
   }
 

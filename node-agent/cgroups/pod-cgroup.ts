@@ -25,11 +25,12 @@ export async function removePodCgroup(parent: string, mount = CGROUP_MOUNT, unit
   const hierarchies = await readdir(mount).catch(() => []);
   const paths = [join(mount, parent), ...hierarchies.map((name) => join(mount, name, parent))];
   await Promise.all(
-    paths.map((path) =>
-      rmdir(path).catch((error: NodeJS.ErrnoException) => {
+    paths.map(async (path) => {
+      await rmdir(join(path, 'conmon')).catch(() => {}); // Podman leaves the cgroup of its monitor processes.
+      await rmdir(path).catch((error: NodeJS.ErrnoException) => {
         if (error.code === 'EACCES' || error.code === 'EPERM') throw error;
-      }),
-    ),
+      });
+    }),
   );
 }
 

@@ -90,6 +90,8 @@ export interface MeteredPod {
   readonly pod: Pod;
   /** The parent cgroup of the pod's containers. Undefined on a machine without cgroups. */
   readonly cgroup: string | undefined;
+  /** Determines the names of the containers' cgroups. */
+  readonly runtimeName?: string | undefined;
   readonly containers: readonly MeteredContainer[];
 }
 

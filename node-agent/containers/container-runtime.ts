@@ -9,8 +9,22 @@ import type { LogOptions } from '../../schemas/messages/node-link.js';
 import type { Ulimit } from '../../schemas/stacks/container-options.js';
 import type { PodCgroup } from '../cgroups/cgroup-shares.js';
 
+/** A kind of limit that the runtime accepts but discards. */
+export interface UnenforcedLimit {
+  readonly kind: 'memory' | 'swap' | 'cpu' | 'cpu-weight';
+  /** The effect, the cause and the fix. */
+  readonly message: string;
+}
+
+export interface SeLinuxOptions {
+  readonly user?: string | undefined;
+  readonly role?: string | undefined;
+  readonly type?: string | undefined;
+  readonly level?: string | undefined;
+}
+
 export interface RuntimeInfo {
-  /** e.g. `docker`. */
+  /** `docker`, `podman` or `simulated`. */
   readonly name: string;
   readonly version: string;
   readonly operatingSystem: string;
@@ -23,6 +37,9 @@ export interface RuntimeInfo {
   readonly cgroupVersion: 1 | 2;
   /** The kernel can enforce AppArmor profiles. */
   readonly hasAppArmor: boolean;
+  /** The runtime confines containers with SELinux. */
+  readonly hasSeLinux?: boolean;
+  readonly unenforcedLimits?: readonly UnenforcedLimit[];
   /** Submounts of a read-only volume can be made read-only too. */
   readonly hasRecursiveReadOnly?: boolean;
   /** A directory on the filesystem that holds images. Absent if the runtime is on another machine. */
@@ -61,6 +78,8 @@ export interface SandboxSpec {
   };
   readonly ports: readonly PortMapping[];
   readonly sysctls: Readonly<Record<string, string>>;
+  /** The runtime picks a level if none is given. */
+  readonly seLinux?: SeLinuxOptions | undefined;
   readonly cgroupParent?: string;
   /** The name of the low-level runtime, as configured on the machine. The runtime's default if absent. */
   readonly runtimeHandler?: string | undefined;
@@ -87,6 +106,8 @@ export interface Mount {
   /** Makes submounts of a read-only mount read-only too. They stay writable by default. */
   readonly recursiveReadOnly?: boolean;
   readonly propagation?: 'None' | 'HostToContainer' | 'Bidirectional';
+  /** Gives the files an SELinux label that only the container's level, or every container, can access. */
+  readonly relabel?: 'private' | 'shared';
 }
 
 /** A host device that a container may use. */
@@ -144,6 +165,8 @@ export interface ContainerSpec {
     readonly seccomp?: 'unconfined' | 'default' | { readonly localhostPath: string };
     /** A profile name or `unconfined`. The runtime's default if absent. */
     readonly appArmorProfile?: string;
+    /** The level defaults to the sandbox's. */
+    readonly seLinux?: SeLinuxOptions | undefined;
     readonly maskedPathsDefault: boolean;
   };
   readonly cgroupParent?: string;
@@ -273,7 +296,8 @@ export interface ContainerRuntime {
   stopSandbox(id: string): Promise<void>;
   removeSandbox(id: string): Promise<void>;
 
-  createContainer(sandboxId: string, spec: ContainerSpec): Promise<string>;
+  /** `onWarning` receives the runtime's warnings, for example about a setting that it discarded. */
+  createContainer(sandboxId: string, spec: ContainerSpec, onWarning?: (message: string) => void): Promise<string>;
   startContainer(id: string): Promise<void>;
   container(id: string): Promise<ContainerState | undefined>;
   /**

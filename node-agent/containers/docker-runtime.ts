@@ -1,6 +1,6 @@
 /**
- * Implements the container runtime on a Docker Engine, through dockerode. All state that must survive the agent is in
- * container names and labels; this class only caches.
+ * Implements the container runtime on a Docker Engine or Podman, through dockerode. All state that must survive the
+ * agent is in container names and labels; this class only caches.
  */
 import { hostname, release } from 'node:os';
 import path from 'node:path';
@@ -83,6 +83,8 @@ export interface DockerRuntimeOptions {
 
 /** Short, because no pod on the node can start in the meantime. */
 const STRANDED_GRACE_SECONDS = 2;
+/** Podman starts several programs, including the package manager, to answer each query. */
+const PODMAN_INFO_TTL_MS = 600_000;
 
 const byId = <T extends { readonly id: string }>(all: readonly T[]): ReadonlyMap<string, T> =>
   new Map(all.map((item) => [item.id, item]));
@@ -111,6 +113,7 @@ export class DockerRuntime implements ContainerRuntime {
   /** The pod cgroup settings that were last applied. */
   private shared = '';
   private isAdopted = false;
+  private podmanInfo: { readonly info: DockerInfo; readonly atMs: number } | undefined;
   private areSlicesPrepared = false;
   /**
    * The previous listing. Exited and still-running containers are not inspected again, which would dominate an idle
@@ -139,7 +142,7 @@ export class DockerRuntime implements ContainerRuntime {
 
   async info(): Promise<RuntimeInfo> {
     this.sandboxes.prepare().catch(() => {}); // Prepare early. Creating the first sandbox reports any failure.
-    const info: DockerInfo = await this.engine.call((docker) => docker.info());
+    const info = await this.queryInfo();
     if (info.CgroupDriver === 'systemd') this.prepareSlices();
     const here = { name: hostname(), kernel: release() };
     const directory = this.options.isRootless ? undefined : logDirectoryOf(info, here);
@@ -156,6 +159,16 @@ export class DockerRuntime implements ContainerRuntime {
       this.areSlicesPrepared = false;
       this.options.logger.warn({ error: error.message }, 'failed to stop the systemd slices of deleted pods');
     });
+  }
+
+  private async queryInfo(): Promise<DockerInfo> {
+    if (!(await this.engine.isPodman())) return this.engine.call((docker) => docker.info());
+    const nowMs = this.options.clock.monotonic();
+    if (!this.podmanInfo || nowMs - this.podmanInfo.atMs > PODMAN_INFO_TTL_MS) {
+      const { queryPodmanInfo } = await import('./docker/podman.js');
+      this.podmanInfo = { info: await queryPodmanInfo(this.engine), atMs: nowMs };
+    }
+    return this.podmanInfo.info;
   }
 
   async list(): Promise<{ sandboxes: readonly Sandbox[]; containers: readonly ContainerState[] }> {
@@ -235,13 +248,17 @@ export class DockerRuntime implements ContainerRuntime {
     return this.sandboxes.remove(id);
   }
 
-  async createContainer(sandboxId: string, spec: ContainerSpec): Promise<string> {
+  async createContainer(
+    sandboxId: string,
+    spec: ContainerSpec,
+    onWarning?: (message: string) => void,
+  ): Promise<string> {
     const { interfaces } = this.options;
     // An adopted sandbox did not wait for its policies in `createSandbox`.
     if (interfaces?.waitForPolicies && !(await this.sandboxes.namespaces(sandboxId)).hostNetwork)
       await interfaces.waitForPolicies(spec.pod.uid);
     if (spec.dockerDnsServer) await this.sandboxes.redirectDockerDns(sandboxId, spec.dockerDnsServer);
-    return this.containers.create(sandboxId, spec);
+    return this.containers.create(sandboxId, spec, onWarning);
   }
 
   startContainer(id: string): Promise<void> {

@@ -82,8 +82,11 @@ export async function buildBusyboxImage(
   changes.push(`LABEL ${CONTENT_LABEL}=${content}`);
   const target = { repo: tag.slice(0, colon), tag: tag.slice(colon + 1), changes };
   const answer = await text(await docker.importImage(Readable.from([archive]), target));
-  const last = JSON.parse(answer.trim().split('\n').at(-1) ?? '{}') as { status?: string; error?: string };
+  const last = JSON.parse(answer.trim().split('\n').at(-1) ?? '{}') as {
+    status?: string;
+    errorDetail?: { message?: string };
+  };
   if (!last.status?.startsWith('sha256:'))
-    throw new Error(last.error ?? `unexpected response from docker import: ${answer}`);
+    throw new Error(last.errorDetail?.message ?? `unexpected response from docker import: ${answer}`);
   return last.status;
 }

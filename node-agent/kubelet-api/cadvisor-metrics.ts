@@ -77,14 +77,18 @@ const cgroupOf = (pod: Pod, { cgroupDriver }: MachineFacts): string =>
 function containerLabels(pod: Pod, machine: MachineFacts, { id, name, ...state }: ContainerState): Labels {
   // Prefer the image name from the pod spec to an image id.
   const image = state.labels[runtimeLabels.image] || state.image;
-  return { container: name, id: containerCgroupPath(cgroupOf(pod, machine), id), image, name: id };
+  return { container: name, id: containerCgroupPath(cgroupOf(pod, machine), id, machine.runtimeName), image, name: id };
 }
 
 /** Returns one row for the pod (with an empty container name), one for its sandbox and one per container. */
 function rowsOf({ pod, sandboxId, ...sample }: PodSample, { timeMs, machine }: NodeSample): Row[] {
   const cgroup = cgroupOf(pod, machine);
   const { usage, startedAtMs, network } = sample;
-  const sandbox = { id: containerCgroupPath(cgroup, sandboxId), image: SANDBOX_IMAGE, name: sandboxId };
+  const sandbox = {
+    id: containerCgroupPath(cgroup, sandboxId, machine.runtimeName),
+    image: SANDBOX_IMAGE,
+    name: sandboxId,
+  };
   return [
     rowOf(pod, { id: podCgroupPath(cgroup) }, { usage, startedAtMs, timeMs }),
     rowOf(pod, sandbox, { network, timeMs }),

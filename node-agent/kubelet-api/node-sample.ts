@@ -24,6 +24,7 @@ export interface KnownPod {
 }
 
 export interface MachineFacts {
+  readonly runtimeName?: string;
   readonly cgroupDriver: 'cgroupfs' | 'systemd' | 'none';
   readonly cpuCores: number;
   readonly memoryBytes: number;
@@ -139,14 +140,14 @@ export class NodeSampler {
 }
 
 /** Returns the measurable parts of a pod: its cgroup, sandbox and running containers. */
-export function runningOf(known: KnownPod, { cgroupDriver }: MachineFacts): RunningPod {
+export function runningOf(known: KnownPod, { cgroupDriver, runtimeName }: MachineFacts): RunningPod {
   const { pod } = known;
   const containers = namesOfContainers(pod).flatMap((name) => {
     const [spec, state] = [containerNamed(pod, name), known.container(name)?.current];
     return spec && state?.state === 'running' ? [{ spec, state }] : [];
   });
   const cgroup = podCgroupParent(cgroupDriver, qosOf(pod), pod.metadata.uid);
-  return { known, pod, containers, cgroup, sandboxId: known.sandbox?.id ?? '' };
+  return { known, pod, containers, cgroup, runtimeName, sandboxId: known.sandbox?.id ?? '' };
 }
 
 /** Lists only exited containers. OOM kills inside a running container are counted by its cgroup. */

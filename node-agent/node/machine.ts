@@ -1,7 +1,7 @@
 /** Holds what the container runtime reports about the machine, and the node status that was last sent. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Node } from '../../schemas/meta/object.js';
-import type { ContainerRuntime, RuntimeInfo } from '../containers/container-runtime.js';
+import type { ContainerRuntime, RuntimeInfo, UnenforcedLimit } from '../containers/container-runtime.js';
 import { allocatableOf, nodeObject, type NodeOptions, nodeStatus, sameStatus } from './node-status.js';
 import type { MachineFacts } from '../pod/pod-services.js';
 import { type Pressure, pressureEvents } from './pressure.js';
@@ -78,6 +78,14 @@ export class Machine implements MachineFacts {
 
   get hasAppArmor(): boolean {
     return this.#info?.hasAppArmor ?? false;
+  }
+
+  get hasSeLinux(): boolean {
+    return this.#info?.hasSeLinux ?? false;
+  }
+
+  get unenforcedLimits(): readonly UnenforcedLimit[] {
+    return this.#info?.unenforcedLimits ?? [];
   }
 
   get hasRecursiveReadOnly(): boolean {

@@ -9,6 +9,7 @@ import { DATA_PATH_CONDITION, type DataPathCondition } from '../../networking/se
 import { type NetworkCondition, NETWORK_CONDITION } from '../../networking/services/node-network-condition.js';
 import type { RuntimeInfo } from '../containers/container-runtime.js';
 import type { DeviceCounts } from '../devices/device-plugins.js';
+import { LIMITS_CONDITION } from '../../schemas/problems/limits-condition.js';
 import { release } from '../../schemas/release.js';
 import { PRE_PULL_FEATURE } from '../../schemas/sites/image-pulls.js';
 import { agentLimits } from '../agent-limits.js';
@@ -119,9 +120,14 @@ export function nodeStatus(
   return {
     capacity: { ...capacity, ...devices?.capacity },
     allocatable: { ...(options.reserved ? allocatableOf(info, options) : capacity), ...devices?.allocatable },
-    conditions: conditionsOf(down, pressures, options, (before?.conditions ?? []) as Condition[], nowMs) as NonNullable<
-      Node['status']
-    >['conditions'],
+    conditions: conditionsOf(
+      info,
+      down,
+      pressures,
+      options,
+      (before?.conditions ?? []) as Condition[],
+      nowMs,
+    ) as NonNullable<Node['status']>['conditions'],
     addresses: (options.addresses ?? []) as NonNullable<Node['status']>['addresses'],
     declaredFeatures: isInSite ? [...DECLARED_FEATURES, PRE_PULL_FEATURE].sort() : DECLARED_FEATURES,
     daemonEndpoints: { kubeletEndpoint: { Port: options.agentPort ?? 0 } },
@@ -153,7 +159,14 @@ function featuresOf(info: RuntimeInfo | undefined): object {
   return { features: { supplementalGroupsPolicy: false }, runtimeHandlers: [{ name: '', features }] };
 }
 
+/** Swap accounting does not count, because it matters only on a machine with swap. */
+function limitConditions(info: RuntimeInfo | undefined): ConditionTuple[] {
+  const messages = (info?.unenforcedLimits ?? []).flatMap(({ kind, message }) => (kind === 'swap' ? [] : message));
+  return messages.length > 0 ? [[LIMITS_CONDITION, 'True', 'CgroupControllerMissing', messages.join('; ')]] : [];
+}
+
 function conditionsOf(
+  info: RuntimeInfo | undefined,
   down: string | undefined,
   pressures: readonly Pressure[],
   { network, ingressProxyCondition, dataPathCondition }: NodeOptions,
@@ -168,6 +181,7 @@ function conditionsOf(
     : ['Ready', 'True', 'KubeletReady', 'kubelet is posting ready status'];
   const wanted: ConditionTuple[] = [
     ...pressureConditions(pressures),
+    ...limitConditions(info),
     ...(networkStatus
       ? [[NETWORK_CONDITION, 'False', networkStatus.reason, networkStatus.message] satisfies ConditionTuple]
       : []),

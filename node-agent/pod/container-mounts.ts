@@ -10,6 +10,7 @@ import { ContainerConfigError } from './environment.js';
 import { expand } from '../../schemas/kinds/pod/expansion.js';
 import { nameAndDomainOf } from './pod-hostname.js';
 import type { PodServices } from './pod-services.js';
+import { volumeRelabelOf } from './selinux-labels.js';
 
 type VolumeMount = NonNullable<Container['volumeMounts']>[number];
 
@@ -36,18 +37,21 @@ export async function buildMounts(
   environment: ReadonlyMap<string, string>,
 ): Promise<Mount[]> {
   const { pod, container, attempt, volumePaths } = order;
+  const { hasSeLinux } = services.machine;
   const mounts: Mount[] = [];
   for (const mount of container.volumeMounts ?? []) {
     const path = volumePaths.get(mount.name);
     if (path === undefined)
       throw new ContainerConfigError(`cannot find volume "${mount.name}" to mount into container "${container.name}"`);
     const subPath = subPathOf(mount, environment);
+    const relabel = hasSeLinux && (await volumeRelabelOf(services.config, pod, container, mount.name));
     mounts.push({
       hostPath: subPath ? await services.volumes.subPath(pod, mount.name, subPath) : path,
       containerPath: mount.mountPath.startsWith('/') ? mount.mountPath : posix.resolve('/', mount.mountPath),
       readOnly: mount.readOnly || isReadOnly(pod, mount.name),
       ...(isRecursiveReadOnly(mount, services.machine.hasRecursiveReadOnly) ? { recursiveReadOnly: true } : {}),
       ...(mount.mountPropagation ? { propagation: mount.mountPropagation as Mount['propagation'] } : {}),
+      ...(relabel && { relabel }),
     });
   }
   const taken = new Set(mounts.map((mount) => mount.containerPath));
@@ -59,10 +63,12 @@ export async function buildMounts(
       '',
       0o666,
     );
-    mounts.push({ hostPath, containerPath: message, readOnly: false });
+    mounts.push({ hostPath, containerPath: message, readOnly: false, ...(hasSeLinux && { relabel: 'private' }) });
   }
+  // Shared, as in Docker, because these are also mounted in containers with another level.
+  const shared = hasSeLinux && ({ relabel: 'shared' } as const);
   for (const [containerPath, hostPath] of await writeNetworkFiles(services, order)) {
-    if (!taken.has(containerPath)) mounts.push({ hostPath, containerPath, readOnly: false });
+    if (!taken.has(containerPath)) mounts.push({ hostPath, containerPath, readOnly: false, ...shared });
   }
   return mounts;
 }

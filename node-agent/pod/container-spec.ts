@@ -20,6 +20,7 @@ import { serializeFootprint } from './pod-footprint.js';
 import { optionsOf } from './pod-options.js';
 import { resourcesText } from './resizing.js';
 import { runtimeLabels } from './runtime-labels.js';
+import { seLinuxOptionsOf } from './selinux-labels.js';
 import { sysctlName } from './sysctl-name.js';
 
 const CPU_PERIOD_MICROS = 100_000;
@@ -39,6 +40,7 @@ export interface ContainerInputs {
   readonly nodeMemoryBytes: number;
   /** Use the runtime's default seccomp profile if the container specifies none. */
   readonly seccompDefault: boolean;
+  readonly hasSeLinux?: boolean;
   readonly cgroupParent: string | undefined;
   readonly targetId?: string | undefined;
 }
@@ -110,7 +112,7 @@ export function resourcesOf(pod: Pod, container: Container, nodeMemoryBytes: num
 function securityOf(
   pod: Pod,
   container: Container,
-  { image, seccompDefault }: ContainerInputs,
+  { image, seccompDefault, hasSeLinux }: ContainerInputs,
   namedUser: string | undefined,
 ): ContainerSpec['security'] {
   const own = container.securityContext;
@@ -131,6 +133,7 @@ function securityOf(
     noNewPrivileges: own?.allowPrivilegeEscalation === false,
     ...appArmorOption(appArmorOf(pod, container)),
     seccomp: seccompOf(seccomp ?? { type: seccompDefault ? 'RuntimeDefault' : 'Unconfined' }),
+    ...(hasSeLinux && { seLinux: seLinuxOptionsOf(pod, container) }),
     maskedPathsDefault: own?.procMount !== 'Unmasked',
   };
 }

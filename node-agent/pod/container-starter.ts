@@ -24,6 +24,7 @@ import { optionsOf } from './pod-options.js';
 import type { PodServices } from './pod-services.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
+import { findUnappliedSettings } from './unapplied-settings.js';
 import { mountUndeclaredVolumes } from './undeclared-volumes.js';
 
 export interface StartRequest {
@@ -70,13 +71,18 @@ export async function createContainer(services: PodServices, order: StartRequest
       cdiDevices: granted.cdi,
       nodeMemoryBytes: services.machine.memoryBytes,
       seccompDefault: services.machine.seccompDefault,
+      hasSeLinux: services.machine.hasSeLinux,
       cgroupParent: podCgroupParent(services.machine.cgroupDriver, qosOf(pod), pod.metadata.uid),
       targetId: order.targetId(),
     });
     await fillVolumes(services, order, options.fillVolumes ?? [], image, mounts);
     const dns = options.dockerDns && { dockerDnsServer: await dnsServerOf(services, pod) };
     const labels = { ...spec.labels, ...simulatedLabels(pod, isSidecar(container)) };
-    const id = await services.runtime.createContainer(sandbox.id, { ...spec, ...dns, labels });
+    const warn = (reason: string, message: string) => services.event(pod, 'Warning', reason, message, container.name);
+    const onWarning = (message: string) => warn('ContainerRuntimeWarning', message);
+    const id = await services.runtime.createContainer(sandbox.id, { ...spec, ...dns, labels }, onWarning);
+    for (const { reason, message } of findUnappliedSettings(pod, container, spec.resources, services.machine))
+      warn(reason, message);
     services.event(pod, 'Normal', 'Created', 'Container created', container.name);
     return id;
   } catch (error) {

@@ -3,6 +3,7 @@ import type { Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../cgroups/cgroup-parent.js';
 import { RuntimeError, type Sandbox } from '../containers/container-runtime.js';
 import { dnsOf, wantsClusterDns } from '../network/resolv-conf.js';
+import { seLinuxOptionsOf } from './selinux-labels.js';
 import { sandboxSpec } from './container-spec.js';
 import { qosOf } from './oom-score.js';
 import { kernelNameOf } from './pod-hostname.js';
@@ -54,7 +55,8 @@ export class PodSandbox {
     if (usedDns && !clusterDns && wantsClusterDns(pod)) this.#reportMissingDns(pod);
     for (const omission of dns.omitted) this.services.event(pod, 'Warning', 'DNSConfigForming', omission);
     const hostname = kernelNameOf(pod, this.services.clusterDomain);
-    const spec = sandboxSpec(pod, hostname, attempt, usedDns, cgroupParent, handler);
+    const seLinux = machine.hasSeLinux && { seLinux: seLinuxOptionsOf(pod) };
+    const spec = { ...sandboxSpec(pod, hostname, attempt, usedDns, cgroupParent, handler), ...seLinux };
     // Frees the address for the new sandbox. The old one is removed with the pod.
     if (before) await runtime.stopSandbox(before.id).catch(() => undefined);
     this.record.sandbox = await runtime.createSandbox(spec, () => !this.host.terminating);

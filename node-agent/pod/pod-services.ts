@@ -7,7 +7,7 @@ import type { Random } from '../../runtime/process/random.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
-import type { ContainerRuntime, RuntimeInfo } from '../containers/container-runtime.js';
+import type { ContainerRuntime, RuntimeInfo, UnenforcedLimit } from '../containers/container-runtime.js';
 import type { DevicePlugins } from '../devices/device-plugins.js';
 import type { WorkMetrics } from '../kubelet-api/work-metrics.js';
 import type { ClusterDns } from '../network/resolv-conf.js';
@@ -50,6 +50,8 @@ export interface MachineFacts {
   readonly hostIPs: readonly string[];
   readonly memoryBytes: number;
   readonly hasRecursiveReadOnly: boolean;
+  readonly hasSeLinux: boolean;
+  readonly unenforcedLimits: readonly UnenforcedLimit[];
   readonly seccompDefault: boolean;
   readonly cgroupDriver: RuntimeInfo['cgroupDriver'];
   /** Maps resource names to quantities. Used for `resourceFieldRef` on limits that are not set. */

@@ -29,7 +29,12 @@ export async function mountUndeclaredVolumes(
     await volumes.fill(pod, containerPath, hostPath, (into) =>
       runtime.readImageDirectory(image.id, containerPath, `${pod.metadata.uid}_${container.name}`, into),
     );
-    added.push({ hostPath, containerPath, readOnly: false });
+    added.push({
+      hostPath,
+      containerPath,
+      readOnly: false,
+      ...(services.machine.hasSeLinux && { relabel: 'private' }),
+    });
   }
   const message = `the image's VOLUME ${paths.join(', ')} is lost when the pod is replaced; mount a volume there to keep it`;
   if (paths.length > 0 && !previous) services.event(pod, 'Warning', UNDECLARED_VOLUME, message, container.name);

@@ -5,6 +5,7 @@ import { DATA_PATH_CONDITION } from '../../networking/services/data-path.js';
 import { takenPortsOf } from '../../networking/services/node-network-condition.js';
 import type { KubeObject, Node, Secret, Service } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
+import { LIMITS_CONDITION } from '../../schemas/problems/limits-condition.js';
 import type { ProblemReason } from '../../schemas/problems/problem.js';
 import {
   type AnyCondition,
@@ -80,6 +81,13 @@ const nodeRules = [
     'Pod networking does not work',
     "Check the agent's log.",
     JOIN_GRACE_MS,
+  ),
+  byCondition(
+    LIMITS_CONDITION,
+    'True',
+    'LimitsNotEnforced',
+    'The container runtime discards resource settings',
+    'Apply the fix on the machine.',
   ),
   byCondition(
     INGRESS_PROXY_CONDITION,

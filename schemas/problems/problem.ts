@@ -9,6 +9,7 @@ export const problemReasons = {
   NodeNetworkUnavailable: ['KubeNodeNetworkUnavailable', 'critical'],
   DataPathBlocked: ['DataPathBlocked', 'critical'],
   IngressProxyDown: ['IngressProxyDown', 'critical'],
+  LimitsNotEnforced: ['LimitsNotEnforced', 'warning'],
   OOMKilled: ['KubeContainerOOMKilled', 'critical'],
   CrashLoop: ['KubePodCrashLooping', 'critical'],
   ImagePullFailed: ['KubeContainerWaiting', 'critical'],

@@ -55,6 +55,7 @@ function dockerSettings(): DockerSettings {
       systemSocket,
       ...(runtimeDirectory ? [path.join(runtimeDirectory, 'docker.sock')] : []), // Rootless Docker.
       path.join(homedir(), '.docker', 'run', 'docker.sock'), // Docker Desktop.
+      '/run/podman/podman.sock',
     ],
   };
 }

@@ -5,7 +5,7 @@ import { onCluster } from '../harness/on-cluster.js';
 
 const check = await onCluster();
 
-const securityContext = { seLinuxOptions: { level: 's0:c1' } };
+const securityContext = { windowsOptions: { runAsUserName: 'app' } };
 const container = { securityContext, lifecycle: { stopSignal: 'SIGINT' } };
 
 const warnedPaths = (stderr: string): string[] =>
@@ -13,7 +13,7 @@ const warnedPaths = (stderr: string): string[] =>
 
 const pathsOf = (container: string) => [
   `${container}.lifecycle.stopSignal`,
-  `${container}.securityContext.seLinuxOptions`,
+  `${container}.securityContext.windowsOptions`,
 ];
 
 check('pods and pod templates with unsupported settings get a warning at the write', async (t, { k }) => {
@@ -43,7 +43,7 @@ check('an ephemeral container with an unsupported setting gets a warning and an 
   await k.ok('wait --for=condition=Ready pod/web --timeout=60s');
   const patch = JSON.stringify({ spec: { ephemeralContainers: [{ name: 'debug', image: 'app:1', securityContext }] } });
   const { stderr } = await k.run(['patch', 'pod', 'web', '--subresource', 'ephemeralcontainers', '-p', patch]);
-  const path = 'spec.ephemeralContainers[0].securityContext.seLinuxOptions';
+  const path = 'spec.ephemeralContainers[0].securityContext.windowsOptions';
   t.deepEqual(warnedPaths(stderr), [path], stderr);
   await until(
     () => k.ok('get events --field-selector reason=UnsupportedField'),

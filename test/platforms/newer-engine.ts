@@ -34,7 +34,7 @@ start_engine() {
   busybox ip link set lo up || return 1
   printf '[storage]\\ndriver = "overlay"\\ngraphroot = "%s/storage"\\nrunroot = "/run/containers"\\n' "$1" > "$1/storage.conf"
   printf '[containers]\\ndefault_ulimits = ["nofile=1024:1024", "nproc=4096:4096"]\\n[engine]\\ncgroup_manager = "cgroupfs"\\nevents_logger = "file"\\nlock_type = "file"\\n[network]\\nnetwork_config_dir = "%s/networks"\\n' "$1" > "$1/containers.conf"
-  mount -t tmpfs tmpfs /var/cache && mkdir /run/podman && ln -s "$1/docker.sock" /run/podman/podman.sock || return 1
+  mkdir /run/podman && ln -s "$1/docker.sock" /run/podman/podman.sock || return 1
   CONTAINERS_STORAGE_CONF=$1/storage.conf CONTAINERS_CONF=$1/containers.conf \\
     podman system service --time 0 "unix://$1/docker.sock" < /dev/null &
   dockerd=$!

@@ -12,6 +12,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   NodeNetworkUnavailable: 'Network unavailable',
   DataPathBlocked: 'Pod traffic blocked',
   IngressProxyDown: 'Ingress proxy down',
+  LimitsNotEnforced: 'Limits not enforced',
   OOMKilled: 'Out of memory',
   CrashLoop: 'Crash loop',
   ImagePullFailed: 'Image pull failed',

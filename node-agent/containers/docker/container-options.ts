@@ -1,8 +1,9 @@
 /** Translates a ContainerSpec into Docker's create options. Pure. */
 import type { ContainerCreateOptions, HostConfig, MountSettings } from 'dockerode';
 import type { Ulimit } from '../../../schemas/stacks/container-options.js';
-import type { ContainerResources, ContainerSpec, Device, Mount } from '../container-runtime.js';
+import type { ContainerResources, ContainerSpec, Device, Mount, SeLinuxOptions } from '../container-runtime.js';
 import { containerLabels, containerNameOf, type Owner } from './identity.js';
+import { labelOf, labelOptions, relabelingBind } from './selinux.js';
 
 /** The namespaces that a container shares with its pod's sandbox. */
 export interface SandboxNamespaces {
@@ -12,6 +13,7 @@ export interface SandboxNamespaces {
   readonly hostIPC: boolean;
   readonly sharedPid: boolean;
   readonly runtimeHandler?: string | undefined;
+  readonly seLinuxLevel?: string | undefined;
 }
 
 /**
@@ -54,6 +56,15 @@ function mountOf(mount: Mount): Omit<MountSettings, 'BindOptions'> & { readonly 
   };
 }
 
+/** An unconfined container relabels nothing: it can access any label, and its own would lock out all others. */
+function mountOptions(mounts: readonly Mount[], label: SeLinuxOptions | undefined): Partial<HostConfig> {
+  const binds = mounts.flatMap((mount) =>
+    label && mount.relabel ? relabelingBind(mount, label, PROPAGATION[mount.propagation ?? 'None']) : [],
+  );
+  const plain = mounts.filter(({ relabel }) => !label || !relabel);
+  return { Mounts: plain.map(mountOf) as MountSettings[], ...(binds.length > 0 && { Binds: binds }) };
+}
+
 const deviceOf = ({ hostPath, containerPath, permissions }: Device) => ({
   PathOnHost: hostPath,
   PathInContainer: containerPath,
@@ -85,9 +96,13 @@ export function resourceOptions(resources: ContainerResources): Partial<HostConf
   };
 }
 
-/** `seccompProfile` is the JSON text of a Localhost profile, because Docker's API does not accept a path. */
-function securityOptions({ security }: ContainerSpec, seccompProfile: string | undefined): Partial<HostConfig> {
-  const options: string[] = [];
+/** `seccompProfile` is a Localhost profile: its JSON text for Docker, and its path for Podman. */
+function securityOptions(
+  { security }: ContainerSpec,
+  seccompProfile: string | undefined,
+  label: SeLinuxOptions | undefined,
+): Partial<HostConfig> {
+  const options = labelOptions(label);
   if (security.noNewPrivileges) options.push('no-new-privileges');
   if (security.seccomp === 'unconfined' && !security.privileged) options.push('seccomp=unconfined');
   if (security.appArmorProfile !== undefined) options.push(`apparmor=${security.appArmorProfile}`);
@@ -113,6 +128,7 @@ export function containerOptions(
   sandbox: SandboxNamespaces,
   machine: { readonly oomScoreAdjMin: number; readonly seccompProfile?: string },
 ): ContainerCreateOptions {
+  const label = labelOf(spec.security, sandbox);
   return {
     name: containerNameOf(spec),
     Image: spec.image,
@@ -131,14 +147,14 @@ export function containerOptions(
       ...namespaceOptions(sandbox, spec.targetId),
       ...resourceOptions(spec.resources),
       OomScoreAdj: Math.max(machine.oomScoreAdjMin, spec.resources.oomScoreAdj),
-      ...securityOptions(spec, machine.seccompProfile),
+      ...securityOptions(spec, machine.seccompProfile, label),
       ...(spec.cgroupParent ? { CgroupParent: spec.cgroupParent } : {}),
       ...(sandbox.runtimeHandler === undefined ? {} : { Runtime: sandbox.runtimeHandler }),
       ...(spec.devices?.length ? { Devices: spec.devices.map(deviceOf) } : {}),
       ...(spec.cdiDevices?.length ? { DeviceRequests: [{ Driver: 'cdi', DeviceIDs: [...spec.cdiDevices] }] } : {}),
       ...(spec.init === undefined ? {} : { Init: spec.init }),
       ...(spec.ulimits ? { Ulimits: Object.entries(spec.ulimits).map(ulimitOf) } : {}),
-      Mounts: spec.mounts.map(mountOf) as MountSettings[],
+      ...mountOptions(spec.mounts, label),
       LogConfig: LOG_CONFIG,
     },
   };

@@ -11,7 +11,7 @@ import {
   RuntimeError,
 } from '../container-runtime.js';
 import { containerOptions, resourceOptions } from './container-options.js';
-import { createRequest } from './create-request.js';
+import { requestCreate } from './create-request.js';
 import { type Engine, messageOf } from './engine.js';
 import { type Labels, labels, type Owner, podOf, containerNameOf } from './identity.js';
 import { removeForcibly } from './remove.js';
@@ -83,8 +83,9 @@ export class DockerContainers {
     private readonly sandboxes: DockerSandboxes,
   ) {}
 
-  async create(sandboxId: string, spec: ContainerSpec): Promise<string> {
+  async create(sandboxId: string, spec: ContainerSpec, onWarning?: (message: string) => void): Promise<string> {
     checkMemory(spec.resources);
+    if (await this.engine.isPodman()) (await import('./podman.js')).checkMountPaths(spec.mounts);
     const sandbox = await this.sandboxes.namespaces(sandboxId);
     const machine = {
       oomScoreAdjMin: await this.sandboxes.oomScoreAdjMin(),
@@ -93,7 +94,9 @@ export class DockerContainers {
     if (spec.cgroupParent) this.oomKills.watch(spec.cgroupParent);
     const options = containerOptions(spec, this.owner, sandbox, machine);
     try {
-      return (await this.engine.urgent((docker) => docker.createContainer(createRequest(options)))).id;
+      const { id, warnings } = await this.engine.urgent((docker) => requestCreate(docker, options));
+      for (const warning of warnings) onWarning?.(warning);
+      return id;
     } catch (error) {
       const existing = await this.inspect(containerNameOf(spec));
       if (existing) return existing.Id;
@@ -158,9 +161,10 @@ export class DockerContainers {
 
   private async seccompProfile({ security }: ContainerSpec): Promise<string | undefined> {
     if (typeof security.seccomp !== 'object') return undefined;
-    const { localhostPath } = security.seccomp;
-    return readFile(join(SECCOMP_PROFILES, localhostPath), 'utf8').catch(() => {
-      throw new RuntimeError('invalid', `cannot load seccomp profile "${join(SECCOMP_PROFILES, localhostPath)}"`);
+    const file = join(SECCOMP_PROFILES, security.seccomp.localhostPath);
+    const profile = await readFile(file, 'utf8').catch(() => {
+      throw new RuntimeError('invalid', `cannot load seccomp profile "${file}"`);
     });
+    return (await this.engine.isPodman()) ? file : profile;
   }
 }

@@ -1,12 +1,29 @@
-/** Builds dockerode's request to create a container, with only the name in the URL. */
+/** Creates a container, with only the name in the URL. */
+import type Docker from 'dockerode';
 import type { ContainerCreateOptions } from 'dockerode';
 
-type Request = ContainerCreateOptions & { readonly _query: object; readonly _body: object };
+export interface Created {
+  readonly id: string;
+  /** What the engine discarded or finds suspicious. */
+  readonly warnings: readonly string[];
+}
 
 /**
- * By default dockerode also puts all options into the URL. The engine rejects a URL of 1 MB, and environments can be
- * that large.
+ * dockerode's own method drops the warnings, and also puts all options into the URL. The engine rejects a URL of 1 MB,
+ * and environments can be that large.
  */
-export function createRequest({ name = '', ...body }: ContainerCreateOptions): Request {
-  return { name, _query: { name }, _body: body };
+export function requestCreate(docker: Docker, { name = '', ...body }: ContainerCreateOptions): Promise<Created> {
+  const request = {
+    path: '/containers/create?',
+    method: 'POST',
+    options: { _query: { name }, _body: body },
+    statusCodes: { 200: true, 201: true },
+  };
+  return new Promise((resolve, reject) =>
+    docker.modem.dial(request, (error, answer) => {
+      if (error) return reject(error);
+      const { Id, Warnings } = answer as { Id: string; Warnings?: readonly string[] | null };
+      resolve({ id: Id, warnings: Warnings ?? [] });
+    }),
+  );
 }

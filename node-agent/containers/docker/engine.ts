@@ -54,13 +54,23 @@ export function asRuntimeError(error: unknown, kind: RuntimeError['kind'] = 'inv
 
 const numbersOf = (version: string) => version.split('.').map(Number);
 
-/** Returns the lower of the engine's version and the newest known one, or undefined for an invalid version. */
-export function negotiatedVersion(engine: string | undefined): string | undefined {
-  if (!engine || !/^\d+\.\d+$/.test(engine)) return undefined;
-  const [major = 0, minor = 0] = numbersOf(engine);
-  const [majorMax = 0, minorMax = 0] = numbersOf(API_VERSION_MAX);
-  return major < majorMax || (major === majorMax && minor < minorMax) ? engine : API_VERSION_MAX;
+const isVersion = (text: string | undefined): text is string => /^\d+\.\d+$/.test(text ?? '');
+
+function isOlder(version: string, than: string): boolean {
+  const [[major = 0, minor = 0], [otherMajor = 0, otherMinor = 0]] = [numbersOf(version), numbersOf(than)];
+  return major < otherMajor || (major === otherMajor && minor < otherMinor);
 }
+
+/** Returns the version that the engine serves and that is closest to the newest known one. Undefined if invalid. */
+export function negotiatedVersion(newest: string | undefined, oldest?: string): string | undefined {
+  if (!isVersion(newest)) return undefined;
+  if (isOlder(newest, API_VERSION_MAX)) return newest;
+  return isVersion(oldest) && isOlder(API_VERSION_MAX, oldest) ? oldest : API_VERSION_MAX;
+}
+
+/** Whether a signal failed because the container had exited, in Docker's words or Podman's. */
+export const isNotRunning = (error: unknown): boolean =>
+  /is not running|can only kill running containers|container state improper/.test(messageOf(error));
 
 /**
  * All requests go through `call`. Expensive ones (create, start, remove) use `runLimited`, which limits their
@@ -71,6 +81,7 @@ export class Engine {
   private readonly clock: Clock;
   private readonly heavyCalls = new Limiter(HEAVY_CALLS_MAX);
   private negotiated: Promise<void> | undefined;
+  private foundPodman = false;
 
   constructor(docker: Docker | DockerAddress, clock: Clock) {
     this.docker = docker instanceof Docker ? docker : new Docker(dockerOptions(docker));
@@ -131,6 +142,12 @@ export class Engine {
     });
   }
 
+  /** Whether this is Podman's Docker-compatible API. Throws RuntimeError. */
+  async isPodman(): Promise<boolean> {
+    await this.negotiate();
+    return this.foundPodman;
+  }
+
   /** Negotiates the version again, because the engine may have been replaced while it was unavailable. */
   renegotiate(): void {
     if (!this.negotiated) return;
@@ -148,8 +165,9 @@ export class Engine {
 
   private async queryVersion(): Promise<void> {
     const modem = this.docker.modem as { version?: string };
-    if (modem.version) return;
-    const version = negotiatedVersion((await this.withDeadline(this.docker.version(), 10_000)).ApiVersion);
+    const { ApiVersion, MinAPIVersion, Components } = await this.withDeadline(this.docker.version(), 10_000);
+    this.foundPodman = Components?.some(({ Name }) => Name === 'Podman Engine') ?? false;
+    const version = negotiatedVersion(ApiVersion, MinAPIVersion);
     if (version) modem.version = `v${version}`;
   }
 

@@ -23,6 +23,9 @@ const KINDS: Readonly<Record<string, RuntimeEvent['kind']>> = {
   die: 'exited',
   oom: 'oom',
   destroy: 'removed',
+  // Podman's names. Older versions accept only `died` in a filter.
+  died: 'exited',
+  remove: 'removed',
 };
 
 /** Returns undefined for events that are irrelevant to pods. */
@@ -105,7 +108,9 @@ export class DockerEvents {
         // costs 30 s.
         this.since = (event.timeNano / 1e9 - 0.001).toFixed(3);
         const known = runtimeEventOf(event);
-        if (known) this.onEvent(known);
+        // Podman reports an event that matches any one of the labels.
+        const { [labels.node]: nodeName, [labels.cluster]: clusterId } = event.Actor.Attributes;
+        if (known && nodeName === this.owner.nodeName && clusterId === this.owner.clusterId) this.onEvent(known);
       }
     } finally {
       this.stopped.signal.removeEventListener('abort', destroy);

@@ -9,7 +9,8 @@ import { engineStats } from './stats.js';
  */
 export async function heldMemoryOf(engine: Engine, id: string): Promise<number> {
   const { HostConfig, Id } = await engine.call((docker) => docker.getContainer(id).inspect());
-  const counted = HostConfig.CgroupParent ? new CgroupUsage('/').container(HostConfig.CgroupParent, Id) : undefined;
+  const [parent, runtimeName] = [HostConfig.CgroupParent, (await engine.isPodman()) ? 'podman' : 'docker'];
+  const counted = parent ? new CgroupUsage('/').container(parent, Id, runtimeName) : undefined;
   if (counted) return counted.workingSetBytes;
   const stats = await engine.call((docker) => docker.getContainer(id).stats({ stream: false, 'one-shot': true }));
   return engineStats(stats).usage.workingSetBytes;

@@ -1,8 +1,11 @@
 /** Converts `docker info` to RuntimeInfo. Pure, so that both cgroup drivers can be tested with recorded responses. */
 import type { RuntimeInfo } from '../container-runtime.js';
+import { findUnenforcedLimits, type LimitSupport } from './unenforced-limits.js';
 
 /** The fields of `docker info` that are used. */
-export interface DockerInfo {
+export interface DockerInfo extends LimitSupport {
+  /** Added by Troupe. */
+  readonly isPodman?: boolean;
   readonly ServerVersion: string;
   readonly OSType: string;
   readonly OperatingSystem: string;
@@ -43,9 +46,10 @@ const isLocal = (info: DockerInfo, here: HostName | undefined): boolean =>
 
 /**
  * Returns the directory in which the engine has a subdirectory per container, or undefined if it is on another machine.
+ * Podman's files have another layout and format.
  */
 export const logDirectoryOf = (info: DockerInfo, here: HostName): string | undefined =>
-  isLocal(info, here) && info.DockerRootDir ? `${info.DockerRootDir}/containers` : undefined;
+  isLocal(info, here) && info.DockerRootDir && !info.isPodman ? `${info.DockerRootDir}/containers` : undefined;
 
 function imageDirectoryOf(info: DockerInfo, here: HostName | undefined): string | undefined {
   if (!isLocal(info, here)) return undefined;
@@ -56,8 +60,10 @@ function imageDirectoryOf(info: DockerInfo, here: HostName | undefined): string 
 /** The architecture uses Go's spelling (`amd64`), which is what nodes report. */
 export function runtimeInfo(info: DockerInfo, here?: HostName): RuntimeInfo {
   const imageDirectory = imageDirectoryOf(info, here);
+  const has = (name: string) => info.SecurityOptions?.some((option) => option.includes(`name=${name}`)) ?? false;
+  const unenforcedLimits = findUnenforcedLimits(info, has('rootless'));
   return {
-    name: 'docker',
+    name: info.isPodman ? 'podman' : 'docker',
     version: info.ServerVersion,
     operatingSystem: info.OSType,
     osImage: info.OperatingSystem,
@@ -69,7 +75,9 @@ export function runtimeInfo(info: DockerInfo, here?: HostName): RuntimeInfo {
     cgroupVersion: info.CgroupVersion === '2' ? 2 : 1,
     hasRecursiveReadOnly:
       Number.parseInt(info.ServerVersion, 10) >= 25 && supportsRecursiveReadOnly(info.KernelVersion),
-    hasAppArmor: info.SecurityOptions?.some((option) => option.includes('name=apparmor')) ?? false,
+    hasAppArmor: has('apparmor'),
+    ...(has('selinux') && { hasSeLinux: true }),
+    ...(unenforcedLimits.length > 0 && { unenforcedLimits }),
     ...(imageDirectory === undefined ? {} : { imageDirectory }),
   };
 }

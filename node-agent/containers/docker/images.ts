@@ -11,6 +11,12 @@ import { asRuntimeError, type Engine, messageOf } from './engine.js';
 import { jsonLines } from './json-lines.js';
 import { PULL_SILENCE_MS, type PullProgress, PullWatch } from './pull-watch.js';
 
+interface PullLine extends PullProgress {
+  readonly errorDetail?: { readonly message?: string };
+  /** Deprecated since API version 1.48. */
+  readonly error?: string;
+}
+
 const listOf = (value: string | readonly string[] | null | undefined) =>
   typeof value === 'string' ? [value] : [...(value ?? [])];
 
@@ -92,7 +98,15 @@ export class DockerImages {
     this.watch = new PullWatch(clock);
   }
 
+  /** Podman stores an image that was built or loaded without a registry as `localhost/NAME`, and prefers that one. */
   async find(text: string): Promise<ImageInfo | undefined> {
+    const isShort =
+      parseImageReference(text)?.domain === 'docker.io' && !/^(sha256:|(index\.)?docker\.io\/)/.test(text);
+    const local = isShort && (await this.engine.isPodman()) ? await this.findExactly(`localhost/${text}`) : undefined;
+    return local ?? this.findExactly(text);
+  }
+
+  private async findExactly(text: string): Promise<ImageInfo | undefined> {
     // Use the full name, because Docker would also match a short one as a prefix of an image ID.
     const reference = parseImageReference(text);
     const name = reference && !text.startsWith('sha256:') ? formatImageReference(reference) : text;
@@ -141,7 +155,7 @@ export class DockerImages {
     const reference = parseImageReference(text);
     if (!reference) throw new RuntimeError('invalid', `couldn't parse image name "${text}": invalid reference format`);
     await this.download(reference, auth, silenceMs, onProgress);
-    const image = await this.find(text);
+    const image = await this.findExactly(text);
     if (!image) throw new RuntimeError('pull-failed', `image ${text} was not found in Docker after it was pulled`);
     return image;
   }
@@ -159,9 +173,10 @@ export class DockerImages {
       const stream = await this.engine.call((docker) =>
         docker.createImage(authOf(auth) ?? {}, { ...options, abortSignal: stopped.signal }),
       );
-      for await (const line of jsonLines<PullProgress & { readonly error?: string }>(stream)) {
+      for await (const line of jsonLines<PullLine>(stream)) {
         watched.onProgress(line);
-        if (line.error) throw pullErrorOf(line.error);
+        const failure = line.errorDetail?.message || line.error;
+        if (failure) throw pullErrorOf(failure);
         if (line.status) onProgress?.(line.id ? `${line.id}: ${line.status}` : line.status);
       }
     } catch (error) {

@@ -2,7 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 
 const CAP_SYS_RESOURCE = 1n << 24n;
-const ENGINE_PROCESSES = new Set(['dockerd', 'containerd']);
+const ENGINE_PROCESSES = new Set(['dockerd', 'containerd', 'podman']);
 
 async function capabilitiesOf(pid: string): Promise<bigint | undefined> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8');

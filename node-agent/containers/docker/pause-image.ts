@@ -12,7 +12,7 @@ export const PAUSE_IMAGE = 'troupe/pause:1';
 export async function ensurePauseImage(engine: Engine): Promise<void> {
   if (await engine.find((docker) => docker.getImage(PAUSE_IMAGE).inspect())) return;
   const { Architecture } = (await engine.call((docker) => docker.info())) as { Architecture: string };
-  const elf = pauseElf(Architecture === 'aarch64' ? 'aarch64' : 'x86_64');
+  const elf = pauseElf(['aarch64', 'arm64'].includes(Architecture) ? 'aarch64' : 'x86_64');
   const archive = tarArchive([{ kind: 'file', name: 'pause', content: elf, mode: 0o755 }]);
   const [repo, tag] = PAUSE_IMAGE.split(':');
   const changes = ['ENTRYPOINT ["/pause"]', `LABEL ${labels.type}=pause`];

@@ -2,6 +2,7 @@
 import type { ContainerCreateOptions } from 'dockerode';
 import type { PortMapping, SandboxSpec } from '../container-runtime.js';
 import { labels, type Owner, sandboxLabels, sandboxNameOf } from './identity.js';
+import { labelOptions } from './selinux.js';
 
 /** Lower than any container's, so that the OOM killer picks a pod's containers before its sandbox. */
 const OOM_SCORE_ADJ = -998;
@@ -78,7 +79,7 @@ export function sandboxOptions(
       CpuShares: 2,
       CapDrop: ['ALL'],
       ReadonlyRootfs: true,
-      SecurityOpt: ['no-new-privileges'],
+      SecurityOpt: ['no-new-privileges', ...labelOptions(spec.seLinux)],
       LogConfig: { Type: 'none', Config: {} },
     },
   };

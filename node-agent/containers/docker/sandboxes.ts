@@ -6,8 +6,8 @@ import { type PortMapping, RuntimeError, type Sandbox, type SandboxSpec } from '
 import type { HostPorts } from '../host-ports.js';
 import type { PodInterfaces } from '../pod-interfaces.js';
 import type { SandboxNamespaces } from './container-options.js';
-import { createRequest } from './create-request.js';
-import { type Engine, messageOf } from './engine.js';
+import { requestCreate } from './create-request.js';
+import { type Engine, isNotRunning, messageOf } from './engine.js';
 import { type Labels, labels, type Owner, podOf, sandboxNameOf } from './identity.js';
 import { DEFAULT_NETWORK, ensureNetwork } from './network.js';
 import { lowestOomScoreAdj } from './oom-score.js';
@@ -15,6 +15,7 @@ import { ensurePauseImage, PAUSE_IMAGE } from './pause-image.js';
 import { needsCgroupRemoval } from '../../cgroups/pod-cgroup.js';
 import { removeForcibly } from './remove.js';
 import { sandboxOptions } from './sandbox-options.js';
+import { levelOf } from './selinux.js';
 
 const NAMESPACES_MAX = 2_000;
 
@@ -44,6 +45,7 @@ function namespacesOf(found: ContainerInspectInfo): SandboxNamespaces {
     hostIPC: IpcMode === 'host',
     sharedPid: found.Config.Labels[labels.sharedPid] === 'true',
     runtimeHandler: found.Config.Labels[labels.runtimeHandler],
+    seLinuxLevel: levelOf(found.ProcessLabel),
   };
 }
 
@@ -182,7 +184,7 @@ export class DockerSandboxes {
     await this.engine
       .find((docker) => docker.getContainer(id).kill())
       .catch((error: unknown) => {
-        if (!/is not running/.test(messageOf(error))) throw error;
+        if (!isNotRunning(error)) throw error;
       });
     this.interfaces?.release(id);
   }
@@ -238,13 +240,13 @@ export class DockerSandboxes {
     const secondAddress = address && this.interfaces?.pairOf?.(address);
     const given = { address, secondAddress, hasIpv6, hostNetwork: this.hostNetwork };
     const surroundings = { image: PAUSE_IMAGE, network: this.network, oomScoreAdjMin, ...given };
-    const options = sandboxOptions(spec, this.owner, surroundings);
     try {
+      const options = sandboxOptions(spec, this.owner, surroundings);
       if (address !== undefined) await this.hostPorts?.assertFree(spec.ports).catch(startFailed);
       const made = await this.engine.runLimited((docker) => {
         if (!isWanted())
           throw new RuntimeError('unwanted', `pod ${spec.pod.name} was terminated while its sandbox was queued`);
-        return docker.createContainer(createRequest(options));
+        return requestCreate(docker, options);
       });
       // Ensures that the address is released even if the start fails.
       if (address !== undefined) this.interfaces?.hold(made.id, address);

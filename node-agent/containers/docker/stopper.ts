@@ -4,7 +4,7 @@
  */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { RuntimeError } from '../container-runtime.js';
-import { type Engine, messageOf } from './engine.js';
+import { type Engine, isNotRunning } from './engine.js';
 
 interface Stopping {
   readonly exited: Promise<void>;
@@ -76,7 +76,7 @@ export class Stopper {
     await this.engine
       .find((docker) => docker.getContainer(id).kill({ signal }))
       .catch((error: unknown) => {
-        if (!/is not running/.test(messageOf(error))) throw error;
+        if (!isNotRunning(error)) throw error;
       });
   }
 }

@@ -21,7 +21,6 @@ export interface TypeSupport {
   readonly limited?: Readonly<Record<string, Limitation>>;
 }
 
-const seLinux: Limitation = { message: 'SELinux is not supported, so this setting is ignored' };
 const windows: Limitation = { message: 'Windows nodes are not supported, so this setting is ignored' };
 
 const resourceClaims: Limitation = {
@@ -72,10 +71,12 @@ export const podFieldSupport = {
   },
   PodSecurityContext: {
     applied: `appArmorProfile fsGroup fsGroupChangePolicy runAsGroup runAsNonRoot runAsUser seccompProfile
-      supplementalGroups sysctls`,
+      seLinuxOptions supplementalGroups sysctls`,
     limited: {
-      seLinuxChangePolicy: seLinux,
-      seLinuxOptions: seLinux,
+      seLinuxChangePolicy: {
+        message: 'MountOption is not supported, so the files of volumes are relabeled recursively',
+        concerns: (value) => value === 'MountOption',
+      },
       supplementalGroupsPolicy: {
         message: 'Strict is not supported, so nodes reject a pod that sets it',
         concerns: (value) => value === 'Strict',
@@ -85,8 +86,8 @@ export const podFieldSupport = {
   },
   SecurityContext: {
     applied: `allowPrivilegeEscalation appArmorProfile capabilities privileged procMount readOnlyRootFilesystem
-      runAsGroup runAsNonRoot runAsUser seccompProfile`,
-    limited: { seLinuxOptions: seLinux, windowsOptions: windows },
+      runAsGroup runAsNonRoot runAsUser seccompProfile seLinuxOptions`,
+    limited: { windowsOptions: windows },
   },
   ResourceRequirements: { applied: '', limited: { claims: resourceClaims, limits: hugePages, requests: hugePages } },
   Lifecycle: {
@@ -135,6 +136,7 @@ export const podFieldSupport = {
 
   AppArmorProfile: { applied: 'localhostProfile type' },
   Capabilities: { applied: 'add drop' },
+  SELinuxOptions: { applied: 'level role type user' },
   SeccompProfile: { applied: 'localhostProfile type' },
   Sysctl: { applied: 'name value' },
 

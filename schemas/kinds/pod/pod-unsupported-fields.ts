@@ -3,7 +3,7 @@ import { type Limitation, podAnnotationSupport, podFieldSupport, type TypeSuppor
 import { Path } from './pod-path.js';
 
 export interface UnsupportedField extends Limitation {
-  /** Such as `spec.containers[0].securityContext.seLinuxOptions`. */
+  /** Such as `spec.containers[0].securityContext.windowsOptions`. */
   readonly path: string;
 }
 
@@ -34,7 +34,7 @@ const NESTED: Partial<Record<TypeName, Readonly<Record<string, TypeName>>>> = {
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
 
-/** Charts often write `seLinuxOptions: {}` for "none". */
+/** Charts often write `windowsOptions: {}` for "none". */
 const isSet = (value: unknown): boolean => (isObject(value) ? Object.values(value).some(isSet) : Boolean(value));
 
 function visit(found: UnsupportedField[], type: TypeName, value: unknown, path: Path): void {

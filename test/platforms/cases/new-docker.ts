@@ -1,15 +1,23 @@
-import { startTestEngine } from '../../../tools/test-runner/test-engine.js';
+/** The Docker of Debian sid, with the defaults of Docker 29. */
+import assert from 'node:assert/strict';
+import type { DockerInfo } from '../../../node-agent/containers/docker/host-info.js';
+import { TEST_IMAGE } from '../../harness/images.js';
 import { startClusterOn } from '../cluster-on-engine.js';
+import { runEngineJob } from '../engine-job.js';
 import { runMainJob } from '../main-job.js';
+import { startNewerEngine } from '../newer-engine.js';
 import type { Platform } from '../platform.js';
 
 export const platform: Platform = {
   summary: 'The newest Docker of Debian, with the containerd image store',
   async run(context) {
-    const engine = await context.progress.step('Starting the engine', () => startTestEngine());
-    context.teardown(engine.stop);
+    const engine = await startNewerEngine(context, 'docker');
+    const { Version, MinAPIVersion, ApiVersion } = await engine.docker.version();
+    context.note(`Docker ${Version}, API ${MinAPIVersion} to ${ApiVersion}`);
+    const { DriverStatus }: DockerInfo = await engine.docker.info();
+    assert.match(String(DriverStatus), /io\.containerd\.snapshotter/, 'the containerd image store is off');
     const troupe = await startClusterOn(context, engine);
     await runMainJob({ kubectl: troupe.kubectl }, context.progress);
-    throw new Error("this case still runs the machine's Docker");
+    await runEngineJob(troupe.kubectl, TEST_IMAGE, context.progress);
   },
 };

@@ -45,12 +45,15 @@ test('a pod with resourceClaims runs without the devices and gets an event', asy
 
 test('a pod gets an event for each setting that is ignored', async (t) => {
   const stage = await startLinkStage();
-  await stage.createPod('web', 'node-a', { securityContext: { seLinuxOptions: { level: 's0:c1' } } });
+  await stage.createPod('web', 'node-a', {
+    securityContext: { seLinuxOptions: { level: 's0:c1' }, windowsOptions: { runAsUserName: 'app' } },
+  });
   await running(stage, 'web');
   const unsupported = () => stage.eventsOf('web').filter((event) => event.startsWith('UnsupportedField'));
-  await stage.until(() => unsupported().length > 0);
-  t.deepEqual(unsupported(), [
-    'UnsupportedField: SELinux is not supported, so this setting is ignored (spec.securityContext.seLinuxOptions)',
+  await stage.until(() => unsupported().length > 1);
+  t.deepEqual(unsupported().sort(), [
+    "UnsupportedField: SELinux is not enabled in this node's container runtime, so seLinuxOptions is ignored",
+    'UnsupportedField: Windows nodes are not supported, so this setting is ignored (spec.securityContext.windowsOptions)',
   ]);
 });
 
