@@ -8,6 +8,7 @@ import { PassThrough, type Readable, type Writable } from 'node:stream';
 import type { ContainerCreateOptions } from 'dockerode';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { DockerAddress } from './docker-address.js';
+import { requestAttach } from './docker/attach-request.js';
 import { Engine } from './docker/engine.js';
 import { FrameParser } from './docker/frames.js';
 import type { DockerInfo } from './docker/host-info.js';
@@ -120,11 +121,7 @@ function containerOf(command: readonly string[], clusterId: string, isRootless: 
 
 /** Attaches before the container starts, so that no output is missed. */
 async function attach(engine: Engine, id: string): Promise<RootProcess> {
-  // As in exec.ts: dockerode sends a bodyless request immediately only with `stdin: false`. The connection is still
-  // bidirectional.
-  const query = { stream: true, stdin: true, stdout: true, stderr: true };
-  const options = { hijack: true, stdin: false, _query: query, _body: {} };
-  const connection = await engine.call((api) => api.getContainer(id).attach(options));
+  const connection = await engine.call((api) => requestAttach(api, id, { stdin: true, stdout: true, stderr: true }));
   const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
   stdin.pipe(connection);
   const frames = new FrameParser();

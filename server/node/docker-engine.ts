@@ -43,6 +43,8 @@ export async function ensureEngine(
   const isOurs = 'socketPath' in docker && docker.socketPath.replace(/^\/run\//, '/var/run/') === systemSocket;
   if (!isOurs || process.platform !== 'linux') return { kind: 'absent', reason };
   if (process.getuid?.() !== 0) return { kind: 'absent', reason: withoutRoot(reason) };
+  if (!onPath('dockerd') && onPath('podman'))
+    options.progress.print('To use the installed Podman, run systemctl enable --now podman.socket and start again.');
   const missingReason = await installEngine(options);
   return missingReason === undefined ? startDaemon(docker, options) : { kind: 'absent', reason: missingReason };
 }
@@ -93,7 +95,13 @@ function startDetached(logPath: string): void {
   // Log only errors, because dockerd writes ten lines per container. It rejects a flag that its configuration file also
   // sets.
   const hasLevel = existsSync(DAEMON_FILE) && readFileSync(DAEMON_FILE, 'utf8').includes('"log-level"');
-  spawn('dockerd', hasLevel ? [] : ['--log-level', 'error'], { detached: true, stdio: ['ignore', log, log] }).unref();
+  // Docker 29 runs nft, which on npm's PATH is an unrelated JavaScript tool.
+  const env = { ...process.env, PATH: searchedDirectories().join(':') };
+  spawn('dockerd', hasLevel ? [] : ['--log-level', 'error'], {
+    env,
+    detached: true,
+    stdio: ['ignore', log, log],
+  }).unref();
   closeSync(log);
 }
 

@@ -250,7 +250,9 @@ withDocker(
     const noImage = await t.throwsAsync<RuntimeError>(create('image', { image: 'troupe/absent:1' }));
     t.is(noImage?.kind, 'image-not-found');
     const mounts = [{ hostPath: join(directory, 'absent'), containerPath: '/data', readOnly: false }];
-    await t.throwsAsync(create('mount', { mounts }), { message: /bind source path does not exist/ });
+    // Podman creates a missing source, as containerd does.
+    if ((await runtime.info()).name === 'docker')
+      await t.throwsAsync(create('mount', { mounts }), { message: /bind source path does not exist/ });
     const busy = await t.throwsAsync<RuntimeError>(
       runtime.createSandbox(
         aSandbox(newPod(), { ports: [{ hostIP: '192.0.2.1', hostPort: 80, containerPort: 80, protocol: 'TCP' }] }),

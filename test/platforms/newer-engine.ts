@@ -28,8 +28,9 @@ echo '{"features": {"containerd-snapshotter": true}}' > "$1/features.json"
 dockerd() { shift 2; DOCKER_MIN_API_VERSION=1.44 exec /usr/sbin/dockerd --config-file "$engine/features.json" "$@"; }
 `;
 
-/** The socket is also where Podman's own unit puts it. */
+/** The socket is also where Podman's own unit puts it. Podman logs in local time, so the machine is not in UTC. */
 const PODMAN = `
+[ ! -e /usr/share/zoneinfo/Asia/Kolkata ] || mount --bind /usr/share/zoneinfo/Asia/Kolkata /etc/localtime
 start_engine() {
   busybox ip link set lo up || return 1
   printf '[storage]\\ndriver = "overlay"\\ngraphroot = "%s/storage"\\nrunroot = "/run/containers"\\n' "$1" > "$1/storage.conf"

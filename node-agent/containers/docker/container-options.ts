@@ -73,14 +73,19 @@ const deviceOf = ({ hostPath, containerPath, permissions }: Device) => ({
 
 const ulimitOf = ([name, { soft, hard }]: [string, Ulimit]) => ({ Name: name, Soft: soft, Hard: hard });
 
-function namespaceOptions(sandbox: SandboxNamespaces, target: string | undefined): Partial<HostConfig> {
+function namespaceOptions(
+  sandbox: SandboxNamespaces,
+  target: string | undefined,
+  isPodman?: boolean,
+): Partial<HostConfig> {
   const joined = `container:${sandbox.id}`;
   const processes = target ? `container:${target}` : sandbox.sharedPid ? joined : undefined;
   return {
     NetworkMode: joined,
     IpcMode: sandbox.hostIPC ? 'host' : joined,
     ...(sandbox.hostPID ? { PidMode: 'host' } : processes ? { PidMode: processes } : {}),
-    ...(sandbox.hostNetwork ? { UTSMode: 'host' } : {}),
+    // Docker copies the hostname along with the network, and cannot join a UTS namespace.
+    ...(sandbox.hostNetwork ? { UTSMode: 'host' } : isPodman ? { UTSMode: joined } : {}),
   };
 }
 
@@ -126,7 +131,7 @@ export function containerOptions(
   spec: ContainerSpec,
   owner: Owner,
   sandbox: SandboxNamespaces,
-  machine: { readonly oomScoreAdjMin: number; readonly seccompProfile?: string },
+  machine: { readonly oomScoreAdjMin: number; readonly seccompProfile?: string; readonly isPodman?: boolean },
 ): ContainerCreateOptions {
   const label = labelOf(spec.security, sandbox);
   return {
@@ -144,7 +149,7 @@ export function containerOptions(
     ...(spec.stopSignal === undefined ? {} : { StopSignal: spec.stopSignal }),
     Healthcheck: { Test: ['NONE'] }, // Kubernetes ignores it, and the agent runs it if the pod asks for it.
     HostConfig: {
-      ...namespaceOptions(sandbox, spec.targetId),
+      ...namespaceOptions(sandbox, spec.targetId, machine.isPodman),
       ...resourceOptions(spec.resources),
       OomScoreAdj: Math.max(machine.oomScoreAdjMin, spec.resources.oomScoreAdj),
       ...securityOptions(spec, machine.seccompProfile, label),

@@ -85,11 +85,13 @@ export class DockerContainers {
 
   async create(sandboxId: string, spec: ContainerSpec, onWarning?: (message: string) => void): Promise<string> {
     checkMemory(spec.resources);
-    if (await this.engine.isPodman()) (await import('./podman.js')).checkMountPaths(spec.mounts);
+    const isPodman = await this.engine.isPodman();
+    if (isPodman) (await import('./podman.js')).checkMountPaths(spec.mounts);
     const sandbox = await this.sandboxes.namespaces(sandboxId);
     const machine = {
       oomScoreAdjMin: await this.sandboxes.oomScoreAdjMin(),
-      seccompProfile: await this.seccompProfile(spec),
+      seccompProfile: await this.seccompProfile(spec, isPodman),
+      isPodman,
     };
     if (spec.cgroupParent) this.oomKills.watch(spec.cgroupParent);
     const options = containerOptions(spec, this.owner, sandbox, machine);
@@ -159,12 +161,12 @@ export class DockerContainers {
     return this.engine.find((docker) => docker.getContainer(id).inspect());
   }
 
-  private async seccompProfile({ security }: ContainerSpec): Promise<string | undefined> {
+  private async seccompProfile({ security }: ContainerSpec, isPodman: boolean): Promise<string | undefined> {
     if (typeof security.seccomp !== 'object') return undefined;
     const file = join(SECCOMP_PROFILES, security.seccomp.localhostPath);
     const profile = await readFile(file, 'utf8').catch(() => {
       throw new RuntimeError('invalid', `cannot load seccomp profile "${file}"`);
     });
-    return (await this.engine.isPodman()) ? file : profile;
+    return isPodman ? file : profile;
   }
 }

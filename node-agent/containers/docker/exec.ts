@@ -5,6 +5,7 @@ import type { BusStream } from '../../../bus/stream.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import type { RootWork } from '../../root-work/root-tasks.js';
 import { RuntimeError } from '../container-runtime.js';
+import { requestAttach } from './attach-request.js';
 import type { Engine } from './engine.js';
 import { FrameParser } from './frames.js';
 import { pump } from './pump.js';
@@ -82,11 +83,8 @@ export class DockerExec {
     const tty = found.Config.Tty;
     const stdin = options.stdin && found.Config.OpenStdin;
     const outputs = { stdout: options.stdout, stderr: options.stderr && !tty };
-    const query = { stream: true, stdin, ...outputs, detachKeys: NO_DETACHING };
-    // dockerode would also send the options as a body, which the container would read as input. A bodyless request is
-    // sent only once it is ended, which `stdin: false` does. The hijacked connection is still bidirectional.
-    const attach = { hijack: true, stdin: false, _query: query, _body: {} };
-    const socket = (await this.engine.call(() => container.attach(attach))) as unknown as Socket;
+    const query = { stdin, ...outputs, detachKeys: NO_DETACHING };
+    const socket = await this.engine.call((docker) => requestAttach(docker, id, query));
     let isTooLate = false;
     this.closeIfExited(container, socket).then(
       (closed) => (isTooLate = closed),

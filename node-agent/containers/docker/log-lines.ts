@@ -19,11 +19,17 @@ const PIECE_BYTES = 16_384;
 /** A longer line is emitted in pieces. */
 const LINE_BYTES_MAX = 1_048_576;
 
+/** Podman reports the machine's local time, such as `2026-01-02T04:04:05.000000006+01:00`. */
+function inUtc(timestamp: string): string {
+  const ms = timestamp.endsWith('Z') ? Number.NaN : Date.parse(timestamp);
+  return Number.isNaN(ms) ? timestamp : `${new Date(ms).toISOString().slice(0, 19)}${timestamp.slice(19, 29)}Z`;
+}
+
 /** Parses `timestamp text`. Entries without a timestamp (from some log drivers) sort before all others. */
 function entryOf(source: OutputFrame['source'], bytes: Buffer): LogEntry {
   const space = bytes.subarray(0, 40).indexOf(32);
   if (space < 20) return { source, timestamp: '', data: bytes };
-  return { source, timestamp: bytes.toString('latin1', 0, space), data: bytes.subarray(space + 1) };
+  return { source, timestamp: inUtc(bytes.toString('latin1', 0, space)), data: bytes.subarray(space + 1) };
 }
 
 /** A terminal's log is not framed, so an entry ends at its newline or after 16 kB. */

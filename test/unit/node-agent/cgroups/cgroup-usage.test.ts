@@ -112,3 +112,16 @@ test('traffic is counted per interface, excluding loopback and host-side veth in
     },
   ]);
 });
+
+test("usage is read from Podman's cgroups, with either driver", async (t) => {
+  const scope = 'troupe.slice/troupe-podu.slice/libpod-c1.scope';
+  const mount = aMount(t, {
+    'cgroup.controllers': 'memory\n',
+    [`${scope}/memory.current`]: '100\n',
+    'troupe/podu/libpod-c1/memory.current': '200\n',
+  });
+  const read = (cgroup: string) =>
+    new CgroupUsage(mount, undefined, mount).pod({ ...metered(cgroup, 'c1'), runtimeName: 'podman' }, true);
+  t.is((await read('troupe-podu.slice')).containers[0]?.memoryBytes, 100);
+  t.is((await read('/troupe/podu')).containers[0]?.memoryBytes, 200);
+});

@@ -50,3 +50,7 @@ test('limitBytes counts output bytes including timestamps, and since drops whole
   t.true(formatter.full);
   t.is(formatter.format(lines).toString(), '');
 });
+
+test("Podman's local times are converted to UTC", (t) => {
+  t.deepEqual(linesOf([frame(1, '2026-01-02T08:34:05.000000001+05:30 one\n')]), [`stdout ${T1} one\n`]);
+});
