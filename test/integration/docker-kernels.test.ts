@@ -1,4 +1,7 @@
 /** Troupe on engines whose kernel differs from this machine's: one with SELinux, and one without the memory cgroup. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { aConfigMap, aPod } from '../harness/a-workload.js';
 import { serveEditedEngine } from '../harness/edited-engine.js';
@@ -50,16 +53,18 @@ check("with SELinux, a pod's containers share a level, and all volumes but host 
     [/\/info$/, { SecurityOptions: ['name=seccomp,profile=builtin', 'name=selinux'] }],
     [/\/containers\/\w+\/json$/, { ProcessLabel: 'system_u:system_r:container_t:s0:c1,c2' }],
   );
+  const host = mkdtempSync(path.join(tmpdir(), 'troupe-host-'));
+  t.teardown(() => rmSync(host, { recursive: true }));
   const volumes = [
     { name: 'config', configMap: { name: 'config' } },
     { name: 'scratch', emptyDir: {} },
     { name: 'claim', persistentVolumeClaim: { claimName: 'claim' } },
-    { name: 'host', hostPath: { path: '/usr/share' } },
+    { name: 'host', hostPath: { path: host } },
   ];
   const volumeMounts = [
     ...volumes.map(({ name }) => ({ name, mountPath: `/${name}` })),
     { name: 'scratch', mountPath: '/scratch-part', subPath: 'part' },
-    { name: 'host', mountPath: '/host-part', subPath: 'doc', readOnly: true },
+    { name: 'host', mountPath: '/host-part', subPath: 'part' },
   ];
   const containers = [
     { name: 'main', ...sleeping, volumeMounts },
