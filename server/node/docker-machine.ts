@@ -130,8 +130,7 @@ export async function startDocker(
   const isDnsReachable = network !== undefined || (!inContainer && engineLocation !== 'elsewhere');
   const dns = isDnsExternal || !isDnsReachable ? undefined : await openNodeDns(docker, deps, upstream);
   const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
-  const testedDns =
-    dnsServer === undefined ? undefined : { address: dnsServer, domain: CLUSTER_DOMAIN, isExternal: isDnsExternal };
+  const testedDns = { address: dnsServer, isExternal: isDnsExternal };
   const dataPath = network && (await openDataPath(network, testedDns, () => agent.statusChanged(), deps));
   const options: NodeAgentOptions = {
     ...agents,

@@ -1,10 +1,12 @@
 /** Connects the data path test to the node's output, its status and its data directory. */
 import { dataPathLines } from '../../networking/services/data-path.js';
 import { DataPathMonitor } from '../../node-agent/network/data-path/data-path-monitor.js';
-import type { TestedNode } from '../../node-agent/network/data-path/tested-network.js';
+import { recordTypes } from '../../node-agent/dns/message-format.js';
+import { questionOf, upstreamQuery } from '../../node-agent/dns/upstream-query.js';
 import { type DataPathState, TEST_SIGNAL, writeDataPathState } from './data-path-file.js';
 import type { MachineDependencies } from './machine.js';
 import { type MachineNetwork, persistDriver } from './machine-network.js';
+import { CLUSTER_DOMAIN } from './node-dns.js';
 
 export interface MachineDataPath {
   readonly monitor: Pick<DataPathMonitor, 'condition' | 'test'>;
@@ -14,10 +16,14 @@ export interface MachineDataPath {
 /** No test runs until one is requested. */
 export async function openDataPath(
   network: MachineNetwork,
-  dns: TestedNode['dns'],
+  nameserver: { readonly address: string | undefined; readonly isExternal: boolean },
   onStatusChanged: () => void,
   { dataDirectory, bus, clock, logger, progress }: MachineDependencies,
 ): Promise<MachineDataPath> {
+  const { address, isExternal } = nameserver;
+  const question = questionOf(`kubernetes.default.svc.${CLUSTER_DOMAIN}`, recordTypes.A);
+  const query = upstreamQuery(1, { question, checkingDisabled: false, wantsSignatures: false });
+  const dns = address === undefined ? undefined : { address, query, isExternal };
   let state: DataPathState = { pid: process.pid, requests: 0 };
   let saved = Promise.resolve();
   const save = (next: DataPathState): Promise<void> => {

@@ -161,7 +161,8 @@ function pretending({ folder }: Checkout, version: string, platform = 'linux', a
   return { NODE_OPTIONS: `--require ${file}`, PATH: `${folder}/path:${path.dirname(process.execPath)}:/usr/bin:/bin` };
 }
 
-const runScript = (script: string, env: NodeJS.ProcessEnv) => spawnSync('sh', [script, 'up'], { env, encoding: 'utf8' });
+const runScript = (script: string, env: NodeJS.ProcessEnv) =>
+  spawnSync('sh', [script, 'up'], { env, encoding: 'utf8' });
 
 test('a Node that cannot run Troupe is reported in one line, before anything is installed', (t) => {
   const checkout = aCheckout(t);

@@ -8,14 +8,12 @@ import type { Frontend } from '../../../networking/services/frontends.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import { apiServiceOf } from '../../../schemas/addresses/service-ranges.js';
 import { ipText, parseIpRange } from '../../../schemas/go/ip-address.js';
-import { DNS_PORT } from '../../dns/dns-server.js';
-import { recordTypes } from '../../dns/message-format.js';
-import { questionOf, upstreamQuery } from '../../dns/upstream-query.js';
 import { explainFailure } from './explain-failure.js';
 import { PacketTrace } from './packet-trace.js';
 import { type Connection, PROBE_PORT, ProbePod } from './probe-pod.js';
 import type { TestedNetwork, TestedNode } from './tested-network.js';
 
+const DNS_PORT = 53;
 const CONFIRM_PAUSE_MS = 300;
 /** After this long, a failure is reported without a trace. */
 const TRACE_START_MS = 3_000;
@@ -76,16 +74,11 @@ function attemptsOf(service: Frontend, network: TestedNetwork, node: TestedNode)
   ];
 }
 
-function dnsAttempt(
-  { address, domain, isExternal }: NonNullable<TestedNode['dns']>,
-  { rules }: TestedNetwork,
-): Attempt {
-  const question = questionOf(`kubernetes.default.svc.${domain}`, recordTypes.A);
-  const datagram = upstreamQuery(1, { question, checkingDisabled: false, wantsSignatures: false });
+function dnsAttempt({ address, query, isExternal }: NonNullable<TestedNode['dns']>, { rules }: TestedNetwork): Attempt {
   const ends = rules.frontendAt({ address, protocol: 'UDP', port: DNS_PORT })?.ends ?? [];
   const isServedByPods = isExternal || ends.some((end) => end.address !== address);
   const excuse = () => (isServedByPods ? 'pods serve it, which may be down or isolated by a NetworkPolicy' : undefined);
-  return { target: 'dns', address, port: DNS_PORT, datagram, excuse };
+  return { target: 'dns', address, port: DNS_PORT, datagram: query, excuse };
 }
 
 /** Returns the error of each attempt that failed. */

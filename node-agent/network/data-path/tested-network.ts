@@ -20,8 +20,8 @@ export interface Obstacle {
 }
 
 export interface TestedNode {
-  /** The nameserver that pods get. Undefined if cluster DNS is disabled. */
-  readonly dns: { readonly address: string; readonly domain: string; readonly isExternal: boolean } | undefined;
+  /** The nameserver that pods get, and a query that it answers itself. Undefined if cluster DNS is disabled. */
+  readonly dns: { readonly address: string; readonly query: Buffer; readonly isExternal: boolean } | undefined;
   /** Whether the node is connected to its control plane. */
   isOnline(): boolean;
   /** Reads the configuration of the machine's firewall. Never rejects. */
