@@ -5,8 +5,7 @@ import type { V1Job, V1Pod } from '@kubernetes/client-node';
 import { aPod } from '../harness/a-workload.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { TEST_IMAGE as image } from '../harness/images.js';
-import { until } from '../harness/kubectl-session.js';
-import { type Step, type StepContext, untilPrints } from './systemd-step.js';
+import { eventually, type Step, type StepContext, untilPrints } from './systemd-step.js';
 
 const MiB = 1_048_576;
 const BURSTABLE = '/sys/fs/cgroup/troupe.slice/troupe-burstable.slice';
@@ -73,12 +72,12 @@ export const statistics: Step = async (context) => {
   // The container sleeps, so its counter hardly moves.
   const isRight = (figures?: Figures) =>
     figures !== undefined && Math.abs(figures.cpu.usageCoreNanoSeconds / 1_000 / kernelMicros - 1) < 0.1;
-  const pod = (await until(read, (found) => isRight(found?.containers[0])))!;
+  const pod = (await eventually(read, (found) => isRight(found?.containers[0])))!;
   for (const { memory } of [pod, pod.containers[0]!]) {
     const mebibytes = memory.workingSetBytes / MiB;
     assert.ok(mebibytes >= HELD_MIB && mebibytes < HELD_MIB + 8, `${mebibytes} MiB reported, ${HELD_MIB} MiB held`);
   }
-  await until(
+  await eventually(
     () => k.run('top pod limited --no-headers'),
     ({ stdout }) => /\s(1[6-9]|2[0-3])Mi/.test(stdout),
   );
@@ -110,22 +109,26 @@ export const LIST_SLICES = `{
 
 export const finishedPods: Step = async ({ k, server, progress, note }) => {
   const before = await server.run(LIST_SLICES);
-  // The pod network has no part in this, and would double the time under emulation.
+  // Under emulation, runc and the pod network would take much of the time, and neither has a part in slices.
+  await server.run(`
+    echo '{"default-runtime": "crun", "runtimes": {"crun": {"path": "/usr/bin/crun"}}}' > /etc/docker/daemon.json
+    systemctl reload docker`);
+  await untilPrints(server, `docker info -f '{{.DefaultRuntime}}'`, 'crun');
   const lean = { hostNetwork: true, automountServiceAccountToken: false, enableServiceLinks: false };
   const containers = [{ name: 'main', image, command: ['true'], resources: { requests: { cpu: '10m' } } }];
   const spec = {
     completions: PODS,
-    parallelism: 4,
+    parallelism: 20,
     template: { spec: { ...lean, restartPolicy: 'Never', containers } },
   };
   await k.apply({ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'many' }, spec });
   for (let done = 0, changedMs = performance.now(); done < PODS; ) {
-    await pause(10_000);
+    await pause(20_000);
     const { succeeded = 0, failed = 0 } = ((await k.get('job many')) as V1Job).status!;
     assert.equal(failed, 0, 'a pod failed');
-    if (Math.floor(succeeded / 20) > Math.floor(done / 20)) progress.print(`${succeeded} of ${PODS} pods finished`);
+    if (succeeded > done) progress.print(`${succeeded} of ${PODS} pods finished`);
     if (succeeded > done) [done, changedMs] = [succeeded, performance.now()];
-    assert.ok(performance.now() - changedMs < deadlineFor(), `the Job is stuck after ${done} pods`);
+    assert.ok(performance.now() - changedMs < deadlineFor(60_000), `the Job is stuck after ${done} pods`);
   }
   await untilPrints(server, LIST_SLICES, before); // The pods still exist, as those of a CronJob do.
   note(`${PODS} finished pods left no slice`);

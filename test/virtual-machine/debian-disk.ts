@@ -6,7 +6,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Progress } from '../../server/process/progress.js';
 import { withPackages } from '../../tools/debian-package.js';
-import { cachedDirectory, commandIn, debianRoot } from '../platforms/debian-root.js';
+import { cachedDirectory, debianRoot } from '../platforms/debian-root.js';
 
 const run = promisify(execFile);
 const suite = 'trixie';
@@ -14,11 +14,11 @@ const PACKAGES =
   'systemd-sysv udev dbus kmod passwd procps apt busybox-static docker.io docker-cli iptables nftables iproute2 ipvsadm redis-server nats-server haproxy';
 /** This flavor has NVMe and ext4 built in, so it boots without an initramfs. */
 const KERNEL = 'linux-image-cloud-amd64';
+/** Starts containers faster than runc under emulation. Docker uses it only where a step selects it. */
+const RUNTIME = 'crun';
 const settings = path.resolve(import.meta.dirname, '../../../test/virtual-machine/server-settings.sh');
 
 export interface DebianDisk {
-  /** The command that runs the QEMU of Debian 13, which emulates faster than that of Debian 12. */
-  readonly qemu: readonly string[];
   readonly kernel: string;
   /** A raw image that is shared, so boot a copy. */
   readonly disk: string;
@@ -26,7 +26,10 @@ export interface DebianDisk {
 
 /** Idempotent: the image is cached until its packages or settings change. */
 export async function debianDisk(progress: Progress): Promise<DebianDisk> {
-  const key = createHash('sha256').update(`${PACKAGES} ${KERNEL}`).update(readFileSync(settings)).digest('hex');
+  const key = createHash('sha256')
+    .update(`${PACKAGES} ${KERNEL} ${RUNTIME}`)
+    .update(readFileSync(settings))
+    .digest('hex');
   const filesIn = (directory: string) => ({
     kernel: path.join(directory, 'vmlinuz'),
     disk: path.join(directory, 'disk.raw'),
@@ -35,16 +38,14 @@ export async function debianDisk(progress: Progress): Promise<DebianDisk> {
     const root = await debianRoot({ suite, packages: PACKAGES.split(' '), configure: true }, progress);
     await progress.step('Building the disk image', () => build(root, path.join(into, 'root'), filesIn(into)));
   });
-  const emulator = await debianRoot({ suite, packages: ['qemu-system-x86'] }, progress);
-  const firmware = ['qemu', 'seabios'].flatMap((name) => ['-L', path.join(emulator, 'usr/share', name)]);
-  return { ...filesIn(directory), qemu: [...commandIn(emulator, 'usr/bin/qemu-system-x86_64'), ...firmware] };
+  return filesIn(directory);
 }
 
-async function build(shared: string, root: string, { kernel, disk }: Omit<DebianDisk, 'qemu'>): Promise<void> {
+async function build(shared: string, root: string, { kernel, disk }: DebianDisk): Promise<void> {
   await run('cp', ['-a', shared, root]);
   const has = readFileSync(path.join(root, 'var/lib/dpkg/status'), 'utf8');
-  await withPackages(path.dirname(root), { names: [KERNEL], suite, has }, async (archives) => {
-    for (const archive of archives.filter((file) => path.basename(file).startsWith('linux-')))
+  await withPackages(path.dirname(root), { names: [KERNEL, RUNTIME], suite, has }, async (archives) => {
+    for (const archive of archives.filter((file) => /^(linux-|crun|libyajl)/.test(path.basename(file))))
       await run('sh', ['-c', 'dpkg-deb --fsys-tarfile "$0" | tar -x --keep-directory-symlink -C "$1"', archive, root]);
   });
   const [image] = globSync(path.join(root, 'boot/vmlinuz-*'));

@@ -17,7 +17,12 @@ const SCRIPT_DEADLINE_MS = 900_000;
 /** Without address randomization, QEMU can reuse the code that it has translated for an earlier process. */
 const FAST_UNDER_EMULATION =
   'norandmaps nokaslr mitigations=off init_on_alloc=0 hardened_usercopy=off randomize_kstack_offset=off audit=0 nowatchdog preempt=none tsc=reliable';
-const KERNEL_LINE = `root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet panic=-1 no_timer_check ${FAST_UNDER_EMULATION}`;
+/**
+ * Overstates the processor's frequency and hides the timer that would correct it, so the machine's clock runs at about
+ * a quarter of the real speed. Otherwise timers and heartbeats alone would keep the emulated processors busy.
+ */
+const SLOW_CLOCK = 'tsc_early_khz=12000000 pmtmr=0 nohpet';
+const KERNEL_LINE = `root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet panic=-1 no_timer_check ${FAST_UNDER_EMULATION} ${SLOW_CLOCK}`;
 
 export class DebianServer {
   #qemu: ChildProcess | undefined;
@@ -51,7 +56,7 @@ export class DebianServer {
       ['-kernel', this.image.kernel, '-append', `${KERNEL_LINE} ${kernelArguments}`],
     ];
     // QEMU exits with this process, however that ends.
-    const qemu = spawn('setpriv', ['--pdeathsig', 'KILL', ...this.image.qemu, ...args.flat()], {
+    const qemu = spawn('setpriv', ['--pdeathsig', 'KILL', 'qemu-system-x86_64', ...args.flat()], {
       stdio: ['ignore', 'ignore', 'inherit'],
     });
     this.#qemu = qemu;
@@ -62,6 +67,8 @@ export class DebianServer {
       await pause(1_000);
     }
     await this.run('systemctl is-system-running --wait || { systemctl --failed --no-pager; exit 1; }');
+    // QEMU drops its address caches at each switch between processes.
+    await this.run('cd /sys/kernel/debug/sched; echo NO_WAKEUP_PREEMPTION > features; echo 10000000 > base_slice_ns');
   }
 
   answers(): Promise<boolean> {

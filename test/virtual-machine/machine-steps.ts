@@ -5,10 +5,9 @@ import { globSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { TEST_IMAGE } from '../harness/images.js';
-import { until } from '../harness/kubectl-session.js';
 import { runMainJob } from '../platforms/main-job.js';
 import { assertResized } from './cgroup-steps.js';
-import { fetchKubeconfig, type Step, type StepContext } from './systemd-step.js';
+import { eventually, fetchKubeconfig, type Step, type StepContext } from './systemd-step.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');
 
@@ -43,7 +42,7 @@ export const init: Step = async ({ server, k }) => {
 /** Waits until the main job's client reaches its Service by name, and checks that IPVS forwards it. */
 async function assertService({ k, server }: StepContext): Promise<void> {
   const job = k.in('main-job');
-  await until(
+  await eventually(
     () => job.run('exec client -- timeout 20 wget -qO- http://web'),
     ({ stdout }) => stdout.startsWith('web-'),
   );
@@ -79,12 +78,12 @@ export const reboot: Step = async (context) => {
   const job = k.in('main-job');
   const word = await job.ok('exec client -- cat /data/word');
   await server.reboot();
-  await until(
+  await eventually(
     () => job.run('exec client -- cat /data/word'),
     ({ stdout }) => stdout === word,
   );
   await assertService(context);
-  await until(
+  await eventually(
     () =>
       k.run(
         'get pod limited -o jsonpath={.status.containerStatuses[0].restartCount},{.status.containerStatuses[0].ready}',
@@ -94,9 +93,22 @@ export const reboot: Step = async (context) => {
   await assertResized(context);
   const ingress = ['wget', '-qO-', '-Y', 'off', '-T', '20', '--header', 'Host: web.example'];
   const request = () => promisify(execFile)('busybox', [...ingress, `http://127.0.0.1:${server.ports.ingress}/`]);
-  await until(
+  await eventually(
     () => request().catch((error: Error) => ({ stdout: error.message })),
     ({ stdout }) => stdout.startsWith('web-'),
+  );
+};
+
+/** As Raspberry Pi OS boots. */
+export const withoutMemoryCgroup: Step = async ({ server, k }) => {
+  await server.reboot('cgroup_disable=memory');
+  await eventually(
+    () => k.run(`get node vm -o jsonpath={.status.conditions[?(@.type=="ResourceLimitsUnenforced")]}`),
+    ({ stdout }) => stdout.includes('"True"') && stdout.includes('cgroup_enable=memory'),
+  );
+  await eventually(
+    () => k.run('get events --field-selector involvedObject.name=limited,reason=LimitNotEnforced -o name'),
+    ({ stdout }) => stdout !== '',
   );
 };
 

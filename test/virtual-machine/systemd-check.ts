@@ -3,15 +3,15 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { installDebianPackages } from '../../server/process/debian-install.js';
 import { onPath } from '../../server/node/docker-engine.js';
 import { Progress } from '../../server/process/progress.js';
-import { type KubectlSession, until } from '../harness/kubectl-session.js';
+import type { KubectlSession } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
 import { finishedPods, leakedSlices, limits, oomKill, resize, statistics } from './cgroup-steps.js';
 import { debianDisk } from './debian-disk.js';
 import { DebianServer } from './debian-server.js';
-import { buildPackage, init, install, mainJob, networkd, reboot, reset } from './machine-steps.js';
-import { fetchKubeconfig, kubectlFor, type Step } from './systemd-step.js';
+import { buildPackage, init, install, mainJob, networkd, reboot, reset, withoutMemoryCgroup } from './machine-steps.js';
+import { eventually, fetchKubeconfig, kubectlFor, type Step } from './systemd-step.js';
 
-const PACKAGES = { mke2fs: 'e2fsprogs', busybox: 'busybox-static' };
+const PACKAGES = { 'qemu-system-x86_64': 'qemu-system-x86', mke2fs: 'e2fsprogs', busybox: 'busybox-static' };
 
 const progress = new Progress();
 let archive: Promise<string> | undefined;
@@ -29,8 +29,11 @@ const steps: Readonly<Record<string, Step>> = {
   'leaked-slices': leakedSlices,
   reboot,
   'finished-pods': finishedPods,
+  'no-memory-cgroup': withoutMemoryCgroup,
   reset,
 };
+/** Runs only when it is named, because it costs another boot. */
+const OPTIONAL_STEP = 'no-memory-cgroup';
 
 async function runSteps(server: DebianServer, names: readonly string[]): Promise<void> {
   if (names.includes('install')) archive = buildPackage();
@@ -51,13 +54,14 @@ async function runSteps(server: DebianServer, names: readonly string[]): Promise
 }
 
 const untilReady = (k: KubectlSession) =>
-  until(
+  eventually(
     () => k.run('get --raw /readyz'),
     ({ code }) => code === 0,
   );
 
 async function main(): Promise<void> {
-  const names = process.env['TROUPE_VM_STEPS']?.split(',') ?? Object.keys(steps);
+  const names =
+    process.env['TROUPE_VM_STEPS']?.split(',') ?? Object.keys(steps).filter((name) => name !== OPTIONAL_STEP);
   const unknown = names.find((name) => !Object.hasOwn(steps, name));
   if (unknown !== undefined)
     throw new Error(`unknown step "${unknown}"; valid names are ${Object.keys(steps).join(', ')}`);

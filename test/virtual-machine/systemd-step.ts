@@ -1,9 +1,12 @@
 /** What the steps of the `virtual-machine` case of `check:platforms` share. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Progress } from '../../server/process/progress.js';
 import { KubectlSession, until } from '../harness/kubectl-session.js';
 import type { DebianServer } from './debian-server.js';
+
+const POLL_MS = 4_000;
 
 export interface StepContext {
   readonly server: DebianServer;
@@ -29,10 +32,15 @@ export async function fetchKubeconfig(server: DebianServer): Promise<void> {
   );
 }
 
+/** Like the harness's `until`, but it polls seldom, because each request takes time from the emulated machine. */
+export function eventually<T>(ask: () => Promise<T>, satisfies: (answer: T) => boolean): Promise<T> {
+  let polls = 0;
+  return until(() => pause(polls++ === 0 ? 0 : POLL_MS).then(ask), satisfies);
+}
+
 /** Repeats a script in the machine until it prints `expected`. */
 export const untilPrints = (server: DebianServer, script: string, expected: string): Promise<string> =>
-  until(
+  eventually(
     () => server.run(script).catch((error: Error) => error.message),
     (output) => output === expected,
-    10_000,
   );
