@@ -2,13 +2,16 @@
 import path from 'node:path';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { dockerHostOf } from '../../../node-agent/containers/docker-address.js';
+import { knownClusterId } from '../../../server/node/cluster-id.js';
+import { nodeContainerName, readContainerRecord } from '../../../server/node/container/container-record.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { clusterSource } from './cluster-sources.js';
 import { directorySource, fleetSources } from './data-sources.js';
 import { engineSource } from './engine-source.js';
 import type { KnownSecrets } from './known-secrets.js';
-import { machineSources } from './machine-sources.js';
+import { machineSources, nodeContainerSources } from './machine-sources.js';
 import { runProgram } from './run-program.js';
 import type { Source } from './source.js';
 
@@ -48,6 +51,15 @@ const doctorSource = (flags: readonly string[]): Source => ({
   },
 });
 
+const nodeContainerSource = (data: string): Source => ({
+  name: 'node-container',
+  async collect({ add }) {
+    const [record, clusterId] = [readContainerRecord(data), knownClusterId(data)];
+    if (record && clusterId) add(nodeContainerSources(nodeContainerName(clusterId), dockerHostOf(record.docker)));
+    return undefined;
+  },
+});
+
 export function bundleSources(target: BundleTarget, known: KnownSecrets): Source[] {
   const { kubeconfig } = target;
   const fleet = selectFleet(target);
@@ -61,6 +73,7 @@ export function bundleSources(target: BundleTarget, known: KnownSecrets): Source
     ...(hasEngine ? [engineSource(machine?.docker)] : []),
     ...(fleet ? fleetSources(fleet, known) : []),
     directorySource(data),
+    nodeContainerSource(data),
     doctorSource(isRemote ? ['--kubeconfig', kubeconfig] : local),
     clusterSource(kubeconfig ?? fleet?.kubeconfig ?? path.join(data, 'admin.kubeconfig'), known),
   ];

@@ -68,6 +68,18 @@ const fileSource = (name: string, file: string): Source => ({
   collect: async ({ signal }) => ({ kind: 'output', text: await readFile(file, { encoding: 'utf8', signal }) }),
 });
 
+/** A node in a container has its own network namespace, with its own rules and routes. */
+export const nodeContainerSources = (container: string, dockerHost: string): Source[] =>
+  Object.entries(COMMANDS)
+    .filter(([, command]) => /^(nft|ip) /.test(command))
+    .map(([name, command]) => ({
+      name: `node-container/${name}`,
+      async collect(collection) {
+        const words = ['docker', '--host', dockerHost, 'exec', container, ...command.split(' ')];
+        return { kind: 'output', text: await runProgram(words, collection) };
+      },
+    }));
+
 /** `units` are the systemd units whose journal is collected. */
 export function machineSources(units: readonly string[]): Source[] {
   if (process.platform !== 'linux') return [versionsSource];

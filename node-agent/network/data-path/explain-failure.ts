@@ -28,7 +28,9 @@ export async function explainFailure(
 ): Promise<Obstacle | undefined> {
   const { target, client, frontend, dropped } = failure;
   const traced = dropped && explainDrop(dropped, client.address, network.pods);
-  if (traced) return (isManaged(dropped) ? (await node.findFirewallProblems())[0] : undefined) ?? traced;
+  const tool = dropped && managerOf(dropped);
+  if (traced && tool) return (await node.findFirewallProblems()).find(({ cause }) => cause.includes(tool)) ?? traced;
+  if (traced) return traced;
   return (
     (await findMisrouting(client, network.pods)) ??
     (target === 'pod' || target === 'service' ? await findDisabledForwarding() : undefined) ??
@@ -48,7 +50,10 @@ const isIptables = ({ family, table, chain }: DroppedPacket): boolean =>
   family === 'ip' && ['filter', 'mangle', 'raw'].includes(table) && /^([A-Z][-A-Z_]*$|ufw-)/.test(chain);
 
 /** Rules that were added to these tables by hand would not last, so their own tools give the better fix. */
-const isManaged = (dropped: DroppedPacket): boolean => dropped.table === 'firewalld' || isIptables(dropped);
+function managerOf(dropped: DroppedPacket): 'firewalld' | 'iptables' | undefined {
+  if (dropped.table.startsWith('firewalld')) return 'firewalld';
+  return isIptables(dropped) ? 'iptables' : undefined;
+}
 
 /** Returns undefined for Troupe's own rules, which refuse a connection only if it has nowhere to go. Pure. */
 export function explainDrop(dropped: DroppedPacket, client: string, pods: string): Obstacle | undefined {

@@ -71,7 +71,7 @@ class ContainerNode {
   /** The loopback ports of this process's servers, by the address at which the container relays to them. */
   readonly #relayed = new Map<string, Promise<number | undefined>>();
   #session: Session | undefined;
-  #dataPathTests = 0;
+  #dataPathRequests = 0;
 
   constructor(
     private readonly containers: NodeContainers,
@@ -86,7 +86,7 @@ class ContainerNode {
 
   async start(): Promise<void> {
     void this.#supervise(await this.#open());
-    await writeDataPathState(this.deps.dataDirectory, { pid: process.pid, tests: 0 });
+    await writeDataPathState(this.deps.dataDirectory, { pid: process.pid, requests: 0 });
     process.on(TEST_SIGNAL, () => void this.#saveDataPathReport(true));
     void this.#saveDataPathReport(false);
   }
@@ -94,7 +94,8 @@ class ContainerNode {
   /** Commands on this machine read the result from this data directory. */
   async #saveDataPathReport(testsAgain: boolean): Promise<void> {
     const report = await this.#session?.link.call<DataPathReport>('data-path', testsAgain).catch(() => undefined);
-    const state = { pid: process.pid, tests: ++this.#dataPathTests, report: report ?? undefined };
+    if (testsAgain) this.#dataPathRequests++;
+    const state = { requests: this.#dataPathRequests, ...(report && { pid: process.pid, report }) };
     await writeDataPathState(this.deps.dataDirectory, state).catch(() => {});
   }
 
