@@ -7,6 +7,7 @@ import { readdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { podCgroupPath } from './cgroup-paths.js';
 import { CGROUP_MOUNT, directoriesIn, isUnifiedMount } from './cgroup-tree.js';
+import { removeConmonCgroup } from './conmon-cgroup.js';
 import { SystemdUnits } from './systemd-units.js';
 
 const POD_DIRECTORY = /^\/troupe\/(?:[a-z]+\/)?pod[\w.-]+$/;
@@ -23,11 +24,11 @@ export async function removePodCgroup(parent: string, mount = CGROUP_MOUNT, unit
   if (POD_SLICE.test(parent)) return stopIfEmpty([parent], mount, units);
   if (!POD_DIRECTORY.test(parent)) return;
   const hierarchies = await readdir(mount).catch(() => []);
-  const paths = [join(mount, parent), ...hierarchies.map((name) => join(mount, name, parent))];
+  const roots = [mount, ...hierarchies.map((name) => join(mount, name))];
   await Promise.all(
-    paths.map(async (path) => {
-      await rmdir(join(path, 'conmon')).catch(() => {}); // Podman leaves the cgroup of its monitor processes.
-      await rmdir(path).catch((error: NodeJS.ErrnoException) => {
+    roots.map(async (root) => {
+      await removeConmonCgroup(root, parent);
+      await rmdir(join(root, parent)).catch((error: NodeJS.ErrnoException) => {
         if (error.code === 'EACCES' || error.code === 'EPERM') throw error;
       });
     }),
