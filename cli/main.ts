@@ -24,6 +24,7 @@ import { addRoles, addUp } from './commands/process-commands.js';
 import { addMonitoring } from './commands/monitoring/monitoring-command.js';
 import { addSites } from './commands/sites/sites-command.js';
 import { addStack } from './commands/stack/stack-commands.js';
+import { addSupportBundle } from './commands/support-bundle/support-bundle-command.js';
 import { addTop } from './commands/top/top-command.js';
 import { addUsers } from './commands/users/user-commands.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
@@ -47,6 +48,8 @@ async function main(argv: readonly string[]): Promise<void> {
   try {
     // The client parses its own arguments, because commander would consume the `--` in `exec POD -- COMMAND`.
     if (word === 'k' || word === 'kubectl') process.exitCode = await (await import('./commands/k/main.js')).k(rest);
+    else if (word === 'node-container')
+      await (await import('./commands/node-container/main.js')).runInNodeContainer(rest);
     else if (word === 'helm' && !/^(-h|--help)$/.test(rest[0] ?? ''))
       await (await import('./commands/helm/main.js')).runHelm(rest);
     else await run(await commandFor(word, rest[0]), args);
@@ -89,6 +92,7 @@ function commandsFor(word: string): Command {
   addDown(program);
   addStatus(program);
   addDoctor(program);
+  addSupportBundle(program);
   addCerts(program);
   addFleet(program);
   addSites(program);

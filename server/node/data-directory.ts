@@ -14,10 +14,12 @@ import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { displayPath } from '../process/command-line.js';
+import { containerRecordFile } from './container/container-record.js';
 import { cacheDirectory } from './machine-caches.js';
 import { siteFiles } from './machine-site.js';
 import { machineFiles } from './persisted-machine.js';
 import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy.js';
+import { dataPathFile } from './data-path-file.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
 import { sinkCursorsFile } from './sink-cursors-file.js';
 
@@ -32,7 +34,9 @@ const clusterFiles = [
   ...machineFiles,
   ...siteFiles,
   sinkCursorsFile,
+  containerRecordFile,
   networkFile,
+  dataPathFile,
   policyCheckpointFile,
   cacheDirectory,
   ingressProxyFile,

@@ -24,6 +24,7 @@ import type { Machine, MachineOptions, MachineDependencies } from './machine.js'
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import { LocalApiSwitch } from './local-api-switch.js';
 import { openCaches } from './machine-caches.js';
+import { openDataPath } from './machine-data-path.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
 import { createArchiveOpener } from './machine-logs.js';
@@ -68,6 +69,7 @@ export async function startDocker(
 ): Promise<Machine> {
   const {
     docker,
+    engineLocation,
     upstream,
     reserved,
     thresholds: chosen,
@@ -79,13 +81,13 @@ export async function startDocker(
   const [{ DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost }, network, caches] =
     await Promise.all([
       loadDocker(),
-      openNetwork({ ...deps, addressOwners: () => addressOwnersOf(agent.pods) }, serviceDriver),
+      openNetwork({ ...deps, engineLocation, addressOwners: () => addressOwnersOf(agent.pods) }, serviceDriver),
       openCaches(deps, damage.report),
     ]);
-  const { bus, clock, random, turn, logger, clusterId, policies = true } = deps;
+  const { bus, clock, random, turn, logger, clusterId, policies = true, inContainer } = deps;
   const thresholds = chosen ?? defaultThresholds(deps.isControlPlane);
   const root = await containedRoot({ docker, clusterId, clock });
-  const privileges = { asRoot: root?.run ?? performRootTask, isRootless: root !== undefined };
+  const privileges = { asRoot: root?.run ?? inContainer?.asRoot ?? performRootTask, isRootless: root !== undefined };
   const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
   const hostPorts = await openHostPorts(deps, network);
   const logRoots = logRootsOf(docker, deps.dataDirectory);
@@ -98,7 +100,8 @@ export async function startDocker(
     logger,
     interfaces: guarded ?? network?.links,
     hostPorts,
-    loginFiles: registryCredentialFiles(),
+    hostNetwork: inContainer?.hostNetwork,
+    loginFiles: inContainer?.loginFiles ?? registryCredentialFiles(),
     credentials: await credentialsOf(machine, deps),
     ...privileges,
     ...(root && { startAsRoot: root.start }),
@@ -106,10 +109,11 @@ export async function startDocker(
   const mayInstall = edgeFlags.yes === true;
   const metrics = openMachineMetrics(deps, { thresholds, routesServices: network !== undefined, mayInstall });
   metrics.work.instrument(runtime);
-  const plugins = root ? undefined : await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers));
+  const hasKubeletDirectory = !root && !inContainer;
+  const plugins = hasKubeletDirectory ? await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers)) : undefined;
   const volumes = new DiskVolumes({
     plugins,
-    published: root ? undefined : await publishedVolumes(deps),
+    published: hasKubeletDirectory ? await publishedVolumes(deps) : undefined,
     root: path.join(deps.dataDirectory, 'pods'),
     clock,
     ...privileges,
@@ -122,8 +126,12 @@ export async function startDocker(
   const addresses = addressesOf(nodeName);
   const capacity = { 'ephemeral-storage': diskOf(deps.dataDirectory) };
   const isDnsExternal = machine.dns === 'external';
-  const dns = isDnsExternal ? undefined : await openNodeDns(docker, deps, upstream);
+  // Pods on Docker's network reach the DNS address only if the engine has this process's network namespace.
+  const isDnsReachable = network !== undefined || (!inContainer && engineLocation !== 'elsewhere');
+  const dns = isDnsExternal || !isDnsReachable ? undefined : await openNodeDns(docker, deps, upstream);
   const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
+  const testedDns = { address: dnsServer, isExternal: isDnsExternal };
+  const dataPath = network && (await openDataPath(network, testedDns, () => agent.statusChanged(), deps));
   const options: NodeAgentOptions = {
     ...agents,
     clusterDns: dnsServer === undefined ? undefined : { servers: [dnsServer], domain: CLUSTER_DOMAIN },
@@ -133,6 +141,7 @@ export async function startDocker(
     podsMax: Math.min(podsMaxOf(totalmem()), deps.isMultiNode && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
     network: () => toNetworkCondition(network?.taken),
     ingressProxyCondition: () => ingressProxy.condition,
+    dataPathCondition: () => dataPath?.monitor.condition,
     volumesInUse: () => plugins?.volumesInUse,
     devices: () => plugins?.devices?.counts,
     annotations: {
@@ -179,6 +188,7 @@ export async function startDocker(
       (id) => runtime.stats(id),
       {
         network: network?.status,
+        testDataPath: dataPath && (() => dataPath.monitor.test()),
         ingressProxy: ingressProxy.status,
         edgeMetrics: ingressProxy.metrics,
         countRequests: ingressProxy.countRequests,
@@ -189,7 +199,11 @@ export async function startDocker(
     ),
     logArchive: createArchiveOpener(deps, machine.logs, logRoots),
     historyDirectory: path.join(deps.dataDirectory, historyDirectory),
-    loadHousekeeping: createHousekeeping(deps, { thresholds, shutdownSeconds }),
+    loadHousekeeping: createHousekeeping(deps, {
+      thresholds,
+      shutdownSeconds,
+      isEngineElsewhere: engineLocation === 'elsewhere',
+    }),
     options,
   });
   damage.sendTo(agent);
@@ -211,10 +225,13 @@ export async function startDocker(
   const isUndecided = deps.network === 'undecided';
   const reportSwitch =
     isUndecided && (await import('./network-switch-preview.js')).previewNetworkSwitch(agent.feeds, deps);
+  const started = agent.start().then(() => void dataPath?.monitor.test());
   return {
     nodeNames: [nodeName],
-    registered: reportSwitch ? agent.start().then(reportSwitch) : agent.start(),
+    feeds: agent.feeds,
+    registered: reportSwitch ? started.then(reportSwitch) : started,
     async stop() {
+      await dataPath?.stop();
       await agent.stop();
       await ingressProxy.stop();
       await metrics.stop();

@@ -1,8 +1,9 @@
 /** Translates a ContainerSpec into Docker's create options. Pure. */
 import type { ContainerCreateOptions, HostConfig, MountSettings } from 'dockerode';
 import type { Ulimit } from '../../../schemas/stacks/container-options.js';
-import type { ContainerResources, ContainerSpec, Device, Mount } from '../container-runtime.js';
+import type { ContainerResources, ContainerSpec, Device, Mount, SeLinuxOptions } from '../container-runtime.js';
 import { containerLabels, containerNameOf, type Owner } from './identity.js';
+import { labelOf, labelOptions, relabelingBind } from './selinux.js';
 
 /** The namespaces that a container shares with its pod's sandbox. */
 export interface SandboxNamespaces {
@@ -12,6 +13,7 @@ export interface SandboxNamespaces {
   readonly hostIPC: boolean;
   readonly sharedPid: boolean;
   readonly runtimeHandler?: string | undefined;
+  readonly seLinuxLevel?: string | undefined;
 }
 
 /**
@@ -54,6 +56,15 @@ function mountOf(mount: Mount): Omit<MountSettings, 'BindOptions'> & { readonly 
   };
 }
 
+/** An unconfined container relabels nothing: it can access any label, and its own would lock out all others. */
+function mountOptions(mounts: readonly Mount[], label: SeLinuxOptions | undefined): Partial<HostConfig> {
+  const binds = mounts.flatMap((mount) =>
+    label && mount.relabel ? relabelingBind(mount, label, PROPAGATION[mount.propagation ?? 'None']) : [],
+  );
+  const plain = mounts.filter(({ relabel }) => !label || !relabel);
+  return { Mounts: plain.map(mountOf) as MountSettings[], ...(binds.length > 0 && { Binds: binds }) };
+}
+
 const deviceOf = ({ hostPath, containerPath, permissions }: Device) => ({
   PathOnHost: hostPath,
   PathInContainer: containerPath,
@@ -62,14 +73,19 @@ const deviceOf = ({ hostPath, containerPath, permissions }: Device) => ({
 
 const ulimitOf = ([name, { soft, hard }]: [string, Ulimit]) => ({ Name: name, Soft: soft, Hard: hard });
 
-function namespaceOptions(sandbox: SandboxNamespaces, target: string | undefined): Partial<HostConfig> {
+function namespaceOptions(
+  sandbox: SandboxNamespaces,
+  target: string | undefined,
+  isPodman?: boolean,
+): Partial<HostConfig> {
   const joined = `container:${sandbox.id}`;
   const processes = target ? `container:${target}` : sandbox.sharedPid ? joined : undefined;
   return {
     NetworkMode: joined,
     IpcMode: sandbox.hostIPC ? 'host' : joined,
     ...(sandbox.hostPID ? { PidMode: 'host' } : processes ? { PidMode: processes } : {}),
-    ...(sandbox.hostNetwork ? { UTSMode: 'host' } : {}),
+    // Docker copies the hostname along with the network, and cannot join a UTS namespace.
+    ...(sandbox.hostNetwork ? { UTSMode: 'host' } : isPodman ? { UTSMode: joined } : {}),
   };
 }
 
@@ -85,9 +101,13 @@ export function resourceOptions(resources: ContainerResources): Partial<HostConf
   };
 }
 
-/** `seccompProfile` is the JSON text of a Localhost profile, because Docker's API does not accept a path. */
-function securityOptions({ security }: ContainerSpec, seccompProfile: string | undefined): Partial<HostConfig> {
-  const options: string[] = [];
+/** `seccompProfile` is a Localhost profile: its JSON text for Docker, and its path for Podman. */
+function securityOptions(
+  { security }: ContainerSpec,
+  seccompProfile: string | undefined,
+  label: SeLinuxOptions | undefined,
+): Partial<HostConfig> {
+  const options = labelOptions(label);
   if (security.noNewPrivileges) options.push('no-new-privileges');
   if (security.seccomp === 'unconfined' && !security.privileged) options.push('seccomp=unconfined');
   if (security.appArmorProfile !== undefined) options.push(`apparmor=${security.appArmorProfile}`);
@@ -111,8 +131,9 @@ export function containerOptions(
   spec: ContainerSpec,
   owner: Owner,
   sandbox: SandboxNamespaces,
-  machine: { readonly oomScoreAdjMin: number; readonly seccompProfile?: string },
+  machine: { readonly oomScoreAdjMin: number; readonly seccompProfile?: string; readonly isPodman?: boolean },
 ): ContainerCreateOptions {
+  const label = labelOf(spec.security, sandbox);
   return {
     name: containerNameOf(spec),
     Image: spec.image,
@@ -128,17 +149,17 @@ export function containerOptions(
     ...(spec.stopSignal === undefined ? {} : { StopSignal: spec.stopSignal }),
     Healthcheck: { Test: ['NONE'] }, // Kubernetes ignores it, and the agent runs it if the pod asks for it.
     HostConfig: {
-      ...namespaceOptions(sandbox, spec.targetId),
+      ...namespaceOptions(sandbox, spec.targetId, machine.isPodman),
       ...resourceOptions(spec.resources),
       OomScoreAdj: Math.max(machine.oomScoreAdjMin, spec.resources.oomScoreAdj),
-      ...securityOptions(spec, machine.seccompProfile),
+      ...securityOptions(spec, machine.seccompProfile, label),
       ...(spec.cgroupParent ? { CgroupParent: spec.cgroupParent } : {}),
       ...(sandbox.runtimeHandler === undefined ? {} : { Runtime: sandbox.runtimeHandler }),
       ...(spec.devices?.length ? { Devices: spec.devices.map(deviceOf) } : {}),
       ...(spec.cdiDevices?.length ? { DeviceRequests: [{ Driver: 'cdi', DeviceIDs: [...spec.cdiDevices] }] } : {}),
       ...(spec.init === undefined ? {} : { Init: spec.init }),
       ...(spec.ulimits ? { Ulimits: Object.entries(spec.ulimits).map(ulimitOf) } : {}),
-      Mounts: spec.mounts.map(mountOf) as MountSettings[],
+      ...mountOptions(spec.mounts, label),
       LogConfig: LOG_CONFIG,
     },
   };

@@ -2,6 +2,7 @@
 import type { ContainerCreateOptions } from 'dockerode';
 import type { PortMapping, SandboxSpec } from '../container-runtime.js';
 import { labels, type Owner, sandboxLabels, sandboxNameOf } from './identity.js';
+import { labelOptions } from './selinux.js';
 
 /** Lower than any container's, so that the OOM killer picks a pod's containers before its sandbox. */
 const OOM_SCORE_ADJ = -998;
@@ -28,6 +29,8 @@ export interface SandboxEnvironment {
   readonly image: string;
   /** The Docker network for pods that do not use the host network. */
   readonly network: string;
+  /** The network mode of pods that use the host network. */
+  readonly hostNetwork?: string | undefined;
   readonly oomScoreAdjMin: number;
   /** Set if the agent assigns the address and connects the sandbox itself. */
   readonly address?: string | undefined;
@@ -45,7 +48,7 @@ const IPV6_ON = { 'net.ipv6.conf.all.disable_ipv6': '0', 'net.ipv6.conf.default.
 export function sandboxOptions(
   spec: SandboxSpec,
   owner: Owner,
-  { image, network, oomScoreAdjMin, address, secondAddress, hasIpv6 }: SandboxEnvironment,
+  { image, network, hostNetwork = 'host', oomScoreAdjMin, address, secondAddress, hasIpv6 }: SandboxEnvironment,
 ): ContainerCreateOptions {
   const ports = portOptions(spec.hostNetwork || address ? [] : spec.ports);
   return {
@@ -64,7 +67,7 @@ export function sandboxOptions(
     // time.
     ...(address && { NetworkDisabled: true }),
     HostConfig: {
-      NetworkMode: spec.hostNetwork ? 'host' : address ? 'none' : network,
+      NetworkMode: spec.hostNetwork ? hostNetwork : address ? 'none' : network,
       ...(spec.hostNetwork ? { UTSMode: 'host' } : {}),
       IpcMode: spec.hostIPC ? 'host' : 'shareable',
       ...(spec.hostPID ? { PidMode: 'host' } : {}),
@@ -76,7 +79,7 @@ export function sandboxOptions(
       CpuShares: 2,
       CapDrop: ['ALL'],
       ReadonlyRootfs: true,
-      SecurityOpt: ['no-new-privileges'],
+      SecurityOpt: ['no-new-privileges', ...labelOptions(spec.seLinux)],
       LogConfig: { Type: 'none', Config: {} },
     },
   };
