@@ -143,7 +143,11 @@ export const leakedSlices: Step = async ({ server, k }) => {
     rm -rf /run/systemd/system/troupe-.slice.d
     systemctl start troupe-pod0_1.slice troupe-burstable-pod0_2.slice troupe-besteffort-pod0_3.slice`);
   assert.equal((await server.run(LIST_SLICES)).match(/^pod0_\d\.slice$/gm)?.length, 3);
-  await server.run('systemctl kill --signal KILL troupe-machine'); // systemd starts it again.
+  // Kills the agent, which its supervisor starts again.
+  await server.run(`
+    for pid in $(cat /sys/fs/cgroup/system.slice/troupe-machine.service/cgroup.procs); do
+      if grep -qsa 'main.js.node.--' /proc/$pid/cmdline; then kill -KILL $pid; fi
+    done`);
   await untilPrints(server, LIST_SLICES, before);
   assert.equal(await server.run(`docker inspect -f '{{.State.Running}}' ${container.split('//')[1]}`), 'true');
 };
