@@ -11,6 +11,7 @@ import { runsControlPlane, troupeProcesses } from '../../schemas/fleet/machines.
 import { commandLine } from '../../server/process/command-line.js';
 import { installPackages } from '../../server/dependencies/install-dependencies.js';
 import { runVisibly } from '../../server/process/debian-install.js';
+import { presetMachineAddress } from '../../server/process/machine-address.js';
 import type { Progress } from '../../server/process/progress.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -30,6 +31,8 @@ export interface StartMachineOptions {
   readonly data: string;
   /** Empty to use the runtime of the previous start. */
   readonly runtime: string;
+  /** The value of `--node-ip`. */
+  readonly address?: string | undefined;
   readonly progress: Progress;
 }
 
@@ -50,12 +53,13 @@ export async function prepareMachine(
 
 /** Resolves when all processes are ready. On timeout, rejects with their last output and leaves them running. */
 export async function startMachine(
-  { fleet, data, runtime, progress }: StartMachineOptions,
+  { fleet, data, runtime, address, progress }: StartMachineOptions,
   isControlPlane: boolean,
 ): Promise<void> {
   const line = [...process.execArgv, process.argv[1]!, 'run', '--fleet', fleet];
   if (runtime !== '') line.push('--runtime', runtime);
   ensureDirectory(data, 0o711);
+  if (address !== undefined) presetMachineAddress(data, address);
   if (hasSystemd()) {
     writeFileAtomicSync(unitFile, machineUnit([process.execPath, ...line], data), 0o644);
     await runVisibly('systemctl', ['daemon-reload']);

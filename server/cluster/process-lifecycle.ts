@@ -2,11 +2,13 @@
  * The lifecycle that hosts, gateways and agents share: a log file, graceful shutdown, and a timer that keeps the
  * process alive while it waits for NATS or Redis.
  */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { release } from '../../schemas/release.js';
 import { createDataDirectory } from '../node/data-directory.js';
 import { fileLogger } from '../process/file-logger.js';
 import { keepOutputRotated } from '../process/log-rotation.js';
+import { keepMachineAddress } from '../process/machine-address.js';
 import { Progress } from '../process/progress.js';
 import { runCleanups, type Cleanups, type ProcessContext, processPorts } from '../process/process-ports.js';
 import { onStopSignal } from '../process/stop-signals.js';
@@ -20,7 +22,9 @@ export function createProcessContext(
 ): { context: ProcessContext; close: () => Promise<void> } {
   const dataDirectory = path.resolve(data);
   createDataDirectory(dataDirectory);
-  const ports = processPorts(fileLogger(path.join(dataDirectory, `${role}.log`)), new Progress());
+  const log = path.join(dataDirectory, `${role}.log`);
+  keepMachineAddress(dataDirectory, existsSync(log));
+  const ports = processPorts(fileLogger(log), new Progress());
   const cleanups: Cleanups = [];
   const keepAlive = setInterval(() => {}, keepAliveMs); // Nothing else holds the event loop open while waiting.
   const close = async () => {

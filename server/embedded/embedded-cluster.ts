@@ -46,6 +46,8 @@ import { createKubeletPortOpener } from '../api/kubelet-port.js';
 import { ensureServiceRange, loadServiceRange6 } from '../control-plane/service-ranges.js';
 import { podTokens } from '../auth/pod-tokens.js';
 import { createPodsApiOpener, publishPodListener } from '../api/pods-api.js';
+import { knownClusterId } from '../node/cluster-id.js';
+import { keepMachineAddress } from '../process/machine-address.js';
 import { runCleanups, type ProcessContext, processPorts } from '../process/process-ports.js';
 import { resolvePolicyEnforcement } from '../control-plane/policy-switch.js';
 import type { Progress } from '../process/progress.js';
@@ -103,6 +105,7 @@ export interface EmbeddedCluster {
 /** Throws StoreUnusableError or ListenError, after stopping whatever was started. */
 export async function startEmbeddedCluster(options: EmbeddedOptions): Promise<EmbeddedCluster> {
   const { dataDirectory, logger, progress } = options;
+  keepMachineAddress(dataDirectory, knownClusterId(dataDirectory) !== undefined);
   const context: ProcessContext = { ...processPorts(logger, progress), dataDirectory, cleanups: [] };
   const stop = () => runCleanups(context.cleanups);
   try {

@@ -1,21 +1,61 @@
 /** Finds this machine's IP addresses. */
+import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import path from 'node:path';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { chooseAddress, chooseAddress6, firstListedAddress, type MachineInterfaces } from './choose-address.js';
 
-/** Loopback, container and tunnel interfaces. The second pattern also matches container bridges. */
-const LINK_INTERFACES = /^(lo|veth|vxlan|wg-[\da-f]{7}$)/;
-const INTERNAL_INTERFACES = /^(lo|veth|vxlan|docker|br-|wg-[\da-f]{7}$)/;
+export const machineAddressFile = 'machine-address';
 
-/** Returns the machine's first external IPv4 address, which pods can reach too, or undefined if it has none. */
-export const machineAddress = (): string | undefined => firstAddressExcept(INTERNAL_INTERFACES);
+/** The address that this process keeps for as long as the machine has it. */
+let kept: string | undefined;
+
+const readText = (file: string): string => {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+};
+
+const readMachine = (): MachineInterfaces => ({
+  interfaces: networkInterfaces(),
+  routes: readText('/proc/net/route'),
+});
+
+/** Returns the machine's external IPv4 address, which pods can reach too, or undefined if it has none. */
+export function machineAddress(): string | undefined {
+  const chosen = chooseAddress(readMachine(), kept);
+  if (chosen?.isLasting) kept = chosen.address;
+  return chosen?.address;
+}
 
 /** Returns an address at which local pods reach the machine: a bridge's, if the machine is offline. */
-export const addressForPods = (): string | undefined => machineAddress() ?? firstAddressExcept(LINK_INTERFACES);
+export const addressForPods = (): string | undefined => machineAddress() ?? firstListedAddress(readMachine(), true);
 
-/** Returns the machine's first IPv6 address that is not link-local. */
-export const machineAddress6 = (): string | undefined => firstAddressExcept(INTERNAL_INTERFACES, 'IPv6');
+/** Returns an IPv6 address that is not link-local, if possible of the interface that has the IPv4 address. */
+export const machineAddress6 = (): string | undefined => chooseAddress6(readMachine(), machineAddress());
 
-function firstAddressExcept(names: RegExp, wanted: 'IPv4' | 'IPv6' = 'IPv4'): string | undefined {
-  const others = Object.entries(networkInterfaces()).filter(([name]) => !names.test(name));
-  const all = others.flatMap(([, list]) => list ?? []);
-  return all.find(({ family, address }) => family === wanted && !address.startsWith('fe80:'))?.address;
+/** Makes `address` the choice of the processes whose data directories will be created in `parent`. */
+export function presetMachineAddress(parent: string, address: string): void {
+  writeFileAtomicSync(path.join(parent, machineAddressFile), `${address}\n`, 0o644);
+}
+
+/**
+ * Makes this process use the address of its last start, even if the default route has moved. Call it before anything
+ * uses the address. A directory that `hasRun` without recording one is from a version that took the first interface.
+ */
+export function keepMachineAddress(dataDirectory: string, hasRun: boolean): void {
+  const file = path.join(dataDirectory, machineAddressFile);
+  const recorded = readText(file);
+  const initial = () =>
+    hasRun ? firstListedAddress(readMachine()) : readText(path.join(dataDirectory, '..', machineAddressFile));
+  kept = (recorded || initial())?.trim() || undefined;
+  machineAddress();
+  const text = `${kept ?? ''}\n`;
+  try {
+    if (text !== recorded) writeFileAtomicSync(file, text, 0o644);
+  } catch {
+    // A full disk must not prevent the start.
+  }
 }

@@ -322,7 +322,7 @@ const withSetupFlags = (command: Command): Command =>
     .option('--node-name, --name <name>', "This machine's name in the cluster (default: its hostname)")
     .option(
       '--node-ip, --address <address>',
-      'IP address at which other machines reach this one (default: its first address)',
+      'IP address at which other machines reach this one (default: that of its default route)',
       parseIpAddress,
     )
     .option(
