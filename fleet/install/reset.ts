@@ -2,17 +2,20 @@
 import { existsSync, lstatSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
+import { removeFirewallRules } from '../../node-agent/network/firewall/host-firewall.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { findPackageManager } from '../../server/dependencies/package-manager.js';
 import { isDataDirectory } from '../../server/node/data-directory.js';
 import { runVisibly } from '../../server/process/debian-install.js';
 import { takeDown } from '../../server/lifecycle/down.js';
 import { removeAndReport } from '../../server/lifecycle/kubeconfig-removal.js';
+import { machineAddressFile } from '../../server/process/machine-address.js';
 import { Progress } from '../../server/process/progress.js';
 import { confirm, isInteractive } from '../../server/process/prompt.js';
-import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { FLEET_FILE, type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { stopMachineProcesses } from './machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
+import { controlPlaneOwner } from '../supervisor/control-plane-ports.js';
 import { userExists } from '../supervisor/launcher.js';
 import { emptyDirectory, entriesIn, isMountPoint } from '../../server/process/machine-directories.js';
 import {
@@ -33,7 +36,7 @@ type Attempt = (what: string, work: () => Promise<unknown>) => Promise<boolean>;
 /** The entries that `troupe run` creates in the data directory. Each may itself be a mount point or a symlink. */
 const dataEntries = ['redis', 'nats', 'voter', 'keeper', 'host', 'gateway', 'node', 'machine', 'programs'];
 const isOwnEntry = (name: string): boolean =>
-  dataEntries.includes(name) || name.startsWith('run.log') || /^host-\d+$/.test(name);
+  dataEntries.includes(name) || name === machineAddressFile || name.startsWith('run.log') || /^host-\d+$/.test(name);
 
 /** Removes the keys even if another step fails, then throws with a list of what remains. Idempotent. */
 export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
@@ -56,7 +59,7 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   }
   process.chdir('/'); // The current directory may be about to be deleted.
   if (existsSync(directory.kubeconfig)) await removeAndReport(directory.kubeconfig, progress);
-  const problems = await removeInstalled(made, directory.directory, progress);
+  const problems = await removeInstalled(made, directory.directory, fleet, progress);
   if (problems.length > 0)
     throw new Error(
       `the reset is incomplete. Fix these problems and run \`${commandLine('reset')}\` again:\n${problems.map((problem) => `  - ${problem}`).join('\n')}`,
@@ -68,7 +71,7 @@ function readableFleet(directory: FleetDirectory): Fleet | undefined {
   try {
     return directory.read();
   } catch {
-    return undefined; // The fleet file is needed only for messages.
+    return undefined; // A reset must also work after a failed installation.
   }
 }
 
@@ -76,6 +79,7 @@ function readableFleet(directory: FleetDirectory): Fleet | undefined {
 async function removeInstalled(
   made: InstallManifest,
   manifestDirectory: string,
+  fleet: Fleet | undefined,
   progress: Progress,
 ): Promise<readonly string[]> {
   const problems: string[] = [];
@@ -91,7 +95,11 @@ async function removeInstalled(
     const left = await removeData(data, made, attempt, progress);
     problems.push(...left);
   }
-  problems.push(...emptyDirectory(manifestDirectory, [INSTALL_MANIFEST_FILE]));
+  const isClosed = !fleet || (await attempt('close the ports', () => removeFirewallRules(controlPlaneOwner(fleet))));
+  // A retry finds the rules by the cluster ID in the fleet file, which holds no secret.
+  problems.push(
+    ...emptyDirectory(manifestDirectory, [INSTALL_MANIFEST_FILE, ...(isClosed ? [] : [path.basename(FLEET_FILE)])]),
+  );
   for (const unit of units)
     await attempt(`remove ${unit}`, () => rm(unit).then(() => runVisibly('systemctl', ['daemon-reload'])));
   for (const user of made.users.filter(userExists))

@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { MARK_KEY } from '../failover/redis-state.js';
+import { HostFirewall } from '../../node-agent/network/firewall/host-firewall.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { runDaily } from '../../runtime/process/run-daily.js';
@@ -26,6 +27,7 @@ import { MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import { runRedisCommand } from '../store/redis-command.js';
 import { watchManifests } from '../manifests/watch-manifests.js';
+import { controlPlaneOwner, controlPlaneRules } from './control-plane-ports.js';
 import { nextControlPlaneChange } from './control-plane-watch.js';
 import { hasInvalidCertificate, ensureFleetCertificates } from '../state/fleet-ca.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
@@ -62,6 +64,8 @@ export class FleetMachine {
   #isExcluded = false;
   #isDrained = false;
   readonly #storeUsers: StoreUserSync;
+  /** Unused on a worker, whose agent opens all the ports that it needs. */
+  readonly #firewall: HostFirewall;
 
   constructor(
     private readonly directory: FleetDirectory,
@@ -71,6 +75,7 @@ export class FleetMachine {
   ) {
     this.#storeUsers = new StoreUserSync(directory, context);
     this.#fleet = directory.read();
+    this.#firewall = new HostFirewall(controlPlaneOwner(this.#fleet), context);
     this.#machines = runsControlPlane(this.#fleet) ? directory.readMachines() : [];
   }
 
@@ -82,6 +87,7 @@ export class FleetMachine {
       this.#storeUsers.stop();
       await this.#queue;
       await this.supervisor.stop();
+      await this.#firewall.stop();
     });
     if (localControlPlaneNode(this.#fleet)) {
       // A running peer responds immediately, so do not wait long for the others.
@@ -160,6 +166,7 @@ export class FleetMachine {
       if (this.#isExcluded) return this.supervisor.stop();
       const fleet = this.#fleet;
       this.#isDrained &&= fleet.nonVoting?.isLeaving === true;
+      if (isControlPlane) await this.#firewall.set(controlPlaneRules(fleet, this.#machines));
       const specs = buildProcessSpecs(this.directory, fleet, this.#machines, this.runtime);
       await this.supervisor.run(specs);
       this.#isDrained = fleet.nonVoting?.isLeaving === true;

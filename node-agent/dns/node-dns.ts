@@ -3,7 +3,7 @@
  * control plane. It starts before the agent, which passes the address to pods, and begins answering once it has the
  * agent's feeds.
  */
-import type { Clock } from '../../runtime/process/clock.js';
+import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import { aliasFeed, sharedNetworkFeed } from '../../schemas/messages/alias-feeds.js';
@@ -17,7 +17,6 @@ import { AliasAnswerer } from './alias-answerer.js';
 import { FeedRecords } from './feed-records.js';
 import { Forwarder } from './forwarder.js';
 import { loadDnsAddress, saveDnsAddress } from './saved-address.js';
-import { OpenFirewall } from './open-firewall.js';
 import { OwnServer } from './own-server.js';
 import { Resolver } from './resolver.js';
 import { exchange } from './socket-exchange.js';
@@ -40,20 +39,21 @@ export interface NodeDnsDependencies {
  */
 const FALLBACK_ADDRESSES = Array.from({ length: 16 }, (_, i) => `169.254.20.${i + 11}`);
 
+/** How long the address can stay missing after a network manager has removed it. */
+const RESTORE_MS = 30_000;
+
 type LocalPod = Pick<PodWorker, 'pod' | 'sandbox' | 'stopped'>;
 
 export class NodeDns {
   #resolver: Resolver | undefined;
   #server: OwnServer | undefined;
-  readonly #firewall: OpenFirewall;
+  #restoreTimer: Timer | undefined;
 
   private constructor(
     private readonly deps: NodeDnsDependencies,
     /** The nameserver address that pods get. */
     readonly address: string,
-  ) {
-    this.#firewall = new OpenFirewall(address, deps.clock, deps.logger);
-  }
+  ) {}
 
   /** Rejects with advice for the user if no address can be bound. */
   static async open(deps: NodeDnsDependencies): Promise<NodeDns> {
@@ -68,8 +68,8 @@ export class NodeDns {
       const dns = new NodeDns(deps, candidate);
       try {
         dns.#server = await OwnServer.start(candidate, (...query) => dns.#reply(...query));
-        await dns.#firewall.start();
         await saveDnsAddress(dataDirectory, candidate);
+        dns.#restoreLater();
         return dns;
       } catch (error) {
         failure = error;
@@ -114,8 +114,18 @@ export class NodeDns {
   }
 
   async stop(): Promise<void> {
-    await this.#firewall.stop();
+    this.#restoreTimer?.cancel();
     await this.#server?.stop();
+  }
+
+  #restoreLater(): void {
+    const { clock, logger } = this.deps;
+    this.#restoreTimer = clock.after(RESTORE_MS, () => {
+      this.#restoreLater();
+      this.#server
+        ?.restoreAddress()
+        .catch(({ message }: Error) => logger.warn({ error: message }, 'failed to restore the address of DNS'));
+    });
   }
 
   /**

@@ -3,6 +3,7 @@
  * holds the socket owns it. The address is removed before the socket is closed, so it is never removed from under a
  * successor.
  */
+import { hasAddress } from '../network/machine-routes.js';
 import { DNS_PORT, DnsServer, type Reply } from './dns-server.js';
 import { addOwnAddress, removeOwnAddress } from './own-address.js';
 
@@ -10,6 +11,8 @@ import { addOwnAddress, removeOwnAddress } from './own-address.js';
 const TRIES = 3;
 
 export class OwnServer {
+  #restoring: Promise<unknown> | undefined;
+
   private constructor(
     private readonly address: string,
     private readonly server: DnsServer,
@@ -28,7 +31,13 @@ export class OwnServer {
     }
   }
 
+  /** Adds the address again if something has removed it. The sockets stay bound to it meanwhile. */
+  async restoreAddress(): Promise<void> {
+    if (!hasAddress(this.address)) await (this.#restoring = addOwnAddress(this.address));
+  }
+
   async stop(): Promise<void> {
+    await this.#restoring?.catch(() => undefined);
     await removeOwnAddress(this.address);
     await this.server.stop();
   }

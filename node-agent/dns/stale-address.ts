@@ -1,6 +1,5 @@
 /** Removes the DNS address that a killed agent left on the machine. An agent that stops cleanly removes it itself. */
 import { loadDnsAddress } from './saved-address.js';
-import { closeFirewall } from './open-firewall.js';
 import { OwnServer } from './own-server.js';
 
 /**
@@ -12,7 +11,6 @@ export async function removeStaleDnsAddress(dataDirectory: string): Promise<void
   if (address === undefined) return;
   try {
     const server = await OwnServer.start(address, async () => undefined);
-    await closeFirewall(address);
     await server.stop();
   } catch {
     // The address is in use, or cannot be added on this machine.

@@ -27,6 +27,7 @@ import { type ProxyNodeContext, listenAddressesOf, podListenAddressesOf } from '
 import { HaproxyDriver } from './haproxy/haproxy-driver.js';
 import type { IngressProxyAgent, IngressProxyDependencies } from './lazy-ingress-proxy.js';
 import { GatewaySubscriptions } from './gateway-subscriptions.js';
+import { listeningEndpoints } from './listening-endpoints.js';
 import { RequestLog } from './requests/request-log.js';
 import { countRequests, requestMetrics } from './requests/request-metrics.js';
 import { ownCertificate, ownUser } from './own-identity.js';
@@ -244,11 +245,13 @@ export class IngressProxyReconciler {
 
   async #serve(table: RoutingTable): Promise<void> {
     if (table.listeners.length === 0 && !this.#driver) {
+      this.deps.onListening?.([]);
       const { removeIngressProxy } = await import('./remove-ingress-proxy.js');
       return removeIngressProxy(this.deps.directory);
     }
     this.#driver ??= await this.#createDriver();
     const nodeContext = await this.#resolveNodeContext(table, this.#driver);
+    this.deps.onListening?.(listeningEndpoints(table, nodeContext));
     const isOpen = table.listeners.some((listener) =>
       listenAddressesOf(listener, nodeContext).some((address) => !nodeContext.taken.has(address)),
     );

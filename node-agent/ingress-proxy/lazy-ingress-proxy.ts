@@ -32,6 +32,8 @@ export interface IngressProxyDependencies {
   readonly settings?: ProxySettings | undefined;
   /** Returns HAProxy's path, or why it is unavailable. May prompt on the terminal to install it. */
   readonly executable: () => Promise<{ readonly path: string } | { readonly reason: string }>;
+  /** Receives the addresses and ports on which the proxy serves, whenever they may have changed. */
+  readonly onListening?: (endpoints: readonly { readonly address: string; readonly port: number }[]) => void;
   /** The access log. */
   readonly requestLog: LogDestination;
   /** Creates the fallback certificate and its key, in PEM. */
@@ -65,6 +67,7 @@ export class LazyIngressProxy {
       for (const source of [agent.ingressSecrets, agent.ingressCaBundles]) source.retainOnly(new Set());
     };
     if (isOff) {
+      this.deps.onListening?.([]);
       forgetSecrets();
       if (this.isLeft)
         import('./remove-ingress-proxy.js')
@@ -80,7 +83,9 @@ export class LazyIngressProxy {
       const isWanted = ingresses.items.size > 0 && [...classes.items.values()].some(({ isOurs }) => isOurs);
       if (isWanted || gateways.items.size > 0 || this.isLeft) this.#follower ??= this.#open(agent);
       const isKnown = [ingresses, classes, gateways].every(({ position }) => position !== INITIAL_POSITION);
-      if (isKnown && !this.#follower) forgetSecrets();
+      if (!isKnown || this.#follower) return;
+      forgetSecrets();
+      this.deps.onListening?.([]);
     };
     ingresses.onChange(check);
     classes.onChange(check);

@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { addForwardRules } from './forwarding.js';
+import { ipRangeText } from '../../schemas/go/ip-address.js';
 import { runExecutable } from './executables.js';
+import { hasAddress, routes6Of } from './machine-routes.js';
 import type { PodNetworkConfig } from './services/rule-table.js';
 
 const SETTINGS = '/proc/sys/net/ipv6/conf';
@@ -18,9 +19,12 @@ export function hasIpv6(): boolean {
 }
 
 /** Idempotent. Throws if the machine has no IPv6. */
-export async function prepareIpv6({ pods, services, gateway }: PodNetworkConfig): Promise<void> {
+export async function prepareIpv6({ services, gateway }: PodNetworkConfig): Promise<void> {
   if (!hasIpv6()) throw new Error('the cluster is dual-stack, but IPv6 is disabled on this machine');
   await enableForwarding();
+  const routes = routes6Of(await readFile('/proc/net/ipv6_route', 'utf8'));
+  if (hasAddress(gateway) && routes.some(({ device, range }) => device === 'lo' && ipRangeText(range) === services))
+    return;
   // A local route delivers Service traffic that no rule matches to the machine itself, which rejects it. With a plain
   // route to `lo`, as for IPv4, local processes could not open connections to Services.
   const commands = [
@@ -28,7 +32,6 @@ export async function prepareIpv6({ pods, services, gateway }: PodNetworkConfig)
     `route replace local ${services} dev lo src ${gateway}`,
   ];
   await runExecutable('ip', ['-6', '-batch', '-'], `${commands.join('\n')}\n`);
-  await addForwardRules(pods, 'ip6tables');
 }
 
 /**

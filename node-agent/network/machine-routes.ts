@@ -3,6 +3,7 @@
  * `/proc/net/ipv6_route`.
  */
 import { readFile } from 'node:fs/promises';
+import { networkInterfaces } from 'node:os';
 import { type IpRange, ipRangeText, overlaps } from '../../schemas/go/ip-address.js';
 
 export interface MachineRoute {
@@ -13,6 +14,9 @@ export interface MachineRoute {
 /** Returns the IPv4 routes, or none on a system without `/proc/net/route`. */
 export const machineRoutes = async (): Promise<MachineRoute[]> =>
   routesOf(await readFile('/proc/net/route', 'utf8').catch(() => ''));
+
+export const hasAddress = (wanted: string): boolean =>
+  Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === wanted));
 
 /** Excludes routes to `lo`: those are Service ranges, which several clusters may share. */
 export const ownNetworks = (routes: readonly MachineRoute[]): readonly MachineRoute[] =>

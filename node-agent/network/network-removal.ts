@@ -16,7 +16,7 @@ export async function removeNetwork(clusterId: string, used: UsedRanges): Promis
   const { pods, services, services6 } = used;
   if (!parseIpRange(pods) || !findExecutable('nft') || !findExecutable('ip')) return;
   const [ignored, table] = [() => undefined, tableOf(clusterId)];
-  if (existsSync(SERVERS_FILE)) await (await import('./services/ipvs/open-ipvs.js')).leaveIpvs(table);
+  if (existsSync(SERVERS_FILE)) await (await import('./services/ipvs/open-ipvs.js')).removeIpvs(table);
   for (const name of [table, policyTableOf(clusterId), portTableOf(clusterId)])
     await runExecutable('nft', ['delete', 'table', 'inet', name]).catch(ignored);
   for (const range of rangesOfPods(clusterId, used)) await removeRange(clusterId, range);

@@ -3,8 +3,7 @@
  * that several clusters can share a machine, and stays in place while the agent is down.
  */
 import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
-import type { Clock } from '../../runtime/process/clock.js';
+import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 import type { NodeNetworkContext } from '../../networking/services/frontends.js';
@@ -13,9 +12,10 @@ import { PairedAddresses } from '../../networking/services/paired-addresses.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import { SwitchableRules } from './data-path/switchable-rules.js';
 import type { TestedNetwork } from './data-path/tested-network.js';
-import { addForwardRules } from './forwarding.js';
-import { markOf } from './machines/paths-removal.js';
-import { hasTable, findExecutable, runExecutable } from './executables.js';
+import type { NodeFirewall } from './firewall/node-firewall.js';
+import { ensureMachineSettings, ensureSourceValidation } from './machine-settings.js';
+import { markOf } from './machines/peer-routes.js';
+import { hasTable, findExecutable } from './executables.js';
 import { type MachineRoute, machineRoutes, findOverlappingNetwork } from './machine-routes.js';
 import { announceOnDemand } from './balancers/announce-on-demand.js';
 import { PodAddresses } from './pod-addresses.js';
@@ -48,13 +48,16 @@ export interface NodeNetworkOptions {
   /** The MTU of pod interfaces. A default applies if absent. */
   readonly mtuBytes?: number;
   readonly addressOwners?: PodLinksOptions['addressOwners'];
+  readonly isMultiNode?: boolean;
+  readonly firewall: Pick<NodeFirewall, 'update'>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics?: ServiceFollowerDependencies['metrics'];
 }
 
 const PROGRAMS = ['nft', 'ip', 'nsenter'];
-const FORWARDING = '/proc/sys/net/ipv4/ip_forward';
+/** How long an address, route or sysctl can stay missing. */
+const RESTORE_MS = 30_000;
 
 /**
  * The machine lacks a prerequisite or has a conflicting network. The message is one line and includes the fix. Pods can
@@ -71,12 +74,16 @@ export const portTableOf = (clusterId: string): string => `${tableOf(clusterId)}
 export class NodeNetwork {
   #follower: ServiceFollower | undefined;
   #context: NodeNetworkContext | undefined;
+  #restoreTimer: Timer | undefined;
+  #restoring: Promise<void> | undefined;
+  #isStopped = false;
   #remotePodRanges: ReadonlySet<string> = new Set();
   /** Service ports that cannot be served on the machine's own addresses, because local processes listen on them. */
   taken: readonly string[] = [];
 
   private constructor(
     private readonly options: NodeNetworkOptions,
+    private readonly config: RuleTableConfig,
     readonly links: PodLinks,
     private readonly rules: SwitchableRules,
     /** The pod range, to be persisted for the next start. */
@@ -99,16 +106,24 @@ export class NodeNetwork {
     const addresses = new PodAddresses(pods);
     addresses.hold(gateway);
     try {
-      await prepare(context);
-      if (six) await (await import('./ipv6-machine.js')).prepareIpv6(six);
+      await ensureMachineSettings(context);
     } catch (error) {
       throw new NoNetworkError((error as Error).message);
     }
     const links = new PodLinks({ ...options, addresses, gateway, paired, mark });
-    const openRules = (driver: DriverChoice['current']) => serviceRules({ ...context, driver }, options);
+    const openRules = async (driver: DriverChoice['current']) => {
+      const opened = await serviceRules({ ...context, driver }, options);
+      await options.firewall.update({
+        pods: six ? [four.pods, six.pods] : [four.pods],
+        ipvs: driver === 'ipvs' ? options.services : undefined,
+        isMultiNode: options.isMultiNode,
+        ...(!options.isMultiNode && { peers: undefined }),
+      });
+      return opened;
+    };
     const rules = new SwitchableRules(await openRules(context.driver), options.driver, openRules);
     if (!(await hasTable(context.table))) await rules.load([]);
-    return new NodeNetwork(options, links, rules, context.pods, gateway);
+    return new NodeNetwork(options, context, links, rules, context.pods, gateway);
   }
 
   get hasIpv6(): boolean {
@@ -122,7 +137,9 @@ export class NodeNetwork {
     this.#context = location;
     const listening = () => listeningPorts(addresses);
     const ports = new MachinePorts({ addresses, listening, onConflictsChanged: (taken) => void (this.taken = taken) });
-    const checks = new HealthChecks({ ...options, location });
+    const { firewall } = options;
+    const onChange = (): void => void firewall.update({ healthChecks: checks.endpoints });
+    const checks = new HealthChecks({ ...options, location, onChange });
     this.#follower = new ServiceFollower({
       ...options,
       feeds,
@@ -130,10 +147,29 @@ export class NodeNetwork {
       context: location,
       ports,
       checks,
+      onExposed: (frontends) => void firewall.update({ frontends, healthChecks: checks.endpoints }),
       flows: new StaleFlows(options.clock, options.logger),
     });
     announceOnDemand({ ...options, feeds, location });
-    this.links.onBridged = (addresses) => this.#follower?.setBridged(addresses);
+    const reportBridged = ({ size }: ReadonlySet<string>) => void firewall.update({ hasBridgedPods: size > 0 });
+    reportBridged(this.links.bridged);
+    this.links.onBridged = (addresses) => {
+      this.#follower?.setBridged(addresses);
+      reportBridged(addresses);
+    };
+    this.#restoreLater();
+  }
+
+  #restoreLater(): void {
+    const { clock, logger } = this.options;
+    if (this.#isStopped) return;
+    this.#restoreTimer?.cancel();
+    this.#restoreTimer = clock.after(RESTORE_MS, () => {
+      this.#restoring = ensureMachineSettings(this.config)
+        .then(() => ensureSourceValidation(this.config.interfaces!))
+        .catch(({ message }: Error) => logger.warn({ error: message }, 'failed to restore the pod network'))
+        .then(() => this.#restoreLater());
+    });
   }
 
   /** Reports the network's status for cluster operators. */
@@ -174,12 +210,21 @@ export class NodeNetwork {
   async removeRules(): Promise<void> {
     await this.rules.load([]);
     this.rules.close();
+    await this.options.firewall.update({
+      frontends: undefined,
+      healthChecks: undefined,
+      ipvs: undefined,
+      api: undefined,
+    });
     const { removePolicies } = await import('./policies/nft-policy-rules.js');
     await removePolicies(policyTableOf(this.options.clusterId));
   }
 
   /** Leaves the machine's network configuration in place. */
   async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#restoreTimer?.cancel();
+    await this.#restoring;
     await this.#follower?.stop();
   }
 }
@@ -227,21 +272,6 @@ function podRange({ clusterId, pods, services }: NodeNetworkOptions, routes: rea
   const range = (pods && parseIpRange(pods)) ?? choosePodRange(clusterId, taken);
   if (range) return range;
   throw new NoNetworkError(`no pod CIDR is available: ${POD_POOLS.join(' and ')} are fully in use on this machine`);
-}
-
-/**
- * The route to `lo` lets local processes open connections to Services, and keeps traffic that no rule matches from
- * leaving the machine.
- */
-async function prepare({
-  gateway,
-  pods,
-  services,
-}: Pick<RuleTableConfig, 'gateway' | 'pods' | 'services'>): Promise<void> {
-  if ((await readFile(FORWARDING, 'utf8')).trim() !== '1') await writeFile(FORWARDING, '1');
-  const commands = [`addr replace ${gateway}/32 dev lo`, `route replace ${services} dev lo`];
-  await runExecutable('ip', ['-batch', '-'], `${commands.join('\n')}\n`);
-  await addForwardRules(pods);
 }
 
 const addressesIn = (range: IpRange): string[] =>

@@ -16,6 +16,7 @@ import { findEngineProblem } from '../node/docker-engine.js';
 import { readPersistedMachine } from '../node/persisted-machine.js';
 import { removeCollectorLogs } from '../node/log-roots.js';
 import { uninstallIngressProxy } from '../node/machine-ingress-proxy.js';
+import { removeFirewallOf } from '../node/machine-firewall.js';
 import { removeNetworkOf } from '../node/machine-network.js';
 import type { Progress } from '../process/progress.js';
 import { findRunningOriginal } from './twin-cluster.js';
@@ -57,6 +58,13 @@ export class DockerCleanup {
         `${reason}, so this cluster's containers cannot be removed. Start Docker and try again, or add --yes to delete the data anyway`,
       );
     this.progress.print(`Skipped removing containers: ${reason}.`);
+    if (kills) await this.#removeFirewall(clusterId); // The ID that finds the rules is about to be deleted.
+  }
+
+  #removeFirewall(clusterId: string): Promise<void> {
+    return removeFirewallOf(this.dataDirectory, clusterId).catch(({ message }: Error) =>
+      this.progress.print(`Warning: ${message}.`),
+    );
   }
 
   close(): void {
@@ -75,6 +83,7 @@ export class DockerCleanup {
     );
     await uninstallIngressProxy(this.dataDirectory);
     await removeNetworkOf(this.dataDirectory, clusterId);
+    await this.#removeFirewall(clusterId);
     await removeCollectorLogs(docker, this.dataDirectory);
     const counts = Object.entries(removed).filter(([, count]) => count > 0);
     if (counts.length > 0) progress.print(`Removed ${counts.map(([what, count]) => `${count} ${what}`).join(', ')}.`);

@@ -11,10 +11,12 @@ import {
   pulledImagesFile,
 } from '../../node-agent/housekeeping/housekeeping-files.js';
 import { dnsFiles } from '../../node-agent/dns/dns-files.js';
+import { firewallFile } from '../../node-agent/network/firewall/firewall-file.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { displayPath } from '../process/command-line.js';
 import { containerRecordFile } from './container/container-record.js';
+import { machineAddressFile } from '../process/machine-address.js';
 import { cacheDirectory } from './machine-caches.js';
 import { siteFiles } from './machine-site.js';
 import { machineFiles } from './persisted-machine.js';
@@ -36,6 +38,8 @@ const clusterFiles = [
   sinkCursorsFile,
   containerRecordFile,
   networkFile,
+  firewallFile,
+  machineAddressFile,
   dataPathFile,
   policyCheckpointFile,
   cacheDirectory,

@@ -25,6 +25,7 @@ import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import { LocalApiSwitch } from './local-api-switch.js';
 import { openCaches } from './machine-caches.js';
 import { openDataPath } from './machine-data-path.js';
+import { openFirewall } from './machine-firewall.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
 import { createArchiveOpener } from './machine-logs.js';
@@ -78,10 +79,14 @@ export async function startDocker(
     edge: edgeFlags = {},
   } = machine;
   const damage = new DamageReports(deps.logger);
+  const firewall = await openFirewall(deps);
   const [{ DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost }, network, caches] =
     await Promise.all([
       loadDocker(),
-      openNetwork({ ...deps, engineLocation, addressOwners: () => addressOwnersOf(agent.pods) }, serviceDriver),
+      openNetwork(
+        { ...deps, firewall, engineLocation, addressOwners: () => addressOwnersOf(agent.pods) },
+        serviceDriver,
+      ),
       openCaches(deps, damage.report),
     ]);
   const { bus, clock, random, turn, logger, clusterId, policies = true, inContainer } = deps;
@@ -159,11 +164,14 @@ export async function startDocker(
     ),
     agentPort: await deps.openPort?.(nodeName, addresses[0]!.address),
   };
+  const kubelet =
+    options.agentPort === undefined ? undefined : { address: addresses[0]!.address, port: options.agentPort };
+  void firewall.update({ dns: dns?.address, kubelet, ...(!network && { hasBridgedPods: true }) });
   const dataStore = new FileAgentState(path.join(deps.dataDirectory, 'agent.json'), damage.report);
   const tunnel =
     network && deps.isMultiNode && !deps.openPodsApi ? await createApiTunnel(random, () => agent) : undefined;
   const localApi = tunnel && new LocalApiSwitch();
-  const ingressProxy = openIngressProxy(nodeName, edgeFlags, deps);
+  const ingressProxy = openIngressProxy(nodeName, edgeFlags, deps, (ingress) => void firewall.update({ ingress }));
   const agent: NodeAgent = new NodeAgent({
     nodeName,
     bus,
@@ -212,6 +220,7 @@ export async function startDocker(
   await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
     ingressProxy.openToPods(gateway);
     const api = await openApiEndpoint(gateway, deps, tunnel);
+    await firewall.update({ api: api?.endpoint });
     return {
       node: nodeName,
       addresses: [machineAddress(), hasIpv6 ? machineAddress6() : undefined].filter((address) => address !== undefined),
@@ -243,6 +252,7 @@ export async function startDocker(
       await network?.stop();
       await guarded?.stop();
       await hostPorts?.stop();
+      await firewall.stop();
       root?.stop();
       await runtime.close();
     },

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import path from 'node:path';
-import { LazyIngressProxy } from '../../node-agent/ingress-proxy/lazy-ingress-proxy.js';
+import { type IngressProxyDependencies, LazyIngressProxy } from '../../node-agent/ingress-proxy/lazy-ingress-proxy.js';
 import type { LogDestination } from '../../node-agent/ingress-proxy/requests/request-log.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
@@ -35,6 +35,7 @@ export function openIngressProxy(
   node: string,
   { yes = false, ...options }: IngressProxyFlags & { readonly yes?: boolean },
   deps: MachineDependencies,
+  onListening: NonNullable<IngressProxyDependencies['onListening']>,
 ): LazyIngressProxy {
   const { dataDirectory, clusterId, clock, logger, ingressProxy: { host } = {} } = deps;
   const persisted = readPersisted(dataDirectory);
@@ -59,6 +60,7 @@ export function openIngressProxy(
       reachedAt: [isWildcardHost(address) ? own : address],
       ports: http && https ? { 80: http, 443: https } : undefined,
       settings: proxySettingsOf(flags),
+      onListening,
       requestLog: requestLogIn(dataDirectory, clock),
       executable: async () => (await import('./ensure-haproxy.js')).ensureHaproxy(yes),
       makeCertificate: async () =>

@@ -100,7 +100,7 @@ export function resolveNetworkSwitch(
  * why.
  */
 export async function openNetwork(
-  deps: NetworkDependencies,
+  deps: NetworkDependencies & Pick<NodeNetworkOptions, 'firewall'>,
   requestedDriver?: ServiceDriver,
 ): Promise<MachineNetwork | undefined> {
   const { network, dataDirectory, progress, serviceRange: services } = deps;
@@ -212,6 +212,14 @@ export async function removeNetworkOf(dataDirectory: string, clusterId: string):
     pods: persisted.pods,
     services: persisted.services ?? DEFAULT_SERVICE_RANGE,
   });
+}
+
+/** Returns this node's pod CIDR of each address family. */
+export async function readPodRanges(dataDirectory: string, clusterId: string): Promise<readonly string[]> {
+  const persisted = readPersisted(dataDirectory);
+  if (persisted?.pods === undefined) return [];
+  const { rangesOfPods } = await import('../../node-agent/network/machines/paths-removal.js');
+  return rangesOfPods(clusterId, { ...persisted, pods: persisted.pods });
 }
 
 export const readServiceRange = (dataDirectory: string): string | undefined => readPersisted(dataDirectory)?.services;

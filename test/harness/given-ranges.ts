@@ -6,6 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
 import { runExecutable } from '../../node-agent/network/executables.js';
+import { NodeFirewall } from '../../node-agent/network/firewall/node-firewall.js';
 import { ClusterNetwork, type OwnRanges } from '../../node-agent/network/machines/cluster-network.js';
 import { linkEnd } from '../../node-agent/network/machines/peer-routes.js';
 import { silentLogger } from '../../runtime/process/logger.js';
@@ -36,6 +37,7 @@ export interface MachineFacts {
 const RETRY_MS = 30_000;
 const IN_THE_WAY = ['link add near type veth peer name far', 'addr add 10.100.0.1/16 dev near', 'link set near up'];
 
+const dataDirectory = process.argv[3]!;
 const clock = new ManualClock();
 const said: string[] = [];
 let kept: OwnRanges | undefined;
@@ -45,8 +47,8 @@ const found = (text: string, pattern: RegExp): string[] => [...text.matchAll(pat
 async function facts(): Promise<Omit<MachineFacts, 'said'>> {
   const listed = await runExecutable('ip', ['-o', 'addr', 'show', 'dev', 'lo']);
   const addresses = found(listed, /inet6? (\S+)\/\d+ /g).filter((one) => one !== '127.0.0.1' && one !== '::1');
-  const rules = await Promise.all(['iptables', 'ip6tables'].map((name) => runExecutable(name, ['-S', 'FORWARD'])));
-  return { addresses: addresses.sort(), passing: found(rules.join('\n'), /-s (\S+) -j ACCEPT/g) };
+  const rules = await Promise.all(['iptables', 'ip6tables'].map((name) => runExecutable(name, ['-S'])));
+  return { addresses: addresses.sort(), passing: found(rules.join('\n'), /-FORWARD -s (\S+) .*-j ACCEPT/g) };
 }
 
 function tell<Item>(feeds: FeedSubscriptions, feed: FeedName<Item>, key: string, item: Item): void {
@@ -57,8 +59,10 @@ function tell<Item>(feeds: FeedSubscriptions, feed: FeedName<Item>, key: string,
 
 async function startWith({ isIpv6Off, isInTheWay, ...item }: GivenRange): Promise<void> {
   if (isIpv6Off) await writeFile('/proc/sys/net/ipv6/conf/lo/disable_ipv6', '1');
+  const firewall = await NodeFirewall.open({ dataDirectory, clusterId: 'ranges', clock, logger: silentLogger });
   const network = await ClusterNetwork.open({
     clusterId: 'ranges',
+    firewall,
     pods: undefined,
     services: '10.96.0.0/12',
     ...kept,
@@ -88,9 +92,12 @@ async function startWith({ isIpv6Off, isInTheWay, ...item }: GivenRange): Promis
   const ends = ranges.map((text) => linkEnd(parseIpRange(text)!));
   await until(facts, ({ addresses }) => ends.every((end) => addresses.includes(end)));
   await network.stop();
+  await firewall.update({});
+  await firewall.stop();
   process.stdout.write(`${JSON.stringify({ ...(await facts()), said: said.splice(0) })}\n`);
 }
 
 await runExecutable('ip', ['link', 'set', 'lo', 'up']);
+for (const name of ['iptables', 'ip6tables']) await runExecutable(name, ['-P', 'FORWARD', 'DROP']);
 for (const given of JSON.parse(process.argv[2]!) as GivenRange[]) await startWith(given);
 process.exit();

@@ -1,5 +1,8 @@
 /** A node whose pod CIDRs change, on a real kernel. */
 import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
@@ -12,8 +15,8 @@ const why = whyNoKernel() ?? (findExecutable('iptables') ? undefined : 'no iptab
 const withKernel = why ? test.skip : test;
 const script = fileURLToPath(new URL('../harness/given-ranges.js', import.meta.url));
 
-async function machineAfterEach(given: readonly GivenRange[]): Promise<readonly MachineFacts[]> {
-  const args = ['--net', process.execPath, script, JSON.stringify(given)];
+async function machineAfterEach(directory: string, given: readonly GivenRange[]): Promise<readonly MachineFacts[]> {
+  const args = ['--net', process.execPath, script, JSON.stringify(given), directory];
   const { stdout } = await promisify(execFile)('unshare', args, { timeout: deadlineFor(60_000) });
   return stdout
     .trim()
@@ -24,8 +27,10 @@ async function machineAfterEach(given: readonly GivenRange[]): Promise<readonly 
 withKernel(
   `a node has only its latest pod CIDRs once no network conflicts, and keeps IPv4 if IPv6 is off${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
+    const directory = mkdtempSync(path.join(tmpdir(), 'troupe-ranges-'));
+    t.teardown(() => rmSync(directory, { recursive: true }));
     const both = { range: '10.208.3.0/24', range6: 'fd01:2:3::ad0:300/120' };
-    const [first, withoutIpv6, second] = await machineAfterEach([
+    const [first, withoutIpv6, second] = await machineAfterEach(directory, [
       { ...both, isInTheWay: true },
       { ...both, isIpv6Off: true },
       { range: '10.208.4.0/24' },

@@ -23,11 +23,12 @@ import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { hasIpv6 } from '../ipv6-machine.js';
 import { runExecutable } from '../executables.js';
+import { coveringRanges } from '../covering-ranges.js';
 import { assertMachineFits, NodeNetwork, type NodeNetworkOptions, NoNetworkError } from '../node-network.js';
 import { DeferredLinks } from './deferred-links.js';
 import { networksOfMachine } from './machine-networks.js';
-import { markOf, rangesOfPods, removeRange } from './paths-removal.js';
-import { wireguardDevice } from './peer-routes.js';
+import { rangesOfPods, removeRange } from './paths-removal.js';
+import { markOf, wireguardDevice } from './peer-routes.js';
 import { PodPaths } from './pod-paths.js';
 import { Wireguard } from './wireguard.js';
 
@@ -98,7 +99,10 @@ export class ClusterNetwork {
     const networks = await assertMachineFits(options.services);
     const { machine, machine6, pods, pods6, services6, clusterId, clock } = options;
     const mtuBytes = (await mtuAt(machine)) - TUNNEL_BYTES;
-    const wireguard = await Wireguard.open(wireguardDevice(markOf(clusterId)), mtuBytes, clock);
+    const wireguard = await Wireguard.open(wireguardDevice(markOf(clusterId)), mtuBytes, clock).catch(
+      ({ message }: Error) =>
+        void options.print(`WireGuard is unavailable, so pods cannot reach nodes behind NAT: ${message}.`),
+    );
     const annotations = {
       [NETWORKS_ANNOTATION]: networksOfMachine(networks),
       ...(machine6 !== undefined && { [MACHINE6_ANNOTATION]: machine6 }),
@@ -160,10 +164,14 @@ export class ClusterNetwork {
       await this.#followServices();
     }
     const others = [...items].flatMap(([node, item]) => (node === this.#followed!.node ? [] : [item]));
-    this.#network?.setRemotePodRanges(
-      new Set(others.flatMap(({ range, range6 }) => (range6 ? [range, range6] : [range]))),
-    );
-    this.#paths?.set(peersAmong(others, item), item);
+    const remoteRanges = others.flatMap(({ range, range6 }) => (range6 ? [range, range6] : [range]));
+    this.#network?.setRemotePodRanges(new Set(remoteRanges));
+    const peers = peersAmong(others, item);
+    const machines = [...new Set(peers.flatMap(({ machine }) => machine ?? []))].sort();
+    void this.options.firewall.update({
+      peers: { pods: coveringRanges(remoteRanges), machines, hasWireguard: this.wireguard !== undefined },
+    });
+    this.#paths?.set(peers, item);
   }
 
   /** Returns undefined until all required ranges are known. */
@@ -187,7 +195,7 @@ export class ClusterNetwork {
     const left = this.#own ? rangesOfPods(clusterId, this.#own).filter((range) => !ranges.includes(range)) : [];
     for (const range of left) await removeRange(clusterId, range);
     this.#own = own;
-    this.#network = await NodeNetwork.open({ ...options, ...own, mtuBytes });
+    this.#network = await NodeNetwork.open({ ...options, ...own, mtuBytes, isMultiNode: true });
     this.#paths =
       machine === undefined
         ? undefined

@@ -51,17 +51,25 @@ export class KernelPaths {
     await tunnel.open();
     const entries = peers.map((peer) => tunnelEntries(peer, own));
     const results = await Promise.allSettled([
-      this.#ip([this.#hasAddress(tunnelEnd(range), own.device), ...entries.map(({ ip }) => ip)]),
+      this.#ip([
+        `link set ${own.device} up`,
+        this.#hasAddress(tunnelEnd(range), own.device),
+        ...entries.map(({ ip }) => ip),
+      ]),
       runExecutable('bridge', ['-force', '-batch', '-'], linesOf(entries.map(({ bridge }) => bridge))),
     ]);
-    for (const result of results) if (result.status === 'rejected') throw result.reason;
+    const failed = results.find((result) => result.status === 'rejected');
+    if (!failed) return;
+    tunnel.forget();
+    throw failed.reason;
   }
 
   /**
    * Adds the tunnel endpoint address to the WireGuard interface, as the source address of the machine's own traffic.
    */
   putWireguard(): Promise<void> {
-    return this.#ip([this.#hasAddress(tunnelEnd(this.deps.range), this.deps.own.wireguard)]);
+    const { own, range } = this.deps;
+    return this.#ip([`link set ${own.wireguard} up`, this.#hasAddress(tunnelEnd(range), own.wireguard)]);
   }
 
   async #ip(lines: readonly string[]): Promise<void> {

@@ -72,6 +72,8 @@ export class MachinePaths {
   #working: Promise<void> = Promise.resolve();
   /** The queued work. Undefined while nothing is queued. */
   #waiting: { updatesRoutes: boolean } | undefined;
+  /** When the routes were last installed. */
+  #updatedMs = 0;
   #isStopped = false;
 
   private constructor(
@@ -156,7 +158,8 @@ export class MachinePaths {
     );
 
   async #updateRoutes(): Promise<void> {
-    const { range } = this.options;
+    const { range, clock } = this.options;
+    this.#updatedMs = clock.monotonic();
     const tunnelled = this.#peers.filter(({ choice }) => choice.state.setUp.has('tunnel'));
     if (tunnelled.length > 0) {
       await this.kernel.putTunnel(tunnelled.map(({ peer }) => peer)).catch(this.#warn);
@@ -207,7 +210,8 @@ export class MachinePaths {
       );
     }
     const isOpen = this.#peers.some(({ choice }) => choice.isOpen);
-    this.#work(changed.length > 0 || !isOpen);
+    const isDue = this.options.clock.monotonic() - this.#updatedMs >= SETTLED_PROBE_INTERVAL_MS;
+    this.#work(changed.length > 0 || !isOpen || isDue);
     this.#nextRound(isOpen ? PROBE_INTERVAL_MS : SETTLED_PROBE_INTERVAL_MS);
   }
 

@@ -1,22 +1,19 @@
 /** Removes one cluster's routes, addresses and tunnels for local and remote pods from the machine. */
-import { hash } from 'node:crypto';
-import { ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
+import { parseIpRange } from '../../../schemas/go/ip-address.js';
 import { PairedAddresses } from '../../../networking/services/paired-addresses.js';
-import { removeInterfaceForwardRules, removeForwardRules } from '../forwarding.js';
 import { runExecutable } from '../executables.js';
 import { gatewayOf } from '../../../networking/services/pod-gateway.js';
 import {
   destinationsIn,
   families,
   linkEnd,
+  markOf,
   metricOf,
   PROTOCOL,
   tunnelDevice,
   tunnelEnd,
   wireguardDevice,
 } from './peer-routes.js';
-
-export const markOf = (clusterId: string): string => hash('sha1', clusterId).slice(0, 7);
 
 /** This machine's pod ranges. The IPv6 fields have the same meaning as in `NodeNetworkOptions`. */
 export interface RangesOfPods {
@@ -34,8 +31,7 @@ export function rangesOfPods(clusterId: string, { pods, pods6, services6 }: Rang
 export async function removeRange(clusterId: string, text: string): Promise<void> {
   const range = parseIpRange(text);
   if (!range) return;
-  const [{ flag, bits, tables }, mark] = [families[range.family], markOf(clusterId)];
-  await removeForwardRules(ipRangeText(range), tables);
+  const [{ flag, bits }, mark] = [families[range.family], markOf(clusterId)];
   await removeRoutes(flag, metricOf(mark));
   const links = [
     [gatewayOf(range), 'lo'],
@@ -51,7 +47,6 @@ export async function removeTunnels(clusterId: string): Promise<void> {
   const mark = markOf(clusterId);
   for (const device of [tunnelDevice(mark), wireguardDevice(mark)])
     await runExecutable('ip', ['link', 'del', device]).catch(ignoreError);
-  await removeInterfaceForwardRules(wireguardDevice(mark));
 }
 
 async function removeRoutes(flag: string, metric: number): Promise<void> {

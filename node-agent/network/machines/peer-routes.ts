@@ -1,4 +1,5 @@
 /** Builds the `ip` and `bridge` commands for the paths to other machines' pods. Pure. */
+import { hash } from 'node:crypto';
 import { type IpFamily, type IpRange, ipRangeText, ipText, sizeOf } from '../../../schemas/go/ip-address.js';
 
 export interface Peer {
@@ -33,9 +34,14 @@ export type Transport = 'link' | 'tunnel' | 'wireguard';
 /** The routing protocol number that marks Troupe's routes. */
 export const PROTOCOL = 84;
 
-/** `mark` is the cluster's seven hexadecimal digits. */
+export const VXLAN_PORT = 4_789;
+export const PROBE_PORT = 6_784;
+
+/** Seven hexadecimal digits that identify the cluster in the names of its interfaces and firewall rules. */
+export const markOf = (clusterId: string): string => hash('sha1', clusterId).slice(0, 7);
+
 export const tunnelDevice = (mark: string): string => `vxlan${mark}`;
-/** machine-address.ts relies on this name to distinguish the interface from the machine's own. */
+/** choose-address.ts relies on this name to distinguish the interface from the machine's own. */
 export const wireguardDevice = (mark: string): string => `wg-${mark}`;
 export const metricOf = (mark: string): number => Number.parseInt(mark, 16);
 
@@ -53,13 +59,12 @@ interface FamilyOptions {
   readonly flag: string;
   /** The suffix of each command that adds an address. */
   readonly added: string;
-  readonly tables: 'iptables' | 'ip6tables';
 }
 
 export const families: Readonly<Record<IpFamily, FamilyOptions>> = {
-  IPv4: { bits: 32, flag: '-4', added: '', tables: 'iptables' },
+  IPv4: { bits: 32, flag: '-4', added: '' },
   // Without `nodad`, duplicate address detection delays the address by a second.
-  IPv6: { bits: 128, flag: '-6', added: ' nodad', tables: 'ip6tables' },
+  IPv6: { bits: 128, flag: '-6', added: ' nodad' },
 };
 
 /**

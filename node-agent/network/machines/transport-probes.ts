@@ -4,8 +4,8 @@
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
+import { PROBE_PORT } from './peer-routes.js';
 
-const PROBE_PORT = 6_784;
 /** The combined size of the IP and UDP headers. */
 const HEADER_BYTES = { udp4: 28, udp6: 48 };
 const [PROBE, REPLY] = [1, 2];

@@ -3,9 +3,7 @@
  */
 import type { IpRange } from '../../../schemas/go/ip-address.js';
 import { runExecutable } from '../executables.js';
-import { macOf, tunnelNumber } from './peer-routes.js';
-
-const VXLAN_PORT = 4_789;
+import { macOf, tunnelNumber, VXLAN_PORT } from './peer-routes.js';
 
 export interface TunnelOptions {
   readonly device: string;
@@ -28,6 +26,11 @@ export class Tunnel {
       throw error;
     });
     return this.#opening;
+  }
+
+  /** Makes the next `open` check the interface again, which something may have deleted. */
+  forget(): void {
+    this.#opening = undefined;
   }
 
   async #create(): Promise<void> {

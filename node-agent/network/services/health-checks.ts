@@ -3,6 +3,7 @@
  * node has ready endpoints and 503 otherwise.
  */
 import { createServer, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { EndpointSliceItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
 import { splitKey } from '../../../schemas/meta/object.js';
@@ -17,6 +18,8 @@ interface Check {
 export interface HealthChecksDependencies {
   readonly location: NodeLocation & { readonly addresses: readonly string[] };
   readonly logger: Logger;
+  /** Called when `endpoints` has changed, except by `stop`. */
+  readonly onChange?: () => void;
 }
 
 export class HealthChecks {
@@ -30,11 +33,20 @@ export class HealthChecks {
   record(key: string, service: ServiceItem | undefined, slices: readonly EndpointSliceItem[]): void {
     const port = service?.healthCheckNodePort;
     const before = this.#checks.get(key);
-    if (before && before.port !== port) this.#close(key, before);
+    if (before && before.port !== port) {
+      this.#close(key, before);
+      this.deps.onChange?.();
+    }
     if (port === undefined) return;
     const check = this.#checks.get(key) ?? { port, servers: this.#listen(key, port), count: 0 };
     check.count = this.#countOf(slices);
     this.#checks.set(key, check);
+  }
+
+  /** Where the checks are served. A port that another process has taken is not among them. */
+  get endpoints(): readonly { address: string; port: number }[] {
+    const servers = [...this.#checks.values()].flatMap((check) => check.servers.filter(({ listening }) => listening));
+    return servers.map((server) => server.address() as AddressInfo).map(({ address, port }) => ({ address, port }));
   }
 
   stop(): void {
@@ -68,7 +80,7 @@ export class HealthChecks {
           'failed to serve the health check node port of a Service',
         ),
       );
-      return server.listen({ host, port }).unref();
+      return server.listen({ host, port }, () => this.deps.onChange?.()).unref();
     });
   }
 

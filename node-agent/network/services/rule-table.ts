@@ -31,7 +31,7 @@ export interface RuleTableConfig extends PodNetworkConfig {
 }
 
 /** The conntrack mark of connections that IPVS handles. Endpoint ids, which are also stored as marks, stay below it. */
-const ROUTED = '0x40000000';
+export const ROUTED = '0x40000000';
 /** The packet mark for local delivery. IPVS sees only packets that are routed to the machine itself. */
 export const LOCAL_MARK = '0x02000000';
 

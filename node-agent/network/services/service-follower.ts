@@ -14,12 +14,13 @@ import {
 import { API_SERVICE_KEY } from '../../../schemas/addresses/service-ranges.js';
 import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
-import { type ClaimChange, FrontendClaims } from '../../../networking/services/frontend-claims.js';
+import { type ClaimChange, FrontendClaims, frontendName } from '../../../networking/services/frontend-claims.js';
 import { type Frontend, frontendsOf, type NodeNetworkContext } from '../../../networking/services/frontends.js';
 import { zoneFeed } from '../../../schemas/messages/zone-feed.js';
 import { SlicesByService } from '../../../networking/services/slices-by-service.js';
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
+import type { ExposedFrontend } from '../firewall/node-rules.js';
 import type { HealthChecks } from './health-checks.js';
 import { endpointText } from './stable-slots.js';
 import type { MachinePorts } from './machine-ports.js';
@@ -35,6 +36,8 @@ export interface ServiceFollowerDependencies {
   readonly context: NodeNetworkContext;
   readonly ports: MachinePorts;
   readonly checks: Pick<HealthChecks, 'isHealthy' | 'record' | 'stop'>;
+  /** Receives the frontends for external clients after each update of the rules. */
+  readonly onExposed?: (frontends: readonly ExposedFrontend[]) => void;
   readonly flows: Pick<StaleFlows, 'deleteStale' | 'stop'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -50,6 +53,8 @@ const allEndpoints = ({ ends, endsFromInside = [] }: Frontend): readonly Service
   ...endsFromInside,
 ];
 
+const isExposed = (frontend: Frontend | undefined): boolean => frontend !== undefined && frontend.kind !== 'clusterIP';
+
 export class ServiceFollower {
   readonly #services: SubscribedFeed<ServiceItem>;
   readonly #slices: SubscribedFeed<EndpointSliceItem>;
@@ -57,6 +62,8 @@ export class ServiceFollower {
   readonly #slicesOf: SlicesByService;
   /** The frontends that the rules implement. */
   #claims = new FrontendClaims();
+  /** Those of them that are not cluster IPs, by name. */
+  readonly #exposed = new Map<string, ExposedFrontend>();
   readonly #changed = new Set<string>();
   /** Pending updates of the pod addresses outside this machine's pod range. */
   readonly #others = new Map<'setBridged' | 'setRemotePodRanges', ReadonlySet<string>>();
@@ -176,8 +183,11 @@ export class ServiceFollower {
     this.#changed.clear();
     this.#claims = new FrontendClaims();
     await this.#claimAll([...this.#services.items.keys()]);
-    const frontends = this.#claims.changes().flatMap(({ after }) => after ?? []);
+    const changes = this.#claims.changes();
+    const frontends = changes.flatMap(({ after }) => after ?? []);
     await this.deps.rules.load(frontends);
+    this.#exposed.clear();
+    this.#expose(changes);
     this.deps.flows.deleteStale(frontends);
     this.#isLoaded = true;
     this.#changedMs = this.deps.clock.now();
@@ -194,11 +204,22 @@ export class ServiceFollower {
       changes.flatMap(({ after }) => after ?? []),
       gone,
     );
+    if (changes.some(({ before, after }) => isExposed(before) || isExposed(after))) this.#expose(changes);
     this.deps.flows.deleteStale(
       changes.flatMap(({ before, after }) => after ?? (before ? { ...before, ends: [], endsFromInside: [] } : [])),
       changes.flatMap(removedEndpoints),
     );
     this.#changedMs = this.deps.clock.now();
+  }
+
+  #expose(changes: readonly ClaimChange[]): void {
+    for (const { before, after } of changes) {
+      if (after && isExposed(after)) {
+        const { address, protocol, port } = after;
+        this.#exposed.set(frontendName(after), { address, protocol, port });
+      } else if (before) this.#exposed.delete(frontendName(before));
+    }
+    this.deps.onExposed?.([...this.#exposed.values()]);
   }
 
   async #claimAll(keys: readonly string[]): Promise<void> {

@@ -10,6 +10,7 @@ import { runExecutable } from '../../executables.js';
 import { frontendKey } from '../frontend-elements.js';
 import { digitOf } from '../rule-families.js';
 import type { ServiceRules } from '../service-rules.js';
+import { ensureIpvsRouting, ensureIpvsSettings } from './ipvs-routing.js';
 import { linesBetween, serverAfter, serverName, serversIn, type VirtualServer } from './virtual-servers.js';
 import { SERVERS_FILE } from './ipvs-support.js';
 
@@ -56,6 +57,8 @@ export class IpvsServiceRules implements ServiceRules {
   async check(): Promise<void> {
     await this.#syncAllFrontends();
     await this.refusing.check();
+    await ensureIpvsSettings();
+    await ensureIpvsRouting();
   }
 
   close(): void {

@@ -1,0 +1,84 @@
+/** Keeps one owner's rules in the machine's firewalls, which may be enabled, reloaded or flushed at any time. */
+import type { Clock, Timer } from '../../../runtime/process/clock.js';
+import type { Logger } from '../../../runtime/process/logger.js';
+import { canonicalRules, type FirewallOwner, type FirewallRule, familyOf } from './firewall-rule.js';
+import { isFirewalldActive } from './firewalld-bus.js';
+import { applyFirewalld, removePolicyFiles } from './firewalld-firewall.js';
+import { applyIptables, type FormerRules } from './iptables-firewall.js';
+
+/** A check that finds nothing to do runs `iptables -S`, and with firewalld one query for each policy. */
+const CHECK_MS = 30_000;
+
+export class HostFirewall {
+  #rules: readonly FirewallRule[] = [];
+  #former: FormerRules = {};
+  /** Starts as true, because a previous process may have left IPv6 rules. */
+  #mayHaveIpv6 = true;
+  #working: Promise<void> = Promise.resolve();
+  #isQueued = false;
+  #timer: Timer | undefined;
+  #failure = '';
+  #isStopped = false;
+
+  constructor(
+    private readonly owner: FirewallOwner,
+    private readonly ports: { readonly clock: Clock; readonly logger: Logger },
+  ) {}
+
+  /** Replaces the rules, and resolves once they are applied. Never rejects: a failure is logged and retried. */
+  set(rules: readonly FirewallRule[], former: FormerRules = {}): Promise<void> {
+    [this.#rules, this.#former] = [canonicalRules(rules), former];
+    return this.#queue();
+  }
+
+  /** Leaves the rules in place. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+    await this.#working;
+  }
+
+  #queue(): Promise<void> {
+    if (this.#isQueued || this.#isStopped) return this.#working;
+    this.#isQueued = true;
+    this.#working = this.#working.then(() => this.#apply());
+    return this.#working;
+  }
+
+  async #apply(): Promise<void> {
+    this.#isQueued = false;
+    this.#timer?.cancel();
+    const hasIpv6 = this.#rules.some((rule) => familyOf(rule) === 'IPv6');
+    const error = await applyAll(this.owner, this.#rules, this.#former, hasIpv6 || this.#mayHaveIpv6);
+    this.#mayHaveIpv6 = hasIpv6 || (this.#mayHaveIpv6 && error !== '');
+    if (error !== '' && error !== this.#failure)
+      this.ports.logger.warn({ error }, 'failed to update the firewall; it may block pods or other nodes');
+    this.#failure = error;
+    if (!this.#isStopped) this.#timer = this.ports.clock.after(CHECK_MS, () => void this.#queue());
+  }
+}
+
+/** Removes all of the owner's rules. Idempotent. Rejects if some remain. */
+export async function removeFirewallRules(owner: FirewallOwner, former: FormerRules = {}): Promise<void> {
+  const error = await applyAll(owner, [], former, true);
+  await removePolicyFiles(owner);
+  if (error !== '') throw new Error(`failed to remove the firewall rules: ${error}`);
+}
+
+/** One firewall's failure does not keep the rules from the others. Returns the errors as one line, or ''. */
+async function applyAll(
+  owner: FirewallOwner,
+  rules: readonly FirewallRule[],
+  former: FormerRules,
+  includesIpv6: boolean,
+): Promise<string> {
+  const errors: string[] = [];
+  const record = (error: Error) => void errors.push(error.message.replaceAll(/\s*\n\s*/g, ' '));
+  // firewalld comes first, because its reload makes Docker rewrite its iptables rules.
+  await isFirewalldActive()
+    .then((isActive) => (isActive ? applyFirewalld(owner, rules) : undefined))
+    .catch(record);
+  const families = includesIpv6 ? (['IPv4', 'IPv6'] as const) : (['IPv4'] as const);
+  await Promise.all(families.map((family) => applyIptables(owner, family, rules, former).catch(record)));
+  return errors.join('; ');
+}
