@@ -18,7 +18,7 @@ export async function openDataPath(
   network: MachineNetwork,
   nameserver: { readonly address: string | undefined; readonly isExternal: boolean },
   onStatusChanged: () => void,
-  { dataDirectory, bus, clock, logger, progress }: MachineDependencies,
+  { dataDirectory, clusterId, bus, clock, logger, progress }: MachineDependencies,
 ): Promise<MachineDataPath> {
   const { address, isExternal } = nameserver;
   const question = questionOf(`kubernetes.default.svc.${CLUSTER_DOMAIN}`, recordTypes.A);
@@ -35,16 +35,16 @@ export async function openDataPath(
       );
     return saved;
   };
+  async function findFirewallProblems() {
+    const firewall = await import('../../node-agent/network/firewall/firewall-problems.js');
+    return firewall.findFirewallProblems(dataDirectory, clusterId);
+  }
   const monitor = new DataPathMonitor({
     clock,
     network: () => network.tested,
     async probe(tested) {
       const { probeDataPath } = await import('../../node-agent/network/data-path/probe-data-path.js');
-      return probeDataPath(
-        tested,
-        { dns, isOnline: () => bus.isConnected(), findFirewallProblems: async () => [] },
-        clock,
-      );
+      return probeDataPath(tested, { dns, isOnline: () => bus.isConnected(), findFirewallProblems }, clock);
     },
     onFallback: () => persistDriver(dataDirectory, 'nftables'),
     onReport(report, isNews) {
