@@ -68,7 +68,7 @@ export async function checkNodeNetwork(user: User): Promise<void> {
   const spec = { type: 'NodePort', selector: { app: 'web' }, ports };
   await kubectl.in('main-job').apply({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'outside' }, spec });
   await kubectl.apply(
-    aPod('on-node', { command, container, pod: { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' } }),
+    aPod('on-node', { image: TEST_IMAGE, command, container, pod: { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' } }),
   );
   await kubectl.ok('wait --for=condition=Ready pod/on-node --timeout=60s');
   await until(() => user.request('http://127.0.0.1:9090/'), includes('on-the-node'), 15_000);

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { NODE_IMAGE } from '../../../server/node/container/node-image.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { aPod } from '../../harness/a-workload.js';
+import { TEST_IMAGE } from '../../harness/images.js';
 import { until } from '../../harness/kubectl-session.js';
 import { noUpstream } from '../../harness/troupe-process.js';
 import { runMainJob } from '../main-job.js';
@@ -104,7 +105,7 @@ async function checkWithoutContainer(root: User): Promise<void> {
   await root.troupe(...UP, '--node-container', 'off');
   await root.troupe('down', '--keep-pods');
   assert.match(await root.troupe(...UP), /Service routing is disabled: the Docker Engine runs on another machine/);
-  await root.kubectl.apply(aPod('plain'));
+  await root.kubectl.apply(aPod('plain', { image: TEST_IMAGE }));
   await until(() => root.kubectl.ok('get events'), includes('MissingClusterDNS'), 60_000);
   await root.troupe('down', '--purge', '--yes');
 }
