@@ -57,7 +57,14 @@ export class LinkedBus extends MemoryBus {
     const id = ++this.#lastId;
     this.#handlers.set(id, handler);
     this.link.notify('bus-register', [id, kind, subject] satisfies Registration);
-    return { unsubscribe: () => void (this.#handlers.delete(id) && this.link.notify('bus-unregister', id)) };
+    const forget = () => void this.#handlers.delete(id);
+    return {
+      unsubscribe: () => {
+        // The bus has already accepted the streams that are on their way, so they still need the handler.
+        if (kind !== 'streams') forget();
+        this.link.call('bus-unregister', id).then(forget, forget);
+      },
+    };
   }
 
   #handlerOf<Handler>(id: number): Handler {
