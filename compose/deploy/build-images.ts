@@ -34,7 +34,7 @@ export async function buildImages(
   ports: BuildPorts,
 ): Promise<Map<string, ImageFact>> {
   const { services } = loaded.project;
-  const node = options.push ? undefined : cluster.localNode;
+  const node = options.push ? undefined : imageNodeOf(cluster);
   const names: string[] = [];
   for (const name of buildOrder(loaded))
     if (options.build || options.push || !(await isFromRegistry(services[name]!, cluster, ports.docker)))
@@ -59,19 +59,22 @@ export async function buildImages(
   return images;
 }
 
+/** The node that has the images which this machine's `docker` builds and pulls. */
+export const imageNodeOf = ({ localNode, engineNode }: ClusterFacts): string | undefined => localNode ?? engineNode;
+
 const refusal = (loaded: LoadedProject, name: string, reason: string): ComposeError =>
   new ComposeError(`service ${name} ${reason}`, loaded.locate(['services', name, 'build']));
 
 /** Whether the service's `image` is not from an earlier deployment's build. The nodes then pull it, as under Swarm. */
-async function isFromRegistry({ image }: Service, { localNode }: ClusterFacts, docker: Docker): Promise<boolean> {
+async function isFromRegistry({ image }: Service, cluster: ClusterFacts, docker: Docker): Promise<boolean> {
   if (image === undefined) return false;
-  const local = localNode === undefined ? undefined : await docker.inspect(image).catch(() => undefined);
+  const local = imageNodeOf(cluster) === undefined ? undefined : await docker.inspect(image).catch(() => undefined);
   return !local || (await docker.inspect(referenceOf(image, local.id))) === undefined;
 }
 
 function whyUnreachable({ image }: Service, cluster: ClusterFacts, { push }: BuildOptions): string | undefined {
   if (push) return image === undefined ? `cannot be pushed: ${SET_IMAGE}` : undefined;
-  if (cluster.localNode !== undefined) return undefined;
+  if (imageNodeOf(cluster) !== undefined) return undefined;
   const doubt = cluster.nodeCount === 0 ? 'you may not list the nodes' : "it is not one of the cluster's nodes";
   const fix = image === undefined ? PUSH_FIX : 'pass --push, or --no-build if the registry has the image';
   return `would be built on this machine, but ${doubt}: ${fix}`;

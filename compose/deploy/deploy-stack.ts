@@ -1,7 +1,7 @@
 /** `stack deploy`: gathers facts, converts, plans, and only then writes. It can be repeated after any interruption. */
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
-import { buildImages, type BuildOptions, pushImages } from './build-images.js';
+import { buildImages, type BuildOptions, pushImages, imageNodeOf } from './build-images.js';
 import { convertStack } from './convert-stack.js';
 import type { LoadedProject } from '../project.js';
 import type { Docker } from './docker-command.js';
@@ -57,14 +57,14 @@ export async function deployStack(
     onWait: () => reporter.progress(`waiting until namespace ${api.namespace} is deleted`),
   });
   const { cluster } = survey;
-  if (options.pull === 'always' && cluster.localNode === undefined)
+  if (options.pull === 'always' && imageNodeOf(cluster) === undefined)
     throw new Error('--pull always needs a node on this machine: set `pull_policy: always` and pass --force-recreate');
   const convert = await convertStack(loaded, { namespace: api.namespace, cluster }, reporter);
   const images = await buildImages(loaded, cluster, options, ports);
   const conversion = convert(images);
 
   const listed = survey.tenancy === 'new' ? [] : ((await api.list('Pod', selectorOf(stack))).items as Pod[]);
-  const pods = listed.filter(({ spec }) => spec.nodeName !== undefined && spec.nodeName === cluster.localNode);
+  const pods = listed.filter(({ spec }) => spec.nodeName !== undefined && spec.nodeName === imageNodeOf(cluster));
   const recreated = await refreshImages(
     { loaded, built: images, pods, pull: options.dryRun ? 'never' : options.pull },
     ports,

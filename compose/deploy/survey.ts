@@ -1,6 +1,7 @@
 /** Reads what a deployment must know about the cluster, in one round of requests. */
 import { readFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
+import { ENGINE_CLIENT_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import type { KubeObject, Node } from '../../schemas/meta/object.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import type { ClusterFacts, ExistingObjects } from '../convert/conversion.js';
@@ -97,7 +98,9 @@ async function readNodes(api: StackApi, chosenNode: string | undefined): Promise
   const local = findLocalNode(nodes, machine);
   const host = chosen ?? local ?? (nodes.length === 1 ? nodes[0] : undefined);
   const hostAddress = host && addressOf(host, 'InternalIP');
-  return { nodeCount: page.items.length, localNode: local?.metadata.name, chosenNode, hostAddress };
+  const ofEngine = nodes.find(({ metadata }) => metadata.annotations?.[ENGINE_CLIENT_ANNOTATION] === machine.hostname);
+  const engine = ofEngine && { engineNode: ofEngine.metadata.name };
+  return { nodeCount: page.items.length, localNode: local?.metadata.name, ...engine, chosenNode, hostAddress };
 }
 
 const addressOf = ({ status }: Node, wanted: string): string | undefined =>

@@ -151,6 +151,7 @@ export async function startDocker(
     devices: () => plugins?.devices?.counts,
     annotations: {
       ...agents.annotations,
+      ...inContainer?.annotations,
       ...network?.annotations,
       ...metrics.annotations,
       ...policyAnnotation(network !== undefined && policies),
@@ -237,7 +238,7 @@ export async function startDocker(
   const started = agent.start().then(() => void dataPath?.monitor.test());
   return {
     nodeNames: [nodeName],
-    feeds: agent.feeds,
+    agent,
     registered: reportSwitch ? started.then(reportSwitch) : started,
     async stop() {
       await dataPath?.stop();

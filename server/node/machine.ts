@@ -8,7 +8,7 @@ import type { CredentialProvider } from '../../node-agent/containers/credential-
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import type { ServiceDriver } from '../../node-agent/network/services/service-driver.js';
-import type { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
+import type { NodeAgent } from '../../node-agent/node/node-agent.js';
 import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
 import type { ProcessMetrics } from '../../runtime/metrics/metrics-registry.js';
 import type { Clock } from '../../runtime/process/clock.js';
@@ -100,13 +100,14 @@ export interface MachineDependencies {
     readonly hostNetwork: string;
     readonly asRoot: RootWork;
     readonly loginFiles: readonly string[];
+    readonly annotations: Readonly<Record<string, string>>;
   };
 }
 
 export interface Machine {
   readonly nodeNames: readonly string[];
   /** Absent unless this process runs the agent of a real node. */
-  readonly feeds?: FeedSubscriptions;
+  readonly agent?: Pick<NodeAgent, 'feeds' | 'pods'>;
   /** Resolves when all nodes are registered. */
   readonly registered: Promise<void>;
   /** Stops the agents. Containers keep running. */

@@ -8,6 +8,7 @@ import { LinkStreams } from '../../../bus/link/link-streams.js';
 import { LinkedBus } from '../../../bus/link/linked-bus.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
 import type { Logger } from '../../../runtime/process/logger.js';
+import { ENGINE_CLIENT_ANNOTATION } from '../../../schemas/kinds/core/node-labels.js';
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { LogMirror } from '../../../server/node/container/log-mirror.js';
 import type { NodePoll, NodePollReply, NodeStart, RelayedServer } from '../../../server/node/container/messages.js';
@@ -34,12 +35,12 @@ export async function runAgent(link: Link, opening: Promise<EngineMachine>, onPo
   link.handle('start', async (start: NodeStart) => {
     const engineMachine = await opening;
     machine = await startAgent(start, engineMachine, link, streams);
-    const services = start.context.network === 'on' ? machine.feeds?.subscribe(serviceFeed) : undefined;
+    const services = start.context.network === 'on' ? machine.agent?.feeds.subscribe(serviceFeed) : undefined;
     const mirror = new LogMirror(engineMachine.dataDirectory);
     let addresses: ReadonlyMap<number, string> = new Map();
     link.handle('poll', async (pieces: NodePoll): Promise<NodePollReply> => {
       onPoll();
-      addresses = await findOfferedPorts(services?.items.values() ?? []);
+      addresses = await findOfferedPorts(services?.items.values() ?? [], [...(machine?.agent?.pods ?? [])].map(({ pod }) => pod));
       return { ports: [...addresses.keys()], cursors: mirror.append(pieces) };
     });
     link.handle('data-path', (testsAgain: boolean) =>
@@ -52,7 +53,7 @@ export async function runAgent(link: Link, opening: Promise<EngineMachine>, onPo
 }
 
 async function startAgent(
-  { choice, context, isIngressProxyOff, hasPodsApi, logins }: NodeStart,
+  { choice, context, isIngressProxyOff, hasPodsApi, logins, clientHost }: NodeStart,
   { dataDirectory, hostNetwork, asRoot }: EngineMachine,
   link: Link,
   streams: LinkStreams,
@@ -77,7 +78,7 @@ async function startAgent(
     ingressProxy: { host: '127.0.0.1', isOff: isIngressProxyOff },
     openPort: (_node, address) => relay('kubelet', address),
     openPodsApi: hasPodsApi ? (address) => relay('api', address) : undefined,
-    inContainer: { hostNetwork, asRoot, loginFiles },
+    inContainer: { hostNetwork, asRoot, loginFiles, annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost } },
   });
 }
 

@@ -42,3 +42,6 @@ export function forbiddenNodeLabels(next: Labels = {}, previous: Labels = {}): s
   const keys = new Set([...Object.keys(next), ...Object.keys(previous)]);
   return [...keys].filter((key) => next[key] !== previous[key] && isForbidden(key)).sort();
 }
+
+/** On a node in a container: the host name of the machine that runs `troupe up`, and so builds into the node's engine. */
+export const ENGINE_CLIENT_ANNOTATION = 'node.troupe.dev/engine-client';

@@ -4,6 +4,7 @@
  * the engine's port publishing or file sharing.
  */
 import { readFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Link } from '../../../bus/link/link.js';
 import { LinkStreams } from '../../../bus/link/link-streams.js';
@@ -142,6 +143,7 @@ class ContainerNode {
     return {
       choice: this.options.choice,
       context: { name: this.options.name, clusterId, serviceRange, services6, network, policies },
+      clientHost: hostname().toLowerCase(),
       isIngressProxyOff: ingressProxy?.isOff === true,
       hasPodsApi: openPodsApi !== undefined,
       logins: registryCredentialFiles().flatMap(loginsIn),

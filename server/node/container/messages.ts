@@ -14,6 +14,7 @@ export interface NodeStart {
   readonly context: Pick<MachineDependencies, 'clusterId' | 'serviceRange' | 'services6' | 'network' | 'policies'> & {
     readonly name: string;
   };
+  readonly clientHost: string;
   readonly isIngressProxyOff: boolean;
   /** Whether pods get a route to the API. */
   readonly hasPodsApi: boolean;

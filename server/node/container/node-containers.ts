@@ -7,6 +7,7 @@ import { Readable } from 'node:stream';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
 import { Engine } from '../../../node-agent/containers/docker/engine.js';
 import type { DockerInfo } from '../../../node-agent/containers/docker/host-info.js';
+import { labels } from '../../../node-agent/containers/docker/identity.js';
 import { ensurePauseImage, PAUSE_IMAGE } from '../../../node-agent/containers/docker/pause-image.js';
 import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
 import type { Clock } from '../../../runtime/process/clock.js';
@@ -75,6 +76,10 @@ export class NodeContainers {
   }
 
   async #startNetwork(): Promise<void> {
+    const filters = { label: [`${labels.cluster}=${this.clusterId}`, `${labels.type}=sandbox`] };
+    // hostNetwork pods would stay in the previous namespace. The agent recreates a pod whose sandbox is gone.
+    for (const { Id, HostConfig } of await this.engine.call((docker) => docker.listContainers({ filters })))
+      if (HostConfig.NetworkMode.startsWith('container:')) await removeForcibly(this.engine, Id);
     await ensurePauseImage(this.engine);
     await this.#replace({
       name: this.#networkName,
