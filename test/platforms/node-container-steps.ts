@@ -1,5 +1,6 @@
 /** What must hold for a node in a container, beyond the main job. The steps use what `runMainJob` leaves running. */
 import assert from 'node:assert/strict';
+import { existsSync, readdirSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { V1Pod, V1PodList } from '@kubernetes/client-node';
@@ -68,7 +69,12 @@ export async function checkNodeNetwork(user: User): Promise<void> {
   const spec = { type: 'NodePort', selector: { app: 'web' }, ports };
   await kubectl.in('main-job').apply({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'outside' }, spec });
   await kubectl.apply(
-    aPod('on-node', { image: TEST_IMAGE, command, container, pod: { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' } }),
+    aPod('on-node', {
+      image: TEST_IMAGE,
+      command,
+      container,
+      pod: { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' },
+    }),
   );
   await kubectl.ok('wait --for=condition=Ready pod/on-node --timeout=60s');
   await until(() => user.request('http://127.0.0.1:9090/'), includes('on-the-node'), 15_000);
@@ -93,6 +99,10 @@ export async function checkCommands(user: User): Promise<void> {
   const pod = (await user.kubectl.get('pod mounts')) as V1Pod;
   assert.equal(pod.status?.containerStatuses?.[0]?.restartCount, 0);
 }
+
+/** The harness keeps kubectl's cache beside the kubeconfig. */
+export const filesLeftBy = ({ dataDirectory }: User): string[] =>
+  existsSync(dataDirectory) ? readdirSync(dataDirectory).filter((name) => !/^kubectl-cache/.test(name)) : [];
 
 /** Containers, volumes, mounts and network interfaces, for comparing before and after. */
 export async function tracesOn({ docker, onEngineMachine }: UserMachine): Promise<unknown> {

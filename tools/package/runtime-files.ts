@@ -3,17 +3,16 @@
  * npm nor a compiler.
  */
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
+import { bundleFiles } from '../../server/process/bundle-files.js';
 import { stageLinuxBinaries } from '../../server/process/linux-binaries.js';
 import type { Architecture } from './architecture.js';
 
 const run = promisify(execFile);
 const bundle = path.join('build', 'bundle');
-/** The main entry point, and those of the child process and the threads that it starts. */
-const entries = ['main.js', 'root-worker.js', 'lease-worker.js', 'log-worker.js'];
 /** troupe.sh looks for Node here. */
 const nodeFile = 'node_modules/troupe/bin/node';
 const nativeModule = 'lmdb';
@@ -41,7 +40,7 @@ export async function stageRuntimeFiles({ root, architecture }: Source, director
   const copy = (name: string) => cpSync(path.join(root, name), path.join(directory, name), { recursive: true });
   const { files, ...rest } = packageJson(root);
   for (const name of files.filter((file) => file !== bundle)) copy(name);
-  for (const name of [...usedChunks(root), ...(await moduleFiles(root)), 'LICENSE']) copy(name);
+  for (const name of [...bundleFiles(root), ...(await moduleFiles(root)), 'LICENSE']) copy(name);
   writeFileSync(
     path.join(directory, 'package.json'),
     `${JSON.stringify({ ...rest, scripts: undefined }, undefined, 2)}\n`,
@@ -52,20 +51,6 @@ export async function stageRuntimeFiles({ root, architecture }: Source, director
 
 const packageJson = (root: string): { version: string; files: readonly string[] } =>
   JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-
-/**
- * Returns the chunks reachable from the entry points. The directory may also hold chunks of earlier bundles, for
- * servers that are still running.
- */
-function usedChunks(root: string): readonly string[] {
-  const used = new Set(entries);
-  for (const name of used) {
-    const text = readFileSync(path.join(root, bundle, name), 'utf8');
-    for (const [, other] of text.matchAll(/["']\.\/([\w.-]+\.js)["']/g))
-      if (existsSync(path.join(root, bundle, other!))) used.add(other!);
-  }
-  return [...used].map((name) => path.join(bundle, name));
-}
 
 /**
  * Uses esbuild to find the files of lmdb and its dependencies that are actually loaded: a tenth of what npm installs.

@@ -40,7 +40,10 @@ export async function runAgent(link: Link, opening: Promise<EngineMachine>, onPo
     let addresses: ReadonlyMap<number, string> = new Map();
     link.handle('poll', async (pieces: NodePoll): Promise<NodePollReply> => {
       onPoll();
-      addresses = await findOfferedPorts(services?.items.values() ?? [], [...(machine?.agent?.pods ?? [])].map(({ pod }) => pod));
+      addresses = await findOfferedPorts(
+        services?.items.values() ?? [],
+        [...(machine?.agent?.pods ?? [])].map(({ pod }) => pod),
+      );
       return { ports: [...addresses.keys()], cursors: mirror.append(pieces) };
     });
     link.handle('data-path', (testsAgain: boolean) =>

@@ -12,7 +12,10 @@ const LISTENING = '0A';
  * Returns the address behind each TCP port: those of the ingress proxy and of hostNetwork pods, then NodePorts, the ports
  * of LoadBalancers, and host ports. Of two with the same number, the first is offered.
  */
-export async function findOfferedPorts(services: Iterable<ServiceItem>, pods: readonly Pod[]): Promise<ReadonlyMap<number, string>> {
+export async function findOfferedPorts(
+  services: Iterable<ServiceItem>,
+  pods: readonly Pod[],
+): Promise<ReadonlyMap<number, string>> {
   const tables = await Promise.all(
     ['tcp', 'tcp6'].map((name) => readFile(`/proc/net/${name}`, 'utf8').catch(() => '')),
   );
@@ -28,7 +31,10 @@ export async function findOfferedPorts(services: Iterable<ServiceItem>, pods: re
       if (nodePort) offer(nodePort, (node ??= machineAddress()));
       offer(port, nodeIPs[0] ?? balancerIPs[0]);
     }
-  for (const { hostPort, hostIP, protocol = 'TCP' } of pods.flatMap(({ spec }) => spec.containers.flatMap(({ ports = [] }) => ports)))
-    if (hostPort && protocol === 'TCP') offer(hostPort, hostIP && hostIP !== '0.0.0.0' ? hostIP : (node ??= machineAddress()));
+  for (const { hostPort, hostIP, protocol = 'TCP' } of pods.flatMap(({ spec }) =>
+    spec.containers.flatMap(({ ports = [] }) => ports),
+  ))
+    if (hostPort && protocol === 'TCP')
+      offer(hostPort, hostIP && hostIP !== '0.0.0.0' ? hostIP : (node ??= machineAddress()));
   return offered;
 }

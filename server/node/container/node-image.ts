@@ -44,7 +44,7 @@ export async function ensureNodeImage(engine: Engine, progress: Pick<Progress, '
   progress.print(`Building the node's image ${NODE_IMAGE} from ${BASE_IMAGE} (only once) …`);
   await build(engine, progress).catch((error: Error) => {
     throw new Error(
-      `failed to build the node's image: ${error.message}. The engine must reach Docker Hub and Debian's packages once; without them, load ${NODE_IMAGE} from another machine (see docs/install/node-container.md)`,
+      `failed to build the node's image: ${error.message}. The engine must reach Docker Hub and Debian's packages once. Otherwise load ${NODE_IMAGE} from another machine (see docs/install/node-container.md), or start a new cluster with --node-container off, which has no Services`,
     );
   });
 }

@@ -1,6 +1,6 @@
 /** An engine on another machine than Troupe, as with Docker Desktop and Colima: as a user, and as root. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { NODE_IMAGE } from '../../../server/node/container/node-image.js';
 import type { Progress } from '../../../server/process/progress.js';
@@ -15,6 +15,7 @@ import {
   checkNodeNetwork,
   containerIds,
   expectIngress,
+  filesLeftBy,
   includes,
   tracesOn,
 } from '../node-container-steps.js';
@@ -43,7 +44,7 @@ export const platform: Platform = {
     await user.kubectl.ok('delete pods mounts on-node');
     await checkRestarts(machine, progress);
     await progress.step('troupe down --purge', () => user.troupe('down', '--purge', '--yes'));
-    assert.equal(existsSync(user.dataDirectory), false);
+    assert.deepEqual(filesLeftBy(user), []);
     assert.deepEqual(await tracesOn(machine), before);
 
     assert.doesNotMatch(await progress.step('troupe up as root', () => root.troupe(...UP)), /Building/);

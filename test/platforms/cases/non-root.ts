@@ -2,12 +2,18 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { shellWord } from '../../../server/process/command-line.js';
 import { until } from '../../harness/kubectl-session.js';
 import { noUpstream } from '../../harness/troupe-process.js';
 import { runMainJob } from '../main-job.js';
-import { checkLocalImageAndVolumes, containerIds, expectIngress, includes, tracesOn } from '../node-container-steps.js';
+import {
+  checkLocalImageAndVolumes,
+  containerIds,
+  expectIngress,
+  filesLeftBy,
+  includes,
+  tracesOn,
+} from '../node-container-steps.js';
 import type { Platform, PlatformContext } from '../platform.js';
 import { startUserMachine, type User } from '../user-machine.js';
 
@@ -46,7 +52,7 @@ export const platform: Platform = {
       assert.deepEqual(await containerIds(user), ids);
     });
     await progress.step('troupe down --purge', () => user.troupe('down', '--purge', '--yes'));
-    assert.equal(existsSync(user.dataDirectory), false);
+    assert.deepEqual(filesLeftBy(user), []);
     assert.deepEqual(await tracesOn(machine), before);
   },
 };

@@ -26,7 +26,10 @@ async function listening(t: ExecutionContext, server: Server): Promise<number> {
 function forwardedTo(t: ExecutionContext, target: number): Promise<number> {
   const [near, far] = duplexPair().map((side) => new LinkStreams(new Link(side)));
   far!.handle('port', () => dialAsStream(LOOPBACK, target));
-  return listening(t, createServer({ allowHalfOpen: true }, (socket) => near!.connect(streamOfSocket(socket), 'port')));
+  return listening(
+    t,
+    createServer({ allowHalfOpen: true }, (socket) => near!.connect(streamOfSocket(socket), 'port')),
+  );
 }
 
 function aDirectory(t: ExecutionContext): string {
@@ -62,7 +65,10 @@ test('a reset on either side of a forwarded connection closes the other', async 
 test('a port that another process uses is reported once, with the fix', async (t) => {
   const port = await listening(t, createServer());
   const lines: string[] = [];
-  const ports = new LoopbackPorts(() => {}, (line) => lines.push(line));
+  const ports = new LoopbackPorts(
+    () => {},
+    (line) => lines.push(line),
+  );
   for (let round = 0; round < 3; round++) await ports.set([port]);
   await ports.close();
   t.deepEqual(lines, [

@@ -13,7 +13,8 @@ withPs('without /proc, a running cluster is found, and a process that has reused
   const directory = fs.mkdtempSync(path.join(tmpdir(), 'troupe-test-'));
   t.teardown(() => fs.rmSync(directory, { recursive: true }));
   const { readFileSync } = fs;
-  const withoutProc = (file: string, options: never) => readFileSync(file.replace(/^\/proc/, `${directory}/proc`), options);
+  const withoutProc = (file: string, options: never) =>
+    readFileSync(file.replace(/^\/proc/, `${directory}/proc`), options);
   Object.assign(fs, { readFileSync: withoutProc });
   syncBuiltinESMExports();
   Object.defineProperty(process, 'platform', { value: 'darwin' });
@@ -22,6 +23,9 @@ withPs('without /proc, a running cluster is found, and a process that has reused
   writeRunFile(directory, { url: 'https://127.0.0.1:6443', runtime: 'docker' });
   const [found] = runningClusters(path.join(directory, 'proc'), [directory]);
   t.is(found?.run.pid, process.pid);
-  fs.writeFileSync(path.join(directory, 'run.json'), JSON.stringify({ ...found?.run, startTicks: 'Thu Jan  1 00:00:00 1970' }));
+  fs.writeFileSync(
+    path.join(directory, 'run.json'),
+    JSON.stringify({ ...found?.run, startTicks: 'Thu Jan  1 00:00:00 1970' }),
+  );
   t.is(runningCluster(directory), undefined);
 });
