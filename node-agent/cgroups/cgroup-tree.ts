@@ -1,4 +1,4 @@
-/** Reads the cgroup file system. Synchronously: it is in kernel memory, and the thread pool would cost ten times as much. */
+/** Reads cgroup files synchronously: they are in kernel memory, and the thread pool would cost ten times as much. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -19,7 +19,7 @@ async function cgroupsOf({ k }: StepContext): Promise<{ pod: string; container: 
   return { pod, container: `${pod}/docker-${status!.containerStatuses![0]!.containerID!.split('//')[1]}.scope` };
 }
 
-/** Waits for the settings, and checks that a reload keeps them while the agent is frozen and cannot write them again. */
+/** Waits for the settings, and checks that a reload keeps them while the agent is frozen. */
 async function assertLimits(context: StepContext, weight: number, quota: number, mebibytes: number): Promise<void> {
   const { pod, container } = await cgroupsOf(context);
   const read = `cat ${pod}/cpu.weight ${BURSTABLE}/cpu.weight ${pod}/cpu.max ${pod}/memory.max ${container}/memory.max ${container}/memory.oom.group`;
@@ -102,7 +102,7 @@ export const oomKill: Step = async ({ k, server }) => {
 };
 
 /** Prints each pod that has a unit, a cgroup or stored properties. */
-export const LIST_SLICES = `{
+const LIST_SLICES = `{
   systemctl list-units --all --plain --no-legend 'troupe-*.slice'
   find /sys/fs/cgroup /run/systemd -type d -name 'troupe-*'
 } | grep -o 'pod[0-9a-f_]*\\.slice' | sort -u`;

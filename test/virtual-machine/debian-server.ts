@@ -1,4 +1,4 @@
-/** A Debian server in QEMU. It cannot reach any network; its shell, API and Ingress ports are forwarded from loopback. */
+/** A Debian server in QEMU. It reaches no network; its shell, API and Ingress ports are forwarded from loopback. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

@@ -14,7 +14,7 @@ export interface StepContext {
   readonly k: KubectlSession;
   readonly progress: Progress;
   /** Adds a fact to the check's closing table. */
-  note(fact: string): void;
+  readonly note: (fact: string) => void;
 }
 
 export type Step = (context: StepContext) => Promise<unknown>;

@@ -9,13 +9,13 @@ const SLOWNESS = 4;
 
 export const platform: Platform = {
   summary: 'troupe init in a virtual machine with systemd, networkd, cgroup v2 and IPVS',
-  async run({ teardown, note }) {
+  async run(context) {
     // A process of its own, because deadlines are fixed when the harness is loaded.
     const env = { ...process.env, TROUPE_SLOWNESS: String(SLOWNESS * slowness) };
     const child = fork(new URL('../../virtual-machine/systemd-check.js', import.meta.url), { env });
     const exited = once(child, 'exit');
-    teardown(() => child.kill() && exited);
-    child.on('message', (fact: string) => note(fact));
+    context.teardown(() => child.kill() && exited);
+    child.on('message', (fact: string) => context.note(fact));
     const [code] = await exited;
     if (code !== 0) throw new Error('a step in the virtual machine failed; see its message above');
   },
