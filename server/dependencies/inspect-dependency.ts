@@ -80,7 +80,7 @@ function inspectFile(file: string, dependency: Dependency): DependencyState {
 
 /** A build that prints no version is accepted. */
 function judge(file: string, output: string, min: string, { feature }: Dependency): DependencyState {
-  const banner = output.split('\n')[0]!;
+  const banner = output.split('\n').find((line) => parseVersion(line) !== undefined) ?? '';
   const version = parseVersion(banner);
   if (version === undefined) return { kind: 'usable', path: file };
   if (!isAtLeast(version, min)) return { kind: 'unusable', path: file, reason: `${file} is version ${version}` };

@@ -52,9 +52,11 @@ asRoot('init refuses a Redis that is too old, whether it is installed or the can
 });
 
 asRoot('init accepts Valkey, also beside an old Redis', (t) => {
-  const output = runWith(t, { ...nats, ...valkey, 'redis-server': 'Redis server v=6.2.7' }, init);
-  t.regex(output, /No changes were made \(--dry-run\)/);
-  t.notRegex(output, /packages/);
+  for (const others of [nats, { ...nats, 'redis-server': 'Redis server v=6.2.7' }]) {
+    const output = runWith(t, { ...valkey, ...others }, init);
+    t.regex(output, /No changes were made \(--dry-run\)/);
+    t.notRegex(output, /packages/);
+  }
 });
 
 asRoot("init plans Fedora's packages where there is dnf", (t) => {

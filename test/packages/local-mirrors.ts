@@ -1,7 +1,7 @@
 /** Copies of the Debian and npm packages that a machine without a network needs. apt and npm download them, once. */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { withPackages } from '../../tools/debian-package.js';
@@ -48,13 +48,21 @@ export function npmRepository(checkout: string, url: string): Promise<string> {
     .map(([location, entry]) => ({ ...entry, name: entry.name ?? location.split('node_modules/').at(-1)! }));
   const specs = [...new Set(locked.map(({ name, version }) => `${name}@${version}`))];
   return cachedDirectory(`npm-mirror-${keyOf(specs.join() + url)}`, async (directory) => {
-    const options = ['--prefer-offline', '--ignore-scripts', '--loglevel=error', '--pack-destination', directory];
-    await run('npm', ['pack', ...options, ...specs], { cwd: checkout, maxBuffer: 2 ** 24 });
+    const npm = (...args: string[]) => run('npm', args, { cwd: checkout });
+    // `npm pack` would take minutes. npm's cache names each archive after the hash that it has verified.
+    const content = path.join((await npm('config', 'get', 'cache')).stdout.trim(), '_cacache/content-v2/sha512');
+    const cachedFile = ({ integrity }: LockedPackage) => {
+      const hash = Buffer.from(integrity!.replace('sha512-', ''), 'base64').toString('hex');
+      return path.join(content, hash.slice(0, 2), hash.slice(2, 4), hash.slice(4));
+    };
+    const missing = locked.filter((entry) => !existsSync(cachedFile(entry)));
+    if (missing.length > 0) await npm('cache', 'add', ...missing.map(({ name, version }) => `${name}@${version}`));
     mkdirSync(path.join(directory, 'index'));
     for (const [name, entries] of Map.groupBy(locked, (entry) => entry.name)) {
       const versions = entries.map((entry) => {
-        const tarball = `${url}${name.replace(/^@/, '').replace('/', '-')}-${entry.version}.tgz`;
-        return [entry.version, { ...entry, dist: { tarball, integrity: entry.integrity } }];
+        const file = `${name.replaceAll(/[@/]/g, '_')}-${entry.version}.tgz`;
+        cpSync(cachedFile(entry), path.join(directory, file));
+        return [entry.version, { ...entry, dist: { tarball: url + file, integrity: entry.integrity } }];
       });
       const document = { name, 'dist-tags': { latest: entries[0]!.version }, versions: Object.fromEntries(versions) };
       writeFileSync(path.join(directory, 'index', encodeURIComponent(name)), JSON.stringify(document));
