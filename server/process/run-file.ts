@@ -57,7 +57,8 @@ export function runningCluster(dataDirectory: string): RunFile | undefined {
 /** Reads field 22 of /proc/PID/stat. Without /proc, returns the start time that ps(1) reports. */
 function startTicksOf(pid: number): string | undefined {
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    // That of the main thread, because QEMU makes up the contents of /proc/PID/stat for the process that it emulates.
+    const stat = readFileSync(`/proc/${pid}/task/${pid}/stat`, 'utf8');
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     // A zombie has exited and holds no resources.
     return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];

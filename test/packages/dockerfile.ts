@@ -47,7 +47,11 @@ export async function buildDockerfile(machine: BareDebian, progress: Progress): 
 
 /** Like Debian's official image, it has no package lists and starts no services. */
 async function importBase(machine: BareDebian, root: string, name: string): Promise<void> {
-  const excluded = ['--exclude=./var/cache/apt/*', '--exclude=./var/lib/apt/lists/*', '--exclude=./etc/apt/sources.list'];
+  const excluded = [
+    '--exclude=./var/cache/apt/*',
+    '--exclude=./var/lib/apt/lists/*',
+    '--exclude=./etc/apt/sources.list',
+  ];
   await run('tar', ['-cf', machine.fileIn('root/base.tar'), ...excluded, '-C', root, '.']);
   await machine.types(`
     cd "$(mktemp -d)"

@@ -34,11 +34,8 @@ chmod 755 /usr/local/bin/publish
 publish system 1 'Provides: /bin/sh, glibc = 2.36, libgcc, libstdc++ = 12, iproute, nftables, perl-interpreter, util-linux, coreutils, findutils'
 dnf -qy install system
 
-# Real servers: Debian 12's NATS, and Debian 13's Valkey with its libraries, which are in /opt/valkey.
-mkdir -p /srv/files/nats-server/usr/sbin /srv/files/valkey/usr/bin
-systemctl disable --now nats-server
-rm /lib/systemd/system/nats-server.service
-mv /usr/sbin/nats-server /srv/files/nats-server/usr/sbin
+# The servers are real: fedora.ts has copied Debian 12's NATS, and Debian 13's Valkey with its libraries.
+mkdir -p /srv/files/valkey/usr/bin
 for name in valkey-server valkey-cli valkey-check-rdb; do
   printf '#!/bin/sh\nexec /opt/valkey/lib/ld-linux-* --library-path /opt/valkey/lib /opt/valkey/bin/%s "$@"\n' $name > /srv/files/valkey/usr/bin/$name
   chmod 755 /srv/files/valkey/usr/bin/$name

@@ -4,10 +4,11 @@ import { cpSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Progress } from '../../server/process/progress.js';
-import { debianRoot } from '../platforms/debian-root.js';
+import { unpackPackage } from '../../tools/debian-package.js';
+import { cachedDirectory, debianRoot } from '../platforms/debian-root.js';
 import { type BareDebian, SUITE } from './bare-debian.js';
 
-const PACKAGES = ['dnf', 'rpm', 'createrepo-c', 'rpmlint', 'systemd-sysv', 'passwd', 'iproute2', 'nats-server'];
+const PACKAGES = ['dnf', 'rpm', 'createrepo-c', 'rpmlint', 'systemd-sysv', 'passwd', 'iproute2'];
 const VALKEY_PROGRAMS = ['valkey-server', 'valkey-cli', 'valkey-check-rdb'];
 
 export const fedoraRoot = (progress: Progress): Promise<string> =>
@@ -23,5 +24,9 @@ export async function imitateFedora(machine: BareDebian, progress: Progress): Pr
       cpSync(path.join(valkey, file), machine.fileIn(`opt/valkey/${directory}/${path.basename(file)}`), {
         dereference: true,
       });
+  const nats = await cachedDirectory(`${SUITE}-nats-server`, (directory) =>
+    unpackPackage(directory, { name: 'nats-server', suite: SUITE, withDependencies: false }),
+  );
+  machine.copies(path.join(nats, 'usr/sbin/nats-server'), 'srv/files/nats-server/usr/sbin/nats-server');
   await machine.does('fedora.sh');
 }

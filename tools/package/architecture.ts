@@ -1,5 +1,5 @@
 /** The names of the CPU architectures that packages are built for. */
-import type { Cpu } from '../../server/process/linux-binaries.js';
+import type { Cpu } from './linux-binaries.js';
 
 export interface Architecture {
   readonly cpu: Cpu;

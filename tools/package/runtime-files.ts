@@ -8,7 +8,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { bundleFiles } from '../../server/process/bundle-files.js';
-import { stageLinuxBinaries } from '../../server/process/linux-binaries.js';
+import { stageLinuxBinaries } from './linux-binaries.js';
 import type { Architecture } from './architecture.js';
 
 const run = promisify(execFile);

@@ -77,9 +77,7 @@ async function withDownload(root: string, location: string, use: (directory: str
 
 function lockedPackage(root: string, location: string): LockedPackage {
   const file = path.join(root, 'package-lock.json');
-  const locked: LockedPackage | undefined = existsSync(file)
-    ? JSON.parse(readFileSync(file, 'utf8')).packages[`node_modules/${location}`]
-    : undefined;
-  if (!locked) throw new Error(`cannot download ${location}, because ${file} does not list it: use a checkout`);
+  const locked: LockedPackage | undefined = JSON.parse(readFileSync(file, 'utf8')).packages[`node_modules/${location}`];
+  if (!locked) throw new Error(`cannot download ${location}, because ${file} does not list it`);
   return locked;
 }
