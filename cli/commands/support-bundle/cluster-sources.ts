@@ -99,6 +99,7 @@ const reportSources = (client: ClusterClient): Source[] => [
 ];
 
 /** Containers' logs are the applications' data. */
-function withoutUserText({ log: _, ...problem }: Problem): Problem {
+function withoutUserText(whole: Problem): Problem {
+  const problem = { ...whole, log: undefined };
   return QUOTING_KINDS.includes(problem.owner.kind) ? { ...problem, cause: REDACTED, event: undefined } : problem;
 }

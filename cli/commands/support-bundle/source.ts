@@ -13,9 +13,9 @@ export interface Collection {
   /** Aborted at the deadline. */
   readonly signal: AbortSignal;
   /** Records that part of the source is missing. */
-  note(text: string): void;
+  readonly note: (text: string) => void;
   /** Collects further sources, which only this one's result could name. */
-  add(sources: readonly Source[]): void;
+  readonly add: (sources: readonly Source[]) => void;
 }
 
 export interface Source {

@@ -36,7 +36,7 @@ export async function explainFailure(
     (target === 'pod' || target === 'service' ? await findDisabledForwarding() : undefined) ??
     (target === 'api' && frontend ? await findUnreachableApi(frontend) : undefined) ??
     (await node.findFirewallProblems())[0] ??
-    (await findLegacyRules(target, network.pods)) ??
+    (await findLegacyRules(network.pods)) ??
     (target === 'service' && network.driver.current === 'ipvs' ? IPVS_OBSTACLE : undefined)
   );
 }
@@ -90,15 +90,14 @@ async function findDisabledForwarding(): Promise<Obstacle | undefined> {
 }
 
 /** The trace cannot see these rules. Listing them would load their kernel module, so its table is looked for first. */
-async function findLegacyRules(target: DataPathTarget, pods: string): Promise<Obstacle | undefined> {
+async function findLegacyRules(pods: string): Promise<Obstacle | undefined> {
   if (!(await readFile('/proc/net/ip_tables_names', 'utf8').catch(() => '')).includes('filter')) return undefined;
   const rules = await runExecutable('iptables-legacy', ['-w', '-S']).catch(() => '');
   const [rule] = /^-[AP] .*\b(DROP|REJECT)\b.*/m.exec(rules) ?? [];
   if (rule === undefined) return undefined;
-  const chains = target === 'pod' ? ['FORWARD'] : ['INPUT', 'FORWARD'];
   return {
     cause: `iptables-legacy has rules that may drop the packets, such as \`${rule}\``,
-    fix: chains.map((chain) => `iptables-legacy -I ${chain} -s ${pods} -j ACCEPT`).join(' && '),
+    fix: ['INPUT', 'FORWARD'].map((chain) => `iptables-legacy -I ${chain} -s ${pods} -j ACCEPT`).join(' && '),
   };
 }
 

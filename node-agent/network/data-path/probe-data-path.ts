@@ -48,7 +48,9 @@ export async function probeDataPath(network: TestedNetwork, node: TestedNode, cl
     });
     return [...(await Promise.all(checks)), ...(node.dns ? [] : [DNS_DISABLED])];
   } finally {
-    await network.rules.setTestFrontend().finally(() => Promise.all(pods.map((pod) => pod.stop())));
+    // A failed change is followed by a reload of all rules, which no longer include the frontend.
+    await network.rules.setTestFrontend().catch(() => {});
+    await Promise.all(pods.map((pod) => pod.stop()));
   }
 }
 
