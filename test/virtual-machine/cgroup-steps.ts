@@ -19,7 +19,7 @@ async function cgroupsOf({ k }: StepContext): Promise<{ pod: string; container: 
   return { pod, container: `${pod}/docker-${status!.containerStatuses![0]!.containerID!.split('//')[1]}.scope` };
 }
 
-/** Waits for the settings, and checks that a reload keeps them while the agent is frozen and cannot write them again. */
+/** Waits for the settings, and checks that a reload keeps them while the agent is frozen. */
 async function assertLimits(context: StepContext, weight: number, quota: number, mebibytes: number): Promise<void> {
   const { pod, container } = await cgroupsOf(context);
   const read = `cat ${pod}/cpu.weight ${BURSTABLE}/cpu.weight ${pod}/cpu.max ${pod}/memory.max ${container}/memory.max ${container}/memory.oom.group`;
@@ -102,7 +102,7 @@ export const oomKill: Step = async ({ k, server }) => {
 };
 
 /** Prints each pod that has a unit, a cgroup or stored properties. */
-export const LIST_SLICES = `{
+const LIST_SLICES = `{
   systemctl list-units --all --plain --no-legend 'troupe-*.slice'
   find /sys/fs/cgroup /run/systemd -type d -name 'troupe-*'
 } | grep -o 'pod[0-9a-f_]*\\.slice' | sort -u`;
@@ -143,7 +143,11 @@ export const leakedSlices: Step = async ({ server, k }) => {
     rm -rf /run/systemd/system/troupe-.slice.d
     systemctl start troupe-pod0_1.slice troupe-burstable-pod0_2.slice troupe-besteffort-pod0_3.slice`);
   assert.equal((await server.run(LIST_SLICES)).match(/^pod0_\d\.slice$/gm)?.length, 3);
-  await server.run('systemctl kill --signal KILL troupe-machine'); // systemd starts it again.
+  // Kills the agent, which its supervisor starts again.
+  await server.run(`
+    for pid in $(cat /sys/fs/cgroup/system.slice/troupe-machine.service/cgroup.procs); do
+      if grep -qsa 'main.js.node.--' /proc/$pid/cmdline; then kill -KILL $pid; fi
+    done`);
   await untilPrints(server, LIST_SLICES, before);
   assert.equal(await server.run(`docker inspect -f '{{.State.Running}}' ${container.split('//')[1]}`), 'true');
 };

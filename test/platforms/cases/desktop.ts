@@ -1,10 +1,11 @@
 /** An engine on another machine than Troupe, as with Docker Desktop and Colima: as a user, and as root. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { NODE_IMAGE } from '../../../server/node/container/node-image.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { aPod } from '../../harness/a-workload.js';
+import { TEST_IMAGE } from '../../harness/images.js';
 import { until } from '../../harness/kubectl-session.js';
 import { noUpstream } from '../../harness/troupe-process.js';
 import { runMainJob } from '../main-job.js';
@@ -14,6 +15,7 @@ import {
   checkNodeNetwork,
   containerIds,
   expectIngress,
+  filesLeftBy,
   includes,
   tracesOn,
 } from '../node-container-steps.js';
@@ -42,7 +44,7 @@ export const platform: Platform = {
     await user.kubectl.ok('delete pods mounts on-node');
     await checkRestarts(machine, progress);
     await progress.step('troupe down --purge', () => user.troupe('down', '--purge', '--yes'));
-    assert.equal(existsSync(user.dataDirectory), false);
+    assert.deepEqual(filesLeftBy(user), []);
     assert.deepEqual(await tracesOn(machine), before);
 
     assert.doesNotMatch(await progress.step('troupe up as root', () => root.troupe(...UP)), /Building/);
@@ -104,7 +106,7 @@ async function checkWithoutContainer(root: User): Promise<void> {
   await root.troupe(...UP, '--node-container', 'off');
   await root.troupe('down', '--keep-pods');
   assert.match(await root.troupe(...UP), /Service routing is disabled: the Docker Engine runs on another machine/);
-  await root.kubectl.apply(aPod('plain'));
+  await root.kubectl.apply(aPod('plain', { image: TEST_IMAGE }));
   await until(() => root.kubectl.ok('get events'), includes('MissingClusterDNS'), 60_000);
   await root.troupe('down', '--purge', '--yes');
 }
