@@ -12,7 +12,7 @@ Summary: Container orchestrator that speaks the Kubernetes API
 License: Apache-2.0
 # The bundled Node and its modules are private: they provide nothing to other packages.
 AutoReqProv: no
-Requires: glibc >= 2.34, libgcc, libstdc++ >= 11, iproute, nftables, perl-interpreter, util-linux
+Requires: glibc >= 2.34, libstdc++ >= 11, iproute, nftables, perl-interpreter, util-linux
 Requires(pre,posttrans,postun): coreutils, findutils
 Recommends: (moby-engine or docker-ce), ipvsadm
 Suggests: valkey, nats-server, etcd, haproxy, nfs-utils

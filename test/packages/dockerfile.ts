@@ -6,7 +6,7 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { promisify } from 'node:util';
+import { promisify, stripVTControlCharacters } from 'node:util';
 import type { Progress } from '../../server/process/progress.js';
 import { type BareDebian, minimalDebian } from './bare-debian.js';
 import { aptRepository, npmRepository } from './local-mirrors.js';
@@ -38,7 +38,7 @@ export async function buildDockerfile(machine: BareDebian, progress: Progress): 
     await Promise.race([once(server.stdout, 'data'), once(server, 'exit')]);
     const build = 'cd /root/troupe; docker build --network host -f deploy/compose/Dockerfile -t troupe:local .';
     await machine.types(build, (line) => {
-      if (/^Step |: done in /.test(line)) progress.print(`  ${line}`);
+      if (/^Step |: done in /.test(line)) progress.print(`  ${stripVTControlCharacters(line)}`);
     });
   } finally {
     server.stdin.end();

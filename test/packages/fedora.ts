@@ -1,6 +1,6 @@
 /** Imitates Fedora with Debian's dnf and rpm, and a local repository that has Fedora's package names. */
 import { execFile } from 'node:child_process';
-import { cpSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Progress } from '../../server/process/progress.js';
@@ -21,9 +21,7 @@ export async function imitateFedora(machine: BareDebian, progress: Progress): Pr
   const libraries = [...new Set(stdout.match(/\/\S+(?= \(0x)/g))];
   for (const [directory, files] of Object.entries({ bin: programs, lib: libraries }))
     for (const file of files)
-      cpSync(path.join(valkey, file), machine.fileIn(`opt/valkey/${directory}/${path.basename(file)}`), {
-        dereference: true,
-      });
+      machine.copies(realpathSync(path.join(valkey, file)), `opt/valkey/${directory}/${path.basename(file)}`);
   const nats = await cachedDirectory(`${SUITE}-nats-server`, (directory) =>
     unpackPackage(directory, { name: 'nats-server', suite: SUITE, withDependencies: false }),
   );

@@ -1,8 +1,16 @@
 # The .rpm $1 passes rpmlint, and its scripts behave as those of the .deb on installation and upgrade.
 cd "$(mktemp -d /var/tmp/XXXXXX)"
-# Accepted: the package is unsigned, has no home page or manual page, and brings its own Node in /usr/lib/troupe.
 cat > filters.toml <<'END'
-Filters = ["no-(signature|packager-tag|group-tag|url-tag|documentation|manual-page-for-binary)", "invalid-buildhost"]
+Filters = [
+  # The package is unsigned, and has no home page or manual page.
+  "no-(signature|packager-tag|group-tag|url-tag|documentation|manual-page-for-binary)", "invalid-buildhost",
+  # Node and its modules are packed as their makers built them.
+  "/usr/lib/troupe/node_modules/",
+  # These run in the demo's image.
+  "non-executable-script /usr/lib/troupe/deploy/examples/",
+  # Debian's rpmlint has no list of licences. The scripts keep the previous version's files, as tested below.
+  "invalid-license Apache-2.0", "dangerous-command-in",
+]
 END
 rpmlint --config filters.toml "$1"
 if systemctl list-unit-files 'troupe*' | grep -E '^\S+ +enabled'; then exit 1; fi
