@@ -105,7 +105,6 @@ export interface EmbeddedCluster {
 /** Throws StoreUnusableError or ListenError, after stopping whatever was started. */
 export async function startEmbeddedCluster(options: EmbeddedOptions): Promise<EmbeddedCluster> {
   const { dataDirectory, logger, progress } = options;
-  keepMachineAddress(dataDirectory, knownClusterId(dataDirectory) !== undefined);
   const context: ProcessContext = { ...processPorts(logger, progress), dataDirectory, cleanups: [] };
   const stop = () => runCleanups(context.cleanups);
   try {
@@ -125,7 +124,9 @@ async function startComponents(
   const controls = await loadAccessControls(options.access ?? {}, context);
   const tracing = await loadTracing(options, { service: 'troupe', name: options.cluster ?? 'troupe' }, context);
   const [bus, incarnation] = [new MemoryBus(), random.uuid()];
+  const hasRun = knownClusterId(options.dataDirectory) !== undefined;
   const store = await openStore(options, context, incarnation);
+  keepMachineAddress(options.dataDirectory, hasRun); // Only now is the directory known to be this process's.
   loadMachine(options.machine).catch(() => undefined); // startMachine reports any failure.
   await persistIngressProxySwitch(store, options.edge);
   const { range: requestedRange, range6: serviceRange6 } = options.serviceRanges ?? {};

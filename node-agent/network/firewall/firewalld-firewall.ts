@@ -57,8 +57,11 @@ export async function loadedRules(name: string): Promise<ReadonlySet<string> | u
   return settings && new Set(settings['rich_rules']?.data as string[] | undefined);
 }
 
-/** Makes the owner's policies contain exactly `rules`, and deletes those that would be empty. Idempotent. */
-export async function applyFirewalld(owner: FirewallOwner, rules: readonly FirewallRule[]): Promise<void> {
+/**
+ * Makes the owner's policies contain exactly `rules`, and deletes those that would be empty. Returns whether it reloaded
+ * firewalld. Idempotent.
+ */
+export async function applyFirewalld(owner: FirewallOwner, rules: readonly FirewallRule[]): Promise<boolean> {
   let needsReload = false;
   for (const policy of ownPolicies(owner, rules)) {
     const [loaded, wanted] = [await loadedRules(policy.name), new Set(policy.rules.keys())];
@@ -71,6 +74,7 @@ export async function applyFirewalld(owner: FirewallOwner, rules: readonly Firew
     else await callFirewalld('policy.setPolicySettings', ['sa{sv}', policy.name, ...settingsArguments(richRules)]);
   }
   if (needsReload) await reloadKeepingZones();
+  return needsReload;
 }
 
 async function savePolicy({ name, egress, rules }: Policy, richRules: Settings): Promise<void> {

@@ -8,6 +8,8 @@ import { applyIptables, type FormerRules } from './iptables-firewall.js';
 
 /** A check that finds nothing to do runs `iptables -S`, and with firewalld one query for each policy. */
 const CHECK_MS = 30_000;
+/** A reload of firewalld can flush iptables, and Docker then sets its FORWARD policy again in its own time. */
+const AFTER_RELOAD_MS = 3_000;
 
 export class HostFirewall {
   #rules: readonly FirewallRule[] = [];
@@ -49,36 +51,36 @@ export class HostFirewall {
     this.#isQueued = false;
     this.#timer?.cancel();
     const hasIpv6 = this.#rules.some((rule) => familyOf(rule) === 'IPv6');
-    const error = await applyAll(this.owner, this.#rules, this.#former, hasIpv6 || this.#mayHaveIpv6);
+    const { error, hasReloaded } = await applyAll(this.owner, this.#rules, this.#former, hasIpv6 || this.#mayHaveIpv6);
     this.#mayHaveIpv6 = hasIpv6 || (this.#mayHaveIpv6 && error !== '');
     if (error !== '' && error !== this.#failure)
       this.ports.logger.warn({ error }, 'failed to update the firewall; it may block pods or other nodes');
     this.#failure = error;
-    if (!this.#isStopped) this.#timer = this.ports.clock.after(CHECK_MS, () => void this.#queue());
+    const delayMs = hasReloaded ? AFTER_RELOAD_MS : CHECK_MS;
+    if (!this.#isStopped) this.#timer = this.ports.clock.after(delayMs, () => void this.#queue());
   }
 }
 
 /** Removes all of the owner's rules. Idempotent. Rejects if some remain. */
 export async function removeFirewallRules(owner: FirewallOwner, former: FormerRules = {}): Promise<void> {
-  const error = await applyAll(owner, [], former, true);
+  const { error } = await applyAll(owner, [], former, true);
   await removePolicyFiles(owner);
   if (error !== '') throw new Error(`failed to remove the firewall rules: ${error}`);
 }
 
-/** One firewall's failure does not keep the rules from the others. Returns the errors as one line, or ''. */
+/** One firewall's failure does not keep the rules from the others. `error` has all of them in one line, or is ''. */
 async function applyAll(
   owner: FirewallOwner,
   rules: readonly FirewallRule[],
   former: FormerRules,
   includesIpv6: boolean,
-): Promise<string> {
+): Promise<{ readonly error: string; readonly hasReloaded: boolean }> {
   const errors: string[] = [];
   const record = (error: Error) => void errors.push(error.message.replaceAll(/\s*\n\s*/g, ' '));
-  // firewalld comes first, because its reload makes Docker rewrite its iptables rules.
-  await isFirewalldActive()
-    .then((isActive) => (isActive ? applyFirewalld(owner, rules) : undefined))
+  const hasReloaded = await isFirewalldActive()
+    .then((isActive) => isActive && applyFirewalld(owner, rules))
     .catch(record);
   const families = includesIpv6 ? (['IPv4', 'IPv6'] as const) : (['IPv4'] as const);
   await Promise.all(families.map((family) => applyIptables(owner, family, rules, former).catch(record)));
-  return errors.join('; ');
+  return { error: errors.join('; '), hasReloaded: hasReloaded === true };
 }

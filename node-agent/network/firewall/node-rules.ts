@@ -53,7 +53,7 @@ export function nodeRules(needs: NodeNeeds): readonly FirewallRule[] {
     ...(kubelet
       ? allPods.map((source) => ({ ...tcpPort('kubelet', kubelet), kind: 'pod-port', source }) as const)
       : []),
-    ...ingress.filter(({ address }) => !/^(127\.|::1$)/.test(address)).map((one) => tcpPort('Ingress', one)),
+    ...ingress.flatMap(ingressRules),
     ...healthChecks.map((one) => tcpPort('health check', one)),
     ...serviceRules(needs, allPods),
     ...(needs.isMultiNode && peers?.pods.length !== 0 ? peerRules(pods, allPods, peers) : []),
@@ -63,6 +63,12 @@ export function nodeRules(needs: NodeNeeds): readonly FirewallRule[] {
 function tcpPort(purpose: string, { address, port }: Endpoint): FirewallRule {
   const destination = { '0.0.0.0': ANYWHERE.IPv4, '::': ANYWHERE.IPv6 }[address] ?? address;
   return { kind: 'port', purpose, destination, protocol: 'TCP', port };
+}
+
+function ingressRules({ address, port }: Endpoint): FirewallRule[] {
+  if (address.startsWith('127.') || address === '::1') return [];
+  const addresses = address === '::' ? [address, '0.0.0.0'] : [address]; // Such a socket also accepts IPv4.
+  return addresses.map((one) => tcpPort('Ingress', { address: one, port }));
 }
 
 function dnsRules({ dns, pods, hasBridgedPods }: NodeNeeds): FirewallRule[] {

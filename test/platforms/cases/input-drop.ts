@@ -23,7 +23,7 @@ async function enableUfw(machine: LabMachine, { progress, note }: PlatformContex
   note((await run('ufw version')).split('\n', 1)[0]!);
   return {
     machine,
-    configuration: async () => (await run('ufw status verbose')) + (await iptablesRules(machine)),
+    configuration: async () => (await run('ufw status')) + (await iptablesRules(machine)),
     reload: () => run('ufw reload'),
     deny: (port) => run(`ufw reject ${port}/tcp`).then(() => () => run(`ufw delete reject ${port}/tcp`)),
   };
