@@ -58,5 +58,14 @@ export async function startNewerEngine(context: PlatformContext, name: keyof typ
   const own = await context.progress.step('Starting the engine', () => startTestEngine(undefined, options));
   context.teardown(own.stop);
   if (own.engine.kind === 'absent') throw new Error(own.engine.reason);
-  return { ...own, docker: new Docker(dockerOptions(own.engine.docker)) };
+  const docker = new Docker(dockerOptions(own.engine.docker));
+  // Podman's containers outlive its service.
+  context.teardown(async () => {
+    for (const { Id } of await docker.listContainers())
+      await docker
+        .getContainer(Id)
+        .kill()
+        .catch(() => {});
+  });
+  return { ...own, docker };
 }

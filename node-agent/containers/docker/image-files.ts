@@ -24,6 +24,8 @@ export function readDirectory(
 ): Promise<void> {
   const name = `troupe-image-${reader}`;
   return withContainer(engine, owner, image, name, async () => {
+    if (await engine.isPodman())
+      return (await import('./podman-directory.js')).readMountedDirectory(engine, name, directory, into);
     // With the dot, the engine follows a symlink and archives the directory's content without its name.
     const query = { path: `${directory.replace(/\/+$/, '')}/.` };
     const archive = await engine.read(`/containers/${name}/archive`, query).catch(async (error: RuntimeError) => {
