@@ -49,8 +49,8 @@ function healthcheckOf({ Healthcheck, Shell }: HealthConfig): ImageHealthcheck |
   };
 }
 
-function infoOf(found: ImageInspectInfo): ImageInfo {
-  const healthcheck = healthcheckOf((found.Config ?? {}) as HealthConfig);
+function infoOf(found: ImageInspectInfo, health = (found.Config ?? {}) as HealthConfig): ImageInfo {
+  const healthcheck = healthcheckOf(health);
   return {
     id: found.Id,
     repoDigests: found.RepoDigests ?? [],
@@ -111,7 +111,10 @@ export class DockerImages {
     const reference = parseImageReference(text);
     const name = reference && !text.startsWith('sha256:') ? formatImageReference(reference) : text;
     const found = await this.engine.find((docker) => docker.getImage(name).inspect());
-    return found && infoOf(found);
+    if (!found || !(await this.engine.isPodman())) return found && infoOf(found);
+    // Only Podman's own API reports an image's HEALTHCHECK.
+    const { queryLibpod } = await import('./podman.js');
+    return infoOf(found, await queryLibpod<HealthConfig>(this.engine, `/images/${found.Id}/json`));
   }
 
   /**

@@ -58,6 +58,15 @@ test('on Podman, only an image name without a registry also matches a local buil
   t.is((await runtime.pullImage('shop:dev', undefined)).id, 'pulled');
 });
 
+test("on Podman, an image's HEALTHCHECK is read from Podman's own API", async (t) => {
+  const runtime = await runtimeOn(t, {
+    ...podman,
+    '/v1.44/images/localhost/shop:dev/json': { Id: 'built' },
+    '/v1.44/libpod/images/built/json': { Healthcheck: { Test: ['CMD', 'true'] } },
+  });
+  t.deepEqual((await runtime.image('shop:dev'))?.healthcheck?.command, ['true']);
+});
+
 test('a mount path that Podman would read as options is rejected', async (t) => {
   const runtime = await runtimeOn(t, podman);
   const mounts = [{ hostPath: '/pods/u/data', containerPath: '/data,ro=true', readOnly: false }];
