@@ -61,7 +61,10 @@ export async function installEngine({ assumeYes, progress, software }: InstallOp
   const machine = software ?? localSoftware();
   const problem = dependencyProblem('docker', machine);
   if (!problem) return undefined;
-  if (machine.inspect('docker').kind === 'unusable') return `${problem.cause}: ${problem.fix}`;
+  // A version check that timed out is repeated here, and may succeed.
+  const { kind } = machine.inspect('docker');
+  if (kind === 'usable') return undefined;
+  if (kind === 'unusable') return `${problem.cause}: ${problem.fix}`;
   const reason = 'dockerd is not installed';
   if (!machine.manager) return reason;
   const { tool } = machine.manager;

@@ -13,12 +13,16 @@ export interface MachineDataPath {
   stop(): Promise<void>;
 }
 
+type DataPathDependencies = Pick<MachineDependencies, 'dataDirectory' | 'clusterId' | 'bus' | 'clock' | 'logger'> & {
+  readonly progress: Pick<MachineDependencies['progress'], 'print'>;
+};
+
 /** No test runs until one is requested. */
 export async function openDataPath(
   network: MachineNetwork,
   nameserver: { readonly address: string | undefined; readonly isExternal: boolean },
   onStatusChanged: () => void,
-  { dataDirectory, clusterId, bus, clock, logger, progress }: MachineDependencies,
+  { dataDirectory, clusterId, bus, clock, logger, progress }: DataPathDependencies,
 ): Promise<MachineDataPath> {
   const { address, isExternal } = nameserver;
   const question = questionOf(`kubernetes.default.svc.${CLUSTER_DOMAIN}`, recordTypes.A);
