@@ -50,11 +50,15 @@ const ENGINES = {
   },
 } as const;
 
+/** Returns the shell commands that select the engine in a new mount namespace. `$1` is the engine's directory. */
+export async function newerEngineSetUp(context: PlatformContext, name: keyof typeof ENGINES): Promise<string> {
+  const { wanted, setUp } = ENGINES[name];
+  return upgradeTo(await debianRoot(wanted, context.progress)) + setUp;
+}
+
 /** The engine is removed after the case. */
 export async function startNewerEngine(context: PlatformContext, name: keyof typeof ENGINES): Promise<NewerEngine> {
-  const { wanted, setUp } = ENGINES[name];
-  const root = await debianRoot(wanted, context.progress);
-  const options = { isolateMounts: true, isolateResolvers: true, setUp: upgradeTo(root) + setUp };
+  const options = { isolateMounts: true, isolateResolvers: true, setUp: await newerEngineSetUp(context, name) };
   const own = await context.progress.step('Starting the engine', () => startTestEngine(undefined, options));
   context.teardown(own.stop);
   if (own.engine.kind === 'absent') throw new Error(own.engine.reason);

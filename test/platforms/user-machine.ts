@@ -11,6 +11,7 @@ import { deadlineFor } from '../harness/deadlines.js';
 import { ensureTestImage } from '../harness/images.js';
 import { KubectlSession, until } from '../harness/kubectl-session.js';
 import { troupeEntryPoint } from '../harness/troupe-process.js';
+import { newerEngineSetUp } from './newer-engine.js';
 import { importBaseImage } from './node-base-image.js';
 import type { PlatformContext } from './platform.js';
 
@@ -36,15 +37,15 @@ export interface UserMachine {
   readonly root: User;
   readonly user: User;
   /** Runs a shell script as root on the engine's machine, and returns its output. */
-  onEngineMachine(script: string): Promise<string>;
-  restartEngine(): Promise<void>;
+  readonly onEngineMachine: (script: string) => Promise<string>;
+  readonly restartEngine: () => Promise<void>;
 }
 
 const run = promisify(execFile);
 
 /**
  * With `desktop`, the engine has other network, process, mount and host name namespaces than the users, and sees none
- * of their files. With `linux`, they share one machine.
+ * of their files. It is a recent Docker with the containerd image store. With `linux`, they share one machine.
  */
 export async function startUserMachine(context: PlatformContext, kind: 'desktop' | 'linux'): Promise<UserMachine> {
   const directory = mkdtempSync('/var/tmp/troupe-engine-');
@@ -52,13 +53,15 @@ export async function startUserMachine(context: PlatformContext, kind: 'desktop'
   chmodSync(directory, 0o755);
   mkdirSync(path.join(directory, 'home'));
   const script = path.resolve(import.meta.dirname, '../../../test/platforms/engine-machine.sh');
-  const engine = await startInNamespaces(context, ['sh', script, directory, kind]);
+  const setUp = kind === 'desktop' ? await newerEngineSetUp(context, 'docker') : '';
+  const engine = await startInNamespaces(context, ['sh', script, directory, kind, setUp]);
   const idle = 'busybox ip link set lo up; echo started; while read -r _; do :; done';
   const own = kind === 'desktop' ? await startInNamespaces(context, ['sh', '-c', idle]) : engine;
   const address = { socketPath: path.join(directory, 'docker.sock') };
   const waitForEngine = () => until(() => isEngineReachable(address), Boolean, 60_000);
   await waitForEngine();
   const docker = new Docker(dockerOptions(address));
+  context.note(`Docker ${(await docker.version()).Version}`);
   await Promise.all([ensureTestImage(docker), importBaseImage(docker, context.progress)]);
   const userOf = (id: number) =>
     createUser(id, path.join(directory, 'home', String(id)), own.entering, dockerHostOf(address));

@@ -8,6 +8,7 @@ import { aPod } from '../../harness/a-workload.js';
 import { TEST_IMAGE } from '../../harness/images.js';
 import { until } from '../../harness/kubectl-session.js';
 import { noUpstream } from '../../harness/troupe-process.js';
+import { runEngineJob } from '../engine-job.js';
 import { runMainJob } from '../main-job.js';
 import {
   checkCommands,
@@ -49,6 +50,7 @@ export const platform: Platform = {
 
     assert.doesNotMatch(await progress.step('troupe up as root', () => root.troupe(...UP)), /Building/);
     await runMainJob({ kubectl: root.kubectl }, progress);
+    await runEngineJob(root.kubectl, TEST_IMAGE, progress);
     await root.troupe('down', '--purge', '--yes');
     await progress.step('A node outside the container', () => checkWithoutContainer(root));
     assert.deepEqual(await tracesOn(machine), before);
@@ -74,7 +76,7 @@ async function checkRestarts({ user, docker, restartEngine }: UserMachine, progr
   await progress.step("An upgrade replaces the node's container, and keeps the pods", async () => {
     await user.troupe('down', '--keep-pods');
     // What an earlier version leaves: the same container, from another image.
-    const [{ Id = '' } = {}] = await docker.listContainers({ filters: { ancestor: [NODE_IMAGE] } });
+    const { Id } = (await docker.listContainers()).find(({ Image }) => Image === NODE_IMAGE)!;
     const { Name, Config, HostConfig } = await docker.getContainer(Id).inspect();
     await docker.getContainer(Id).remove({ force: true });
     const [repo, tag] = ['troupe/node', '0'.repeat(12)];
