@@ -102,7 +102,7 @@ export async function checkCommands(user: User): Promise<void> {
 
 /** The harness keeps kubectl's cache beside the kubeconfig. */
 export const filesLeftBy = ({ dataDirectory }: User): string[] =>
-  existsSync(dataDirectory) ? readdirSync(dataDirectory).filter((name) => !/^kubectl-cache/.test(name)) : [];
+  existsSync(dataDirectory) ? readdirSync(dataDirectory).filter((name) => name !== 'kubectl-cache') : [];
 
 /** Containers, volumes, mounts and network interfaces, for comparing before and after. */
 export async function tracesOn({ docker, onEngineMachine }: UserMachine): Promise<unknown> {

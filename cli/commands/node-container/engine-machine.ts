@@ -19,7 +19,7 @@ import { promisify } from 'node:util';
 import { Engine } from '../../../node-agent/containers/docker/engine.js';
 import type { DockerInfo } from '../../../node-agent/containers/docker/host-info.js';
 import { performRootTask, type RootWork } from '../../../node-agent/root-work/root-tasks.js';
-import { unmount } from '../../../node-agent/volumes/mounts.js';
+import { isMounted, unmount } from '../../../node-agent/volumes/mounts.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { nodeContainerName } from '../../../server/node/container/container-record.js';
 import { ENGINE_SOCKET } from '../../../server/node/container/messages.js';
@@ -110,8 +110,9 @@ export class EngineMachine {
     const volume = mkdtempSync('/run/volume-');
     try {
       await this.#run('mount-tree', task.volume, volume);
-      await performRootTask({ ...task, volume }).finally(() => unmount(volume));
+      await performRootTask({ ...task, volume });
     } finally {
+      if (await isMounted(volume)) await unmount(volume);
       rmdirSync(volume);
     }
   };

@@ -5,6 +5,7 @@
 import { hash } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
+import { stripVTControlCharacters } from 'node:util';
 import type { Engine } from '../../../node-agent/containers/docker/engine.js';
 import { tarArchive } from '../../../node-agent/containers/tar-archive.js';
 import type { Progress } from '../../process/progress.js';
@@ -82,8 +83,8 @@ async function build(engine: Engine, progress: Pick<Progress, 'print'>): Promise
   }
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: the engine colours a command's error output
-const textOf = ({ stream = '' }: BuildMessage): string => stream.replaceAll(/\u001b\[\d+m/g, '');
+/** The engine colours a command's error output. */
+const textOf = ({ stream = '' }: BuildMessage): string => stripVTControlCharacters(stream);
 
 function describe(message: BuildMessage): string | undefined {
   const { status, progressDetail: { current = 0, total } = {} } = message;
