@@ -100,8 +100,9 @@ export class ClusterNetwork {
     const { machine, machine6, pods, pods6, services6, clusterId, clock } = options;
     const mtuBytes = (await mtuAt(machine)) - TUNNEL_BYTES;
     const wireguard = await Wireguard.open(wireguardDevice(markOf(clusterId)), mtuBytes, clock).catch(
-      ({ message }: Error) =>
-        void options.print(`WireGuard is unavailable, so pods cannot reach nodes behind NAT: ${message}.`),
+      ({ message }: Error): undefined => {
+        options.print(`WireGuard is unavailable, so pods cannot reach nodes behind NAT: ${message}.`);
+      },
     );
     const annotations = {
       [NETWORKS_ANNOTATION]: networksOfMachine(networks),

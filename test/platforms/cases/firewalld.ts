@@ -8,15 +8,16 @@ import type { Platform, PlatformContext } from '../platform.js';
 async function startFirewalld(
   machine: LabMachine,
   suite: DebianRoot['suite'],
-  { progress, note }: PlatformContext,
+  context: PlatformContext,
 ): Promise<FirewalledMachine> {
+  const { progress } = context;
   const root = await debianRoot({ suite, packages: ['firewalld', 'dbus'], configure: true }, progress);
   const run = await mountRoot(machine, root, ['firewalld']);
   await progress.step(`Starting firewalld on ${machine.plan.name}`, async () => {
     await run('mkdir /run/dbus; dbus-daemon --system --fork; firewalld --nofork > /run/firewalld.log 2>&1 &');
     await until(() => run('firewall-cmd --state').catch(() => ''), Boolean, 120_000);
   });
-  note(`firewalld ${(await run('firewall-cmd --version')).trim()}`);
+  context.note(`firewalld ${(await run('firewall-cmd --version')).trim()}`);
   // Troupe's reloads must not discard a port that the administrator has opened only at run time.
   const openAtRuntime = 'firewall-cmd --add-port=2222/tcp';
   await run(openAtRuntime);

@@ -16,11 +16,12 @@ const restartDocker = ({ directory }: LabMachine): string => `pid=$(cat ${direct
   xargs -0 env < /run/dockerd-command >> ${directory}/log 2>&1 &
   until iptables -C FORWARD -j DOCKER-USER 2> /dev/null; do sleep 0.2; done`;
 
-async function enableUfw(machine: LabMachine, { progress, note }: PlatformContext): Promise<FirewalledMachine> {
+async function enableUfw(machine: LabMachine, context: PlatformContext): Promise<FirewalledMachine> {
+  const { progress } = context;
   const root = await debianRoot({ suite: 'bookworm', packages: ['ufw'], configure: true }, progress);
   const run = await mountRoot(machine, root);
   await progress.step(`Enabling ufw on ${machine.plan.name}`, () => run('ufw logging off; ufw --force enable'));
-  note((await run('ufw version')).split('\n', 1)[0]!);
+  context.note((await run('ufw version')).split('\n', 1)[0]!);
   return {
     machine,
     configuration: async () => (await run('ufw status')) + (await iptablesRules(machine)),

@@ -21,11 +21,12 @@ import { type FirewalledMachine, runScript } from './firewalled-machine.js';
 const DATA = 'var/lib/single';
 
 /** Starts two machines with engines. Each has a private server, which its firewall is going to protect. */
-export async function startMachines({ progress, teardown }: PlatformContext): Promise<BareLab> {
+export async function startMachines(context: PlatformContext): Promise<BareLab> {
+  const { progress } = context;
   const servers = [await findServer('redis-server', progress), await findServer('nats-server', progress)];
-  const executableDirectories = servers.filter(path.isAbsolute).map((file) => path.dirname(file));
+  const executableDirectories = servers.filter((file) => path.isAbsolute(file)).map((file) => path.dirname(file));
   const lab = await BareLab.start({ machines: 2, hasEngine: true, executableDirectories, onPowerChange: () => {} });
-  teardown(() => lab.stop());
+  context.teardown(() => lab.stop());
   await progress.step('Starting two machines', async () => {
     await lab.ready();
     for (const machine of lab.machines) {
