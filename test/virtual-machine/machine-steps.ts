@@ -91,8 +91,9 @@ export const reboot: Step = async (context) => {
     ({ stdout }) => /^[1-9]\d*,true$/.test(stdout),
   );
   await assertResized(context);
-  const ingress = ['wget', '-qO-', '-Y', 'off', '-T', '20', '--header', 'Host: web.example'];
-  const request = () => promisify(execFile)('busybox', [...ingress, `http://127.0.0.1:${server.ports.ingress}/`]);
+  const ingress = ['wget', '-qO-', '-Y', 'off', '--header', 'Host: web.example'];
+  const request = () =>
+    promisify(execFile)('busybox', [...ingress, `http://127.0.0.1:${server.ports.ingress}/`], { timeout: 60_000 });
   await eventually(
     () => request().catch((error: Error) => ({ stdout: error.message })),
     ({ stdout }) => stdout.startsWith('web-'),
