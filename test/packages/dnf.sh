@@ -22,7 +22,7 @@ for unit in valkey nats-server; do
   [ "$(systemctl is-active $unit)" = inactive ]
 done
 export KUBECONFIG=/etc/troupe/admin.kubeconfig
-troupe k create configmap kept
+echo '{ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "kept" } }' | troupe k apply -f -
 troupe backup /root/backup
 troupe reset --yes 2>&1 | grep 'valkey, nats-server. Remove them with dnf remove'
 troupe restore /root/backup --runtime simulated
