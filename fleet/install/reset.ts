@@ -1,5 +1,5 @@
 /** `troupe reset`: removes exactly what the install manifest of `init` or `join` lists. */
-import { existsSync, lstatSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { removeFirewallRules } from '../../node-agent/network/firewall/host-firewall.js';
@@ -102,12 +102,18 @@ async function removeInstalled(
   );
   for (const unit of units)
     await attempt(`remove ${unit}`, () => rm(unit).then(() => runVisibly('systemctl', ['daemon-reload'])));
-  for (const user of made.users.filter(userExists))
-    await attempt(`remove the user ${user}`, () => runVisibly('userdel', [user]));
+  for (const user of made.users.filter(userExists)) await attempt(`remove the user ${user}`, () => removeUser(user));
   if (problems.length > 0) return problems;
   rmSync(path.join(manifestDirectory, INSTALL_MANIFEST_FILE));
   if (!made.existing?.includes(manifestDirectory)) removeIfPossible(manifestDirectory);
   return [];
+}
+
+/** userdel leaves the user's group unless /etc/login.defs sets USERGROUPS_ENAB, and the next useradd would fail. */
+async function removeUser(name: string): Promise<void> {
+  await runVisibly('userdel', [name]);
+  const groups = readFileSync('/etc/group', 'utf8').split('\n');
+  if (groups.some((line) => line.startsWith(`${name}:`))) await runVisibly('groupdel', [name]);
 }
 
 async function removeData(

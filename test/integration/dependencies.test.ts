@@ -36,7 +36,10 @@ function runWith(t: ExecutionContext, programs: Record<string, string>, args: (o
 const init = (own: string): string[] => [
   troupe,
   ...'init --dry-run --runtime simulated --name m1 --address 10.250.0.1'.split(' '),
-  ...['--fleet', path.join(own, 'etc/fleet.json'), '--data', `/var/lib/${path.basename(own)}`],
+  '--fleet',
+  path.join(own, 'etc/fleet.json'),
+  '--data',
+  `/var/lib/${path.basename(own)}`,
 ];
 const nats = { 'nats-server': 'nats-server: v2.10.7' };
 const valkey = { 'valkey-server': 'Valkey server v=8.0.2 sha=0', 'valkey-cli': '--tls', 'valkey-check-rdb': '' };

@@ -125,9 +125,9 @@ async function onMachine(name: string, { root = minimalDebian, install, steps }:
   try {
     await progress.step(`${name}: installing`, () => install(machine));
     for (const [script, ...words] of steps) {
-      const before = await machine.does('traces.sh');
+      const before = script === 'lifecycle.sh' ? await machine.does('traces.sh') : undefined;
       await progress.step(`${name}: ${script} ${words.join(' ')}`, () => machine.does(script!, ...words));
-      if (script !== 'lifecycle.sh') continue; // Only this script ends with a reset.
+      if (before === undefined) continue;
       const left = differences(before, await machine.does('traces.sh'));
       if (left.length > 0) throw new Error(`troupe reset did not restore the machine:\n${left.join('\n')}`);
     }
