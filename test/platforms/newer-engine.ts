@@ -50,13 +50,26 @@ const ENGINES = {
   },
 } as const;
 
+/** Returns the shell commands that select the engine in a new mount namespace. `$1` is the engine's directory. */
+export async function newerEngineSetUp(context: PlatformContext, name: keyof typeof ENGINES): Promise<string> {
+  const { wanted, setUp } = ENGINES[name];
+  return upgradeTo(await debianRoot(wanted, context.progress)) + setUp;
+}
+
 /** The engine is removed after the case. */
 export async function startNewerEngine(context: PlatformContext, name: keyof typeof ENGINES): Promise<NewerEngine> {
-  const { wanted, setUp } = ENGINES[name];
-  const root = await debianRoot(wanted, context.progress);
-  const options = { isolateMounts: true, isolateResolvers: true, setUp: upgradeTo(root) + setUp };
+  const options = { isolateMounts: true, isolateResolvers: true, setUp: await newerEngineSetUp(context, name) };
   const own = await context.progress.step('Starting the engine', () => startTestEngine(undefined, options));
   context.teardown(own.stop);
   if (own.engine.kind === 'absent') throw new Error(own.engine.reason);
-  return { ...own, docker: new Docker(dockerOptions(own.engine.docker)) };
+  const docker = new Docker(dockerOptions(own.engine.docker));
+  // Podman's containers outlive its service.
+  context.teardown(async () => {
+    for (const { Id } of await docker.listContainers())
+      await docker
+        .getContainer(Id)
+        .kill()
+        .catch(() => {});
+  });
+  return { ...own, docker };
 }
