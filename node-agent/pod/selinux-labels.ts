@@ -14,7 +14,7 @@ const levelOf = (pod: Pod, container?: Container): string =>
   seLinuxOptionsOf(pod, container)?.level || (seLinuxOptionsOf(pod)?.level ?? '');
 
 /** Returns the label for the pod's own files. A private one would lock out containers that have another level. */
-export function podRelabelOf(pod: Pod, container: Container): NonNullable<Mount['relabel']> {
+function podRelabelOf(pod: Pod, container: Container): NonNullable<Mount['relabel']> {
   const { containers, initContainers = [] } = pod.spec;
   const level = levelOf(pod, container);
   return [...initContainers, ...containers].every((other) => levelOf(pod, other) === level) ? 'private' : 'shared';

@@ -11,7 +11,7 @@ import { withPackages } from '../../tools/debian-package.js';
 const run = promisify(execFile);
 
 /** Shared by all checkouts, and safe to delete. Deleting it fetches the newest versions. */
-export const CACHE_DIRECTORY = '/var/cache/troupe-tests';
+const CACHE_DIRECTORY = '/var/cache/troupe-tests';
 
 /** What packages use without declaring it. */
 const ESSENTIAL =
@@ -25,7 +25,7 @@ export interface DebianRoot {
 }
 
 /**
- * Returns a directory with the packages, all their dependencies and a shell, for `chroot` or `commandIn`. It is shared,
+ * Returns a directory with the packages, all their dependencies and a shell, for `chroot` or an overlay. It is shared,
  * so do not write to it: mount an overlay or a tmpfs in a mount namespace of your own.
  */
 export async function debianRoot(wanted: DebianRoot, progress: Progress): Promise<string> {
@@ -35,13 +35,6 @@ export async function debianRoot(wanted: DebianRoot, progress: Progress): Promis
     progress.step(`Fetching ${packages.join(', ')} from Debian ${suite}`, () => fill(into, wanted)),
   );
   return path.join(directory, 'root');
-}
-
-/** The command that runs a program of `root` outside a chroot, with that root's loader and libraries. */
-export function commandIn(root: string, program: string): string[] {
-  const libraries = path.join(root, 'usr/lib/x86_64-linux-gnu');
-  const searched = `${libraries}:${libraries}/systemd`;
-  return [path.join(libraries, 'ld-linux-x86-64.so.2'), '--library-path', searched, path.join(root, program)];
 }
 
 /** Returns a directory in the cache. `make` fills it once, even if several processes ask at the same time. */

@@ -42,7 +42,9 @@ export async function readMountedDirectory(
   const root = await engine.call(
     (docker) =>
       new Promise<string>((resolve, reject) =>
-        docker.modem.dial(request, (error, answer) => (error ? reject(error) : resolve(String(answer).trim()))),
+        docker.modem.dial(request, (error, answer) =>
+          error ? reject(error) : resolve((answer as string | Buffer).toString().trim()),
+        ),
       ),
   );
   // Podman creates /etc in every container.
