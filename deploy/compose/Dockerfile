@@ -15,6 +15,7 @@ COPY --from=built /opt/troupe /opt/troupe
 
 # Writable by any user. A new volume inherits this mode.
 RUN mkdir -m 1777 /data
+WORKDIR /data
 
 # The script execs the server, so `docker stop` shuts it down gracefully.
 ENTRYPOINT ["/opt/troupe/cli/troupe.sh"]
