@@ -42,7 +42,7 @@ export async function explainFailure(
 }
 
 const IPVS_OBSTACLE: Obstacle = {
-  cause: 'IPVS does not forward the connection',
+  cause: 'IPVS does not forward the connection, or a firewall drops it as local input',
   fix: 'start the node with `--service-driver nftables`',
 };
 
@@ -56,7 +56,7 @@ function managerOf(dropped: DroppedPacket): 'firewalld' | 'iptables' | undefined
 }
 
 /** Returns undefined for Troupe's own rules, which refuse a connection only if it has nowhere to go. Pure. */
-export function explainDrop(dropped: DroppedPacket, client: string, pods: string): Obstacle | undefined {
+function explainDrop(dropped: DroppedPacket, client: string, pods: string): Obstacle | undefined {
   const { family, table, chain, rule, source } = dropped;
   // Names become part of a command that the user pastes into a shell.
   if (table.startsWith('troupe-') || !/^[\w./-]+$/.test(table + chain)) return undefined;

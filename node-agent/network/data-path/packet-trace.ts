@@ -26,7 +26,7 @@ const RULE_CHARS_MAX = 200;
 const SCRIPT = '"$0" --handle monitor trace & "$0" --interactive >/dev/null; kill $!';
 
 /** Reads the output of `nft monitor trace`. */
-export class TraceReader {
+class TraceReader {
   readonly drops: DroppedPacket[] = [];
   /** The kernel reuses trace ids, so each entry is the latest packet with its id. */
   readonly #packets = new Map<string, Pick<DroppedPacket, 'source' | 'destination'>>();
