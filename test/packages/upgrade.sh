@@ -4,7 +4,7 @@ folder=$(mktemp -d /var/tmp/XXXXXX)
 dpkg-deb --raw-extract "$1" "$folder/old"
 mv "$(find "$folder/old/$bundle" -name 'chunk-*' | head -n 1)" "$folder/old/$bundle/chunk-OLD.js"
 sed -i 's/^Version: .*/Version: 0.0.1/' "$folder/old/DEBIAN/control"
-dpkg-deb --build "$folder/old" "$folder/old.deb"
+dpkg-deb -Znone --build "$folder/old" "$folder/old.deb"
 dpkg --install "$folder/old.deb"
 dpkg --install "$1"
 [ -e /$bundle/chunk-OLD.js ]
