@@ -12,9 +12,10 @@ import { parseServerInfo } from './server-info.js';
 const OVERDUE_MS = 300;
 /**
  * On a slow machine most replies are overdue, and the TLS handshakes of the probes would delay them further. So after
- * this many overdue replies have arrived within the period, only much later ones are probed.
+ * this many overdue replies have arrived within the period, only much later ones are probed. That delay is still
+ * shorter than a failover, which takes two seconds, so it does not lengthen one.
  */
-const FALSE_ALARMS = { max: 3, periodMs: 60_000, overdueMs: 3_000 };
+const FALSE_ALARMS = { max: 3, periodMs: 60_000, overdueMs: 1_500 };
 /**
  * A reachable machine accepts a TCP connection within this time, however busy it is. Each attempt sends a new SYN,
  * which reaches the current holder of the address.
