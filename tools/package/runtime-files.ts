@@ -21,7 +21,7 @@ export interface Source {
   /** A checkout that has been built. */
   readonly root: string;
   readonly version: string;
-  /** Of the machines that will run the package. */
+  /** The architecture of the machines that will run the package. */
   readonly architecture: Architecture;
   /** The modification time of all files, in seconds since the epoch, which makes builds reproducible. */
   readonly seconds: number;

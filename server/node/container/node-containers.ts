@@ -29,7 +29,7 @@ type ContainerCreateOptions = Parameters<Engine['docker']['createContainer']>[0]
 
 export class NodeContainers {
   readonly engine: Engine;
-  /** Of the container and of the volume. */
+  /** The name of both the container and the volume. */
   readonly name: string;
   readonly #networkName: string;
   /** Read once, because a checkout may be rebuilt while this process runs. */

@@ -34,7 +34,7 @@ export async function ensureIpvsRouting(): Promise<void> {
   const commands = Object.entries(RULES).flatMap(([priority, rule]) => {
     const found = listed.split('\n').filter((line) => line.startsWith(`${priority}:\tfrom all ${rule} `));
     if (found.some((line) => line.includes(`proto ${PROTOCOL}`))) return [];
-    // Of several matching rules, the kernel deletes the oldest.
+    // If several rules match, the kernel deletes the oldest.
     const outdated = found.map(() => `rule del priority ${priority} ${rule}`);
     return [`rule add priority ${priority} ${rule} protocol ${PROTOCOL}`, ...outdated];
   });
