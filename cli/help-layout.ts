@@ -9,7 +9,7 @@ const FLAG_WIDTH_MAX = 32;
 
 const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Single-node cluster commands:': ['up', 'down', 'status'],
-  'Workload commands:': ['dashboard', 'k', 'stack', 'helm', 'addon', 'logs', 'problems', 'top'],
+  'Workload commands:': ['dashboard', 'k', 'stack', 'image', 'helm', 'addon', 'logs', 'problems', 'top'],
   'Multi-node cluster commands:': [
     'init',
     'join',
@@ -20,6 +20,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'upgrade',
     'shards',
     'change-address',
+    'change-runtime',
     'run',
     'reset',
   ],

@@ -16,6 +16,7 @@ import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
 import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
 import { addFailoverManager } from './commands/fleet/failover-manager-command.js';
 import { addHelm } from './commands/helm/helm-command.js';
+import { addImage } from './commands/image/image-command.js';
 import { addLogs } from './commands/logs/logs-command.js';
 import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
@@ -102,6 +103,7 @@ function commandsFor(word: string): Command {
   addStack(program);
   // Otherwise `-v` would print the version in `stack rm -v` and in the command of `stack exec`.
   if (word === 'stack') program.enablePositionalOptions();
+  addImage(program);
   addHelm(program);
   addAddon(program);
   addLogs(program);

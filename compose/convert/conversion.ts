@@ -18,6 +18,8 @@ export interface ClusterFacts {
   readonly nodeCount: number;
   /** The node that shares the client's disk, if there is one. */
   readonly localNode?: string;
+  /** `localNode` runs containerd or CRI-O, which do not see Docker's images. */
+  readonly hasOwnImages?: boolean;
   /** The node that shares the client's Docker Engine but not its disk, as with Docker Desktop. */
   readonly engineNode?: string;
   /** The node that the user chose for bind mounts. Takes precedence over `localNode`. */

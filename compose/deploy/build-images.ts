@@ -60,7 +60,8 @@ export async function buildImages(
 }
 
 /** The node that has the images which this machine's `docker` builds and pulls. */
-export const imageNodeOf = ({ localNode, engineNode }: ClusterFacts): string | undefined => localNode ?? engineNode;
+export const imageNodeOf = ({ localNode, hasOwnImages, engineNode }: ClusterFacts): string | undefined =>
+  (hasOwnImages ? undefined : localNode) ?? engineNode;
 
 const refusal = (loaded: LoadedProject, name: string, reason: string): ComposeError =>
   new ComposeError(`service ${name} ${reason}`, loaded.locate(['services', name, 'build']));
@@ -75,7 +76,12 @@ async function isFromRegistry({ image }: Service, cluster: ClusterFacts, docker:
 function whyUnreachable({ image }: Service, cluster: ClusterFacts, { push }: BuildOptions): string | undefined {
   if (push) return image === undefined ? `cannot be pushed: ${SET_IMAGE}` : undefined;
   if (imageNodeOf(cluster) !== undefined) return undefined;
-  const doubt = cluster.nodeCount === 0 ? 'you may not list the nodes' : "it is not one of the cluster's nodes";
+  const doubt =
+    cluster.nodeCount === 0
+      ? 'you may not list the nodes'
+      : cluster.hasOwnImages
+        ? "its node does not use Docker's images"
+        : "it is not one of the cluster's nodes";
   const fix = image === undefined ? PUSH_FIX : 'pass --push, or --no-build if the registry has the image';
   return `would be built on this machine, but ${doubt}: ${fix}`;
 }

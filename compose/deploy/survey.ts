@@ -100,20 +100,30 @@ async function readNodes(api: StackApi, chosenNode: string | undefined): Promise
   const hostAddress = host && addressOf(host, 'InternalIP');
   const ofEngine = nodes.find(({ metadata }) => metadata.annotations?.[ENGINE_CLIENT_ANNOTATION] === machine.hostname);
   const engine = ofEngine && { engineNode: ofEngine.metadata.name };
-  return { nodeCount: page.items.length, localNode: local?.metadata.name, ...engine, chosenNode, hostAddress };
+  const images = local?.status?.nodeInfo?.containerRuntimeVersion?.startsWith('docker:') === false && {
+    hasOwnImages: true,
+  };
+  return {
+    nodeCount: page.items.length,
+    localNode: local?.metadata.name,
+    ...images,
+    ...engine,
+    chosenNode,
+    hostAddress,
+  };
 }
 
 const addressOf = ({ status }: Node, wanted: string): string | undefined =>
   status?.addresses?.find(({ type }) => type === wanted)?.address;
 
 /**
- * Finds the node that shares this machine's disk and Docker Engine. The boot ID alone is not enough, because containers
+ * Finds the node that shares this machine's disk. The boot ID alone is not enough, because containers
  * share it with their host. The name is the fallback for a machine whose address has changed.
  */
 export function findLocalNode(nodes: readonly Node[], machine: Machine): Node | undefined {
   const sameKernel = nodes.filter(({ status }) => {
     const { bootID = '', containerRuntimeVersion = '' } = status?.nodeInfo ?? {};
-    return bootID === machine.bootId && containerRuntimeVersion.startsWith('docker:');
+    return bootID === machine.bootId && /^(docker|containerd|cri-o):/.test(containerRuntimeVersion);
   });
   return (
     sameKernel.find((node) => machine.addresses.includes(addressOf(node, 'InternalIP') ?? '')) ??

@@ -79,10 +79,11 @@ export async function restartMachine(
   directory: FleetDirectory,
   progress: Progress,
   meanwhile: () => void = () => {},
+  newRuntime?: string,
 ): Promise<void> {
   const fleet = directory.read();
   const { data } = fleet;
-  const runtime = runningCluster(path.join(data, 'machine'))?.runtime ?? '';
+  const runtime = newRuntime ?? runningCluster(path.join(data, 'machine'))?.runtime ?? '';
   if (hasSystemd()) await runVisibly('systemctl', ['stop', path.basename(unitFile)]);
   await stopMachineProcesses(data);
   clearProcessStatus(data);

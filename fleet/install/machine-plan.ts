@@ -7,11 +7,17 @@ import { freemem } from 'node:os';
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { type DependencyName, ENGINE_DEPENDENCIES } from '../../server/dependencies/dependency-table.js';
+import {
+  CONTAINERD_DEPENDENCIES,
+  type DependencyName,
+  ENGINE_DEPENDENCIES,
+  NETWORK_DEPENDENCIES,
+} from '../../server/dependencies/dependency-table.js';
 import { programPath } from '../../server/dependencies/inspect-dependency.js';
 import { type DependencyPlan, planDependencies } from '../../server/dependencies/plan-dependencies.js';
 import { systemSocket } from '../../server/node/docker-address.js';
 import { isEngineReachable, onPath } from '../../server/node/docker-engine.js';
+import { isCriRuntime, runsContainers, socketOf } from '../../server/flags/runtime-name.js';
 import { Progress } from '../../server/process/progress.js';
 import { userExists } from '../supervisor/launcher.js';
 import { dataDirectoryProblem, entriesIn, mountOf } from '../../server/process/machine-directories.js';
@@ -55,6 +61,12 @@ export interface MachinePlan {
   readonly snapshotFormat: number | undefined;
 }
 
+function runtimeDependenciesOf(runtime: string): readonly DependencyName[] {
+  if (runtime === 'docker') return ENGINE_DEPENDENCIES;
+  if (runtime === 'containerd') return CONTAINERD_DEPENDENCIES;
+  return runsContainers(runtime) ? NETWORK_DEPENDENCIES : [];
+}
+
 /** The programs that a machine with this role runs. Upgrades need tar. */
 export function dependenciesOf({
   isControl,
@@ -64,8 +76,8 @@ export function dependenciesOf({
   return [
     ...(isControl ? (['redis', 'nats'] as const) : []),
     ...(isControl && hasVoter ? (['etcd'] as const) : []),
-    ...(runtime === 'docker' ? ENGINE_DEPENDENCIES : []),
-    ...(runtime === 'docker' || (isControl && hasVoter) ? (['perl'] as const) : []),
+    ...runtimeDependenciesOf(runtime),
+    ...(runsContainers(runtime) || (isControl && hasVoter) ? (['perl'] as const) : []),
     'setpriv',
     'tar',
   ];
@@ -73,7 +85,7 @@ export function dependenciesOf({
 
 const isRootOnLinux = (): boolean => process.platform === 'linux' && process.getuid?.() === 0;
 
-async function planPackages(names: readonly DependencyName[]): Promise<DependencyPlan> {
+export async function planPackages(names: readonly DependencyName[]): Promise<DependencyPlan> {
   if (!isRootOnLinux()) return { packages: [], problems: [] };
   // An engine from a snap has no dockerd on the PATH. A second engine would take over its socket.
   const hasOtherEngine =
@@ -106,11 +118,18 @@ export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
     problems: [
       ...findProblems(options),
       ...problems,
+      ...(await findSocketProblems(options.runtime)),
       ...servers.flatMap((name) => serverProblems(name)),
       ...addressProblems,
       ...(await findPortConflicts(ports)),
     ],
   };
+}
+
+async function findSocketProblems(runtime: string): Promise<readonly string[]> {
+  if (!isCriRuntime(runtime) || runtime === 'containerd' || !isRootOnLinux()) return [];
+  const problem = await (await import('../../server/node/runtimes/cri-problem.js')).findCriProblem(socketOf(runtime));
+  return problem ? [`${problem.reason}: start that runtime, or use --runtime containerd`] : [];
 }
 
 const portsOf = ({ api, join, nats, redis }: FleetPorts) => ({

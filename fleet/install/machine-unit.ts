@@ -28,6 +28,8 @@ TimeoutStopSec=90
 Restart=always
 RestartSec=1
 LimitNOFILE=262144
+# With --runtime containerd, each pod's shim has a dozen threads in this unit.
+TasksMax=infinity
 
 [Install]
 WantedBy=multi-user.target

@@ -7,8 +7,15 @@ export function podCgroupPath(parent: string): string {
   return parts.map((_, i) => `/${parts.slice(0, i + 1).join('-')}.slice`).join('');
 }
 
+/** By runtime, what precedes a container's ID in the name of its systemd scope, and of its plain cgroup. */
+const PREFIXES: Readonly<Record<string, readonly [scope: string, plain: string]>> = {
+  docker: ['docker-', ''],
+  podman: ['libpod-', 'libpod-'],
+  containerd: ['cri-containerd-', ''],
+  'cri-o': ['crio-', 'crio-'],
+};
+
 export function containerCgroupPath(parent: string, id: string, runtimeName = 'docker'): string {
-  const isPodman = runtimeName === 'podman';
-  if (parent.endsWith('.slice')) return `${podCgroupPath(parent)}/${isPodman ? 'libpod' : 'docker'}-${id}.scope`;
-  return `${parent}/${isPodman ? 'libpod-' : ''}${id}`;
+  const [scope, plain] = PREFIXES[runtimeName] ?? PREFIXES['docker']!;
+  return parent.endsWith('.slice') ? `${podCgroupPath(parent)}/${scope}${id}.scope` : `${parent}/${plain}${id}`;
 }

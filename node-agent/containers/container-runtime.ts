@@ -1,5 +1,5 @@
 /**
- * The port to the container runtime. DockerRuntime and SimulatedRuntime pass the same contract suite
+ * The port to the container runtime. Every driver passes the same contract suite
  * (test/contract/container-runtime.ts). Names follow the CRI: a sandbox holds a pod's network and IPC namespaces, and
  * containers join it. All state that must survive an agent restart is in labels.
  */
@@ -8,6 +8,7 @@ import type { BusStream } from '../../bus/stream.js';
 import type { LogOptions } from '../../schemas/messages/node-link.js';
 import type { Ulimit } from '../../schemas/stacks/container-options.js';
 import type { PodCgroup } from '../cgroups/cgroup-shares.js';
+import type { NetworkTraffic, Usage } from '../cgroups/usage.js';
 
 /** A kind of limit that the runtime accepts but discards. */
 export interface UnenforcedLimit {
@@ -23,8 +24,14 @@ export interface SeLinuxOptions {
   readonly level?: string | undefined;
 }
 
+export interface RuntimeHandler {
+  readonly name: string;
+  readonly hasRecursiveReadOnly: boolean;
+  readonly hasUserNamespaces: boolean;
+}
+
 export interface RuntimeInfo {
-  /** `docker`, `podman` or `simulated`. */
+  /** `docker`, `podman`, `containerd`, `cri-o` or `simulated`. */
   readonly name: string;
   readonly version: string;
   readonly operatingSystem: string;
@@ -42,6 +49,11 @@ export interface RuntimeInfo {
   readonly unenforcedLimits?: readonly UnenforcedLimit[];
   /** Submounts of a read-only volume can be made read-only too. */
   readonly hasRecursiveReadOnly?: boolean;
+  /** The low-level runtimes that the runtime reports. The default one has the empty name. */
+  readonly handlers?: readonly RuntimeHandler[];
+  readonly hasSupplementalGroupsPolicy?: boolean;
+  /** The machine's huge pages in bytes, by resource name. Absent if the runtime cannot limit their use. */
+  readonly hugePages?: Readonly<Record<string, number>>;
   /** A directory on the filesystem that holds images. Absent if the runtime is on another machine. */
   readonly imageDirectory?: string;
 }
@@ -71,6 +83,8 @@ export interface SandboxSpec {
   /** The pod requests its own user namespace (`hostUsers: false`). */
   readonly ownUsers?: boolean;
   readonly shareProcessNamespace: boolean;
+  /** One of the pod's containers is privileged. */
+  readonly privileged?: boolean;
   readonly dns?: {
     readonly servers: readonly string[];
     readonly searches: readonly string[];
@@ -125,6 +139,8 @@ export interface ContainerResources {
   readonly memoryBytes?: number;
   readonly oomScoreAdj: number;
   readonly pidsLimit?: number;
+  /** Bytes by resource name, such as `hugepages-2Mi`. Pages of other sizes cannot be used. */
+  readonly hugePages?: Readonly<Record<string, number>>;
 }
 
 export interface ContainerSpec {
@@ -156,8 +172,11 @@ export interface ContainerSpec {
   readonly resources: ContainerResources;
   readonly security: {
     readonly privileged: boolean;
+    /** `USER` or `USER:GROUP`, each a name or a number, as in an image's configuration. */
     readonly user?: string;
     readonly groups?: readonly number[];
+    /** Leaves out the groups that the image's /etc/group gives the user. */
+    readonly hasOnlyGivenGroups?: boolean;
     readonly capabilitiesAdd: readonly string[];
     readonly capabilitiesDrop: readonly string[];
     readonly readOnlyRootFilesystem: boolean;
@@ -192,7 +211,14 @@ export interface ContainerState {
   readonly finishedAtMs?: number;
   readonly image: string;
   readonly imageId: string;
+  /** The identity of the first process, if the runtime reports it. */
+  readonly user?: { readonly uid: number; readonly gid: number; readonly supplementalGroups: readonly number[] };
   readonly labels: Readonly<Record<string, string>>;
+}
+
+export interface ContainerUsage {
+  readonly usage: Usage;
+  readonly network: readonly NetworkTraffic[];
 }
 
 export interface ImageInfo {
@@ -238,7 +264,7 @@ export interface RuntimeEvent {
 export interface LogFile {
   readonly path: string;
   /** `json-lines` are Troupe's own logs: objects whose field `time` has milliseconds since the epoch. */
-  readonly format: 'docker-json' | 'json-lines';
+  readonly format: 'docker-json' | 'cri' | 'json-lines';
   readonly rotatedMax: number;
 }
 
@@ -312,6 +338,8 @@ export interface ContainerRuntime {
    * file. Absent if the runtime writes nothing to disk.
    */
   written?(id: string): Promise<{ readonly layerBytes: number; readonly logBytes: number } | undefined>;
+  /** Returns a container's usage, or undefined if it is gone. Used where its cgroup cannot be read. */
+  stats?(id: string): Promise<ContainerUsage | undefined>;
   /**
    * Sends SIGTERM (or the image's stop signal), then SIGKILL after the grace period. Resolves when the container has
    * exited.
@@ -346,8 +374,8 @@ export interface ContainerRuntime {
   ): Promise<void>;
   listImages(): Promise<readonly { id: string; names: readonly string[]; sizeBytes: number }[]>;
   /**
-   * Removes one name of an image; the image is deleted with its last name. Idempotent. Throws `invalid` if a container
-   * uses the image.
+   * Removes one name of an image; the image is deleted with its last name. A CRI runtime removes all names at once.
+   * Idempotent. Throws `invalid` if a container uses the image.
    */
   removeImage(name: string): Promise<void>;
 

@@ -7,7 +7,7 @@ import type { RootWork } from '../root-work/root-tasks.js';
 import type { DockerAddress } from './docker-address.js';
 import { Engine } from './docker/engine.js';
 import type { DockerInfo } from './docker/host-info.js';
-import { labels } from './docker/identity.js';
+import { labels } from './identity.js';
 import { needsCgroupRemoval } from '../cgroups/pod-cgroup.js';
 import { removeForcibly } from './docker/remove.js';
 

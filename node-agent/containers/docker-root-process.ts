@@ -12,7 +12,7 @@ import { requestAttach } from './docker/attach-request.js';
 import { Engine } from './docker/engine.js';
 import { FrameParser } from './docker/frames.js';
 import type { DockerInfo } from './docker/host-info.js';
-import { labels } from './docker/identity.js';
+import { labels } from './identity.js';
 import { ensurePauseImage, PAUSE_IMAGE } from './docker/pause-image.js';
 import { removeForcibly } from './docker/remove.js';
 

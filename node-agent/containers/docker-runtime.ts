@@ -6,7 +6,6 @@ import { hostname, release } from 'node:os';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import type { ContainerInfo } from 'dockerode';
 import type { BusStream } from '../../bus/stream.js';
@@ -18,6 +17,7 @@ import {
   type ContainerRuntime,
   type ContainerSpec,
   type ContainerState,
+  type ContainerUsage,
   type LogFile,
   type LogRange,
   type RegistryAuth,
@@ -28,7 +28,6 @@ import {
   type SandboxSpec,
   RuntimeError,
 } from './container-runtime.js';
-import type { CredentialProviders } from './credential-providers.js';
 import { arePodCgroupsCurrent, type PodCgroup } from '../cgroups/cgroup-shares.js';
 import type { DockerAddress } from './docker-address.js';
 import type { StartAsRoot } from './docker-root-process.js';
@@ -39,21 +38,22 @@ import { Engine } from './docker/engine.js';
 import { DockerEvents } from './docker/events.js';
 import { DockerExec } from './docker/exec.js';
 import { type DockerInfo, logDirectoryOf, runtimeInfo } from './docker/host-info.js';
-import { labels, type Owner, ownerFilter } from './docker/identity.js';
+import { labels, type Owner, ownerFilter } from './identity.js';
 import { readAllFiles, readDirectory } from './docker/image-files.js';
 import { DockerImages } from './docker/images.js';
 import { DockerLogs } from './docker/logs.js';
 import { removeNetworks } from './docker/network.js';
 import { OutOfMemory } from './docker/out-of-memory.js';
-import { dialSandbox, forward } from './docker/port-forward.js';
+import { dialSandbox } from './docker/port-forward.js';
 import { DockerSandboxes } from './docker/sandboxes.js';
-import type { EngineStats } from './docker/stats.js';
 import { Stopper } from './docker/stopper.js';
+import { forward } from './forward.js';
 import type { HostPorts } from './host-ports.js';
+import { type LoginSources, readLogins } from './node-logins.js';
 import type { PodInterfaces } from './pod-interfaces.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 
-export interface DockerRuntimeOptions {
+export interface DockerRuntimeOptions extends LoginSources {
   readonly docker: Docker | DockerAddress;
   readonly nodeName: string;
   readonly clusterId: string;
@@ -76,9 +76,6 @@ export interface DockerRuntimeOptions {
   readonly hostPorts?: HostPorts | undefined;
   /** Docker's network mode for hostNetwork pods, if the agent runs in a container. */
   readonly hostNetwork?: string | undefined;
-  /** Docker configuration files with registry credentials. They need not exist. */
-  readonly loginFiles?: readonly string[];
-  readonly credentials?: Pick<CredentialProviders, 'loginsFor'> | undefined;
 }
 
 /** Short, because no pod on the node can start in the meantime. */
@@ -304,11 +301,8 @@ export class DockerRuntime implements ContainerRuntime {
     return this.images.find(reference);
   }
 
-  /** Rereads the files every time, because users run `docker login` after a pull has failed. */
-  async logins(reference: string): Promise<readonly string[]> {
-    const { loginFiles = [], credentials } = this.options;
-    const loginTexts = await Promise.all(loginFiles.map((file) => readFile(file, 'utf8').catch(() => '')));
-    return [...loginTexts, ...((await credentials?.loginsFor(reference)) ?? [])];
+  logins(reference: string): Promise<readonly string[]> {
+    return readLogins(this.options, reference);
   }
 
   pullImage(
@@ -362,8 +356,7 @@ export class DockerRuntime implements ContainerRuntime {
     return readCriLog(this.engine, id, range, signal);
   }
 
-  /** Returns a container's resource usage, or undefined if the container is gone. */
-  async stats(id: string): Promise<EngineStats | undefined> {
+  async stats(id: string): Promise<ContainerUsage | undefined> {
     const options = { stream: false, 'one-shot': true } as const;
     const found = await this.engine.find((docker) => docker.getContainer(id).stats(options));
     return found && (await import('./docker/stats.js')).engineStats(found);

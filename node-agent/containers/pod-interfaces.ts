@@ -1,3 +1,12 @@
+/** The `ip` commands that connect a pod. */
+export interface LinkCommands {
+  /** The name of the veth pair's host side. */
+  readonly device: string;
+  /** To run first, in the pod's network namespace. */
+  readonly podSide: readonly string[];
+  readonly machineSide: readonly string[];
+}
+
 /** Manages pods' network interfaces, for a runtime that leaves this to the agent. */
 export interface PodInterfaces {
   /**
@@ -20,6 +29,13 @@ export interface PodInterfaces {
   join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void>;
   /** Like `join`, but does nothing if the sandbox is fully connected. */
   rejoin(pid: number, address: string): Promise<void>;
+  /**
+   * For a runtime whose CNI plug-in connects the sandbox in place of `join`. `hostPid` stands for a process in the
+   * machine's network namespace.
+   */
+  linkCommands?(address: string, hostPid: string): LinkCommands | undefined;
+  /** Makes `hasNewClients` work for a sandbox that was connected with `linkCommands`. Idempotent. */
+  watchClients?(pid: number, address: string): void;
   /**
    * Inspects the host's interfaces once and returns a predicate for whether an address is fully connected, so that
    * `rejoin` can be skipped.

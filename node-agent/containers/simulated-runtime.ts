@@ -85,6 +85,7 @@ export class SimulatedRuntime implements ContainerRuntime {
       cgroupDriver: 'none',
       cgroupVersion: 2,
       hasAppArmor: true,
+      hasSupplementalGroupsPolicy: true,
     };
   }
 

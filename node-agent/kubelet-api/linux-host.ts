@@ -2,7 +2,7 @@
 import { connect } from 'node:net';
 import type { BusStream } from '../../bus/stream.js';
 import type { HostAccess } from '../node/node-streams.js';
-import { forward } from '../containers/docker/port-forward.js';
+import { forward } from '../containers/forward.js';
 import type { QueryEngine } from '../cgroups/engine-usage.js';
 import type { CounterReader, UsageReader } from '../cgroups/usage.js';
 

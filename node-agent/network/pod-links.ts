@@ -7,7 +7,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import type { Clock } from '../../runtime/process/clock.js';
 import { ipRangeText } from '../../schemas/go/ip-address.js';
 import type { PairedAddresses } from '../../networking/services/paired-addresses.js';
-import type { PodInterfaces } from '../containers/pod-interfaces.js';
+import type { LinkCommands, PodInterfaces } from '../containers/pod-interfaces.js';
 import { findExecutable, runExecutable } from './executables.js';
 import { acceptedBy, NewClients } from './new-clients.js';
 import type { PodAddresses } from './pod-addresses.js';
@@ -156,9 +156,13 @@ export class PodLinks implements PodInterfaces {
     return this.#clients.get(address)?.areArriving() ?? false;
   }
 
-  #joinOnce(pid: number, address: string, work: () => Promise<void>): Promise<void> {
+  watchClients(pid: number, address: string): void {
     if (!this.#clients.has(address) && this.options.addresses.indexOf(address) !== undefined)
       this.#clients.set(address, new NewClients(() => acceptedBy(pid), this.options.clock));
+  }
+
+  #joinOnce(pid: number, address: string, work: () => Promise<void>): Promise<void> {
+    this.watchClients(pid, address);
     const joining = this.#joining.get(address) ?? work().finally(() => this.#joining.delete(address));
     this.#joining.set(address, joining);
     return joining;
@@ -166,11 +170,19 @@ export class PodLinks implements PodInterfaces {
 
   /** Configures the pod's side first, so that the host route indicates a complete setup. */
   async #join(pid: number, address: string): Promise<void> {
+    const { device, podSide, machineSide } = this.linkCommands(address, String(process.pid));
+    await runExecutable('nsenter', [...ipInside(pid), '-batch', '-'], linesOf(podSide));
+    // Drop packets with a spoofed source address.
+    await writeFile(`/proc/sys/net/ipv4/conf/${device}/rp_filter`, '1');
+    await runExecutable('ip', ['-batch', '-'], linesOf(machineSide));
+  }
+
+  linkCommands(address: string, hostPid: string): LinkCommands {
     const { gateway, mtuBytes = USUAL_MTU_BYTES } = this.options;
-    const [name, inside] = [this.#nameOf(address), ipInside(pid)];
+    const name = this.#nameOf(address);
     const pair = `link add name eth0 mtu ${mtuBytes} type veth peer name ${name} address ${MACHINE_MAC} mtu ${mtuBytes}`;
     const podSide = [
-      `${pair} netns ${process.pid}`,
+      `${pair} netns ${hostPid}`,
       `addr add ${address}/32 dev eth0`,
       'link set eth0 up',
       `neigh add ${gateway} lladdr ${MACHINE_MAC} dev eth0 nud permanent`,
@@ -179,10 +191,7 @@ export class PodLinks implements PodInterfaces {
     ];
     const machineSide = [`link set ${name} up`, `route replace ${address}/32 dev ${name} src ${gateway}`];
     const six = this.#ipv6Lines(address, name);
-    await runExecutable('nsenter', [...inside, '-batch', '-'], linesOf([...podSide, ...six.podSide]));
-    // Drop packets with a spoofed source address.
-    await writeFile(`/proc/sys/net/ipv4/conf/${name}/rp_filter`, '1');
-    await runExecutable('ip', ['-batch', '-'], linesOf([...six.machineSide, ...machineSide]));
+    return { device: name, podSide: [...podSide, ...six.podSide], machineSide: [...six.machineSide, ...machineSide] };
   }
 
   /** Uses a static neighbor entry and no duplicate address detection, which would otherwise take a second. */

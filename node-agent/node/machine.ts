@@ -92,6 +92,10 @@ export class Machine implements MachineFacts {
     return this.#info?.hasRecursiveReadOnly ?? false;
   }
 
+  get hasSupplementalGroupsPolicy(): boolean {
+    return this.#info?.hasSupplementalGroupsPolicy ?? false;
+  }
+
   get unsafeSysctls(): readonly string[] {
     return this.options.unsafeSysctls ?? [];
   }

@@ -70,19 +70,29 @@ function architecture(name: string): string {
   return name === 'aarch64' ? 'arm64' : name;
 }
 
+/** In the canonical form of a quantity. */
+function binaryQuantity(bytes: number): string {
+  const power = [4, 3, 2, 1].find((candidate) => bytes > 0 && bytes % 1024 ** candidate === 0) ?? 0;
+  return `${bytes / 1024 ** power}${['', 'Ki', 'Mi', 'Gi', 'Ti'][power]}`;
+}
+
 function capacityOf(info: RuntimeInfo | undefined, options: NodeOptions): Record<string, string> {
   return {
     cpu: quantityOfMilli((info?.cpuCores ?? 0) * 1_000),
     memory: `${Math.floor((info?.memoryBytes ?? 0) / 1024)}Ki`,
     pods: String(options.podsMax ?? agentLimits.podsDefault),
+    ...(info?.hugePages &&
+      Object.fromEntries(Object.entries(info.hugePages).map(([name, bytes]) => [name, binaryQuantity(bytes)]))),
     ...options.capacity,
   };
 }
 
-/** Returns the capacity minus the reserved resources. */
+/** Returns the capacity minus the reserved resources. The memory of huge pages is reserved too. */
 export function allocatableOf(info: RuntimeInfo | undefined, options: NodeOptions): Record<string, string> {
   const allocatable = capacityOf(info, options);
-  const reserved = amountsOf(options.reserved);
+  const own = amountsOf(options.reserved);
+  const hugePageBytes = Object.values(info?.hugePages ?? {}).reduce((sum, bytes) => sum + bytes, 0);
+  const reserved: typeof own = { ...own, memory: (own['memory'] ?? 0) + hugePageBytes };
   for (const [name, amount] of Object.entries(amountsOf(allocatable))) {
     if (!reserved[name]) continue;
     const left = Math.max(0, amount - reserved[name]);
@@ -155,8 +165,14 @@ export function nodeStatus(
 /** Declares which optional features a real runtime supports. Simulated runtimes declare nothing. */
 function featuresOf(info: RuntimeInfo | undefined): object {
   if (info?.hasRecursiveReadOnly === undefined) return {};
-  const features = { recursiveReadOnlyMounts: info.hasRecursiveReadOnly, userNamespaces: false };
-  return { features: { supplementalGroupsPolicy: false }, runtimeHandlers: [{ name: '', features }] };
+  const { handlers = [{ name: '', hasRecursiveReadOnly: info.hasRecursiveReadOnly, hasUserNamespaces: false }] } = info;
+  return {
+    features: { supplementalGroupsPolicy: info.hasSupplementalGroupsPolicy ?? false },
+    runtimeHandlers: handlers.map(({ name, hasRecursiveReadOnly, hasUserNamespaces }) => ({
+      name,
+      features: { recursiveReadOnlyMounts: hasRecursiveReadOnly, userNamespaces: hasUserNamespaces },
+    })),
+  };
 }
 
 /** Swap accounting does not count, because it matters only on a machine with swap. */

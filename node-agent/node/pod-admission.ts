@@ -13,6 +13,7 @@ const OS_LABEL = 'kubernetes.io/os';
 
 export interface NodeAdmissionState {
   readonly hasAppArmor: boolean;
+  readonly hasSupplementalGroupsPolicy?: boolean;
   /** Sysctls allowed in addition to the safe ones: names, or prefixes that end in `*`. */
   readonly unsafeSysctls: readonly string[];
   readonly pressures: readonly Pressure[];
@@ -32,7 +33,7 @@ export function findRejection(pod: Pod, machine: NodeAdmissionState): PodVerdict
   const { os } = pod.spec;
   if (os && os.name !== 'linux')
     return { reason: 'PodOSNotSupported', message: "Failed to admit pod as the OS field doesn't match node OS" };
-  if (pod.spec.securityContext?.supplementalGroupsPolicy === 'Strict')
+  if (pod.spec.securityContext?.supplementalGroupsPolicy === 'Strict' && !machine.hasSupplementalGroupsPolicy)
     return {
       reason: 'SupplementalGroupsPolicyNotSupported',
       message: 'SupplementalGroupsPolicy=Strict is not supported in this node',

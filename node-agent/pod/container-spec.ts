@@ -13,6 +13,7 @@ import type {
 } from '../containers/container-runtime.js';
 import { ContainerConfigError } from './environment.js';
 import { expand } from '../../schemas/kinds/pod/expansion.js';
+import { isHugePages } from '../../schemas/kinds/pod/pod-resource-defaults.js';
 import { healthcheckLabel } from './healthcheck-label.js';
 import { oomScoreOf } from './oom-score.js';
 import type { ContainerKind } from './pod-facts.js';
@@ -100,11 +101,15 @@ export function resourcesOf(pod: Pod, container: Container, nodeMemoryBytes: num
   const limits = { ...pod.spec.resources?.limits, ...container.resources?.limits };
   const cpuLimit = limits.cpu;
   const memory = limits.memory === undefined ? 0 : valueOf(limits.memory);
+  const hugePages = Object.entries(limits).flatMap(([name, amount]) =>
+    isHugePages(name) ? [[name, valueOf(amount)] as const] : [],
+  );
   const quota = cpuLimit === undefined ? undefined : cpuQuotaOf(milliOf(cpuLimit));
   return {
     cpuShares: cpuSharesOf(milliOf(requests?.cpu ?? cpuLimit ?? 0)),
     ...(quota === undefined ? {} : { cpuQuotaMicros: quota, cpuPeriodMicros: CPU_PERIOD_MICROS }),
     ...(memory > 0 ? { memoryBytes: memory } : {}),
+    ...(hugePages.length > 0 && { hugePages: Object.fromEntries(hugePages) }),
     oomScoreAdj: oomScoreOf(pod, container, nodeMemoryBytes),
   };
 }
@@ -127,6 +132,7 @@ function securityOf(
     ...(namedUser === undefined ? {} : { user: namedUser }),
     ...(user === undefined && group === undefined ? {} : { user: userText(user, group, image) }),
     ...(groups.length > 0 ? { groups } : {}),
+    ...(shared?.supplementalGroupsPolicy === 'Strict' && { hasOnlyGivenGroups: true }),
     capabilitiesAdd: own?.capabilities?.add ?? [],
     capabilitiesDrop: own?.capabilities?.drop ?? [],
     readOnlyRootFilesystem: own?.readOnlyRootFilesystem ?? false,
@@ -198,9 +204,8 @@ export function sandboxSpec(
   cgroupParent?: string,
   runtimeHandler?: string,
 ): SandboxSpec {
-  const ports = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].flatMap(
-    (container) => container.ports ?? [],
-  );
+  const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
+  const ports = containers.flatMap((container) => container.ports ?? []);
   const sysctls = pod.spec.securityContext?.sysctls ?? [];
   return {
     pod: identityOf(pod),
@@ -211,6 +216,7 @@ export function sandboxSpec(
     hostIPC: pod.spec.hostIPC ?? false,
     ownUsers: pod.spec.hostUsers === false,
     shareProcessNamespace: pod.spec.shareProcessNamespace ?? false,
+    ...(containers.some(({ securityContext }) => securityContext?.privileged) && { privileged: true }),
     ...(dns ? { dns } : {}),
     ...(cgroupParent ? { cgroupParent } : {}),
     ports: pod.spec.hostNetwork

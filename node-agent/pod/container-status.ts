@@ -53,6 +53,8 @@ export function containerStatus(
     imageID: current ? (current.labels[runtimeLabels.imageId] ?? current.imageId) : '',
     ...(current ? { containerID: idText(current, context) } : {}),
   };
+  if (current?.user)
+    status.user = { linux: { ...current.user, supplementalGroups: [...current.user.supplementalGroups] } };
   if (kind !== 'ephemeral') status.started = started;
   if (current && kind !== 'ephemeral') addResources(status, pod, container, observed);
   const mounts = mountsOf(container, context);

@@ -2,12 +2,12 @@
 import { lchown, rm } from 'node:fs/promises';
 import { type PodCgroup, applyPodCgroups } from '../cgroups/cgroup-shares.js';
 import { preparePodSlices, removePodCgroup, removePodSlices } from '../cgroups/pod-cgroup.js';
-import { killExecuted } from '../containers/docker/kill-executed.js';
+import { killExecuted } from '../containers/kill-executed.js';
 import { bindSubPath } from '../volumes/bind-sub-path.js';
 import type { FillTask } from '../volumes/fill-volume.js';
 import { applyFsGroup, type FsGroup } from '../volumes/fs-group.js';
 import { type HostPath, prepareHostPath } from '../volumes/host-path.js';
-import { isMounted, mountTmpfs, unmountBelow } from '../volumes/mounts.js';
+import { isMounted, mountHugePages, mountTmpfs, unmountBelow } from '../volumes/mounts.js';
 import { mountNfs } from '../volumes/nfs.js';
 
 export type RootTask =
@@ -15,8 +15,14 @@ export type RootTask =
   | { readonly kind: 'group'; readonly path: string; readonly group: FsGroup }
   /** Changes the owner of one file. */
   | { readonly kind: 'owner'; readonly path: string; readonly uid: number }
-  /** Mounts a tmpfs volume, unless it is already mounted. */
-  | { readonly kind: 'memory'; readonly path: string; readonly sizeBytes?: number; readonly group?: FsGroup }
+  /** Mounts a tmpfs volume, or with `pageBytes` a hugetlbfs, unless it is already mounted. */
+  | {
+      readonly kind: 'memory';
+      readonly path: string;
+      readonly sizeBytes?: number;
+      readonly pageBytes?: number;
+      readonly group?: FsGroup;
+    }
   /** Mounts an NFS export, unless it is already mounted. */
   | { readonly kind: 'nfs'; readonly source: string; readonly options: readonly string[]; readonly path: string }
   | { readonly kind: 'host-path'; readonly hostPath: HostPath }
@@ -74,8 +80,13 @@ export async function performRootTask(task: RootTask): Promise<void> {
   }
 }
 
-async function makeInMemory({ path, sizeBytes, group }: Extract<RootTask, { kind: 'memory' }>): Promise<void> {
+async function makeInMemory({
+  path,
+  sizeBytes,
+  pageBytes,
+  group,
+}: Extract<RootTask, { kind: 'memory' }>): Promise<void> {
   if (await isMounted(path)) return; // Already in use: keep the file modes that the pod has set.
-  await mountTmpfs(path, sizeBytes);
+  await (pageBytes ? mountHugePages(path, pageBytes) : mountTmpfs(path, sizeBytes));
   if (group) await applyFsGroup(path, group);
 }

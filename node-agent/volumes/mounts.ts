@@ -62,6 +62,10 @@ export async function mountTmpfs(path: string, sizeBytes: number | undefined): P
   await run('mount', ['-t', 'tmpfs', '-o', options.join(','), 'tmpfs', path]);
 }
 
+export async function mountHugePages(path: string, pageBytes: number): Promise<void> {
+  await run('mount', ['-t', 'hugetlbfs', '-o', `mode=0777,pagesize=${pageBytes}`, 'nodev', path]);
+}
+
 /** `source` is used literally (`/proc/…/fd/…`) and is not resolved again. */
 export async function mountBind(source: string, path: string): Promise<void> {
   await run('mount', ['--no-canonicalize', '--bind', source, path]);

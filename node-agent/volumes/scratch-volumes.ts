@@ -1,8 +1,10 @@
-/** A pod's `emptyDir` volumes, on disk and in memory. */
+/** A pod's `emptyDir` volumes, on disk, in memory and in huge pages. */
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { podCgroupResourcesOf } from '../../schemas/kinds/pod/pod-cgroup-resources.js';
+import { podRequests } from '../../schemas/kinds/pod/pod-requests.js';
+import { isHugePages } from '../../schemas/kinds/pod/pod-resource-defaults.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
 import type { RootWork } from '../root-work/root-tasks.js';
@@ -10,6 +12,21 @@ import type { NodeAllocatable } from './downward-api.js';
 import { writersOf } from './fs-group.js';
 import { type PodDirectories, VOLUME_MODE } from './pod-directories.js';
 import { VolumeError } from './pod-volumes.js';
+
+/** Returns the page size of the medium `HugePages` or `HugePages-2Mi`. Throws VolumeError with the kubelet's messages. */
+function pageBytesOf({ spec }: Pod, medium: string): number {
+  const requested = Object.keys(podRequests(spec)).filter(isHugePages);
+  const sizes = new Set(requested.map((name) => valueOf(name.slice('hugepages-'.length))));
+  if (medium === 'HugePages' && sizes.size > 1)
+    throw new VolumeError(`medium: ${medium} can't be used if container requests multiple huge page sizes`);
+  const wanted = medium.replace('HugePages', 'hugepages');
+  const name = requested.find((candidate) => medium === 'HugePages' || candidate === wanted);
+  if (name === undefined)
+    throw new VolumeError(
+      `medium ${medium}: hugePages storage requested, but there is no resource request for huge pages`,
+    );
+  return valueOf(name.slice('hugepages-'.length));
+}
 
 export class ScratchVolumes {
   constructor(
@@ -20,6 +37,11 @@ export class ScratchVolumes {
 
   /** Creates the volume only once, so that its contents survive container restarts. */
   async create(pod: Pod, { medium, sizeLimit }: NonNullable<Volume['emptyDir']>, path: string): Promise<void> {
+    if (medium?.startsWith('HugePages')) {
+      const pageBytes = pageBytesOf(pod, medium);
+      await mkdir(path, { recursive: true, mode: 0o755 });
+      return this.asRoot({ kind: 'memory', path, pageBytes, group: writersOf(pod) });
+    }
     if (medium && medium !== 'Memory') throw new VolumeError(`unknown storage medium "${medium}"`);
     const group = writersOf(pod);
     if (medium === 'Memory') {

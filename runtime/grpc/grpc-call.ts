@@ -9,6 +9,10 @@ export interface Method<Q extends Fields, A extends Fields> {
   readonly path: string;
   readonly request: Q;
   readonly reply: A;
+  /** Headers that every call sends. */
+  readonly metadata?: Readonly<Record<string, string>>;
+  /** Replaces the usual limit of 4 MiB. */
+  readonly replyBytesMax?: number;
 }
 
 interface Call<Q extends Fields, A extends Fields> {
@@ -25,27 +29,39 @@ interface Call<Q extends Fields, A extends Fields> {
  */
 export async function callOver<Q extends Fields, A extends Fields>(
   session: ClientHttp2Session,
-  { method: { path, request: requestType, reply }, request, onMessage, deadlineMs }: Call<Q, A>,
+  { method, request, onMessage, deadlineMs }: Call<Q, A>,
   signal?: AbortSignal,
 ): Promise<void> {
+  const body = framed(encode(method.request, request));
   const stream = session.request({
+    ...method.metadata,
     ':method': 'POST',
-    ':path': path,
+    ':path': method.path,
     'content-type': 'application/grpc',
     te: 'trailers',
-    ...(deadlineMs === undefined ? {} : { 'grpc-timeout': `${Math.ceil(deadlineMs)}m` }),
+    ...(deadlineMs === undefined ? {} : { 'grpc-timeout': timeoutText(deadlineMs) }),
   });
-  stream.end(framed(encode(requestType, request)));
+  stream.end(body);
   try {
-    await waitForEnd(stream, (bytes) => onMessage(decode(reply, bytes)), signal);
+    await waitForEnd(
+      stream,
+      new Frames(method.replyBytesMax),
+      (bytes) => onMessage(decode(method.reply, bytes)),
+      signal,
+    );
   } finally {
     stream.destroy();
   }
 }
 
+/** The header's number has at most eight digits. */
+const timeoutText = (ms: number): string =>
+  ms < 1e8 - 1 ? `${Math.ceil(ms)}m` : `${Math.min(1e8 - 1, Math.ceil(ms / 1_000))}S`;
+
 /** A stream that closes without a status is reported as Unavailable: the outcome of the call is unknown. */
 function waitForEnd(
   stream: ClientHttp2Stream,
+  frames: Frames,
   onMessage: (bytes: Buffer) => void,
   signal?: AbortSignal,
 ): Promise<void> {
@@ -55,7 +71,6 @@ function waitForEnd(
       stream.close(constants.NGHTTP2_CANCEL);
     };
     signal?.addEventListener('abort', cancel, { once: true });
-    const frames = new Frames();
     let [status, text] = ['', ''];
     const note = (headers: Record<string, unknown>) => {
       const { 'grpc-status': code, 'grpc-message': grpcMessage } = headers;

@@ -1,5 +1,5 @@
 /**
- * A gRPC client for Unix sockets, built on node:http2. Used for storage drivers, device plugins and KMS plugins.
+ * A gRPC client for Unix sockets, built on node:http2. Used for container runtimes and for plugins.
  *
  * The library @grpc/grpc-js (1.14) cannot replace it: closing a channel does not close a connection whose HTTP/2
  * handshake is unanswered, so every call to a hung plugin and every probe of a hung pod would leak a socket.
@@ -20,6 +20,8 @@ export class GrpcClient {
   constructor(
     private readonly socketPath: string,
     private readonly clock: Clock,
+    /** Without `keepsProcessAlive`, the process may exit during a call. With it, the client must be closed. */
+    private readonly options: { readonly keepsProcessAlive?: boolean } = {},
   ) {}
 
   /** Makes a unary call. Throws GrpcError. */
@@ -63,7 +65,7 @@ export class GrpcClient {
     if (this.#session && !this.#session.closed && !this.#session.destroyed) return this.#session;
     const session = connect(AUTHORITY, { createConnection: () => connectSocket(socketPath) });
     session.on('error', () => {}); // Each stream reports the error to its own caller.
-    session.unref();
+    if (!this.options.keepsProcessAlive) session.unref();
     this.#session = session;
     return session;
   }

@@ -1,6 +1,6 @@
 /**
  * Encodes and decodes the subset of the protobuf wire format (https://protobuf.dev/programming-guides/encoding/) that
- * node plugins and KMS plugins use. A message is described by a table of fields, from which its TypeScript type is
+ * container runtimes and plugins use. A message is described by a table of fields, from which its TypeScript type is
  * inferred. Absent fields decode as undefined, and unknown fields are skipped.
  */
 import { bufferOf } from '../../schemas/meta/buffer-of.js';
@@ -58,7 +58,18 @@ export const message = <F extends Fields>(fields: F): FieldType<Message<F>> => (
   read: (raw) => decode(fields, bytesOf(raw)),
 });
 
-/** A repeated field. Does not support numbers, which use the packed encoding. */
+/** A repeated number. It is written unpacked, which every parser accepts, and read in both encodings. */
+export const wholes: FieldType<readonly number[]> = {
+  write: (values) => values.flatMap((value) => whole.write(value)),
+  read(raw, before = []) {
+    if (typeof raw === 'bigint') return [...before, whole.read(raw, undefined)];
+    const values = [...before];
+    for (const reader = new WireReader(raw); !reader.isAtEnd; ) values.push(Number(reader.int64()));
+    return values;
+  },
+};
+
+/** A repeated field of anything but numbers. */
 export const list = <T>(item: FieldType<T>): FieldType<readonly T[]> => ({
   write: (values) => values.flatMap((value) => item.write(value)),
   read: (raw, before = []) => [...before, item.read(raw, undefined)],
@@ -102,9 +113,20 @@ export function encode<F extends Fields>(fields: F, value: Message<F>): Buffer {
   return Buffer.concat(parts);
 }
 
+type FieldIndex = ReadonlyMap<number, { readonly name: string; readonly type: FieldType<unknown> }>;
+const indexes = new WeakMap<Fields, FieldIndex>();
+
+function indexOf(fields: Fields): FieldIndex {
+  const known = indexes.get(fields);
+  if (known) return known;
+  const index = new Map(Object.entries(fields).map(([name, [number, type]]) => [number, { name, type }]));
+  indexes.set(fields, index);
+  return index;
+}
+
 /** Throws WireError for malformed input. */
 export function decode<F extends Fields>(fields: F, bytes: Buffer): Message<F> {
-  const byNumber = new Map(Object.entries(fields).map(([name, [number, type]]) => [number, { name, type }]));
+  const byNumber = indexOf(fields);
   const values: Record<string, unknown> = {};
   const reader = new WireReader(bytes);
   while (!reader.isAtEnd) {

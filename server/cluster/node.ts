@@ -7,7 +7,7 @@ import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js
 import { resolveMachineOptions, type MachineChoice } from '../node/resolve-machine-options.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import type { NodeRegistrationFlags } from '../flags/node-registration-flags.js';
-import { persistMachine } from '../node/persisted-machine.js';
+import { isRuntimeChanged, persistMachine } from '../node/persisted-machine.js';
 import { nodeNamesOf, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
 import { ChaosServer } from '../process/chaos-server.js';
@@ -35,6 +35,12 @@ export function runNode(options: NodeOptions): Promise<void> {
     const name = processName(options);
     const machineOptions = await resolveMachineOptions(options, context.dataDirectory, context.progress);
     nodeNamesOf(machineOptions, name); // Validate now, not after waiting for NATS.
+    if (machineOptions.runtime !== 'simulated' && isRuntimeChanged(machineOptions, context.dataDirectory))
+      await (await import('../lifecycle/change-runtime.js')).changeRuntime(
+        machineOptions,
+        context.dataDirectory,
+        context.progress,
+      );
     // `troupe down` finds this agent by the ID and the run file.
     const network = resolveNetworkSwitch(
       context.dataDirectory,
@@ -55,7 +61,7 @@ export function runNode(options: NodeOptions): Promise<void> {
     });
     await waitBrieflyForBus(connecting, context);
     // Simulated pods make no connections, so simulated nodes do not wait for the Service CIDR.
-    const link = machineOptions.runtime === 'docker' ? new UpLink(lazyBus, name, context.random) : undefined;
+    const link = machineOptions.runtime !== 'simulated' ? new UpLink(lazyBus, name, context.random) : undefined;
     const serviceRange = link ? await resolveServiceRange(link, connecting, context) : DEFAULT_SERVICE_RANGE;
     const machine = await startMachine(machineOptions, {
       ...context,

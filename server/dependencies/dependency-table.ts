@@ -36,6 +36,19 @@ const table = {
     version: { min: '20.10', flag: '--version' },
     otherwise: 'install it as described at https://docs.docker.com/engine/install/',
   },
+  containerd: {
+    title: 'containerd',
+    programs: ['containerd'],
+    packages: { 'apt-get': ['containerd', 'containerd.io'], dnf: ['containerd', 'containerd.io'] },
+    // The first with version 1 of CRI.
+    version: { min: '1.6', flag: '--version' },
+    otherwise: 'install it (https://github.com/containerd/containerd/releases) on the PATH',
+  },
+  ctr: {
+    ...tool('ctr', 'containerd', 'containerd'),
+    packages: { 'apt-get': ['containerd', 'containerd.io'], dnf: ['containerd', 'containerd.io'] },
+  },
+  runc: tool('runc', 'runc', 'runc'),
   // Debian's docker.io only recommends these three. The client has been a separate package since Debian 13.
   dockerClient: { ...tool('docker', 'docker-cli', 'docker-cli'), isOptional: true },
   apparmor: { ...tool('apparmor_parser', 'apparmor', 'apparmor-parser'), isOptional: true },
@@ -90,8 +103,15 @@ const table = {
 export type DependencyName = keyof typeof table;
 export const DEPENDENCIES: Readonly<Record<DependencyName, Dependency>> = table;
 
-/** For containers, the Service network and the demo. */
-export const ENGINE_DEPENDENCIES: readonly DependencyName[] = ['docker', 'iptables', 'busybox', 'ip', 'nft', 'ipvsadm'];
+/** For the Service network and the demo. */
+export const NETWORK_DEPENDENCIES: readonly DependencyName[] = ['iptables', 'busybox', 'ip', 'nft', 'ipvsadm'];
+export const ENGINE_DEPENDENCIES: readonly DependencyName[] = ['docker', ...NETWORK_DEPENDENCIES];
+export const CONTAINERD_DEPENDENCIES: readonly DependencyName[] = [
+  'containerd',
+  'ctr',
+  'runc',
+  ...NETWORK_DEPENDENCIES,
+];
 
 /** Before version 3.5, etcd exits on arm64 unless this variable is set. */
 export const etcdEnvironment = (cpu: string = process.arch): Record<string, string> =>

@@ -33,10 +33,13 @@ export async function planDependencies(
   software: Software = localSoftware(),
 ): Promise<DependencyPlan> {
   const { manager, inspect } = software;
-  const isDockerNew = names.includes('docker') && inspect('docker').kind === 'missing';
-  const lacking = [...names, ...(isDockerNew ? dockerCompanions() : [])].filter(
-    (one) => inspect(one).kind !== 'usable',
-  );
+  const isNew = (name: DependencyName) => names.includes(name) && inspect(name).kind === 'missing';
+  const companions: readonly DependencyName[] = isNew('docker')
+    ? ['dockerClient', ...runtimeCompanions()]
+    : isNew('containerd')
+      ? runtimeCompanions()
+      : [];
+  const lacking = [...names, ...companions].filter((one) => inspect(one).kind !== 'usable');
   if (!manager || lacking.length === 0) return decide(lacking, new Map(), software);
   const wanted = lacking.flatMap((name) => DEPENDENCIES[name].packages[manager.tool]);
   const attempt = async () => decide(lacking, await manager.candidates(wanted), software);
@@ -82,9 +85,9 @@ function describe({ title, version }: Dependency, state: DependencyState): strin
 
 const otherwise = (dependency: Dependency): string => dependency.otherwise ?? `install ${dependency.title} on the PATH`;
 
-/** Without apparmor_parser, Docker starts no container on a kernel that has AppArmor enabled. */
-function dockerCompanions(): readonly DependencyName[] {
-  const always = ['dockerClient', 'caCertificates'] as const;
+/** Without apparmor_parser, a runtime starts no container on a kernel that has AppArmor enabled. */
+function runtimeCompanions(): readonly DependencyName[] {
+  const always = ['caCertificates'] as const;
   try {
     return readFileSync('/sys/module/apparmor/parameters/enabled', 'utf8').startsWith('Y')
       ? [...always, 'apparmor']

@@ -1,4 +1,4 @@
-/** `troupe down` for a cluster whose node runs in a container. The counterpart of DockerCleanup. */
+/** `troupe down` for a cluster whose node runs in a container. The counterpart of NodeCleanup. */
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { nodesInDocker, removeClusterFromDocker } from '../../node-agent/containers/docker-cleanup.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';

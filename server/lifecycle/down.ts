@@ -13,7 +13,7 @@ import {
   assertWritable,
 } from '../node/data-directory.js';
 import { readContainerRecord } from '../node/container/container-record.js';
-import { DockerCleanup } from './docker-cleanup.js';
+import { NodeCleanup } from './node-cleanup.js';
 import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../process/machine-directories.js';
 import { Progress } from '../process/progress.js';
 import { confirm, isInteractive } from '../process/prompt.js';
@@ -65,7 +65,7 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
   await (await import('../../node-agent/dns/stale-address.js')).removeStaleDnsAddress(dataDirectory);
   const cleanup = container
     ? new (await import('./container-node-cleanup.js')).ContainerNodeCleanup(container.docker, dataDirectory, progress)
-    : new DockerCleanup(dataDirectory, progress);
+    : new NodeCleanup(dataDirectory, progress);
   await cleanup.remove(purge && !yes, purge); // A purge deletes the volumes, so pods need no graceful stop.
   try {
     await cleanup.asRoot({ kind: 'unmount', path: path.join(dataDirectory, 'pods') });

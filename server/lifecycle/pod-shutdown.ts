@@ -3,21 +3,15 @@ import path from 'node:path';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { KillerServices } from '../../node-agent/pod/container-killer.js';
 import { NodeShutdown } from '../../node-agent/node/node-shutdown.js';
-import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
-import { nodesInDocker } from '../../node-agent/containers/docker-cleanup.js';
-import { DockerRuntime } from '../../node-agent/containers/docker-runtime.js';
 import { NetworkProbeTransport } from '../../node-agent/probes/network-probe-transport.js';
-import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
-import type { Clock } from '../../runtime/process/clock.js';
+import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import type { Progress } from '../process/progress.js';
 import { archiveLastLogs } from './archive-last-logs.js';
+import type { RuntimeCleanup } from './runtime-cleanup.js';
 
 export interface PodShutdownOptions {
-  readonly docker: DockerAddress;
-  readonly clusterId: string;
-  readonly clock: Clock;
-  readonly asRoot: RootWork;
+  readonly runtime: RuntimeCleanup;
   readonly progress: Progress;
   /** The directory with the agent's saved pod state. */
   readonly dataDirectory: string;
@@ -32,20 +26,23 @@ const namedMax = 5;
  * Throws RuntimeError.
  */
 export async function terminatePods(options: PodShutdownOptions): Promise<void> {
-  const { docker, clusterId, clock, asRoot, dataDirectory, progress, ownsArchive } = options;
+  const { dataDirectory, progress, ownsArchive } = options;
   const known = (await new FileAgentState(path.join(dataDirectory, 'agent.json')).load())?.pods ?? [];
-  const logger = silentLogger;
+  const [clock, logger] = [new SystemClock(), silentLogger];
   const event: KillerServices['event'] = ({ metadata: { namespace, name } }, type, _reason, message, container) => {
     if (type === 'Warning') progress.print(`${namespace}/${name}, container ${container}: ${message}`);
   };
-  const nodeNames = await nodesInDocker(docker, clusterId, clock);
+  const nodeNames = await options.runtime.nodeNames();
   for (const nodeName of nodeNames) {
-    const runtime = new DockerRuntime({ docker, nodeName, clusterId, clock, logger, asRoot });
+    const runtime = options.runtime.openDriver(nodeName);
     const services = { runtime, clock, logger, transport: new NetworkProbeTransport(), event };
-    await runWithProgress(await NodeShutdown.of(services, known), progress);
-    if (ownsArchive && nodeName === nodeNames.at(-1))
-      await archiveLastLogs({ dataDirectory, runtime, clock, print: (line) => progress.print(line) });
-    await runtime.close();
+    try {
+      await runWithProgress(await NodeShutdown.of(services, known), progress);
+      if (ownsArchive && nodeName === nodeNames.at(-1))
+        await archiveLastLogs({ dataDirectory, runtime, clock, print: (line) => progress.print(line) });
+    } finally {
+      await runtime.close();
+    }
   }
 }
 
@@ -64,7 +61,7 @@ async function runWithProgress(shutdown: NodeShutdown, progress: Progress): Prom
     progress.print(`Killing pods that did not terminate: ${shortList(shutdown.remaining)}`);
 }
 
-const shortList = (names: readonly string[]): string =>
+export const shortList = (names: readonly string[]): string =>
   names.length > namedMax
     ? `${names.slice(0, namedMax).join(', ')} and ${names.length - namedMax} more`
     : names.join(', ');

@@ -4,16 +4,17 @@
  */
 import { realpathSync } from 'node:fs';
 import { knownClusterId } from '../node/cluster-id.js';
+import { runsContainers } from '../flags/runtime-name.js';
 import { runningClusters } from './running-clusters.js';
 
-/** Returns the data directory of another running cluster with the same ID and the docker runtime. */
+/** Returns the data directory of another running cluster with the same ID and real containers. */
 export function findRunningOriginal(dataDirectory: string): string | undefined {
   const clusterId = knownClusterId(dataDirectory);
   if (clusterId === undefined) return undefined;
   const own = realpathSync(dataDirectory);
   const twin = runningClusters().find(
     ({ directory, run }) =>
-      run.runtime === 'docker' && knownClusterId(directory) === clusterId && realpathSync(directory) !== own,
+      runsContainers(run.runtime) && knownClusterId(directory) === clusterId && realpathSync(directory) !== own,
   );
   return twin?.directory;
 }

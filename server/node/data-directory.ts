@@ -23,6 +23,7 @@ import { machineFiles } from './persisted-machine.js';
 import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy.js';
 import { dataPathFile } from './data-path-file.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
+import { containerdDirectory, criDirectory } from './runtimes/runtime-directories.js';
 import { sinkCursorsFile } from './sink-cursors-file.js';
 
 /**
@@ -49,6 +50,8 @@ const clusterFiles = [
   'store',
   logArchiveDirectory,
   historyDirectory,
+  containerdDirectory,
+  criDirectory,
   ...ofAgent,
 ];
 

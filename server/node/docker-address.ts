@@ -102,3 +102,7 @@ function readJson(file: string) {
     throw new Error(`failed to read ${file}`, { cause: error });
   }
 }
+
+/** Whether this is the engine that the machine's own service runs. */
+export const isSystemEngine = (docker: DockerAddress): boolean =>
+  'socketPath' in docker && /^(\/var)?\/run\/docker\.sock$/.test(docker.socketPath);

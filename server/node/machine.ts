@@ -1,4 +1,4 @@
-/** Starts this process's nodes: one agent on Docker, or any number of simulated ones. */
+/** Starts this process's nodes: one agent on a container runtime, or any number of simulated ones. */
 import { hostname } from 'node:os';
 import { type Bus, NoResponderError } from '../../bus/bus.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
@@ -26,30 +26,36 @@ import { createArchiveOpener } from './machine-logs.js';
 import type { NetworkSwitch } from './machine-network.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import type { DnsChoice } from './node-dns.js';
+import type { CriRuntimeName } from '../flags/runtime-name.js';
 import type { OpenKubeletPort } from '../api/kubelet-port.js';
 import type { OpenPodsApi } from '../api/pods-api.js';
 import type { Progress } from '../process/progress.js';
 
+/** The settings of an agent that runs real containers. */
+interface AgentSettings {
+  readonly engineLocation?: EngineLocation;
+  readonly unsafeSysctls?: readonly string[];
+  readonly seccompDefault?: boolean | undefined;
+  readonly reserved?: Readonly<Record<string, string>> | undefined;
+  readonly providers?: readonly CredentialProvider[] | undefined;
+  /** The default depends on the command that runs the agent. */
+  readonly thresholds?: readonly Threshold[] | undefined;
+  readonly shutdownSeconds?: number | undefined;
+  readonly upstream?: UpstreamChoice | undefined;
+  readonly dns?: DnsChoice | undefined;
+  readonly serviceDriver?: ServiceDriver | undefined;
+  /** With `yes`, HAProxy is installed without asking. */
+  readonly edge?: IngressProxyFlags & { readonly yes?: boolean };
+}
+
 export type MachineOptions = { readonly logs?: LogArchiveLimits } & (
-  | {
+  | (AgentSettings & { readonly runtime: CriRuntimeName; readonly container?: undefined })
+  | (AgentSettings & {
       readonly runtime: 'docker';
       readonly docker: DockerAddress;
-      readonly engineLocation?: EngineLocation;
       /** Set if the agent runs in a container on the engine's machine, with these options instead of the others. */
       readonly container?: ContainerNodeOptions;
-      readonly unsafeSysctls?: readonly string[];
-      readonly seccompDefault?: boolean | undefined;
-      readonly reserved?: Readonly<Record<string, string>> | undefined;
-      readonly providers?: readonly CredentialProvider[] | undefined;
-      /** The default depends on the command that runs the agent. */
-      readonly thresholds?: readonly Threshold[] | undefined;
-      readonly shutdownSeconds?: number | undefined;
-      readonly upstream?: UpstreamChoice | undefined;
-      readonly dns?: DnsChoice | undefined;
-      readonly serviceDriver?: ServiceDriver | undefined;
-      /** With `yes`, HAProxy is installed without asking. */
-      readonly edge?: IngressProxyFlags & { readonly yes?: boolean };
-    }
+    })
   | {
       readonly runtime: 'simulated';
       readonly nodes: number;
@@ -61,6 +67,8 @@ export type MachineOptions = { readonly logs?: LogArchiveLimits } & (
       readonly isStandIn?: boolean;
     }
 );
+
+export type RealMachineOptions = Exclude<MachineOptions, { runtime: 'simulated' }>;
 
 export interface MachineDependencies {
   readonly progress: Pick<Progress, 'print'>;
@@ -80,7 +88,7 @@ export interface MachineDependencies {
   readonly isControlPlane?: boolean;
   /** The labels and taints that its nodes register with. */
   readonly registration?: Pick<NodeAgentOptions, 'labels' | 'taints'>;
-  /** Absent if pods use only Docker's default network. */
+  /** Absent if pods use only the runtime's own network. */
   readonly network?: NetworkSwitch | 'undecided';
   /** The IPv6 Service CIDR. Absent in an IPv4-only cluster. */
   readonly services6?: string | undefined;
@@ -135,8 +143,8 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
   const annotations = keys === '' ? undefined : { [FLAG_LABELS_ANNOTATION]: keys };
   const agents: NodeAgentOptions = { apiService, onRegistrationError, ...deps.registration, labels, annotations };
   const machine =
-    options.runtime === 'docker'
-      ? await (await import('./docker-machine.js')).startDocker(options, nodeNames[0]!, deps, {
+    options.runtime !== 'simulated'
+      ? await (await import('./real-machine.js')).startRealMachine(options, nodeNames[0]!, deps, {
           ...agents,
           unsafeSysctls: options.unsafeSysctls,
           seccompDefault: options.seccompDefault,
@@ -171,7 +179,7 @@ export const describeRegistrationError = (error: Error): string =>
 /** Returns one name, or one per simulated node. Throws if a name is invalid. */
 export function nodeNamesOf(options: MachineOptions, name?: string): readonly string[] {
   const names =
-    options.runtime === 'docker'
+    options.runtime !== 'simulated'
       ? [name ?? machineName()]
       : Array.from({ length: options.nodes }, (_, i) => `${name ?? 'node'}-${i + 1}`);
   const invalid = names.find((candidate) => dns1123Subdomain(candidate).length + labelValue(candidate).length > 0);
@@ -193,8 +201,8 @@ export function machineName(host = hostname()): string {
  */
 export async function loadMachine(options: MachineOptions): Promise<unknown> {
   if (options.runtime === 'docker' && options.container) return undefined;
-  return options.runtime === 'docker'
-    ? (await import('./docker-machine.js')).loadDocker()
+  return options.runtime !== 'simulated'
+    ? (await import('./real-machine.js')).loadAgent(options)
     : import('../../node-agent/node/simulated-fleet.js');
 }
 

@@ -1,7 +1,6 @@
 /** Starts cluster DNS on this node. If the agent cannot run it, pods use the machine's resolver. */
 import type { NodeDns } from '../../node-agent/dns/node-dns.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
-import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { dnsAddress } from '../../schemas/kinds/core/dns-service-objects.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import type { MachineDependencies } from './machine.js';
@@ -21,16 +20,12 @@ export async function externalDnsAddress(deps: MachineDependencies, hasNetwork: 
   return dnsAddress(apiServiceOf(deps.serviceRange).host);
 }
 
-/**
- * Returns undefined for an engine reached over TCP, whose pods may be on another machine, and without root, which is
- * needed to add an address.
- */
+/** Returns undefined without root, which is needed to add an address. */
 export async function openNodeDns(
-  docker: DockerAddress,
   deps: MachineDependencies,
   upstream: UpstreamChoice | undefined,
 ): Promise<NodeDns | undefined> {
-  if (!('socketPath' in docker) || process.geteuid?.() !== 0) return undefined;
+  if (process.geteuid?.() !== 0) return undefined;
   const { NodeDns } = await import('../../node-agent/dns/node-dns.js');
   try {
     return await NodeDns.open({

@@ -9,15 +9,18 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { AuthorizationMode } from '../auth/authorization.js';
 import type { MachineChoice } from './resolve-machine-options.js';
 import type { MachineOptions } from './machine.js';
+import type { CriRuntimeName, RuntimeName } from '../flags/runtime-name.js';
 
 export interface PersistedMachine extends PersistedApi {
   /** Absent if simulated nodes were only a fallback, so that a later start can switch to Docker. */
-  readonly runtime?: 'docker' | 'simulated';
+  readonly runtime?: RuntimeName;
   readonly nodes?: number;
   /** The nodes are defined by the saved copy of the shapes file. */
   readonly isShaped?: boolean;
   /** The engine that has, or last had, the cluster's containers. */
   readonly docker?: DockerAddress;
+  /** The same for a CRI runtime. At most one of the two is set. */
+  readonly cri?: CriRuntimeName;
 }
 
 /** The API settings of the last start. Absent for a standalone agent, and in clusters of older versions. */
@@ -41,6 +44,13 @@ export function readPersistedMachine(dataDirectory: string): PersistedMachine | 
   }
 }
 
+/** Whether the node has, or last had, its containers in another runtime. */
+export function isRuntimeChanged({ runtime }: Pick<MachineOptions, 'runtime'>, dataDirectory: string): boolean {
+  const persisted = readPersistedMachine(dataDirectory);
+  const before = persisted?.cri ?? (persisted?.docker && 'docker');
+  return runtime !== 'simulated' && before !== undefined && before !== runtime;
+}
+
 /** Call this once the cluster is running, so that a failed start changes nothing. */
 export function persistMachine(dataDirectory: string, machine: MachineOptions, api: PersistedApi = {}): void {
   const file = path.join(dataDirectory, machineFile);
@@ -53,9 +63,10 @@ export function persistMachine(dataDirectory: string, machine: MachineOptions, a
 
 function toPersisted(machine: MachineOptions, before: PersistedMachine = {}): PersistedMachine {
   if (machine.runtime === 'docker') return { runtime: 'docker', docker: machine.docker };
+  if (machine.runtime !== 'simulated') return { runtime: machine.runtime, cri: machine.runtime };
   const { nodes, shapes, isStandIn } = machine;
-  const docker = before.docker && { docker: before.docker };
-  return isStandIn ? { ...docker } : { runtime: 'simulated', nodes, ...(shapes && { isShaped: true }), ...docker };
+  const last = { ...(before.docker && { docker: before.docker }), ...(before.cri && { cri: before.cri }) };
+  return isStandIn ? last : { runtime: 'simulated', nodes, ...(shapes && { isShaped: true }), ...last };
 }
 
 /**
@@ -68,7 +79,7 @@ export function withPersistedDefaults(
 ): MachineChoice {
   if (!persisted?.runtime || choice.nodeShapes !== undefined) return choice;
   const runtime = choice.runtime ?? ((choice.nodes ?? 1) > 1 ? 'simulated' : persisted.runtime);
-  if (runtime === 'docker' || persisted.runtime === 'docker' || choice.nodes !== undefined)
+  if (runtime !== 'simulated' || persisted.runtime !== 'simulated' || choice.nodes !== undefined)
     return { ...choice, runtime };
   const shapes = persisted.isShaped && { nodeShapes: path.join(dataDirectory, shapesCopy) };
   return { ...choice, runtime, nodes: persisted.nodes, ...shapes };

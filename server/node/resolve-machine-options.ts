@@ -1,4 +1,7 @@
-/** Selects the container runtime: Docker if it is running or can be installed, otherwise the simulated runtime. */
+/**
+ * Selects the container runtime. Without a choice, that is Docker if it is running or can be installed, and otherwise the
+ * simulated runtime.
+ */
 import { parseThresholds } from '../../node-agent/housekeeping/thresholds.js';
 import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
 import { type DockerAddress, dockerHostOf } from '../../node-agent/containers/docker-address.js';
@@ -12,10 +15,11 @@ import { type PersistedMachine, readPersistedMachine, withPersistedDefaults } fr
 import type { MachineOptions } from './machine.js';
 import type { DnsChoice } from './node-dns.js';
 import { parseSystemReserved } from './reserved-resources.js';
+import { describeRuntime, isCriRuntime, runsContainers, type RuntimeName } from '../flags/runtime-name.js';
 import type { Progress } from '../process/progress.js';
 
 export interface MachineChoice extends IngressProxyFlags, LogArchiveFlags {
-  readonly runtime?: 'docker' | 'simulated';
+  readonly runtime?: RuntimeName;
   /** The number of simulated nodes. Defaults to one, or to the total in the shapes file. */
   readonly nodes?: number;
   /** The path of the node shapes file. */
@@ -39,7 +43,7 @@ export interface MachineChoice extends IngressProxyFlags, LogArchiveFlags {
 }
 
 /**
- * Flags that are not given keep their values from the last start. Throws if Docker is required but unavailable, or
+ * Flags that are not given keep their values from the last start. Throws if a required runtime is unavailable, or
  * ShapesError.
  */
 export async function resolveMachineOptions(
@@ -68,6 +72,18 @@ async function resolveRuntime(
     warnSimulatedNodes(nodes, persisted, progress);
   if (options.runtime === 'simulated' || (nodes > 1 && options.runtime === undefined))
     return { runtime: 'simulated', nodes };
+  const unsafeSysctls = options.allowedUnsafeSysctls?.split(',').map((name) => name.trim());
+  const { seccompDefault, serviceDriver, dns, yes } = options;
+  const edge = { ...pickIngressProxyFlags(options), yes };
+  const own = { unsafeSysctls, seccompDefault, reserved, thresholds, shutdownSeconds, upstream, serviceDriver, edge };
+  if (isCriRuntime(options.runtime)) {
+    if (nodes > 1)
+      throw new Error(
+        `${describeRuntime(options.runtime)} runs one node, not ${nodes}: remove --nodes, or use --runtime simulated`,
+      );
+    await (await import('./runtimes/ensure-cri.js')).ensureCri(options.runtime, yes, progress);
+    return { runtime: options.runtime, providers, dns, ...own };
+  }
   const engine = await ensureEngine(resolveDockerAddress(persisted?.docker), {
     assumeYes: options.yes,
     dataDirectory,
@@ -76,10 +92,6 @@ async function resolveRuntime(
   if (engine.kind === 'answers') {
     warnAboutEngine(engine.docker, persisted, progress);
     if (nodes > 1) progress.print(`The docker runtime runs one node, not ${nodes}. For more, use --runtime simulated`);
-    const unsafeSysctls = options.allowedUnsafeSysctls?.split(',').map((name) => name.trim());
-    const { seccompDefault, serviceDriver, dns, yes } = options;
-    const edge = { ...pickIngressProxyFlags(options), yes };
-    const own = { unsafeSysctls, seccompDefault, reserved, thresholds, shutdownSeconds, upstream, serviceDriver, edge };
     const engineLocation = await (await import('./engine-location.js')).locateEngine(engine.docker);
     return { runtime: 'docker', docker: engine.docker, engineLocation, providers, dns, ...own };
   }
@@ -110,10 +122,10 @@ async function secondsOf({ shutdownGracePeriod: period }: MachineChoice): Promis
 
 /** Users of tools such as kind expect `--nodes 3` to create real nodes. */
 function warnSimulatedNodes(nodes: number, persisted: PersistedMachine | undefined, progress: Progress): void {
-  const left =
-    persisted?.runtime === 'docker'
-      ? " This cluster's existing Docker containers are unmanaged until you start it with --runtime docker."
-      : '';
+  const { runtime } = persisted ?? {};
+  const left = runsContainers(runtime)
+    ? ` This cluster's existing ${runtime === 'docker' ? 'Docker ' : ''}containers are unmanaged until you start it with --runtime ${runtime}.`
+    : '';
   progress.print(`--nodes ${nodes} creates simulated nodes, which run no real containers.${left}`);
 }
 
@@ -126,7 +138,8 @@ function warnAboutEngine(docker: DockerAddress, persisted: PersistedMachine | un
 }
 
 async function shapedMachineOptions({ runtime, nodes }: MachineChoice, file: string): Promise<MachineOptions> {
-  if (runtime === 'docker') throw new Error('--node-shapes applies only to simulated nodes: remove --runtime docker');
+  if (runsContainers(runtime))
+    throw new Error(`--node-shapes applies only to simulated nodes: remove --runtime ${runtime}`);
   const shapes = (await import('./shapes/shaped-nodes.js')).loadShapedNodes(file, nodes);
   return { runtime: 'simulated', nodes: shapes.length, shapes, shapesFile: file };
 }

@@ -49,7 +49,7 @@ const [port, address = '127.0.0.1'] = where.split(':').reverse();
 createServer(({ url = '', method, headers: { authorization } }, response) => {
   if (login && authorization !== `Basic ${btoa(login)}`)
     return void response.writeHead(401, { 'www-authenticate': 'Basic realm="images"' }).end();
-  const [, name = '', reference = ''] = /^\/v2\/([^/]+)\/(?:manifests|blobs)\/(.+)$/.exec(url) ?? [];
+  const [, name = '', reference = ''] = /^\/v2\/([^/]+)\/(?:manifests|blobs)\/([^?]+)/.exec(url) ?? [];
   if (/\D$/.test(name)) return void response.writeHead(404).end();
   const digest = reference.startsWith('sha256:') ? reference : name && digestOf(name);
   const found = contents.get(digest) ?? { type: 'application/json', content: Buffer.from('{}') };

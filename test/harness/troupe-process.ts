@@ -6,6 +6,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import type { RuntimeName } from '../../server/flags/runtime-name.js';
 import { KubectlSession } from './kubectl-session.js';
 import { deadlineFor } from './deadlines.js';
 
@@ -21,7 +22,7 @@ const startDeadlineMs = deadlineFor();
 const stopDeadlineMs = deadlineFor(40_000);
 
 export interface TroupeOptions {
-  readonly runtime?: 'docker' | 'simulated';
+  readonly runtime?: RuntimeName;
   readonly nodes?: number;
   /** An existing data directory. By default a new one is created. */
   readonly data?: string;
@@ -69,7 +70,7 @@ export class TroupeProcess {
   constructor(options: TroupeOptions) {
     this.dataDirectory = options.data ?? newDataDirectory();
     const { runtime = 'simulated', nodes = 1, api = '127.0.0.1:0', flags = [] } = options;
-    const dns = runtime === 'docker' ? noUpstream : [];
+    const dns = runtime === 'simulated' ? [] : noUpstream;
     const machine = options.asBefore ? [] : ['--runtime', runtime, '--nodes', String(nodes), ...dns];
     this.#flags = ['--data', this.dataDirectory, ...machine, ...flags];
     this.owner = options.as;

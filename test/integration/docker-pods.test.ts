@@ -574,7 +574,7 @@ check(
       const id = (await firstOf(k, 'chosen')).containerID.replace('docker://', '');
       t.is((await docker.getContainer(id).inspect()).HostConfig.Runtime, 'runc');
       await k.apply(aPod('mapped', { ...idle, pod: { hostUsers: false } }));
-      await described(k, 'mapped', 'runtime does not support user namespaces');
+      await described(k, 'mapped', 'had a container runtime without user namespaces');
       const text = await described(k, 'never', 'FailedCreatePodSandBox');
       t.regex(text, /Failed to create pod sandbox: no runtime for "sandboxed" is configured/);
       t.regex(await k.ok('get pod never'), /never +0\/1 +ContainerCreating /);

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
 import Docker from 'dockerode';
-import { labels } from '../../node-agent/containers/docker/identity.js';
+import { labels } from '../../node-agent/containers/identity.js';
 import { findExecutable } from '../../node-agent/network/executables.js';
 import { policyTableOf, tableOf } from '../../node-agent/network/node-network.js';
 import { aPod } from '../harness/a-workload.js';

@@ -6,7 +6,19 @@ import { findServer } from '../harness/check-in-lab.js';
 import type { Platform } from './platform.js';
 
 /** The files in cases/, with the slowest last. */
-const CASES = ['new-docker', 'podman', 'desktop', 'non-root', 'firewalld', 'input-drop', 'virtual-machine'];
+const CASES = [
+  'new-docker',
+  'podman',
+  'containerd',
+  'containerd-debian-12',
+  'containerd-kills',
+  'runtime-change',
+  'desktop',
+  'non-root',
+  'firewalld',
+  'input-drop',
+  'virtual-machine',
+];
 
 interface Outcome {
   readonly name: string;

@@ -13,7 +13,7 @@ export interface NewerEngine extends OwnEngine {
  * In the engine's mount namespace, sid's programs and libraries cover the machine's, and its settings fill in for those
  * that the machine lacks. /run is empty, so that no other engine's socket is found.
  */
-const upgradeTo = (root: string): string => `
+export const upgradeTo = (root: string): string => `
 mount -t overlay -o 'lowerdir=${root}/usr:/usr' overlay /usr || exit 1
 mount -t overlay -o 'lowerdir=/etc:${root}/etc' overlay /etc || exit 1
 mount -t tmpfs -o mode=755 tmpfs /run || exit 1

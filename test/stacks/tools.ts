@@ -1,7 +1,7 @@
 /** The command lines with which a user runs a project. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { labels } from '../../node-agent/containers/docker/identity.js';
+import { labels } from '../../node-agent/containers/identity.js';
 import { findCompose } from '../compose-corpus/real-compose.js';
 import { ownRoot } from '../harness/checkout.js';
 import { deadlineFor } from '../harness/deadlines.js';

@@ -5,7 +5,7 @@ import type { V1Job, V1Pod } from '@kubernetes/client-node';
 import { aPod } from '../harness/a-workload.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { TEST_IMAGE as image } from '../harness/images.js';
-import { eventually, type Step, type StepContext, untilPrints } from './systemd-step.js';
+import { eventually, isContainerd, type Step, type StepContext, untilPrints } from './systemd-step.js';
 
 const MiB = 1_048_576;
 const BURSTABLE = '/sys/fs/cgroup/troupe.slice/troupe-burstable.slice';
@@ -16,7 +16,10 @@ const HELD_MIB = 16;
 async function cgroupsOf({ k }: StepContext): Promise<{ pod: string; container: string }> {
   const { metadata, status }: V1Pod = await k.get('pod limited');
   const pod = `${BURSTABLE}/troupe-burstable-pod${metadata!.uid!.replaceAll('-', '_')}.slice`;
-  return { pod, container: `${pod}/docker-${status!.containerStatuses![0]!.containerID!.split('//')[1]}.scope` };
+  return {
+    pod,
+    container: `${pod}/${isContainerd ? 'cri-containerd' : 'docker'}-${status!.containerStatuses![0]!.containerID!.split('//')[1]}.scope`,
+  };
 }
 
 /** Waits for the settings, and checks that a reload keeps them while the agent is frozen. */
@@ -99,6 +102,28 @@ export const oomKill: Step = async ({ k, server }) => {
   }
   await k.ok(['delete', 'pod', ...Object.keys(scripts)]);
   assert.equal(await server.run('systemctl --failed --no-legend'), '');
+};
+
+export const hugePages: Step = async ({ k, server }) => {
+  await server.run('echo 8 > /sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages');
+  const container = {
+    resources: { limits: { memory: '32Mi', 'hugepages-2Mi': '4Mi' } },
+    volumeMounts: [{ name: 'pages', mountPath: '/pages' }],
+  };
+  const pod = { volumes: [{ name: 'pages', emptyDir: { medium: 'HugePages' } }] };
+  await k.apply(aPod('huge', { image, command: ['sleep', '100000'], container, pod }));
+  await k.ok('wait --for=condition=Ready pod/huge');
+  assert.equal(await k.ok('get node vm -o jsonpath={.status.allocatable.hugepages-2Mi}'), '16Mi');
+  const facts = await k.ok([
+    'exec',
+    'huge',
+    '--',
+    'sh',
+    '-c',
+    'cat /sys/fs/cgroup/hugetlb.2MB.max; grep /pages /proc/mounts',
+  ]);
+  assert.match(facts, new RegExp(`^${4 * MiB}\\n\\S+ /pages hugetlbfs .*pagesize=2M`));
+  await k.ok('delete pod huge');
 };
 
 /** Prints each pod that has a unit, a cgroup or stored properties. */

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { TEST_IMAGE } from '../harness/images.js';
 import { runMainJob } from '../platforms/main-job.js';
 import { assertResized } from './cgroup-steps.js';
-import { eventually, fetchKubeconfig, type Step, type StepContext } from './systemd-step.js';
+import { eventually, fetchKubeconfig, isContainerd, type Step, type StepContext } from './systemd-step.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');
 
@@ -34,7 +34,8 @@ export async function install({ server, note }: StepContext, file: string): Prom
 }
 
 export const init: Step = async ({ server, k }) => {
-  assert.match(await server.run('troupe init'), /Cluster \S+ is running/);
+  assert.match(await server.run(`troupe init${isContainerd ? ' --runtime containerd' : ''}`), /Cluster \S+ is running/);
+  if (isContainerd) await server.run(`troupe image import ${TEST_IMAGE}`);
   await fetchKubeconfig(server);
   await k.ok('wait --for=condition=Ready node/vm');
 };
@@ -119,6 +120,7 @@ export const reset: Step = async ({ server }) => {
     systemctl list-units --plain --no-legend 'troupe*'
     find /sys/fs/cgroup /run/systemd /etc/systemd -name 'troupe*' -o -name 50-troupe.conf
     docker ps --all --quiet
+    pgrep -f '/run/troupe/[c]ontainerd-' || true
     ipvsadm --save -n
     { ip rule; nft list tables; ls /etc /var/lib; } | grep -E 'fwmark|troupe' || true`;
   assert.equal(await server.run(traces), '');

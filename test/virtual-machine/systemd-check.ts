@@ -5,11 +5,11 @@ import { onPath } from '../../server/node/docker-engine.js';
 import { Progress } from '../../server/process/progress.js';
 import type { KubectlSession } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
-import { finishedPods, leakedSlices, limits, oomKill, resize, statistics } from './cgroup-steps.js';
+import { finishedPods, hugePages, leakedSlices, limits, oomKill, resize, statistics } from './cgroup-steps.js';
 import { debianDisk } from './debian-disk.js';
 import { DebianServer } from './debian-server.js';
 import { buildPackage, init, install, mainJob, networkd, reboot, reset, withoutMemoryCgroup } from './machine-steps.js';
-import { eventually, fetchKubeconfig, kubectlFor, type Step } from './systemd-step.js';
+import { eventually, fetchKubeconfig, isContainerd, kubectlFor, type Step } from './systemd-step.js';
 
 const PACKAGES = { 'qemu-system-x86_64': 'qemu-system-x86', mke2fs: 'e2fsprogs', busybox: 'busybox-static' };
 
@@ -26,9 +26,9 @@ const steps: Readonly<Record<string, Step>> = {
   resize,
   statistics,
   'oom-kill': oomKill,
-  'leaked-slices': leakedSlices,
+  ...(isContainerd ? { 'huge-pages': hugePages } : { 'leaked-slices': leakedSlices }),
   reboot,
-  'finished-pods': finishedPods,
+  ...(!isContainerd && { 'finished-pods': finishedPods }),
   'no-memory-cgroup': withoutMemoryCgroup,
   reset,
 };

@@ -8,6 +8,8 @@ import type { DebianServer } from './debian-server.js';
 
 const POLL_MS = 4_000;
 
+export const isContainerd = process.env['TROUPE_VM_RUNTIME'] === 'containerd';
+
 export interface StepContext {
   readonly server: DebianServer;
   /** Runs outside the machine, where it is not emulated. */

@@ -6,18 +6,18 @@ import { type DockerAddress, dockerOptions } from '../../node-agent/containers/d
 
 /**
  * Exports the images once and streams them to all engines at the pace of the slowest. Rejects with the failing engine's
- * error message.
+ * error message. A function stands for another runtime.
  */
 export async function copyImages(
   names: readonly string[],
   from: DockerAddress,
-  to: readonly DockerAddress[],
+  to: readonly (DockerAddress | ((archive: IncomingMessage) => Promise<void>))[],
 ): Promise<void> {
   const query = names.map((name) => `names=${encodeURIComponent(name)}`).join('&');
   const { request, answer } = sendRequest(from, 'GET', `/images/get?${query}`);
   request.end();
   const archive = await answer;
-  await Promise.all(to.map((engine) => load(archive, engine)));
+  await Promise.all(to.map((engine) => (typeof engine === 'function' ? engine(archive) : load(archive, engine))));
 }
 
 async function load(archive: IncomingMessage, engine: DockerAddress): Promise<void> {

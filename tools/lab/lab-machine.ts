@@ -6,6 +6,8 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
@@ -53,13 +55,15 @@ export function controlPlanePlan(options: ControlPlaneOptions): MachinePlan {
   };
 }
 
+export type LabRuntime = 'docker' | 'containerd';
+
 /** `number` starts at 1. */
-export function workerPlan(number: number, dnsUpstream = ''): MachinePlan {
+export function workerPlan(number: number, dnsUpstream = '', runtime: LabRuntime = 'docker'): MachinePlan {
   return {
     name: `machine-${number}`,
     address: machineAddress(number),
     startFunction: 'run_node',
-    settings: { LAB_DNS_UPSTREAM: dnsUpstream },
+    settings: { LAB_DNS_UPSTREAM: dnsUpstream, LAB_RUNTIME: runtime },
   };
 }
 
@@ -161,6 +165,23 @@ export class LabMachine {
   /** Like `troupe`, but runs the build in another checkout. */
   troupeOf(root: string, ...args: readonly string[]): ChildProcess {
     return this.#run(root, {}, args);
+  }
+
+  /** Loads an image archive into the containerd of a worker. */
+  async importImages(archive: Readable): Promise<void> {
+    const line = [
+      process.execPath,
+      path.join(root, 'build', 'bundle', 'main.js'),
+      'image',
+      'import',
+      '-',
+      '--data',
+      this.directory,
+    ];
+    const child = spawn('nsenter', ['-a', '-t', this.pid ?? '', ...line], { stdio: ['pipe', 'ignore', 'pipe'] });
+    archive.pipe(child.stdin.on('error', () => {}));
+    const [errors, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);
+    if (code !== 0) throw new Error(errors.trim().split('\n').at(-1));
   }
 
   /** Runs commands with additional environment variables, which the machine does not have after a reboot. */

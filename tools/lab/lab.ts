@@ -9,6 +9,7 @@ import type { Progress } from '../../server/process/progress.js';
 import {
   controlPlanePlan,
   LabMachine,
+  type LabRuntime,
   labDirectoryPrefix,
   type MachinePlan,
   removeDeadMachines,
@@ -21,6 +22,8 @@ export const labsDirectory = '/var/tmp';
 
 export interface LabOptions {
   readonly machines: number;
+  /** Docker by default. Machines take the list's runtimes in turn. */
+  readonly runtimes?: readonly LabRuntime[] | undefined;
   /** Paths of the executables. */
   readonly nats: string;
   readonly redis: string;
@@ -43,11 +46,13 @@ export class Lab {
 
   private constructor(
     readonly network: LabNetwork,
-    { machines, onPowerChange, dnsUpstream, ...programs }: LabOptions,
+    { machines, onPowerChange, dnsUpstream, runtimes = [], ...programs }: LabOptions,
   ) {
     const begin = (plan: MachinePlan) => new LabMachine(plan, this, onPowerChange);
     this.controlPlane = begin(controlPlanePlan({ ...programs, apiPort: network.apiPort }));
-    this.machines = Array.from({ length: machines }, (_, index) => begin(workerPlan(index + 1, dnsUpstream)));
+    this.machines = Array.from({ length: machines }, (_, index) =>
+      begin(workerPlan(index + 1, dnsUpstream, runtimes[index % runtimes.length])),
+    );
   }
 
   get kubeconfig(): string {
@@ -59,7 +64,7 @@ export class Lab {
     const { length } = this.machines;
     await Promise.all([
       progress.step('Starting the control plane', () => this.controlPlane.ready()),
-      progress.step(`Starting ${length} machine${length === 1 ? '' : 's'} with Docker`, () =>
+      progress.step(`Starting ${length} machine${length === 1 ? '' : 's'}`, () =>
         Promise.all(this.machines.map((machine) => machine.ready())),
       ),
     ]);

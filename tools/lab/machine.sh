@@ -28,7 +28,7 @@ remove_traces() {
 remove_cgroups() {
   set -- -name none
   for container in $(names_in docker/containers); do set -- "$@" -o -name "$container"; done
-  for uid in $(names_in node/pods); do set -- "$@" -o -name "pod$uid"; done
+  for uid in $(names_in node/pods); do set -- "$@" -o -name "pod$uid" -o -path "*/pod$uid/*"; done
   find /sys/fs/cgroup -depth -type d \( "$@" \) -exec rmdir {} + 2> /dev/null || :
 }
 
@@ -81,10 +81,16 @@ run_control_plane() {
 }
 
 run_node() {
-  start_engine "$LAB_FOLDER" -H unix:///run/docker.sock --exec-opt native.cgroupdriver=cgroupfs
-  export DOCKER_HOST="unix://$LAB_FOLDER/docker.sock"
+  if [ "$LAB_RUNTIME" = docker ]; then
+    start_engine "$LAB_FOLDER" -H unix:///run/docker.sock --exec-opt native.cgroupdriver=cgroupfs
+    export DOCKER_HOST="unix://$LAB_FOLDER/docker.sock"
+  else
+    busybox ip link set lo up
+    mount -t tmpfs tmpfs /var/log
+    mount --make-rshared /
+  fi
   export TROUPE_READY_FD=8
-  until troupe node --bus "$LAB_BUS" --runtime docker --data "$LAB_FOLDER/node" \
+  until troupe node --bus "$LAB_BUS" --runtime "$LAB_RUNTIME" --data "$LAB_FOLDER/node" \
     ${LAB_DNS_UPSTREAM:+--dns-upstream "$LAB_DNS_UPSTREAM"} 8>> "$LAB_FOLDER/ready"; do sleep 1; done &
 }
 

@@ -12,6 +12,7 @@ import { ensureServer } from '../test-runner/test-servers.js';
 import { formatGuide, formatPowerChange } from './guide.js';
 import { copyImages } from './images.js';
 import { Lab } from './lab.js';
+import type { LabRuntime } from './lab-machine.js';
 
 /** Each machine uses 250 MB before it runs any pod. */
 const machinesMax = 20;
@@ -20,6 +21,7 @@ const progress = new Progress();
 
 interface Options {
   readonly image: readonly string[];
+  readonly runtime?: readonly LabRuntime[];
   readonly yes: boolean;
   readonly serviceCidr?: string;
 }
@@ -29,6 +31,7 @@ try {
     .description('Start a cluster whose machines are Linux namespaces on this host, each with a Docker Engine')
     .argument('[machines]', 'Number of machines', machineCount, 2)
     .option('--image <name>', 'Copy an image from your Docker Engine to the machines (repeatable)', append, [])
+    .option('--runtime <names>', 'docker (the default) or containerd; machines alternate between several', runtimeList)
     .option('--service-cidr <ranges>', 'Service CIDRs, as for npm start; to add IPv6: 10.96.0.0/12,fd00:10:96::/112')
     .option('--yes', 'Install missing software without asking', false)
     .action(run)
@@ -38,10 +41,11 @@ try {
   process.exit(1);
 }
 
-async function run(machines: number, { image, yes, serviceCidr }: Options): Promise<void> {
+async function run(machines: number, { image, runtime: runtimes, yes, serviceCidr }: Options): Promise<void> {
   const programs = await checkPrerequisites(yes);
   const lab = await Lab.start({
     machines,
+    runtimes,
     serviceCidr,
     ...programs,
     onPowerChange: (machine) => progress.print(formatPowerChange(machine)),
@@ -68,7 +72,9 @@ function copyTo({ machines }: Lab, images: readonly string[]): Promise<void> {
   return copyImages(
     images,
     resolveDockerAddress(),
-    machines.map(({ docker }) => docker),
+    machines.map((machine) =>
+      machine.plan.settings['LAB_RUNTIME'] === 'docker' ? machine.docker : (archive) => machine.importImages(archive),
+    ),
   );
 }
 
@@ -98,6 +104,12 @@ function machineCount(text: string): number {
   if (!Number.isInteger(count) || count < 1 || count > machinesMax)
     throw new InvalidArgumentError(`Expected a whole number from 1 to ${machinesMax}.`);
   return count;
+}
+
+function runtimeList(text: string): readonly LabRuntime[] {
+  const names = text.split(',');
+  if (names.every((name) => name === 'docker' || name === 'containerd')) return names;
+  throw new InvalidArgumentError('Expected docker, containerd, or both with a comma.');
 }
 
 function append(name: string, names: readonly string[]): readonly string[] {

@@ -53,7 +53,7 @@ end_engine
  * can own that directory, and the plugin tests must not depend on whether the machine has one. The view is assembled
  * outside the engine's directory, which is deleted recursively.
  */
-const hideKubeletDirectory = `
+export const hideKubeletDirectory = `
 mount -t tmpfs -o mode=755 tmpfs /mnt || exit 1
 for entry in /var/lib/*; do
   [ -d "$entry" ] && [ "$entry" != /var/lib/kubelet ] || continue

@@ -3,6 +3,7 @@ import type { KubeObject, Node, Taint } from '../../../schemas/meta/object.js';
 import { milliOf, valueOf } from '../../../schemas/meta/quantity.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { type NodeImages, nodeImages } from './images.js';
+import { runtimeFeaturesOf } from './runtime-features.js';
 
 export interface NodeFacts {
   readonly name: string;
@@ -40,7 +41,7 @@ export function nodeFacts(object: KubeObject): NodeFacts {
     memoryBytes: valueOf(memory),
     pods: valueOf(pods),
     others,
-    features: (status as { declaredFeatures?: readonly string[] } | undefined)?.declaredFeatures ?? [],
+    features: [...(status?.declaredFeatures ?? []), ...runtimeFeaturesOf(status)],
   };
   return { ...facts, images: nodeImages(status?.images), signature: JSON.stringify(facts) };
 }

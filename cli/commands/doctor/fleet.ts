@@ -19,6 +19,7 @@ import { certificateFindings } from './certificates.js';
 import { dependencyFindings } from './dependencies.js';
 import { dataPathFindings, localDataPathFindings } from './data-path.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
+import { runsContainers } from '../../../server/flags/runtime-name.js';
 import { modeFinding } from './files.js';
 import { bad, type Finding, warn, ok } from '../../../schemas/findings/finding.js';
 import { flagFindings } from './flags.js';
@@ -76,7 +77,7 @@ export async function fleetDataPathFindings(directory: FleetDirectory, only?: st
 
 async function ownDataPathFindings({ data, machine }: Fleet): Promise<Finding[]> {
   const agent = path.join(data, 'node');
-  return readPersistedMachine(agent)?.runtime === 'docker' ? localDataPathFindings(agent, machine) : [];
+  return runsContainers(readPersistedMachine(agent)?.runtime) ? localDataPathFindings(agent, machine) : [];
 }
 
 async function apiFindings(directory: FleetDirectory): Promise<Finding[]> {

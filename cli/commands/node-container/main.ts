@@ -5,6 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Link } from '../../../bus/link/link.js';
 import { type DirectoryLock, lockDirectory } from '../../../runtime/snapshots/directory-lock.js';
 import { DONE, ENGINE_SOCKET } from '../../../server/node/container/messages.js';
+import { dockerImageStore } from '../../../server/node/runtimes/image-store.js';
 import { Progress } from '../../../server/process/progress.js';
 import { EngineMachine } from './engine-machine.js';
 
@@ -21,10 +22,10 @@ export async function runInNodeContainer([command, clusterId = '']: readonly str
     throw new Error("this command runs only in the node's container; see --node-container in `troupe up --help`");
   if (command === 'agent') return serveAgent(clusterId);
   if (command === 'demo-image')
-    await (await import('../up/demo-image.js')).buildDemoImage(
-      { socketPath: ENGINE_SOCKET },
-      { yes: false, progress: new Progress() },
-    );
+    await (await import('../up/demo-image.js')).buildDemoImage(dockerImageStore({ socketPath: ENGINE_SOCKET }), {
+      yes: false,
+      progress: new Progress(),
+    });
   else await removePods(clusterId, command === 'kill-pods');
   process.stdout.write(DONE, () => process.exit());
 }
@@ -43,8 +44,8 @@ async function serveAgent(clusterId: string): Promise<void> {
 
 async function removePods(clusterId: string, kills: boolean): Promise<void> {
   const machine = await openExclusively(clusterId);
-  const { DockerCleanup } = await import('../../../server/lifecycle/docker-cleanup.js');
-  await new DockerCleanup(machine.dataDirectory, new Progress(), true).remove(true, kills);
+  const { NodeCleanup } = await import('../../../server/lifecycle/node-cleanup.js');
+  await new NodeCleanup(machine.dataDirectory, new Progress(), true).remove(true, kills);
   await machine.asRoot({ kind: 'unmount', path: path.join(machine.dataDirectory, 'pods') });
   await machine.release();
 }

@@ -67,7 +67,7 @@ export function bundleSources(target: BundleTarget, known: KnownSecrets): Source
   const machine = readPersistedMachine(fleet ? path.join(data, 'node') : data);
   const local = fleet ? ['--fleet', fleet.file] : ['--data', data];
   const isRemote = kubeconfig !== undefined && !fleet && target.data === undefined;
-  const hasEngine = machine?.runtime !== 'simulated';
+  const hasEngine = (machine?.runtime ?? 'docker') === 'docker';
   return [
     ...machineSources([...(fleet ? ['troupe-machine'] : []), ...(hasEngine ? ['docker'] : [])]),
     ...(hasEngine ? [engineSource(machine?.docker)] : []),

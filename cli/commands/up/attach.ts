@@ -4,9 +4,7 @@
  */
 import { closeSync, existsSync, openSync, readFileSync, watchFile } from 'node:fs';
 import path from 'node:path';
-import { resolveDockerAddress } from '../../../server/node/docker-address.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
-import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { describeDashboard } from './dashboard-line.js';
 import { printNextSteps } from './next-steps.js';
 import type { Progress } from '../../../server/process/progress.js';
@@ -38,11 +36,8 @@ export async function attach(
   printNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime, dashboard }, progress);
   if (options.kubeconfigMerge)
     await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(kubeconfigPath, progress);
-  if (options.demo) {
-    const docker =
-      run.runtime === 'docker' ? resolveDockerAddress(readPersistedMachine(dataDirectory)?.docker) : undefined;
-    await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
-  }
+  if (options.demo)
+    await (await import('./demo.js')).startDemo({ kubeconfigPath, runtime: run.runtime, yes: options.yes, progress });
   if (process.connected) (await import('./detached-start.js')).reportReady();
   if (!options.detach) await followLog(dataDirectory);
   process.exit(0);

@@ -1,11 +1,10 @@
 /** Builds the demo image from Debian's static busybox and a web page, locally, so that no registry is needed. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
-import { putBusyboxImage } from '../../../node-agent/containers/docker-local-image.js';
 import { DEPENDENCIES } from '../../../server/dependencies/dependency-table.js';
 import { findPackageManager } from '../../../server/dependencies/package-manager.js';
 import { installCommand } from '../../../server/dependencies/plan-dependencies.js';
+import type { ImageStore } from '../../../server/node/runtimes/image-store.js';
 import { installDebianPackages } from '../../../server/process/debian-install.js';
 import { exampleFile } from '../../../server/process/installation.js';
 import type { Progress } from '../../../server/process/progress.js';
@@ -21,7 +20,7 @@ interface InstallOptions {
 }
 
 /** Throws a one-line Error if no static busybox exists and none may be installed. */
-export async function buildDemoImage(docker: DockerAddress, options: InstallOptions): Promise<void> {
+export async function buildDemoImage(store: ImageStore, options: InstallOptions): Promise<void> {
   const directory = exampleFile('hello');
   const busybox = await staticBusybox(options);
   const file = (name: string, executable = false) => ({
@@ -35,7 +34,7 @@ export async function buildDemoImage(docker: DockerAddress, options: InstallOpti
     '/www/cgi-bin/index.cgi': file('index.cgi', true),
     '/www/cgi-bin/who': file('who.cgi', true),
   };
-  await putBusyboxImage(docker, DEMO_IMAGE, { busybox, files, changes: ['CMD ["/bin/serve"]', 'EXPOSE 8080'] });
+  await store.putBusyboxImage(DEMO_IMAGE, { busybox, files }, { command: ['/bin/serve'], port: 8080 });
 }
 
 async function staticBusybox({ yes, progress }: InstallOptions): Promise<string> {

@@ -10,6 +10,7 @@ import { SystemClock } from '../../../runtime/process/clock.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { onPath } from '../../../server/node/docker-engine.js';
+import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
 import { exampleFile } from '../../../server/process/installation.js';
 import { apply } from '../k/apply.js';
 import { openSession } from '../../../client/session.js';
@@ -18,8 +19,8 @@ import { ReadyPods } from './ready-pods.js';
 
 export interface DemoOptions {
   readonly kubeconfigPath: string;
-  /** The cluster's Docker Engine. Undefined with the simulated runtime. */
-  readonly docker: DockerAddress | undefined;
+  /** The value of `--runtime`. */
+  readonly runtime: string;
   /** Install missing packages without asking. */
   readonly yes: boolean;
   readonly progress: Progress;
@@ -43,13 +44,17 @@ const clientLine = ({ kubeconfigPath }: DemoOptions, ...args: readonly string[])
   commandLine('k', [...args, ...dataFlag(path.dirname(kubeconfigPath))]);
 
 async function run(options: DemoOptions): Promise<void> {
-  const { kubeconfigPath, docker, progress } = options;
+  const { kubeconfigPath, runtime, progress } = options;
   const directory = exampleFile('hello');
   progress.print('');
-  const isInContainer = docker !== undefined && readContainerRecord(path.dirname(kubeconfigPath)) !== undefined;
-  if (docker)
+  const [dataDirectory, isReal] = [path.dirname(kubeconfigPath), runtime !== 'simulated'];
+  const container = isReal ? readContainerRecord(dataDirectory) : undefined;
+  const isInContainer = container !== undefined;
+  if (isReal)
     await progress.step(`Building the demo image ${DEMO_IMAGE}`, () =>
-      isInContainer ? buildInNodeContainer(docker, options) : buildDemoImage(docker, options),
+      container
+        ? buildInNodeContainer(container.docker, options)
+        : buildDemoImage(imageStoreOf(dataDirectory), options),
     );
   const session = await openSession({ kubeconfig: kubeconfigPath, namespace: 'default' });
   const lines: string[] = [];
@@ -66,7 +71,7 @@ async function run(options: DemoOptions): Promise<void> {
     pods,
     isInContainer
       ? proxyResponder(session)
-      : docker
+      : isReal
         ? undefined
         : simulatedResponder(readFileSync(path.join(directory, 'page.html'), 'utf8')),
     isInContainer,
@@ -97,13 +102,14 @@ async function untilReady(pods: ReadyPods, options: DemoOptions): Promise<void> 
 }
 
 function announce(url: string, pods: ReadyPods, options: DemoOptions & { readonly isInContainer: boolean }): void {
-  const { docker, progress, isInContainer } = options;
+  const { progress, isInContainer } = options;
+  const isReal = options.runtime !== 'simulated';
   progress.print(
-    `\nThe demo is running: ${pods.count} pods${docker ? '' : ' (simulated, so Troupe responds on their behalf)'}.`,
+    `\nThe demo is running: ${pods.count} pods${isReal ? '' : ' (simulated, so Troupe responds on their behalf)'}.`,
   );
   progress.print(`  Open        ${url}  (each request goes to the next pod)`);
   const [pod] = pods.roundRobin();
-  if (pod && docker && !isInContainer) progress.print(`  One pod     http://${pod.ip}:8080/  (${pod.name} directly)`);
+  if (pod && isReal && !isInContainer) progress.print(`  One pod     http://${pod.ip}:8080/  (${pod.name} directly)`);
   const scale = ['scale', 'deployment', 'hello', '--replicas=5'];
   progress.print(`  Then try    ${onPath('kubectl') ? `kubectl ${scale.join(' ')}` : clientLine(options, ...scale)}`);
 }

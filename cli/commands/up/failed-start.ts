@@ -4,12 +4,12 @@ import path from 'node:path';
 import { lockDirectory } from '../../../runtime/snapshots/directory-lock.js';
 import { isDataDirectory } from '../../../server/node/data-directory.js';
 
-/** A directory with this log is kept, because the error message for a failed dockerd refers to it. */
-const engineLog = 'dockerd.log';
+/** A directory with such a log is kept, because the error message for a failed runtime refers to it. */
+const isRuntimeLog = (name: string): boolean => name === 'dockerd.log' || name === 'containerd.log';
 
 /** Keeps the directory if a cluster was created in it, or if another process holds its lock. */
 export async function removeUnusedDataDirectory(dataDirectory: string): Promise<void> {
-  if (!existsSync(dataDirectory) || isDataDirectory(dataDirectory) || readdirSync(dataDirectory).includes(engineLog))
+  if (!existsSync(dataDirectory) || isDataDirectory(dataDirectory) || readdirSync(dataDirectory).some(isRuntimeLog))
     return;
   const store = path.join(dataDirectory, 'store');
   const lock = existsSync(store) ? await lockDirectory(store).catch(() => undefined) : { release: () => {} };

@@ -39,8 +39,8 @@ function commandsFor(kubeconfigPath: string, runtime: string): string[] {
     // An absolute path keeps working after the user changes directory.
     hasKubectl ? `export KUBECONFIG=${shellWord(kubeconfigPath)}` : client('describe', 'node'),
     client('get', 'nodes,pods', '-A'),
-    // With Docker, the example needs the image that the demo builds.
-    runtime === 'docker'
+    // With real containers, the example needs the image that the demo builds.
+    runtime !== 'simulated'
       ? commandLine('up', ['--demo', ...ofCluster])
       : client('apply', '-f', exampleDisplayPath('hello.yaml')),
   ];

@@ -7,6 +7,7 @@ import { resolveDockerAddress } from '../../../server/node/docker-address.js';
 import { isEngineReachable } from '../../../server/node/docker-engine.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import { readPersistedMachine, withPersistedDefaults } from '../../../server/node/persisted-machine.js';
+import { describeRuntime } from '../../../server/flags/runtime-name.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
@@ -44,7 +45,8 @@ export async function askForNodeContainer(given: UpOptions, dataDirectory: strin
     nodes = 1,
     nodeShapes,
   } = withPersistedDefaults(given, readPersistedMachine(dataDirectory), dataDirectory);
-  if (runtime === 'simulated' || nodes > 1 || nodeShapes !== undefined || given.network === 'off') return undefined;
+  if ((runtime ?? 'docker') !== 'docker' || nodes > 1 || nodeShapes !== undefined || given.network === 'off')
+    return undefined;
   if (persistedSwitch(dataDirectory) !== undefined || findUnsupportedFlag(given) !== undefined) return undefined;
   const docker = resolveDockerAddress();
   if (!(await isEngineReachable(docker))) return undefined;
@@ -63,7 +65,9 @@ export async function locateNode(
   const requested = options.nodeContainer;
   if (machine.runtime !== 'docker') {
     if (requested === 'on')
-      throw new Error('--node-container on requires a Docker Engine, but containers are simulated');
+      throw new Error(
+        `--node-container on requires a Docker Engine, but containers ${machine.runtime === 'simulated' ? 'are simulated' : `run in ${describeRuntime(machine.runtime)}`}`,
+      );
     return machine;
   }
   const persisted = persistedSwitch(dataDirectory);

@@ -63,7 +63,7 @@ function flagsOf(options: UpOptions): Flags {
 
 /** Also includes the values chosen for flags that were not given. */
 export function effectiveFlags(options: UpOptions, machine: MachineOptions, url: string): Flags {
-  const nodes = machine.runtime === 'docker' ? 1 : machine.nodes;
+  const nodes = machine.runtime === 'simulated' ? machine.nodes : 1;
   const container = machine.runtime === 'docker' && machine.container && { '--node-container': 'on' };
   return {
     '--api': new URL(url).host,

@@ -13,9 +13,10 @@ import { createDataDirectory } from '../../../server/node/data-directory.js';
 import { awaitDataPathReport } from '../../../server/node/data-path-file.js';
 import { type EmbeddedOptions, startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
 import { fileLogger } from '../../../server/process/file-logger.js';
-import { persistMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
+import { isRuntimeChanged, persistMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import { machineName, type MachineOptions } from '../../../server/node/machine.js';
+import { describeRuntime } from '../../../server/flags/runtime-name.js';
 import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
 import { watchManifests } from '../../../fleet/manifests/watch-manifests.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
@@ -124,7 +125,9 @@ async function startInForeground(
   const { authorizationMode, api } = options;
   const resolved = await resolveMachineOptions(options, dataDirectory, progress);
   const machine = await locateNode(resolved, options, dataDirectory, progress);
-  if (machine.runtime === 'docker') assertNotRunningCopy(dataDirectory);
+  if (machine.runtime !== 'simulated') assertNotRunningCopy(dataDirectory);
+  if (machine.runtime !== 'simulated' && isRuntimeChanged(machine, dataDirectory))
+    await (await import('../../../server/lifecycle/change-runtime.js')).changeRuntime(machine, dataDirectory, progress);
   const apiPorts = apiPortsOf(api?.port, persisted?.apiPort);
   const dashboardPorts =
     options.dashboard === false
@@ -164,8 +167,13 @@ async function startInForeground(
     );
   if (options.kubeconfigMerge)
     await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(kubeconfigPath, progress);
-  const docker = machine.runtime === 'docker' ? machine.docker : undefined;
-  if (options.demo) await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
+  if (options.demo)
+    await (await import('./demo.js')).startDemo({
+      kubeconfigPath,
+      runtime: machine.runtime,
+      yes: options.yes,
+      progress,
+    });
   if (process.connected) {
     await awaitDataPathReport(dataDirectory); // The parent prints only the output up to here.
     (await import('./detached-start.js')).reportReady();
@@ -287,8 +295,8 @@ function announce(
   if (wanted !== 0 && cluster.port !== wanted)
     progress.print(`Port ${wanted} is in use, so the API listens on ${cluster.port}.`);
   const nodes =
-    machine.runtime === 'docker'
-      ? `containers run in Docker${machine.container ? ', and so does the node' : ''}`
+    machine.runtime !== 'simulated'
+      ? `containers run in ${describeRuntime(machine.runtime)}${machine.container ? ', and so does the node' : ''}`
       : `${machine.nodes} simulated node${machine.nodes === 1 ? '' : 's'}`;
   // performance.now() counts from the process's start.
   progress.print(`\nTroupe is ready after ${(performance.now() / 1000).toFixed(2)} s (${nodes}).`);
@@ -302,7 +310,7 @@ function stopOnSignals(cluster: Cluster, dataDirectory: string, machine: Machine
     progress.print(
       `\n${signal}: stopping; the data is kept in ${displayPath(dataDirectory)}. (Send it again to exit immediately.)`,
     );
-    const runningPods = machine.runtime === 'docker' ? countRunningPods(cluster) : 0;
+    const runningPods = machine.runtime === 'simulated' ? 0 : countRunningPods(cluster);
     await cluster.stop();
     removeRunFile(dataDirectory);
     if (runningPods > 0)

@@ -2,7 +2,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { ByteTransport } from '../byte-transport.js';
 import type { PodTarget } from '../pod-target.js';
-import type { SpdyHeaders } from '../spdy/header-block.js';
+import type { SpdyHeaders } from '../../../runtime/spdy/header-block.js';
 import { SpdyConnection } from '../spdy/spdy-connection.js';
 import type { SpdyStream } from '../spdy/spdy-stream.js';
 import { streamLimits } from '../stream-limits.js';

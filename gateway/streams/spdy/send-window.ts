@@ -2,7 +2,7 @@
  * A flow-control window for sending. Kubernetes' clients speak SPDY/3.1 without flow control and never send window
  * updates, so a window is enforced only after the peer has shown that it uses flow control.
  */
-import { initialWindowBytes } from './frames.js';
+import { initialWindowBytes } from '../../../runtime/spdy/frames.js';
 
 export class SendWindow {
   #left = initialWindowBytes;

@@ -2,7 +2,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { ByteTransport } from '../byte-transport.js';
 import { KeepAlive } from '../keep-alive.js';
-import { FrameParser, type ControlFrame, type DataPiece } from './frame-parser.js';
+import { FrameParser, type ControlFrame, type DataPiece } from '../../../runtime/spdy/frame-parser.js';
 import {
   frameFlag,
   frameType,
@@ -16,8 +16,8 @@ import {
   SpdyProtocolError,
   synReplyFrame,
   windowUpdateFrame,
-} from './frames.js';
-import { HeaderBlockReader, HeaderBlockWriter, type SpdyHeaders } from './header-block.js';
+} from '../../../runtime/spdy/frames.js';
+import { HeaderBlockReader, HeaderBlockWriter, type SpdyHeaders } from '../../../runtime/spdy/header-block.js';
 import { SendWindow } from './send-window.js';
 import { SpdyStream, type StreamCarrier } from './spdy-stream.js';
 

@@ -1,8 +1,8 @@
 /** A bidirectional stream that the client opened. Each direction closes independently. */
 import { BoundedQueue } from '../bounded-queue.js';
 import { streamLimits } from '../stream-limits.js';
-import { dataFrame, resetStatus, rstStreamFrame } from './frames.js';
-import type { SpdyHeaders } from './header-block.js';
+import { dataFrame, resetStatus, rstStreamFrame } from '../../../runtime/spdy/frames.js';
+import type { SpdyHeaders } from '../../../runtime/spdy/header-block.js';
 import { SendWindow } from './send-window.js';
 
 const FRAME_BYTES_MAX = 32 * 1024;

@@ -2,7 +2,8 @@
 import type { ContainerCreateOptions, HostConfig, MountSettings } from 'dockerode';
 import type { Ulimit } from '../../../schemas/stacks/container-options.js';
 import type { ContainerResources, ContainerSpec, Device, Mount, SeLinuxOptions } from '../container-runtime.js';
-import { containerLabels, containerNameOf, type Owner } from './identity.js';
+import { containerLabels, type Owner } from '../identity.js';
+import { containerNameOf } from './names.js';
 import { labelOf, labelOptions, relabelingBind } from './selinux.js';
 
 /** The namespaces that a container shares with its pod's sandbox. */

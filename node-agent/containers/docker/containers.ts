@@ -13,7 +13,8 @@ import {
 import { containerOptions, resourceOptions } from './container-options.js';
 import { requestCreate } from './create-request.js';
 import { type Engine, messageOf } from './engine.js';
-import { type Labels, labels, type Owner, podOf, containerNameOf } from './identity.js';
+import { type Labels, labels, type Owner, podOf } from '../identity.js';
+import { containerNameOf } from './names.js';
 import { removeForcibly } from './remove.js';
 import type { DockerSandboxes } from './sandboxes.js';
 

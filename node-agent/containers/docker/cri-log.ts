@@ -2,7 +2,8 @@
 import type { Readable } from 'node:stream';
 import type { LogRange } from '../container-runtime.js';
 import type { Engine } from './engine.js';
-import { entryParser, type LogEntry } from './log-lines.js';
+import type { LogEntry } from '../log-lines.js';
+import { entryParser } from './log-entries.js';
 import { unixTimeOf } from './logs.js';
 
 const TIME_LENGTH = '2026-01-02T03:04:05.000000006Z'.length;

@@ -5,7 +5,7 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import { BackOff } from '../../../schemas/back-off.js';
 import type { RuntimeEvent } from '../container-runtime.js';
 import { type Engine, messageOf } from './engine.js';
-import { labels, type Owner, ownerFilter, podOf } from './identity.js';
+import { labels, type Owner, ownerFilter, podOf } from '../identity.js';
 import { jsonLines } from './json-lines.js';
 
 const RESYNC_MS = 30_000;

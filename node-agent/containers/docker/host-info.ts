@@ -1,6 +1,6 @@
 /** Converts `docker info` to RuntimeInfo. Pure, so that both cgroup drivers can be tested with recorded responses. */
 import type { RuntimeInfo } from '../container-runtime.js';
-import { findUnenforcedLimits, type LimitSupport } from './unenforced-limits.js';
+import { findUnenforcedLimits, type LimitSupport } from '../unenforced-limits.js';
 
 /** The fields of `docker info` that are used. */
 export interface DockerInfo extends LimitSupport {

@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream';
 import type { RuntimeError } from '../container-runtime.js';
 import type { Engine } from './engine.js';
-import { labels, type Owner } from './identity.js';
+import { labels, type Owner } from '../identity.js';
 import { removeForcibly } from './remove.js';
 
 type Into = (archive: Readable) => Promise<void>;

@@ -1,12 +1,14 @@
 /** Looks up, pulls, lists and removes images in Docker's store. */
 import type { ImageInspectInfo } from 'dockerode';
 import type { Clock } from '../../../runtime/process/clock.js';
-import { type ImageHealthcheck, type ImageInfo, type RegistryAuth, RuntimeError } from '../container-runtime.js';
+import { type ImageInfo, type RegistryAuth, RuntimeError } from '../container-runtime.js';
 import {
   formatImageReference,
   type ImageReference,
   parseImageReference,
 } from '../../../schemas/kinds/pod/image-reference.js';
+import { type HealthConfig, healthcheckOf } from '../image-healthcheck.js';
+import { pullErrorOf } from '../pull-error.js';
 import { asRuntimeError, type Engine, messageOf } from './engine.js';
 import { jsonLines } from './json-lines.js';
 import { PULL_SILENCE_MS, type PullProgress, PullWatch } from './pull-watch.js';
@@ -19,35 +21,6 @@ interface PullLine extends PullProgress {
 
 const listOf = (value: string | readonly string[] | null | undefined) =>
   typeof value === 'string' ? [value] : [...(value ?? [])];
-
-const NANOSECONDS_PER_MS = 1e6;
-
-/** The fields of an image's configuration that the type definitions lack. */
-interface HealthConfig {
-  readonly Shell?: readonly string[] | null;
-  readonly Healthcheck?: {
-    readonly Test?: readonly string[] | null;
-    readonly Interval?: number;
-    readonly StartPeriod?: number;
-    readonly StartInterval?: number;
-    readonly Timeout?: number;
-    readonly Retries?: number;
-  } | null;
-}
-
-function healthcheckOf({ Healthcheck, Shell }: HealthConfig): ImageHealthcheck | undefined {
-  const { Test, Interval = 0, StartPeriod = 0, StartInterval = 0, Timeout = 0, Retries = 0 } = Healthcheck ?? {};
-  const [form, ...words] = Test ?? [];
-  if ((form !== 'CMD' && form !== 'CMD-SHELL') || words.length === 0) return undefined;
-  return {
-    command: form === 'CMD' ? words : [...(Shell?.length ? Shell : ['/bin/sh', '-c']), ...words],
-    intervalMs: Interval / NANOSECONDS_PER_MS,
-    hasStartPeriod: StartPeriod > 0,
-    startIntervalMs: StartInterval / NANOSECONDS_PER_MS,
-    timeoutMs: Timeout / NANOSECONDS_PER_MS,
-    retries: Retries,
-  };
-}
 
 function infoOf(found: ImageInspectInfo, health = (found.Config ?? {}) as HealthConfig): ImageInfo {
   const healthcheck = healthcheckOf(health);
@@ -63,17 +36,6 @@ function infoOf(found: ImageInspectInfo, health = (found.Config ?? {}) as Health
     ...(healthcheck && { healthcheck }),
     ...(found.Config?.Volumes && { volumes: Object.keys(found.Config.Volumes) }),
   };
-}
-
-/** Classifies a pull error. Registries deliberately blur the difference between a missing and a private repository. */
-export function pullErrorOf(message: string): RuntimeError {
-  if (/repository does not exist|not found|manifest unknown|name unknown|no such image/i.test(message)) {
-    return new RuntimeError('image-not-found', message);
-  }
-  if (/unauthorized|authentication required|no basic auth|denied|forbidden|incorrect username/i.test(message)) {
-    return new RuntimeError('unauthorized', message);
-  }
-  return new RuntimeError('pull-failed', message);
 }
 
 function authOf(auth: RegistryAuth | undefined) {

@@ -8,7 +8,8 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import { type LogOptions, streamChannel } from '../../../schemas/messages/node-link.js';
 import { RuntimeError } from '../container-runtime.js';
 import type { Engine } from './engine.js';
-import { entryParser, LineJoiner, type LogEntry, LogFormatter, type LogLine } from './log-lines.js';
+import { LineJoiner, type LogEntry, LogFormatter, type LogLine, sinceMsOf, timestampOf } from '../log-lines.js';
+import { entryParser } from './log-entries.js';
 
 /** Pieces from before `since` are needed to tell when a split line began. */
 const SINCE_MARGIN_MS = 5_000;
@@ -28,13 +29,6 @@ interface Position {
   readonly timestamp: string;
   readonly entriesThen: number;
 }
-
-function sinceMsOf({ sinceSeconds, sinceTime }: LogOptions, now: number): number | undefined {
-  if (sinceSeconds !== undefined) return now - sinceSeconds * 1000;
-  return sinceTime === undefined ? undefined : Date.parse(sinceTime);
-}
-
-const dockerTime = (ms: number) => `${new Date(ms).toISOString().slice(0, 23)}000000Z`;
 
 /** `2026-01-02T03:04:05.000000006Z` → `1767323045.000000006`. */
 export function unixTimeOf(timestamp: string): string {
@@ -56,7 +50,7 @@ export class DockerLogs {
     if (!found) throw new RuntimeError('not-found', `container ${id} no longer exists`);
     const reader = new LogReader(this.engine, id, found.Config.Tty, options, stream);
     const sinceMs = sinceMsOf(options, this.clock.now());
-    const since = sinceMs === undefined ? undefined : dockerTime(sinceMs);
+    const since = sinceMs === undefined ? undefined : timestampOf(sinceMs);
     const formatter = new LogFormatter({ since, timestamps: options.timestamps, limitBytes: options.limitBytes });
     try {
       if (options.tailLines === undefined) {

@@ -1,7 +1,7 @@
 /** Manages the Docker network of pods. */
 import { RuntimeError } from '../container-runtime.js';
 import type { Engine } from './engine.js';
-import { type Owner, ownerFilter, ownerLabels } from './identity.js';
+import { type Owner, ownerFilter, ownerLabels } from '../identity.js';
 
 /**
  * Docker's default bridge. Pods start 200 ms faster on it than on a user-defined network, whose embedded DNS server

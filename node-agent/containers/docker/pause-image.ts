@@ -3,8 +3,8 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { tarArchive } from '../tar-archive.js';
 import { asRuntimeError, type Engine } from './engine.js';
-import { labels } from './identity.js';
-import { pauseElf } from './pause-elf.js';
+import { labels } from '../identity.js';
+import { pauseElf } from '../pause-elf.js';
 
 export const PAUSE_IMAGE = 'troupe/pause:1';
 

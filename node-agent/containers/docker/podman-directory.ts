@@ -2,34 +2,10 @@
  * Archives a directory of a Podman container that never runs. Podman's own archive makes root the owner of every file,
  * and is empty where the image declares a VOLUME.
  */
-import { spawn } from 'node:child_process';
-import { lstat, readlink } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { RuntimeError } from '../container-runtime.js';
+import { archiveDirectory, directoryIn } from '../image-directory.js';
 import type { Engine } from './engine.js';
-
-/** As in Linux. */
-const SYMLINKS_MAX = 40;
-
-/** Resolves a path as if `root` were the root directory. Returns undefined if it does not name a directory. */
-export async function directoryIn(root: string, path: string): Promise<string | undefined> {
-  const [resolved, rest] = [[] as string[], path.split('/')];
-  for (let name = rest.shift(), symlinks = 0; name !== undefined; name = rest.shift()) {
-    if (name === '..') resolved.pop();
-    if (name === '' || name === '.' || name === '..') continue;
-    const file = join(root, ...resolved, name);
-    const found = await lstat(file).catch(() => undefined);
-    if (found?.isDirectory()) resolved.push(name);
-    else if (!found?.isSymbolicLink() || ++symlinks > SYMLINKS_MAX) return undefined;
-    else {
-      const target = await readlink(file);
-      if (target.startsWith('/')) resolved.length = 0;
-      rest.unshift(...target.split('/'));
-    }
-  }
-  return join(root, ...resolved);
-}
 
 /** `into` is not called if there is no such directory. Removing the container unmounts it. Throws RuntimeError. */
 export async function readMountedDirectory(
@@ -53,18 +29,5 @@ export async function readMountedDirectory(
       'invalid',
       `cannot read the image's files in ${root}: run Troupe as root on Podman's machine`,
     );
-  const directory = await directoryIn(root, path);
-  if (directory === undefined) return;
-  const tar = spawn('tar', ['-c', '-f', '-', '--numeric-owner', '-C', directory, '.'], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-  });
-  const exited = new Promise<unknown>((resolve) => tar.once('error', resolve).once('close', resolve));
-  try {
-    await into(tar.stdout);
-    const outcome = await exited;
-    if (outcome !== 0)
-      throw new RuntimeError('invalid', `failed to archive ${path} of the image: tar ended with ${String(outcome)}`);
-  } finally {
-    tar.kill();
-  }
+  await archiveDirectory(root, path, into);
 }

@@ -1,15 +1,11 @@
 /** Opens connections into a sandbox's network namespace, for port-forward. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import type { BusStream } from '../../../bus/stream.js';
 import type { Clock } from '../../../runtime/process/clock.js';
-import { streamChannel } from '../../../schemas/messages/node-link.js';
 import { RuntimeError } from '../container-runtime.js';
 import type { RootProcess, StartAsRoot } from '../docker-root-process.js';
-
-const CONNECT_MS = 5_000;
+import { dialFirst } from '../forward.js';
 
 export interface ForwardTarget {
   /** The PID of the sandbox's process on the host. */
@@ -42,31 +38,6 @@ dial('127.0.0.1', (four) => dial('::1', (six) => {
   process.exitCode = 1;
 }));
 `;
-
-function dial(host: string, port: number, clock: Clock): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, allowHalfOpen: true });
-    const timer = clock.after(CONNECT_MS, () => socket.destroy(new Error(`connect to ${host}:${port} timed out`)));
-    socket.once('error', reject).once('close', () => timer.cancel());
-    socket.once('connect', () => {
-      timer.cancel();
-      socket.off('error', reject);
-      resolve(socket);
-    });
-  });
-}
-
-async function dialFirst(hosts: readonly string[], port: number, clock: Clock): Promise<Socket> {
-  let failure: unknown = new Error('the pod has no IP address');
-  for (const host of hosts) {
-    try {
-      return await dial(host, port, clock);
-    } catch (error) {
-      failure = error;
-    }
-  }
-  throw failure;
-}
 
 /**
  * A server on the pod's loopback interface is reachable only from inside the namespace. Node has no setns, so a helper
@@ -124,30 +95,4 @@ function connectError(port: number, cause: unknown): RuntimeError {
     'start-failed',
     `failed to connect to localhost:${port} inside namespace: ${(cause as Error).message}`,
   );
-}
-
-function written(connection: Duplex, data: Uint8Array): Promise<void> {
-  return new Promise((resolve) => connection.write(data, () => resolve()));
-}
-
-async function pumpIn(stream: BusStream, connection: Duplex): Promise<void> {
-  for await (const { channel, data } of stream.frames) {
-    if (channel !== streamChannel.data) continue;
-    if (data.length === 0) connection.end();
-    else if (connection.writable) await written(connection, data);
-  }
-}
-
-async function pumpOut(connection: Duplex, stream: BusStream): Promise<void> {
-  for await (const chunk of connection) await stream.write(streamChannel.data, chunk as Buffer);
-  stream.end(streamChannel.data);
-}
-
-/** Copies data in both directions until the server closes or the client disconnects. Half-closes are propagated. */
-export async function forward(connection: Duplex, stream: BusStream): Promise<void> {
-  connection.on('error', () => {});
-  pumpIn(stream, connection).catch(() => {});
-  const ended = pumpOut(connection, stream).catch(() => {});
-  await Promise.race([ended, stream.closed]);
-  connection.destroy();
 }

@@ -1,7 +1,8 @@
 /** Translates a SandboxSpec into Docker's create options. Pure. */
 import type { ContainerCreateOptions } from 'dockerode';
 import type { PortMapping, SandboxSpec } from '../container-runtime.js';
-import { labels, type Owner, sandboxLabels, sandboxNameOf } from './identity.js';
+import { labels, type Owner, sandboxLabels } from '../identity.js';
+import { sandboxNameOf } from './names.js';
 import { labelOptions } from './selinux.js';
 
 /** Lower than any container's, so that the OOM killer picks a pod's containers before its sandbox. */

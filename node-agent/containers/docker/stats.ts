@@ -3,12 +3,8 @@
  * VM. Pure.
  */
 import type { ContainerStats } from 'dockerode';
+import type { ContainerUsage } from '../container-runtime.js';
 import type { DiskTraffic, MemoryDetails, NetworkTraffic, PacketCounts, Usage } from '../../cgroups/usage.js';
-
-export interface EngineStats {
-  readonly usage: Usage;
-  readonly network: readonly NetworkTraffic[];
-}
 
 /** The kernel's `memory.stat`, whose keys differ between cgroup versions. */
 type Values = Readonly<Record<string, number>>;
@@ -16,7 +12,7 @@ type Values = Readonly<Record<string, number>>;
 /** cgroup v2 omits some fields. */
 type MemoryStats = Partial<ContainerStats['memory_stats']>;
 
-export function engineStats(stats: ContainerStats): EngineStats {
+export function engineStats(stats: ContainerStats): ContainerUsage {
   const { cpu_usage: cpu, throttling_data: throttling } = stats.cpu_stats;
   const counters: MemoryStats = stats.memory_stats;
   const { usage: memoryBytes = 0 } = counters;

@@ -4,6 +4,7 @@
  */
 import { logTimeOf } from '../../../schemas/logs/log-run.js';
 import { FULL, HEADER_BYTES, linesOf, NEWLINE, PARTIAL, STDERR, TAG_AT, TIME_BYTES } from '../cri-text.js';
+import { decodeCri } from './decode-cri.js';
 import type { LogFile } from '../../containers/container-runtime.js';
 
 export interface Decoded {
@@ -29,8 +30,10 @@ for (const [letter, byte] of Object.entries({ b: 8, t: 9, n: 10, f: 12, r: 13 })
 let scratch = Buffer.allocUnsafeSlow(0);
 
 /** `lines` must be whole lines. */
-export const decodeLines = (format: LogFile['format'], lines: Buffer): Decoded =>
-  format === 'docker-json' ? decodeDocker(lines) : decodeOwn(lines);
+export function decodeLines(format: LogFile['format'], lines: Buffer): Decoded {
+  if (format === 'cri') return decodeCri(lines);
+  return format === 'docker-json' ? decodeDocker(lines) : decodeOwn(lines);
+}
 
 function decodeDocker(lines: Buffer): Decoded {
   // A line's CRI header is shorter than its JSON. The margin is for an invalid line.

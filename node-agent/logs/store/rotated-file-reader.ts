@@ -147,7 +147,7 @@ export class RotatedFileReader {
   }
 }
 
-function openIfPresent(file: string): number | undefined {
+export function openIfPresent(file: string): number | undefined {
   try {
     return openSync(file, 'r');
   } catch (error) {
@@ -156,7 +156,7 @@ function openIfPresent(file: string): number | undefined {
   }
 }
 
-function markOf(fd: number, offset: number): number {
+export function markOf(fd: number, offset: number): number {
   const bytes = Buffer.alloc(Math.min(MARK_BYTES, offset));
   return crc32(bytes.subarray(0, readSync(fd, bytes, 0, bytes.length, offset - bytes.length)));
 }

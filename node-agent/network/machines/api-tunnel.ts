@@ -9,7 +9,7 @@ import type { BusStream } from '../../../bus/stream.js';
 import { toDuplex } from '../../../bus/stream-duplex.js';
 import type { Random } from '../../../runtime/process/random.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
-import { forward } from '../../containers/docker/port-forward.js';
+import { forward } from '../../containers/forward.js';
 
 /** The limit for all pods of the machine together. */
 const CONNECTIONS_MAX = 1_024;

@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../../runtime/process/clock.js';
 import { sleep } from '../../../runtime/process/clock.js';
-import type { PodInterfaces } from '../../containers/pod-interfaces.js';
+import type { LinkCommands, PodInterfaces } from '../../containers/pod-interfaces.js';
 
 /**
  * Longer than a controller's failover to another host. After this, pods use the container engine's own network, because
@@ -61,6 +61,14 @@ export class DeferredLinks implements PodInterfaces {
   /** Does not wait: only a previous agent's pods are rejoined, and their range is known at startup. */
   async rejoin(pid: number, address: string): Promise<void> {
     await this.#links?.rejoin(pid, address);
+  }
+
+  linkCommands(address: string, hostPid: string): LinkCommands | undefined {
+    return this.#links?.linkCommands?.(address, hostPid);
+  }
+
+  watchClients(pid: number, address: string): void {
+    this.#links?.watchClients?.(pid, address);
   }
 
   async redirectDockerDns(pid: number, address: string, server: string): Promise<void> {

@@ -6,7 +6,7 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { policyFeed } from '../../../networking/policies/policy-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
-import type { PodInterfaces } from '../../containers/pod-interfaces.js';
+import type { LinkCommands, PodInterfaces } from '../../containers/pod-interfaces.js';
 import type { ReportDamage } from '../../offline/checkpoint-file.js';
 import { policyTableOf } from '../node-network.js';
 import { type LoadedCheckpoint, PolicyCheckpointFile } from './policy-checkpoint.js';
@@ -106,6 +106,14 @@ export class GuardedLinks implements PodInterfaces {
 
   async rejoin(pid: number, address: string): Promise<void> {
     await this.links?.rejoin(pid, address);
+  }
+
+  linkCommands(address: string, hostPid: string): LinkCommands | undefined {
+    return this.links?.linkCommands?.(address, hostPid);
+  }
+
+  watchClients(pid: number, address: string): void {
+    this.links?.watchClients?.(pid, address);
   }
 
   async redirectDockerDns(pid: number, address: string, server: string): Promise<void> {

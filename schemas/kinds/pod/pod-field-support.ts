@@ -28,11 +28,6 @@ const resourceClaims: Limitation = {
   reason: 'FailedPrepareDynamicResources',
 };
 
-const hugePages: Limitation = {
-  message: 'nodes offer no huge pages, so a pod that requests them cannot start',
-  concerns: (amounts) => Object.keys(amounts as object).some((name) => name.startsWith('hugepages-')),
-};
-
 const unsupportedSource = (instead: string): Limitation => ({
   message: `this volume source is not supported, so a pod that mounts it cannot start; use ${instead}`,
   concerns: () => true,
@@ -51,16 +46,12 @@ const AFFINITY = 'preferredDuringSchedulingIgnoredDuringExecution requiredDuring
 export const podFieldSupport = {
   PodSpec: {
     applied: `activeDeadlineSeconds affinity automountServiceAccountToken containers dnsConfig dnsPolicy
-      enableServiceLinks ephemeralContainers hostAliases hostIPC hostNetwork hostPID hostname hostnameOverride
+      enableServiceLinks ephemeralContainers hostAliases hostIPC hostNetwork hostPID hostUsers hostname hostnameOverride
       imagePullSecrets initContainers nodeName nodeSelector overhead preemptionPolicy priority priorityClassName
       readinessGates resources restartPolicy runtimeClassName schedulerName schedulingGates securityContext
       serviceAccount serviceAccountName setHostnameAsFQDN shareProcessNamespace subdomain
       terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes`,
     limited: {
-      hostUsers: {
-        message: 'user namespaces are not supported, so a pod that sets this to false cannot start',
-        concerns: (value) => value === false,
-      },
       os: {
         message: 'only linux is supported, so nodes reject a pod for another operating system',
         concerns: (os) => (os as { name?: string }).name !== 'linux',
@@ -71,15 +62,11 @@ export const podFieldSupport = {
   },
   PodSecurityContext: {
     applied: `appArmorProfile fsGroup fsGroupChangePolicy runAsGroup runAsNonRoot runAsUser seccompProfile
-      seLinuxOptions supplementalGroups sysctls`,
+      seLinuxOptions supplementalGroups supplementalGroupsPolicy sysctls`,
     limited: {
       seLinuxChangePolicy: {
         message: 'MountOption is not supported, so the files of volumes are relabeled recursively',
         concerns: (value) => value === 'MountOption',
-      },
-      supplementalGroupsPolicy: {
-        message: 'Strict is not supported, so nodes reject a pod that sets it',
-        concerns: (value) => value === 'Strict',
       },
       windowsOptions: windows,
     },
@@ -89,7 +76,7 @@ export const podFieldSupport = {
       runAsGroup runAsNonRoot runAsUser seccompProfile seLinuxOptions`,
     limited: { windowsOptions: windows },
   },
-  ResourceRequirements: { applied: '', limited: { claims: resourceClaims, limits: hugePages, requests: hugePages } },
+  ResourceRequirements: { applied: 'limits requests', limited: { claims: resourceClaims } },
   Lifecycle: {
     applied: 'postStart preStop',
     limited: {
@@ -115,8 +102,9 @@ export const podFieldSupport = {
     applied: 'sizeLimit',
     limited: {
       medium: {
-        message: 'only the default medium and Memory are supported, so a pod that mounts another cannot start',
-        concerns: (value) => value !== '' && value !== 'Memory',
+        message:
+          'only the default medium, Memory and HugePages are supported, so a pod that mounts another cannot start',
+        concerns: (value) => !/^(Memory|HugePages(-.+)?)?$/.test(value as string),
       },
     },
   },

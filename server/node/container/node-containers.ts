@@ -7,7 +7,7 @@ import { Readable } from 'node:stream';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
 import { Engine } from '../../../node-agent/containers/docker/engine.js';
 import type { DockerInfo } from '../../../node-agent/containers/docker/host-info.js';
-import { labels } from '../../../node-agent/containers/docker/identity.js';
+import { labels } from '../../../node-agent/containers/identity.js';
 import { ensurePauseImage, PAUSE_IMAGE } from '../../../node-agent/containers/docker/pause-image.js';
 import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
 import type { Clock } from '../../../runtime/process/clock.js';

@@ -2,15 +2,9 @@ import type { Duplex } from 'node:stream';
 import { constants, createDeflate } from 'node:zlib';
 import test from 'ava';
 import type { BusStream } from '../../../../bus/stream.js';
-import { spdyDictionary } from '../../../../gateway/streams/spdy/dictionary.js';
-import { FrameParser } from '../../../../gateway/streams/spdy/frame-parser.js';
-import {
-  controlFrame,
-  dataFrame,
-  frameType,
-  pingFrame,
-  windowUpdateFrame,
-} from '../../../../gateway/streams/spdy/frames.js';
+import { spdyDictionary } from '../../../../runtime/spdy/dictionary.js';
+import { FrameParser } from '../../../../runtime/spdy/frame-parser.js';
+import { controlFrame, dataFrame, frameType, pingFrame, windowUpdateFrame } from '../../../../runtime/spdy/frames.js';
 import { Stage } from './stage.js';
 
 /** A client that opens streams like kubectl and records every frame that it receives. */

@@ -28,7 +28,7 @@ test('a node that was down in between has a changed status, even though it has r
 });
 
 test('a node with a real container runtime reports the features of that runtime', (t) => {
-  const docker = { ...info, hasRecursiveReadOnly: true };
+  const docker = { ...info, hasRecursiveReadOnly: true, hasSupplementalGroupsPolicy: false };
   const told = { down: undefined, images };
   t.like(nodeStatus(docker, {}, told, undefined, 0), {
     features: { supplementalGroupsPolicy: false },

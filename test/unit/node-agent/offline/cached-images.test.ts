@@ -1,5 +1,5 @@
 import test from 'ava';
-import { pullErrorOf } from '../../../../node-agent/containers/docker/images.js';
+import { pullErrorOf } from '../../../../node-agent/containers/pull-error.js';
 import { ensureImage } from '../../../../node-agent/pod/image-puller.js';
 import { RestartBackOff } from '../../../../node-agent/pod/restart-back-off.js';
 import { ManualClock } from '../../../harness/manual-clock.js';

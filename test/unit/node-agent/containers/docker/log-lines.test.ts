@@ -1,10 +1,6 @@
 import test from 'ava';
-import {
-  entryParser,
-  LineJoiner,
-  LogFormatter,
-  type LogLine,
-} from '../../../../../node-agent/containers/docker/log-lines.js';
+import { entryParser } from '../../../../../node-agent/containers/docker/log-entries.js';
+import { LineJoiner, LogFormatter, type LogLine } from '../../../../../node-agent/containers/log-lines.js';
 
 const T1 = '2026-01-02T03:04:05.000000001Z';
 const T2 = '2026-01-02T03:04:05.000000002Z';

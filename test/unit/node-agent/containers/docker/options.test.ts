@@ -3,7 +3,7 @@ import { containerOptions } from '../../../../../node-agent/containers/docker/co
 import { asRuntimeError, negotiatedVersion } from '../../../../../node-agent/containers/docker/engine.js';
 import { runtimeEventOf } from '../../../../../node-agent/containers/docker/events.js';
 import { runtimeInfo } from '../../../../../node-agent/containers/docker/host-info.js';
-import { pullErrorOf } from '../../../../../node-agent/containers/docker/images.js';
+import { pullErrorOf } from '../../../../../node-agent/containers/pull-error.js';
 import { sandboxOptions } from '../../../../../node-agent/containers/docker/sandbox-options.js';
 import { aContainer, aSandbox } from '../../../../contract/container-runtime.js';
 

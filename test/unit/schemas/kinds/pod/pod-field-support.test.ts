@@ -47,11 +47,8 @@ test('every field in the schema of PodSpec is classified exactly once, and nothi
 
 /** Values that trigger the limitations that apply only to some values. */
 const VALUES: Readonly<Record<string, unknown>> = {
-  hostUsers: false,
   seLinuxChangePolicy: 'MountOption',
-  supplementalGroupsPolicy: 'Strict',
-  limits: { 'hugepages-2Mi': '2Mi' },
-  requests: { 'hugepages-1Gi': '1Gi' },
+  medium: 'Tape',
 };
 
 test('every limitation is found wherever the schema allows its field', (t) => {

@@ -1,0 +1,72 @@
+/** `troupe image import`: loads archives, or images of the local Docker Engine, into a node's runtime. */
+import { createReadStream, existsSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { pipeline, Readable } from 'node:stream';
+import { createGunzip } from 'node:zlib';
+import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { formatImageReference, parseImageReference } from '../../../schemas/kinds/pod/image-reference.js';
+import { resolveDockerAddress } from '../../../server/node/docker-address.js';
+import { findEngineProblem } from '../../../server/node/docker-engine.js';
+import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
+import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
+import { displayPath } from '../../../server/process/command-line.js';
+import { Progress } from '../../../server/process/progress.js';
+
+const DEFAULT_DATA = './.troupe';
+const GZIP_MAGIC = 0x1f8b;
+
+/** Also accepts the directory that holds a node's, such as a machine's. */
+function findNodeDirectory(data: string | undefined): string {
+  const ofMachine = () => (existsSync(FLEET_FILE) ? new FleetDirectory(FLEET_FILE).read().data : DEFAULT_DATA);
+  const parent = data ?? (existsSync(DEFAULT_DATA) ? DEFAULT_DATA : ofMachine());
+  const found = [parent, path.join(parent, 'node')].find((directory) => readPersistedMachine(directory));
+  if (found !== undefined) return path.resolve(found);
+  throw new Error(
+    `no node found in ${displayPath(path.resolve(parent))}: start one, use sudo if root runs it, or pass --data`,
+  );
+}
+
+/** Decompresses the stream if it is gzipped. */
+async function unzipped(stream: Readable): Promise<Readable> {
+  const chunks: AsyncIterableIterator<Buffer> = stream[Symbol.asyncIterator]();
+  const { value: first, done } = await chunks.next();
+  if (done) throw new Error('the archive is empty');
+  const whole = Readable.from(
+    (async function* () {
+      yield first;
+      yield* chunks;
+    })(),
+  );
+  return first.length > 1 && first.readUInt16BE(0) === GZIP_MAGIC ? pipeline(whole, createGunzip(), () => {}) : whole;
+}
+
+async function openSource(source: string): Promise<Readable> {
+  if (source === '-' && process.stdin.isTTY) throw new Error('pipe an archive into the command');
+  if (source === '-') return unzipped(process.stdin);
+  if (statSync(source, { throwIfNoEntry: false })?.isDirectory() === false) return unzipped(createReadStream(source));
+  const reference = /\.(tar|tgz|gz)$/.test(source) ? undefined : parseImageReference(source);
+  if (!reference) throw new Error('no such file');
+  const docker = resolveDockerAddress();
+  const problem = await findEngineProblem(docker);
+  if (problem !== undefined) throw new Error(`no such file, and ${problem}`);
+  const { saveImage } = await import('../../../node-agent/containers/docker-local-image.js');
+  const archive = await saveImage(docker, formatImageReference(reference));
+  if (!archive) throw new Error('no such file, and Docker has no such image');
+  return archive;
+}
+
+export async function importImages(sources: readonly string[], { data }: { readonly data?: string }): Promise<void> {
+  const [directory, progress] = [findNodeDirectory(data), new Progress()];
+  if ((readPersistedMachine(directory)?.runtime ?? 'simulated') === 'simulated')
+    return progress.print('Nothing was imported: simulated nodes need no images.');
+  for (const source of sources) {
+    const name = source === '-' ? 'stdin' : source;
+    await progress
+      .step(`Importing ${name}`, async () => imageStoreOf(directory).import(await openSource(source)))
+      .catch((error: Error) => Promise.reject(new Error(`failed to import ${name}: ${error.message}`)));
+  }
+  progress.print(
+    'Pods use an imported image unless their imagePullPolicy is Always, which is the default for the tag latest.',
+  );
+}

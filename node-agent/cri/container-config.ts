@@ -1,0 +1,103 @@
+/** Translates a ContainerSpec into CRI's configuration. Pure. */
+import {
+  type ContainerResources,
+  type ContainerSpec,
+  RuntimeError,
+  type RuntimeInfo,
+} from '../containers/container-runtime.js';
+import type { Labels } from '../containers/identity.js';
+import { containerSecurityOf } from './container-security.js';
+import { logNameOf } from './log-files.js';
+import { splitLabels } from './long-labels.js';
+import type { ContainerConfig, Resources, SandboxConfig } from './messages.js';
+import type { RuntimeFacts } from './runtime-facts.js';
+
+const PROPAGATION = { None: 0, HostToContainer: 1, Bidirectional: 2 } as const;
+
+/** Leaves out the limits that the kernel lacks, for which the container would not start. */
+export function resourcesOf(resources: ContainerResources, info: RuntimeInfo): Resources {
+  const { cpuShares, cpuQuotaMicros, cpuPeriodMicros = 100_000, memoryBytes, oomScoreAdj, hugePages } = resources;
+  const can = (limit: string) => !info.unenforcedLimits?.some(({ kind }) => kind === limit);
+  const hasMemory = Boolean(memoryBytes) && can('memory');
+  return {
+    oomScoreAdj,
+    ...(can('cpu-weight') && { cpuShares: Math.max(2, cpuShares) }),
+    ...(cpuQuotaMicros && can('cpu') && { cpuQuota: Math.max(1000, cpuQuotaMicros), cpuPeriod: cpuPeriodMicros }),
+    ...(hasMemory && { memoryBytes }),
+    // Equal values disable swap, as in Kubernetes.
+    ...(hasMemory && can('swap') && { memoryAndSwapBytes: memoryBytes }),
+    // An OOM kill takes the whole container, since a partly killed application is of no use.
+    ...(info.cgroupVersion === 2 && can('memory') && { unified: { 'memory.oom.group': '1' } }),
+    hugePages: Object.keys(info.hugePages ?? {}).map((name) => ({
+      pageSize: name.replace(/^hugepages-(.*)i$/, '$1B'),
+      limit: hugePages?.[name] ?? 0,
+    })),
+  };
+}
+
+/** A runtime ignores the fields that it does not know. Throws `invalid` if the container must not run without one. */
+export function assertSupported({ cdiDevices, security, mounts }: ContainerSpec, { info, hasCdi }: RuntimeFacts): void {
+  const refuse = (feature: string, fix: string): never => {
+    throw new RuntimeError('invalid', `${info.name} ${info.version} does not support ${feature}: ${fix}`);
+  };
+  if (cdiDevices?.length && !hasCdi) refuse('CDI devices', 'use containerd 1.7 or later, with enable_cdi = true');
+  if (security.hasOnlyGivenGroups && !info.hasSupplementalGroupsPolicy)
+    refuse('supplementalGroupsPolicy: Strict', 'use containerd 2 or later');
+  if (mounts.some(({ recursiveReadOnly }) => recursiveReadOnly) && !info.hasRecursiveReadOnly)
+    refuse('recursive read-only mounts', 'use containerd 2 or later');
+}
+
+/** Returns a warning for each option of a Compose service that CRI has no field for. */
+export function findIgnoredOptions({ init, ulimits, stopSignal, resources }: ContainerSpec): string[] {
+  const given = { init, ulimits: Object.keys(ulimits ?? {}).length, stopSignal, pidsLimit: resources.pidsLimit };
+  return Object.entries(given).flatMap(([name, value]) =>
+    value ? `the container option ${name} is ignored, because this node's runtime has no such setting` : [],
+  );
+}
+
+export interface ContainerEnvironment {
+  readonly sandbox: SandboxConfig;
+  readonly labels: Labels;
+  readonly info: RuntimeInfo;
+  readonly maskedPaths: readonly string[];
+}
+
+export function containerConfigOf(
+  spec: ContainerSpec,
+  { sandbox, labels, info, maskedPaths }: ContainerEnvironment,
+): ContainerConfig {
+  // With the pod's mappings, a volume's files have the same owners inside and outside its user namespace.
+  const { uids, gids } = sandbox.linux?.security?.namespaces?.users ?? {};
+  return {
+    metadata: { name: spec.name, attempt: spec.attempt },
+    image: { image: spec.image },
+    command: spec.command,
+    args: spec.args,
+    workingDir: spec.workingDir,
+    env: spec.env,
+    mounts: spec.mounts.map(({ hostPath, containerPath, readOnly, recursiveReadOnly, relabel, propagation }) => ({
+      hostPath,
+      containerPath,
+      readonly: readOnly,
+      recursiveReadOnly,
+      relabel: relabel !== undefined,
+      propagation: PROPAGATION[propagation ?? 'None'],
+      uids,
+      gids,
+    })),
+    devices: spec.devices?.map((device) => ({ ...device })),
+    cdiDevices: spec.cdiDevices?.map((name) => ({ name })),
+    ...splitLabels(labels),
+    logPath: logNameOf(spec),
+    stdin: spec.stdin,
+    stdinOnce: spec.stdinOnce,
+    tty: spec.tty,
+    linux: { resources: resourcesOf(spec.resources, info), security: containerSecurityOf(spec, sandbox, maskedPaths) },
+  };
+}
+
+/** An ephemeral container may be the pod's first privileged one. As with the kubelet, the sandbox does not change. */
+export const sandboxConfigFor = ({ security }: ContainerSpec, sandbox: SandboxConfig): SandboxConfig =>
+  security.privileged
+    ? { ...sandbox, linux: { ...sandbox.linux, security: { ...sandbox.linux?.security, privileged: true } } }
+    : sandbox;

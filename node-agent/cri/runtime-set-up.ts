@@ -1,0 +1,64 @@
+/** Caches a CRI runtime's facts, and gives it what it needs before the first sandbox. */
+import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { installCniPlugin } from './cni-plugin.js';
+import type { CriClient } from './cri-client.js';
+import { findUnreadiness, queryRuntimeFacts, type RuntimeFacts } from './runtime-facts.js';
+
+/** The runtime notices a new CNI configuration within milliseconds. If it does not, the sandbox reports why. */
+const NETWORK_POLL_MS = 20;
+const NETWORK_POLLS_MAX = 250;
+
+/** Runs `work` once, and again after a failure or `forget`. */
+class Once<T> {
+  #result: Promise<T> | undefined;
+
+  constructor(private readonly work: () => Promise<T>) {}
+
+  get(): Promise<T> {
+    return (this.#result ??= this.work().catch((error: unknown) => {
+      this.forget();
+      throw error;
+    }));
+  }
+
+  forget(): void {
+    this.#result = undefined;
+  }
+}
+
+interface Dependencies {
+  readonly client: CriClient;
+  readonly clock: Clock;
+  readonly hasOwnNetwork: boolean;
+  readonly ensureSandboxImage: () => Promise<void>;
+}
+
+export class RuntimeSetUp {
+  readonly #facts = new Once(() => queryRuntimeFacts(this.deps.client));
+  readonly #image = new Once(() => this.deps.ensureSandboxImage());
+  readonly #network = new Once(() => this.#installNetwork());
+
+  constructor(private readonly deps: Dependencies) {}
+
+  facts(): Promise<RuntimeFacts> {
+    return this.#facts.get();
+  }
+
+  /** Looks for the sandbox image every time, because `crictl rmi --prune` deletes it. */
+  async prepareSandboxes(isOnHostNetwork: boolean): Promise<void> {
+    const image = this.#image.get().finally(() => this.#image.forget());
+    await Promise.all([image, !isOnHostNetwork && this.deps.hasOwnNetwork && this.#network.get()]);
+  }
+
+  /** Call when the runtime or its files may have changed. */
+  forget(): void {
+    for (const once of [this.#facts, this.#network]) once.forget();
+  }
+
+  async #installNetwork(): Promise<void> {
+    const { client, clock } = this.deps;
+    installCniPlugin((await this.facts()).cni);
+    for (let poll = 0; poll < NETWORK_POLLS_MAX && (await findUnreadiness(client, 'NetworkReady')); poll++)
+      await sleep(clock, NETWORK_POLL_MS);
+  }
+}

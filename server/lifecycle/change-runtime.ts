@@ -1,0 +1,80 @@
+/** Takes a drained node's remaining pods out of its former container runtime. Volumes and the network stay. */
+import path from 'node:path';
+import { FileAgentState } from '../../node-agent/node/agent-state.js';
+import { knownClusterId } from '../node/cluster-id.js';
+import { readContainerRecord } from '../node/container/container-record.js';
+import type { RealMachineOptions } from '../node/machine.js';
+import { persistMachine, readPersistedMachine } from '../node/persisted-machine.js';
+import { describeRuntime } from '../flags/runtime-name.js';
+import { commandLine, dataFlag } from '../process/command-line.js';
+import type { Progress } from '../process/progress.js';
+import { shortList, terminatePods } from './pod-shutdown.js';
+import { openRuntimeCleanup, type RuntimeCleanup } from './runtime-cleanup.js';
+
+/** Throws if pods run that `kubectl drain` would have evicted, which are all but those of DaemonSets. */
+async function assertDrained(runtime: RuntimeCleanup, dataDirectory: string): Promise<void> {
+  const known = (await new FileAgentState(path.join(dataDirectory, 'agent.json')).load())?.pods ?? [];
+  const daemons = known.filter(({ metadata }) => metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet'));
+  for (const nodeName of await runtime.nodeNames()) {
+    const driver = runtime.openDriver(nodeName);
+    const { containers } = await driver.list().finally(() => driver.close());
+    const running = containers.filter(
+      ({ state, pod }) => state === 'running' && !daemons.some(({ metadata }) => metadata.uid === pod.uid),
+    );
+    const names = [...new Set(running.map(({ pod }) => `${pod.namespace}/${pod.name}`))];
+    if (names.length === 0) continue;
+    const stop = readPersistedMachine(dataDirectory)?.apiPort
+      ? `, or stop them with \`${commandLine('down', dataFlag(dataDirectory))}\``
+      : '';
+    throw new Error(
+      `cannot change the container runtime while pods run in ${runtime.title} (${shortList(names)}): drain the node with \`kubectl drain ${nodeName} --ignore-daemonsets\`${stop}`,
+    );
+  }
+}
+
+/** Runs `work` if the node's runtime answers and the node is drained. Returns why the runtime does not answer. */
+async function withDrainedRuntime(
+  dataDirectory: string,
+  work: (runtime: RuntimeCleanup) => Promise<void>,
+): Promise<string | undefined> {
+  const clusterId = knownClusterId(dataDirectory);
+  const runtime = clusterId ? await openRuntimeCleanup(dataDirectory, clusterId) : undefined;
+  if (!runtime) return undefined;
+  try {
+    const problem = await runtime.reach();
+    if (problem !== undefined) return problem;
+    await assertDrained(runtime, dataDirectory);
+    await work(runtime);
+    return undefined;
+  } finally {
+    runtime.close();
+  }
+}
+
+/** Throws a one-line Error if the node is not drained. */
+export async function assertRuntimeCanChange(dataDirectory: string): Promise<void> {
+  await withDrainedRuntime(dataDirectory, async () => {});
+}
+
+/** Call this before the agent starts. Throws a one-line Error, without any change, if the node is not drained. */
+export async function changeRuntime(
+  machine: RealMachineOptions,
+  dataDirectory: string,
+  progress: Progress,
+): Promise<void> {
+  if (readContainerRecord(dataDirectory))
+    throw new Error(
+      "this cluster's node runs in a Docker container, and its volumes cannot be moved: choose another directory with --data",
+    );
+  const problem = await withDrainedRuntime(dataDirectory, async (runtime) => {
+    await terminatePods({ runtime, progress, dataDirectory, ownsArchive: false });
+    await progress.step(`Removing the node's containers from ${runtime.title}`, () => runtime.removeAll());
+  });
+  if (problem !== undefined) progress.print(`Left the node's containers in its former runtime: ${problem}.`);
+  // Now, or a start that fails later would let the next one return to the former runtime.
+  const { apiHost, apiPort, dashboardPort, authorizationMode } = readPersistedMachine(dataDirectory) ?? {};
+  persistMachine(dataDirectory, machine, { apiHost, apiPort, dashboardPort, authorizationMode });
+  progress.print(
+    `The node now uses ${describeRuntime(machine.runtime)}. It pulls its images again; import those that you have built locally.`,
+  );
+}

@@ -1,0 +1,302 @@
+/** Assembles the node agent of a node that runs real containers. */
+import { availableParallelism, totalmem } from 'node:os';
+import path from 'node:path';
+import { FileAgentState } from '../../node-agent/node/agent-state.js';
+import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
+import type { NodeAgent } from '../../node-agent/node/node-agent.js';
+import type { NodePlugins, NodePluginsDependencies } from '../../node-agent/volumes/csi/node-plugins.js';
+import type { ApiTunnel } from '../../node-agent/network/machines/api-tunnel.js';
+import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
+import { historyDirectory } from '../../node-agent/housekeeping/housekeeping-files.js';
+import { addressOwnersOf } from '../../node-agent/offline/address-owners.js';
+import { DamageReports } from '../../node-agent/offline/damage-reports.js';
+import type { Random } from '../../runtime/process/random.js';
+import type { ApiRoute } from '../../networking/services/frontends.js';
+import { toNetworkCondition } from '../../networking/services/node-network-condition.js';
+import { policyAnnotation } from '../../networking/policies/enforcement.js';
+import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
+import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
+import { valueOf } from '../../schemas/meta/quantity.js';
+import { registryCredentialFiles } from './docker-address.js';
+import type { Machine, MachineDependencies, RealMachineOptions } from './machine.js';
+import { machineAddress, machineAddress6 } from '../process/machine-address.js';
+import { LocalApiSwitch } from './local-api-switch.js';
+import { openCaches } from './machine-caches.js';
+import { openDataPath } from './machine-data-path.js';
+import { openFirewall } from './machine-firewall.js';
+import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
+import { openIngressProxy } from './machine-ingress-proxy.js';
+import { createArchiveOpener } from './machine-logs.js';
+import { createCollectorDirectories, logRootsOf } from './log-roots.js';
+import { openMachineMetrics } from './machine-metrics.js';
+import { openSiteStore } from './machine-site.js';
+import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
+import { openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
+import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
+import { reservedOf } from './reserved-resources.js';
+import { loadNodeRuntime } from './runtimes/node-runtime.js';
+import { openSinkCursors } from './sink-cursors-file.js';
+
+/** A node's default pod CIDR has 256 addresses. */
+const RANGE_PODS_MAX = 250;
+
+/** Loads the agent's modules. Idempotent. */
+export async function loadAgent(machine: RealMachineOptions) {
+  const [openRuntime, { DiskVolumes }, { NetworkProbeTransport }, { NodeAgent }, { LinuxHost }] = await Promise.all([
+    loadNodeRuntime(machine),
+    import('../../node-agent/volumes/disk-volumes.js'),
+    import('../../node-agent/probes/network-probe-transport.js'),
+    import('../../node-agent/node/node-agent.js'),
+    import('../../node-agent/kubelet-api/linux-host.js'),
+  ]);
+  return { openRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost };
+}
+
+async function credentialsOf({ providers }: RealMachineOptions, { clock, logger }: MachineDependencies) {
+  if (!providers) return undefined;
+  const { CredentialProviders } = await import('../../node-agent/containers/credential-providers.js');
+  return new CredentialProviders(providers, clock, logger);
+}
+
+export async function startRealMachine(
+  machine: RealMachineOptions,
+  nodeName: string,
+  deps: MachineDependencies,
+  agents: NodeAgentOptions,
+): Promise<Machine> {
+  const {
+    engineLocation,
+    upstream,
+    reserved,
+    thresholds: chosen,
+    shutdownSeconds,
+    serviceDriver,
+    edge: edgeFlags = {},
+  } = machine;
+  const damage = new DamageReports(deps.logger);
+  const firewall = await openFirewall(deps);
+  const loading = loadAgent(machine);
+  const [{ DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost }, nodeRuntime, network, caches] =
+    await Promise.all([
+      loading,
+      loading.then(({ openRuntime }) => openRuntime(deps)),
+      openNetwork(
+        { ...deps, firewall, engineLocation, addressOwners: () => addressOwnersOf(agent.pods) },
+        serviceDriver,
+      ),
+      openCaches(deps, damage.report),
+    ]);
+  const { privileges } = nodeRuntime;
+  const { bus, clock, random, turn, logger, clusterId, policies = true, inContainer } = deps;
+  const thresholds = chosen ?? defaultThresholds(deps.isControlPlane);
+  const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
+  const hostPorts = await openHostPorts(deps, network);
+  const logRoots = logRootsOf(nodeRuntime.usesSystemLogs, deps.dataDirectory);
+  createCollectorDirectories(logRoots[0]);
+  const runtime = nodeRuntime.openDriver({
+    nodeName,
+    clusterId,
+    clock,
+    logger,
+    interfaces: guarded ?? network?.links,
+    hostPorts,
+    loginFiles: inContainer?.loginFiles ?? registryCredentialFiles(),
+    credentials: await credentialsOf(machine, deps),
+  });
+  const mayInstall = edgeFlags.yes === true;
+  const metrics = openMachineMetrics(deps, { thresholds, routesServices: network !== undefined, mayInstall });
+  metrics.work.instrument(runtime);
+  const hasKubeletDirectory = !privileges.isRootless && !inContainer;
+  const plugins = hasKubeletDirectory ? await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers)) : undefined;
+  const volumes = new DiskVolumes({
+    plugins,
+    published: hasKubeletDirectory ? await publishedVolumes(deps) : undefined,
+    root: path.join(deps.dataDirectory, 'pods'),
+    clock,
+    ...privileges,
+    allocatable: () => ({
+      cpuMillis: availableParallelism() * 1_000,
+      memoryBytes: totalmem(),
+      ephemeralStorageBytes: valueOf(diskOf(deps.dataDirectory)),
+    }),
+  });
+  const addresses = addressesOf(nodeName);
+  const capacity = { 'ephemeral-storage': diskOf(deps.dataDirectory) };
+  const isDnsExternal = machine.dns === 'external';
+  // Pods on the runtime's own network reach the DNS address only if it has this process's network namespace.
+  const isDnsReachable =
+    nodeRuntime.hasLocalSocket && (network !== undefined || (!inContainer && engineLocation !== 'elsewhere'));
+  const dns = isDnsExternal || !isDnsReachable ? undefined : await openNodeDns(deps, upstream);
+  const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
+  const testedDns = { address: dnsServer, isExternal: isDnsExternal };
+  const dataPath = network && (await openDataPath(network, testedDns, () => agent.statusChanged(), deps));
+  const options: NodeAgentOptions = {
+    ...agents,
+    clusterDns: dnsServer === undefined ? undefined : { servers: [dnsServer], domain: CLUSTER_DOMAIN },
+    serviceLinks: true,
+    ...machineIds(),
+    addresses,
+    podsMax: Math.min(podsMaxOf(totalmem()), deps.isMultiNode && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
+    network: () => toNetworkCondition(network?.taken),
+    ingressProxyCondition: () => ingressProxy.condition,
+    dataPathCondition: () => dataPath?.monitor.condition,
+    volumesInUse: () => plugins?.volumesInUse,
+    devices: () => plugins?.devices?.counts,
+    annotations: {
+      ...agents.annotations,
+      ...inContainer?.annotations,
+      ...network?.annotations,
+      ...metrics.annotations,
+      ...policyAnnotation(network !== undefined && policies),
+    },
+    capacity,
+    evictionHard: Object.fromEntries(thresholds.map(({ signal, least }) => [signal, least])),
+    reserved: reservedOf(
+      { memoryBytes: totalmem(), diskBytes: valueOf(capacity['ephemeral-storage']) },
+      thresholds,
+      reserved,
+    ),
+    agentPort: await deps.openPort?.(nodeName, addresses[0]!.address),
+  };
+  const kubelet =
+    options.agentPort === undefined ? undefined : { address: addresses[0]!.address, port: options.agentPort };
+  void firewall.update({ dns: dns?.address, kubelet, ...(!network && { hasBridgedPods: true }) });
+  const dataStore = new FileAgentState(path.join(deps.dataDirectory, 'agent.json'), damage.report);
+  const tunnel =
+    network && deps.isMultiNode && !deps.openPodsApi ? await createApiTunnel(random, () => agent) : undefined;
+  const localApi = tunnel && new LocalApiSwitch();
+  const ingressProxy = openIngressProxy(nodeName, edgeFlags, deps, (ingress) => void firewall.update({ ingress }));
+  const agent: NodeAgent = new NodeAgent({
+    nodeName,
+    bus,
+    runtime,
+    volumes,
+    transport: new NetworkProbeTransport(),
+    clock,
+    random,
+    turn,
+    logger,
+    dataStore,
+    ...caches,
+    localApi,
+    workMetrics: metrics.work,
+    sinkCursors: openSinkCursors(deps.dataDirectory, damage.report),
+    siteStore: openSiteStore(deps.dataDirectory, damage.report),
+    devices: () => plugins?.devices,
+    isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
+    host: new LinuxHost(
+      addresses[0]!.address,
+      deps.dataDirectory,
+      async (id) => runtime.stats?.(id),
+      {
+        network: network?.status,
+        testDataPath: dataPath && (() => dataPath.monitor.test()),
+        ingressProxy: ingressProxy.status,
+        edgeMetrics: ingressProxy.metrics,
+        countRequests: ingressProxy.countRequests,
+        edgeRequests: ingressProxy.lastRequests,
+        ...metrics.reports,
+      },
+      tunnel && ((id, stream) => tunnel.join(id, stream)),
+    ),
+    logArchive: createArchiveOpener(deps, machine.logs, logRoots),
+    historyDirectory: path.join(deps.dataDirectory, historyDirectory),
+    loadHousekeeping: createHousekeeping(deps, {
+      thresholds,
+      shutdownSeconds,
+      isEngineElsewhere: engineLocation === 'elsewhere',
+    }),
+    options,
+  });
+  damage.sendTo(agent);
+  if (tunnel) localApi?.follow({ agent, tunnel, guarded, reportDamage: damage.report, deps });
+  dns?.serveFrom(agent.feeds, ingressProxy.addressFor, () => agent.pods);
+  await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
+    ingressProxy.openToPods(gateway);
+    const api = await openApiEndpoint(gateway, deps, tunnel);
+    await firewall.update({ api: api?.endpoint });
+    return {
+      node: nodeName,
+      addresses: [machineAddress(), hasIpv6 ? machineAddress6() : undefined].filter((address) => address !== undefined),
+      api: api && localApi ? localApi.adaptRoute(api) : api,
+      isDnsExternal,
+    };
+  });
+  guarded?.follow(agent.feeds);
+  ingressProxy.follow(agent, deps.ingressProxy?.isOff);
+  await plugins?.resume();
+  const isUndecided = deps.network === 'undecided';
+  const reportSwitch =
+    isUndecided && (await import('./network-switch-preview.js')).previewNetworkSwitch(agent.feeds, deps);
+  const started = agent.start().then(() => void dataPath?.monitor.test());
+  return {
+    nodeNames: [nodeName],
+    agent,
+    registered: reportSwitch ? started.then(reportSwitch) : started,
+    async stop() {
+      await dataPath?.stop();
+      await agent.stop();
+      await ingressProxy.stop();
+      await metrics.stop();
+      await Promise.all([caches.feedCache.close(), caches.configCache?.close()]);
+      plugins?.stop();
+      await dns?.stop();
+      tunnel?.close();
+      await localApi?.stop();
+      await network?.stop();
+      await guarded?.stop();
+      await hostPorts?.stop();
+      await firewall.stop();
+      nodeRuntime.stop();
+      await runtime.close();
+    },
+  };
+}
+
+/** CSI drivers run as root, so only an agent that runs as root can call them. */
+async function nodePlugins(
+  { dataDirectory, clock, logger }: MachineDependencies,
+  reportDrivers: NodePluginsDependencies['reportDrivers'],
+): Promise<NodePlugins> {
+  const { bootId = '' } = machineIds();
+  const { NodePlugins: Plugins } = await import('../../node-agent/volumes/csi/node-plugins.js');
+  return new Plugins({
+    dataDirectory: path.resolve(dataDirectory),
+    clock,
+    logger,
+    bootId,
+    reportDrivers,
+    asRoot: performRootTask,
+  });
+}
+
+async function publishedVolumes({ dataDirectory, logger }: MachineDependencies): Promise<PublishedVolumes> {
+  const [{ PublishedVolumes: Volumes }, { kubeletDirectory }] = await Promise.all([
+    import('../../node-agent/volumes/published-volumes.js'),
+    import('../../node-agent/volumes/csi/kubelet-directory.js'),
+  ]);
+  return new Volumes({ root: kubeletDirectory, dataDirectory: path.resolve(dataDirectory), logger });
+}
+
+/** Creates the tunnel through which pods reach the API on a machine that has no gateway. */
+async function createApiTunnel(random: Random, agent: () => NodeAgent): Promise<ApiTunnel> {
+  const { ApiTunnel: Tunnel } = await import('../../node-agent/network/machines/api-tunnel.js');
+  return new Tunnel(random, (id) => agent().connectApi(id));
+}
+
+async function openApiEndpoint(
+  gateway: string,
+  { serviceRange, openPodsApi, logger }: MachineDependencies,
+  tunnel: ApiTunnel | undefined,
+): Promise<ApiRoute | undefined> {
+  const port = await (openPodsApi?.(gateway) ??
+    tunnel?.open(gateway).catch((error: Error) => {
+      logger.warn(
+        { gateway, error: error.message },
+        'failed to open the API tunnel, pods on this node may be unable to reach the API',
+      );
+      return undefined;
+    }));
+  if (port === undefined) return undefined;
+  return { ...apiServiceOf(serviceRange), endpoint: { address: gateway, port } };
+}

@@ -1,0 +1,140 @@
+/**
+ * Runs the machine's containerd program as an instance of one node, with its own configuration, images and socket. The
+ * machine's service is left alone: Docker's packages turn its CRI off, and its CNI configuration may belong to another
+ * cluster. The instance outlives the agent, and containers outlive the instance.
+ */
+import { spawn } from 'node:child_process';
+import { hash } from 'node:crypto';
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { statfsSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { textOf } from '../../../node-agent/cgroups/cgroup-tree.js';
+import { unmountBelow } from '../../../node-agent/volumes/mounts.js';
+import { inspectDependency, searchedDirectories } from '../../dependencies/inspect-dependency.js';
+import { containerdConfig } from './containerd-config.js';
+import { findHandlers } from './containerd-handlers.js';
+import { findCriProblem } from './cri-problem.js';
+import { containerdDirectory } from './runtime-directories.js';
+
+const OVERLAYFS_MAGIC = 0x794c7630;
+const CAP_SYS_RESOURCE = 1n << 24n;
+const POLL_MS = 25;
+/** After a reboot, containerd loads every container before it answers. */
+const START_MS = 120_000;
+const STOP_MS = 15_000;
+/** containerd pulls images itself, so it needs the agent's proxy and CAs. */
+const INHERITED = /^(https?_proxy|no_proxy|SSL_CERT_(FILE|DIR))$/i;
+
+export class OwnContainerd {
+  readonly socketPath: string;
+  readonly logFile: string;
+  /** overlayfs cannot be stacked on itself, as in a container without a volume. */
+  readonly snapshotter: string;
+  readonly #directory: string;
+  /** Not in the data directory: a socket's path is short, and a pod's user namespace must be able to reach it. */
+  readonly #runDirectory: string;
+  readonly #configFile: string;
+
+  constructor(dataDirectory: string) {
+    const real = realpathSync(dataDirectory);
+    this.#directory = path.join(real, containerdDirectory);
+    this.#runDirectory = `/run/troupe/containerd-${hash('sha256', real).slice(0, 12)}`;
+    this.#configFile = path.join(this.#runDirectory, 'config.toml');
+    this.socketPath = path.join(this.#runDirectory, 'containerd.sock');
+    this.logFile = path.join(real, 'containerd.log');
+    this.snapshotter = statfsSync(real).type === OVERLAYFS_MAGIC ? 'native' : 'overlayfs';
+  }
+
+  /** Stops containerd if its version or its handlers have changed, so that `start` applies that. Containers keep running. */
+  async stopIfOutdated(): Promise<void> {
+    if (textOf(this.#configFile) !== this.#config().trim()) await this.#stopProcess();
+  }
+
+  /** Idempotent. Throws a one-line Error. */
+  async start(): Promise<void> {
+    if (this.findProcess() === undefined) this.#spawn();
+    for (const endMs = performance.now() + START_MS; ; await pause(POLL_MS)) {
+      const problem = await findCriProblem(this.socketPath);
+      if (problem === undefined) return;
+      if (problem.isFinal || this.findProcess() === undefined || performance.now() > endMs)
+        throw new Error(`containerd failed to start: ${this.#lastLogLine() ?? problem.reason} (see ${this.logFile})`);
+    }
+  }
+
+  /** Call this once its containers are removed. Images stay. Idempotent. */
+  async stop(): Promise<void> {
+    await this.#stopProcess();
+    await unmountBelow(this.#runDirectory);
+    rmSync(this.#runDirectory, { recursive: true, force: true });
+  }
+
+  #config(): string {
+    const capabilities = /^CapBnd:\s*(\w+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0';
+    const isInUserNamespace = !/^0\s+0\s+4294967295$/.test(textOf('/proc/self/uid_map') ?? '0 0 4294967295');
+    return containerdConfig({
+      version: findProgram().version ?? '2',
+      directory: this.#directory,
+      runDirectory: this.#runDirectory,
+      socketPath: this.socketPath,
+      snapshotter: this.snapshotter,
+      handlers: findHandlers(searchedDirectories()),
+      hasSystemd: existsSync('/run/systemd/system'),
+      hasSeLinux: existsSync('/sys/fs/selinux/enforce'),
+      canLowerOomScore: !isInUserNamespace && (BigInt(`0x${capabilities}`) & CAP_SYS_RESOURCE) !== 0n,
+    });
+  }
+
+  #spawn(): void {
+    const [program, config] = [findProgram().path, this.#config()];
+    const umask = process.umask(0o022); // Containers inherit it, and a pod's user namespace needs the directories.
+    try {
+      mkdirSync(this.#runDirectory, { recursive: true, mode: 0o711 });
+      mkdirSync(path.join(this.#directory, 'cni', 'net.d'), { recursive: true, mode: 0o700 });
+      writeFileSync(this.#configFile, config);
+      const inherited = Object.entries(process.env).filter(([name]) => INHERITED.test(name));
+      const env = { ...Object.fromEntries(inherited), PATH: searchedDirectories().join(':'), TZ: 'UTC' };
+      const log = openSync(this.logFile, 'a', 0o600);
+      const child = spawn(program, ['--config', this.#configFile], {
+        env,
+        cwd: '/',
+        detached: true,
+        stdio: ['ignore', log, log],
+      });
+      child.on('error', () => {}).unref(); // `start` notices that there is no process.
+      closeSync(log);
+    } finally {
+      process.umask(umask);
+    }
+  }
+
+  /** Searches by the command line, because an agent could be killed before it had recorded the PID. */
+  findProcess(): number | undefined {
+    const isOwn = (pid: string) => textOf(`/proc/${pid}/cmdline`)?.endsWith(`\0--config\0${this.#configFile}\0`);
+    const pid = readdirSync('/proc').find((name) => /^\d+$/.test(name) && isOwn(name) && isRoot(name));
+    return pid === undefined ? undefined : Number(pid);
+  }
+
+  async #stopProcess(): Promise<void> {
+    const pid = this.findProcess();
+    if (pid === undefined) return;
+    process.kill(pid, 'SIGTERM');
+    for (let waitedMs = 0; textOf(`/proc/${pid}/cmdline`); waitedMs += POLL_MS) {
+      if (waitedMs === STOP_MS) process.kill(pid, 'SIGKILL');
+      if (waitedMs > 2 * STOP_MS) throw new Error(`containerd (process ${pid}) did not exit, even after SIGKILL`);
+      await pause(POLL_MS);
+    }
+  }
+
+  #lastLogLine(): string | undefined {
+    return textOf(this.logFile)?.split('\n').at(-1)?.slice(0, 500) || undefined;
+  }
+}
+
+function findProgram(): { readonly path: string; readonly version?: string } {
+  const program = inspectDependency('containerd');
+  if (program.kind === 'usable') return program;
+  throw new Error(program.kind === 'missing' ? 'containerd is not installed' : program.reason);
+}
+
+const isRoot = (pid: string): boolean => /^Uid:\s+0\s/m.test(textOf(`/proc/${pid}/status`) ?? '');
