@@ -15,9 +15,10 @@ export interface CtrOptions {
   readonly snapshotter?: string | undefined;
 }
 
-/** What `ctr images import` prints for each name, in version 1 and in version 2. */
-const NAMED_IMAGE = /^unpacking (?!import-)|^(?!import-)\S+\s+saved\b/m;
-const OUTPUT_CHARACTERS_MAX = 1024 ** 2;
+/** In the manifest of `docker save` or the index of an OCI archive. The output of `ctr` varies too much to tell. */
+const IMAGE_NAME = /"RepoTags"\s*:\s*\[\s*"|"(io\.containerd\.image|org\.opencontainers\.image\.ref)\.name"/;
+const OVERLAP_CHARACTERS = 100;
+const OUTPUT_CHARACTERS_MAX = 2_000;
 /** Enough to unpack many gigabytes onto an SD card. */
 const DEADLINE_MS = 3_600_000;
 
@@ -26,9 +27,14 @@ export class Ctr {
 
   /** Loads the archive of `docker save`, or an OCI archive. Throws RuntimeError. */
   async import(archive: Readable): Promise<void> {
-    const output = await this.#run(['images', 'import', ...this.#snapshotter, '-'], archive);
-    // containerd would discard the images without a word.
-    if (!NAMED_IMAGE.test(output))
+    let [isNamed, text] = [false, ''];
+    const running = this.#run(['images', 'import', ...this.#snapshotter, '-'], archive);
+    archive.on('data', (chunk: Buffer) => {
+      if (!isNamed) isNamed = IMAGE_NAME.test((text = text.slice(-OVERLAP_CHARACTERS) + chunk.toString('latin1')));
+    });
+    await running;
+    // containerd discards such images without a word.
+    if (!isNamed)
       throw new RuntimeError(
         'invalid',
         'the archive names no image: save the image by its name and tag, not by its ID',
@@ -63,15 +69,11 @@ export class Ctr {
     return this.options.snapshotter ? ['--snapshotter', this.options.snapshotter] : [];
   }
 
-  /** Resolves with the start of its output. */
-  #run(args: readonly string[], input?: Readable): Promise<string> {
+  #run(args: readonly string[], input?: Readable): Promise<void> {
     const { program, socketPath } = this.options;
     const words = ['--address', socketPath, '--namespace', CONTAINERD_NAMESPACE, ...args];
-    const child = spawn(program, words, { stdio: 'pipe', timeout: DEADLINE_MS });
-    let [output, errors] = ['', ''];
-    child.stdout
-      .setEncoding('utf8')
-      .on('data', (text: string) => (output = (output + text).slice(0, OUTPUT_CHARACTERS_MAX)));
+    const child = spawn(program, words, { stdio: ['pipe', 'ignore', 'pipe'], timeout: DEADLINE_MS });
+    let errors = '';
     child.stderr
       .setEncoding('utf8')
       .on('data', (text: string) => (errors = (errors + text).slice(-OUTPUT_CHARACTERS_MAX)));
@@ -86,7 +88,7 @@ export class Ctr {
       });
       child.once('error', ({ message }) => fail(`cannot run ctr (${message}): install containerd's client`));
       child.once('close', (code) =>
-        code === 0 ? resolve(output) : fail(errors.trim().split('\n').at(-1) || `ctr exited with code ${code}`),
+        code === 0 ? resolve() : fail(errors.trim().split('\n').at(-1) || `ctr exited with code ${code}`),
       );
     });
   }
