@@ -1,13 +1,18 @@
 /** Calls a CRI runtime, and reports failures as RuntimeErrors. */
+import type { Socket } from 'node:net';
 import type { Method } from '../../runtime/grpc/grpc-call.js';
 import { GrpcClient } from '../../runtime/grpc/grpc-client.js';
 import { GrpcError, grpcCode } from '../../runtime/grpc/grpc-error.js';
 import type { Fields, Message } from '../../runtime/grpc/protobuf.js';
-import type { Clock } from '../../runtime/process/clock.js';
+import { type Clock, sleep } from '../../runtime/process/clock.js';
 import { RuntimeError } from '../containers/container-runtime.js';
 
 /** The kubelet's `runtimeRequestTimeout`. */
 export const CALL_MS = 120_000;
+
+/** The calls that must not be canceled halfway, and that do not wait for a grace period or a download. */
+const BRIEF_CHANGE = /\/(Run|Create|Start|StopPod|Remove)\w+$/;
+const DRAIN_MS = 10_000;
 
 interface CallOptions {
   readonly deadlineMs?: number;
@@ -23,14 +28,16 @@ export const isUnimplemented = (error: unknown): boolean =>
 
 export class CriClient {
   readonly #grpc: GrpcClient;
+  readonly #changes = new Set<Promise<unknown>>();
   #isClosed = false;
 
   /** The client keeps the process alive until it is closed. */
   constructor(
     readonly socketPath: string,
-    clock: Clock,
+    private readonly clock: Clock,
+    onConnected?: (socket: Socket) => void,
   ) {
-    this.#grpc = new GrpcClient(socketPath, clock, { keepsProcessAlive: true });
+    this.#grpc = new GrpcClient(socketPath, clock, { keepsProcessAlive: true, onConnected });
   }
 
   async call<Q extends Fields, A extends Fields>(
@@ -39,7 +46,9 @@ export class CriClient {
     { deadlineMs = CALL_MS, kind }: CallOptions = {},
   ): Promise<Message<A>> {
     this.#assertOpen();
-    return this.#grpc.call(method, request, deadlineMs).catch((error: Error) => this.#fail(error, kind));
+    const reply = this.#grpc.call(method, request, deadlineMs).catch((error: Error) => this.#fail(error, kind));
+    if (BRIEF_CHANGE.test(method.path)) this.#changes.add(reply);
+    return reply.finally(() => this.#changes.delete(reply));
   }
 
   /** Like `call`, but resolves with undefined if the object does not exist. */
@@ -61,6 +70,14 @@ export class CriClient {
   ): Promise<void> {
     this.#assertOpen();
     return this.#grpc.listen(method, request, onMessage).catch((error: Error) => this.#fail(error));
+  }
+
+  /** Fails all later calls, and waits a while for the changes in progress. */
+  async drain(): Promise<void> {
+    this.#isClosed = true;
+    const done = new AbortController();
+    await Promise.race([Promise.allSettled(this.#changes), sleep(this.clock, DRAIN_MS, done.signal)]);
+    done.abort();
   }
 
   /** Aborts the calls in progress, and fails all later ones. */

@@ -33,6 +33,7 @@ import { CriClient } from './cri-client.js';
 import { Ctr, type CtrOptions } from './ctr.js';
 import { CriEvents } from './events.js';
 import { execSync } from './exec-sync.js';
+import { holdConnection } from './hold-connection.js';
 import { CriImages } from './images.js';
 import { LogFiles } from './log-files.js';
 import type { LogSource } from './logs.js';
@@ -81,7 +82,7 @@ export class CriRuntime implements ContainerRuntime {
   constructor(private readonly options: CriRuntimeOptions) {
     const { socketPath, clock, logger, sandboxImage } = options;
     this.#isAdopted = options.isGuest ?? false;
-    const client = (this.#client = new CriClient(socketPath, clock));
+    const client = (this.#client = new CriClient(socketPath, clock, options.isGuest ? undefined : holdConnection));
     const ctr = (this.#ctr = new Ctr({ ...options.ctr, socketPath }));
     const images = (this.#images = new CriImages(client));
     const network = (this.#network = new SandboxNetwork(options, options));
@@ -305,6 +306,7 @@ export class CriRuntime implements ContainerRuntime {
     for (const events of this.#watches) events.close();
     this.#watches.clear();
     this.#logFiles.close();
+    await this.#client.drain();
     this.#client.close();
   }
 }

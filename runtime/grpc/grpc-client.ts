@@ -5,7 +5,7 @@
  * handshake is unanswered, so every call to a hung plugin and every probe of a hung pod would leak a socket.
  */
 import { type ClientHttp2Session, connect } from 'node:http2';
-import { connect as connectSocket } from 'node:net';
+import { connect as connectSocket, type Socket } from 'node:net';
 import type { Clock } from '../process/clock.js';
 import { callOver, type Method } from './grpc-call.js';
 import { GrpcError, grpcCode } from './grpc-error.js';
@@ -14,14 +14,19 @@ import type { Fields, Message } from './protobuf.js';
 /** Drivers in other languages reject an empty `:authority`, and a socket path does not provide one. */
 const AUTHORITY = 'http://localhost';
 
+interface GrpcClientOptions {
+  /** Without it, the process may exit during a call. With it, the client must be closed. */
+  readonly keepsProcessAlive?: boolean;
+  readonly onConnected?: ((socket: Socket) => void) | undefined;
+}
+
 export class GrpcClient {
   #session: ClientHttp2Session | undefined;
 
   constructor(
     private readonly socketPath: string,
     private readonly clock: Clock,
-    /** Without `keepsProcessAlive`, the process may exit during a call. With it, the client must be closed. */
-    private readonly options: { readonly keepsProcessAlive?: boolean } = {},
+    private readonly options: GrpcClientOptions = {},
   ) {}
 
   /** Makes a unary call. Throws GrpcError. */
@@ -63,7 +68,8 @@ export class GrpcClient {
   #connected(): ClientHttp2Session {
     const { socketPath } = this;
     if (this.#session && !this.#session.closed && !this.#session.destroyed) return this.#session;
-    const session = connect(AUTHORITY, { createConnection: () => connectSocket(socketPath) });
+    const socket = connectSocket(socketPath, () => this.options.onConnected?.(socket));
+    const session = connect(AUTHORITY, { createConnection: () => socket });
     session.on('error', () => {}); // Each stream reports the error to its own caller.
     if (!this.options.keepsProcessAlive) session.unref();
     this.#session = session;

@@ -49,7 +49,7 @@ export async function runClusterJobs(context: PlatformContext, machine: BareMach
   });
   await progress.step('troupe down', async () => {
     await runTroupe(['down', '--data', data], as);
-    assert.equal(await machine.sh('ls /run/troupe'), 'cni\n');
+    assert.equal(await machine.sh('find /run/troupe /var/log/pods -mindepth 1'), '/run/troupe/cni\n');
     await runTroupe(['down', '--purge', '--data', data], as);
     assert.equal(await findLeftovers(machine, data), '');
   });

@@ -1,22 +1,26 @@
-/** A gRPC proxy in front of a CRI runtime, which interrupts one call as the death of its client would. */
+/** A gRPC proxy in front of a CRI runtime, which times calls so that its client dies at chosen moments of them. */
 import { once } from 'node:events';
 import {
   type ClientHttp2Stream,
   connect,
-  constants,
   createServer,
   type IncomingHttpHeaders,
   type ServerHttp2Stream,
 } from 'node:http2';
 import { connect as connectSocket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 
-/** Before the runtime gets the call, this many milliseconds into it, or before the client gets the reply. */
-export type Moment = 'before' | number | 'after';
+/** Forwards a held call, and resolves when the runtime has answered it. The client gets no reply. */
+type Release = () => Promise<unknown>;
+
+/** Each trap takes this many calls. More would wait for the agent's limit of concurrent sandboxes. */
+export const TRAPPED_CALLS = 4;
 
 export class KillingProxy {
   readonly #server = createServer();
-  #trap: { readonly method: string; readonly moment: Moment; readonly spring: () => void } | undefined;
+  #trap: { readonly method: string; readonly hold: (release: Release) => void } | undefined;
 
+  /** As without the proxy, the runtime cancels the calls of a connection that closes. */
   constructor(upstreamPath: string) {
     this.#server.on('session', (session) => {
       const upstream = connect('http://localhost', { createConnection: () => connectSocket(upstreamPath) });
@@ -30,9 +34,23 @@ export class KillingProxy {
     await once(this.#server.listen(socketPath), 'listening');
   }
 
-  /** Resolves at that moment of the next call of `method`, which then gets no reply. */
-  trap(method: string, moment: Moment): Promise<void> {
-    return new Promise((spring) => (this.#trap = { method, moment, spring }));
+  /**
+   * Holds the next calls of `method`. Resolves at the moment when one is finished, two are in the runtime's hands, at
+   * about 70 % and 30 % of their time, and one has not arrived.
+   */
+  async trap(method: string): Promise<void> {
+    const held: Release[] = [];
+    await new Promise<void>((resolve) => {
+      this.#trap = { method, hold: (release) => void (held.push(release) === TRAPPED_CALLS && resolve()) };
+    });
+    this.#trap = undefined;
+    const startedMs = performance.now();
+    await held[0]!();
+    const durationMs = performance.now() - startedMs;
+    void held[1]!();
+    await pause(0.4 * durationMs);
+    void held[2]!();
+    await pause(0.3 * durationMs);
   }
 
   close(): void {
@@ -41,18 +59,13 @@ export class KillingProxy {
 
   #forward(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, open: () => ClientHttp2Stream): void {
     stream.on('error', () => {});
-    const trap = headers[':path']?.endsWith(`/${this.#trap?.method}`) ? this.#trap : undefined;
-    if (trap) this.#trap = undefined;
-    if (trap?.moment === 'before') return trap.spring();
-    const call = open().on('error', () => stream.destroy());
-    stream.pipe(call);
-    if (trap) {
-      call.resume().once('close', trap.spring);
-      if (trap.moment !== 'after') setTimeout(() => call.close(constants.NGHTTP2_CANCEL), trap.moment);
-      return;
-    }
+    if (this.#trap && headers[':path']?.endsWith(`/${this.#trap.method}`))
+      return this.#trap.hold(
+        () => new Promise((resolve) => stream.pipe(open()).on('error', resolve).once('close', resolve).resume()),
+      );
+    const call = stream.pipe(open()).on('error', () => stream.destroy());
     let trailers: IncomingHttpHeaders = {};
-    stream.once('close', () => call.close(constants.NGHTTP2_CANCEL));
+    stream.once('close', () => call.destroy());
     stream.once('wantTrailers', () => stream.sendTrailers(trailers));
     call.once('trailers', (received) => (trailers = received));
     call.once('response', (response) => {

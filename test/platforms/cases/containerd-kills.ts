@@ -1,8 +1,7 @@
 /** Kills Troupe before, during and after each call that changes a pod, on a containerd that it reaches by a socket. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import type { V1Pod } from '@kubernetes/client-node';
-import { KillingProxy, type Moment } from '../../containerd/killing-proxy.js';
+import { KillingProxy, TRAPPED_CALLS } from '../../containerd/killing-proxy.js';
 import { findLeftovers, HOST_PORT } from '../../containerd/leftovers.js';
 import { newestContainerd, startMachineFor } from '../../containerd/newest-containerd.js';
 import { startRemoteDriver } from '../../containerd/remote-driver.js';
@@ -12,22 +11,25 @@ import { until } from '../../harness/kubectl-session.js';
 import { startTroupe } from '../../harness/troupe-process.js';
 import type { Platform } from '../platform.js';
 
-const STARTING = ['RunPodSandbox', 'CreateContainer', 'StartContainer'];
-const STOPPING = ['StopContainer', 'RemoveContainer', 'StopPodSandbox', 'RemovePodSandbox'];
+/** Each round starts its pods and deletes them. */
+const ROUNDS: readonly (readonly [starting: string | undefined, stopping: string])[] = [
+  ['StartContainer', 'StopPodSandbox'],
+  ['RunPodSandbox', 'StopContainer'],
+  ['CreateContainer', 'RemoveContainer'],
+  [undefined, 'RemovePodSandbox'],
+];
 
-/** The two longest calls are also cut later, when the network exists and when the process is being created. */
-const momentsOf = (method: string): readonly Moment[] =>
-  /^(RunPodSandbox|StartContainer)$/.test(method) ? ['before', 5, 30, 80, 200, 'after'] : ['before', 5, 'after'];
-
-const pod = aPod('victim', {
-  image: TEST_IMAGE,
-  command: ['sh', '-c', 'trap exit TERM; hostname > /data/index.html; httpd -h /data; sleep 10000 & wait'],
-  container: {
-    ports: [{ containerPort: 80, hostPort: HOST_PORT }],
-    volumeMounts: [{ name: 'data', mountPath: '/data', subPath: 'www' }],
-  },
-  pod: { volumes: [{ name: 'data', emptyDir: { medium: 'Memory' } }] },
-});
+const pods = Array.from({ length: TRAPPED_CALLS }, (_, index) =>
+  aPod(`victim-${index}`, {
+    image: TEST_IMAGE,
+    command: ['sh', '-c', 'trap exit TERM; hostname > /data/index.html; httpd -h /data; sleep 10000 & wait'],
+    container: {
+      ports: [{ containerPort: 80, hostPort: HOST_PORT + index }],
+      volumeMounts: [{ name: 'data', mountPath: '/data', subPath: 'www' }],
+    },
+    pod: { restartPolicy: 'Never', volumes: [{ name: 'data', emptyDir: { medium: 'Memory' } }] },
+  }),
+);
 
 export const platform: Platform = {
   summary: 'Troupe killed at each step of a pod, with a CRI socket',
@@ -45,33 +47,38 @@ export const platform: Platform = {
       as: { entering: machine.entering },
     });
     const k = troupe.kubectl;
-    const steps = [...STARTING, ...STOPPING].flatMap((method) =>
-      momentsOf(method).map((moment) => ({ method, moment })),
-    );
-    for (const { method, moment } of steps)
-      await context.progress.step(
-        `${method}, ${typeof moment === 'number' ? `after ${moment} ms` : moment}`,
-        async () => {
-          const sprung = proxy.trap(method, moment);
-          await k.apply(pod);
-          if (STARTING.includes(method)) await sprung.then(() => troupe.crash());
-          await k.ok('wait --for=condition=Ready pod/victim --timeout=120s');
-          const page = `busybox timeout 2 busybox wget -qO- -Y off http://192.168.77.2:${HOST_PORT}/ || true`;
+    for (const [starting, stopping] of ROUNDS) {
+      const killDuring = async (method: string | undefined, cause: () => Promise<unknown>) => {
+        await Promise.all([method && proxy.trap(method).then(() => troupe.crash()), cause()]);
+      };
+      await context.progress.step(`Starting pods${starting ? `, killed in ${starting}` : ''}`, async () => {
+        await killDuring(starting, () => k.apply(...pods));
+        await k.ok('wait --for=condition=Ready pods --all --timeout=120s');
+        for (const index of pods.keys()) {
+          const page = `busybox timeout 5 busybox wget -qO- -Y off http://192.168.77.2:${HOST_PORT + index}/ || true`;
           await until(
             () => machine.sh(page),
-            (text) => text === 'victim\n',
+            (text) => text === `victim-${index}\n`,
           );
-          assert.equal((await machine.sh('ip -o link show type veth')).trim().split('\n').length, 1);
-          const { metadata }: V1Pod = await k.get('pod victim');
-          await k.ok('delete pod victim --wait=false');
-          if (STOPPING.includes(method)) await sprung.then(() => troupe.crash());
-          await k.ok('wait --for=delete pod/victim --timeout=120s');
-          await until(
-            () => findLeftovers(machine, data, metadata!.uid),
-            (text) => text === '',
-          );
-        },
-      );
-    context.note(`containerd ${driver.version}, ${steps.length} kills`);
+        }
+        assert.equal((await machine.sh('ip -o link show type veth')).trim().split('\n').length, pods.length);
+      });
+      await context.progress.step(`Deleting them, killed in ${stopping}`, async () => {
+        const uids = (await k.ok('get pods -o jsonpath={.items[*].metadata.uid}')).split(' ');
+        await killDuring(stopping, () => k.ok(`delete --raw /api/v1/namespaces/default/pods`));
+        await until(
+          () => k.ok('get pods -o name'),
+          (names) => names === '',
+          120_000,
+        );
+        await until(
+          () => findLeftovers(machine, data, uids),
+          (text) => text === '',
+        );
+      });
+    }
+    context.note(
+      `containerd ${driver.version}, ${ROUNDS.flat().filter(Boolean).length * pods.length} interrupted calls`,
+    );
   },
 };
