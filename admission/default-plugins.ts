@@ -71,6 +71,7 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
   const webhooks = new WebhookCaller(deps);
   const rehearsal = deps.denials && new PluginDryRun(deps.denials);
   const enforced = (plugin: AdmissionPlugin) => whenEnforced(lookup, plugin, rehearsal);
+  const manifests = choice?.manifests;
   const all = [
     namespaceLifecycle,
     enforced(limitRanger(caches)),
@@ -96,10 +97,10 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     deviceAdminAccess(lookup),
     unenforcedPolicyWarning(lookup),
     unservedIngressWarning(lookup),
-    enforced(mutatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn })),
-    enforced(mutatingAdmissionWebhook({ caches, lookup, kinds, authorizer }, webhooks)),
-    enforced(validatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn })),
-    enforced(validatingAdmissionWebhook({ caches, lookup, kinds, authorizer }, webhooks)),
+    enforced(mutatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),
+    enforced(mutatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
+    enforced(validatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),
+    enforced(validatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
     serviceAllocation(caches, random),
     disruptionBudgets(caches, clock),
     enforced(resourceQuotaPlugin(caches, asks, choice?.limitedResources)),

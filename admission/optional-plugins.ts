@@ -150,7 +150,7 @@ export interface PluginOptions {
 }
 
 /** Prefixes an AdmissionSettingsError with the plugin's name. */
-function withPluginName<T>(name: string, read: () => T): T {
+export function withPluginName<T>(name: string, read: () => T): T {
   try {
     return read();
   } catch (error) {

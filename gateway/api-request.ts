@@ -91,3 +91,7 @@ export function headerOf(request: ApiRequest, name: string): string | undefined 
   const value = request.headers[name];
   return typeof value === 'string' ? value : value?.[0];
 }
+
+/** Takes the value of an Accept-Encoding header. */
+export const acceptsGzip = (acceptEncoding: unknown): boolean =>
+  typeof acceptEncoding === 'string' && /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?(?:,|$))/.test(acceptEncoding);

@@ -161,7 +161,8 @@ export interface FieldError {
 
 export class InvalidError extends StatusError {
   constructor(about: { group: string; kind: string; name: string | undefined }, errors: readonly FieldError[]) {
-    const texts = [...new Set(errors.map((error) => `${error.field}: ${error.message}`))];
+    const distinct = new Map(errors.map((error) => [`${error.field}: ${error.message}`, error]));
+    const texts = [...distinct.keys()];
     const kind = about.group ? `${about.kind}.${about.group}` : about.kind;
     const list = texts.length === 1 ? texts[0] : `[${texts.join(', ')}]`;
     const name = about.name ?? ''; // The missing name may be the validation error.
@@ -169,7 +170,7 @@ export class InvalidError extends StatusError {
       ...(name ? { name } : {}),
       ...(about.group ? { group: about.group } : {}),
       kind: about.kind,
-      causes: errors.map(({ reason, field, message }) => ({ reason, message, field })),
+      causes: Array.from(distinct.values(), ({ reason, field, message }) => ({ reason, message, field })),
     });
   }
 }

@@ -21,8 +21,12 @@ import {
 } from './kinds/admission/admission-policy-binding.js';
 import { apiService } from './kinds/extensions/api-service.js';
 import { certificateSigningRequest } from './kinds/access/certificate-signing-request.js';
+import { clusterTrustBundle } from './kinds/access/cluster-trust-bundle.js';
+import { podCertificateRequest } from './kinds/access/pod-certificate-request.js';
+import { storageVersionMigration } from './kinds/extensions/storage-version-migration.js';
+import { deviceTaintRule } from './kinds/devices/device-taint-rule.js';
 import { deviceClass } from './kinds/devices/device-class.js';
-import { nodeMetrics, podMetrics } from './kinds/autoscaling/resource-metrics.js';
+import { metricsKinds } from './kinds/autoscaling/resource-metrics.js';
 import { mutatingAdmissionPolicy } from './kinds/admission/mutating-admission-policy.js';
 import { resourceClaim } from './kinds/devices/resource-claim.js';
 import { resourceClaimTemplate } from './kinds/devices/resource-claim-template.js';
@@ -116,6 +120,8 @@ export const kinds: readonly KindDefinition[] = [
   cronJob,
   job,
   certificateSigningRequest,
+  clusterTrustBundle,
+  podCertificateRequest,
   ingressClass,
   ingress,
   ipAddress,
@@ -147,11 +153,12 @@ export const kinds: readonly KindDefinition[] = [
   validatingAdmissionPolicyBinding,
   validatingWebhookConfiguration,
   deviceClass,
+  deviceTaintRule,
   resourceClaim,
   resourceClaimTemplate,
   resourceSlice,
-  nodeMetrics,
-  podMetrics,
+  storageVersionMigration,
+  ...metricsKinds,
 ];
 
 /** Troupe's internal kinds. They are stored like the others but not served to clients. */

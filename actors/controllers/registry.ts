@@ -21,6 +21,10 @@ import { type CertificateAuthority, CertificateController } from './access/certi
 import { AvailabilityController } from './aggregation/availability-controller.js';
 import { ClusterAuthenticationController } from './aggregation/cluster-authentication-controller.js';
 import { type SecretTokens, SecretTokensController } from './access/secret-tokens-controller.js';
+import { PodCertificateCleaner } from './access/pod-certificate-cleaner.js';
+import { TrustBundlePublisher } from './access/trust-bundle-publisher.js';
+import type { ToStorageVersion } from './storage-migration/migration-pass.js';
+import { StorageMigrationController } from './storage-migration/storage-migration-controller.js';
 import { UnusedTokensController } from './access/unused-tokens-controller.js';
 import { CustomCleanupController } from './custom-types/custom-cleanup-controller.js';
 import { CustomNamesController } from './custom-types/custom-names-controller.js';
@@ -67,6 +71,7 @@ import { ServiceCidrController } from './networking/service-cidr-controller.js';
 import { SiteEvictionController, type SiteEvictionDependencies } from './nodes/sites/site-eviction-controller.js';
 import { SilentNodes } from './nodes/silent-nodes.js';
 import { ClaimProtectionController, VolumeProtectionController } from './storage/storage-protection-controller.js';
+import { UnusedClaimsController } from './storage/unused-claims-controller.js';
 import { statefulSetWorkload } from './workloads/stateful-set/stateful-set-workload.js';
 import { TaintEvictionController } from './nodes/taint-eviction-controller.js';
 import { WorkloadController } from './workloads/workload-controller.js';
@@ -92,6 +97,8 @@ export interface ControllerRegistryDependencies {
   readonly builtInMetrics?: BuiltInMetricsDependencies;
   /** Without it, nothing is posted to AlertReceivers. */
   readonly alerts?: AlertDependencies;
+  /** Without it, StorageVersionMigrations are ignored. */
+  readonly toStorageVersion?: ToStorageVersion;
   /** Cluster-wide records, which mark one-time actions as done. */
   readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>;
   readonly tokens: SecretTokens;
@@ -160,9 +167,12 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics)),
     ]),
     new ControllerShard(() => [new CustomNamesController()]),
-    new ControllerShard(() => [new CustomCleanupController(namespaceGuards)]),
+    new ControllerShard(() => [
+      new CustomCleanupController(namespaceGuards),
+      ...(dependencies.toStorageVersion ? [new StorageMigrationController(kinds, dependencies.toStorageVersion)] : []),
+    ]),
     new ControllerShard(() => [new ReservationController(namespaceGuards)]),
-    byNamespace(() => [new ClaimProtectionController()]),
+    byNamespace(() => [new ClaimProtectionController(), new UnusedClaimsController()]),
     new ControllerShard(() => [new VolumeProtectionController()]),
     new ControllerShard(() => [new ServiceCidrController()]),
     new ControllerShard(() => [balancerController(balancerPool)]),
@@ -180,7 +190,11 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new SecretTokensController(tokens, dependencies.caCertificatePem)]),
     new ControllerShard(() => [new UnusedTokensController()]),
     new ControllerShard(() => [new AggregationController()]),
-    new ControllerShard(() => [new CertificateController(ca)]),
+    new ControllerShard(() => [
+      new CertificateController(ca),
+      new PodCertificateCleaner(),
+      new TrustBundlePublisher(dependencies.caCertificatePem),
+    ]),
     new ControllerShard(() => [new BootstrapTokensController()]),
     new ControllerShard(() => [new ClusterAuthenticationController(dependencies.caCertificatePem, frontProxy)]),
     new ControllerShard(() => [new AvailabilityController(servers)]),

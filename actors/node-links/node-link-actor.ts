@@ -272,6 +272,16 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return this.#reads.serviceAccountToken(message);
   }
 
+  async trustAnchors(message: Message<'trustAnchors'>): Promise<Reply<'trustAnchors'>> {
+    const { readTrustAnchors } = await import('./pod-certificates.js');
+    return readTrustAnchors(this.deps.caches, await this.#reads.ownPod(message.namespace, message.pod), message);
+  }
+
+  async podCertificate(message: Message<'podCertificate'>): Promise<Reply<'podCertificate'>> {
+    const { requestCertificate } = await import('./pod-certificates.js');
+    return requestCertificate(this.self, await this.#reads.ownPod(message.namespace, message.pod), message);
+  }
+
   async renewPodLease(message: Message<'renewPodLease'>): Promise<Reply<'renewPodLease'>> {
     this.deps.heartbeats.record(this.self.name);
     return grantPodLease(this.self, this.deps, message);

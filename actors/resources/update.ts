@@ -14,7 +14,7 @@ import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { validateObjectMetaUpdate } from '../../schemas/meta/metadata-validation.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
 import { shareEqualParts } from '../../schemas/meta/structural-sharing.js';
-import { normalizeObject } from '../../schemas/openapi/structural.js';
+import { type NormalizedObject, normalizeObject } from '../../schemas/openapi/structural.js';
 import { applyPatch, touchesManagedFields, type PatchType } from '../../schemas/patch/apply-patch.js';
 import { checkPreconditions } from './preconditions.js';
 import { isAllocated } from './allocation.js';
@@ -163,12 +163,13 @@ function pruneUnknownFields(
   { fieldValidation, patchType, patch }: Patch,
 ): { object: KubeObject; warnings: string[] } {
   const mode = fieldValidation ?? 'Strict';
-  const { object, unknown, error } = custom ? custom.prune(merged) : normalizeObject(merged, schema, mode);
+  const normalized: Omit<NormalizedObject, 'quoted'> = custom?.prune(merged) ?? normalizeObject(merged, schema, mode);
+  const { object, unknown, dropped = [], error } = normalized;
   const patched = object as KubeObject;
   const messages = mode === 'Ignore' ? [] : unknown.map((path) => `unknown field "${path}"`);
   const reason =
     error ?? (mode === 'Strict' && messages.length > 0 ? `strict decoding error: ${messages.join(', ')}` : undefined);
-  if (reason === undefined) return { object: patched, warnings: messages };
+  if (reason === undefined) return { object: patched, warnings: [...messages, ...dropped] };
   const shown = JSON.stringify(patchType === 'strategic' ? patch : patched);
   throw new InvalidError({ group: '', kind: '', name: '' }, [invalid('patch', shown, reason)]);
 }
@@ -193,7 +194,7 @@ function finished(
     next.metadata.generation = (previous.metadata.generation ?? 0) + 1;
   }
   if (context.isDraft) return { object: next, warnings: decodeWarnings };
-  const errors = violations(next, previous, target, definition);
+  const errors = violations(next, previous, target, definition, context);
   if (errors.length > 0)
     throw new InvalidError({ group: definition.group, kind: definition.kind, name: previous.metadata.name }, errors);
   const warnings = [...decodeWarnings, ...warningsOf(next, previous, target, definition)];
@@ -228,9 +229,10 @@ function violations(
   previous: KubeObject,
   target: WriteTarget,
   definition: KindDefinition,
+  context: RuleContext,
 ): FieldError[] {
-  const errors = allViolations(next, previous, target, definition);
-  return dropStoredErrors(errors, () => allViolations(previous, previous, target, definition));
+  const errors = allViolations(next, previous, target, definition, context);
+  return dropStoredErrors(errors, () => allViolations(previous, previous, target, definition, context));
 }
 
 function allViolations(
@@ -238,12 +240,13 @@ function allViolations(
   previous: KubeObject,
   target: WriteTarget,
   definition: KindDefinition,
+  context: RuleContext,
 ): FieldError[] {
   const errors = validateObjectMetaUpdate(next.metadata, previous.metadata, {
     anyFinalizer: definition.custom !== undefined || definition.group === 'apiextensions.k8s.io',
   });
   const rules = definition.targetRules?.[target];
-  if (target === 'status') errors.push(...(definition.validateStatusUpdate?.(next, previous) ?? []));
+  if (target === 'status') errors.push(...(definition.validateStatusUpdate?.(next, previous, context) ?? []));
   else if (rules) errors.push(...rules.validate(next, previous));
   else errors.push(...(definition.validateUpdate?.(next, previous) ?? []), ...definition.validate(next));
   if (errors.length < 2) return errors;

@@ -1,5 +1,5 @@
 /** Evaluates the `matchConditions` of webhooks and policies. */
-import type { IMatchCondition } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IMatchCondition } from '../../schemas/api/admissionregistration-v1.js';
 import { BOOL } from '../../schemas/cel/types/type.js';
 import { type Compiled, compileTyped } from '../../schemas/kinds/admission/admission-expression.js';
 import { compileVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';

@@ -1,7 +1,6 @@
 /** Matches writes against the resource rules of webhooks and admission policies. */
-import type { INamedRuleWithOperations } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { INamedRuleWithOperations } from '../../schemas/api/admissionregistration-v1.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
-import { ADMISSION_GROUP } from '../../schemas/kinds/admission/webhook-configuration.js';
 import type { WriteKind } from '../../runtime/writes/admission-plugin.js';
 
 export interface Rules {
@@ -27,12 +26,14 @@ export function findMatchingVersion(
   return matchPolicy === 'Equivalent' ? versions.find(matches) : undefined;
 }
 
+const REVIEW_GROUPS: readonly string[] = ['authentication.k8s.io', 'authorization.k8s.io'];
+
 /**
- * Webhooks and policies never apply to their own API group, so that a broken one can always be fixed. Nor do they see
+ * Webhooks and policies never apply to token and access reviews, on which their own servers may depend. Nor do they see
  * internal types, which the API does not serve.
  */
 export const isExemptFromRules = ({ group }: KindDefinition, versions: readonly KindDefinition[]): boolean =>
-  group === ADMISSION_GROUP || versions.length === 0;
+  REVIEW_GROUPS.includes(group) || versions.length === 0;
 
 const hasOrAll = (list: readonly string[] | undefined, wanted: string): boolean =>
   list !== undefined && (list.includes('*') || list.includes(wanted));

@@ -4,14 +4,19 @@ import { mutatingAdmissionPolicy as policyKind } from '../../schemas/kinds/admis
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { AdmissionPlugin, WriteOptions } from '../../runtime/writes/admission-plugin.js';
 import { type Binding, BoundPolicies } from '../policies/bound-policies.js';
+import type { StaticManifests } from '../admission-objects.js';
 import type { PolicyDependencies } from '../policies/invocations.js';
 import type { MutatingPolicy } from '../policies/mutating-policy.js';
 import { withIdentityOf, withoutIdentity } from '../webhooks/new-identity.js';
 import { ReinvocationTracker } from '../webhooks/reinvocation-tracker.js';
 
-export function mutatingAdmissionPolicy(caches: ResourceCaches, deps: PolicyDependencies): AdmissionPlugin {
+export function mutatingAdmissionPolicy(
+  caches: ResourceCaches,
+  deps: PolicyDependencies,
+  manifests?: StaticManifests,
+): AdmissionPlugin {
   const types = { policies: policyKind.type, bindings: mutatingAdmissionPolicyBinding.type };
-  const policies = new BoundPolicies<MutatingPolicy, Binding>(caches, deps.kinds, types);
+  const policies = new BoundPolicies<MutatingPolicy, Binding>(caches, deps.kinds, types, manifests);
   /** Keyed by the write's options, which are the same object in both rounds. */
   const firstRounds = new WeakMap<WriteOptions, ReinvocationTracker>();
   return {
@@ -21,7 +26,7 @@ export function mutatingAdmissionPolicy(caches: ResourceCaches, deps: PolicyDepe
     onChange: (listener) => policies.onChange(listener),
     async change(request, round) {
       const { object, options, operation, subresource } = request;
-      const all = await policies.all();
+      const all = await policies.all(request);
       if (!object || all.length === 0) return undefined;
       const calls = (round === 2 && firstRounds.get(options)) || new ReinvocationTracker();
       if (round === 1) firstRounds.set(options, calls);

@@ -12,6 +12,7 @@ const SAFE_27 = [...SAFE, 'net.ipv4.ip_local_reserved_ports'];
 const KEEPALIVE = ['time', 'intvl', 'probes'].map((what) => `net.ipv4.tcp_keepalive_${what}`);
 const SAFE_29 = [...SAFE_27, ...KEEPALIVE, 'net.ipv4.tcp_fin_timeout'];
 const SAFE_32 = [...SAFE_29, 'net.ipv4.tcp_rmem', 'net.ipv4.tcp_wmem'];
+const SAFE_37 = [...SAFE_32, 'net.ipv4.tcp_slow_start_after_idle', 'net.ipv4.tcp_notsent_lowat'];
 
 const beyond =
   (safe: readonly string[]): PodCheckFunction =>
@@ -29,6 +30,7 @@ export const sysctlChecks: readonly Check[] = [
       [27, beyond(SAFE_27)],
       [29, beyond(SAFE_29)],
       [32, beyond(SAFE_32)],
+      [37, beyond(SAFE_37)],
     ],
   },
 ];

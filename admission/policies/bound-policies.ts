@@ -3,11 +3,11 @@ import type {
   IMatchResources,
   IParamRef,
   IValidatingAdmissionPolicySpec,
-} from 'kubernetes-models/admissionregistration.k8s.io/v1';
+} from '../../schemas/api/admissionregistration-v1.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { type DerivedValue, watchObjects } from '../derived-value.js';
+import { AdmissionObjects, type StaticManifests } from '../admission-objects.js';
 import { isExemptFromRules, findMatchingVersion } from '../matching/match-rules.js';
 import type { WriteKind } from '../../runtime/writes/admission-plugin.js';
 
@@ -32,25 +32,30 @@ export interface BoundPolicy<P, B> {
   readonly bindings: readonly B[];
 }
 
-/** Policies never apply to authentication and authorization reviews. */
-const REVIEWS: readonly string[] = ['authentication.k8s.io', 'authorization.k8s.io'];
+/** A binding from a manifest refers to a policy from a manifest, and one from the API to a policy from the API. */
+function joinBindings<P extends Policy, B extends Binding>(policies: readonly P[], bindings: readonly B[]) {
+  const byPolicy = Map.groupBy(bindings, ({ spec }) => spec.policyName);
+  return policies.flatMap((policy): BoundPolicy<P, B>[] => {
+    const own = byPolicy.get(policy.metadata.name);
+    return own ? [{ policy, bindings: own }] : [];
+  });
+}
 
 export class BoundPolicies<P extends Policy, B extends Binding> {
-  readonly #policies: DerivedValue<readonly P[]>;
-  readonly #bindings: DerivedValue<readonly B[]>;
-  /** Computed on demand and cleared on every change. */
-  #bound: readonly BoundPolicy<P, B>[] | undefined;
+  readonly #policies: AdmissionObjects<P>;
+  readonly #bindings: AdmissionObjects<B>;
+  /** By the API's policies that apply. Computed on demand and cleared on every change. */
+  readonly #bound = new Map<readonly P[], readonly BoundPolicy<P, B>[]>();
 
   constructor(
     caches: ResourceCaches,
     private readonly kinds: KindCatalog,
     types: { readonly policies: string; readonly bindings: string },
+    manifests: StaticManifests | undefined,
   ) {
-    this.#policies = watchObjects(caches, types.policies);
-    this.#bindings = watchObjects(caches, types.bindings);
-    this.onChange(() => {
-      this.#bound = undefined;
-    });
+    this.#policies = new AdmissionObjects(caches, types.policies, manifests);
+    this.#bindings = new AdmissionObjects(caches, types.bindings, manifests);
+    this.onChange(() => this.#bound.clear());
   }
 
   onChange(listener: () => void): void {
@@ -62,29 +67,27 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
    * Whether any policy may match such a write. True while the policies are loading, so that the write waits for them.
    */
   mayMatch(write: WriteKind): boolean {
-    const { definition } = write;
-    const versions = this.kinds.versionsOf(definition.type);
-    if (isExemptFromRules(definition, versions) || REVIEWS.includes(definition.group)) return false;
-    const [policies, bindings] = [this.#policies.current, this.#bindings.current];
+    const versions = this.kinds.versionsOf(write.definition.type);
+    if (isExemptFromRules(write.definition, versions)) return false;
+    const [policies, bindings] = [this.#policies.storedFor(write), this.#bindings.storedFor(write)];
     if (!policies || !bindings) return true;
-    return this.#joinBindings(policies, bindings).some(({ policy: { spec } }) => {
+    return this.#withManifests(policies, bindings).some(({ policy: { spec } }) => {
       const { resourceRules: rules, matchPolicy } = spec.matchConstraints ?? {};
       return findMatchingVersion({ rules, matchPolicy }, write, versions) !== undefined;
     });
   }
 
-  async all(): Promise<readonly BoundPolicy<P, B>[]> {
-    const [policies, bindings] = await Promise.all([this.#policies.load(), this.#bindings.load()]);
-    return this.#joinBindings(policies, bindings);
+  async all(write: WriteKind): Promise<readonly BoundPolicy<P, B>[]> {
+    const [policies, bindings] = await Promise.all([this.#policies.loadFor(write), this.#bindings.loadFor(write)]);
+    return this.#withManifests(policies, bindings);
   }
 
-  #joinBindings(policies: readonly P[], bindings: readonly B[]): readonly BoundPolicy<P, B>[] {
-    if (this.#bound) return this.#bound;
-    const byPolicy = Map.groupBy(bindings, ({ spec }) => spec.policyName);
-    this.#bound = policies.flatMap((policy) => {
-      const own = byPolicy.get(policy.metadata.name);
-      return own ? [{ policy, bindings: own }] : [];
-    });
-    return this.#bound;
+  #withManifests(policies: readonly P[], bindings: readonly B[]): readonly BoundPolicy<P, B>[] {
+    let bound = this.#bound.get(policies);
+    if (!bound) {
+      const fromManifests = joinBindings(this.#policies.fromManifests, this.#bindings.fromManifests);
+      this.#bound.set(policies, (bound = [...fromManifests, ...joinBindings(policies, bindings)]));
+    }
+    return bound;
   }
 }

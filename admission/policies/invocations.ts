@@ -1,5 +1,5 @@
 /** Determines the combinations of policy, binding and parameters that apply to a write. */
-import type { IMatchResources } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IMatchResources } from '../../schemas/api/admissionregistration-v1.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';

@@ -1,5 +1,5 @@
 /** Evaluates one MutatingAdmissionPolicy against one object. */
-import type { IMutatingAdmissionPolicySpec } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IMutatingAdmissionPolicySpec } from '../../schemas/api/admissionregistration-v1.js';
 import type { Compiled } from '../../schemas/kinds/admission/admission-expression.js';
 import { compileMutation, mutationText } from '../../schemas/kinds/admission/mutation-expression.js';
 import { compileVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';

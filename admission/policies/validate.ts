@@ -1,5 +1,5 @@
 /** Evaluates all ValidatingAdmissionPolicies for one write. Loaded when a policy first matches. */
-import type { IValidatingAdmissionPolicyBindingSpec } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IValidatingAdmissionPolicyBindingSpec } from '../../schemas/api/admissionregistration-v1.js';
 import { ForbiddenError, StatusError } from '../../schemas/errors.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';

@@ -1,5 +1,5 @@
 /** Evaluates one ValidatingAdmissionPolicy against one write. */
-import type { IValidatingAdmissionPolicySpec, IValidation } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IValidatingAdmissionPolicySpec, IValidation } from '../../schemas/api/admissionregistration-v1.js';
 import { BOOL, NULL, STRING } from '../../schemas/cel/types/type.js';
 import { type Compiled, compileTyped } from '../../schemas/kinds/admission/admission-expression.js';
 import {

@@ -1,5 +1,5 @@
 /** A webhook of a MutatingWebhookConfiguration or ValidatingWebhookConfiguration, with its defaults applied. */
-import type { IMutatingWebhook, IValidatingWebhook } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IMutatingWebhook, IValidatingWebhook } from '../../schemas/api/admissionregistration-v1.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 

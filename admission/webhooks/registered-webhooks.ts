@@ -1,8 +1,8 @@
-/** The mutating or the validating webhooks, in call order, which is by configuration name. */
+/** The mutating or the validating webhooks, in call order, which is by origin and then by name. */
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
-import { type DerivedValue, watchObjects } from '../derived-value.js';
+import { AdmissionObjects, type StaticManifests } from '../admission-objects.js';
 import { isExemptFromRules, findMatchingVersion } from '../matching/match-rules.js';
 import { matchesSelectors } from '../matching/match-selectors.js';
 import type { AdmissionRequest, WriteKind } from '../../runtime/writes/admission-plugin.js';
@@ -14,23 +14,24 @@ export interface WebhookRegistryDependencies {
   readonly lookup: ObjectLookup;
   readonly kinds: KindCatalog;
   readonly authorizer: AdmissionAuthorizer;
+  readonly manifests?: StaticManifests | undefined;
 }
 
 export class RegisteredWebhooks {
-  readonly #configurations: DerivedValue<readonly WebhookConfiguration[]>;
+  readonly #configurations: AdmissionObjects<WebhookConfiguration>;
 
   constructor(
     private readonly deps: WebhookRegistryDependencies,
     type: string,
   ) {
-    this.#configurations = watchObjects(deps.caches, type);
+    this.#configurations = new AdmissionObjects(deps.caches, type, deps.manifests);
   }
 
   /** Whether any webhook may match such a write. True while the configurations are loading. */
   mayMatch(write: WriteKind): boolean {
     if (isExemptFromRules(write.definition, this.#versionsOf(write))) return false;
-    const { current } = this.#configurations;
-    return !current || this.#matchRules(current, write).length > 0;
+    const stored = this.#configurations.storedFor(write);
+    return !stored || this.#matchRules(stored, write).length > 0;
   }
 
   /** Calls `listener` whenever the result of `mayMatch` may have changed. */
@@ -41,8 +42,10 @@ export class RegisteredWebhooks {
 
   /** Returns the webhooks whose rules match. `selects` checks their selectors and conditions. */
   async matching(write: WriteKind): Promise<readonly Invocation[]> {
-    const { current } = this.#configurations;
-    return this.#matchRules(current ?? (await this.#configurations.load()), write);
+    return this.#matchRules(
+      this.#configurations.storedFor(write) ?? (await this.#configurations.loadFor(write)),
+      write,
+    );
   }
 
   /**
@@ -58,9 +61,9 @@ export class RegisteredWebhooks {
     return matchesWebhookConditions(invocation, request, this.deps);
   }
 
-  #matchRules(configurations: readonly WebhookConfiguration[], write: WriteKind): readonly Invocation[] {
+  #matchRules(stored: readonly WebhookConfiguration[], write: WriteKind): readonly Invocation[] {
     const versions = this.#versionsOf(write);
-    return configurations.flatMap(({ metadata, webhooks = [] }) =>
+    return [...this.#configurations.fromManifests, ...stored].flatMap(({ metadata, webhooks = [] }) =>
       webhooks.flatMap((webhook) => {
         const version = findMatchingVersion(webhook, write, versions);
         return version ? [{ webhook, version, id: `${metadata.name}/${webhook.name}` }] : [];

@@ -1,5 +1,5 @@
 /** Converts Swarm's placement constraints and preferences, and `platform`. */
-import type { INodeSelectorRequirement } from 'kubernetes-models/v1';
+import type { INodeSelectorRequirement } from '../../schemas/api/core-v1.js';
 import type { PodSpec } from '../../schemas/meta/object.js';
 import type { KeyPath } from '../project.js';
 import { nonEmpty, selectorOf, type ServiceScope } from './scope.js';

@@ -1,5 +1,5 @@
 /** Turns Compose networks into pod labels and NetworkPolicies. */
-import type { INetworkPolicyPeer, INetworkPolicyPort } from 'kubernetes-models/networking.k8s.io/v1';
+import type { INetworkPolicyPeer, INetworkPolicyPort } from '../../schemas/api/networking-v1.js';
 import { MEMBER, networkLabel, sharedNetworkLabel } from '../../schemas/stacks/stack-labels.js';
 import type { LoadedProject, Network, Project, Service } from '../project.js';
 import type { Manifest } from './conversion.js';

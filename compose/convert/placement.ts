@@ -2,7 +2,7 @@
  * Places services. A claim binds to the node of its first pod, so all services that claims connect must agree on a
  * node beforehand: they share their pins and constraints, and all list one of their claims, the anchor.
  */
-import type { INodeSelectorRequirement } from 'kubernetes-models/v1';
+import type { INodeSelectorRequirement } from '../../schemas/api/core-v1.js';
 import type { PodSpec } from '../../schemas/meta/object.js';
 import type { KeyPath } from '../project.js';
 import { isPlaced } from './bind-mounts.js';

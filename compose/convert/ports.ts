@@ -1,5 +1,5 @@
 /** Publishes ports: as host ports of a single container, and through Services otherwise. */
-import type { INetworkPolicyPort } from 'kubernetes-models/networking.k8s.io/v1';
+import type { INetworkPolicyPort } from '../../schemas/api/networking-v1.js';
 import { portName, portNumber, qualifiedName } from '../../schemas/meta/names.js';
 import type { Container } from '../../schemas/meta/object.js';
 import type { KeyPath, Port } from '../project.js';

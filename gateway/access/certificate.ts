@@ -20,7 +20,7 @@ import {
   tagged,
   time,
   utf8String,
-} from './der.js';
+} from '../../schemas/encoding/der.js';
 
 export interface CertificateAndKey {
   readonly certificatePem: string;

@@ -7,7 +7,7 @@ import type { Random } from '../../runtime/process/random.js';
 import type { AlternativeName, RequestedCertificate } from '../../schemas/kinds/access/requested-certificate.js';
 import { BACKDATED_MS, CERTIFICATE_LIFETIME_MAX_MS } from '../../schemas/kinds/access/user-registry.js';
 import { type CertificateAndKey, signCertificate } from './certificate.js';
-import { bitString, oid, sequence, setOf, tagged, utf8String } from './der.js';
+import { bitString, oid, sequence, setOf, tagged, utf8String } from '../../schemas/encoding/der.js';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;

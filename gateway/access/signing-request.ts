@@ -1,7 +1,7 @@
 /** Creates PKCS #10 certificate signing requests for P-256 keys. */
 import { createPublicKey, type KeyObject, sign } from 'node:crypto';
 import { type CertificateRequest, ECDSA_SHA256, nameOf, pem } from './certificate.js';
-import { bitString, integer, sequence, tagged } from './der.js';
+import { bitString, integer, sequence, tagged } from '../../schemas/encoding/der.js';
 
 /** Returns the request as PEM, signed with `privateKey`. */
 export function makeSigningRequest(

@@ -1,4 +1,6 @@
 /** The `/version` response. `major` and `minor` are plain digits, and `gitVersion` works with semver constraints. */
+import { KUBERNETES_MINOR, KUBERNETES_VERSION } from '../../schemas/kubernetes-version.js';
+
 export interface VersionInfo {
   readonly major: string;
   readonly minor: string;
@@ -22,12 +24,12 @@ export interface VersionInfo {
 export function versionInfo(troupeVersion: string, platform: string, nodeVersion: string): VersionInfo {
   return {
     major: '1',
-    minor: '36',
+    minor: `${KUBERNETES_MINOR}`,
     emulationMajor: '1',
-    emulationMinor: '36',
+    emulationMinor: `${KUBERNETES_MINOR}`,
     minCompatibilityMajor: '1',
-    minCompatibilityMinor: '35',
-    gitVersion: `v1.36.0+troupe.${troupeVersion}`,
+    minCompatibilityMinor: `${KUBERNETES_MINOR - 1}`,
+    gitVersion: `${KUBERNETES_VERSION}+troupe.${troupeVersion}`,
     gitCommit: '0000000000000000000000000000000000000000',
     gitTreeState: 'clean',
     buildDate: '2026-01-01T00:00:00Z',

@@ -1,3 +1,5 @@
+import { acceptsGzip } from '../api-request.js';
+
 /** As in Kubernetes: smaller responses are not worth compressing. */
 const GZIP_BYTES_MIN = 128 * 1024;
 
@@ -7,6 +9,5 @@ export function wantsGzip(
   length: number,
   headers: Readonly<Record<string, unknown>>,
 ): boolean {
-  if (length < GZIP_BYTES_MIN || headers['content-encoding'] !== undefined) return false;
-  return typeof acceptEncoding === 'string' && /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?(?:,|$))/.test(acceptEncoding);
+  return length >= GZIP_BYTES_MIN && headers['content-encoding'] === undefined && acceptsGzip(acceptEncoding);
 }

@@ -1,6 +1,7 @@
 /** POST pods/binding and bindings. An external scheduler's Binding becomes an award to the node's bidder. */
 import { BadRequestError, type Status } from '../../schemas/errors.js';
 import { pod } from '../../schemas/kinds/pod/pod.js';
+import { dns1123Subdomain } from '../../schemas/meta/names.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ApiResponse } from '../api-request.js';
 import { NotImplementedError } from '../http-errors.js';
@@ -32,6 +33,8 @@ async function award(call: ResourceCall, binding: Binding, isDryRun: boolean): P
     );
   }
   if (!target.name) throw new BadRequestError('target.name: Required value');
+  const [problem] = dns1123Subdomain(target.name);
+  if (problem) throw new BadRequestError(`target.name: Invalid value: ${JSON.stringify(target.name)}: ${problem}`);
   const entry = await readEntry(call);
   checkPreconditions(call, entry.object, preconditionsOf(binding));
   const { client } = call;

@@ -2,6 +2,7 @@
 import { NotFoundError, ServiceUnavailableError } from '../../schemas/errors.js';
 import { nodeMetricsOf, podMetricsOf } from '../../schemas/kinds/autoscaling/resource-metrics.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
+import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { type KubeObject, keyOf } from '../../schemas/meta/object.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
@@ -37,7 +38,7 @@ const PODS: Measured = {
 
 /** Replaces each entry with its metrics, and omits those that have none. */
 async function withMetrics(
-  { deps }: ResourceCall,
+  { deps, definition }: ResourceCall,
   what: Measured,
   entries: readonly CacheEntry[],
 ): Promise<CacheEntry[]> {
@@ -48,7 +49,7 @@ async function withMetrics(
   return entries.flatMap((entry) => {
     const usage = usages.get(what.nodeOf(entry) ?? '');
     const object = usage && what.metricsOf(entry, usage);
-    return object ? [unstoredEntry(object)] : [];
+    return object ? [unstoredEntry({ ...object, apiVersion: apiVersionOf(definition) })] : [];
   });
 }
 

@@ -1,5 +1,5 @@
 /** Converts the selectors of an access review to the text form that requests use. */
-import type { IResourceAttributes } from 'kubernetes-models/authorization.k8s.io/v1';
+import type { IResourceAttributes } from '../../schemas/api/authorization-v1.js';
 import { parseFieldSelector } from '../../schemas/meta/field-selector.js';
 import { parseLabelSelector, selectorText } from '../../schemas/meta/label-selector.js';
 

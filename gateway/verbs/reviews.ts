@@ -2,7 +2,7 @@
  * Authentication and authorization reviews, such as TokenReview and SubjectAccessReview. They are evaluated but never
  * stored.
  */
-import type { IResourceAttributes, ISubjectAccessReviewSpec } from 'kubernetes-models/authorization.k8s.io/v1';
+import type { IResourceAttributes, ISubjectAccessReviewSpec } from '../../schemas/api/authorization-v1.js';
 import { BadRequestError, InvalidError } from '../../schemas/errors.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import type { User } from '../access/user.js';

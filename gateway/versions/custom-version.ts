@@ -3,17 +3,23 @@
  * this version's schema.
  */
 import type { CustomType } from '../../runtime/kinds/custom-type.js';
-import type { Convert } from '../../runtime/webhooks/webhook-conversion.js';
+import {
+  type Convert,
+  webhookConversion,
+  type WebhookDependencies,
+} from '../../runtime/webhooks/webhook-conversion.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Version } from './version.js';
 
 /** Conversion strategy None. */
-export const withApiVersion: Convert = async (objects, apiVersion) =>
-  objects.map((object) => ({ ...object, apiVersion }));
+const withApiVersion: Convert = async (objects, apiVersion) => objects.map((object) => ({ ...object, apiVersion }));
 
-export function customVersion(definition: KindDefinition, { stored }: CustomType, convert: Convert): Version {
+export function customVersion(definition: KindDefinition, type: CustomType, deps: WebhookDependencies): Version {
+  const { stored } = type;
+  const isByWebhook = type.definition.spec.conversion?.strategy === 'Webhook';
+  const convert = isByWebhook ? webhookConversion(type.definition, deps) : withApiVersion;
   const converted = (objects: readonly KubeObject[], apiVersion: string) =>
     objects.every((object) => object.apiVersion === apiVersion)
       ? Promise.resolve(objects)

@@ -4,12 +4,11 @@
  */
 import type { CustomType } from '../../runtime/kinds/custom-type.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
-import { webhookConversion } from '../../runtime/webhooks/webhook-conversion.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { NotImplementedError } from '../http-errors.js';
 import type { GatewayDependencies, ResourceCall } from '../resource-call.js';
-import { asDefined, customVersion, withApiVersion } from './custom-version.js';
+import { asDefined, customVersion } from './custom-version.js';
 import { builtInVersion, type Version } from './version.js';
 import { VersionAsks } from './version-asks.js';
 
@@ -67,12 +66,7 @@ export class Versions {
     if (!definition.custom) return builtInVersion(definition);
     const type = this.deps.catalog.customType(definition.type);
     if (!type || (definition === type.stored && (await this.#isAsStored(type)))) return undefined;
-    const isByWebhook = type.definition.spec.conversion?.strategy === 'Webhook';
-    return customVersion(
-      definition,
-      type,
-      isByWebhook ? webhookConversion(type.definition, this.deps) : withApiVersion,
-    );
+    return customVersion(definition, type, this.deps);
   }
 
   /**

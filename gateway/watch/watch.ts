@@ -4,17 +4,20 @@ import { encodeResourceVersion, type ResourceVersion } from '../../schemas/meta/
 import type { Logger } from '../../runtime/process/logger.js';
 import { StoreUnavailableError } from '../../runtime/snapshots/snapshot-store.js';
 import type { CacheEntry, ResourceCache } from '../../runtime/views/resource-cache.js';
-import type { ResponseSink, StreamResponse } from '../api-request.js';
+import { acceptsGzip, headerOf, type ResponseSink, type StreamResponse } from '../api-request.js';
 import { negotiateStream } from '../negotiation.js';
 import { cacheOf, type ResourceCall } from '../resource-call.js';
 import { CHUNK_BYTES } from '../respond.js';
 import { includeObjectOf, type ListOptions, watchOptionsOf } from '../lists/list-options.js';
 import { waitForKnown, waitForVersion } from '../lists/resource-version.js';
+import { GzipSink } from './gzip-sink.js';
 import { errorLine, WatchFormat } from './watch-format.js';
 import type { WatchHub } from './watch-hub.js';
 import { Watcher, type WatcherOptions } from './watcher.js';
 
 const TIMEOUT_SECONDS_MIN = 1800;
+/** A streaming list of a smaller type is not worth compressing. */
+const GZIP_OBJECTS_MIN = 100;
 
 /** What a watch is sent before it receives live events. */
 type Start =
@@ -43,6 +46,12 @@ function timeoutMsOf({ query, deps }: ResourceCall): number {
   return (seconds > 0 ? seconds : TIMEOUT_SECONDS_MIN * (1 + deps.random.next())) * 1000;
 }
 
+const isCompressed = ({ request, query }: ResourceCall, cache: ResourceCache): boolean =>
+  query.boolean('sendInitialEvents') === true &&
+  cache.size >= GZIP_OBJECTS_MIN &&
+  headerOf(request, 'upgrade') === undefined &&
+  acceptsGzip(headerOf(request, 'accept-encoding'));
+
 export async function watch(call: ResourceCall): Promise<StreamResponse> {
   const negotiated = negotiateStream(call.request, ['object', 'table', 'partial']);
   const options = watchOptionsOf(call);
@@ -52,10 +61,17 @@ export async function watch(call: ResourceCall): Promise<StreamResponse> {
   const start = await startOf(call, cache, options);
   const bookmarks = call.query.boolean('allowWatchBookmarks') ?? false;
   const watcherOptions = { selection: options.selection, format, bookmarks };
+  const isGzip = isCompressed(call, cache);
   return {
     status: 200,
-    headers: { 'content-type': 'application/json' },
-    run: (sink, onBegun) => void new WatchRun(call, cache, watcherOptions, timeoutMs, sink).begin(start).then(onBegun),
+    headers: {
+      'content-type': 'application/json',
+      ...(isGzip && { 'content-encoding': 'gzip', vary: 'Accept-Encoding' }),
+    },
+    run(sink, onBegun) {
+      const run = new WatchRun(call, cache, watcherOptions, timeoutMs, isGzip ? new GzipSink(sink) : sink);
+      void run.begin(start).then(onBegun);
+    },
   };
 }
 

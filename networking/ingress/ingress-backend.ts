@@ -3,7 +3,7 @@
  * cause.
  */
 import { hash } from 'node:crypto';
-import type { IIngressBackend } from 'kubernetes-models/networking.k8s.io/v1';
+import type { IIngressBackend } from '../../schemas/api/networking-v1.js';
 import type { ServicePortItem } from '../../schemas/messages/service-feeds.js';
 import type { WeightedTarget } from '../proxy/routing-table.js';
 import type { PoolSettings } from './annotations/pool-settings.js';

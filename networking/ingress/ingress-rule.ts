@@ -1,5 +1,5 @@
 /** Converts one path of an Ingress, with its annotations, to a proxy rule. */
-import type { IIngressBackend } from 'kubernetes-models/networking.k8s.io/v1';
+import type { IIngressBackend } from '../../schemas/api/networking-v1.js';
 import { encodeNonAscii } from '../proxy/canonical-path.js';
 import type { ProxyFilters } from '../proxy/proxy-filters.js';
 import type { ProxyAction, PathMatch, RedirectAction, ProxyRule } from '../proxy/routing-table.js';

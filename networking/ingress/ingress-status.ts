@@ -1,5 +1,5 @@
 /** Computes the addresses in an Ingress's status. */
-import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
+import type { IIngress } from '../../schemas/api/networking-v1.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { ingressProxyOf, type UnavailableListener } from '../proxy/node-condition.js';
 

@@ -2,7 +2,7 @@
  * Compiles a NetworkPolicy to allow rules for each direction. A connection must match one rule of any policy that
  * selects the pod.
  */
-import type { INetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1';
+import type { INetworkPolicy } from '../../schemas/api/networking-v1.js';
 import type { Protocol } from '../../schemas/messages/service-feeds.js';
 import type { LabelSelector } from '../../schemas/meta/label-selector.js';
 import type { KubeObject } from '../../schemas/meta/object.js';

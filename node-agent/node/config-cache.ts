@@ -7,6 +7,7 @@ import { referencedConfig } from '../../schemas/kinds/pod/pod-config-references.
 import type { ConfigKind } from '../../schemas/messages/config-reads.js';
 import type { NodeDownProtocol } from '../../schemas/messages/node-link.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
+import type { ProjectionSource, TrustAnchors } from '../../schemas/messages/pod-certificates.js';
 import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, ObjectKey, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import { waitForFeed } from '../feeds/wait-for-feed.js';
@@ -40,6 +41,8 @@ type Token = { token: string; expiresAtMs: number };
 
 /** Half the shortest lifetime of a token. */
 const REUSED_TOKEN_LEFT_MS = 300_000;
+/** How seldom a node in a site asks whether trust bundles have changed. */
+const SITE_TRUST_MAX_AGE_MS = 300_000;
 
 /** The keys of what belongs to one pod are `pod/UID/…`. */
 const podUidOf = (key: string): string | undefined => /^pod\/([^/]+)\//.exec(key)?.[1];
@@ -101,6 +104,22 @@ export class ConfigCache implements ConfigSource {
 
   reportResized({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<void> {
     return this.deps.link.ask('volumeGrown', { namespace, pod: { name, uid }, volume });
+  }
+
+  async trustAnchors(pod: Pod, at: ProjectionSource): Promise<string | undefined> {
+    const ask = async (owner: Owner, known?: TrustAnchors) => {
+      const answer = await this.deps.link.ask('trustAnchors', { ...owner, ...at, knownVersion: known?.version });
+      return answer === 'unchanged' ? known : answer;
+    };
+    const what = `trust/${at.volume}/${at.source}`;
+    // A pod may be waiting for a bundle that was missing.
+    const known = this.#reads.peek(`pod/${pod.metadata.uid}/${what}`)?.value as TrustAnchors | undefined;
+    return (await this.#readOfPod(pod, what, (owner) => ask(owner, known), known?.pem ? SITE_TRUST_MAX_AGE_MS : 0))
+      ?.pem;
+  }
+
+  requestCertificate({ metadata: { namespace = '', name, uid } }: Pod, at: ProjectionSource, stub: string) {
+    return this.deps.link.ask('podCertificate', { namespace, pod: { name, uid }, ...at, stub });
   }
 
   /**

@@ -10,6 +10,7 @@ import { type NetworkCondition, NETWORK_CONDITION } from '../../networking/servi
 import type { RuntimeInfo } from '../containers/container-runtime.js';
 import type { DeviceCounts } from '../devices/device-plugins.js';
 import { LIMITS_CONDITION } from '../../schemas/problems/limits-condition.js';
+import { KUBERNETES_VERSION } from '../../schemas/kubernetes-version.js';
 import { release } from '../../schemas/release.js';
 import { PRE_PULL_FEATURE } from '../../schemas/sites/image-pulls.js';
 import { agentLimits } from '../agent-limits.js';
@@ -148,7 +149,7 @@ export function nodeStatus(
       kernelVersion: info?.kernelVersion ?? '',
       osImage: info?.osImage ?? '',
       containerRuntimeVersion: info ? `${info.name}://${info.version}` : '',
-      kubeletVersion: options.version ?? `v1.36.0+troupe.${release.version}`,
+      kubeletVersion: options.version ?? `${KUBERNETES_VERSION}+troupe.${release.version}`,
       kubeProxyVersion: '',
       operatingSystem: 'linux',
       architecture: architectureName,

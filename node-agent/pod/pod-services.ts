@@ -5,6 +5,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
+import type { CertificateState, ProjectionSource } from '../../schemas/messages/pod-certificates.js';
 import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import type { ContainerRuntime, RuntimeInfo, UnenforcedLimit } from '../containers/container-runtime.js';
@@ -25,6 +26,9 @@ export interface ConfigSource {
   /** Returns what a CSI driver needs to know about one of the pod's volumes, given by its name in the pod spec. */
   getVolumeInfo(pod: Pod, volume: string): Promise<CsiVolumeInfo>;
   reportResized(pod: Pod, volume: string): Promise<void>;
+  /** See `VolumeSources` for these two. */
+  trustAnchors(pod: Pod, at: ProjectionSource): Promise<string | undefined>;
+  requestCertificate(pod: Pod, at: ProjectionSource, stub: string): Promise<CertificateState>;
   /** Returns the handler of the pod's RuntimeClass, or undefined if the class does not exist. */
   runtimeHandler(pod: Pod): Promise<string | undefined>;
   /** Returns the Services known to this node, by `namespace/name`. */

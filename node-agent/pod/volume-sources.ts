@@ -19,6 +19,9 @@ export function volumeSources(services: PodServices, pod: Pod): VolumeSources {
     reportResized: (volume) => config.reportResized(pod, volume),
     ownershipIsSlow: (volume) =>
       services.event(pod, 'Warning', 'VolumePermissionChangeInProgress', slowText(pod.metadata.uid, volume)),
+    warn: (reason, message) => services.event(pod, 'Warning', reason, message),
+    trustAnchors: (at) => config.trustAnchors(pod, at),
+    requestCertificate: (at, stub) => config.requestCertificate(pod, at, stub),
     token: (audience, seconds, mayReuse) => config.token(pod, audience ? [audience] : [], seconds, mayReuse),
   };
 }

@@ -1,4 +1,5 @@
 /** Builds the HTTP request of an httpGet probe or hook, as the kubelet does. Pure. */
+import { KUBERNETES_MINOR } from '../../schemas/kubernetes-version.js';
 import type { Container } from '../../schemas/meta/object.js';
 import type { HttpProbeRequest } from './probe-transport.js';
 
@@ -7,9 +8,8 @@ export type HttpGet = NonNullable<NonNullable<Container['readinessProbe']>['http
 /** Resolves a port number or name. Throws if the container has no port of that name. */
 export function portOf(port: number | string, container: Container): number {
   if (typeof port === 'number') return port;
-  if (/^\d+$/.test(port)) return Number(port);
   const named = container.ports?.find(({ name }) => name === port);
-  if (!named) throw new Error(`strconv.Atoi: parsing "${port}": invalid syntax`);
+  if (!named) throw new Error(`port "${port}" not found`);
   return named.containerPort;
 }
 
@@ -36,7 +36,7 @@ function headersOf({ httpHeaders = [] }: HttpGet, purpose: string): [string, str
   const given = httpHeaders.map(({ name, value }): [string, string] => [canonical(name), value]);
   const first = (wanted: string) => given.find(([name]) => name === wanted)?.[1];
   const own: [string, string][] = [
-    ['User-Agent', `kube-${purpose}/1.36`],
+    ['User-Agent', `kube-${purpose}/1.${KUBERNETES_MINOR}`],
     ['Accept', '*/*'],
   ];
   const left = given.filter(([name]) => own.every(([ours]) => name !== ours || first(name) !== ''));

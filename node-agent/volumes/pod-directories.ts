@@ -1,5 +1,5 @@
 /**
- * Defines the layout of pod directories, `<root>/<pod uid>/{volumes,files,subpaths}/<name>`, and reads and writes the
+ * Defines the layout of pod directories, `<root>/<pod uid>/{volumes,files,subpaths,certificates}/<name>`, and reads and writes the
  * files that the agent manages.
  */
 import { chmod, mkdir, open, writeFile } from 'node:fs/promises';

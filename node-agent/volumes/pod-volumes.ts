@@ -5,6 +5,7 @@
 import type { Readable } from 'node:stream';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
+import type { CertificateState, ProjectionSource } from '../../schemas/messages/pod-certificates.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 
 /** The API access that a pod's volumes need, provided by the agent. */
@@ -19,6 +20,12 @@ export interface VolumeSources {
   reportResized(volume: string): Promise<void>;
   /** Reports that the pod is delayed by applying fsGroup to the volume's files. */
   ownershipIsSlow(volume: string): void;
+  /** Records a Warning event on the pod. */
+  warn(reason: string, message: string): void;
+  /** Returns the PEM certificates of a `clusterTrustBundle` projection, or undefined if no bundle matches. */
+  trustAnchors(at: ProjectionSource): Promise<string | undefined>;
+  /** Requests the certificate of a `podCertificate` projection. With the same `stub`, it polls the same request. */
+  requestCertificate(at: ProjectionSource, stub: string): Promise<CertificateState>;
   /** `mayReuse` is for callers that do not cache the token. */
   token(
     audience: string,

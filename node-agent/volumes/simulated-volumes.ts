@@ -1,12 +1,21 @@
-/** A PodVolumes without a disk. It only checks that referenced ConfigMaps and Secrets exist. */
+/** A PodVolumes without a disk. It only checks that referenced ConfigMaps, Secrets and trust bundles exist. */
 import { SIMULATED_VOLUMES_PATH } from '../../schemas/kinds/storage/directory-volumes.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
-import type { Pod } from '../../schemas/meta/object.js';
+import type { Pod, Volume } from '../../schemas/meta/object.js';
 import { ignoresMissingSecrets } from '../containers/simulated-secrets.js';
+import { trustAnchorsOf } from './trust-anchors.js';
 import { usedVolumes } from './used-volumes.js';
 import { type PodVolumes, VolumeError, type VolumeSources } from './pod-volumes.js';
 
 const NO_DNS = { servers: [], searches: [], options: [] } as const;
+
+async function checkBundles({ name: volume, projected }: Volume, sources: VolumeSources): Promise<void> {
+  for (const [source, { clusterTrustBundle }] of (projected?.sources ?? []).entries())
+    if (clusterTrustBundle)
+      await trustAnchorsOf(clusterTrustBundle, { volume, source }, sources).catch((error: Error) => {
+        throw new VolumeError(`MountVolume.SetUp failed for volume "${volume}" : ${error.message}`);
+      });
+}
 
 export class SimulatedVolumes implements PodVolumes {
   readonly #files = new Map<string, Map<string, string>>();
@@ -15,6 +24,7 @@ export class SimulatedVolumes implements PodVolumes {
     const paths = new Map<string, string>();
     for (const volume of usedVolumes(pod)) {
       if (volume.configMap || (volume.secret && !ignoresMissingSecrets(pod))) await this.#check(pod, volume, sources);
+      if (volume.projected?.sources?.some((source) => source.clusterTrustBundle)) await checkBundles(volume, sources);
       paths.set(volume.name, `/simulated/${pod.metadata.uid}/${volume.name}`);
     }
     return paths;

@@ -1,8 +1,11 @@
 /** Computes the files of configMap, secret, downwardAPI and projected volumes. */
+import type { ProjectionSource } from '../../schemas/messages/pod-certificates.js';
 import type { ConfigMap, Pod, Secret, Volume } from '../../schemas/meta/object.js';
 import type { VolumeContent, VolumeFile } from './atomic-writer.js';
+import type { Credential } from './certificates/pod-certificates.js';
 import { fieldValue, type NodeAllocatable, resourceValue } from './downward-api.js';
 import { VolumeError, type VolumeSources } from './pod-volumes.js';
+import { trustAnchorsOf } from './trust-anchors.js';
 
 type ConfigMapSource = NonNullable<Volume['configMap']>;
 type SecretSource = NonNullable<Volume['secret']>;
@@ -24,6 +27,7 @@ export interface ContentContext {
   readonly pod: Pod;
   readonly sources: VolumeSources;
   readonly tokens: TokenProvider;
+  readonly certificateOf: (at: ProjectionSource, keyType: string) => Promise<Credential>;
   readonly node: NodeAllocatable;
   /** Without root, changing a file's owner requires a privileged container. */
   readonly isRoot: boolean;
@@ -99,18 +103,33 @@ function downwardFiles(
   });
 }
 
-async function tokenFiles(
-  source: NonNullable<Projection['serviceAccountToken']>,
-  mode: number,
-  { pod, tokens, isRoot }: ContentContext,
-): Promise<[string, VolumeFile][]> {
-  const { path, audience = '', expirationSeconds = TOKEN_SECONDS } = source;
-  const token = await tokens.token(path, audience, expirationSeconds);
+/** A file with credentials belongs to the containers' user, if they have one. */
+function credentialFile(text: string, mode: number, { pod, isRoot }: ContentContext): VolumeFile {
   const hasGroup = pod.spec.securityContext?.fsGroup !== undefined;
   // Not every machine can run a privileged container, so an agent without root uses one only if the pod needs it.
   const owner = isRoot || hasGroup || (mode & OTHERS_READ) === 0 ? commonUserOf(pod) : undefined;
   // Applying the fsGroup turns 0600 into 0640.
-  return [[path, { data: Buffer.from(token), mode: owner !== undefined || hasGroup ? 0o600 : mode, owner }]];
+  return { data: Buffer.from(text), mode: owner !== undefined || hasGroup ? 0o600 : mode, owner };
+}
+
+/** Returns the paths and texts of a token, trust bundle or pod certificate, or undefined for another source. */
+async function credentialsOf(
+  { serviceAccountToken, clusterTrustBundle, podCertificate }: Projection,
+  at: ProjectionSource,
+  { tokens, sources, certificateOf }: ContentContext,
+): Promise<[path: string | undefined, text: string][] | undefined> {
+  if (serviceAccountToken) {
+    const { path, audience = '', expirationSeconds = TOKEN_SECONDS } = serviceAccountToken;
+    return [[path, await tokens.token(path, audience, expirationSeconds)]];
+  }
+  if (clusterTrustBundle) return [[clusterTrustBundle.path, await trustAnchorsOf(clusterTrustBundle, at, sources)]];
+  if (!podCertificate) return undefined;
+  const { key, chain } = await certificateOf(at, podCertificate.keyType);
+  return [
+    [podCertificate.credentialBundlePath, key + chain],
+    [podCertificate.keyPath, key],
+    [podCertificate.certificateChainPath, chain],
+  ];
 }
 
 /**
@@ -124,18 +143,26 @@ function commonUserOf({ spec }: Pod): number | undefined {
   return others.every((user) => user === first) ? first : undefined;
 }
 
-async function projectedFiles({ sources = [], defaultMode = DEFAULT_MODE }: ProjectedSource, context: ContentContext) {
+async function projectedFiles(
+  volume: string,
+  { sources, defaultMode = DEFAULT_MODE }: ProjectedSource,
+  context: ContentContext,
+) {
   const files: [string, VolumeFile][] = [];
-  for (const source of sources ?? []) {
-    const { configMap, secret, downwardAPI, serviceAccountToken } = source;
+  for (const [index, source] of (sources ?? []).entries()) {
+    const { configMap, secret, downwardAPI } = source;
     const [type] = Object.keys(source);
     if (configMap) files.push(...(await configMapFiles(configMap, defaultMode, context)));
     else if (secret) {
       const { name, ...rest } = secret;
       files.push(...(await secretFiles({ ...rest, secretName: name }, defaultMode, context)));
     } else if (downwardAPI) files.push(...downwardFiles(downwardAPI.items, defaultMode, context));
-    else if (serviceAccountToken) files.push(...(await tokenFiles(serviceAccountToken, defaultMode, context)));
-    else if (type) throw new VolumeError(`projected volume sources of type ${type} are not supported by this node`);
+    else if (type) {
+      const credentials = await credentialsOf(source, { volume, source: index }, context);
+      if (!credentials)
+        throw new VolumeError(`projected volume sources of type ${type} are not supported by this node`);
+      for (const [path, text] of credentials) if (path) files.push([path, credentialFile(text, defaultMode, context)]);
+    }
   }
   return files;
 }
@@ -157,6 +184,6 @@ export async function contentOf(volume: Volume, context: ContentContext): Promis
   if (secret) return validateFiles(await secretFiles(secret, secret.defaultMode ?? DEFAULT_MODE, context));
   if (downwardAPI)
     return validateFiles(downwardFiles(downwardAPI.items, downwardAPI.defaultMode ?? DEFAULT_MODE, context));
-  if (projected) return validateFiles(await projectedFiles(projected, context));
+  if (projected) return validateFiles(await projectedFiles(volume.name, projected, context));
   return new Map();
 }

@@ -1,4 +1,4 @@
-/** Manages the volumes whose content the agent writes: ConfigMaps, Secrets, tokens and the downward API. */
+/** Manages the volumes whose content the agent writes: ConfigMaps, Secrets, credentials and the downward API. */
 import { createHash } from 'node:crypto';
 import { chmod, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { mountsBelow } from './mounts-below.js';
 import { type PodDirectories, VOLUME_MODE } from './pod-directories.js';
 import { VolumeError, type VolumeSources } from './pod-volumes.js';
 import { TokenCache } from './token-cache.js';
-import { contentOf } from './volume-content.js';
+import { type ContentContext, contentOf } from './volume-content.js';
 
 interface WrittenVolumesDependencies {
   readonly directories: PodDirectories;
@@ -59,7 +59,18 @@ export class WrittenVolumes {
     const { uid } = pod.metadata;
     const token = (path: string, audience: string, seconds: number) =>
       this.#tokens.token(`${uid}/${volume.name}/${path}`, audience, seconds, sources);
-    const content = await contentOf(volume, { pod, sources, tokens: { token }, node: allocatable(), isRoot });
+    const certificateOf: ContentContext['certificateOf'] = async (at, keyType) => {
+      const { PodCertificates } = await import('./certificates/pod-certificates.js');
+      return new PodCertificates(directories, clock).credentialOf(uid, at, keyType, sources);
+    };
+    const content = await contentOf(volume, {
+      pod,
+      sources,
+      tokens: { token },
+      certificateOf,
+      node: allocatable(),
+      isRoot,
+    });
     const mountPoints = mountsBelow(pod, volume.name);
     const digest = digestOf(content, mountPoints);
     const digests = this.#digests.get(uid) ?? new Map<string, string>();

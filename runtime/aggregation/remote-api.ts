@@ -1,5 +1,5 @@
 /** Reads from an APIService which extension API server serves a group and version. Pure. */
-import type { IAPIServiceSpec, IAPIServiceStatus } from 'kubernetes-models/apiregistration.k8s.io/v1';
+import type { IAPIServiceSpec, IAPIServiceStatus } from '../../schemas/api/apiregistration-v1.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../schemas/meta/object.js';

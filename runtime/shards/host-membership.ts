@@ -10,6 +10,7 @@
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
+import { KUBERNETES_MINOR } from '../../schemas/kubernetes-version.js';
 import { hosts as limits } from '../../schemas/limits.js';
 import type { HostAnnouncement, HostMessage } from '../../schemas/messages/hosts.js';
 import type { Clock, Timer } from '../process/clock.js';
@@ -133,6 +134,12 @@ export class HostMembership {
   /** Returns the last announcement of each other host. */
   peers(): Iterable<HostAnnouncement> {
     return this.#peers.values();
+  }
+
+  /** Whether a host serves the kinds that Kubernetes added in `minor`. Assumed until it has announced itself. */
+  servesKindsOf(host: string, minor: number): boolean {
+    const peer = this.#peers.get(host);
+    return !peer || (peer.kubernetesMinor ?? 0) >= minor;
   }
 
   /** Calls `listener` when the lease is lost or withdrawn, before the next incarnation starts. */
@@ -359,6 +366,7 @@ export class HostMembership {
       moving,
       storeGeneration,
       controllerShards: this.controllerShards,
+      kubernetesMinor: KUBERNETES_MINOR,
       podRoutes: this.podRoutes,
     };
     this.dependencies.bus.publish(hostsSubject, message);

@@ -24,6 +24,8 @@ export class Placement {
     private readonly homes: Homes,
     readonly layout?: ShardLayout,
     private readonly types = NONE,
+    /** Removes the hosts that cannot serve a type, because they run an earlier release. */
+    private readonly candidatesOf = (hosts: readonly string[], _type: string) => hosts,
   ) {}
 
   isByNamespace(type: string): boolean {
@@ -40,7 +42,8 @@ export class Placement {
   }
 
   /** Returns the host that should own the shard, if there is one. */
-  hostOf(hosts: readonly string[], type: string, slot: number): string | undefined {
+  hostOf(all: readonly string[], type: string, slot: number): string | undefined {
+    const hosts = this.candidatesOf(all, type);
     const { layout, types } = this;
     if (!layout?.isScaledOut) return firstRanked(hosts, type, slot, this.homes);
     if (types.withAllPods.has(type)) return firstRanked(hosts, type, slot, new Map([[`${type}#${slot}`, podsHome]]));

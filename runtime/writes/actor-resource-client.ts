@@ -212,7 +212,7 @@ export class ActorResourceClient extends ResourceClient {
       try {
         if (isPresent) return await this.#change(definition, key, { method: 'patch', message }, options);
         if (options.creationError) throw options.creationError;
-        const { object, ...write } = buildCreateFromApply(message, definition);
+        const { object, ...write } = buildCreateFromApply(message, definition, this.originator.warnings);
         return await this.create(definition.type, object, { budgetMs: options.budgetMs, ...write });
       } catch (error) {
         const isOther = isPresent ? isObjectNotFound(error, definition, key) : error instanceof AlreadyExistsError;

@@ -7,18 +7,22 @@ import type { Create, Patch } from '../../schemas/messages/resource.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import { invalid } from '../../schemas/meta/field-errors.js';
 import { type KubeObject, keyOf, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
-import { normalizeObject } from '../../schemas/openapi/structural.js';
+import { type NormalizedObject, normalizeObject } from '../../schemas/openapi/structural.js';
 import { aboutKey } from './write-pipeline.js';
 
-/** Builds the Create message, with a copy of the object. Throws ConflictError or InvalidError. */
+/** Builds the Create message, with a copy of the object, and adds to `warnings`. Throws ConflictError or InvalidError. */
 export function buildCreateFromApply(
   { patch, dryRun, fieldValidation, fieldManager }: Patch,
   definition: KindDefinition,
+  warnings?: string[],
 ): Create {
   const applied = patch as KubeObject;
   assertNoUid(applied, definition);
   const ownFields = textOfSet(appliedFields(applied, definition));
-  const { object, error } = definition.custom?.prune(applied) ?? normalizeObject(applied, definition.schema, 'Ignore');
+  const normalized: Omit<NormalizedObject, 'quoted'> =
+    definition.custom?.prune(applied) ?? normalizeObject(applied, definition.schema, 'Ignore');
+  const { object, dropped = [], error } = normalized;
+  warnings?.push(...dropped);
   // The same error as when applying to an existing object.
   if (error !== undefined)
     throw new InvalidError({ group: '', kind: '', name: '' }, [invalid('patch', JSON.stringify(applied), error)]);

@@ -34,7 +34,7 @@ export interface CompiledExpression {
 export type Compilation = { readonly expression: CompiledExpression } | { readonly errors: string };
 
 /**
- * Compiles a CEL expression against the declared variables, with all libraries of Kubernetes 1.36. Errors are formatted
+ * Compiles a CEL expression against the declared variables, with all libraries of Kubernetes 1.37. Errors are formatted
  * as in Kubernetes: `ERROR: <input>:1:5: undefined field 'x'`, followed by the source line and a caret. Declare a
  * dynamically typed variable as `{ type: DYN, elementsMax, bytesMin: 1 }`. `objectTypes` resolves the types allowed in
  * object literals; by default there are none.

@@ -7,7 +7,8 @@ import { markDefinitionTerminating } from './terminating.js';
 import { checkNames } from './name-rules.js';
 import { unknownFormats } from './unknown-formats.js';
 import type { FieldError } from '../errors.js';
-import { column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../kinds/define-kind.js';
+import { conditionOf } from '../meta/conditions.js';
+import { column, defineKind, NAME_COLUMN, STATUS_VERBS, wideColumn } from '../kinds/define-kind.js';
 import type { Input } from '../kinds/input.js';
 import { STATUS } from '../kinds/pod/pod-path.js';
 
@@ -95,6 +96,27 @@ export const customResourceDefinition = defineKind<WritableDefinition>({
   validateStatusUpdate,
   warningsOf,
 
-  columns: [NAME_COLUMN, column('Created At', 'When the definition was created.', 'date')],
-  cells: ({ metadata }) => [metadata.name, metadata.creationTimestamp],
+  columns: [
+    NAME_COLUMN,
+    column('Scope', 'Cluster or Namespaced.'),
+    column('Versions', 'The served versions.'),
+    column('Created At', 'When the definition was created.', 'date'),
+    wideColumn('Group', 'The API group.'),
+    wideColumn('Kind', 'The kind of the objects.'),
+    wideColumn('ShortNames', 'The short names of the resource.'),
+    wideColumn('Established', 'Whether the resource is served.', 'boolean'),
+  ],
+  cells: ({ metadata, spec, status }) => [
+    metadata.name,
+    spec.scope,
+    spec.versions
+      .flatMap(({ name, served, storage }) => (served ? [storage ? `${name}(storage)` : name] : []))
+      .sort()
+      .join(','),
+    metadata.creationTimestamp,
+    spec.group,
+    spec.names.kind,
+    spec.names.shortNames?.join(',') ?? '',
+    conditionOf(status?.conditions, 'Established')?.status === 'True',
+  ],
 });

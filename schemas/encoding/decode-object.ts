@@ -18,9 +18,10 @@ export function decodeObject(bytes: Uint8Array, format: BodyFormat, type: BodyTy
   if (decoded) return decoded;
   const { value, duplicates } = format.read(bytes, type);
   const typed = withTypeMeta(value, type);
-  const { object, unknown, error } = type.custom ? type.custom.prune(typed) : normalizeObject(typed, type.schema, mode);
+  const normalized = type.custom ? type.custom.prune(typed) : normalizeObject(typed, type.schema, mode);
+  const { unknown, error } = normalized;
   if (error !== undefined) throw cannotBeHandled(typed, type, error);
-  return applyFieldValidation(object, type, mode, listFieldProblems(duplicates, unknown, format, type));
+  return applyFieldValidation(normalized, type, mode, listFieldProblems(duplicates, unknown, format, type));
 }
 
 /**
@@ -30,6 +31,7 @@ export function decodeObject(bytes: Uint8Array, format: BodyFormat, type: BodyTy
 function decodeFast(bytes: Uint8Array, type: BodyType, mode: FieldValidation): Decoded | undefined {
   const value = parseFast(bytes);
   if (!hasTypeMeta(value, type)) return undefined;
-  const { object, unknown, quoted } = normalizeObject(value, type.schema, mode);
-  return isLossless(quoted, bytes) ? applyFieldValidation(object, type, mode, unknownFields(unknown)) : undefined;
+  const normalized = normalizeObject(value, type.schema, mode);
+  if (!isLossless(normalized.quoted, bytes)) return undefined;
+  return applyFieldValidation(normalized, type, mode, unknownFields(normalized.unknown));
 }

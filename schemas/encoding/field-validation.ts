@@ -1,6 +1,7 @@
 /** Kubernetes' field validation: the handling of unknown and duplicate fields. */
 import { droppedFieldWarnings } from '../kinds/pod/pod-unsupported-fields.js';
 import type { FieldValidation } from '../messages/resource.js';
+import type { NormalizedObject } from '../openapi/structural.js';
 import { cannotBeHandled } from './body-errors.js';
 import type { BodyType } from './body-type.js';
 import type { BodyFormat } from './media-types.js';
@@ -37,12 +38,14 @@ export function listFieldProblems(
 
 /** Turns problems into warnings according to `mode`. In `Strict` mode, throws BadRequestError instead. */
 export function applyFieldValidation(
-  object: any,
+  normalized: Pick<NormalizedObject, 'object' | 'dropped'>,
   type: BodyType,
   mode: FieldValidation,
   problems: readonly string[],
 ): Decoded {
+  const object = normalized.object as Decoded['object'];
   const dropped = droppedFieldWarnings(object);
+  if (normalized.dropped) dropped.push(...normalized.dropped);
   if (mode === 'Ignore' || problems.length === 0) return { object, warnings: dropped };
   if (mode === 'Warn') return { object, warnings: [...problems, ...dropped] };
   throw cannotBeHandled(object, type, `strict decoding error: ${problems.join(', ')}`);

@@ -1,10 +1,10 @@
 /** The types of objects and their parts as a kind's rules see them: decoded, but not yet validated. */
-import type { IJob } from 'kubernetes-models/batch/v1';
-import type { IPersistentVolumeClaim, IPod } from 'kubernetes-models/v1';
+import type { IJob } from '../api/batch-v1.js';
+import type { IPersistentVolumeClaim, IPod } from '../api/core-v1.js';
 import type { ObjectMeta } from '../meta/object.js';
 
 /**
- * A type of `kubernetes-models` before validation. Decoding has checked the JSON types, but a required field may be
+ * A type of schemas/api before validation. Decoding has checked the JSON types, but a required field may be
  * missing and an enumeration may hold an unknown string. Maps of strings, such as labels, keep their type.
  */
 export type Input<T> = T extends string

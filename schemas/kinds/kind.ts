@@ -113,6 +113,8 @@ export interface KindDefinition<T = KubeObject> {
    * documents.
    */
   readonly custom?: CustomStructure;
+  /** The minor version of Kubernetes that added the kind, if hosts of an earlier release of Troupe do not serve it. */
+  readonly sinceMinor?: number;
   /** Whether `metadata.generation` counts spec changes. */
   readonly hasGeneration: boolean;
   /** PUT of a missing object creates it. */
@@ -153,7 +155,7 @@ export interface KindDefinition<T = KubeObject> {
   validateCreate?(object: T): FieldError[];
   /** Rules about the change, except those for metadata; `validate(next)` is also called. */
   validateUpdate?(next: T, previous: T): FieldError[];
-  validateStatusUpdate?(next: T, previous: T): FieldError[];
+  validateStatusUpdate?(next: T, previous: T, context?: RuleContext): FieldError[];
   /**
    * Rules by subresource (for pods: ephemeralcontainers and resize; '' is the object itself). They replace
    * prepareForUpdate, validateUpdate and `validate(next)`.

@@ -168,6 +168,8 @@ export interface VolumeVerdicts {
    */
   readonly verdicts: readonly (readonly string[])[];
   readonly others: readonly (readonly [node: string, verdict: number])[];
+  /** The weighted VolumeBinding score of each verdict's nodes. Absent if all are 0. */
+  readonly scores?: readonly number[];
 }
 
 /** Constraints on the pods being scheduled that depend on cluster-wide state: other pods, and their own volumes. */

@@ -22,6 +22,8 @@ export interface HostAnnouncement {
   readonly moving: number;
   /** The number of shards that the host's namespaced controllers assume. Absent from earlier releases, which have 1. */
   readonly controllerShards?: number;
+  /** The minor version of Kubernetes whose kinds the host serves. Absent from earlier releases, which serve 36. */
+  readonly kubernetesMinor?: number;
   /** The routes whose pod changes the host needs, as a decimal bit mask. Absent if it follows all pods, or none. */
   readonly podRoutes?: string | undefined;
 }

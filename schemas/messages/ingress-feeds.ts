@@ -1,5 +1,5 @@
 /** Node feeds of Ingresses and IngressClasses. Nodes that run the ingress proxy build its routing table from them. */
-import type { IIngress, IIngressClass } from 'kubernetes-models/networking.k8s.io/v1';
+import type { IIngress, IIngressClass } from '../api/networking-v1.js';
 import { INGRESS_PROXY_CONTROLLER, isDefaultIngressClass } from '../kinds/networking/default-ingress-class.js';
 import type { KubeObject } from '../meta/object.js';
 import type { NodeFeed } from './node-link-feeds.js';

@@ -140,7 +140,8 @@ const configRead = object({
   knownVersion: optional(text(/^/, 64)),
   reader: optional(oneOf('proxy', 'pull')),
 });
-const podVolume = object({ namespace, pod: object({ name, uid }), volume: name });
+const volumeOfPod = { namespace, pod: object({ name, uid }), volume: name };
+const podVolume = object(volumeOfPod);
 
 const involved = object({ kind: oneOf('Pod', 'Node'), name, uid, fieldPath: optional(anyText) });
 const event = object({
@@ -253,6 +254,8 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     audiences: list(anyText, audiencesMax),
     expirationSeconds: nonNegativeInteger,
   }),
+  trustAnchors: object({ ...volumeOfPod, source: nonNegativeInteger, knownVersion: optional(uid) }),
+  podCertificate: object({ ...volumeOfPod, source: nonNegativeInteger, stub: text(/^[A-Za-z0-9+/]+=*$/, textMax) }),
   renewPodLease: object({ seconds: nonNegativeInteger, waiting: optional(list(uid, podsMax)) }),
   serviceRange: object({}),
   connectApi: object({ id: uid }),

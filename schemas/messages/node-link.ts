@@ -13,6 +13,7 @@ import type { PodLeaseReply, PodLeaseRequest } from '../sites/pod-lease.js';
 import type { SiteUpdate } from '../sites/site-update.js';
 import type { NodeQueryOpen } from './node-queries.js';
 import type { NodeUsage, UsageSample } from './node-usage.js';
+import type { CertificateState, ProjectionSource, TrustAnchors } from './pod-certificates.js';
 import type { NodeSink, ShipLogs, ShipLogsReply } from '../log-sinks/log-batch.js';
 import type { SpanRecord, TraceParents } from './traces.js';
 
@@ -163,6 +164,12 @@ export interface NodeUpProtocol {
     audiences: string[];
     expirationSeconds: number;
   }): Promise<{ token: string; expiresAtMs: number }>;
+  /** Returns the certificates of a `clusterTrustBundle` projection, or `unchanged` if they still have `knownVersion`. */
+  trustAnchors(
+    message: PodVolume & ProjectionSource & { knownVersion?: string | undefined },
+  ): Promise<TrustAnchors | 'unchanged'>;
+  /** Requests the certificate of a `podCertificate` projection, or polls that request. `stub` is PKCS#10 in base64. */
+  podCertificate(message: PodVolume & ProjectionSource & { stub: string }): Promise<CertificateState>;
   /** Under a site's Stop policy, requests permission to run pods for another period. */
   renewPodLease(message: PodLeaseRequest): Promise<PodLeaseReply>;
   /** Returns the IPv4 Service CIDR, such as `10.96.0.0/12`. A new agent requests it before registering. */
@@ -327,7 +334,7 @@ export interface LogOptions {
   limitBytes?: number;
   sinceSeconds?: number;
   sinceTime?: string;
-  /** PodLogOptions.stream of v1.36: `All` (default), `Stdout`, `Stderr`. */
+  /** PodLogOptions.stream: `All` (default), `Stdout`, `Stderr`. */
   stream?: 'All' | 'Stdout' | 'Stderr';
 }
 

@@ -11,13 +11,13 @@ import type {
   IReplicaSetSpec,
   IStatefulSet,
   IStatefulSetSpec,
-} from 'kubernetes-models/apps/v1';
-import type { IHorizontalPodAutoscaler } from 'kubernetes-models/autoscaling/v2';
-import type { ICronJob, ICronJobSpec, IJob, IJobSpec } from 'kubernetes-models/batch/v1';
-import type { ILease } from 'kubernetes-models/coordination.k8s.io/v1';
-import type { IPodDisruptionBudget } from 'kubernetes-models/policy/v1';
-import type { IPriorityClass } from 'kubernetes-models/scheduling.k8s.io/v1';
-import type { IStorageClass } from 'kubernetes-models/storage.k8s.io/v1';
+} from '../api/apps-v1.js';
+import type { IHorizontalPodAutoscaler } from '../api/autoscaling-v2.js';
+import type { ICronJob, ICronJobSpec, IJob, IJobSpec } from '../api/batch-v1.js';
+import type { ILease } from '../api/coordination-v1.js';
+import type { IPodDisruptionBudget } from '../api/policy-v1.js';
+import type { IPriorityClass } from '../api/scheduling-v1.js';
+import type { IStorageClass } from '../api/storage-v1.js';
 import type {
   IConfigMap,
   IContainer,
@@ -40,7 +40,7 @@ import type {
   ITaint,
   IToleration,
   IVolume,
-} from 'kubernetes-models/v1';
+} from '../api/core-v1.js';
 
 export interface OwnerReference {
   apiVersion: string;

@@ -1,5 +1,5 @@
 /**
- * Normalizes an object as a round trip through its Go type would: removes unknown fields, nulls and the empty values
+ * Normalizes an object as a round trip through its Go type would: removes unknown and alpha fields, nulls and the empty values
  * that Kubernetes omits, and canonicalizes quantities and timestamps. Allocates nothing if the object is already
  * normalized.
  */
@@ -8,7 +8,7 @@ import { ExactNumber } from '../json/exact-number.js';
 import { isExact, countStrings } from '../json/json-losses.js';
 import type { JsonObject } from '../patch/json-value.js';
 import { type FieldPlan, planOf, type TypePlan } from './type-plan.js';
-import { recordUnknownField, MapKey, StructureError, startWalk, walk, wrongType } from './walk.js';
+import { recordAlphaField, recordUnknownField, MapKey, StructureError, startWalk, walk, wrongType } from './walk.js';
 
 export interface NormalizedObject {
   /** The input itself if it was already normalized, otherwise a copy that shares unchanged subtrees. */
@@ -17,7 +17,9 @@ export interface NormalizedObject {
    * The paths of up to 100 unknown fields, in the object's order; empty in `Ignore` mode. They are removed in every
    * mode.
    */
-  unknown: string[];
+  unknown: readonly string[];
+  /** A warning for each alpha field that had a value. Absent if there are none. */
+  dropped?: readonly string[] | undefined;
   /**
    * Go's message for the first wrong type or value (`json: cannot unmarshal string into …`). `object` is then the
    * unchanged input.
@@ -37,7 +39,7 @@ export function normalizeObject(object: unknown, schema: string, mode: FieldVali
   startWalk(mode !== 'Ignore');
   try {
     const checked = checkObject(object, plan);
-    return { object: checked, unknown: walk.unknown ?? none, quoted: walk.quoted };
+    return { object: checked, unknown: walk.unknown ?? none, dropped: walk.dropped, quoted: walk.quoted };
   } catch (error) {
     if (error instanceof StructureError) return rejected(object, error.message);
     if (error instanceof RangeError) return rejected(object, 'exceeded max depth'); // Some types are recursive.
@@ -83,6 +85,7 @@ function checkObject(value: unknown, plan: TypePlan): unknown {
     } else if (before !== null && before !== undefined) {
       walk.path[depth] = name;
       after = checkField(before, field);
+      if (field.isAlpha && after !== undefined) after = void recordAlphaField();
     }
     previous = field ?? previous;
     if (pruned === object) {

@@ -29,6 +29,8 @@ export interface FieldShape {
   type?: ScalarType;
   /** Full definition name of an object type. */
   ref?: string;
+  /** The definition name of an `any` or `jsonSchema` value (RawExtension), for the OpenAPI documents. */
+  definition?: string;
   required?: true;
   enum?: readonly string[];
   /** As in Kubernetes' OpenAPI documents. */
@@ -42,6 +44,8 @@ export interface FieldShape {
   dropZero?: true;
   /** The field is a non-pointer struct in Go, so it is present even if unset. The same holds for required fields. */
   always?: true;
+  /** The field's feature gate is disabled, so its value is decoded and then dropped. */
+  alpha?: true;
   /** The named Go type of a scalar (`v1.PullPolicy`), for error messages. */
   goType?: string;
 }
@@ -49,6 +53,8 @@ export interface FieldShape {
 export interface TypeShape {
   fields: Readonly<Record<string, FieldShape>>;
   mapType?: 'atomic';
+  /** `x-kubernetes-unions`, for the OpenAPI documents. */
+  unions?: readonly object[];
   gvk?: { group: string; version: string; kind: string };
 }
 

@@ -43,6 +43,7 @@ export class FieldPlan {
   /** The field is a plain string, for which any value is valid. */
   readonly isText: boolean;
   readonly dropZero: boolean;
+  readonly isAlpha: boolean;
   /** The Go type of a single value. */
   readonly goType: string;
   /** The Go types of the field as a list and as a map. */
@@ -56,11 +57,12 @@ export class FieldPlan {
 
   constructor(
     readonly name: string,
-    { shape, ref, type = 'any', goType, dropZero }: FieldShape,
+    { shape, ref, type = 'any', goType, dropZero, alpha }: FieldShape,
   ) {
     this.shape = shape ?? 'plain';
     this.type = ref ? 'object' : type;
-    this.isText = this.shape === 'plain' && this.type === 'string';
+    this.isAlpha = alpha === true;
+    this.isText = this.shape === 'plain' && this.type === 'string' && !this.isAlpha;
     this.dropZero = dropZero === true;
     const whole = goType?.startsWith('=') ? goType.slice(1) : undefined;
     this.goType = goType !== undefined && whole === undefined ? goType : goTypes[type];

@@ -26,6 +26,8 @@ export const walk = {
   quoted: 0,
   /** The paths of unknown fields; undefined if they are only removed. */
   unknown: undefined as string[] | undefined,
+  /** The warnings about dropped alpha fields; undefined if there are none. */
+  dropped: undefined as string[] | undefined,
 };
 
 /** `collect` records the paths of unknown fields, in addition to removing them. */
@@ -33,6 +35,7 @@ export function startWalk(collect: boolean): void {
   walk.depth = 0;
   walk.struct = '';
   walk.quoted = 0;
+  walk.dropped = undefined;
   walk.unknown = collect ? [] : undefined;
 }
 
@@ -41,6 +44,13 @@ export function recordUnknownField(name: string): void {
   if (!walk.unknown || walk.unknown.length >= unknownMax) return;
   const before = pathText(walk.depth - 1);
   walk.unknown.push(before ? `${before}.${name}` : name);
+}
+
+/** Records that the current field is dropped. */
+export function recordAlphaField(): void {
+  walk.dropped ??= [];
+  if (walk.dropped.length < unknownMax)
+    walk.dropped.push(`${pathText(walk.depth)}: this alpha field is not stored, so it has no effect`);
 }
 
 /** For example `spec.containers[0].foo`. */

@@ -4,11 +4,13 @@
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { impliedPlugins, plugInChoice, pluginNames } from '../../admission/optional-plugins.js';
+import { impliedPlugins, plugInChoice, pluginNames, withPluginName } from '../../admission/optional-plugins.js';
 import type { PluginSelection } from '../../admission/plugin-selection.js';
 import { parseAdmissionConfiguration } from '../../admission/configuration/admission-configuration.js';
+import { MANIFEST_KINDS, parseManifestsDirectory } from '../../admission/configuration/static-manifests.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { AdmissionFlags } from './admission-flags.js';
+import { ManifestDirectories } from './manifest-directories.js';
 import { createReviewPoster } from '../webhooks/webhook-poster.js';
 
 /** Parses a comma-separated list of plugins. `others` are further names that are accepted and change nothing. */
@@ -30,6 +32,14 @@ function readConfigurations(file: string): ReadonlyMap<string, unknown> {
   return new Map(all);
 }
 
+function loadManifests(configurations: ReadonlyMap<string, unknown>): ManifestDirectories | undefined {
+  const directories = Object.keys(MANIFEST_KINDS).flatMap((plugin) => {
+    const directory = withPluginName(plugin, () => parseManifestsDirectory(configurations.get(plugin)));
+    return directory ? [[plugin, directory] as const] : [];
+  });
+  return directories.length > 0 ? new ManifestDirectories(new Map(directories)) : undefined;
+}
+
 /** Throws an Error with one line per problem. */
 export function selectPlugins(flags: AdmissionFlags): PluginSelection {
   const enabled = parsePluginNames('--enable-admission-plugins', flags.enableAdmissionPlugins, impliedPlugins);
@@ -40,12 +50,9 @@ export function selectPlugins(flags: AdmissionFlags): PluginSelection {
   const { admissionControlConfigFile: file } = flags;
   try {
     const configurations = file === undefined ? new Map<string, unknown>() : readConfigurations(file);
-    return plugInChoice({
-      enabled,
-      disabled,
-      configurationOf: (name) => configurations.get(name),
-      reviewsBy: createReviewPoster,
-    });
+    const configurationOf = (name: string) => configurations.get(name);
+    const selection = plugInChoice({ enabled, disabled, configurationOf, reviewsBy: createReviewPoster });
+    return { ...selection, manifests: loadManifests(configurations) };
   } catch (error) {
     throw new Error(`--admission-control-config-file ${file ?? 'is missing'}: ${(error as Error).message}`);
   }

@@ -19,6 +19,7 @@ import { controllerType } from '../../runtime/snapshots/slots.js';
 import { collectHomes } from '../../runtime/shards/ranking.js';
 import { Transitions } from '../../runtime/host/transitions.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
+import { kindByType } from '../../schemas/kind-registry.js';
 import { ControllerRunners } from '../wiring/controller-runners.js';
 import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
 
@@ -53,10 +54,15 @@ export class ShardHost {
   join(membership: HostMembership, { actors, controllers }: HostWorkloads): Promise<RunningHost> {
     for (const definition of actors) this.actors.define(definition);
     const run = (some: readonly Controller[], shard?: NamespaceShard) => this.runners.createGroup(some, shard);
-    const placement = new Placement(collectHomes(actors, controllers), this.ports.layout, {
+    const candidatesOf = (hosts: readonly string[], type: string) => {
+      const minor = kindByType(type)?.sinceMinor;
+      return minor ? hosts.filter((host) => membership.servesKindsOf(host, minor)) : hosts;
+    };
+    const scaled = {
       byNamespace: new Set(controllers.filter((one) => one.isByNamespace).map(({ name }) => controllerType(name))),
       withAllPods: new Set(['bidder']),
-    });
+    };
+    const placement = new Placement(collectHomes(actors, controllers), this.ports.layout, scaled, candidatesOf);
     const slotsOf = (type: string) => placement.slotsOf(type);
     const { transitions } = this;
     const starting = startHost({

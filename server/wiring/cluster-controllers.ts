@@ -5,6 +5,7 @@ import { controllerShards } from '../../actors/controllers/registry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
+import { customVersion } from '../../gateway/versions/custom-version.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
@@ -17,6 +18,7 @@ import type { CallDestination } from '../../runtime/services/destination-call.js
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
+import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { ClusterFacts } from './cluster-actors.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
@@ -51,6 +53,7 @@ export class ClusterControllers {
       );
     const callPrometheus: CallDestination = (to, request) =>
       (to.url ?? to.secretName) ? call(to, request) : callMonitoring(bus, 'prometheus', { method: 'POST', ...request });
+    const post = createPostJson(bus);
     return controllerShards({
       kinds: this.kinds,
       heartbeats: this.heartbeats,
@@ -62,6 +65,7 @@ export class ClusterControllers {
       usage: this.usage,
       builtInMetrics: { bus, caches, kinds, callPrometheus },
       alerts: { bus, caches, call },
+      toStorageVersion: (type, object) => customVersion(type.stored, type, { caches, random, post }).stored(object),
       records: this.ports.store,
       tokens,
       ca: csrSigner,

@@ -128,6 +128,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       container.resolve(DenialReport),
       container.resolve(ProcessAuthorizer),
     ];
+    choice?.manifests?.follow(clock, ports.logger);
     return new Admission([
       ...defaultPlugins({ ...deps, clock, random, turn, post, denials, authorizer, choice }),
       ...plugins,

@@ -41,9 +41,9 @@ const VALUES: Readonly<Record<ScalarType, readonly unknown[]>> = {
 };
 
 /** Returns a value that decodes but is rarely valid. `pick` returns an integer below its argument. */
-function anyValue(field: FieldShape, pick: Pick, depth: number): unknown {
+function anyValue(field: FieldShape, pick: Pick, depth: number, hasAlpha: boolean): unknown {
   const one = () => {
-    if (field.ref) return anyFields(field.ref, pick, depth + 1);
+    if (field.ref) return anyFields(field.ref, pick, depth + 1, hasAlpha);
     const choices = field.enum ?? VALUES[field.type ?? 'any'];
     return choices[pick(choices.length)];
   };
@@ -53,12 +53,13 @@ function anyValue(field: FieldShape, pick: Pick, depth: number): unknown {
   return field.shape === 'map' ? Object.fromEntries(entries) : {};
 }
 
-/** Generates the type's fields except for metadata. */
-export function anyFields(schema: string, pick: Pick, depth = 0): Record<string, unknown> {
+/** Generates the type's fields except for metadata. Alpha fields, which decoding drops, need `hasAlpha`. */
+export function anyFields(schema: string, pick: Pick, depth = 0, hasAlpha = false): Record<string, unknown> {
   const object: Record<string, unknown> = {};
   for (const [name, field] of Object.entries(typeNamed(schema)?.fields ?? {})) {
+    if (field.alpha && !hasAlpha) continue;
     // Deeper levels get fewer fields, so that objects stay finite.
-    if (field.ref !== META && pick(depth + 2) === 0 && depth < 9) object[name] = anyValue(field, pick, depth);
+    if (field.ref !== META && pick(depth + 2) === 0 && depth < 9) object[name] = anyValue(field, pick, depth, hasAlpha);
   }
   return object;
 }

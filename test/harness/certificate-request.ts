@@ -1,7 +1,16 @@
 /** Builds PKCS#10 requests as clients send them: base64-encoded PEM. */
 import { generateKeyPairSync, sign } from 'node:crypto';
 import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
-import { bitString, integer, octetString, oid, sequence, setOf, tagged, utf8String } from '../../gateway/access/der.js';
+import {
+  bitString,
+  integer,
+  octetString,
+  oid,
+  sequence,
+  setOf,
+  tagged,
+  utf8String,
+} from '../../schemas/encoding/der.js';
 
 const ECDSA_SHA256 = oid('1.2.840.10045.4.3.2');
 const ED25519 = oid('1.3.101.112');

@@ -1,4 +1,5 @@
 import { aCertificateRequest } from './certificate-request.js';
+import { FIXED_CA, FIXED_STUB } from './fixed-certificates.js';
 
 interface MinimalObject {
   readonly metadata?: { readonly name: string };
@@ -12,6 +13,7 @@ const podTemplate = {
 const selector = { matchLabels: { app: 'x' } };
 const jobSpec = { template: { spec: { ...podTemplate.spec, restartPolicy: 'Never' } } };
 const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'x' };
+const condition = { type: 'Odd', status: 'True', reason: 'x', message: '', lastTransitionTime: '2026-01-01T00:00:00Z' };
 
 const roleRef = { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'x' };
 const webhook = {
@@ -69,12 +71,30 @@ export const minimalObjects: Readonly<Record<string, MinimalObject>> = {
     spec: { request: aCertificateRequest('x'), signerName: 'example.test/x', usages: ['client auth'] },
     status: { conditions: [{ type: 'Failed', status: 'True' }] },
   },
+  'clustertrustbundles.certificates.k8s.io': { spec: { trustBundle: FIXED_CA } },
+  'podcertificaterequests.certificates.k8s.io': {
+    spec: {
+      signerName: 'example.test/x',
+      podName: 'x',
+      podUID: 'p',
+      serviceAccountName: 'default',
+      serviceAccountUID: 's',
+      nodeName: 'n',
+      nodeUID: 'n',
+      stubPKCS10Request: FIXED_STUB,
+    },
+    status: { conditions: [{ ...condition, type: 'Denied' }] },
+  },
+  'storageversionmigrations.storagemigration.k8s.io': {
+    spec: { resource: { group: 'example.test', resource: 'things' } },
+    status: { conditions: [condition] },
+  },
   'clusterrolebindings.rbac.authorization.k8s.io': { roleRef },
   'clusterroles.rbac.authorization.k8s.io': {},
   'rolebindings.rbac.authorization.k8s.io': { roleRef },
   'roles.rbac.authorization.k8s.io': {},
   'csidrivers.storage.k8s.io': {},
-  'csinodes.storage.k8s.io': { spec: { drivers: [{ name: 'csi.example.test', nodeID: 'n' }] } },
+  'csinodes.storage.k8s.io': { spec: { drivers: [{ name: 'csi.example.test', nodeID: 'n' }] }, status: {} },
   'csistoragecapacities.storage.k8s.io': { storageClassName: 'x' },
   'storageclasses.storage.k8s.io': { provisioner: 'csi.example.test' },
   'volumeattachments.storage.k8s.io': {
@@ -98,11 +118,7 @@ export const minimalObjects: Readonly<Record<string, MinimalObject>> = {
   'networkpolicies.networking.k8s.io': { spec: { podSelector: {} } },
   'servicecidrs.networking.k8s.io': {
     spec: { cidrs: ['192.0.2.0/24'] },
-    status: {
-      conditions: [
-        { type: 'Odd', status: 'True', reason: 'x', message: '', lastTransitionTime: '2026-01-01T00:00:00Z' },
-      ],
-    },
+    status: { conditions: [condition] },
   },
   'runtimeclasses.node.k8s.io': { handler: 'x' },
   'flowschemas.flowcontrol.apiserver.k8s.io': {
@@ -142,6 +158,10 @@ export const minimalObjects: Readonly<Record<string, MinimalObject>> = {
   },
   'validatingwebhookconfigurations.admissionregistration.k8s.io': { webhooks: [webhook] },
   'deviceclasses.resource.k8s.io': { spec: {} },
+  'devicetaintrules.resource.k8s.io': {
+    spec: { taint: { key: 'example.test/x', effect: 'NoSchedule' } },
+    status: { conditions: [condition] },
+  },
   'resourceclaims.resource.k8s.io': { spec: {}, status: { allocation: { devices: {} } } },
   'resourceclaimtemplates.resource.k8s.io': { spec: { spec: {} } },
   'resourceslices.resource.k8s.io': {

@@ -66,3 +66,39 @@ test('enabled plugins check the writes of users and controllers, with the settin
     '403 services "open" is forbidden: insufficient quota to consume: services.loadbalancers',
   );
 });
+
+const GUARD = `
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: { name: guard.static.k8s.io }
+spec:
+  matchConstraints:
+    resourceRules:
+      - { apiGroups: [admissionregistration.k8s.io], apiVersions: [v1], operations: [DELETE], resources: ["*"] }
+  validations: [{ expression: "false", message: ask the platform team }]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: { name: guard.static.k8s.io }
+spec: { policyName: guard.static.k8s.io, validationActions: [Deny] }
+`;
+
+test("a policy from a file protects the API's webhooks, and the API cannot take its name", async (t) => {
+  t.timeout(deadlineFor(120_000));
+  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-admission-'));
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  writeFileSync(path.join(directory, 'guard.yaml'), GUARD);
+  const apiVersion = 'apiserver.config.k8s.io/v1';
+  const configuration = { apiVersion, kind: 'ValidatingAdmissionPolicyConfiguration', staticManifestsDir: directory };
+  const plugins = [{ name: 'ValidatingAdmissionPolicy', configuration }];
+  const file = path.join(directory, 'admission.conf');
+  writeFileSync(file, JSON.stringify({ apiVersion, kind: 'AdmissionConfiguration', plugins }));
+  const troupe = await startTroupe(undefined, { flags: ['--admission-control-config-file', file] });
+  t.teardown(() => removeTroupe(troupe));
+  const api = rawApi(troupe.kubeconfig);
+  const webhooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
+  const create = (name: string) => api('POST', webhooks, JSON.stringify({ metadata: { name } }));
+  t.is((await create('own')).status, 201);
+  t.regex((await api('DELETE', `${webhooks}/own`)).body.message, /guard.static.k8s.io.*ask the platform team/);
+  t.regex((await create('own.static.k8s.io')).body.message, /reserved for static manifest-based configurations/);
+});

@@ -12,6 +12,13 @@ import { startTroupe, TroupeProcess } from '../harness/troupe-process.js';
 const secret = (name: string) => Buffer.alloc(32, name).toString('base64');
 const provider = (name: string) => ({ aesgcm: { keys: [{ name, secret: secret(name) }] } });
 
+const MIGRATION = {
+  apiVersion: 'storagemigration.k8s.io/v1',
+  kind: 'StorageVersionMigration',
+  metadata: { name: 'secrets' },
+  spec: { resource: { group: '', resource: 'secrets' } },
+};
+
 class Place {
   readonly #folder = mkdtempSync(path.join(tmpdir(), 'troupe-encryption-'));
   readonly data = path.join(this.#folder, 'data');
@@ -40,7 +47,7 @@ const check = kubectl.binary === undefined ? test.skip : test;
 const why = kubectl.binary === undefined ? ` (skipped: ${kubectl.why})` : '';
 
 check(
-  `the store's files hold no plaintext Secret or private key, and replacing all Secrets rotates the key${why}`,
+  `the store's files hold no plaintext Secret or private key, and a StorageVersionMigration rotates the key${why}`,
   async (t) => {
     const place = new Place(t);
     const first = await place.start('key1');
@@ -51,7 +58,8 @@ check(
     for (const words of [btoa('in-the-open'), 'in-the-label', 'PRIVATE KEY']) t.false(place.holds(words), words);
     t.true(place.holds('in-a-config-map'));
     const second = await place.start('key2', 'key1');
-    await second.kubectl.ok('replace -f -', { input: await second.kubectl.ok('get secrets -A -o json') });
+    await second.kubectl.ok('create -f -', { input: JSON.stringify(MIGRATION) });
+    await second.kubectl.ok('wait storageversionmigration secrets --for condition=Succeeded');
     await second.stop();
     const third = await place.start('key2');
     t.is(await third.kubectl.ok('get secret login -o jsonpath={.data.word}'), btoa('in-the-open'));

@@ -5,20 +5,20 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import fieldNumbers from '../../schemas/encoding/protobuf/field-numbers.json' with { type: 'json' };
-import { buildTable } from './build-table.js';
 import { sharedDescriptions } from '../../schemas/openapi/paths/document-schemas.js';
-import { readModels } from './read-models.js';
+import { describe } from './descriptions.js';
+import { fieldNumbersOf, readExtract, tableOf } from './extract.js';
+import { metricsTypes } from './metrics-types.js';
 import { writeDocuments } from './write-documents.js';
 
 const out = process.argv[2] ?? join(fileURLToPath(new URL('../../schemas/openapi', import.meta.url)), 'generated');
 mkdirSync(out, { recursive: true });
 
-const models = readModels();
-const table = await buildTable(models);
+const { types } = readExtract();
+const table = { ...tableOf(types), ...metricsTypes };
 writeFileSync(join(out, 'table.json'), JSON.stringify(table));
-writeFileSync(join(out, 'field-numbers.json'), JSON.stringify(fieldNumbers));
-writeFileSync(join(out, 'shared-descriptions.json'), JSON.stringify(sharedDescriptions(models)));
+writeFileSync(join(out, 'field-numbers.json'), JSON.stringify(fieldNumbersOf(types)));
+writeFileSync(join(out, 'shared-descriptions.json'), JSON.stringify(sharedDescriptions(describe)));
 
 const { kinds } = await import('../../schemas/kind-registry.js');
-writeDocuments(out, kinds, table, models);
+writeDocuments(out, kinds, table, describe);

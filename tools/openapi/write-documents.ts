@@ -3,17 +3,23 @@ import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { KUBERNETES_VERSION } from '../../schemas/kubernetes-version.js';
 import type { DocumentList } from '../../schemas/openapi/documents.js';
 import { pathItem } from '../../schemas/openapi/paths/document-paths.js';
 import { documentProtobuf } from '../../schemas/openapi/document-protobuf.js';
-import { definitionsOf, type Dialect, type Json, type Table } from '../../schemas/openapi/paths/document-schemas.js';
+import {
+  definitionsOf,
+  type Describe,
+  type Dialect,
+  type Json,
+  type Table,
+} from '../../schemas/openapi/paths/document-schemas.js';
 import { pathsOf } from '../../schemas/openapi/paths/kind-paths.js';
 import { meta, type PathItem, rootOf, type ServedKind } from '../../schemas/openapi/paths/operation.js';
 import { sharedParameters } from '../../schemas/openapi/paths/parameters.js';
-import type { Models } from '../../schemas/openapi/paths/models.js';
 import { discoveryPaths } from './discovery-paths.js';
 
-const info = { title: 'Kubernetes', version: 'v1.36.0' };
+const info = { title: 'Kubernetes', version: KUBERNETES_VERSION };
 const securitySchemes = {
   BearerToken: { type: 'apiKey', name: 'authorization', in: 'header', description: 'Bearer Token authentication' },
 };
@@ -25,7 +31,7 @@ interface Part {
 }
 
 /** Writes the v2 document and all v3 documents for the served `kinds`. */
-export function writeDocuments(out: string, kinds: readonly ServedKind[], table: Table, models: Models): void {
+export function writeDocuments(out: string, kinds: readonly ServedKind[], table: Table, describe: Describe): void {
   const list: DocumentList = {};
   const save = (path: string, suffix: string, content: Buffer) => {
     const file = `openapi-${path.replaceAll('/', '-')}.${suffix}.gz`;
@@ -35,7 +41,7 @@ export function writeDocuments(out: string, kinds: readonly ServedKind[], table:
   const saveJson = (path: string, document: Json) => save(path, 'json', Buffer.from(JSON.stringify(document)));
   const parts = documentsByPath(kinds, table);
   for (const [path, part] of parts) {
-    const { paths, definitions: schemas } = contents([part], table, models, 3);
+    const { paths, definitions: schemas } = contents([part], table, describe, 3);
     saveJson(path, { openapi: '3.0.0', info, paths, components: { schemas, securitySchemes } });
   }
   const common = {
@@ -44,7 +50,7 @@ export function writeDocuments(out: string, kinds: readonly ServedKind[], table:
     parameters: sharedParameters(),
   };
   // Custom resources are spliced in after the last path and the last definition, so these two must come last.
-  const v2 = { swagger: '2.0', info, ...common, ...contents([...parts.values()], table, models, 2) };
+  const v2 = { swagger: '2.0', info, ...common, ...contents([...parts.values()], table, describe, 2) };
   saveJson('v2', v2);
   save('v2.protobuf', 'pb', documentProtobuf(v2));
   writeFileSync(join(out, 'documents.json'), JSON.stringify(list));
@@ -63,11 +69,11 @@ function documentsByPath(kinds: readonly ServedKind[], table: Table): Map<string
   return parts;
 }
 
-function contents(parts: readonly Part[], table: Table, models: Models, dialect: Dialect) {
+function contents(parts: readonly Part[], table: Table, describe: Describe, dialect: Dialect) {
   const items = parts.flatMap(({ paths }) => paths).sort((a, b) => (a.path < b.path ? -1 : 1));
   const kinds = parts.flatMap((part) => part.kinds);
   const paths = Object.fromEntries(items.map((item) => [item.path, pathItem(item, dialect)]));
-  return { paths, definitions: definitionsOf(typesIn(items, kinds), table, models, dialect) };
+  return { paths, definitions: definitionsOf(typesIn(items, kinds), table, describe, dialect) };
 }
 
 function typesIn(items: readonly PathItem[], kinds: readonly ServedKind[]): Set<string> {

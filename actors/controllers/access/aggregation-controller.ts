@@ -2,7 +2,7 @@
  * Fills each aggregated ClusterRole with the rules of the ClusterRoles that it selects:
  * https://kubernetes.io/docs/reference/access-authn-authz/rbac/#aggregated-clusterroles.
  */
-import type { IClusterRole } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
+import type { IClusterRole } from '../../../schemas/api/rbac-v1.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewChange, ViewSpec } from '../../../runtime/views/view.js';

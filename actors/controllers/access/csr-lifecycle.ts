@@ -1,6 +1,6 @@
 /** The state of a CertificateSigningRequest and how long it is retained. Pure. */
 import { X509Certificate } from 'node:crypto';
-import type { ICertificateSigningRequest } from 'kubernetes-models/certificates.k8s.io/v1';
+import type { ICertificateSigningRequest } from '../../../schemas/api/certificates-v1.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { certificateSigningRequest } from '../../../schemas/kinds/access/certificate-signing-request.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';

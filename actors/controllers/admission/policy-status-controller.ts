@@ -2,7 +2,7 @@
 import type {
   IValidatingAdmissionPolicySpec,
   IValidatingAdmissionPolicyStatus,
-} from 'kubernetes-models/admissionregistration.k8s.io/v1';
+} from '../../../schemas/api/admissionregistration-v1.js';
 import { validatingAdmissionPolicy } from '../../../schemas/kinds/admission/validating-admission-policy.js';
 import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';

@@ -3,7 +3,7 @@ import type {
   IExpressionWarning,
   INamedRuleWithOperations,
   IValidatingAdmissionPolicySpec,
-} from 'kubernetes-models/admissionregistration.k8s.io/v1';
+} from '../../../schemas/api/admissionregistration-v1.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { compileExpression } from '../../../schemas/cel/compile-expression.js';
 import { typeOfObjects } from '../../../schemas/kinds/admission/object-type.js';

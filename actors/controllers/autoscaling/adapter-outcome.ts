@@ -7,7 +7,7 @@ import type {
   IMetricSpec,
   IObjectMetricSource,
   IPodsMetricSource,
-} from 'kubernetes-models/autoscaling/v2';
+} from '../../../schemas/api/autoscaling-v2.js';
 import { milliOf, quantityOfMilli } from '../../../schemas/meta/quantity.js';
 import { formatGoSelector } from './go-selector.js';
 import type { MeteredPod } from './metered-pod.js';
@@ -124,6 +124,7 @@ function proposalOf(
   }
   const ratio = usage / milliOf(target.value ?? 0);
   const current = { value: quantityOfMilli(usage) };
+  if (replicas === 0) return { replicas: Math.ceil(ratio), current };
   if (isWithinTolerance(ratio, tolerance)) return { replicas, current };
   if (pods.length === 0)
     return 'unable to calculate ready pods: no pods returned by selector while calculating replica count';

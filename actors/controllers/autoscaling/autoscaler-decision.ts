@@ -2,7 +2,7 @@
  * Decides a HorizontalPodAutoscaler's replica count and conditions from the observed state:
  * https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/. Pure.
  */
-import type { IMetricStatus } from 'kubernetes-models/autoscaling/v2';
+import type { IMetricStatus } from '../../../schemas/api/autoscaling-v2.js';
 import { milliOf } from '../../../schemas/meta/quantity.js';
 import type { HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
 import type { MetricFailure, MetricOutcome, MetricProposal } from './metric-outcome.js';
@@ -12,9 +12,9 @@ import { applyScalingRules } from './scaling-rules.js';
 
 export type AutoscalerSpec = NonNullable<HorizontalPodAutoscaler['spec']>;
 
-/** One of the three HorizontalPodAutoscaler conditions. */
+/** A condition of a HorizontalPodAutoscaler. */
 export interface ScalingCondition {
-  readonly type: 'AbleToScale' | 'ScalingActive' | 'ScalingLimited';
+  readonly type: 'AbleToScale' | 'ScalingActive' | 'ScalingLimited' | 'ScaledToZero';
   readonly status: 'True' | 'False';
   readonly reason: string;
   readonly message: string;
@@ -40,14 +40,18 @@ export function toleranceOf({ behavior }: AutoscalerSpec): Tolerance {
   return { up: share(behavior?.scaleUp?.tolerance), down: share(behavior?.scaleDown?.tolerance) };
 }
 
-/** Returns the decision that follows from the replica count alone, or undefined if metrics are needed. */
+/**
+ * Returns the decision that follows from the replica count alone, or undefined if metrics are needed. A target that
+ * somebody else has scaled to zero is paused, and stays so.
+ */
 export function decideWithoutMetrics(
   { minReplicas = 1, maxReplicas }: AutoscalerSpec,
   current: number,
+  hasScaledToZero = false,
 ): Decision | undefined {
   const moved = (replicas: number, reason: string): Decision => ({ replicas, reason, conditions: [] });
   if (current > maxReplicas) return moved(maxReplicas, 'Current number of replicas above Spec.MaxReplicas');
-  if (current === 0) {
+  if (current === 0 && !hasScaledToZero) {
     const message = 'scaling is disabled since the replica count of the target is zero';
     const disabled: ScalingCondition = { type: 'ScalingActive', status: 'False', reason: 'ScalingDisabled', message };
     return { replicas: 0, reason: '', conditions: [disabled] };

@@ -1,5 +1,5 @@
 /** Formats a selector as the Go struct that Kubernetes prints in its autoscaler's messages. Pure. */
-import type { IMetricIdentifier } from 'kubernetes-models/autoscaling/v2';
+import type { IMetricIdentifier } from '../../../schemas/api/autoscaling-v2.js';
 
 export function formatGoSelector(selector: IMetricIdentifier['selector']): string {
   if (!selector) return 'nil';

@@ -1,5 +1,5 @@
 /** Queries the custom and external metrics adapters, which are aggregated API servers, or else the built-in sources. */
-import type { IMetricSpec } from 'kubernetes-models/autoscaling/v2';
+import type { IMetricSpec } from '../../../schemas/api/autoscaling-v2.js';
 import type { RemoteApi } from '../../../runtime/aggregation/remote-api.js';
 import type { RemoteApis } from '../../../runtime/aggregation/remote-apis.js';
 import type { RemoteServers } from '../../../runtime/aggregation/remote-servers.js';

@@ -1,5 +1,5 @@
 /** The result of evaluating one metric: a proposed replica count or a failure. Pure. */
-import type { IMetricSpec, IMetricStatus, IMetricTarget } from 'kubernetes-models/autoscaling/v2';
+import type { IMetricSpec, IMetricStatus, IMetricTarget } from '../../../schemas/api/autoscaling-v2.js';
 import { type Measured, proposalOf } from './replica-proposal.js';
 import { MetricError } from './resource-metric.js';
 

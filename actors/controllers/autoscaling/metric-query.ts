@@ -1,5 +1,5 @@
 /** Builds requests for the custom and external metrics APIs (https://github.com/kubernetes/metrics). Pure. */
-import type { IMetricIdentifier, IMetricSpec } from 'kubernetes-models/autoscaling/v2';
+import type { IMetricIdentifier, IMetricSpec } from '../../../schemas/api/autoscaling-v2.js';
 import { selectorText } from '../../../schemas/meta/label-selector.js';
 
 export interface MetricQuery {

@@ -1,5 +1,5 @@
 /** Detects status changes that are not worth writing: usage always fluctuates, and each write costs a commit. Pure. */
-import type { IMetricStatus } from 'kubernetes-models/autoscaling/v2';
+import type { IMetricStatus } from '../../../schemas/api/autoscaling-v2.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
 import { milliOf } from '../../../schemas/meta/quantity.js';

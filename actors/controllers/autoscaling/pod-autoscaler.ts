@@ -25,7 +25,7 @@ import {
   decideWithoutMetrics,
   decideWithoutPods,
 } from './autoscaler-decision.js';
-import { statusAfter } from './autoscaler-status.js';
+import { hasScaledToZero, statusAfter, withScaledToZero } from './autoscaler-status.js';
 import { initialSchedule, alignToSecond } from './sync-schedule.js';
 import { adapterOutcome } from './adapter-outcome.js';
 import type { MetricAdapters } from './metric-adapters.js';
@@ -148,7 +148,7 @@ export class PodAutoscaler implements Controller {
     const { replicas, present, selector } = target;
     const { namespace = '' } = metadata;
     const state = this.#stateOf(key, autoscaler, replicas);
-    const simple = decideWithoutMetrics(spec!, replicas);
+    const simple = decideWithoutMetrics(spec!, replicas, hasScaledToZero(autoscaler.status));
     if (simple) return simple;
     if (selector === '') {
       const message = "the HPA target's scale is missing a selector";
@@ -213,6 +213,11 @@ export class PodAutoscaler implements Controller {
     const decision = await this.#decide(key, autoscaler, target);
     const { replicas, reason } = decision;
     if (reason === '') return withUnchangedScale(decision);
+    // Recorded first. Otherwise a crash would leave the target at zero, where it would count as paused for ever.
+    if (replicas === 0)
+      await client.updateStatus<HorizontalPodAutoscaler>(AUTOSCALERS, key, autoscaler.metadata.uid, ({ status }) =>
+        withScaledToZero(status, this.#context.clock.now()),
+      );
     try {
       await resize(target, replicas, client);
     } catch (error) {
@@ -234,12 +239,14 @@ export class PodAutoscaler implements Controller {
     client: ResourceClient,
   ): Promise<void> {
     const nowMs = this.#context.clock.monotonic();
+    const { uid, resourceVersion, generation } = autoscaler.metadata;
     const status = statusAfter(autoscaler.status, current, decision, this.#context.clock.now());
+    if (generation) status.observedGeneration = generation;
     const state = this.#states.get(key);
     const isRecent = state !== undefined && nowMs - state.writtenMs < STATUS_AGE_MAX_MS;
     if (isRecent ? isMinorChange(autoscaler.status, status) : deepEqual(status, autoscaler.status)) return;
-    const { uid, resourceVersion } = autoscaler.metadata;
-    const preconditions = { uid, resourceVersion };
+    // Scaling to zero has just written the status.
+    const preconditions = current > 0 && decision.replicas === 0 ? { uid } : { uid, resourceVersion };
     await client.replace(AUTOSCALERS, { ...autoscaler, status } as KubeObject, { target: 'status', preconditions });
     if (state) state.writtenMs = nowMs;
   }

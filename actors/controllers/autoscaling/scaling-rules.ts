@@ -1,5 +1,5 @@
 /** Limits a proposed replica count by stabilization windows, scaling policies and min/max bounds. Pure. */
-import type { IHPAScalingPolicy, IHPAScalingRules } from 'kubernetes-models/autoscaling/v2';
+import type { IHPAScalingPolicy, IHPAScalingRules } from '../../../schemas/api/autoscaling-v2.js';
 import type { HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
 import { grownWithin, proposedWithin, type ScalingHistory } from './scaling-history.js';
 

@@ -2,7 +2,7 @@
  * Publishes the addresses of Ingresses that the ingress proxy serves, and warns about what is not served. Also creates
  * the built-in IngressClass, without which nothing is served. Each node computes its own routes (networking/).
  */
-import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
+import type { IIngress } from '../../../schemas/api/networking-v1.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,

@@ -1,5 +1,5 @@
 /** Views of Ingresses and of the nodes that serve them. */
-import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
+import type { IIngress } from '../../../schemas/api/networking-v1.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { type IngressItem, ingressFeed } from '../../../schemas/messages/ingress-feeds.js';
 import { type IngressNode, toIngressNode } from '../../../networking/ingress/ingress-status.js';

@@ -174,7 +174,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
       requestVictims: (request, pods) => this.#rounds.requestVictims(request, pods),
       unschedulable: (pod, decline, preemptionMessage, keepsNomination) =>
         this.#statusWriter.unschedulable(pod, decline, preemptionMessage, keepsNomination),
-      nominated: (pod, decline, node) => this.#statusWriter.nominated(pod, decline, node),
+      nominated: (pod, decline, node, victims) => this.#statusWriter.nominated(pod, decline, node, victims),
       isEligible: ({ request }, node) => {
         const [facts, profile] = [this.#nodes.get(node), this.configuration.profiles.get(request.profile)!];
         return facts !== undefined && !compiledProfile(profile).checkEligibility(facts, request);

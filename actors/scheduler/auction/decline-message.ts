@@ -17,7 +17,7 @@ export function mergeDeclines(declines: readonly Decline[]): Decline {
 
 /**
  * Builds a message such as `0/5 nodes are available: 3 Insufficient cpu, ….` The explanation from preemption is
- * appended unless `preemptionMessage` is empty, as it is when preemption found a node.
+ * appended unless `preemptionMessage` is empty.
  */
 export function declineMessage(decline: Decline, preemptionMessage: string): string {
   if (decline.nodes === 0) return NO_NODES;

@@ -38,8 +38,9 @@ export class PodStatusWriter {
    * Writes the pod's nominated node, bypassing the queue. Returns the revision of the write, 0 if nothing was written,
    * or undefined if the write failed or its outcome is unknown.
    */
-  async nominated(pod: UnboundPod, decline: Decline, node: string): Promise<number | undefined> {
-    const message = declineMessage(decline, '');
+  async nominated(pod: UnboundPod, decline: Decline, node: string, victims: number): Promise<number | undefined> {
+    const outcome = `found a potential placement for pod on node ${node}, preempting ${victims} victims`;
+    const message = declineMessage(decline, outcome);
     if (pod.message !== message) this.#recordEvent(pod, message);
     this.#queue.delete(pod.uid);
     try {

@@ -9,7 +9,7 @@ import type { CompiledProfile } from '../profiles/compiled-profile.js';
 import type { PodImages } from '../scores/image-locality.js';
 import { type Block, DomainBlocks } from '../topology/domain-blocks.js';
 import { type LocalRules, localRules } from '../topology/local-rules.js';
-import { barredNodeFilter } from '../volumes/barred-nodes.js';
+import { barredNodeFilter, volumeScorer } from '../volumes/barred-nodes.js';
 import type { Ledger, LedgerNode } from './ledger.js';
 
 interface Candidate {
@@ -81,6 +81,7 @@ function candidatesIn(
 ): DomainBlocks<Candidate> {
   const blocks = new DomainBlocks<Candidate>(rules);
   const checkBarred = barredNodeFilter(demands?.barred);
+  const scoreVolumes = volumeScorer(demands?.barred);
   for (const node of ledger.nodes) {
     const { facts, use } = node;
     const failure =
@@ -90,7 +91,7 @@ function candidatesIn(
       continue;
     }
     const bonus = preferred?.has(facts.name) ? NOMINATED_NODE_BONUS : 0;
-    const staticScore = bonus + profile.staticScore(facts, request, images);
+    const staticScore = bonus + profile.staticScore(facts, request, images) + (scoreVolumes?.(facts.name) ?? 0);
     blocks.add(facts.labels, {
       node,
       staticScore,

@@ -8,7 +8,7 @@ import type { Ledger, LedgerNode } from '../bidding/ledger.js';
 import type { PlacementQuery } from '../bidding/find-offers.js';
 import { type Domains, domainsOf, type TopologyRules, pointsOf, checkTopology } from '../topology/topology-rules.js';
 import { localRules } from '../topology/local-rules.js';
-import { barredNodeFilter } from '../volumes/barred-nodes.js';
+import { barredNodeFilter, volumeScorer } from '../volumes/barred-nodes.js';
 import { hurdlesOf, shortfallOf, type HurdleInput, hurdleInputOf } from './hurdles.js';
 
 /** Limits on the size of an explanation. */
@@ -29,6 +29,7 @@ class ExplanationBuilder {
   readonly #input: HurdleInput;
   readonly #rules: TopologyRules | undefined;
   readonly #checkBarred: ReturnType<typeof barredNodeFilter>;
+  readonly #scoreVolumes: ReturnType<typeof volumeScorer>;
   readonly #reasons = new Map<string, { nodes: number; names: string[] }>();
   readonly #obstacles = new Map<string, Obstacle>();
   readonly #fitting: ScoredNode[] = [];
@@ -39,6 +40,7 @@ class ExplanationBuilder {
     this.#input = hurdleInputOf(query.profile, query.request);
     this.#rules = query.rules && localRules(query.rules);
     this.#checkBarred = barredNodeFilter(query.rules?.barred);
+    this.#scoreVolumes = volumeScorer(query.rules?.barred);
   }
 
   addNode(node: LedgerNode, isCurrentNode: boolean): void {
@@ -63,7 +65,8 @@ class ExplanationBuilder {
 
   #scoreNode({ facts, use }: LedgerNode, domains: Domains | undefined): ScoredNode {
     const { profile, request, images } = this.query;
-    const parts = { ...profile.breakdown(facts, use, request, images), ...this.#rulePoints(domains) };
+    const volumes = this.#scoreVolumes && { VolumeBinding: this.#scoreVolumes(facts.name) };
+    const parts = { ...profile.breakdown(facts, use, request, images), ...this.#rulePoints(domains), ...volumes };
     const total = Object.values(parts).reduce((sum, points) => sum + points, 0);
     return { node: facts.name, total, parts };
   }

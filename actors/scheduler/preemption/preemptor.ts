@@ -28,7 +28,7 @@ export interface PreemptorCallbacks {
   /** Writes why the pod is unschedulable. Clears its nominated node unless `keepsNomination` is set. */
   unschedulable(pod: UnboundPod, decline: Decline, preemptionMessage: string, keepsNomination: boolean): void;
   /** Writes the pod's nominated node. Returns the revision, or undefined if the write failed. */
-  nominated(pod: UnboundPod, decline: Decline, node: string): Promise<number | undefined>;
+  nominated(pod: UnboundPod, decline: Decline, node: string, victims: number): Promise<number | undefined>;
   /** True if the node exists and passes the filters that do not depend on other pods, such as labels and taints. */
   isEligible(pod: UnboundPod, node: string): boolean;
   /** Counts the pod as placed on the node for the rules of other pods. */
@@ -150,7 +150,7 @@ export class Preemptor {
   }
 
   async #nominate(pod: UnboundPod, decline: Decline, { node, victims }: VictimOffer): Promise<void> {
-    const revision = await this.callbacks.nominated(pod, decline, node);
+    const revision = await this.callbacks.nominated(pod, decline, node, victims.length);
     if (revision === undefined) return; // The pod is gone or the write's outcome is unknown: evict nothing.
     await this.nominated.reached(revision);
     this.callbacks.assume(pod, node);

@@ -1,4 +1,4 @@
-/** The scheduler's configuration and its defaults, which follow Kubernetes v1.36. */
+/** The scheduler's configuration and its defaults, which follow Kubernetes v1.37. */
 import type { SpreadConstraint } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { RebalanceSettings } from '../rebalancing/rebalance-settings.js';

@@ -40,7 +40,7 @@ export const schedulerPlugins: ReadonlyMap<string, SchedulerPlugin> = new Map<st
   ['NodeResourcesFit', { points: [...filters, ...scores], weight: 1 }],
   ['VolumeRestrictions', { points: filters }],
   ['NodeVolumeLimits', { points: filters }],
-  ['VolumeBinding', { points: [...filters, 'reserve', 'preBind', ...scores] }],
+  ['VolumeBinding', { points: [...filters, 'reserve', 'preBind', ...scores], weight: 1 }],
   ['VolumeZone', { points: filters }],
   ['PodTopologySpread', { points: [...filters, ...scores], weight: 2 }],
   ['InterPodAffinity', { points: [...filters, ...scores], weight: 2 }],

@@ -1,6 +1,6 @@
 /**
  * The NodeResourcesBalancedAllocation score: favours nodes on which the pod evens out the utilization of the resources.
- * It ranges from 50 to 100, and is 75 if the balance does not change. Kubernetes v1.36 scores this change; earlier
+ * It ranges from 50 to 100, and is 75 if the balance does not change. Kubernetes scores this change since v1.36; earlier
  * versions scored the resulting balance.
  */
 import type { PodRequest } from '../../../schemas/messages/auction.js';

@@ -151,7 +151,9 @@ export class ClusterState {
     const { request, identity } = pod;
     const rules = liveRules(this.locations, { request, identity, defaultSpread: this.#defaultSpread(pod) }, profile);
     const checkVolumes = this.volumes.checkVolumes(pod, profile);
-    return checkVolumes ? { ...(rules ?? NO_RULES), checkVolumes } : rules;
+    return checkVolumes
+      ? { ...(rules ?? NO_RULES), checkVolumes, scoreVolumes: this.volumes.scoreVolumes(pod, profile) }
+      : rules;
   }
 
   /** Returns the topology rules of a bound pod. Default spread constraints and volumes are not considered. */
@@ -160,7 +162,8 @@ export class ClusterState {
   }
 
   forPool(rules: LiveRules, pool: Pool): DomainRules {
-    const barred = rules.checkVolumes && barredNodes(pool.nodes, this.locations.nodes, rules.checkVolumes);
+    const barred =
+      rules.checkVolumes && barredNodes(pool.nodes, this.locations.nodes, rules.checkVolumes, rules.scoreVolumes);
     return { ...rules.forPool(this.#domains(pool)), ...(barred ? { barred } : {}) };
   }
 }

@@ -6,7 +6,7 @@ import type { DomainRule, DomainRules, DomainScore, SpreadRule } from '../../../
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { type LiveCount, liveAffinity, type LivePoints } from './live-affinity.js';
 import { type LiveSkew, liveSpread } from './live-spread.js';
-import type { VolumeFilter } from '../volumes/volume-users.js';
+import type { VolumeFilter, VolumeScore } from '../volumes/volume-users.js';
 import type { PodLocations } from './pod-locations.js';
 import { type IncomingPod, Keys, type TopologyRules } from './topology-rules.js';
 
@@ -16,6 +16,7 @@ export type PoolDomains = (key: string) => ReadonlySet<string>;
 export interface LiveRules extends TopologyRules {
   /** Rejects nodes on which the pod's volumes are unavailable. Absent if volumes do not restrict the pod. */
   readonly checkVolumes?: VolumeFilter;
+  readonly scoreVolumes?: VolumeScore | undefined;
   /** Serializes the rules for one bidder, restricted to its pool's domains. */
   forPool(domains: PoolDomains): DomainRules;
 }

@@ -67,7 +67,9 @@ export interface ClassFacts {
 export interface CapacityFacts {
   readonly className: string;
   readonly isWithin: LabelPredicate;
+  /** The largest volume that can be provisioned. */
   readonly bytes: number;
+  readonly totalBytes: number;
 }
 
 const bytesOf = (quantities: any): number => (quantities?.storage === undefined ? 0 : valueOf(quantities.storage));
@@ -137,14 +139,12 @@ const volumesView: ViewSpec<VolumeFacts> = {
 
 const storageClassesView: ViewSpec<ClassFacts> = { type: 'storageclasses.storage.k8s.io', project: classFacts };
 
-/** By node name: CSI driver → maximum number of its volumes on the node. */
+/** By node name: each installed CSI driver → the maximum number of its volumes on the node, which may be infinite. */
 const volumeLimitsView: ViewSpec<ReadonlyMap<string, number>> = {
   type: 'csinodes.storage.k8s.io',
   project: ({ spec }: KubeObject) => {
     const drivers = ((spec as any)?.drivers ?? []) as readonly { name: string; allocatable?: { count?: number } }[];
-    return new Map(
-      drivers.flatMap(({ name, allocatable }) => (allocatable?.count === undefined ? [] : [[name, allocatable.count]])),
-    );
+    return new Map(drivers.map(({ name, allocatable }) => [name, allocatable?.count ?? Number.POSITIVE_INFINITY]));
   },
 };
 
@@ -154,13 +154,20 @@ const capacityDriversView: ViewSpec<true> = {
   project: ({ spec }: KubeObject) => ((spec as any)?.storageCapacity ? true : undefined),
 };
 
+/** CSI drivers whose volumes are used only on nodes where the driver is installed. */
+const requiredDriversView: ViewSpec<true> = {
+  type: 'csidrivers.storage.k8s.io',
+  project: ({ spec }: KubeObject) => (spec?.preventPodSchedulingIfMissing ? true : undefined),
+};
+
 /** Indexed by `class`. */
 const capacitiesView: ViewSpec<CapacityFacts> = {
   type: 'csistoragecapacities.storage.k8s.io',
   project: ({ storageClassName, nodeTopology, maximumVolumeSize, capacity }: any) => {
     const bytes = maximumVolumeSize ?? capacity;
     if (!nodeTopology || bytes === undefined) return undefined; // Inaccessible from all nodes, or no capacity.
-    return { className: storageClassName, isWithin: compileSelector(nodeTopology), bytes: valueOf(bytes) };
+    const isWithin = compileSelector(nodeTopology);
+    return { className: storageClassName, isWithin, bytes: valueOf(bytes), totalBytes: valueOf(capacity ?? bytes) };
   },
   indexes: { class: ({ className }) => [className] },
 };
@@ -171,20 +178,22 @@ export interface StorageViews {
   readonly classes: View<ClassFacts>;
   readonly limits: View<ReadonlyMap<string, number>>;
   readonly capacityDrivers: View<true>;
+  readonly requiredDrivers: View<true>;
   readonly capacities: View<CapacityFacts>;
 }
 
 /** Opens the views and waits until they are up to date. */
 export async function openStorageViews(views: Views): Promise<StorageViews> {
-  const [claims, volumes, classes, limits, capacityDrivers, capacities] = await Promise.all([
+  const [claims, volumes, classes, limits, capacityDrivers, requiredDrivers, capacities] = await Promise.all([
     views.of(claimsView),
     views.of(volumesView),
     views.of(storageClassesView),
     views.of(volumeLimitsView),
     views.of(capacityDriversView),
+    views.of(requiredDriversView),
     views.of(capacitiesView),
   ]);
-  const opened = { claims, volumes, classes, limits, capacityDrivers, capacities };
+  const opened = { claims, volumes, classes, limits, capacityDrivers, requiredDrivers, capacities };
   await Promise.all(Object.values(opened).map((view) => view.fresh()));
   return opened;
 }

@@ -21,7 +21,7 @@ const ZONE_LABELS: Readonly<Record<string, string>> = {
 };
 
 /** A node with its resources other than CPU and memory. */
-interface StorageNode extends LabeledNode {
+export interface StorageNode extends LabeledNode {
   readonly others?: Readonly<Record<string, number>>;
 }
 

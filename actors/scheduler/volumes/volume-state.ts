@@ -8,6 +8,7 @@ import { type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
 import type { View, Views } from '../../../runtime/views/view.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 import type { BoundPod } from '../facts/scheduling-views.js';
+import { capacityScore } from './capacity-score.js';
 import { type ClaimFacts, openStorageViews, type StorageViews, type VolumeFacts } from './storage-facts.js';
 import {
   type VolumeChoice,
@@ -18,7 +19,15 @@ import {
   checkVolumeZone,
   checkVolumeBinding,
 } from './volume-binding.js';
-import { type VolumePod, claimsIn, hasVolumes, isExclusive, VolumeUsers, type VolumeFilter } from './volume-users.js';
+import {
+  type VolumePod,
+  claimsIn,
+  hasVolumes,
+  isExclusive,
+  VolumeUsers,
+  type VolumeFilter,
+  type VolumeScore,
+} from './volume-users.js';
 
 const NOT_FOUND = ' not found';
 const UNBOUND = 'pod has unbound immediate PersistentVolumeClaims';
@@ -120,6 +129,14 @@ export class VolumeState {
       }
       return [];
     };
+  }
+
+  /** Returns undefined unless the pod has unbound claims, and the profile scores them. */
+  scoreVolumes(pod: VolumePod, { scores }: SchedulerProfile): VolumeScore | undefined {
+    const weight = scores['VolumeBinding'] ?? 0;
+    if (weight === 0 || this.hasBoundClaims(pod)) return undefined;
+    const { unbound } = this.#storageOf(pod);
+    return (node) => weight * capacityScore(unbound, node);
   }
 
   #storageOf({ request: { claims = [] } }: VolumePod): PodStorage {

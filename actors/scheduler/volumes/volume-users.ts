@@ -25,6 +25,9 @@ export interface VolumePod {
 /** Returns Kubernetes' reasons why the node cannot use the pod's volumes, or an empty list if it can. */
 export type VolumeFilter = (node: NodeFacts) => readonly string[];
 
+/** Returns the node's weighted score for the pod's volumes. */
+export type VolumeScore = (node: NodeFacts) => number;
+
 type Use = Pick<VolumePod, 'uid' | 'request'>;
 
 export const hasVolumes = ({ claims, disks }: PodRequest): boolean => claims !== undefined || disks !== undefined;
@@ -81,9 +84,12 @@ export class VolumeUsers {
 
   limitsFilter({ uid, request }: Use): VolumeFilter {
     const wanted = this.#attachmentsOf(request);
+    const required = wanted.filter(({ driver }) => this.views.requiredDrivers.get(driver));
     return ({ name }) => {
       const limits = wanted.length > 0 ? this.views.limits.get(name) : undefined;
-      if (!limits || !wanted.some(({ driver }) => limits.has(driver))) return [];
+      const missing = required.find(({ driver }) => !limits?.has(driver));
+      if (missing) return [`${missing.driver} CSI driver is not installed on the node`];
+      if (!limits || !wanted.some(({ driver }) => Number.isFinite(limits.get(driver)))) return [];
       const existing = [...this.#usersOn(name, uid)].flatMap((other) => this.#attachmentsOf(other));
       return exceedsLimits(wanted, existing, limits) ? [TOO_MANY_VOLUMES] : [];
     };

@@ -121,14 +121,14 @@ export class VolumeWaits {
 
   /** Subscribes to the storage views. Returns a function that unsubscribes. */
   subscribe(): () => void {
-    const { claims, volumes, classes, limits, capacityDrivers, capacities } = this.state.views;
+    const { claims, volumes, classes, limits, capacityDrivers, requiredDrivers, capacities } = this.state.views;
     const wake = () => this.callbacks.wake(cause.volume);
     const callbacks = [
       claims.onChange(({ key, before, after }) => this.#claimChanged(key, before, after)),
       volumes.onChange(({ before, after }) => {
         if (after && mayHelp(before, after)) wake();
       }),
-      ...[classes, limits, capacityDrivers, capacities].map((view) => view.onChange(wake)),
+      ...[classes, limits, capacityDrivers, requiredDrivers, capacities].map((view) => view.onChange(wake)),
     ];
     return () => {
       for (const unsubscribe of callbacks) unsubscribe();

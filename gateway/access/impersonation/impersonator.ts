@@ -1,5 +1,5 @@
 /**
- * Authorizes impersonation. As in Kubernetes 1.36, constrained impersonation is tried first. It requires one permission
+ * Authorizes impersonation. As in Kubernetes, constrained impersonation is tried first. It requires one permission
  * for the identity and one for the action performed as that identity. The fallback is the legacy `impersonate` verb,
  * which covers all actions.
  */

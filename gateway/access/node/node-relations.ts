@@ -44,6 +44,7 @@ const VOLUMES: ViewSpec<ClaimedVolume> = {
 const nodeNameView = (type: string): ViewSpec<string> => ({ type, project: (object) => object['spec']?.nodeName });
 const ATTACHMENTS = nodeNameView('volumeattachments.storage.k8s.io');
 const SLICES = nodeNameView('resourceslices.resource.k8s.io');
+const CERTIFICATE_REQUESTS = nodeNameView('podcertificaterequests.certificates.k8s.io');
 
 const CLAIM = 'PersistentVolumeClaim/';
 
@@ -52,6 +53,7 @@ export type RelatedKind =
   | 'PersistentVolume'
   | 'PersistentVolumeClaim'
   | 'Pod'
+  | 'PodCertificateRequest'
   | 'ResourceClaim'
   | 'ResourceSlice'
   | 'Secret'
@@ -63,6 +65,7 @@ export class NodeRelations {
   readonly #volumes = new LazyView(VOLUMES);
   readonly #attachments = new LazyView(ATTACHMENTS);
   readonly #slices = new LazyView(SLICES);
+  readonly #certificateRequests = new LazyView(CERTIFICATE_REQUESTS);
 
   constructor(private readonly views: Views) {}
 
@@ -74,6 +77,7 @@ export class NodeRelations {
     const { views } = this;
     if (kind === 'VolumeAttachment') return this.#attachments.in(views, (all) => all.get(key) === node);
     if (kind === 'ResourceSlice') return this.#slices.in(views, (all) => all.get(key) === node);
+    if (kind === 'PodCertificateRequest') return this.#certificateRequests.in(views, (all) => all.get(key) === node);
     return this.#pods.in(views, (pods) => {
       if (kind === 'Pod') return pods.get(key)?.node === node;
       if (kind === 'PersistentVolume') return this.#volumes.in(views, (all) => claims(pods, node, all.get(key)?.claim));

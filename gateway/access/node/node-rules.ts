@@ -80,6 +80,16 @@ const slices: Rule = ({ verb, subresource, fieldSelector }, node) => {
   return isOwn || 'can only list/watch/deletecollection resourceslices with nodeName field selector';
 };
 
+/** On create, admission checks the pod. */
+const certificateRequests: Rule = ({ verb, subresource, fieldSelector }, node) => {
+  if (subresource) return 'nodes may not access the status subresource of PodCertificateRequests';
+  if (verb === 'create') return true;
+  if (verb === 'get') return { related: 'PodCertificateRequest' };
+  if (verb !== 'list' && verb !== 'watch') return `nodes may not ${verb} podcertificaterequests`;
+  const isOwn = selects('spec.nodeName', node, fieldSelector);
+  return isOwn || 'can only list/watch podcertificaterequests with nodeName field selector';
+};
+
 /** Admission prevents a node from writing other Node objects. */
 const nodes: Rule = ({ verb, subresource, name }, node) => {
   if (subresource) return subresource === 'status' && (verb === 'update' || verb === 'patch') ? true : '';
@@ -113,6 +123,7 @@ export const NODE_RULES: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ['coordination.k8s.io/leases', leases],
   ['storage.k8s.io/csinodes', csiNodes],
   ['resource.k8s.io/resourceslices', slices],
+  ['certificates.k8s.io/podcertificaterequests', certificateRequests],
   ['/nodes', nodes],
   ['/pods', pods],
 ]);

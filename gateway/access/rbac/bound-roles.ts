@@ -2,7 +2,7 @@
  * Resolves the roles that are bound to a user, from views of roles and bindings. Bindings are indexed by subject, so
  * those of other users add no cost.
  */
-import type { IPolicyRule, IRoleRef, ISubject } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
+import type { IPolicyRule, IRoleRef, ISubject } from '../../../schemas/api/rbac-v1.js';
 import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
 import { NotFoundError } from '../../../schemas/errors.js';
 import { RBAC_GROUP } from '../../../schemas/kinds/access/role.js';

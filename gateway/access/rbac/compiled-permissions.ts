@@ -1,5 +1,5 @@
 /** One user's permissions in one scope. The rules are scanned once per resource, and the result is cached. */
-import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
+import type { IPolicyRule } from '../../../schemas/api/rbac-v1.js';
 import type { AccessAttributes, AccessDecision } from '../authorizer.js';
 import type { Grants } from './bound-roles.js';
 

@@ -2,7 +2,7 @@
  * Prevents privilege escalation: a user can grant only permissions that they hold, unless they may `escalate` or `bind`
  * the role.
  */
-import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
+import type { IPolicyRule } from '../../../schemas/api/rbac-v1.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { RBAC_GROUP } from '../../../schemas/kinds/access/role.js';
@@ -19,7 +19,7 @@ const aggregates = (role: KubeObject | undefined): boolean =>
  * Whether only owner references or finalizers changed. The garbage collector makes such updates without holding the
  * role's permissions.
  */
-function changesOnlyTies(object: KubeObject, oldObject: KubeObject): boolean {
+export function changesOnlyTies(object: KubeObject, oldObject: KubeObject): boolean {
   const { ownerReferences, finalizers, managedFields, resourceVersion } = oldObject.metadata;
   const metadata = { ...object.metadata, ownerReferences, finalizers, managedFields, resourceVersion };
   return deepEqual({ ...object, metadata }, oldObject);

@@ -1,5 +1,5 @@
 /** Finds the permissions that a user grants without holding them, and reports them in Kubernetes' wording. */
-import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
+import type { IPolicyRule } from '../../../schemas/api/rbac-v1.js';
 import {
   grantsPermission,
   type SinglePermission,

@@ -14,7 +14,7 @@ import { stringFunctions } from './strings.js';
 import { timeFunctions } from './time.js';
 import { urlFunctions } from './urls.js';
 
-/** All function libraries of Kubernetes 1.36. */
+/** All function libraries of Kubernetes 1.37. */
 const tables: readonly (readonly Definition[])[] = [
   operators,
   conversions,

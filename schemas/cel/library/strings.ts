@@ -41,9 +41,9 @@ function substring(text: string, start: bigint, end?: bigint): string {
 
 /** The code point index of `part`, or -1. */
 function indexOf(text: string, part: string, from: bigint): bigint {
-  if (part === '') return from;
   if (from < 0n) outOfRange(from);
   const points = pointsOf(text);
+  if (part === '') return from > points.length ? BigInt(points.length) : from;
   if (from >= points.length) return -1n;
   const offset = typeof points === 'string' ? Number(from) : joinPoints(points.slice(0, Number(from))).length;
   return inPoints(text, points, text.indexOf(part, offset));
@@ -51,9 +51,9 @@ function indexOf(text: string, part: string, from: bigint): bigint {
 
 function lastIndexOf(text: string, part: string, from?: bigint): bigint {
   const points = pointsOf(text);
-  if (part === '') return from ?? BigInt(points.length);
   if (from === undefined) return inPoints(text, points, text.lastIndexOf(part));
   if (from < 0n) outOfRange(from);
+  if (part === '') return from > points.length ? BigInt(points.length) : from;
   if (from >= points.length) return -1n;
   const offset = typeof points === 'string' ? Number(from) : joinPoints(points.slice(0, Number(from))).length;
   return inPoints(text, points, text.lastIndexOf(part, offset));

@@ -1,6 +1,6 @@
 /**
  * Decodes protobuf messages into JSON objects. On first use, each type is compiled to a plan from the type table and
- * field-numbers.json.
+ * field-numbers.json, which the build generates.
  */
 import { loadArtifact } from '../../openapi/load.js';
 import { zeroValues } from '../../openapi/scalars.js';

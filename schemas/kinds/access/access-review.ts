@@ -7,7 +7,7 @@ import type {
   ISelfSubjectAccessReviewSpec,
   ISelfSubjectRulesReviewSpec,
   ISubjectAccessReviewSpec,
-} from 'kubernetes-models/authorization.k8s.io/v1';
+} from '../../api/authorization-v1.js';
 import type { FieldError } from '../../errors.js';
 import { invalid, required } from '../../meta/field-errors.js';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';

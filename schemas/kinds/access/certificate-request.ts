@@ -1,5 +1,5 @@
 /** Validates PEM-encoded certificates and PKCS#10 certificate requests. */
-import { constants, createPublicKey, verify, X509Certificate } from 'node:crypto';
+import { constants, createPublicKey, type KeyObject, verify, X509Certificate } from 'node:crypto';
 
 interface PemBlock {
   readonly type: string;
@@ -77,8 +77,8 @@ function signedWith(algorithm: Element): { digest: string | null; isPss: boolean
   return { digest, isPss };
 }
 
-/** Throws if the request is malformed, or is not signed with the key that it asks to certify. */
-function checkRequest(der: Buffer): void {
+/** Returns the key that the request asks to certify, and a check that it is signed with it. Throws if it is malformed. */
+export function parseRequest(der: Buffer): { key: KeyObject; isSigned(this: void): boolean } {
   const [request, ...more] = parseDerElements(der);
   const [info, algorithm, signature] = request ? parseDerElements(request.content) : [];
   if (!info || !algorithm || !signature || more.length > 0) throw malformed();
@@ -90,9 +90,7 @@ function checkRequest(der: Buffer): void {
     ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }
     : {};
   // The first byte of a bit string counts its unused bits.
-  if (!verify(digest, info.whole, { key, ...padding }, signature.content.subarray(1))) {
-    throw new Error('x509: signature verification failure');
-  }
+  return { key, isSigned: () => verify(digest, info.whole, { key, ...padding }, signature.content.subarray(1)) };
 }
 
 /** `request` is base64-encoded PEM, as in `spec.request`. Returns the error message, or undefined if it is valid. */
@@ -100,8 +98,7 @@ export function findCsrError(request: string): string | undefined {
   const [block] = pemBlocks(Buffer.from(request, 'base64').toString('latin1'));
   if (block?.type !== 'CERTIFICATE REQUEST') return 'PEM block type must be CERTIFICATE REQUEST';
   try {
-    checkRequest(block.der);
-    return undefined;
+    return parseRequest(block.der).isSigned() ? undefined : 'x509: signature verification failure';
   } catch (error) {
     return (error as Error).message;
   }
@@ -123,4 +120,19 @@ export function findCertificateChainError(chain: string): string | undefined {
     }
   }
   return undefined;
+}
+
+const BASIC_CONSTRAINTS = '551d13';
+const EXTENSIONS_TAG = 0xa3;
+
+/** Whether a valid certificate's basic constraints mark it as a CA. Node's `ca` also requires certain key usages. */
+export function hasCaBit(der: Buffer): boolean {
+  const inside = (element: Element | undefined) => (element ? parseDerElements(element.content) : []);
+  const [signed] = inside(parseDerElements(der)[0]);
+  const [extensions] = inside(inside(signed).find(({ whole }) => whole[0] === EXTENSIONS_TAG));
+  const constraints = inside(extensions)
+    .map(inside)
+    .find(([id]) => id?.content.toString('hex') === BASIC_CONSTRAINTS);
+  const [isCa] = inside(inside(constraints?.at(-1))[0]);
+  return isCa?.whole.toString('hex') === '0101ff';
 }

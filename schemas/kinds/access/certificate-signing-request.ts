@@ -3,7 +3,7 @@ import type {
   ICertificateSigningRequestCondition,
   ICertificateSigningRequestSpec,
   ICertificateSigningRequestStatus,
-} from 'kubernetes-models/certificates.k8s.io/v1';
+} from '../../api/certificates-v1.js';
 import type { FieldError } from '../../errors.js';
 import { duplicate, forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { humanDuration } from '../../meta/human-duration.js';
@@ -15,7 +15,7 @@ import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } fr
 import type { RuleContext } from '../kind.js';
 import { checkEnum, checkRequired, type Errors } from '../pod/pod-field-rules.js';
 import { SPEC, STATUS } from '../pod/pod-path.js';
-import { checkSignerName } from './signer-name.js';
+import { checkSignerName } from '../pod/signer-name.js';
 
 type Condition = Partial<ICertificateSigningRequestCondition>;
 type Request = KubeObject & {

@@ -51,6 +51,8 @@ device-taint-eviction-controller
   read resource.k8s.io:resourceslices
   read resource.k8s.io:deviceclasses
   record events
+  patch,update resource.k8s.io:devicetaintrules/status
+  read resource.k8s.io:devicetaintrules
 disruption-controller
   read apps,extensions:deployments
   read apps,extensions:replicasets
@@ -105,6 +107,10 @@ job-controller
   update batch:jobs/finalizers
   create,delete,list,patch,watch :pods
   record events
+kube-apiserver-serving-clustertrustbundle-publisher
+  attest certificates.k8s.io:signers[kubernetes.io/kube-apiserver-serving]
+  create,delete,list,update,watch certificates.k8s.io:clustertrustbundles
+  record events
 legacy-service-account-token-cleaner
   get :configmaps[kube-apiserver-legacy-service-account-token-tracking]
   delete,patch :secrets
@@ -117,6 +123,7 @@ node-controller
   patch,update :nodes/status
   patch,update :pods/status
   delete,get,list,watch :pods
+  read coordination.k8s.io:leases
   record events
 persistent-volume-binder
   create,delete,get,list,update,watch :persistentvolumes
@@ -132,6 +139,8 @@ pod-garbage-collector
   delete,list,watch :pods
   read :nodes
   patch :pods/status
+podcertificaterequestcleaner
+  delete,get,list,watch certificates.k8s.io:podcertificaterequests
 pv-protection-controller
   get,list,update,watch :persistentvolumes
   record events
@@ -202,6 +211,11 @@ statefulset-controller
   delete,update :persistentvolumeclaims
   update :pods/finalizers
   record events
+storage-version-migrator-controller
+  list,patch *:*
+  get apiextensions.k8s.io:customresourcedefinitions
+  patch apiextensions.k8s.io:customresourcedefinitions/status
+  update storagemigration.k8s.io:storageversionmigrations/status
 ttl-after-finished-controller
   delete,get,list,watch batch:jobs
   record events

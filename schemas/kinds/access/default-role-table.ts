@@ -1,5 +1,5 @@
 /**
- * The default RBAC roles and bindings of Kubernetes 1.36, as tables that default-roles.ts parses.
+ * The default RBAC roles and bindings of Kubernetes 1.37, as tables that default-roles.ts parses.
  *
  * Each role is a line with its name, followed by indented rules. A rule is `VERBS GROUPS:RESOURCES[NAMES]`, where an
  * empty group is the core group, or `VERBS PATHS`. `read`, `write` and `manage` are shorthands for several verbs. After
@@ -63,6 +63,8 @@ system:certificates.k8s.io:kubelet-serving-approver
   approve certificates.k8s.io:signers[kubernetes.io/kubelet-serving]
 system:certificates.k8s.io:legacy-unknown-approver
   approve certificates.k8s.io:signers[kubernetes.io/legacy-unknown]
+system:cluster-trust-bundle-discovery
+  read certificates.k8s.io:clustertrustbundles
 system:discovery
   get /api,/api/*,/apis,/apis/*,/healthz,/livez,/openapi,/openapi/*,/readyz,/version,/version/
 system:heapster
@@ -111,6 +113,7 @@ system:kube-scheduler
   update :pods/finalizers
   read resource.k8s.io:resourceslices
   create,delete resource.k8s.io:resourceclaims
+  read resource.k8s.io:devicetaintrules
   patch,update resource.k8s.io:resourceclaims/binding
 system:kubelet-api-admin
   read :nodes
@@ -145,7 +148,9 @@ system:node
   read node.k8s.io:runtimeclasses
   get resource.k8s.io:resourceclaims
   deletecollection resource.k8s.io:resourceslices
+  read certificates.k8s.io:clustertrustbundles
   get :serviceaccounts
+  create,get,list,watch certificates.k8s.io:podcertificaterequests
 system:node-bootstrapper
   create,get,list,watch certificates.k8s.io:certificatesigningrequests
 system:node-problem-detector
@@ -207,6 +212,7 @@ kube-system/system:controller:token-cleaner
 export const CLUSTER_BINDINGS = `
 cluster-admin group:system:masters
 system:basic-user group:system:authenticated
+system:cluster-trust-bundle-discovery group:system:serviceaccounts
 system:discovery group:system:authenticated
 system:kube-controller-manager user:system:kube-controller-manager
 system:kube-dns account:kube-dns

@@ -1,5 +1,5 @@
 /** Builds the default RBAC roles and bindings of every cluster. */
-import type { IPolicyRule, ISubject } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
+import type { IPolicyRule, ISubject } from '../../api/rbac-v1.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { NewObject } from '../core/bootstrap-objects.js';
 import { CONTROLLER_ROLES } from './controller-role-table.js';

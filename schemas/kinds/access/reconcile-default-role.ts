@@ -1,5 +1,5 @@
 /** Updates the default roles and bindings of an older version to those of this version, preserving users' additions. */
-import type { IPolicyRule, ISubject } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
+import type { IPolicyRule, ISubject } from '../../api/rbac-v1.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { KubeObject } from '../../meta/object.js';
 import type { NewObject } from '../core/bootstrap-objects.js';

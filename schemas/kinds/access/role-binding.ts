@@ -1,7 +1,7 @@
 /** rbac.authorization.k8s.io/v1 RoleBinding and ClusterRoleBinding. */
-import type { IRoleBinding, ISubject } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
+import type { IRoleBinding, ISubject } from '../../api/rbac-v1.js';
 import type { FieldError } from '../../errors.js';
-import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
+import { IMMUTABLE, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain, pathSegment } from '../../meta/names.js';
 import type { KubeObject } from '../../meta/object.js';
@@ -60,7 +60,7 @@ function validateUpdate({ roleRef: next }: RoleBinding, { roleRef: previous }: R
   if (next.apiGroup === previous.apiGroup && next.kind === previous.kind && next.name === previous.name) return [];
   // Kubernetes prints this value with its internal field names.
   const shown = { APIGroup: next.apiGroup, Kind: next.kind ?? '', Name: next.name ?? '' };
-  return [invalid(ROLE_REF, shown, 'cannot change roleRef')];
+  return [invalid(ROLE_REF, shown, IMMUTABLE)];
 }
 
 function namesOf(subjects: readonly ISubject[] | undefined, wanted: string): string {

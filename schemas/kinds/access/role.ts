@@ -1,5 +1,5 @@
 /** rbac.authorization.k8s.io/v1 Role and ClusterRole. */
-import type { IClusterRole, IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
+import type { IClusterRole, IPolicyRule } from '../../api/rbac-v1.js';
 import type { FieldError } from '../../errors.js';
 import { invalid, required } from '../../meta/field-errors.js';
 import { validateLabelSelector } from '../../meta/label-selector.js';
@@ -26,7 +26,7 @@ function checkUrls(errors: Errors, path: Path, rule: IPolicyRule, isNamespaced: 
 }
 
 function checkRule(errors: Errors, path: Path, rule: IPolicyRule, isNamespaced: boolean): void {
-  if (!rule.verbs?.length) errors.push(required(path.child('verbs'), 'verbs must contain at least one value'));
+  if (!rule.verbs?.length) errors.push(required(path.child('verbs')));
   if (rule.nonResourceURLs?.length) return checkUrls(errors, path, rule, isNamespaced);
   if (!rule.apiGroups?.length) {
     errors.push(required(path.child('apiGroups'), 'resource rules must supply at least one api group'));

@@ -1,5 +1,5 @@
 /** authentication.k8s.io/v1 SelfSubjectReview: returns the caller's user name and groups. Never stored. */
-import type { ISelfSubjectReview } from 'kubernetes-models/authentication.k8s.io/v1';
+import type { ISelfSubjectReview } from '../../api/authentication-v1.js';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';
 import type { InputObject } from '../input.js';
 

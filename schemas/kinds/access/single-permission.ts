@@ -1,5 +1,5 @@
 /** Splits RBAC rules into individual permissions, to check whether a set of rules covers another rule. Pure. */
-import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
+import type { IPolicyRule } from '../../api/rbac-v1.js';
 
 const RULE_FIELDS = ['verbs', 'apiGroups', 'resources', 'resourceNames', 'nonResourceURLs'] as const;
 

@@ -1,5 +1,5 @@
 /** authentication.k8s.io/v1 TokenReview: lets other servers authenticate a token that they received. Never stored. */
-import type { ITokenReview } from 'kubernetes-models/authentication.k8s.io/v1';
+import type { ITokenReview } from '../../api/authentication-v1.js';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';
 import type { InputObject } from '../input.js';
 

@@ -1,8 +1,5 @@
 /** admissionregistration.k8s.io/v1 ValidatingAdmissionPolicyBinding and MutatingAdmissionPolicyBinding. */
-import type {
-  IParamRef,
-  IValidatingAdmissionPolicyBindingSpec,
-} from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IParamRef, IValidatingAdmissionPolicyBindingSpec } from '../../api/admissionregistration-v1.js';
 import type { FieldError } from '../../errors.js';
 import { duplicate, forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { selectorText, validateLabelSelector } from '../../meta/label-selector.js';
@@ -14,6 +11,7 @@ import { checkMatchResources, checkMutatingOperations, defaultMatchResources } f
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
 import { checkEnum, type Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC } from '../pod/pod-path.js';
+import { rejectStaticName } from './static-names.js';
 
 type Binding = KubeObject & { spec?: Partial<IValidatingAdmissionPolicyBindingSpec> };
 
@@ -84,6 +82,7 @@ export const validatingAdmissionPolicyBinding = defineKind<Binding>({
   kind: 'ValidatingAdmissionPolicyBinding',
   plural: 'validatingadmissionpolicybindings',
   schema: 'io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBinding',
+  validateCreate: rejectStaticName,
   validate(binding: Binding) {
     const errors = validateBinding(binding);
     checkActions(errors, SPEC.child('validationActions'), binding.spec?.validationActions);
@@ -96,6 +95,7 @@ export const mutatingAdmissionPolicyBinding = defineKind<Binding>({
   kind: 'MutatingAdmissionPolicyBinding',
   plural: 'mutatingadmissionpolicybindings',
   schema: 'io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBinding',
+  validateCreate: rejectStaticName,
   validate(binding: Binding) {
     const errors = validateBinding(binding);
     checkMutatingOperations(errors, SPEC.child('matchResources'), binding.spec?.matchResources);

@@ -4,7 +4,7 @@ import type {
   IParamKind,
   IValidatingAdmissionPolicySpec,
   IVariable,
-} from 'kubernetes-models/admissionregistration.k8s.io/v1';
+} from '../../api/admissionregistration-v1.js';
 import { invalid, required } from '../../meta/field-errors.js';
 import { dns1035Label, dns1123Subdomain } from '../../meta/names.js';
 import type { KubeObject } from '../../meta/object.js';

@@ -7,7 +7,7 @@ import type {
   IMatchResources,
   INamedRuleWithOperations,
   IRuleWithOperations,
-} from 'kubernetes-models/admissionregistration.k8s.io/v1';
+} from '../../api/admissionregistration-v1.js';
 import { duplicate, invalid, notSupported, pushInvalid, required, tooMany } from '../../meta/field-errors.js';
 import { validateLabelSelector } from '../../meta/label-selector.js';
 import { pathSegment, qualifiedName } from '../../meta/names.js';

@@ -1,5 +1,5 @@
 /** admissionregistration.k8s.io/v1 MutatingAdmissionPolicy. */
-import type { IMutatingAdmissionPolicySpec, IMutation } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IMutatingAdmissionPolicySpec, IMutation } from '../../api/admissionregistration-v1.js';
 import type { FieldError } from '../../errors.js';
 import { invalid, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
@@ -19,6 +19,7 @@ import type { PolicyVariables } from './policy-variables.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
 import { checkEnum, type Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC } from '../pod/pod-path.js';
+import { rejectStaticName } from './static-names.js';
 
 type Policy = KubeObject & { spec?: IMutatingAdmissionPolicySpec };
 
@@ -65,6 +66,7 @@ export const mutatingAdmissionPolicy = defineKind<Policy>({
   plural: 'mutatingadmissionpolicies',
   schema: 'io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy',
   applyDefaults: defaultPolicy,
+  validateCreate: rejectStaticName,
   validate,
   columns: [
     NAME_COLUMN,

@@ -1,5 +1,5 @@
 /** Compiles the expressions of mutating policies, which evaluate to a partial object or to JSON patch operations. */
-import type { IMutation } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IMutation } from '../../api/admissionregistration-v1.js';
 import type { ObjectTypes } from '../../cel/check/checker.js';
 import { DYN, listOf, objectType, STRING } from '../../cel/types/type.js';
 import { type Compiled, compileTyped } from './admission-expression.js';

@@ -1,5 +1,5 @@
 /** Compiles an admission policy's named variables, which later expressions can refer to. */
-import type { IVariable } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IVariable } from '../../api/admissionregistration-v1.js';
 import type { Declared } from '../../cel/types/declared.js';
 import { type CelType, DYN, objectType } from '../../cel/types/type.js';
 import { type Compiled, compileTyped } from './admission-expression.js';

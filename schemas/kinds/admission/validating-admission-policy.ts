@@ -4,7 +4,7 @@ import type {
   IValidatingAdmissionPolicySpec,
   IValidatingAdmissionPolicyStatus,
   IValidation,
-} from 'kubernetes-models/admissionregistration.k8s.io/v1';
+} from '../../api/admissionregistration-v1.js';
 import { BOOL, NULL, STRING } from '../../cel/types/type.js';
 import type { FieldError } from '../../errors.js';
 import { validateConditions } from '../../meta/condition-validation.js';
@@ -25,6 +25,7 @@ import { type PolicyVariables, withoutAuthorizer } from './policy-variables.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { checkOneOf, checkRequired, type Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC, STATUS } from '../pod/pod-path.js';
+import { rejectStaticName } from './static-names.js';
 
 type Policy = KubeObject & { spec?: IValidatingAdmissionPolicySpec; status?: IValidatingAdmissionPolicyStatus };
 
@@ -132,6 +133,7 @@ export const validatingAdmissionPolicy = defineKind<Policy>({
     next.spec = previous.spec;
     next.metadata = previous.metadata;
   },
+  validateCreate: rejectStaticName,
   validate,
   validateStatusUpdate,
   columns: [

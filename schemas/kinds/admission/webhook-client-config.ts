@@ -1,5 +1,5 @@
 /** Validates a webhook's client config: either a URL or a Service in the cluster. */
-import type { IWebhookClientConfig } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IWebhookClientConfig } from '../../api/admissionregistration-v1.js';
 import { parseUrl } from '../../go/url.js';
 import { invalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain, portNumber } from '../../meta/names.js';

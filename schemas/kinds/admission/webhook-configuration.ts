@@ -1,5 +1,5 @@
 /** admissionregistration.k8s.io/v1 ValidatingWebhookConfiguration and MutatingWebhookConfiguration. */
-import type { IMutatingWebhook, IValidatingWebhook } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { IMutatingWebhook, IValidatingWebhook } from '../../api/admissionregistration-v1.js';
 import type { FieldError } from '../../errors.js';
 import { duplicate, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateLabelSelector } from '../../meta/label-selector.js';
@@ -18,6 +18,7 @@ import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-
 import { checkOneOf, type Errors } from '../pod/pod-field-rules.js';
 import { Path } from '../pod/pod-path.js';
 import { checkClientConfig } from './webhook-client-config.js';
+import { rejectStaticName } from './static-names.js';
 
 export const ADMISSION_GROUP = 'admissionregistration.k8s.io';
 
@@ -108,6 +109,7 @@ const shared = {
   namespaced: false,
   hasGeneration: true,
   requiresResourceVersionOnUpdate: true,
+  validateCreate: rejectStaticName,
   validate,
   columns: [NAME_COLUMN, column('Webhooks', 'Number of webhooks in the configuration.', 'integer'), AGE_COLUMN],
   cells: (object: Configuration, nowMs: number) => [

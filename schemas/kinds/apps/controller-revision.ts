@@ -1,5 +1,5 @@
 /** ControllerRevisions (apps/v1): the current and past pod templates of a StatefulSet or DaemonSet. */
-import type { IControllerRevision } from 'kubernetes-models/apps/v1';
+import type { IControllerRevision } from '../../api/apps-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { IMMUTABLE, invalid, required } from '../../meta/field-errors.js';

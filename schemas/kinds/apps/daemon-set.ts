@@ -1,5 +1,5 @@
 /** DaemonSets (apps/v1). */
-import type { IDaemonSet, IDaemonSetUpdateStrategy, IRollingUpdateDaemonSet } from 'kubernetes-models/apps/v1';
+import type { IDaemonSet, IDaemonSetUpdateStrategy, IRollingUpdateDaemonSet } from '../../api/apps-v1.js';
 import type { FieldError } from '../../errors.js';
 import { parseInteger } from '../../go/numbers.js';
 import { deepEqual } from '../../meta/deep-equal.js';

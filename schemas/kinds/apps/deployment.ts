@@ -1,5 +1,5 @@
 /** Deployments (apps/v1). */
-import type { IDeployment, IDeploymentStrategy, IRollingUpdateDeployment } from 'kubernetes-models/apps/v1';
+import type { IDeployment, IDeploymentStrategy, IRollingUpdateDeployment } from '../../api/apps-v1.js';
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { ageOf } from '../../meta/human-duration.js';

@@ -1,5 +1,5 @@
 /** ReplicaSets (apps/v1). */
-import type { IReplicaSet } from 'kubernetes-models/apps/v1';
+import type { IReplicaSet } from '../../api/apps-v1.js';
 import type { FieldError } from '../../errors.js';
 import { ageOf } from '../../meta/human-duration.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';

@@ -1,5 +1,5 @@
 /** v1 ReplicationController: the predecessor of ReplicaSet, with equality-based selectors only. */
-import type { IReplicationController } from 'kubernetes-models/v1';
+import type { IReplicationController } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { invalid, required } from '../../meta/field-errors.js';
 import { containsLabels, formatLabels } from '../../meta/label-selector.js';

@@ -1,9 +1,9 @@
 /** Validation of StatefulSets. */
-import type { IStatefulSet, IStatefulSetSpec, IStatefulSetUpdateStrategy } from 'kubernetes-models/apps/v1';
-import type { IPodTemplateSpec } from 'kubernetes-models/v1';
+import type { IStatefulSet, IStatefulSetSpec, IStatefulSetUpdateStrategy } from '../../api/apps-v1.js';
+import type { IPodTemplateSpec } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
-import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
+import { IMMUTABLE, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { asGoStruct, type GoStruct } from '../../meta/go-struct.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Label } from '../../meta/names.js';
@@ -91,24 +91,11 @@ export function validateStatefulSet(object: StatefulSetInput): FieldError[] {
   return errors;
 }
 
-const MUTABLE = [
-  'replicas',
-  'ordinals',
-  'template',
-  'updateStrategy',
-  'revisionHistoryLimit',
-  'persistentVolumeClaimRetentionPolicy',
-  'minReadySeconds',
-];
+const IMMUTABLE_FIELDS = ['selector', 'volumeClaimTemplates', 'serviceName', 'podManagementPolicy'] as const;
 
-function validateChange({ spec }: StatefulSetInput, previous: StatefulSetInput): FieldError[] {
-  const immutableFields = (all: object) =>
-    Object.fromEntries(Object.entries(all).filter(([name]) => !MUTABLE.includes(name)));
-  if (deepEqual(immutableFields(spec), immutableFields(previous.spec))) return [];
-  const mutable = `${MUTABLE.slice(0, -1)
-    .map((name) => `'${name}'`)
-    .join(', ')} and '${MUTABLE.at(-1)}'`;
-  return [forbidden(SPEC, `updates to statefulset spec for fields other than ${mutable} are forbidden`)];
-}
+const validateChange = ({ spec }: StatefulSetInput, previous: StatefulSetInput): FieldError[] =>
+  IMMUTABLE_FIELDS.filter((field) => !deepEqual(spec[field] ?? '', previous.spec[field] ?? '')).map((field) =>
+    invalid(SPEC.child(field), spec[field], IMMUTABLE),
+  );
 
 export const validateStatefulSetUpdate = withObjectErrorsFirst(validateStatefulSet, validateChange);

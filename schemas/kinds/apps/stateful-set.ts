@@ -1,6 +1,6 @@
 /** StatefulSets (apps/v1). */
-import type { IStatefulSet, IStatefulSetSpec } from 'kubernetes-models/apps/v1';
-import type { IPersistentVolumeClaim } from 'kubernetes-models/v1';
+import type { IStatefulSet, IStatefulSetSpec } from '../../api/apps-v1.js';
+import type { IPersistentVolumeClaim } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import type { DefaultedObject, Input, InputObject } from '../input.js';
 import { claimSpecWarnings, defaultClaimSpec } from '../pod/claim-spec.js';
@@ -51,6 +51,10 @@ function applyDefaults(object: InputObject<IStatefulSet>): void {
   spec.template ??= {};
   defaultPodTemplate(spec.template);
   for (const claim of spec.volumeClaimTemplates ?? []) defaultClaim(claim);
+  const { type, rollingUpdate } = spec.updateStrategy!;
+  // A spec that an earlier release stored lacks this default, and may be shared, so it is copied.
+  if (type === 'RollingUpdate' && rollingUpdate && rollingUpdate.maxUnavailable === undefined)
+    object.spec = { ...spec, updateStrategy: { type, rollingUpdate: { ...rollingUpdate, maxUnavailable: 1 } } };
 }
 
 const PARTS = ['readyReplicas', 'currentReplicas', 'updatedReplicas', 'availableReplicas'] as const;
@@ -75,15 +79,6 @@ function warningsOf(object: StatefulSetInput, previous?: StatefulSetInput): stri
   return warnings;
 }
 
-/** Drops the field unless it was already set, because its feature gate is disabled by default. */
-function dropMaxUnavailable(object: StatefulSetInput, previous?: StatefulSetInput): void {
-  const { rollingUpdate } = object.spec?.updateStrategy ?? {};
-  if (rollingUpdate?.maxUnavailable === undefined) return;
-  if (previous?.spec.updateStrategy?.rollingUpdate?.maxUnavailable !== undefined) return;
-  const { maxUnavailable: _, ...rest } = rollingUpdate;
-  object.spec = { ...object.spec, updateStrategy: { ...object.spec.updateStrategy, rollingUpdate: rest } };
-}
-
 export const statefulSet = defineKind<StatefulSetInput>({
   group: 'apps',
   version: 'v1',
@@ -98,13 +93,8 @@ export const statefulSet = defineKind<StatefulSetInput>({
   applyDefaults,
   prepareForCreate(object) {
     object.status = { replicas: 0, availableReplicas: 0 };
-    dropMaxUnavailable(object);
   },
-  prepareForUpdate(next, previous) {
-    STATUS_SUBRESOURCE_RULES.prepareForUpdate(next, previous);
-    dropMaxUnavailable(next, previous);
-  },
-  prepareForStatusUpdate: STATUS_SUBRESOURCE_RULES.prepareForStatusUpdate,
+  ...STATUS_SUBRESOURCE_RULES,
   validate: validateStatefulSet,
   validateUpdate: validateStatefulSetUpdate,
   validateStatusUpdate,

@@ -2,8 +2,8 @@
  * autoscaling/v1 HorizontalPodAutoscaler: a view of the v2 objects that has fields only for CPU utilization. Everything
  * else is carried in annotations, so a round trip through v1 loses nothing.
  */
-import type { IHorizontalPodAutoscaler as IHorizontalPodAutoscalerV1 } from 'kubernetes-models/autoscaling/v1';
-import type { IHorizontalPodAutoscaler, IMetricSpec } from 'kubernetes-models/autoscaling/v2';
+import type { IHorizontalPodAutoscaler as IHorizontalPodAutoscalerV1 } from '../../api/autoscaling-v1.js';
+import type { IHorizontalPodAutoscaler, IMetricSpec } from '../../api/autoscaling-v2.js';
 import type { KubeObject } from '../../meta/object.js';
 import { normalizeObject } from '../../openapi/structural.js';
 import type { Input, InputObject } from '../input.js';

@@ -1,5 +1,5 @@
 /** HorizontalPodAutoscalers (autoscaling/v2). */
-import type { IHorizontalPodAutoscaler, IHorizontalPodAutoscalerSpec } from 'kubernetes-models/autoscaling/v2';
+import type { IHorizontalPodAutoscaler, IHorizontalPodAutoscalerSpec } from '../../api/autoscaling-v2.js';
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
@@ -30,8 +30,8 @@ function applyDefaults(object: InputObject<IHorizontalPodAutoscaler>): void {
 
 function checkReplicas(errors: Errors, { minReplicas, maxReplicas = 0 }: Input<IHorizontalPodAutoscalerSpec>): void {
   const at = SPEC.child('maxReplicas');
-  if (minReplicas !== undefined && minReplicas < 1) {
-    errors.push(invalid(SPEC.child('minReplicas'), minReplicas, 'must be greater than or equal to 1'));
+  if (minReplicas !== undefined && minReplicas < 0) {
+    errors.push(invalid(SPEC.child('minReplicas'), minReplicas, 'must be greater than or equal to 0'));
   }
   if (maxReplicas === 0) errors.push(required(at, 'must be set and greater than 0'));
   else if (maxReplicas < 0) errors.push(invalid(at, maxReplicas, 'must be greater than or equal to 1'));
@@ -65,6 +65,7 @@ export const horizontalPodAutoscaler = defineKind<DefaultedObject<IHorizontalPod
   categories: ['all'],
   subresources: [{ name: 'status', kind: 'HorizontalPodAutoscaler', verbs: STATUS_VERBS }],
   schema: 'io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler',
+  hasGeneration: true,
   applyDefaults,
   prepareForCreate(object) {
     object.status = { desiredReplicas: 0 };
@@ -73,6 +74,9 @@ export const horizontalPodAutoscaler = defineKind<DefaultedObject<IHorizontalPod
   validate,
   validateStatusUpdate({ status = {} }) {
     const errors: Errors = [];
+    status.conditions?.forEach(({ observedGeneration }, i) => {
+      checkNotNegative(errors, STATUS.child('conditions').index(i), 'observedGeneration', observedGeneration);
+    });
     for (const field of ['currentReplicas', 'desiredReplicas'] as const) {
       checkNotNegative(errors, STATUS, field, status[field]);
     }

@@ -3,7 +3,7 @@ import type {
   IHPAScalingPolicy,
   IHPAScalingRules,
   IHorizontalPodAutoscalerBehavior,
-} from 'kubernetes-models/autoscaling/v2';
+} from '../../api/autoscaling-v2.js';
 import { invalid, notSupported, required } from '../../meta/field-errors.js';
 import { milliOf, findQuantityError } from '../../meta/quantity.js';
 import type { Input } from '../input.js';

@@ -5,7 +5,7 @@ import type {
   IMetricValueStatus,
   IPodsMetricSource,
   IResourceMetricSource,
-} from 'kubernetes-models/autoscaling/v2';
+} from '../../api/autoscaling-v2.js';
 import type { Input } from '../input.js';
 
 /** Formats a HorizontalPodAutoscaler's metrics for `kubectl get`, each as `current/target`. */

@@ -5,7 +5,7 @@ import type {
   IMetricSpec,
   IMetricTarget,
   IObjectMetricSource,
-} from 'kubernetes-models/autoscaling/v2';
+} from '../../api/autoscaling-v2.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { pathSegment } from '../../meta/names.js';
 import { milliOf, findQuantityError } from '../../meta/quantity.js';

@@ -1,4 +1,4 @@
-/** metrics.k8s.io/v1beta1: resource usage of nodes and pods. It is measured on request and never stored. */
+/** metrics.k8s.io: resource usage of nodes and pods. It is measured on request and never stored. */
 import type { MeasuredWindow, NodeUsage, PodUsage, ResourceUsage } from '../../messages/node-usage.js';
 import type { KubeObject } from '../../meta/object.js';
 import { formatTime } from '../../meta/time.js';
@@ -10,9 +10,8 @@ type Metrics = HasMetadata & { apiVersion: string; kind: string; window: string 
 type NodeMetrics = Metrics & { usage: Usage };
 type PodMetrics = Metrics & { containers: { name: string; usage: Usage }[] };
 
-const COMMON: Pick<KindDraft, 'group' | 'version' | 'stored' | 'verbs' | 'singular' | 'validate' | 'columns'> = {
+const COMMON: Pick<KindDraft, 'group' | 'stored' | 'verbs' | 'singular' | 'validate' | 'columns'> = {
   group: 'metrics.k8s.io',
-  version: 'v1beta1',
   stored: false,
   verbs: ['get', 'list'],
   singular: '',
@@ -27,26 +26,33 @@ const COMMON: Pick<KindDraft, 'group' | 'version' | 'stored' | 'verbs' | 'singul
 
 const parseAmount = (quantity: string): number => Number.parseInt(quantity, 10);
 
-export const nodeMetrics = defineKind<NodeMetrics>({
-  ...COMMON,
-  kind: 'NodeMetrics',
-  plural: 'nodes',
-  namespaced: false,
-  schema: 'io.k8s.metrics.pkg.apis.metrics.v1beta1.NodeMetrics',
-  cells: ({ metadata, usage, window }) => [metadata.name, usage.cpu, usage.memory, window],
-});
+const nodeMetrics = (version: string) =>
+  defineKind<NodeMetrics>({
+    ...COMMON,
+    version,
+    kind: 'NodeMetrics',
+    plural: 'nodes',
+    namespaced: false,
+    schema: `io.k8s.metrics.pkg.apis.metrics.${version}.NodeMetrics`,
+    cells: ({ metadata, usage, window }) => [metadata.name, usage.cpu, usage.memory, window],
+  });
 
-export const podMetrics = defineKind<PodMetrics>({
-  ...COMMON,
-  kind: 'PodMetrics',
-  plural: 'pods',
-  schema: 'io.k8s.metrics.pkg.apis.metrics.v1beta1.PodMetrics',
-  cells: ({ metadata, containers, window }) => {
-    const sum = (resource: keyof Usage) =>
-      containers.reduce((total, { usage }) => total + parseAmount(usage[resource]), 0);
-    return [metadata.name, `${sum('cpu')}n`, `${sum('memory')}Ki`, window];
-  },
-});
+const podMetrics = (version: string) =>
+  defineKind<PodMetrics>({
+    ...COMMON,
+    version,
+    kind: 'PodMetrics',
+    plural: 'pods',
+    schema: `io.k8s.metrics.pkg.apis.metrics.${version}.PodMetrics`,
+    cells: ({ metadata, containers, window }) => {
+      const sum = (resource: keyof Usage) =>
+        containers.reduce((total, { usage }) => total + parseAmount(usage[resource]), 0);
+      return [metadata.name, `${sum('cpu')}n`, `${sum('memory')}Ki`, window];
+    },
+  });
+
+/** The two versions have the same fields. */
+export const metricsKinds = ['v1', 'v1beta1'].flatMap((version) => [nodeMetrics(version), podMetrics(version)]);
 
 interface Measured {
   readonly name: string;

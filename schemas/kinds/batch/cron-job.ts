@@ -1,5 +1,5 @@
 /** CronJobs (batch/v1). */
-import type { ICronJob, ICronJobSpec, IJobSpec } from 'kubernetes-models/batch/v1';
+import type { ICronJob, ICronJobSpec, IJobSpec } from '../../api/batch-v1.js';
 import type { FieldError } from '../../errors.js';
 import { invalid, notSupported, required } from '../../meta/field-errors.js';
 import { ageOf } from '../../meta/human-duration.js';

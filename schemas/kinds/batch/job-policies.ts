@@ -5,7 +5,7 @@ import type {
   IPodFailurePolicyOnPodConditionsPattern,
   IPodFailurePolicyRule,
   ISuccessPolicyRule,
-} from 'kubernetes-models/batch/v1';
+} from '../../api/batch-v1.js';
 import {
   duplicate,
   invalid,

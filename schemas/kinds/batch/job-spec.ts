@@ -1,5 +1,5 @@
 /** Defaults and validation of a JobSpec, in a Job or in a CronJob's template. */
-import type { IJobSpec } from 'kubernetes-models/batch/v1';
+import type { IJobSpec } from '../../api/batch-v1.js';
 import { invalid, notSupported, pushInvalid, required, tooLong } from '../../meta/field-errors.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import type { Input } from '../input.js';

@@ -1,5 +1,5 @@
 /** The queries that Job status validation makes about an update. */
-import type { IJobSpec, IJobStatus } from 'kubernetes-models/batch/v1';
+import type { IJobSpec, IJobStatus } from '../../api/batch-v1.js';
 import { conditionOf } from '../../meta/conditions.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { Input, JobInput } from '../input.js';

@@ -3,7 +3,7 @@
  * consistency. Most rules apply only if their fields changed, so that a status that predates a rule can still be
  * updated.
  */
-import type { IUncountedTerminatedPods } from 'kubernetes-models/batch/v1';
+import type { IUncountedTerminatedPods } from '../../api/batch-v1.js';
 import type { FieldError } from '../../errors.js';
 import { conditionOf } from '../../meta/conditions.js';
 import { duplicate, IMMUTABLE, invalid, invalidTogether, required } from '../../meta/field-errors.js';

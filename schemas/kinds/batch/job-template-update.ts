@@ -1,5 +1,5 @@
 /** A Job's pod template is immutable, except for a few fields while the Job is suspended and has no pods. */
-import type { IContainer, IPodTemplateSpec } from 'kubernetes-models/v1';
+import type { IContainer, IPodTemplateSpec } from '../../api/core-v1.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { conditionOf } from '../../meta/conditions.js';
 import { IMMUTABLE, invalid } from '../../meta/field-errors.js';

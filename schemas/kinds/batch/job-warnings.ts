@@ -1,5 +1,5 @@
 /** Warnings about Jobs and CronJobs. */
-import type { IJobSpec } from 'kubernetes-models/batch/v1';
+import type { IJobSpec } from '../../api/batch-v1.js';
 import type { HasMetadata, Input } from '../input.js';
 import type { Path } from '../pod/pod-path.js';
 import { templateWarnings } from '../pod/workload-template.js';

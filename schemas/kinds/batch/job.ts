@@ -1,5 +1,5 @@
 /** Jobs (batch/v1). */
-import type { IJob, IJobSpec } from 'kubernetes-models/batch/v1';
+import type { IJob, IJobSpec } from '../../api/batch-v1.js';
 import type { FieldError } from '../../errors.js';
 import { conditionOf } from '../../meta/conditions.js';
 import { deepEqual } from '../../meta/deep-equal.js';

@@ -2,7 +2,7 @@
  * The annotation that records when a CronJob's schedule last changed. Earlier times belonged to another schedule, so
  * they do not count as missed runs.
  */
-import type { ICronJob } from 'kubernetes-models/batch/v1';
+import type { ICronJob } from '../../api/batch-v1.js';
 import type { ObjectMeta } from '../../meta/object.js';
 import { formatTime } from '../../meta/time.js';
 import type { InputObject } from '../input.js';

@@ -2,7 +2,7 @@
  * v1 ComponentStatus. It is deprecated since v1.19, but some users still check the control plane with `kubectl get cs`.
  * Never stored.
  */
-import type { IComponentStatus } from 'kubernetes-models/v1';
+import type { IComponentStatus } from '../../api/core-v1.js';
 import type { KubeObject } from '../../meta/object.js';
 import { column, defineKind, NAME_COLUMN } from '../define-kind.js';
 import type { InputObject } from '../input.js';

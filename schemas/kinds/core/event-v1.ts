@@ -1,5 +1,5 @@
 /** events.k8s.io/v1 Event: a view of the stored v1 Events with renamed fields. */
-import type { IEvent } from 'kubernetes-models/events.k8s.io/v1';
+import type { IEvent } from '../../api/events-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { IMMUTABLE, invalid, required } from '../../meta/field-errors.js';

@@ -20,7 +20,7 @@ function validate({ metadata, spec }: Lease): FieldError[] {
   return errors;
 }
 
-/** Drops the fields for coordinated leader election, which is beta and disabled in v1.36. */
+/** Drops the fields for coordinated leader election, which is beta and disabled in v1.37. */
 function withoutElection(object: Lease): void {
   const { strategy, preferredHolder, ...spec } = object.spec ?? {};
   if (strategy !== undefined || preferredHolder !== undefined) object.spec = spec;

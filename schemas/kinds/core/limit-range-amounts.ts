@@ -1,5 +1,5 @@
 /** Validates that the amounts in one LimitRange item are consistent. */
-import type { ILimitRangeItem } from 'kubernetes-models/v1';
+import type { ILimitRangeItem } from '../../api/core-v1.js';
 import { invalid } from '../../meta/field-errors.js';
 import { canonicalQuantity, compareQuantities, milliOf } from '../../meta/quantity.js';
 import type { Input } from '../input.js';

@@ -1,5 +1,5 @@
 /** v1 LimitRange: the minimum and maximum resources that one object in a namespace may request. */
-import type { ILimitRange, ILimitRangeItem } from 'kubernetes-models/v1';
+import type { ILimitRange, ILimitRangeItem } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { duplicate, forbidden, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';

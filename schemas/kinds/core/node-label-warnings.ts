@@ -1,5 +1,5 @@
 /** Warnings about deprecated node labels. */
-import type { INodeSelectorTerm } from 'kubernetes-models/v1';
+import type { INodeSelectorTerm } from '../../api/core-v1.js';
 import type { Input } from '../input.js';
 import type { Path } from '../pod/pod-path.js';
 

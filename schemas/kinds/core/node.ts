@@ -85,7 +85,7 @@ function validateUpdate(next: Node, previous: Node): FieldError[] {
     errors.push(forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid'));
   }
   if (old.providerID && providerID !== old.providerID) {
-    errors.push(forbidden('spec.providerID', 'node updates may not change providerID except from "" to valid'));
+    errors.push(invalid('spec.providerID', null, `field cannot be ${providerID ? 'modified' : 'cleared'} once set`));
   }
   if ((externalID ?? '') !== (old.externalID ?? '')) errors.push(forbidden('[]', PROTECTED));
   return errors;

@@ -1,5 +1,5 @@
 /** Validation of the scopes that select which objects a ResourceQuota counts. */
-import type { IResourceQuotaSpec, IScopeSelector, IScopedResourceSelectorRequirement } from 'kubernetes-models/v1';
+import type { IResourceQuotaSpec, IScopeSelector, IScopedResourceSelectorRequirement } from '../../api/core-v1.js';
 import { invalid, required } from '../../meta/field-errors.js';
 import type { Input } from '../input.js';
 import type { Errors } from '../pod/pod-field-rules.js';

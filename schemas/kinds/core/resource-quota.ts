@@ -1,5 +1,5 @@
 /** v1 ResourceQuota: limits the total resources of a namespace's objects. */
-import type { IResourceQuota, IResourceQuotaStatus } from 'kubernetes-models/v1';
+import type { IResourceQuota, IResourceQuotaStatus } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { IMMUTABLE, invalid } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';

@@ -1,5 +1,5 @@
 /** node.k8s.io/v1 RuntimeClass. */
-import type { IRuntimeClass } from 'kubernetes-models/node.k8s.io/v1';
+import type { IRuntimeClass } from '../../api/node-v1.js';
 import type { FieldError } from '../../errors.js';
 import { duplicate, IMMUTABLE, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateLabels } from '../../meta/label-selector.js';

@@ -1,9 +1,5 @@
 /** Validates the capacities of devices that several claims can share, and the policies for requesting part of one. */
-import type {
-  ICapacityRequestPolicy,
-  ICapacityRequestPolicyRange,
-  IDeviceCapacity,
-} from 'kubernetes-models/resource.k8s.io/v1';
+import type { ICapacityRequestPolicy, ICapacityRequestPolicyRange, IDeviceCapacity } from '../../api/resource-v1.js';
 import { forbidden, invalid, required } from '../../meta/field-errors.js';
 import { addQuantities, compareQuantities, valueOf } from '../../meta/quantity.js';
 import { checkList } from './device-rules.js';

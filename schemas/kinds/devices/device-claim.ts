@@ -6,7 +6,7 @@ import type {
   IDeviceRequest,
   IDeviceSubRequest,
   IExactDeviceRequest,
-} from 'kubernetes-models/resource.k8s.io/v1';
+} from '../../api/resource-v1.js';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label } from '../../meta/names.js';
 import {

@@ -1,5 +1,5 @@
 /** resource.k8s.io/v1 DeviceClass: a named set of devices that claims can request. */
-import type { IDeviceClassSpec } from 'kubernetes-models/resource.k8s.io/v1';
+import type { IDeviceClassSpec } from '../../api/resource-v1.js';
 import type { FieldError } from '../../errors.js';
 import { invalid } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';

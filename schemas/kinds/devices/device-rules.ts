@@ -1,9 +1,5 @@
 /** Validation shared by the kinds of resource.k8s.io (dynamic resource allocation). */
-import type {
-  IDeviceSelector,
-  IDeviceToleration,
-  IOpaqueDeviceConfiguration,
-} from 'kubernetes-models/resource.k8s.io/v1';
+import type { IDeviceSelector, IDeviceToleration, IOpaqueDeviceConfiguration } from '../../api/resource-v1.js';
 import { duplicate, invalid, notSupported, pushInvalid, required, tooLong, tooMany } from '../../meta/field-errors.js';
 import { dns1123Subdomain, labelValue, qualifiedName, regexMessage } from '../../meta/names.js';
 import type { KubeObject } from '../../meta/object.js';

@@ -1,7 +1,8 @@
 /** The devices of a ResourceSlice. */
-import type { ICounterSet, IDevice, IDeviceAttribute, IDeviceTaint } from 'kubernetes-models/resource.k8s.io/v1';
+import type { ICounterSet, IDevice, IDeviceAttribute, IDeviceTaint } from '../../api/resource-v1.js';
 import { invalid, pushInvalid, required, tooLong, tooMany } from '../../meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import { checkCapacity } from './device-capacity.js';
 import { checkBindingConditions, checkDeviceKey, checkList, checkTaintEffect } from './device-rules.js';
 import { checkLabel, type Errors } from '../pod/pod-field-rules.js';
@@ -78,7 +79,7 @@ function checkAttribute(errors: Errors, path: Path, attribute: IDeviceAttribute)
   if (count !== 1) errors.push(invalid(path, count === 0 ? '' : attribute, 'exactly one value must be specified'));
 }
 
-function checkTaint(errors: Errors, path: Path, { key = '', value, effect }: Partial<IDeviceTaint>): void {
+export function checkTaint(errors: Errors, path: Path, { key = '', value, effect }: Input<IDeviceTaint>): void {
   pushInvalid(errors, path.child('key'), key, qualifiedName(key));
   if (value) pushInvalid(errors, path.child('value'), value, labelValue(value));
   checkTaintEffect(errors, path.child('effect'), effect);

@@ -7,7 +7,7 @@ import type {
   INetworkDeviceData,
   IResourceClaimConsumerReference,
   IResourceClaimStatus,
-} from 'kubernetes-models/resource.k8s.io/v1';
+} from '../../api/resource-v1.js';
 import type { FieldError } from '../../errors.js';
 import { validateConditions } from '../../meta/condition-validation.js';
 import { deepEqual } from '../../meta/deep-equal.js';

@@ -1,5 +1,5 @@
 /** resource.k8s.io/v1 ResourceClaimTemplate: a template from which each pod of a workload gets its own claim. */
-import type { IResourceClaimTemplateSpec } from 'kubernetes-models/resource.k8s.io/v1';
+import type { IResourceClaimTemplateSpec } from '../../api/resource-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, IMMUTABLE, invalid } from '../../meta/field-errors.js';

@@ -1,5 +1,5 @@
 /** resource.k8s.io/v1 ResourceClaim: the devices that pods request, and those allocated to them. */
-import type { IResourceClaimSpec, IResourceClaimStatus } from 'kubernetes-models/resource.k8s.io/v1';
+import type { IResourceClaimSpec, IResourceClaimStatus } from '../../api/resource-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { IMMUTABLE, invalid } from '../../meta/field-errors.js';

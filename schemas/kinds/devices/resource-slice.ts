@@ -1,5 +1,5 @@
 /** resource.k8s.io/v1 ResourceSlice: the devices of a pool, as their driver publishes them. */
-import type { IDevice, IResourcePool, IResourceSliceSpec } from 'kubernetes-models/resource.k8s.io/v1';
+import type { IDevice, IResourcePool, IResourceSliceSpec } from '../../api/resource-v1.js';
 import type { FieldError } from '../../errors.js';
 import { IMMUTABLE, invalid, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
@@ -23,11 +23,10 @@ const COUNTER_SETS_MAX = 8;
 const UNSET_OR_NOT_EMPTY = 'must be either unset or set to a non-empty string';
 const ONE_NODE_SELECTION =
   'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required';
-/** List-valued attributes. In v1.36 they are alpha, as is `nodeAllocatableResourceMappings`. */
+/** List-valued attributes. They are alpha. */
 const LISTS = ['bools', 'ints', 'strings', 'versions'] as const;
 
 function dropAlpha(device: IDevice): void {
-  delete device.nodeAllocatableResourceMappings;
   for (const attribute of Object.values(device.attributes ?? {})) for (const field of LISTS) delete attribute[field];
 }
 
@@ -112,6 +111,7 @@ export const resourceSlice = defineKind<ResourceSlice>({
   hasGeneration: true,
   selectableFields: {
     'spec.nodeName': ({ spec }: ResourceSlice) => spec?.nodeName ?? '',
+    'spec.pool.name': ({ spec }: ResourceSlice) => spec?.pool?.name ?? '',
     'spec.driver': ({ spec }: ResourceSlice) => spec?.driver ?? '',
   },
   applyDefaults(slice: ResourceSlice) {

@@ -1,5 +1,5 @@
 /** apiregistration.k8s.io/v1 APIService: registers the server for an API group and version. */
-import type { IAPIServiceSpec, IAPIServiceStatus } from 'kubernetes-models/apiregistration.k8s.io/v1';
+import type { IAPIServiceSpec, IAPIServiceStatus } from '../../api/apiregistration-v1.js';
 import type { FieldError } from '../../errors.js';
 import { conditionOf } from '../../meta/conditions.js';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';

@@ -26,6 +26,7 @@ const PRIORITIES: Readonly<Record<string, readonly [number, number]>> = {
   'discovery.k8s.io/v1': [16_200, 15],
   'resource.k8s.io/v1': [16_200, 21],
   'flowcontrol.apiserver.k8s.io/v1': [16_100, 21],
+  'storagemigration.k8s.io/v1': [15_800, 15],
 };
 
 /** As in Kubernetes, a group version without a priority is not registered. */

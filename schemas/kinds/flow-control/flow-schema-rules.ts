@@ -1,5 +1,5 @@
 /** Validates the subjects and requests that a FlowSchema matches. */
-import type { IFlowSchema } from 'kubernetes-models/flowcontrol.apiserver.k8s.io/v1';
+import type { IFlowSchema } from '../../api/flowcontrol-v1.js';
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';

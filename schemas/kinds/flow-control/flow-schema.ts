@@ -1,5 +1,5 @@
 /** flowcontrol.apiserver.k8s.io/v1 FlowSchema. */
-import type { IFlowSchema } from 'kubernetes-models/flowcontrol.apiserver.k8s.io/v1';
+import type { IFlowSchema } from '../../api/flowcontrol-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';

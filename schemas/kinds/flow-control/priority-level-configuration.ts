@@ -1,5 +1,5 @@
 /** flowcontrol.apiserver.k8s.io/v1 PriorityLevelConfiguration. */
-import type { IPriorityLevelConfiguration } from 'kubernetes-models/flowcontrol.apiserver.k8s.io/v1';
+import type { IPriorityLevelConfiguration } from '../../api/flowcontrol-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
@@ -74,17 +74,23 @@ function checkQueuing(errors: FieldError[], queuing: Queuing, path: string): voi
 }
 
 function checkResponse(errors: FieldError[], response: Partial<Response>, path: string): void {
-  const { type = '', queuing } = response;
-  const at = `${path}.queuing`;
-  if (type === 'Reject') {
-    if (queuing) errors.push(forbidden(at, 'must be nil if limited.limitResponse.type is not Limited'));
-  } else if (type !== 'Queue') {
-    errors.push(notSupported(`${path}.type`, type, RESPONSES));
-  } else if (queuing) {
-    checkQueuing(errors, queuing, at);
-  } else {
-    errors.push(required(at, 'must not be empty if limited.limitResponse.type is Limited'));
-  }
+  const { type, queuing } = response;
+  if (type && !RESPONSES.includes(type)) errors.push(notSupported(`${path}.type`, type, RESPONSES));
+  if (type === 'Queue' && queuing) checkQueuing(errors, queuing, `${path}.queuing`);
+}
+
+/** Checks that the members of the two unions agree with their `type`. */
+function checkUnions(errors: FieldError[], { type, limited, exempt }: Spec): void {
+  const checkMember = (path: string, member: object | undefined, isSelected: boolean) => {
+    if (!member === isSelected) errors.push(isSelected ? required(path) : forbidden(path, ''));
+  };
+  if (!type) errors.push(required('spec.type'));
+  if (exempt) checkMember('spec.exempt', exempt, type === 'Exempt');
+  checkMember('spec.limited', limited, type === 'Limited');
+  if (!limited) return;
+  const response: Partial<Response> = limited.limitResponse ?? {};
+  if (!response.type) errors.push(required('spec.limited.limitResponse.type'));
+  checkMember('spec.limited.limitResponse.queuing', response.queuing, response.type === 'Queue');
 }
 
 function checkLimited(errors: FieldError[], limited: Limited): void {
@@ -98,18 +104,11 @@ function checkLimited(errors: FieldError[], limited: Limited): void {
 
 function checkSpec(errors: FieldError[], name: string, { type, limited, exempt }: Spec): void {
   if ((name === EXEMPT) !== (type === 'Exempt')) {
-    errors.push(invalid('spec.type', type, "must be 'Exempt' if and only if `name` is 'exempt'"));
+    errors.push(invalid('spec.type', type ?? '', "must be 'Exempt' if and only if `name` is 'exempt'"));
   }
-  if (type === 'Exempt') {
-    if (limited) errors.push(forbidden('spec.limited', 'must be nil if the type is not Limited'));
-    if (exempt) checkShares(errors, exempt, 'spec.exempt');
-  } else if (type === 'Limited') {
-    if (exempt) errors.push(forbidden('spec.exempt', 'must be nil if the type is Limited'));
-    if (limited) checkLimited(errors, limited);
-    else errors.push(required('spec.limited', 'must not be empty when type is Limited'));
-  } else {
-    errors.push(notSupported('spec.type', type ?? '', TYPES));
-  }
+  if (type && !TYPES.includes(type)) errors.push(notSupported('spec.type', type, TYPES));
+  if (type === 'Exempt' && exempt) checkShares(errors, exempt, 'spec.exempt');
+  if (type === 'Limited' && limited) checkLimited(errors, limited);
 }
 
 /** The mandatory levels are fixed, except for the field `exempt` of the level with that name. */
@@ -128,6 +127,7 @@ function validate({ metadata, spec = {} as Spec, status }: PriorityLevel): Field
     errors.push(forbidden('metadata.annotations', `annotation '${ROUND_TRIP}' is forbidden`));
   }
   checkSpec(errors, metadata.name, spec);
+  checkUnions(errors, spec);
   checkMandatory(errors, metadata.name, spec);
   errors.push(...flowConditionErrors(status?.conditions));
   return errors;

@@ -1,5 +1,5 @@
 /** discovery.k8s.io/v1 EndpointSlice. */
-import type { IEndpointSlice } from 'kubernetes-models/discovery.k8s.io/v1';
+import type { IEndpointSlice } from '../../api/discovery-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import {
@@ -86,7 +86,7 @@ function checkHints(errors: FieldError[], hints: readonly { name?: string }[], r
 function checkEndpoint(errors: FieldError[], endpoint: Partial<Endpoint>, type: string, path: string): void {
   const { addresses = [], nodeName, hostname, hints } = endpoint;
   const listPath = `${path}.addresses`;
-  if (addresses.length === 0) errors.push(required(listPath, 'must contain at least 1 address'));
+  if (addresses.length === 0) errors.push(required(listPath));
   if (addresses.length > ADDRESSES_MAX) errors.push(tooMany(listPath, addresses.length, ADDRESSES_MAX));
   for (const [i, address] of addresses.entries()) {
     if (type === 'FQDN') checkDomain(errors, address, `${listPath}[${i}]`);

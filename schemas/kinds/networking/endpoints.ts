@@ -1,5 +1,5 @@
 /** v1 Endpoints: the predecessor of EndpointSlices. */
-import type { IEndpoints } from 'kubernetes-models/v1';
+import type { IEndpoints } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';

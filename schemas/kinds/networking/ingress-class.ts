@@ -1,5 +1,5 @@
 /** networking.k8s.io/v1 IngressClass. */
-import type { IIngressClass } from 'kubernetes-models/networking.k8s.io/v1';
+import type { IIngressClass } from '../../api/networking-v1.js';
 import type { FieldError } from '../../errors.js';
 import {
   forbidden,

@@ -1,5 +1,5 @@
 /** networking.k8s.io/v1 Ingress. */
-import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
+import type { IIngress } from '../../api/networking-v1.js';
 import type { FieldError } from '../../errors.js';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';

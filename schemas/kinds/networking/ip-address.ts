@@ -1,5 +1,5 @@
 /** networking.k8s.io/v1 IPAddress, and Troupe's own NodePort, which reserves a port in the same way. */
-import type { IIPAddress } from 'kubernetes-models/networking.k8s.io/v1';
+import type { IIPAddress } from '../../api/networking-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { IMMUTABLE, invalid, pushInvalid, required } from '../../meta/field-errors.js';

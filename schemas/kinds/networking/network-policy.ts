@@ -1,5 +1,5 @@
 /** networking.k8s.io/v1 NetworkPolicy. */
-import type { INetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1';
+import type { INetworkPolicy } from '../../api/networking-v1.js';
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { containsIp, parseIpRange } from '../../go/ip-address.js';
@@ -47,7 +47,7 @@ function checkPort(errors: FieldError[], { protocol, port, endPort }: Port, path
   if (typeof port === 'number') {
     pushInvalid(errors, `${path}.port`, port, portNumber(port));
     if (endPort === undefined) return;
-    if (endPort < port) errors.push(invalid(endPath, port, 'must be greater than or equal to `port`'));
+    if (endPort < port) errors.push(invalid(endPath, endPort, 'must be greater than or equal to `port`'));
     pushInvalid(errors, endPath, endPort, portNumber(endPort));
     return;
   }

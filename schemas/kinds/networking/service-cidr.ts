@@ -1,5 +1,5 @@
 /** networking.k8s.io/v1 ServiceCIDR. */
-import type { IServiceCIDR } from 'kubernetes-models/networking.k8s.io/v1';
+import type { IServiceCIDR } from '../../api/networking-v1.js';
 import type { FieldError } from '../../errors.js';
 import { IMMUTABLE, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import type { KubeObject } from '../../meta/object.js';

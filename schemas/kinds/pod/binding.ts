@@ -1,5 +1,5 @@
 /** v1 Binding: a request to assign a pod to a node. Never stored. */
-import type { IBinding } from 'kubernetes-models/v1';
+import type { IBinding } from '../../api/core-v1.js';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';
 import type { InputObject } from '../input.js';
 

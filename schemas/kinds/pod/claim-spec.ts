@@ -2,7 +2,7 @@
  * Defaults and validation of a PersistentVolumeClaimSpec: in a claim, a StatefulSet's claim template, or a pod's
  * ephemeral volume.
  */
-import type { IPersistentVolumeClaimSpec, ITypedObjectReference } from 'kubernetes-models/v1';
+import type { IPersistentVolumeClaimSpec, ITypedObjectReference } from '../../api/core-v1.js';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateLabelSelector } from '../../meta/label-selector.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';

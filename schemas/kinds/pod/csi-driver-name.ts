@@ -6,8 +6,13 @@ import type { Path } from './pod-path.js';
 
 const LENGTH_MAX = 63;
 
-export function checkCsiDriverName(errors: Errors, path: Path, name: string | undefined): void {
+export function checkCsiDriverName(
+  errors: Errors,
+  path: Path,
+  name: string | undefined,
+  reword = (text: string) => text,
+): void {
   if (!name) return void errors.push(required(path));
   if (name.length > LENGTH_MAX) errors.push(tooLong(path, '', LENGTH_MAX));
-  pushInvalid(errors, path, name, dns1123Subdomain(name.toLowerCase()));
+  pushInvalid(errors, path, name, dns1123Subdomain(name.toLowerCase()).map(reword));
 }

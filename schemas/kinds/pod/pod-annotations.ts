@@ -1,5 +1,5 @@
 /** Validation of the pod annotations that Kubernetes or Troupe interprets. */
-import type { IPodSpec } from 'kubernetes-models/v1';
+import type { IPodSpec } from '../../api/core-v1.js';
 import { forbidden, invalid } from '../../meta/field-errors.js';
 import type { PodSpec } from '../../meta/object.js';
 import { CONTAINER_OPTIONS } from '../../stacks/container-options.js';

@@ -33,7 +33,8 @@ function limitsPerContainer({ containers, initContainers = [] }: PodSpec): reado
 /** The pod is unlimited in a resource if any container is, unless it has a pod-level limit. */
 export function podCgroupResourcesOf(pod: Pod): PodCgroupResources {
   const { spec } = pod;
-  if (qosClassOf(pod) === 'BestEffort') return { cpuMillis: 0, cpuMillisMax: undefined, memoryBytesMax: undefined };
+  if ((pod.status?.qosClass ?? qosClassOf(pod)) === 'BestEffort')
+    return { cpuMillis: 0, cpuMillisMax: undefined, memoryBytesMax: undefined };
   const limits = podLimits(spec);
   const turns = limitsPerContainer(spec);
   const whole = amountsOf(spec.resources?.limits);

@@ -1,5 +1,5 @@
 /** The columns of `kubectl get pods`, computed exactly as Kubernetes' printer does. */
-import type { IContainerState, IContainerStateTerminated, IContainerStatus } from 'kubernetes-models/v1';
+import type { IContainerState, IContainerStateTerminated, IContainerStatus } from '../../api/core-v1.js';
 import { ageOf, durationSince } from '../../meta/human-duration.js';
 import { isTerminalPhase } from '../../meta/pod-phase.js';
 import { parseTime } from '../../meta/time.js';

@@ -1,5 +1,5 @@
 /** Validation of a container's restart policy, restart rules and resize policy. */
-import type { IContainer, IContainerResizePolicy, IContainerRestartRule } from 'kubernetes-models/v1';
+import type { IContainer, IContainerResizePolicy, IContainerRestartRule } from '../../api/core-v1.js';
 import { duplicate, invalid, notSupported, required, tooMany } from '../../meta/field-errors.js';
 import type { Input } from '../input.js';
 import { checkOneOf, type Errors } from './pod-field-rules.js';

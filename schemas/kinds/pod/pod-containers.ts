@@ -1,5 +1,5 @@
 /** Validation of containers, init containers and ephemeral containers. */
-import type { IContainer, IContainerPort, IEphemeralContainer, IPodSpec } from 'kubernetes-models/v1';
+import type { IContainer, IContainerPort, IEphemeralContainer, IPodSpec } from '../../api/core-v1.js';
 import { trimSpace } from '../../go/strings.js';
 import { duplicate, forbidden, invalid, notFound, pushInvalid, required } from '../../meta/field-errors.js';
 import { portName, portNumber } from '../../meta/names.js';

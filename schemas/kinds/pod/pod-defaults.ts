@@ -7,10 +7,10 @@ import type {
   IPodSpec,
   IPodStatus,
   IProbe,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import type { Input } from '../input.js';
 import { pullPolicyOf } from './pod-image-pull-policy.js';
-import { canonicalizeResources, defaultPodLevelResources, defaultRequestsFromLimits } from './pod-resource-defaults.js';
+import { canonicalizeResources, defaultRequestsFromLimits } from './pod-resource-defaults.js';
 import { defaultVolume } from './pod-volume-defaults.js';
 
 function defaultHttpGet(action: Input<IHTTPGetAction>): void {
@@ -27,7 +27,7 @@ function defaultProbe(probe: Input<IProbe>): void {
   if (probe.grpc) probe.grpc.service ??= '';
 }
 
-/** Drops `lifecycle.stopSignal`, as Kubernetes 1.36 does because the feature is alpha. */
+/** Drops `lifecycle.stopSignal`, as Kubernetes does because the feature is alpha. */
 function dropStopSignal(container: Input<IContainer>): void {
   const { stopSignal: _, ...kept } = container.lifecycle ?? {};
   if (Object.keys(kept).length > 0) container.lifecycle = kept;
@@ -115,7 +115,6 @@ export function defaultPod(pod: { spec?: Input<IPodSpec>; status?: Input<IPodSta
   if (spec.initContainers) {
     for (const { resources } of spec.initContainers) if (resources) defaultRequestsFromLimits(resources);
   }
-  if (spec.resources) defaultPodLevelResources(spec);
   spec.enableServiceLinks ??= true;
   if (spec.terminationGracePeriodSeconds! < 0) spec.terminationGracePeriodSeconds = 1;
   if (pod.status) mirrorAddresses(pod);

@@ -1,5 +1,5 @@
 /** Validation of a pod's dnsConfig and hostAliases. */
-import type { IHostAlias, IPodDNSConfig } from 'kubernetes-models/v1';
+import type { IHostAlias, IPodDNSConfig } from '../../api/core-v1.js';
 import { invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain, underscoredSubdomain } from '../../meta/names.js';
 import type { Input } from '../input.js';

@@ -7,7 +7,7 @@ import type {
   IEnvVar,
   IFileKeySelector,
   IPodSpec,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import { invalid, notFound, pushInvalid, required } from '../../meta/field-errors.js';
 import { configMapKey, dns1123Subdomain, envVarName } from '../../meta/names.js';
 import type { Input } from '../input.js';

@@ -1,5 +1,5 @@
 /** References from environment variables and downward API files to a pod's own fields and resources. */
-import type { IObjectFieldSelector, IResourceFieldSelector } from 'kubernetes-models/v1';
+import type { IObjectFieldSelector, IResourceFieldSelector } from '../../api/core-v1.js';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { qualifiedName } from '../../meta/names.js';
 import { canonicalQuantity } from '../../meta/quantity.js';

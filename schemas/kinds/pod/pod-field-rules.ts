@@ -1,5 +1,5 @@
 /** Validators for single values, shared by several parts of a PodSpec. Each appends to `errors`. */
-import type { IVolume } from 'kubernetes-models/v1';
+import type { IVolume } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain, portName, portNumber, qualifiedName, rangeMessage } from '../../meta/names.js';

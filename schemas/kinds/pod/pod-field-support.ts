@@ -1,5 +1,5 @@
 /**
- * How Troupe handles every field of a PodSpec. A field is either applied (by the node agent, the scheduler or a
+ * How Troupe handles every stored field of a PodSpec. A field is either applied (by the node agent, the scheduler or a
  * controller) or has a limitation, which causes a warning on write and an event on the pod. A test compares this table
  * with the OpenAPI schema and with docs/reference/pod-fields.md.
  */
@@ -109,8 +109,7 @@ export const podFieldSupport = {
     },
   },
   VolumeProjection: {
-    applied: 'configMap downwardAPI secret serviceAccountToken',
-    limited: { clusterTrustBundle: unsupportedSource('a ConfigMap'), podCertificate: unsupportedSource('a Secret') },
+    applied: 'clusterTrustBundle configMap downwardAPI podCertificate secret serviceAccountToken',
   },
 
   Container: { applied: CONTAINER },
@@ -156,6 +155,7 @@ export const podFieldSupport = {
   PodDNSConfigOption: { applied: 'name value' },
   PodReadinessGate: { applied: 'conditionType' },
 
+  ClusterTrustBundleProjection: { applied: 'labelSelector name optional path signerName' },
   ConfigMapProjection: { applied: 'items name optional' },
   ConfigMapVolumeSource: { applied: 'defaultMode items name optional' },
   CSIVolumeSource: { applied: 'driver fsType nodePublishSecretRef readOnly volumeAttributes' },
@@ -168,6 +168,10 @@ export const podFieldSupport = {
   KeyToPath: { applied: 'key mode path' },
   NFSVolumeSource: { applied: 'path readOnly server' },
   PersistentVolumeClaimVolumeSource: { applied: 'claimName readOnly' },
+  PodCertificateProjection: {
+    applied:
+      'certificateChainPath credentialBundlePath keyPath keyType maxExpirationSeconds signerName userAnnotations',
+  },
   ProjectedVolumeSource: { applied: 'defaultMode sources' },
   SecretProjection: { applied: 'items name optional' },
   SecretVolumeSource: { applied: 'defaultMode items optional secretName' },

@@ -1,7 +1,7 @@
 /**
  * matchLabelKeys and mismatchLabelKeys become expressions of the selectors when a pod is created (KEP-3633, KEP-3243).
  */
-import type { IPodAffinityTerm, IPodSpec } from 'kubernetes-models/v1';
+import type { IPodAffinityTerm, IPodSpec } from '../../api/core-v1.js';
 import type { SelectorInput } from '../../meta/label-selector.js';
 import type { Input } from '../input.js';
 

@@ -1,5 +1,5 @@
 /** Validation of `volumeMounts` and `volumeDevices`. */
-import type { IContainer, IVolumeDevice, IVolumeMount } from 'kubernetes-models/v1';
+import type { IContainer, IVolumeDevice, IVolumeMount } from '../../api/core-v1.js';
 import { forbidden, invalid, notFound, notSupported, required } from '../../meta/field-errors.js';
 import type { Input } from '../input.js';
 import { checkDescendingPath, type Errors, type PodScope } from './pod-field-rules.js';

@@ -1,5 +1,5 @@
 /** Validation of probes and lifecycle hooks. */
-import type { IContainer, IHTTPGetAction, ILifecycleHandler, IProbe, ISleepAction } from 'kubernetes-models/v1';
+import type { IContainer, IHTTPGetAction, ILifecycleHandler, IProbe, ISleepAction } from '../../api/core-v1.js';
 import { forbidden, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { httpHeaderName } from '../../meta/names.js';
 import type { Input, With } from '../input.js';

@@ -2,15 +2,17 @@
  * The resize subresource, which changes the cpu and memory of containers or of the whole pod in place (KEP-1287,
  * KEP-5419).
  */
-import type { IContainer, IPodSpec, IResourceRequirements } from 'kubernetes-models/v1';
+import type { IContainer, IPodSpec, IResourceRequirements } from '../../api/core-v1.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, invalid } from '../../meta/field-errors.js';
 import type { Input, PodInput } from '../input.js';
 import type { TargetRules } from '../kind.js';
 import { MIRROR } from './pod-annotations.js';
+import { defaultPod } from './pod-defaults.js';
 import type { Errors } from './pod-field-rules.js';
 import { type Path, SPEC } from './pod-path.js';
 import { qosClassOf } from './pod-qos.js';
+import { completePodLevelResources } from './pod-resource-defaults.js';
 import { validatePod } from './pod-validation.js';
 
 /**
@@ -75,10 +77,6 @@ function checkPodLevelResources(
   previous: Input<IResourceRequirements> | undefined,
 ): void {
   const path = SPEC.child('resources');
-  if (previous && !next) {
-    errors.push(forbidden(path, 'pod-level resources cannot be removed'));
-    return;
-  }
   checkRemoved(errors, path, 'pod-level ', next, previous);
   if (!areOthersAlike(next, previous))
     errors.push(forbidden(SPEC, 'only cpu and memory resources are mutable at pod-level'));
@@ -133,13 +131,17 @@ export const resizeRules: TargetRules<PodInput> = {
     const containers = withNewResources(next.spec.containers, previous.spec.containers);
     const initContainers = withNewResources(next.spec.initContainers, previous.spec.initContainers);
     const { resources: _, ...spec } = previous.spec;
-    const { resources } = next.spec;
+    const { resources = previous.spec.resources } = next.spec;
     next.spec = {
       ...spec,
       containers,
       ...(initContainers ? { initContainers } : {}),
       ...(resources ? { resources } : {}),
     };
+    if (resources) {
+      defaultPod(next);
+      next.spec.resources = completePodLevelResources(next.spec);
+    }
     next.status = previous.status;
     next.metadata.ownerReferences = previous.metadata.ownerReferences;
     next.metadata.finalizers = previous.metadata.finalizers;

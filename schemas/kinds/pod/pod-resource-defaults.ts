@@ -1,5 +1,5 @@
 /** Canonicalizes resource lists, and derives default requests from limits and pod-level resources from containers. */
-import type { IPodSpec } from 'kubernetes-models/v1';
+import type { IPodSpec } from '../../api/core-v1.js';
 import { addQuantities, canonicalQuantity, compareQuantities, milliOf, quantityOfMilli } from '../../meta/quantity.js';
 import type { Input } from '../input.js';
 
@@ -82,21 +82,26 @@ export const isHugePages = (name: string) => name.startsWith('hugepages-');
 /** The resources allowed in `spec.resources` (KEP-2837). */
 export const isPodLevelResource = (name: string) => name === 'cpu' || name === 'memory' || isHugePages(name);
 
-/** Pod-level requests default to the containers' total, or else to the pod-level limits. */
-export function defaultPodLevelResources(spec: Input<IPodSpec>): void {
-  const resources = spec.resources as Requirements;
-  if (!resources.limits && !resources.requests) return;
-  for (const [name, need] of Object.entries(aggregateContainers(spec, 'limits'))) {
-    if (!isHugePages(name) || resources.requests?.[name] !== undefined) continue;
-    resources.limits ??= {};
-    resources.limits[name] ??= need;
-  }
-  if (!resources.limits || Object.keys(resources.limits).length === 0) return;
-  const requests = { ...resources.requests };
-  for (const [name, need] of Object.entries(aggregateContainers(spec, 'requests'))) {
+/**
+ * Returns the complete pod-level resources of a spec whose containers have their defaults. Requests default to the
+ * containers' total, or else to the pod-level limits. Limits default to the containers' total if all of them have one.
+ */
+export function completePodLevelResources(spec: Input<IPodSpec>): Input<IPodSpec>['resources'] {
+  const given = (spec.resources ?? {}) as Requirements;
+  const [requests, limits] = [{ ...given.requests }, { ...given.limits }];
+  if (Object.keys({ ...requests, ...limits }).length === 0) return spec.resources;
+  const containerLimits = aggregateContainers(spec, 'limits');
+  for (const [name, need] of Object.entries(containerLimits))
+    if (isHugePages(name) && requests[name] === undefined) limits[name] ??= need;
+  for (const [name, need] of Object.entries(aggregateContainers(spec, 'requests')))
     if (isPodLevelResource(name) && !isHugePages(name)) requests[name] ??= need;
+  for (const [name, limit] of Object.entries(limits)) if (isPodLevelResource(name)) requests[name] ??= limit;
+  const containers = [...(spec.initContainers ?? []), ...(spec.containers ?? []), ...(spec.ephemeralContainers ?? [])];
+  for (const [name, request] of Object.entries(requests)) {
+    const total = isPodLevelResource(name) ? containerLimits[name] : undefined;
+    if (total !== undefined && containers.every(({ resources }) => resources?.limits?.[name] !== undefined))
+      limits[name] ??= compareQuantities(request, total) > 0 ? request : total;
   }
-  for (const [name, limit] of Object.entries(resources.limits)) if (isPodLevelResource(name)) requests[name] ??= limit;
-  // Write only if something was added, because a complete spec may be shared and frozen.
-  if (Object.keys(requests).length > Object.keys(resources.requests ?? {}).length) resources.requests = requests;
+  const lists = Object.entries({ limits, requests }).filter(([, list]) => Object.keys(list).length > 0);
+  return { ...spec.resources, ...Object.fromEntries(lists) };
 }

@@ -1,5 +1,5 @@
 /** Validation of container-level and pod-level resource requests and limits. */
-import type { IPodSpec, IResourceClaim, IResourceRequirements } from 'kubernetes-models/v1';
+import type { IPodSpec, IResourceClaim, IResourceRequirements } from '../../api/core-v1.js';
 import { duplicate, forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label } from '../../meta/names.js';
 import {

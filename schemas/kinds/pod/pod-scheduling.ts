@@ -9,7 +9,7 @@ import type {
   IPodAffinityTerm,
   IToleration,
   ITopologySpreadConstraint,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import { duplicate, forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateLabelSelector, type SelectorInput } from '../../meta/label-selector.js';
 import { dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from '../../meta/names.js';

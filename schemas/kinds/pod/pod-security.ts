@@ -6,7 +6,7 @@ import type {
   ISeccompProfile,
   ISecurityContext,
   ISysctl,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import { trimSpace } from '../../go/strings.js';
 import { duplicate, forbidden, invalid, notSupported, required, tooLong } from '../../meta/field-errors.js';
 import { asGoStruct, type GoStruct } from '../../meta/go-struct.js';
@@ -110,17 +110,13 @@ export function checkPodSecurityContext(
   checkId(errors, path, 'runAsUser', context.runAsUser);
   checkId(errors, path, 'runAsGroup', context.runAsGroup);
   checkIds(errors, path, 'supplementalGroups', context.supplementalGroups);
-  if (spec.shareProcessNamespace && spec.hostPID) {
-    const reason = 'ShareProcessNamespace and HostPID cannot both be enabled';
-    errors.push(invalid(path.child('shareProcessNamespace'), true, reason));
-  }
   if (context.sysctls) checkSysctls(errors, path.child('sysctls'), context.sysctls, spec);
   checkOneOf(errors, path, 'fsGroupChangePolicy', context.fsGroupChangePolicy, ['Always', 'OnRootMismatch']);
   if (context.seccompProfile) checkSeccomp(errors, path.child('seccompProfile'), context.seccompProfile);
   if (context.windowsOptions) checkWindowsOptions(errors, path.child('windowsOptions'), context.windowsOptions);
   if (context.appArmorProfile) checkAppArmor(errors, path.child('appArmorProfile'), context.appArmorProfile);
   checkOneOf(errors, path, 'supplementalGroupsPolicy', context.supplementalGroupsPolicy, ['Merge', 'Strict']);
-  checkOneOf(errors, path, 'seLinuxChangePolicy', context.seLinuxChangePolicy, ['Recursive']);
+  checkOneOf(errors, path, 'seLinuxChangePolicy', context.seLinuxChangePolicy, ['MountOption', 'Recursive']);
 }
 
 function checkEscalation(errors: Errors, path: Path, context: Input<ISecurityContext>): void {

@@ -1,5 +1,5 @@
 /** A pod's initial status, and the rules for status updates. */
-import type { IContainer, IContainerStatus, IPodCondition, IPodSpec, IPodStatus } from 'kubernetes-models/v1';
+import type { IContainer, IContainerStatus, IPodCondition, IPodSpec, IPodStatus } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { duplicate, forbidden, IMMUTABLE, invalid, pushInvalid } from '../../meta/field-errors.js';
@@ -36,24 +36,29 @@ function withGenerations(
   });
 }
 
+const CLAIM_FIELDS = ['resourceClaimStatuses', 'extendedResourceClaimStatus'] as const;
+
 /** Resets in place on `next` everything except the status, labels, annotations and finalizers. */
 export function preparePodStatusUpdate(next: PodInput, previous: PodInput): void {
   next.spec = previous.spec;
   next.metadata.ownerReferences = previous.metadata.ownerReferences;
   const { status = {} } = next;
   const before = previous.status ?? {};
+  // Clients that do not know these fields would clear them, and the pod's claims could never be released.
+  const omitted = CLAIM_FIELDS.filter((field) => before[field] && !status[field]);
   const conditions = withGenerations(status.conditions, before.conditions);
   const qosClass = status.qosClass || before.qosClass;
   const observedGeneration = status.observedGeneration || before.observedGeneration;
   if (
     next.status &&
+    omitted.length === 0 &&
     conditions === status.conditions &&
     qosClass === status.qosClass &&
     observedGeneration === status.observedGeneration
   ) {
     return;
   }
-  next.status = { ...status };
+  next.status = { ...status, ...Object.fromEntries(omitted.map((field) => [field, before[field]])) };
   if (conditions) next.status.conditions = conditions;
   if (qosClass) next.status.qosClass = qosClass;
   if (observedGeneration) next.status.observedGeneration = observedGeneration;
@@ -115,11 +120,16 @@ function checkAddresses(errors: Errors, path: Path, list: readonly { ip?: string
   });
 }
 
+/** An image may name a higher user ID than a pod spec can. */
+const UID_MAX = 2 ** 32 - 1;
+
 function checkUsers(errors: Errors, field: string, statuses: readonly Input<IContainerStatus>[] | undefined): void {
   statuses?.forEach(({ user }, i) => {
     if (!user?.linux) return;
-    const path = STATUS.child(field).index(i).child('linux');
-    checkId(errors, path, 'uid', user.linux.uid);
+    const path = STATUS.child(field).index(i).child('user').child('linux');
+    const { uid = 0 } = user.linux;
+    if (uid < 0 || uid > UID_MAX)
+      errors.push(invalid(path.child('uid'), uid, `must be between 0 and ${UID_MAX}, inclusive`));
     checkId(errors, path, 'gid', user.linux.gid);
     checkIds(errors, path, 'supplementalGroups', user.linux.supplementalGroups);
   });

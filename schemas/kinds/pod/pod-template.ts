@@ -1,5 +1,5 @@
 /** v1 PodTemplate: a standalone pod template. */
-import type { IPodTemplate } from 'kubernetes-models/v1';
+import type { IPodTemplate } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { formatLabels } from '../../meta/label-selector.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';

@@ -28,8 +28,7 @@ const NESTED: Partial<Record<TypeName, Readonly<Record<string, TypeName>>>> = {
   Container: CONTAINER,
   EphemeralContainer: CONTAINER,
   Lifecycle: { postStart: 'LifecycleHandler', preStop: 'LifecycleHandler' },
-  Volume: { emptyDir: 'EmptyDirVolumeSource', projected: 'ProjectedVolumeSource' },
-  ProjectedVolumeSource: { sources: 'VolumeProjection' },
+  Volume: { emptyDir: 'EmptyDirVolumeSource' },
 };
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;

@@ -1,5 +1,5 @@
 /** Validation of pod updates. Nearly all of a pod's spec is immutable. */
-import type { IContainer, INodeAffinity, IPodSchedulingGate, IPodSpec, IToleration } from 'kubernetes-models/v1';
+import type { IContainer, INodeAffinity, IPodSchedulingGate, IPodSpec, IToleration } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { trimSpace } from '../../go/strings.js';
 import { deepEqual } from '../../meta/deep-equal.js';

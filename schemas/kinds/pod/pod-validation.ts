@@ -6,7 +6,7 @@ import type {
   IPodSpec,
   IPodTemplateSpec,
   IVolume,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { asGoStruct, type GoStruct } from '../../meta/go-struct.js';
@@ -131,6 +131,10 @@ function checkSpecMiddle(errors: Errors, path: Path, spec: Input<IPodSpec>, isPo
   if (spec.securityContext) {
     checkPodSecurityContext(errors, path.child('securityContext'), spec.securityContext, spec);
   }
+  if (spec.shareProcessNamespace && spec.hostPID) {
+    const reason = 'ShareProcessNamespace and HostPID cannot both be enabled';
+    errors.push(invalid(path.child('shareProcessNamespace'), true, reason));
+  }
   if (spec.affinity) checkAffinity(errors, path.child('affinity'), spec.affinity);
   if (spec.dnsConfig || spec.dnsPolicy === 'None') {
     checkDns(errors, path.child('dnsConfig'), spec.dnsPolicy, spec.dnsConfig);
@@ -155,7 +159,7 @@ function checkPodSpec(
   if (spec.terminationGracePeriodSeconds === undefined) {
     errors.push(required(path.child('terminationGracePeriodSeconds')));
   }
-  const volumes = checkVolumes(errors, path.child('volumes'), spec.volumes, podName, isPod);
+  const volumes = checkVolumes(errors, path.child('volumes'), spec.volumes, podName);
   const claims = spec.resourceClaims;
   const scope: PodScope = {
     volumes,

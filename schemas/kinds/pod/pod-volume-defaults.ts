@@ -6,7 +6,7 @@ import type {
   IProjectedVolumeSource,
   IRBDVolumeSource,
   IVolume,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import { canonicalQuantity } from '../../meta/quantity.js';
 import type { Input } from '../input.js';
 import { pullPolicyOf } from './pod-image-pull-policy.js';

@@ -10,10 +10,11 @@ import type {
   IKeyToPath,
   IPersistentVolumeClaimVolumeSource,
   ISecretVolumeSource,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { canonicalQuantity, valueOf } from '../../meta/quantity.js';
 import type { Input } from '../input.js';
+import { ratcheted } from '../ratcheting.js';
 import { checkFieldRef, checkResourceFieldRef, VOLUME_FIELDS } from './pod-field-refs.js';
 import {
   checkEnum,
@@ -89,8 +90,8 @@ export function checkClaim(errors: Errors, path: Path, source: Input<IPersistent
   checkRequired(errors, path, 'claimName', source.claimName);
 }
 
-export function checkImage(errors: Errors, path: Path, source: Input<IImageVolumeSource>, isPod: boolean): void {
-  if (isPod) checkRequired(errors, path, 'reference', source.reference);
+export function checkImage(errors: Errors, path: Path, source: Input<IImageVolumeSource>): void {
+  if (!source.reference) errors.push(ratcheted(required(path.child('reference'))));
   checkEnum(errors, path, 'pullPolicy', source.pullPolicy, ['Always', 'IfNotPresent', 'Never']);
 }
 

@@ -6,14 +6,17 @@ import type {
   IProjectedVolumeSource,
   IServiceAccountTokenProjection,
   IVolumeProjection,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import { forbidden, invalid, required } from '../../meta/field-errors.js';
 import { validateLabelSelector, validateLabels } from '../../meta/label-selector.js';
 import type { Input } from '../input.js';
+import { ratcheted } from '../ratcheting.js';
 import { checkClaimSpec } from './claim-spec.js';
+import { CERTIFICATE_PATHS, checkPodCertificate } from './pod-certificate-rules.js';
 import { checkFileMode, checkLocalPath, checkRequired, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 import { checkDownwardFile, checkKeyToPath } from './pod-volume-local.js';
+import { checkSignerName, trustBundleNameRule } from './signer-name.js';
 
 const TOKEN_SECONDS_MIN = 600;
 const TOKEN_SECONDS_MAX = 2 ** 32;
@@ -61,12 +64,16 @@ function checkTrustBundle(errors: Errors, path: Path, bundle: Input<IClusterTrus
     errors.push(invalid(path, bundle, 'only one of name and signerName may be used'));
   } else if (name !== undefined) {
     if (name === '') errors.push(required(path.child('name'), 'must be a valid object name'));
+    const signer = name.slice(0, Math.max(name.lastIndexOf(':'), 0)).replaceAll(':', '/');
+    for (const message of trustBundleNameRule(signer)(name))
+      errors.push(invalid(path.child('name'), name, `not a valid clustertrustbundlename: ${message}`));
     if (bundle.labelSelector) {
       const reason = 'labelSelector must be unset if name is specified';
       errors.push(invalid(path.child('labelSelector'), bundle.labelSelector, reason));
     }
   } else if (signerName !== undefined) {
     if (signerName === '') errors.push(required(path.child('signerName'), 'must be a valid signer name'));
+    checkSignerName(errors, path.child('signerName'), signerName);
     errors.push(...validateLabelSelector(bundle.labelSelector, String(path.child('labelSelector'))));
   } else {
     errors.push(required(path, 'either name or signerName must be specified'));
@@ -82,7 +89,7 @@ function checkSource(
   source: Input<IVolumeProjection>,
   seen: Set<string>,
 ): void {
-  const { secret, configMap, downwardAPI, serviceAccountToken, clusterTrustBundle } = source;
+  const { secret, configMap, downwardAPI, serviceAccountToken, clusterTrustBundle, podCertificate } = source;
   let sources = 0;
   if (secret && ++sources) checkKeys(errors, volume, path.child('secret'), secret, seen);
   if (configMap && ++sources) checkKeys(errors, volume, path.child('configMap'), configMap, seen);
@@ -95,10 +102,19 @@ function checkSource(
   if (serviceAccountToken && ++sources) {
     checkToken(errors, volume, path.child('serviceAccountToken'), serviceAccountToken);
   }
+  // Earlier releases stored these two sources with fewer checks.
+  const newer: Errors = [];
   if (clusterTrustBundle && ++sources) {
-    checkTrustBundle(errors, path.child('clusterTrustBundle'), clusterTrustBundle);
-    notePath(errors, volume, seen, clusterTrustBundle.path, clusterTrustBundle.path);
+    const { path: file = '' } = clusterTrustBundle;
+    checkTrustBundle(newer, path.child('clusterTrustBundle'), clusterTrustBundle);
+    if (seen.has(file)) newer.push(invalid(volume, file, 'conflicting duplicate paths'));
+    seen.add(file);
   }
+  if (podCertificate && ++sources) {
+    checkPodCertificate(newer, path.child('podCertificate'), podCertificate);
+    for (const field of CERTIFICATE_PATHS) notePath(newer, volume, seen, podCertificate[field], podCertificate[field]);
+  }
+  for (const error of newer) errors.push(ratcheted(error));
   if (sources > 1) errors.push(forbidden(path, 'may not specify more than 1 volume type per source'));
 }
 

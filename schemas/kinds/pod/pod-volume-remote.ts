@@ -16,7 +16,7 @@ import type {
   INFSVolumeSource,
   IQuobyteVolumeSource,
   IStorageOSVolumeSource,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain, rangeMessage } from '../../meta/names.js';
 import type { Input } from '../input.js';

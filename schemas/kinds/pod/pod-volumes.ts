@@ -1,5 +1,5 @@
 /** Validation of a pod's volumes. */
-import type { IVolume } from 'kubernetes-models/v1';
+import type { IVolume } from '../../api/core-v1.js';
 import { duplicate, forbidden, invalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import type { Input } from '../input.js';
@@ -11,7 +11,7 @@ import * as local from './pod-volume-local.js';
 
 type Sources = Required<Omit<Input<IVolume>, 'name'>>;
 type SourceField = keyof Sources;
-type SourceRule<Source> = (errors: Errors, path: Path, source: Source, isPod: boolean) => void;
+type SourceRule<Source> = (errors: Errors, path: Path, source: Source) => void;
 
 /** In the order in which Kubernetes checks them. */
 const RULES: { readonly [Field in SourceField]: SourceRule<Sources[Field]> } = {
@@ -84,22 +84,15 @@ function checkSource<Field extends SourceField>(
   path: Path,
   field: Field,
   source: Sources[Field],
-  isPod: boolean,
 ): void {
-  RULES[field](errors, path.child(SPELLINGS[field] ?? field), source, isPod);
+  RULES[field](errors, path.child(SPELLINGS[field] ?? field), source);
 }
 
-function checkSources(
-  errors: Errors,
-  path: Path,
-  volume: Input<IVolume>,
-  podName: string | undefined,
-  isPod: boolean,
-): void {
+function checkSources(errors: Errors, path: Path, volume: Input<IVolume>, podName: string | undefined): void {
   const only = onlySourceOf(volume);
   const [first, ...others] = only ? [only] : sourcesOf(volume);
   if (!first) return void errors.push(required(path, 'must specify a volume type'));
-  checkSource(errors, path, first, volume[first]!, isPod);
+  checkSource(errors, path, first, volume[first]!);
   if (first === 'iscsi' && volume.iscsi?.initiatorName && `${volume.name}:${volume.iscsi.targetPortal}`.length > 64) {
     const reason =
       'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.';
@@ -129,7 +122,6 @@ export function checkVolumes(
   path: Path,
   volumes: readonly Input<IVolume>[] | undefined,
   podName: string | undefined,
-  isPod: boolean,
 ): ReadonlyMap<string, Input<IVolume>> {
   if (!volumes?.length) return NO_VOLUMES;
   const valid = new Map<string, Input<IVolume>>();
@@ -137,7 +129,7 @@ export function checkVolumes(
     const volume = volumes[i]!;
     const before = errors.length;
     const at = path.index(i);
-    checkSources(errors, at, volume, podName, isPod);
+    checkSources(errors, at, volume, podName);
     if (!volume.name) errors.push(required(at.child('name')));
     else checkLabel(errors, at, 'name', volume.name);
     if (valid.has(volume.name ?? '')) errors.push(duplicate(at.child('name'), volume.name));

@@ -6,7 +6,7 @@ import type {
   IPodSpec,
   IResourceRequirements,
   IVolume,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import { dns1123Label } from '../../meta/names.js';
 import { milliOf, findQuantityError } from '../../meta/quantity.js';
 import type { Input, PodInput } from '../input.js';

@@ -1,5 +1,5 @@
 /** Validation of `spec.os` and windowsOptions. Troupe's nodes run Linux, but templates can specify Windows. */
-import type { IContainer, IPodSpec, IWindowsSecurityContextOptions } from 'kubernetes-models/v1';
+import type { IContainer, IPodSpec, IWindowsSecurityContextOptions } from '../../api/core-v1.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import type { Input } from '../input.js';

@@ -8,6 +8,7 @@ import { defaultPod } from './pod-defaults.js';
 import { ephemeralContainersRules } from './pod-ephemeral-containers.js';
 import { applyMatchLabelKeys } from './pod-match-label-keys.js';
 import { resizeRules } from './pod-resize.js';
+import { completePodLevelResources } from './pod-resource-defaults.js';
 import { initialPodStatus, preparePodStatusUpdate, validatePodStatusUpdate } from './pod-status.js';
 import { validatePodUpdate } from './pod-update.js';
 import { validatePod, validatePodCreate } from './pod-validation.js';
@@ -62,13 +63,18 @@ export const pod = defineKind<PodInput>({
   applyDefaults: defaultPod,
   prepareForCreate(object) {
     object.spec ??= {};
-    // The QoS class depends on the pod-level defaults, which may not have been applied yet.
-    if (object.spec.resources) defaultPod(object);
+    // Pod-level resources are completed only here, so that they include what admission gave the containers.
+    if (object.spec.resources) {
+      defaultPod(object);
+      object.spec.resources = completePodLevelResources(object.spec);
+    }
     object.status = initialPodStatus(object);
     applyMatchLabelKeys(object);
   },
   prepareForUpdate(next, previous) {
     next.status = previous.status;
+    const { resources } = previous.spec;
+    if (resources && !next.spec?.resources) next.spec = { ...next.spec, resources };
   },
   prepareForStatusUpdate: preparePodStatusUpdate,
   validate: validatePod,

@@ -1,5 +1,5 @@
 /** Validation and table columns for the selector and pod template that all workloads have. */
-import type { IPodTemplateSpec } from 'kubernetes-models/v1';
+import type { IPodTemplateSpec } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { IMMUTABLE, invalid, required } from '../../meta/field-errors.js';

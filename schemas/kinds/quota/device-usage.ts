@@ -1,5 +1,5 @@
 /** The quota usage of ResourceClaims: the maximum number of devices of each class that a claim can be allocated. */
-import type { IDeviceSubRequest, IExactDeviceRequest } from 'kubernetes-models/resource.k8s.io/v1';
+import type { IDeviceSubRequest, IExactDeviceRequest } from '../../api/resource-v1.js';
 import { CLAIM_ITEMS_MAX } from '../devices/device-claim.js';
 import type { ResourceClaim } from '../devices/resource-claim.js';
 import type { KubeObject } from '../../meta/object.js';

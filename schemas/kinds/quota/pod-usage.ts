@@ -28,44 +28,47 @@ function maximize(total: Sum, min: Amounts): void {
 const listOf = (holder: { resources?: object } | undefined, which: Which): Amounts | undefined =>
   (holder?.resources as Partial<Record<Which, Amounts>> | undefined)?.[which];
 
-/**
- * Returns a function for the larger of a container's desired and actual resources, because during a resize the node may
- * still provide the old amount. An infeasible resize is not counted.
- */
-function heldOf({ status }: Pod, which: Which): (container: Container) => Amounts | undefined {
-  const all = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
-  const statuses = new Map(all.flatMap((one) => (one.resources ? [[one.name, one]] : [])));
-  if (statuses.size === 0) return (container) => listOf(container, which);
-  const pending = status?.conditions?.find(({ type }) => type === 'PodResizePending');
-  return (container) => {
-    const requested = listOf(container, which);
-    const given = statuses.get(container.name);
-    if (!given) return requested;
-    const max: Sum = pending?.reason === 'Infeasible' ? {} : { ...requested };
-    maximize(max, listOf(given, which) ?? {});
-    if (which === 'requests') maximize(max, (given.allocatedResources ?? {}) as Amounts);
-    return max;
-  };
-}
+type AmountsOf = (container: Container) => Amounts | undefined;
 
 /**
  * Returns the sum over containers and sidecars or, if larger, the peak of any init container plus the sidecars started
  * before it.
  */
-function totalOf(pod: Pod, which: Which): Sum {
-  const { spec } = pod;
-  const held = heldOf(pod, which);
+function aggregate({ containers, initContainers = [] }: PodSpec, read: AmountsOf): Sum {
   const sidecars: (Amounts | undefined)[] = [];
   const peak: Sum = {};
-  for (const container of spec.initContainers ?? []) {
-    const isSidecar = container.restartPolicy === 'Always';
-    const own = isSidecar ? held(container) : listOf(container, which);
+  for (const container of initContainers) {
+    const own = read(container);
     maximize(peak, sumOf([...sidecars, own]));
-    if (isSidecar) sidecars.push(own);
+    if (container.restartPolicy === 'Always') sidecars.push(own);
   }
-  const total = sumOf([...spec.containers.map(held), ...sidecars]);
+  const total = sumOf([...containers.map(read), ...sidecars]);
   maximize(total, peak);
-  Object.assign(total, listOf(spec, which));
+  return total;
+}
+
+/**
+ * Returns the largest of the containers' desired, allocated and actual totals, because during a resize the node may
+ * still provide the old amount. An infeasible resize is not counted.
+ */
+function heldOf({ spec, status }: Pod, which: Which): Sum {
+  const isInfeasible = status?.conditions?.find(({ type }) => type === 'PodResizePending')?.reason === 'Infeasible';
+  const desired: AmountsOf = (container) => (isInfeasible ? undefined : listOf(container, which));
+  const total = aggregate(spec, desired);
+  const all = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const statuses = new Map(all.flatMap((one) => (one.resources || one.allocatedResources ? [[one.name, one]] : [])));
+  if (statuses.size === 0) return total;
+  const allocated: AmountsOf = (container) =>
+    (which === 'requests' && (statuses.get(container.name)?.allocatedResources as Amounts)) || desired(container);
+  const actual: AmountsOf = (container) => listOf(statuses.get(container.name), which) ?? allocated(container);
+  if (which === 'requests') maximize(total, aggregate(spec, allocated));
+  maximize(total, aggregate(spec, actual));
+  return total;
+}
+
+function totalOf(pod: Pod, which: Which): Sum {
+  const { spec } = pod;
+  const total = { ...heldOf(pod, which), ...listOf(spec, which) };
   const overhead = Object.entries((spec.overhead ?? {}) as Amounts);
   // Overhead is added to a limit only if the limit is set and not zero.
   const added = overhead.filter(([name]) => which === 'requests' || compareQuantities(total[name] ?? 0, 0) > 0);

@@ -1,5 +1,5 @@
 /** Determines which objects a quota counts, and sums their usage. Pure. */
-import type { IResourceQuota } from 'kubernetes-models/v1';
+import type { IResourceQuota } from '../../api/core-v1.js';
 import { isQuotaResource } from '../resource-names.js';
 import type { KubeObject } from '../../meta/object.js';
 import { excessOf, sumQuantities } from '../../meta/quantity.js';

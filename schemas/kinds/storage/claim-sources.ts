@@ -1,7 +1,7 @@
 /**
  * Keeps a claim's `dataSource` and `dataSourceRef` in sync. The older `dataSource` supports only claims and snapshots.
  */
-import type { IPersistentVolumeClaimSpec, ITypedLocalObjectReference } from 'kubernetes-models/v1';
+import type { IPersistentVolumeClaimSpec, ITypedLocalObjectReference } from '../../api/core-v1.js';
 import type { Input } from '../input.js';
 
 const isClassic = ({ kind, apiGroup = '' }: Input<ITypedLocalObjectReference>): boolean =>

@@ -2,7 +2,7 @@
  * Validation of PersistentVolumeClaim updates. The volume name can be set once, and a bound claim can change its size
  * and attributes class.
  */
-import type { IPersistentVolumeClaimSpec } from 'kubernetes-models/v1';
+import type { IPersistentVolumeClaimSpec } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, IMMUTABLE, invalid } from '../../meta/field-errors.js';

@@ -1,5 +1,5 @@
 /** storage.k8s.io/v1 CSIDriver: the capabilities and requirements of a CSI driver. */
-import type { ICSIDriver, ITokenRequest } from 'kubernetes-models/storage.k8s.io/v1';
+import type { ICSIDriver, ITokenRequest } from '../../api/storage-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { duplicate, IMMUTABLE, invalid, notSupported } from '../../meta/field-errors.js';
@@ -29,14 +29,8 @@ function applyDefaults(object: InputObject<ICSIDriver>): void {
   if (!spec.volumeLifecycleModes?.length) spec.volumeLifecycleModes = ['Persistent'];
   spec.requiresRepublish ??= false;
   spec.seLinuxMount ??= false;
-}
-
-/** Drops the field unless it was already set, because its feature gate is disabled by default. */
-function dropPrevention(object: CsiDriverInput, previous?: CsiDriverInput): void {
-  if (object.spec?.preventPodSchedulingIfMissing === undefined) return;
-  if (previous?.spec.preventPodSchedulingIfMissing !== undefined) return;
-  const { preventPodSchedulingIfMissing: _, ...spec } = object.spec;
-  object.spec = spec;
+  // A spec that an earlier release stored lacks this default, and may be shared, so it is copied.
+  if (spec.preventPodSchedulingIfMissing === undefined) object.spec = { ...spec, preventPodSchedulingIfMissing: false };
 }
 
 function checkTokens(errors: Errors, requests: readonly Input<ITokenRequest>[]): void {
@@ -100,9 +94,7 @@ export const csiDriver = defineKind<CsiDriverInput>({
   applyDefaults,
   prepareForCreate(object) {
     object.metadata.generation = undefined; // The generation starts with the first update.
-    dropPrevention(object);
   },
-  prepareForUpdate: dropPrevention,
   validate,
   validateUpdate: withObjectErrorsFirst(validate, validateChange),
   warningsOf({ spec }, previous) {

@@ -1,5 +1,5 @@
 /** storage.k8s.io/v1 CSINode: the CSI drivers that are installed on a node. */
-import type { ICSINode, ICSINodeDriver } from 'kubernetes-models/storage.k8s.io/v1';
+import type { ICSINode, ICSINodeDriver } from '../../api/storage-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { duplicate, IMMUTABLE, invalid, required } from '../../meta/field-errors.js';
@@ -7,9 +7,10 @@ import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import type { Input, InputObject } from '../input.js';
 import { checkCsiDriverName } from '../pod/csi-driver-name.js';
-import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
+import { AGE_COLUMN, ageCell, column, defineKind, keepMetadata, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { checkNotNegative, checkQualifiedName, type Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC } from '../pod/pod-path.js';
+import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
 import { withObjectErrorsFirst } from '../update-order.js';
 
 type CsiNodeInput = InputObject<ICSINode>;
@@ -68,7 +69,17 @@ export const csiNode = defineKind<CsiNodeInput>({
   plural: 'csinodes',
   namespaced: false,
   schema: 'io.k8s.api.storage.v1.CSINode',
+  subresources: [{ name: 'status', kind: 'CSINode', verbs: STATUS_VERBS }],
   requiresResourceVersionOnUpdate: true,
+  // All fields of the status are alpha, so it is always empty.
+  prepareForCreate(object) {
+    object.status = {};
+  },
+  prepareForUpdate: STATUS_SUBRESOURCE_RULES.prepareForUpdate,
+  prepareForStatusUpdate(next, previous) {
+    Object.assign(next, { spec: previous.spec, status: previous.status });
+    keepMetadata(next, previous);
+  },
   validate,
   validateUpdate: withObjectErrorsFirst(validate, validateChange),
   columns: [NAME_COLUMN, column('Drivers', 'Number of drivers on the node.', 'integer'), AGE_COLUMN],

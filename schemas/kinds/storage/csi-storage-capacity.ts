@@ -1,5 +1,5 @@
 /** storage.k8s.io/v1 CSIStorageCapacity: the available capacity of a storage class for a set of nodes. */
-import type { ICSIStorageCapacity } from 'kubernetes-models/storage.k8s.io/v1';
+import type { ICSIStorageCapacity } from '../../api/storage-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { IMMUTABLE, invalid, pushInvalid } from '../../meta/field-errors.js';

@@ -1,5 +1,5 @@
 /** v1 PersistentVolumeClaim. */
-import type { IPersistentVolumeClaim } from 'kubernetes-models/v1';
+import type { IPersistentVolumeClaim } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';

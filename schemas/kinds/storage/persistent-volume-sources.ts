@@ -2,7 +2,7 @@
  * Validation of a PersistentVolume's source. Most types are the same as in pods, except that Secret references include
  * a namespace.
  */
-import type { IPersistentVolumeSpec, ISecretReference } from 'kubernetes-models/v1';
+import type { IPersistentVolumeSpec, ISecretReference } from '../../api/core-v1.js';
 import { forbidden, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
 import type { Input } from '../input.js';

@@ -1,5 +1,5 @@
 /** Validation of a PersistentVolumeSpec, in a PersistentVolume or inline in a VolumeAttachment. */
-import type { IPersistentVolumeSpec, IVolumeNodeAffinity } from 'kubernetes-models/v1';
+import type { IPersistentVolumeSpec, IVolumeNodeAffinity } from '../../api/core-v1.js';
 import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { canonicalQuantity, milliOf } from '../../meta/quantity.js';
 import type { Input } from '../input.js';

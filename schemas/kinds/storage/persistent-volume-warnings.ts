@@ -1,5 +1,5 @@
 /** Warnings about deprecated and removed PersistentVolume features. */
-import type { IPersistentVolume } from 'kubernetes-models/v1';
+import type { IPersistentVolume } from '../../api/core-v1.js';
 import type { DefaultedObject } from '../input.js';
 import { STORAGE_CLASS_ANNOTATION } from '../pod/claim-spec.js';
 import { nodeExpressionWarnings } from '../core/node-label-warnings.js';

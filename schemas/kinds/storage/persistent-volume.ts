@@ -4,7 +4,7 @@ import type {
   IPersistentVolumeSpec,
   IPersistentVolumeStatus,
   IVolumeNodeAffinity,
-} from 'kubernetes-models/v1';
+} from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, IMMUTABLE, invalid } from '../../meta/field-errors.js';

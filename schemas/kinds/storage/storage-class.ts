@@ -1,6 +1,6 @@
 /** storage.k8s.io/v1 StorageClass. */
-import type { IStorageClass } from 'kubernetes-models/storage.k8s.io/v1';
-import type { ITopologySelectorTerm } from 'kubernetes-models/v1';
+import type { IStorageClass } from '../../api/storage-v1.js';
+import type { ITopologySelectorTerm } from '../../api/core-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { duplicate, IMMUTABLE, invalid, notSupported, required } from '../../meta/field-errors.js';

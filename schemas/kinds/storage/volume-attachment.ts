@@ -4,7 +4,7 @@ import type {
   IVolumeAttachmentSource,
   IVolumeAttachmentStatus,
   IVolumeError,
-} from 'kubernetes-models/storage.k8s.io/v1';
+} from '../../api/storage-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, IMMUTABLE, invalid, pushInvalid, required, tooLong } from '../../meta/field-errors.js';
@@ -44,7 +44,7 @@ function checkError(errors: Errors, field: string, error: Input<IVolumeError> | 
   const { message = '', errorCode } = error ?? {};
   const path = STATUS.child(field);
   // Kubernetes' message names the wrong limit.
-  if (message.length > MESSAGE_BYTES_MAX) errors.push(tooLong(path.child('message'), '', METADATA_BYTES_MAX));
+  if (message.length > MESSAGE_BYTES_MAX) errors.push(tooLong(path.child('message'), '', MESSAGE_BYTES_MAX));
   if (errorCode !== undefined && errorCode < 0)
     errors.push(invalid(path.child('errorCode'), errorCode, rangeMessage(0, INT32_MAX)));
 }
@@ -64,11 +64,15 @@ function checkStatus(
   checkError(errors, 'detachError', detachError);
 }
 
+/** Kubernetes words this field's error for a name that may have capitals. */
+const inAnyCase = (message: string): string =>
+  message.replace('a lowercase', 'an').replace('lower case ', '').replace("'example", "'Example");
+
 function validate({ metadata, spec = {}, status = {} }: VolumeAttachmentInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   const { attacher, nodeName = '', source = {} } = spec;
   const { persistentVolumeName: name } = source;
-  checkCsiDriverName(errors, SPEC.child('attacher'), attacher);
+  checkCsiDriverName(errors, SPEC.child('attacher'), attacher, inAnyCase);
   checkSource(errors, source);
   pushInvalid(errors, SPEC.child('nodeName'), nodeName, dns1123Subdomain(nodeName));
   checkStatus(errors, status);

@@ -1,5 +1,5 @@
 /** storage.k8s.io/v1 VolumeAttributesClass: volume parameters that can be changed while the volume is in use. */
-import type { IVolumeAttributesClass } from 'kubernetes-models/storage.k8s.io/v1';
+import type { IVolumeAttributesClass } from '../../api/storage-v1.js';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, required } from '../../meta/field-errors.js';

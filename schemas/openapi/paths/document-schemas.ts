@@ -1,12 +1,12 @@
 /** Converts the type table and its descriptions to OpenAPI schemas, shaped as in Kubernetes' documents. */
 import type { FieldShape, ScalarType, TypeShape } from '../table.js';
-import { unionOf } from './unions.js';
-import type { Models } from './models.js';
 
 /** The OpenAPI major version: 2 (Swagger, with `definitions`) or 3 (with `components`). */
 export type Dialect = 2 | 3;
 export type Json = Record<string, unknown>;
 export type Table = Readonly<Record<string, TypeShape>>;
+/** Returns the description of a type, or of one of its fields. */
+export type Describe = (type: string, field?: string) => string | undefined;
 
 export interface SharedDescriptions {
   readonly apiVersion: string;
@@ -52,50 +52,39 @@ const refPrefix: Record<Dialect, string> = { 2: '#/definitions/', 3: '#/componen
 export const refTo = (schema: string, dialect: Dialect): Json => ({ $ref: refPrefix[dialect] + schema });
 
 /** Returns the definitions of these types and of all types that they refer to, keyed by name. */
-export function definitionsOf(roots: Iterable<string>, table: Table, models: Models, dialect: Dialect): Json {
+export function definitionsOf(roots: Iterable<string>, table: Table, describe: Describe, dialect: Dialect): Json {
   const found = new Map<string, Json>();
   const open = [...roots];
   for (let name = open.pop(); name !== undefined; name = open.pop()) {
     if (found.has(name)) continue;
-    found.set(name, definitionOf(name, table, models, dialect));
-    for (const [fieldName, field] of Object.entries(table[name]?.fields ?? {})) {
-      const next = namedTypeOf(field) ?? opaqueTypeOf(name, fieldName, field, models);
-      if (next) open.push(next);
-    }
+    found.set(name, definitionOf(name, table, describe, dialect));
+    open.push(...Object.values(table[name]?.fields ?? {}).flatMap((field) => namedTypeOf(field) ?? []));
   }
   return Object.fromEntries([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-const namedTypeOf = (field: FieldShape) => field.ref ?? namedScalars[field.type ?? 'any'];
+const namedTypeOf = (field: FieldShape) => field.ref ?? field.definition ?? namedScalars[field.type ?? 'any'];
 
-/** Types without fields, such as RawExtension and JSON, have named definitions too. */
-function opaqueTypeOf(type: string, name: string, field: FieldShape, { models, names }: Models): string | undefined {
-  if (field.type !== 'any' && field.type !== 'jsonSchema') return undefined;
-  const declared = models.get(type)?.fields?.find((candidate) => candidate.name === name)?.type ?? '';
-  return names.get(/\bIIo\w+/.exec(declared)?.[0] ?? '');
-}
-
-function definitionOf(name: string, table: Table, models: Models, dialect: Dialect): Json {
-  const description = models.models.get(name)?.description;
+function definitionOf(name: string, table: Table, describe: Describe, dialect: Dialect): Json {
+  const description = describe(name);
   const described = description ? { description } : {};
   const scalar = scalarDefinitions[name];
   if (scalar) return { ...described, ...scalar[dialect] };
   const shape = table[name];
   if (!shape) return { ...described, ...(/\.JSON(SchemaPropsOr\w+)?$/.test(name) ? {} : { type: 'object' }) };
   const required = Object.keys(shape.fields).filter((field) => shape.fields[field]!.required);
+  const properties = Object.entries(shape.fields).map(([field, of]) => [
+    field,
+    property(of, descriptionOf(name, field, describe), dialect),
+  ]);
   return {
     ...described,
     type: 'object',
     ...(required.length ? { required } : {}),
-    properties: Object.fromEntries(
-      Object.entries(shape.fields).map(([field, of]) => {
-        const opaque = opaqueTypeOf(name, field, of, models);
-        return [field, property(opaque ? { ...of, ref: opaque } : of, descriptionOf(name, field, models), dialect)];
-      }),
-    ),
+    ...(properties.length ? { properties: Object.fromEntries(properties) } : {}),
     ...kindOf(name, shape),
     ...(shape.mapType ? { 'x-kubernetes-map-type': shape.mapType } : {}),
-    ...unionOf(name),
+    ...(shape.unions ? { 'x-kubernetes-unions': shape.unions } : {}),
   };
 }
 
@@ -109,18 +98,15 @@ function kindOf(name: string, { gvk }: TypeShape): Json {
   return kind ? { 'x-kubernetes-group-version-kind': [kind] } : {};
 }
 
-const commentOf = (type: string, field: string, { models }: Models): string | undefined =>
-  models.get(type)?.fields?.find(({ name }) => name === field)?.description;
-
 /** The declarations do not document a kind's apiVersion and kind, so those of DeleteOptions are used. */
-function descriptionOf(type: string, field: string, models: Models): string | undefined {
+function descriptionOf(type: string, field: string, describe: Describe): string | undefined {
   const isType = field === 'apiVersion' || field === 'kind';
-  return commentOf(type, field, models) || (isType ? commentOf(deleteOptions, field, models) : undefined);
+  return describe(type, field) || (isType ? describe(deleteOptions, field) : undefined);
 }
 
 /** The descriptions of the fields that all kinds and lists have, for the schemas of custom resources. */
-export function sharedDescriptions(models: Models): SharedDescriptions {
-  const of = (type: string, field: string) => commentOf(type, field, models)!;
+export function sharedDescriptions(describe: Describe): SharedDescriptions {
+  const of = (type: string, field: string) => describe(type, field)!;
   return {
     apiVersion: of(deleteOptions, 'apiVersion'),
     kind: of(deleteOptions, 'kind'),

@@ -1,4 +1,4 @@
-/** Renders the page that compares the served API with Kubernetes v1.36. It has no side effects. */
+/** Renders the page that compares the served API with Kubernetes v1.37. It has no side effects. */
 import { helmDefinitions } from '../../../schemas/helm/helm-definitions.js';
 import { type ApiRow, verbNames } from './stable-api.js';
 
@@ -106,7 +106,7 @@ export function apiPage(stable: readonly ApiRow[], served: readonly ApiRow[]): s
   });
   return `# API resources
 
-This page lists every stable resource of Kubernetes v1.36 and the resources of metrics-server, with the verbs that Troupe
+This page lists every stable resource of Kubernetes v1.37 and the resources of metrics-server, with the verbs that Troupe
 serves. ${rows.length - wanting} of ${rows.length} rows match Kubernetes. An empty cell is a verb that Kubernetes does not have either.
 \`npm run docs:api\` generates this page from a running API server.
 

@@ -1,5 +1,5 @@
 /**
- * The stable resources of Kubernetes v1.36 and of metrics-server, as their discovery lists them: names, kinds, scope,
+ * The stable resources of Kubernetes v1.37 and of metrics-server, as their discovery lists them: names, kinds, scope,
  * verbs (as letters), short names, categories and subresources.
  */
 export interface ApiRow {
@@ -108,6 +108,9 @@ certificates.k8s.io/v1
  certificatesigningrequests CertificateSigningRequest cluster cdglpuwx short=csr
   /approval CertificateSigningRequest gpu
   /status CertificateSigningRequest gpu
+ clustertrustbundles ClusterTrustBundle cluster cdglpuwx
+ podcertificaterequests PodCertificateRequest namespaced cdglpuwx
+  /status PodCertificateRequest gpu
 networking.k8s.io/v1
  ingressclasses IngressClass cluster cdglpuwx
  ingresses Ingress namespaced cdglpuwx short=ing
@@ -127,6 +130,7 @@ rbac.authorization.k8s.io/v1
 storage.k8s.io/v1
  csidrivers CSIDriver cluster cdglpuwx
  csinodes CSINode cluster cdglpuwx
+  /status CSINode gpu
  csistoragecapacities CSIStorageCapacity namespaced cdglpuwx
  storageclasses StorageClass cluster cdglpuwx short=sc
  volumeattachments VolumeAttachment cluster cdglpuwx
@@ -153,6 +157,8 @@ discovery.k8s.io/v1
  endpointslices EndpointSlice namespaced cdglpuwx
 resource.k8s.io/v1
  deviceclasses DeviceClass cluster cdglpuwx
+ devicetaintrules DeviceTaintRule cluster cdglpuwx
+  /status DeviceTaintRule gpu
  resourceclaims ResourceClaim namespaced cdglpuwx
   /status ResourceClaim gpu
  resourceclaimtemplates ResourceClaimTemplate namespaced cdglpuwx
@@ -162,6 +168,12 @@ flowcontrol.apiserver.k8s.io/v1
   /status FlowSchema gpu
  prioritylevelconfigurations PriorityLevelConfiguration cluster cdglpuwx
   /status PriorityLevelConfiguration gpu
+storagemigration.k8s.io/v1
+ storageversionmigrations StorageVersionMigration cluster cdglpuwx
+  /status StorageVersionMigration gpu
+metrics.k8s.io/v1
+ nodes NodeMetrics cluster gl
+ pods PodMetrics namespaced gl
 metrics.k8s.io/v1beta1
  nodes NodeMetrics cluster gl
  pods PodMetrics namespaced gl

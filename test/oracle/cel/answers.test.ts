@@ -9,7 +9,7 @@ const recorded = readFileSync(path.join(root, 'test/oracle/cel/answers.txt'), 'u
   .replaceAll('\n', '')
   .match(/../g)!;
 
-test('generated expressions match cel-go in Kubernetes 1.36 in type, estimated cost, result and error', (t) => {
+test('generated expressions match cel-go in Kubernetes 1.37 in type, estimated cost, result and error', (t) => {
   t.true(recorded.length >= 5000, 'the recorded answers are present');
   const different = recorded.flatMap((answer, number) => {
     if (answer === '??') return [];

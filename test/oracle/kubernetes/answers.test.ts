@@ -6,7 +6,7 @@ import { BATCH, fingerprint, recordedFingerprints } from './recorded.js';
 for (const mechanism of mechanisms) {
   const { name, cases } = mechanism;
   const batches = Math.ceil(cases / BATCH / sized({ short: 5, long: 1 }));
-  test(`${batches * BATCH} generated ${name.replaceAll('-', ' ')} give the same results as in Kubernetes 1.36`, async (t) => {
+  test(`${batches * BATCH} generated ${name.replaceAll('-', ' ')} give the same results as in Kubernetes 1.37`, async (t) => {
     const recorded = recordedFingerprints(name);
     t.is(recorded.length * BATCH, cases);
     const different: number[] = [];

@@ -7,7 +7,7 @@ import { outlineOf, recorded } from './outline.js';
 /** In other clusters, metrics-server adds these to the document. */
 const isAddOn = (line: string) => /\/metrics\.k8s\.io\/|^io\.k8s\.metrics\./.test(line);
 
-test('all operations and definitions of /openapi/v2 match Kubernetes 1.36, so generated clients do too', (t) => {
+test('all operations and definitions of /openapi/v2 match Kubernetes 1.37, so generated clients do too', (t) => {
   const theirs = new Set(readFileSync(recorded, 'utf8').trim().split('\n'));
   const ours = new Set(outlineOf(JSON.parse(gunzipSync(openApiDocument('v2')!.gzipped).toString())));
   t.deepEqual(

@@ -6,7 +6,7 @@ import { sortedJson } from '../kubernetes/mechanism.js';
 
 type Json = Record<string, any>;
 
-export const recorded = path.join(root, 'test', 'oracle', 'openapi', 'kubernetes-1.36.txt');
+export const recorded = path.join(root, 'test', 'oracle', 'openapi', 'kubernetes.txt');
 
 const methods = ['get', 'put', 'post', 'delete', 'options', 'head', 'patch'] as const;
 const nameIn = (reference: string) => reference.slice(reference.lastIndexOf('/') + 1);

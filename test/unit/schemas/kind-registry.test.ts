@@ -23,7 +23,8 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 const texts = (errors: FieldError[] = []) => errors.map(({ field, message }) => `${field}: ${message}`);
 
 test('every kind is found by its type, its resource and its kind', (t) => {
-  const served = kinds.filter(({ conversion }) => !conversion);
+  const isSecondVersion = (group: string, version: string) => group === 'metrics.k8s.io' && version === 'v1';
+  const served = kinds.filter(({ conversion, group, version }) => !conversion && !isSecondVersion(group, version));
   for (const kind of served) t.is(kindByType(kind.type), kind);
   for (const kind of kinds) {
     t.is(kindByResource(kind.group, kind.version, kind.plural), kind);
@@ -36,7 +37,7 @@ test('every kind is found by its type, its resource and its kind', (t) => {
 });
 
 test('every kind has as many cells as columns, also for an object without a status', (t) => {
-  const spec = { containers: [], selector: {}, template: { spec: { containers: [] } } };
+  const spec = { containers: [], selector: {}, versions: [], names: {}, template: { spec: { containers: [] } } };
   for (const kind of kinds.filter(({ stored }) => stored)) {
     const object = { apiVersion: 'v1', kind: kind.kind, metadata: { name: 'x', namespace: 'default' }, spec };
     t.is(kind.cells(object as unknown as KubeObject, 0).length, kind.columns.length, kind.kind);

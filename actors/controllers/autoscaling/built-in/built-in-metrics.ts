@@ -1,5 +1,5 @@
 /** The sources of custom and external metrics in a cluster without an adapter. Missing data is an error, never zero. */
-import type { IMetricIdentifier, IMetricSpec, IObjectMetricSource } from 'kubernetes-models/autoscaling/v2';
+import type { IMetricIdentifier, IMetricSpec, IObjectMetricSource } from '../../../../schemas/api/autoscaling-v2.js';
 import type { Bus } from '../../../../bus/bus.js';
 import { INGRESS_PROXY_CONDITION } from '../../../../networking/proxy/node-condition.js';
 import type { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';

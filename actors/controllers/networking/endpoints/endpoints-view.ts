@@ -1,5 +1,5 @@
 /** A view of complete Endpoints, so that controllers can compare the desired content with the stored one. */
-import type { IEndpoints } from 'kubernetes-models/v1';
+import type { IEndpoints } from '../../../../schemas/api/core-v1.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 

@@ -2,7 +2,7 @@
  * Normalizes Endpoints subsets: addresses with the same ports are grouped, lists are sorted and duplicates are removed.
  * Pure.
  */
-import type { IEndpoints } from 'kubernetes-models/v1';
+import type { IEndpoints } from '../../../../schemas/api/core-v1.js';
 import { portsKey } from './target-ports.js';
 
 export type Subset = NonNullable<IEndpoints['subsets']>[number];

@@ -1,5 +1,5 @@
 /**
- * Decides a StatefulSet's next actions: create the desired pods, then delete surplus ones, then update the next one.
+ * Decides a StatefulSet's next actions: create the desired pods, then delete surplus ones, then update the next ones.
  * Pure.
  */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
@@ -18,6 +18,7 @@ import {
 import { revisionOf, type StatefulPod, statefulPodEventMessages } from './stateful-pod.js';
 import { statefulStatus } from './stateful-status.js';
 import { alignClaims, awaitTermination, conflictOf, maintainPod, makePod, type Work } from './stateful-upkeep.js';
+import { scaled } from '../rollout-math.js';
 import { type Plan, soonest, type Step } from '../workload.js';
 
 export function decideStateful(seen: StatefulObservation): Plan<StatefulSet> {
@@ -109,7 +110,10 @@ function pullsOf({ wanted }: Members, seen: StatefulObservation, { update }: Ver
   return planPulls(update.template, pods, (pod) => inScope.has(pod) && revisionOf(pod) !== update.name, seen);
 }
 
-/** Updates one pod at a time, from the highest ordinal down to the partition, under any pod management policy. */
+/**
+ * Updates pods from the highest ordinal down to the partition, under any pod management policy, while fewer than
+ * `maxUnavailable` are unavailable.
+ */
 function updateNext(
   { wanted }: Members,
   seen: StatefulObservation,
@@ -118,13 +122,15 @@ function updateNext(
   pulls: PullPlan | undefined,
 ): void {
   const { owner } = seen;
-  if (owner.spec.updateStrategy?.type === 'OnDelete') return;
+  const { type, rollingUpdate } = owner.spec.updateStrategy ?? {};
+  if (type === 'OnDelete') return;
+  const isDown = (pod: StatefulPod | undefined) => !isServing(pod, seen) || work.remove.includes(pod!);
+  const unavailableMax = Math.max(1, scaled(rollingUpdate?.maxUnavailable ?? 1, owner.spec.replicas ?? 1, false));
+  let budget = unavailableMax - wanted.filter(({ pod }) => isDown(pod)).length;
   for (const { pod } of wanted.filter(({ position }) => position >= partitionOf(owner)).toReversed()) {
-    if (!pod || pod.terminating || work.remove.includes(pod) || pulls?.waiting.has(pod)) return;
-    if (revisionOf(pod) !== update.name) {
-      work.remove.push(pod);
-      return;
-    }
-    if (!isServing(pod, seen)) return;
+    if (!pod || pod.terminating || work.remove.includes(pod) || revisionOf(pod) === update.name) continue;
+    if (pulls?.waiting.has(pod)) return;
+    // Replacing a pod that is unavailable anyway costs nothing.
+    if (isDown(pod) || budget-- > 0) work.remove.push(pod);
   }
 }

@@ -1,10 +1,10 @@
 module troupe/cel-go
 
-go 1.24
+go 1.26.0
 
 require (
-	github.com/google/cel-go v0.26.0
-	k8s.io/apiextensions-apiserver v0.36.0
-	k8s.io/apimachinery v0.36.0
-	k8s.io/apiserver v0.36.0
+	github.com/google/cel-go v0.29.2
+	k8s.io/apiextensions-apiserver v0.37.3
+	k8s.io/apimachinery v0.37.3
+	k8s.io/apiserver v0.37.3
 )

@@ -22,6 +22,8 @@ import (
 	"k8s.io/kubernetes/pkg/registry/autoscaling/horizontalpodautoscaler"
 	"k8s.io/kubernetes/pkg/registry/batch/cronjob"
 	"k8s.io/kubernetes/pkg/registry/batch/job"
+	"k8s.io/kubernetes/pkg/registry/certificates/clustertrustbundle"
+	"k8s.io/kubernetes/pkg/registry/certificates/podcertificaterequest"
 	"k8s.io/kubernetes/pkg/registry/coordination/lease"
 	"k8s.io/kubernetes/pkg/registry/core/configmap"
 	"k8s.io/kubernetes/pkg/registry/core/endpoint"
@@ -51,6 +53,7 @@ import (
 	"k8s.io/kubernetes/pkg/registry/rbac/role"
 	"k8s.io/kubernetes/pkg/registry/rbac/rolebinding"
 	"k8s.io/kubernetes/pkg/registry/resource/deviceclass"
+	"k8s.io/kubernetes/pkg/registry/resource/devicetaintrule"
 	"k8s.io/kubernetes/pkg/registry/resource/resourceslice"
 	"k8s.io/kubernetes/pkg/registry/scheduling/priorityclass"
 	"k8s.io/kubernetes/pkg/registry/storage/csidriver"
@@ -59,6 +62,7 @@ import (
 	"k8s.io/kubernetes/pkg/registry/storage/storageclass"
 	"k8s.io/kubernetes/pkg/registry/storage/volumeattachment"
 	"k8s.io/kubernetes/pkg/registry/storage/volumeattributesclass"
+	"k8s.io/kubernetes/pkg/registry/storagemigration/storagemigration"
 )
 
 // strategies has what Kubernetes does with a new object of each kind.
@@ -110,6 +114,10 @@ var strategies = map[string]rest.RESTCreateStrategy{
 	"StorageClass":                   storageclass.Strategy,
 	"VolumeAttachment":               volumeattachment.Strategy,
 	"VolumeAttributesClass":          volumeattributesclass.Strategy,
+	"ClusterTrustBundle":             clustertrustbundle.Strategy,
+	"PodCertificateRequest":          podcertificaterequest.NewStrategy(),
+	"DeviceTaintRule":                devicetaintrule.Strategy,
+	"StorageVersionMigration":        storagemigration.Strategy,
 }
 
 func init() {

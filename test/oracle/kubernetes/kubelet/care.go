@@ -70,7 +70,7 @@ func answerEviction(question json.RawMessage) string {
 	manager, admission := eviction.NewManager(m, config, kill, m, m, &record.FakeRecorder{}, &v1.ObjectReference{}, clock.RealClock{}, true)
 	synchronize(reflect.ValueOf(manager).UnsafePointer(), context.Background(), m, func() []*v1.Pod { return asked.Pods })
 	answer = append(answer, fmt.Sprint(manager.IsUnderMemoryPressure(), manager.IsUnderDiskPressure(), manager.IsUnderPIDPressure()))
-	verdict := admission.Admit(&lifecycle.PodAdmitAttributes{Pod: &asked.Newcomer})
+	verdict := admission.Admit(context.Background(), &lifecycle.PodAdmitAttributes{Pod: &asked.Newcomer})
 	return strings.Join(append(answer, fmt.Sprint(verdict.Admit, " ", verdict.Reason)), "\n")
 }
 

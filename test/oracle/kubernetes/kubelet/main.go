@@ -62,7 +62,7 @@ func answerRequest(question json.RawMessage) string {
 	if err != nil {
 		return err.Error()
 	}
-	agent := strings.ReplaceAll(request.Header.Get("User-Agent"), "kube-probe/.", "kube-probe/1.36") // The version is linked in by Kubernetes' own builds.
+	agent := strings.ReplaceAll(request.Header.Get("User-Agent"), "kube-probe/.", "kube-probe/1.37") // The version is linked in by Kubernetes' own builds.
 	request.Header.Del("User-Agent")
 	return fmt.Sprintf("%s %s %s %q %s", request.URL.Scheme, request.URL.Host, request.URL.RequestURI(), agent, text(request.Header))
 }

@@ -164,7 +164,7 @@ var theCsiNode = sync.OnceValue(func() csiNode {
 	client.PrependReactor("create", "serviceaccounts", r.token)
 	plugins := volumecsi.ProbeVolumePlugins()
 	volumetesting.NewFakeKubeletVolumeHostWithCSINodeName(&testing.T{}, r.root, client, plugins, "node-1", r, nil)
-	if err := volumecsi.PluginHandler.RegisterPlugin(driverName, socket, []string{"1.0.0"}, nil); err != nil {
+	if err := volumecsi.PluginHandler.RegisterPlugin(context.Background(), driverName, socket, []string{"1.0.0"}, nil); err != nil {
 		panic(err)
 	}
 	return csiNode{r, plugins[0].(volume.DeviceMountableVolumePlugin)}

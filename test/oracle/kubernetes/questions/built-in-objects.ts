@@ -11,15 +11,8 @@ export const builtInKinds = storedKinds
   .filter((kind) => !hiddenKinds.includes(kind) && !OTHER_SCHEMES.includes(kind.group))
   .sort((a, b) => (a.schema < b.schema ? -1 : 1));
 
-/** Fields that depend on time or randomness, and those that 1.36 does not store. */
-const COMES_LATER = [
-  'creationTimestamp',
-  'uid',
-  'timeAdded',
-  'nodeAllocatableResourceMappings',
-  'stopSignal',
-  'deprecated.daemonset.template.generation',
-];
+/** Fields that depend on time or randomness, and those that Kubernetes does not store. */
+const COMES_LATER = ['creationTimestamp', 'uid', 'timeAdded', 'stopSignal', 'deprecated.daemonset.template.generation'];
 
 /** Removes empty values, because Go always serializes some of them. */
 function bare(value: unknown): unknown {

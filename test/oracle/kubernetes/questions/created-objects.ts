@@ -78,7 +78,7 @@ export const createdObjects: Mechanism<KubeObject> = {
     const pick = picksFor(number, this.name);
     const kind = oneOf(pick, kinds);
     const good: Json = minimalObjects[kind.type] ?? {};
-    const fields = anyFields(kind.schema, pick);
+    const fields = anyFields(kind.schema, pick, 0, true);
     const few = Object.fromEntries(Object.entries(fields).filter(() => pick(2) === 0));
     const metadata = { name: 'x', ...(good['metadata'] as Json), ...(kind.namespaced ? { namespace: 'default' } : {}) };
     const head = { apiVersion: apiVersionOf(kind), kind: kind.kind, metadata };

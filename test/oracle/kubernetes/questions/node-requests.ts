@@ -31,7 +31,7 @@ export const probeRequests: Mechanism<Probe> = {
     const path = [folder.replace(/^\/+/, ''), ...query.map((part) => part.replaceAll(' ', ''))].join('?');
     const scheme = oneOf(pick, [undefined, 'HTTP', 'HTTPS']);
     const host = oneOf(pick, [undefined, undefined, '', '10.9.8.7', '::1']);
-    const get = { port: oneOf(pick, [80, 'web', '8080']), path: `/${path}`, httpHeaders, scheme, host };
+    const get = { port: oneOf(pick, [80, 'web', 8080]), path: `/${path}`, httpHeaders, scheme, host };
     return { get, container: { name: 'c', image: 'i', ports: [{ name: 'web', containerPort: 81 }] } };
   },
   answer({ get, container }) {

@@ -4,6 +4,6 @@ go 1.26.0
 
 require (
 	github.com/robfig/cron/v3 v3.0.1
-	k8s.io/apimachinery v0.36.8
-	k8s.io/kube-openapi v0.0.0-20260317180543-43fb72c5454a
+	k8s.io/apimachinery v0.37.3
+	k8s.io/kube-openapi v0.0.0-20260721132016-d427ff9ee9ad
 )

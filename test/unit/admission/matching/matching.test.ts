@@ -55,9 +55,10 @@ test('matchPolicy Equivalent matches a rule for another version, and returns tha
   t.is(meant({ ...rule, apiVersions: ['*'] }, scalers, 'CREATE', undefined, 'Equivalent'), 'autoscaling/v2');
 });
 
-test('admission configuration and hidden kinds are exempt from rules', (t) => {
+test('reviews and hidden kinds are exempt from rules', (t) => {
   const isBeyond = (type: string) => isExemptFromRules(catalog.byType(type)!, catalog.versionsOf(type));
-  t.true(isBeyond('validatingwebhookconfigurations.admissionregistration.k8s.io'));
+  t.true(isBeyond('tokenreviews.authentication.k8s.io'));
+  t.true(isBeyond('subjectaccessreviews.authorization.k8s.io'));
   t.true(isBeyond('nodeports.troupe.dev'));
   t.false(isBeyond('pods'));
 });

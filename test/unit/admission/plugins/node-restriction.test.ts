@@ -17,7 +17,9 @@ const pod = (name: string, nodeName: string, more: object = {}) => ({
 const running = pod('near', 'a', {
   spec: {
     nodeName: 'a',
+    serviceAccountName: 'seller',
     volumes: [
+      { name: 'identity', projected: { sources: [{ podCertificate: { signerName: 'example.com/pods' } }] } },
       { name: 'token', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } },
       { name: 'vault', projected: { sources: [{ serviceAccountToken: { path: 'token', audience: 'vault' } }] } },
       { name: 'data', persistentVolumeClaim: { claimName: 'data' } },
@@ -27,6 +29,7 @@ const running = pod('near', 'a', {
 const stored: Readonly<Record<string, readonly object[]>> = {
   pods: [running, pod('far', 'b')],
   nodes: [meta('a')],
+  serviceaccounts: [meta('seller', { namespace: 'shop' })],
   persistentvolumeclaims: [{ ...meta('data', { namespace: 'shop' }), spec: { volumeName: 'disk' } }],
   persistentvolumes: [{ ...meta('disk'), spec: { csi: { driver: 'disks' } } }],
   'csidrivers.storage.k8s.io': [{ ...meta('disks'), spec: { tokenRequests: [{ audience: 'disks' }] } }],
@@ -85,6 +88,11 @@ const token = (boundObjectRef?: object, audiences?: readonly string[]) => ({
 const ofPod = (name: string, uid = `${name}-uid`, audiences: readonly string[] = []) =>
   token({ apiVersion: 'v1', kind: 'Pod', name, uid }, audiences);
 const forAudience = (...audiences: readonly string[]) => ofPod('near', 'near-uid', audiences);
+const podCertificate = (spec: object): Write => {
+  const ofNear = { podName: 'near', podUID: 'near-uid', serviceAccountName: 'seller', serviceAccountUID: 'seller-uid' };
+  const object = { spec: { signerName: 'example.com/pods', nodeName: 'a', nodeUID: 'a-uid', ...ofNear, ...spec } };
+  return ['CREATE', 'podcertificaterequests.certificates.k8s.io shop/r', { object }];
+};
 const certificate = (name: string) => ({
   object: {
     ...meta('c'),
@@ -322,6 +330,27 @@ const cases: readonly Case[] = [
     'a CSR for another node',
     ['CREATE', CSR, certificate('system:node:b')],
     'can only create a node CSR with CN=system:node:a',
+  ],
+  ['a certificate for its pod', podCertificate({}), undefined],
+  [
+    'a pod certificate as another node',
+    podCertificate({ nodeName: 'b' }),
+    'PodCertificateRequest.Spec.NodeName="b", which is not the requesting node "a"',
+  ],
+  [
+    "a certificate for another node's pod",
+    podCertificate({ podName: 'far', podUID: 'far-uid' }),
+    'pod "shop/far" is not running on node "a" named in the PodCertificateRequest',
+  ],
+  [
+    'a pod certificate for another service account',
+    podCertificate({ serviceAccountName: 'admin' }),
+    'PodCertificateRequest for pod "shop/near" contains serviceAccountName ("admin") that differs from running pod ("seller")',
+  ],
+  [
+    'a pod certificate of another signer',
+    podCertificate({ signerName: 'example.com/other' }),
+    'pod "shop/near" does not mount a podCertificate projected volume for signer "example.com/other"',
   ],
   ['a ConfigMap, which is left to authorization', ['CREATE', 'configmaps shop/x'], undefined],
 ];

@@ -37,7 +37,7 @@ test('an object of each stored kind is created, listed as a table, given a statu
       t.truthy(status, `${kind.type} needs a status in test/harness/minimal-objects.ts`);
       const patched = await api.request('PATCH', `${path}/${name}/status`, { status }, MERGE);
       t.is(patched.status, 200, `${kind.type}: ${patched.body.message}`);
-      t.like(patched.body.status, status as object, kind.type);
+      if (Object.keys(status as object).length > 0) t.like(patched.body.status, status as object, kind.type);
     }
     const deleted = await api.request('DELETE', `${path}/${name}`);
     t.is(deleted.status, 200, `${kind.type}: ${deleted.body.message}`);

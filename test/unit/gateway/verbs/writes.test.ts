@@ -126,7 +126,7 @@ test('anonymous clients can read only health and version', async (t) => {
   const ask = (target: string) =>
     stage.core.server.handle({ method: 'GET', target, headers: {}, body: undefined, identity: undefined });
   t.is((await ask('/healthz')).status, 200);
-  t.is(parsed(await ask('/version')).body.minor, '36');
+  t.is(parsed(await ask('/version')).body.minor, '37');
   t.is((await ask('/api')).status, 401);
   t.is((await ask(PATH)).status, 401);
 });

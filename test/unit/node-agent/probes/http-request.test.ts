@@ -19,6 +19,6 @@ test('repeated headers are all sent, and an empty value removes a default header
   t.deepEqual(requestOf({ httpHeaders }).headers, [
     ['X-A', '1'],
     ['X-A', '2'],
-    ['User-Agent', 'kube-probe/1.36'],
+    ['User-Agent', 'kube-probe/1.37'],
   ]);
 });

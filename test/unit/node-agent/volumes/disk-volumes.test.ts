@@ -47,6 +47,9 @@ function aSource({
     getVolumeInfo: async () => ({ secrets: {} }),
     reportResized: async () => {},
     ownershipIsSlow: () => {},
+    warn: () => {},
+    trustAnchors: async () => undefined,
+    requestCertificate: async () => ({ request: 'req', state: 'Pending' }),
     token: async (audience, seconds) => ({ token: `for ${audience}`, expiresAtMs: clock.now() + seconds * 1000 }),
   };
 }

@@ -29,3 +29,15 @@ test('in storage format 2, shards are placed as the released hosts place them', 
     owners.map((_, slot) => firstRanked(hostsOf(4), 'secrets', slot, new Map())),
   );
 });
+
+test('a type is placed only on the hosts that can serve it', (t) => {
+  const candidatesOf = (hosts: readonly string[], type: string) => (type === 'secrets' ? hosts.slice(2) : hosts);
+  for (const format of [2, 3]) {
+    const layout = new ShardLayout(async () => new Map(), new StorageFormat(format));
+    const placement = new Placement(new Map(), layout, undefined, candidatesOf);
+    for (let slot = 0; slot < placement.slotsOf('secrets'); slot++) {
+      t.is(placement.hostOf(hostsOf(3), 'secrets', slot), 'host-3');
+      t.is(placement.hostOf(hostsOf(2), 'secrets', slot), undefined);
+    }
+  }
+});

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { IMetricSpec } from 'kubernetes-models/autoscaling/v2';
+import type { IMetricSpec } from '../../../../../schemas/api/autoscaling-v2.js';
 import { adapterOutcome, type AdapterResponse } from '../../../../../actors/controllers/autoscaling/adapter-outcome.js';
 import type { MeteredPod } from '../../../../../actors/controllers/autoscaling/metered-pod.js';
 import { aPod, NOW_MS } from './a-pod.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { IMetricSpec } from 'kubernetes-models/autoscaling/v2';
+import type { IMetricSpec } from '../../../../../schemas/api/autoscaling-v2.js';
 import { MetricAdapters } from '../../../../../actors/controllers/autoscaling/metric-adapters.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { kinds } from '../../../../../schemas/kind-registry.js';

@@ -18,10 +18,15 @@ interface Setting {
 class Scaled {
   readonly stage = new Stage();
   readonly usage = { milli: 500, isKnown: true };
+  /** The value of every metric of an adapter. */
+  queued: number | undefined;
   controller = this.#newController();
 
   #newController() {
-    const adapters = { query: async () => ({ reason: 'no adapter' }) };
+    const adapters = {
+      query: async () =>
+        this.queued === undefined ? { reason: 'no adapter' } : [{ name: '', milli: this.queued * 1000 }],
+    };
     return new PodAutoscaler(
       new KindCatalog(kinds),
       { of: async () => (this.usage.isKnown ? this.#ofNode() : undefined) },
@@ -48,7 +53,7 @@ class Scaled {
     store.put(AUTOSCALERS, {
       apiVersion: 'autoscaling/v2',
       kind: 'HorizontalPodAutoscaler',
-      metadata: { name, namespace: 'n' },
+      metadata: { name, namespace: 'n', generation: 1 },
       spec: { scaleTargetRef: target, minReplicas: 1, maxReplicas: 10, metrics, ...spec },
       status,
     });
@@ -106,6 +111,7 @@ test('a target scales up at once and down after five minutes, and the status ref
   t.like(scaled.statusOf(), {
     currentReplicas: 2,
     desiredReplicas: 2,
+    observedGeneration: 1,
     conditions: ['AbleToScale ReadyForNewScale', 'ScalingActive ValidMetricFound', 'ScalingLimited DesiredWithinRange'],
   });
   const { clock } = scaled.stage;
@@ -294,3 +300,40 @@ test('setting the clock back does not prevent scale-down', async (t) => {
   await scaled.look('web');
   t.is(scaled.replicas, 1);
 });
+
+for (const target of [{ value: '10' }, { averageValue: '10' }]) {
+  const metrics = [{ type: 'External', external: { metric: { name: 'queue' }, target } }];
+  const spec = { minReplicas: 0, metrics };
+  const lookAfter = async (scaled: Scaled, queued: number | undefined) => {
+    scaled.queued = queued;
+    await scaled.stage.clock.advance(301_000);
+    await scaled.look('web');
+    return scaled.replicas;
+  };
+
+  test(`a target with ${Object.keys(target)[0]} scales to zero, and back even after a takeover`, async (t) => {
+    const scaled = await begun('web', { spec });
+    await lookAfter(scaled, 0);
+    t.is(await lookAfter(scaled, 0), 0);
+    t.true(scaled.statusOf().conditions.includes('ScaledToZero ScaledToZero'));
+    await scaled.replaceController();
+    t.is(await lookAfter(scaled, undefined), 0);
+    t.is(await lookAfter(scaled, 25), 3);
+    t.true(scaled.statusOf().conditions.includes('ScaledToZero NotScaledToZero'));
+  });
+
+  test(`a target with ${Object.keys(target)[0]} leaves zero when minReplicas is raised`, async (t) => {
+    const scaled = await begun('web', { spec });
+    await lookAfter(scaled, 0);
+    t.is(await lookAfter(scaled, 0), 0);
+    const autoscaler = scaled.stage.get(AUTOSCALERS, 'n', 'web');
+    scaled.stage.store.put(AUTOSCALERS, { ...autoscaler, spec: { ...autoscaler.spec, minReplicas: 1 } });
+    t.is(await lookAfter(scaled, undefined), 1);
+  });
+
+  test(`a target with ${Object.keys(target)[0]} that a user has scaled to zero stays there`, async (t) => {
+    const scaled = await begun('web', { spec, replicas: 0 });
+    t.is(await lookAfter(scaled, 25), 0);
+    t.true(scaled.statusOf().conditions.includes('ScalingActive ScalingDisabled'));
+  });
+}

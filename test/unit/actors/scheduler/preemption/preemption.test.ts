@@ -35,7 +35,10 @@ test('the node is nominated before the victim is evicted with an event, and the 
     'delete pods default/low',
   ]);
   t.is(hall.pod('high').status.nominatedNodeName, 'n1');
-  t.is(scheduled(hall.pod('high')).message, '0/1 nodes are available: 1 Insufficient cpu.');
+  t.is(
+    scheduled(hall.pod('high')).message,
+    '0/1 nodes are available: 1 Insufficient cpu. no new claims to deallocate, preemption: found a potential placement for pod on node n1, preempting 1 victims',
+  );
   t.true(
     hall.events.some(({ reason, message, involved }) => {
       return reason === 'Preempted' && involved.name === 'low' && message === 'Preempted by pod uid-high on node n1';

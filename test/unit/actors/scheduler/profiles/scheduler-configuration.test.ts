@@ -32,6 +32,7 @@ test('an empty configuration gives the default plugins, weights and backoff of K
     InterPodAffinity: 2,
     NodeResourcesBalancedAllocation: 1,
     ImageLocality: 1,
+    VolumeBinding: 1,
   });
 });
 
@@ -68,7 +69,14 @@ profiles:
     ...defaultProfile,
     schedulerName: 'packer',
     filters: defaultProfile.filters.filter((name) => name !== 'TaintToleration'),
-    scores: { TaintToleration: 3, NodeAffinity: 7, NodeResourcesFit: 5, InterPodAffinity: 2, ImageLocality: 1 },
+    scores: {
+      TaintToleration: 3,
+      NodeAffinity: 7,
+      NodeResourcesFit: 5,
+      InterPodAffinity: 2,
+      ImageLocality: 1,
+      VolumeBinding: 1,
+    },
     ignoredResources: ['example.com/foo'],
     ignoredResourceGroups: ['example.org'],
     scoring: {

@@ -264,6 +264,36 @@ test('a node is selected only if its CSIStorageCapacity is large enough for the 
   t.is(claimOf(hall, 'data').metadata.annotations[SELECTED_NODE], 'n2');
 });
 
+test('the node with the most free storage is preferred', async (t) => {
+  const capacities = { n1: '6Gi', n2: '8Gi', n3: '100Gi', n4: '7Gi' };
+  const hall = await open(...Object.keys(capacities).map((name) => aNode(name, { labels: { [ZONE]: name } })));
+  await put(hall, 'csidrivers.storage.k8s.io', { metadata: { name: 'disks' }, spec: { storageCapacity: true } });
+  await put(hall, CLASSES, aClass('made', { provisioner: 'disks' }));
+  for (const [name, capacity] of Object.entries(capacities)) {
+    const where = { metadata: { name, namespace: 'kube-system' }, nodeTopology: { matchLabels: { [ZONE]: name } } };
+    await put(hall, 'csistoragecapacities.storage.k8s.io', { ...where, storageClassName: 'made', capacity });
+  }
+  for (const name of ['a', 'b', 'c']) {
+    await put(hall, CLAIMS, aClaim(name, 'made', '5Gi'));
+    await put(hall, 'pods', aPodWith(name, name));
+    t.is(claimOf(hall, name).metadata.annotations[SELECTED_NODE], 'n3');
+  }
+});
+
+test('with preventPodSchedulingIfMissing, a pod waits for a node that runs the driver', async (t) => {
+  const hall = await open(aNode('n1'), aNode('n2'));
+  const spec = { preventPodSchedulingIfMissing: true };
+  await put(hall, 'csidrivers.storage.k8s.io', { metadata: { name: 'disks' }, spec });
+  await put(hall, CLASSES, aClass('made', { provisioner: 'disks' }));
+  await put(hall, CLAIMS, aClaim('data', 'made'));
+  await put(hall, 'pods', aPodWith('db', 'data'));
+  t.regex(whyOf(hall, 'db'), /: 2 disks CSI driver is not installed on the node\. /);
+  await put(hall, 'csinodes.storage.k8s.io', { metadata: { name: 'n2' }, spec: { drivers: [{ name: 'disks' }] } });
+  await hall.clock.advance(5_000);
+  await hall.settle();
+  t.is(claimOf(hall, 'data').metadata.annotations[SELECTED_NODE], 'n2');
+});
+
 const member = (pod: any, min: number) => ({
   ...pod,
   metadata: {

@@ -4,6 +4,8 @@ import { SignerCheck } from '../../../../../gateway/access/rbac/signer-check.js'
 import { LiveViews } from '../../../../../runtime/views/live-views.js';
 import { ApiStage } from '../../../../harness/api-stage.js';
 import { aCertificateRequest } from '../../../../harness/certificate-request.js';
+import { minimalObjects } from '../../../../harness/minimal-objects.js';
+import { FIXED_CA } from '../../../../harness/fixed-certificates.js';
 
 const GROUP = 'certificates.k8s.io';
 const REQUESTS = `/apis/${GROUP}/v1/certificatesigningrequests`;
@@ -67,4 +69,34 @@ test('a client CSR for system:masters is forbidden, even for an administrator', 
   t.is(answer.body.message, `certificatesigningrequests.certificates.k8s.io "more" is forbidden: ${why}`);
   t.is(answer.status, 403);
   t.is((await api.request('POST', REQUESTS, aRequest('less', client, ['dev']))).status, 201);
+});
+
+test("a signer's trust bundle needs the verb attest, and its pod certificates the verb sign", async (t) => {
+  const authorizer = new RbacAuthorizer();
+  const api = await ApiStage.start(t, { plugins: [new SignerCheck(authorizer)], authorizer });
+  await authorizer.follow(new LiveViews(api.stage.controlPlane.caches));
+  const rules = [
+    { apiGroups: [GROUP], resources: ['clustertrustbundles', 'podcertificaterequests/status'], verbs: ['*'] },
+    { apiGroups: [GROUP], resources: ['signers'], resourceNames: [SIGNER], verbs: ['attest', 'sign'] },
+  ];
+  await api.ok('POST', `${ROLES}/clusterroles`, { metadata: { name: 'own' }, rules });
+  const binding = { roleRef: { kind: 'ClusterRole', name: 'own' }, subjects: [{ kind: 'User', name: 'jane' }] };
+  await api.ok('POST', `${ROLES}/clusterrolebindings`, { metadata: { name: 'own' }, ...binding });
+  const publish = async (name: string, signerName: string) => {
+    const bundle = { metadata: { name }, spec: { signerName, trustBundle: FIXED_CA } };
+    const answer = await api.request('POST', `/apis/${GROUP}/v1/clustertrustbundles`, bundle, {
+      'impersonate-user': 'jane',
+    });
+    return answer.status;
+  };
+  t.is(await publish('plain', ''), 201);
+  t.is(await publish('example.com:own:a', SIGNER), 201);
+  t.is(await publish('example.com:other:a', 'example.com/other'), 403);
+  const deny = async (name: string, signerName: string) => {
+    const requests = `/apis/${GROUP}/v1/namespaces/default/podcertificaterequests`;
+    const { spec, status } = minimalObjects[`podcertificaterequests.${GROUP}`]!;
+    await api.ok('POST', requests, { metadata: { name }, spec: { ...(spec as object), signerName } });
+    return (await api.request('PATCH', `${requests}/${name}/status`, { status }, JANE)).status;
+  };
+  t.deepEqual([await deny('a', SIGNER), await deny('b', 'example.com/other')], [200, 403]);
 });

@@ -12,7 +12,7 @@ test('a rule covers either resources or non-resource URLs, and only a ClusterRol
   t.deepEqual(of(rule), []);
   t.deepEqual(of({ verbs: ['get'], nonResourceURLs: ['/healthz'] }), []);
   t.deepEqual(of({}), [
-    'rules[0].verbs: Required value: verbs must contain at least one value',
+    'rules[0].verbs: Required value',
     'rules[0].apiGroups: Required value: resource rules must supply at least one api group',
     'rules[0].resources: Required value: resource rules must supply at least one resource',
   ]);
@@ -80,7 +80,7 @@ test('roleRef is immutable, and the table columns show the role and subjects', (
     { kind: 'ServiceAccount', name: 's', namespace: 'default' },
   ]);
   t.deepEqual(textsOf(roleBinding.validateUpdate?.(aBinding({ kind: 'Role', name: 'other' }), before)), [
-    'roleRef: Invalid value: {"APIGroup":"rbac.authorization.k8s.io","Kind":"Role","Name":"other"}: cannot change roleRef',
+    'roleRef: Invalid value: {"APIGroup":"rbac.authorization.k8s.io","Kind":"Role","Name":"other"}: field is immutable',
   ]);
   const nowMs = Date.parse('2026-01-01T00:05:00Z');
   t.deepEqual(roleBinding.cells(before, nowMs), ['system:reader', 'Role/r', '5m', 'u, v', '', 'default/s']);

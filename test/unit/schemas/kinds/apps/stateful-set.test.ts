@@ -71,7 +71,7 @@ test('the replicas and template of a StatefulSet may be updated, but its service
   });
   t.deepEqual(rolled.problems, []);
   t.deepEqual(changed(statefulSet, stored, ({ spec }) => (spec.serviceName = 'y')).problems, [
-    "spec: Forbidden: updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden",
+    'spec.serviceName: Invalid value: "y": field is immutable',
   ]);
 });
 

@@ -36,7 +36,6 @@ test('an HPA defaults to a CPU target, and a partial behavior gets defaults for 
 test('an invalid HPA is rejected with the Kubernetes errors', (t) => {
   t.deepEqual(problemsOf(kind, anAutoscaler()), []);
   t.deepEqual(problemsOf(kind, { spec: { scaleTargetRef: { kind: 'Deployment', name: 'a/b' }, minReplicas: 0 } }), [
-    'spec.minReplicas: Invalid value: 0: must be greater than or equal to 1',
     'spec.maxReplicas: Required value: must be set and greater than 0',
     'spec.scaleTargetRef.name: Invalid value: "a/b": may not contain \'/\'',
     'spec.scaleTargetRef.apiVersion: Invalid value: "": apiVersion must specify API group',

@@ -107,7 +107,7 @@ test('each invalid peer and port of a NetworkPolicy is reported', (t) => {
     },
   ];
   t.deepEqual(problems(networkPolicy, { spec: { podSelector: {}, ingress: ingressRules, policyTypes: ['In'] } }), [
-    'spec.ingress[0].ports[0].endPort: Invalid value: 80: must be greater than or equal to `port`',
+    'spec.ingress[0].ports[0].endPort: Invalid value: 79: must be greater than or equal to `port`',
     'spec.ingress[0].ports[1].endPort: Invalid value: 90: may not be specified when `port` is non-numeric',
     'spec.ingress[0].ports[2].endPort: Invalid value: 1: may not be specified when `port` is not specified',
     'spec.ingress[0].from[0]: Required value: must specify a peer',
@@ -166,7 +166,7 @@ test('Endpoints and EndpointSlices must have valid, routable addresses and named
   t.deepEqual(problems(endpointSlice, slice), [
     'ports[1].name: Duplicate value: ""',
     'endpoints[0].addresses[0]: Invalid value: "FD00::1": must be in canonical form ("fd00::1")',
-    'endpoints[1].addresses: Required value: must contain at least 1 address',
+    'endpoints[1].addresses: Required value',
   ]);
   t.deepEqual(problems(endpointSlice, { addressType: 'FQDN', endpoints: [{ addresses: ['web'] }] }), [
     'endpoints[0].addresses[0]: Invalid value: "web": should be a domain with at least two segments separated by dots',

@@ -116,7 +116,7 @@ test('a Deployment defaults to a rolling update with 25% maxUnavailable and maxS
   t.deepEqual(other.spec.strategy, { type: 'Recreate' });
 });
 
-test('lifecycle.stopSignal is dropped, as in Kubernetes 1.36', (t) => {
+test('lifecycle.stopSignal is dropped, as in Kubernetes', (t) => {
   const stopped = aContainer({ lifecycle: { stopSignal: 'SIGINT' } });
   const hooked = aContainer({ name: 'd', lifecycle: { stopSignal: 'SIGINT', preStop: { sleep: { seconds: 1 } } } });
   const { containers } = aDefaultedPod({ containers: [stopped, hooked] }).spec;

@@ -29,7 +29,7 @@ interface Occurrence {
 function* walk(schema: string, path: string, wrap: Occurrence['wrap']): Generator<Occurrence> {
   const type = schema.split('.').at(-1)!;
   const { fields } = typeNamed(schema)!;
-  yield { type, fields: Object.keys(fields), path, wrap };
+  yield { type, fields: Object.keys(fields).filter((name) => !fields[name]!.alpha), path, wrap };
   for (const [name, { ref, shape }] of Object.entries(fields)) {
     if (!ref || ref === OWN_OBJECT || !appliedOf(type).includes(name)) continue;
     const isList = shape === 'list';

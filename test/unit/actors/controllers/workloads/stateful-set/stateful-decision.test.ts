@@ -71,6 +71,9 @@ const parallel = { podManagementPolicy: 'Parallel' };
 const partition = (count: number) => ({
   updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: count } },
 });
+const unavailable = (maxUnavailable: number | string) => ({
+  updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable } },
+});
 const news = ['0 new ready', '1 new ready', '2 new ready'];
 const olds = ['0 old ready', '1 old ready', '2 old ready'];
 
@@ -137,6 +140,29 @@ const table: readonly [string, Given, string][] = [
     'a rollout waits for an unready new pod, even with Parallel',
     { pods: [...olds.slice(0, 2), '2 new unready'], spec: parallel },
     '',
+  ],
+  ['maxUnavailable pods are replaced at once', { pods: olds, spec: unavailable(2) }, 'remove db-2 db-1'],
+  ['a percentage of maxUnavailable is rounded down', { pods: olds, spec: unavailable('60%') }, 'remove db-2'],
+  ['maxUnavailable is at least one pod', { pods: olds, spec: unavailable('1%') }, 'remove db-2'],
+  [
+    'with Parallel, an unready pod counts toward maxUnavailable',
+    { pods: [...olds.slice(0, 2), '2 new unready'], spec: { ...parallel, ...unavailable(2) } },
+    'remove db-1',
+  ],
+  [
+    'with Parallel, a pod that is not yet available counts toward maxUnavailable',
+    { pods: [...olds.slice(0, 2), '2 new late'], spec: { ...parallel, minReadySeconds: 5 } },
+    '',
+  ],
+  [
+    'with Parallel, an unready old pod is replaced before a ready one',
+    { pods: ['0 old unready', ...olds.slice(1)], spec: parallel },
+    'remove db-0',
+  ],
+  [
+    'with Parallel, a rollout replaces old pods that never became ready',
+    { pods: ['0 old unready', '1 old unready', '2 old unready'], spec: parallel },
+    'remove db-2 db-1 db-0',
   ],
   ['a rollout stops at the partition', { pods: ['0 old ready', '1 old ready', '2 new ready'], spec: partition(2) }, ''],
   ['with OnDelete, no pod is replaced', { pods: olds, spec: { updateStrategy: { type: 'OnDelete' } } }, ''],
