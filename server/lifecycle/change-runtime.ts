@@ -11,16 +11,18 @@ import type { Progress } from '../process/progress.js';
 import { shortList, terminatePods } from './pod-shutdown.js';
 import { openRuntimeCleanup, type RuntimeCleanup } from './runtime-cleanup.js';
 
-/** Throws if pods run that `kubectl drain` would have evicted, which are all but those of DaemonSets. */
+/** Throws if pods run that `kubectl drain` would have evicted, which are all but those of DaemonSets and deleted ones. */
 async function assertDrained(runtime: RuntimeCleanup, dataDirectory: string): Promise<void> {
-  const known = (await new FileAgentState(path.join(dataDirectory, 'agent.json')).load())?.pods ?? [];
-  const daemons = known.filter(({ metadata }) => metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet'));
+  const state = await new FileAgentState(path.join(dataDirectory, 'agent.json')).load();
+  const wanted = state?.pods.filter(
+    ({ metadata }) =>
+      !metadata.deletionTimestamp && !metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet'),
+  );
+  const isWanted = (uid: string) => wanted?.some(({ metadata }) => metadata.uid === uid) ?? true;
   for (const nodeName of await runtime.nodeNames()) {
     const driver = runtime.openDriver(nodeName);
     const { containers } = await driver.list().finally(() => driver.close());
-    const running = containers.filter(
-      ({ state, pod }) => state === 'running' && !daemons.some(({ metadata }) => metadata.uid === pod.uid),
-    );
+    const running = containers.filter((container) => container.state === 'running' && isWanted(container.pod.uid));
     const names = [...new Set(running.map(({ pod }) => `${pod.namespace}/${pod.name}`))];
     if (names.length === 0) continue;
     const stop = readPersistedMachine(dataDirectory)?.apiPort

@@ -13,6 +13,7 @@ const CASES = [
   'containerd-debian-12',
   'containerd-kills',
   'runtime-change',
+  'containerd-fleet',
   'desktop',
   'non-root',
   'firewalld',

@@ -101,6 +101,8 @@ run_bare() {
   [ -e "$disk" ] || { mkdir -p "$disk/var/lib" && cp -a /etc "$disk/etc"; }
   mount --bind "$disk/etc" /etc
   mount --bind "$disk/var/lib" /var/lib
+  # A node with containerd writes there.
+  if [ "${LAB_OWN_LOGS:-}" = yes ]; then mount -t tmpfs tmpfs /var/log; fi
   # All machines share the kernel's boot ID, so a scenario may give one another for its next boot.
   if [ -e "$LAB_FOLDER/boot-id" ]; then mount --bind "$LAB_FOLDER/boot-id" /proc/sys/kernel/random/boot_id; fi
   # All machines see the host's /sys, so a scenario may give one its own serial number.

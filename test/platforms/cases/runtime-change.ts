@@ -58,7 +58,7 @@ export const platform: Platform = {
       await runTroupe(['image', 'import', TEST_IMAGE, '--data', data], as);
       await troupe.kubectl.ok('uncordon -l kubernetes.io/os=linux');
     };
-    await troupe.kubectl.apply(daemonSet, aDatabase(TEST_IMAGE));
+    await troupe.kubectl.apply(daemonSet, aDatabase(TEST_IMAGE, { terminationGracePeriodSeconds: 1 }));
     await runsIn(troupe, 'docker', 1);
     await context.progress.step('A node with pods is refused', async () => {
       await troupe.stop();

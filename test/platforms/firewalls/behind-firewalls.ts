@@ -21,11 +21,17 @@ import { type FirewalledMachine, runScript } from './firewalled-machine.js';
 const DATA = 'var/lib/single';
 
 /** Starts two machines with engines. Each has a private server, which its firewall is going to protect. */
-export async function startMachines(context: PlatformContext): Promise<BareLab> {
+export async function startMachines(context: PlatformContext, environment?: Record<string, string>): Promise<BareLab> {
   const { progress } = context;
   const servers = [await findServer('redis-server', progress), await findServer('nats-server', progress)];
   const executableDirectories = servers.filter((file) => path.isAbsolute(file)).map((file) => path.dirname(file));
-  const lab = await BareLab.start({ machines: 2, hasEngine: true, executableDirectories, onPowerChange: () => {} });
+  const lab = await BareLab.start({
+    machines: 2,
+    hasEngine: true,
+    executableDirectories,
+    environment,
+    onPowerChange: () => {},
+  });
   context.teardown(() => lab.stop());
   await progress.step('Starting two machines', async () => {
     await lab.ready();
@@ -39,7 +45,7 @@ export async function startMachines(context: PlatformContext): Promise<BareLab> 
   return lab;
 }
 
-const kubectlOn = (machine: LabMachine, kubeconfig: string): KubectlSession =>
+export const kubectlOn = (machine: LabMachine, kubeconfig: string): KubectlSession =>
   new KubectlSession(machine.fileIn(kubeconfig), undefined, ['nsenter', `--net=/proc/${machine.pid}/ns/net`]);
 
 /** `disturb` does to the running cluster what it has to recover from. */
