@@ -19,6 +19,7 @@ export function resourcesOf(resources: ContainerResources, info: RuntimeInfo): R
   const { cpuShares, cpuQuotaMicros, cpuPeriodMicros = 100_000, memoryBytes, oomScoreAdj, hugePages } = resources;
   const can = (limit: string) => !info.unenforcedLimits?.some(({ kind }) => kind === limit);
   const hasMemory = Boolean(memoryBytes) && can('memory');
+  const reservedSizes = Object.entries(info.hugePages ?? {}).flatMap(([name, bytes]) => (bytes > 0 ? name : []));
   return {
     oomScoreAdj,
     ...(can('cpu-weight') && { cpuShares: Math.max(2, cpuShares) }),
@@ -28,7 +29,7 @@ export function resourcesOf(resources: ContainerResources, info: RuntimeInfo): R
     ...(hasMemory && can('swap') && { memoryAndSwapBytes: memoryBytes }),
     // An OOM kill takes the whole container, since a partly killed application is of no use.
     ...(info.cgroupVersion === 2 && can('memory') && { unified: { 'memory.oom.group': '1' } }),
-    hugePages: Object.keys(info.hugePages ?? {}).map((name) => ({
+    hugePages: reservedSizes.map((name) => ({
       pageSize: name.replace(/^hugepages-(.*)i$/, '$1B'),
       limit: hugePages?.[name] ?? 0,
     })),

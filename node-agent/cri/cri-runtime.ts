@@ -37,7 +37,6 @@ import { holdConnection } from './hold-connection.js';
 import { CriImages } from './images.js';
 import { LogFiles } from './log-files.js';
 import type { LogSource } from './logs.js';
-import { readHugePages } from './machine-facts.js';
 import { findUnreadiness } from './runtime-facts.js';
 import { RuntimeSetUp } from './runtime-set-up.js';
 import { isOnHostNetwork } from './sandbox-config.js';
@@ -107,7 +106,7 @@ export class CriRuntime implements ContainerRuntime {
       findUnreadiness(this.#client, 'RuntimeReady'),
     ]);
     if (unreadiness !== undefined) throw new RuntimeError('unavailable', unreadiness);
-    return info.hugePages ? { ...info, hugePages: readHugePages() } : info;
+    return info;
   }
 
   async list(): Promise<{ sandboxes: readonly Sandbox[]; containers: readonly ContainerState[] }> {

@@ -2,6 +2,7 @@
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import { installCniPlugin } from './cni-plugin.js';
 import type { CriClient } from './cri-client.js';
+import { readHugePages } from './machine-facts.js';
 import { findUnreadiness, queryRuntimeFacts, type RuntimeFacts } from './runtime-facts.js';
 
 /** The runtime notices a new CNI configuration within milliseconds. If it does not, the sandbox reports why. */
@@ -40,8 +41,10 @@ export class RuntimeSetUp {
 
   constructor(private readonly deps: Dependencies) {}
 
-  facts(): Promise<RuntimeFacts> {
-    return this.#facts.get();
+  /** Huge pages are read each time, because they can be reserved while the node runs. */
+  async facts(): Promise<RuntimeFacts> {
+    const facts = await this.#facts.get();
+    return facts.info.hugePages ? { ...facts, info: { ...facts.info, hugePages: readHugePages() } } : facts;
   }
 
   /** Looks for the sandbox image every time, because `crictl rmi --prune` deletes it. */

@@ -15,9 +15,9 @@ const hugePages = { 'hugepages-2Mi': 64 * MIB, 'hugepages-1Gi': 0 };
 
 test('a container may use only the huge pages that it requests', (t) => {
   const wanted = { cpuShares: 2, oomScoreAdj: 0, hugePages: { 'hugepages-2Mi': 4 * MIB } };
-  t.deepEqual(resourcesOf(wanted, machine({ hugePages })).hugePages, [
+  t.deepEqual(resourcesOf(wanted, machine({ hugePages: { ...hugePages, 'hugepages-64Ki': MIB } })).hugePages, [
     { pageSize: '2MB', limit: 4 * MIB },
-    { pageSize: '1GB', limit: 0 },
+    { pageSize: '64KB', limit: 0 },
   ]);
 });
 
