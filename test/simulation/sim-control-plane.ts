@@ -18,8 +18,7 @@ import type { SimProcess } from './world/sim-process.js';
 import type { SimBus } from './world/sim-bus.js';
 import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 import type { Delegation, HelmSession } from '../../runtime/reconcile/helm-runner.js';
-
-const CA = 'simulated';
+import { FIXED_CA } from '../harness/fixed-certificates.js';
 
 /** The points in a commit or in startup at which the process may crash. */
 export type CrashPoint = 'before commit' | 'in commit' | 'before answer' | 'in start';
@@ -70,12 +69,17 @@ export class SimControlPlane {
     this.controlPlane = controlPlane;
     this.gateway = new GatewayCore(container.resolve(ApiServerFactory).gatewayOptions());
     await controlPlane.ensure(
-      bootstrapObjects({ caCertificatePem: CA, apiHost: '127.0.0.1', apiPort: 6443, serviceAddress: '10.96.0.1' }),
+      bootstrapObjects({
+        caCertificatePem: FIXED_CA,
+        apiHost: '127.0.0.1',
+        apiPort: 6443,
+        serviceAddress: '10.96.0.1',
+      }),
     );
     const tokens = { issue: async () => ({ token: 'simulated', expiresAtMs: clock.now() + 3_600_000 }) };
     const { openHelmSession } = this.parts;
     const helm = openHelmSession && (async (delegation: Delegation) => openHelmSession(delegation, life));
-    const facts = { caCertificatePem: CA, tokens, csrSigner: inertCa, frontProxy, helm };
+    const facts = { caCertificatePem: FIXED_CA, tokens, csrSigner: inertCa, frontProxy, helm };
     const controllers = container
       .resolve(ClusterControllers)
       .shards(facts)

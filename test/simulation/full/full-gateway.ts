@@ -18,8 +18,9 @@ import type { StoreServer } from '../hosts/store-server.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
 import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
-import { CA, portsOf } from './full-host.js';
+import { portsOf } from './full-host.js';
 import { responseObject } from '../response-object.js';
+import { FIXED_CA } from '../../harness/fixed-certificates.js';
 
 const ADMIN = { name: 'kubernetes-admin', groups: ['system:masters', 'system:authenticated'] };
 const RETRY_MS = 1_000;
@@ -56,7 +57,7 @@ export class FullGateway {
     const [caches, client] = [container.resolve(TypeCaches), container.resolve(ComponentClients).clientFor('gateway')];
     const core = new GatewayCore(container.resolve(ApiServerFactory).gatewayOptions());
     const objects = bootstrapObjects({
-      caCertificatePem: CA,
+      caCertificatePem: FIXED_CA,
       apiHost: '127.0.0.1',
       apiPort: 6443,
       serviceAddress: '10.96.0.1',

@@ -17,8 +17,7 @@ import type { SimProcess } from '../world/sim-process.js';
 import type { World } from '../world/world.js';
 import { notice, type Noticed } from './reservations.js';
 import { nodeUpSubject } from '../../../bus/subjects.js';
-
-export const CA = 'simulated';
+import { FIXED_CA } from '../../harness/fixed-certificates.js';
 
 export class FullHost {
   #life: SimProcess | undefined;
@@ -70,7 +69,7 @@ export class FullHost {
     container
       .resolve(ClusterHostFactory)
       .start(sharing, {
-        caCertificatePem: CA,
+        caCertificatePem: FIXED_CA,
         tokens,
         csrSigner: inertCa,
         frontProxy,

@@ -6,6 +6,7 @@ import { inertCa } from '../../../harness/certificate-request.js';
 import { frontProxy, noApis, noServers } from '../../../harness/remote-servers.js';
 import { startStage } from '../../../harness/stage.js';
 import { aNode } from '../scheduler/auction/hall.js';
+import { FIXED_CA } from '../../../harness/fixed-certificates.js';
 
 /**
  * Runs all controllers, those in `more` and the scheduler on the real runtime with an in-memory store. There is no node
@@ -30,7 +31,7 @@ export async function openControllers(t: { teardown(fn: () => void): void }, mor
     servers: noServers,
     frontProxy,
     ca: inertCa,
-    caCertificatePem: 'PEM',
+    caCertificatePem: FIXED_CA,
   };
   await controlPlane.run(schedulerActors, [...controllers(dependencies), ...more]);
   const objects = (type: string): any[] =>
