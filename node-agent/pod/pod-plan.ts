@@ -139,11 +139,7 @@ class Planner implements PodPlan {
     const { pod, seen } = this;
     const { initContainers = [], containers } = pod.spec;
     const current = ({ name }: Container) => currentOf(pod, seen, name);
-    const isBeyond = containers.some((container) => {
-      const { id, state } = current(container) ?? {};
-      return id !== undefined && (state !== 'exited' || seen.killDecisions.get(container.name)?.id === id);
-    });
-    const last = isBeyond ? initContainers.length : initContainers.findLastIndex(current);
+    const last = containers.some(current) ? initContainers.length : initContainers.findLastIndex(current);
     for (const [i, container] of initContainers.entries()) {
       const isPast = i < last;
       const progress = isSidecar(container) ? this.#sidecar(container) : isPast ? 'done' : this.#init(container);

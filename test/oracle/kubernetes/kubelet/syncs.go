@@ -12,6 +12,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	"go.opentelemetry.io/otel/trace/noop"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/tools/record"
 	internalapi "k8s.io/cri-api/pkg/apis"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	criservices "k8s.io/cri-api/pkg/apis/testing"
@@ -21,7 +22,7 @@ import (
 )
 
 //go:linkname newManager k8s.io/kubernetes/pkg/kubelet/kuberuntime.newFakeKubeRuntimeManager
-func newManager(ctx context.Context, runtime internalapi.RuntimeService, images internalapi.ImageManagerService, machine *cadvisorapi.MachineInfo, os kubecontainer.OSInterface, helper kubecontainer.RuntimeHelper, tracer trace.Tracer) (*manager, error)
+func newManager(ctx context.Context, runtime internalapi.RuntimeService, images internalapi.ImageManagerService, machine *cadvisorapi.MachineInfo, os kubecontainer.OSInterface, helper kubecontainer.RuntimeHelper, tracer trace.Tracer, recorder *record.FakeRecorder) (*manager, error)
 
 // manager is how the planner begins, up to the results of probes.
 type manager struct {
@@ -46,6 +47,7 @@ type plan struct {
 	kills                  map[kubecontainer.ContainerID]toKill
 	ephemeral              []int
 	_                      map[v1.ResourceName][]struct{}
+	_, _                   []v1.Volume
 	_                      bool
 	resets                 []struct{ _ [5]uintptr }
 	_                      bool
@@ -67,6 +69,8 @@ type life struct {
 	log     []string
 	ended   bool
 	started int
+	// active has the IDs of the containers of the current sandbox.
+	active map[string]bool
 }
 
 func answerLife(question json.RawMessage) string {
@@ -76,7 +80,7 @@ func answerLife(question json.RawMessage) string {
 	}
 	read(question, &asked)
 	ctx := context.Background()
-	manager, err := newManager(ctx, criservices.NewFakeRuntimeService(), criservices.NewFakeImageService(), &cadvisorapi.MachineInfo{MemoryCapacity: 1 << 30}, &fakes.FakeOS{}, &fakes.FakeRuntimeHelper{}, noop.NewTracerProvider().Tracer(""))
+	manager, err := newManager(ctx, criservices.NewFakeRuntimeService(), criservices.NewFakeImageService(), &cadvisorapi.MachineInfo{MemoryCapacity: 1 << 30}, &fakes.FakeOS{}, &fakes.FakeRuntimeHelper{}, noop.NewTracerProvider().Tracer(""), &record.FakeRecorder{})
 	if err != nil {
 		panic(err)
 	}
@@ -108,6 +112,12 @@ func (l *life) settle() {
 }
 
 func (l *life) step() {
+	l.status.ActiveContainerStatuses = nil
+	for _, status := range l.status.ContainerStatuses {
+		if l.active[status.ID.ID] {
+			l.status.ActiveContainerStatuses = append(l.status.ActiveContainerStatuses, status)
+		}
+	}
 	restartAll := kubecontainer.ShouldAllContainersRestart(l.pod, &l.status, nil)
 	next := computePodActions(l.manager, context.Background(), l.pod, &l.status, restartAll)
 	if restartAll {
@@ -145,6 +155,7 @@ func (l *life) step() {
 // renew leaves of the former sandbox what its main containers became.
 func (l *life) renew(attempt uint32) {
 	l.say("sandbox %d", attempt)
+	l.active = map[string]bool{}
 	network := &runtimeapi.PodSandboxNetworkStatus{Ip: "10.0.0.1"}
 	l.status.SandboxStatuses = []*runtimeapi.PodSandboxStatus{{Id: "s", Metadata: &runtimeapi.PodSandboxMetadata{Attempt: attempt}, Network: network}}
 	for _, status := range l.status.ContainerStatuses {
@@ -173,6 +184,7 @@ func (l *life) start(container *v1.Container) {
 	l.say("start %s", container.Name)
 	l.started++
 	id := kubecontainer.ContainerID{Type: "t", ID: fmt.Sprint(l.started)}
+	l.active[id.ID] = true
 	status := &kubecontainer.Status{ID: id, Name: container.Name, State: kubecontainer.ContainerStateRunning, Hash: kubecontainer.HashContainer(container)}
 	for i, known := range l.status.ContainerStatuses {
 		if known.Name == container.Name {

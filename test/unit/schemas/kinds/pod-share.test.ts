@@ -36,5 +36,13 @@ for (const [what, spec, expected] of [
     { containers: [container({}, { memory: 5 })], initContainers: [container({}, { memory: 50 })] },
     [0, undefined, 50],
   ],
+  [
+    "has an init container without a limit is unlimited, despite its sidecar's limit",
+    {
+      containers: [container({}, { memory: 5 })],
+      initContainers: [{ ...container({}, { memory: 50 }), restartPolicy: 'Always' }, container({})],
+    },
+    [0, undefined, undefined],
+  ],
 ] as const)
   test(`the cgroup of a pod that ${what}`, (t) => t.deepEqual(shareOf(spec), [...expected]));
