@@ -16,6 +16,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   kubernetes: async () => (await import('./benchmarks/kubernetes.js')).kubernetes,
   autoscalers: async () => (await import('./benchmarks/autoscalers.js')).autoscaling,
   docker: async () => (await import('./benchmarks/docker.js')).docker,
+  runtimes: async () => (await import('./benchmarks/runtimes.js')).runtimes,
   stack: async () => (await import('./benchmarks/stack.js')).stack,
   memory: async () => (await import('./benchmarks/memory.js')).memory,
   network: async () => (await import('./benchmarks/network.js')).network,
@@ -34,7 +35,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   dashboard: async () => (await import('./benchmarks/dashboard.js')).dashboard,
 };
 /** These need most of a machine's memory or CPU, and run only when they are named. */
-const optional = new Set(['capacity', 'dashboard', 'scale-out']);
+const optional = new Set(['capacity', 'dashboard', 'runtimes', 'scale-out']);
 
 interface Options {
   readonly write?: true;

@@ -16,7 +16,7 @@ const ofLauncher = Object.fromEntries(
 );
 
 export interface ServerOptions {
-  readonly runtime?: 'docker' | 'simulated';
+  readonly runtime?: 'docker' | 'containerd' | 'simulated';
   readonly nodes?: number;
   /** An existing data directory, which is not deleted on stop. */
   readonly data?: string;
@@ -54,7 +54,7 @@ export class TroupeServer {
       '127.0.0.1:0',
       '--runtime',
       runtime,
-      ...(runtime === 'docker' ? [] : ['--nodes', String(nodes)]),
+      ...(runtime !== 'simulated' ? [] : ['--nodes', String(nodes)]),
       ...upFlags,
     ];
     const profiled = process.env['BENCH_PROFILE'] ? ['--cpu-prof', '--cpu-prof-dir', process.env['BENCH_PROFILE']] : [];
