@@ -101,7 +101,10 @@ export class CriContainers {
       await this.stop(id, 0);
       status = (await client.find(cri.containerStatus, { id }))?.status;
     }
-    if (!status) return void this.#forget(id);
+    if (!status) {
+      this.#forget(id);
+      return undefined;
+    }
     const [state, before] = [this.#withOomKill(containerStateOf(status)), this.known.get(id)];
     // Replies may overtake each other.
     if (before && STATES.indexOf(before.state) > STATES.indexOf(state.state)) return before;

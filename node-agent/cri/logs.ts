@@ -21,7 +21,7 @@ export interface LogSource {
   readonly file: LogFile;
   readonly clock: Clock;
   /** Whether the container may still write. */
-  isLive(): boolean;
+  readonly isLive: () => boolean;
 }
 
 const FOLLOW_POLL_MS = 100;

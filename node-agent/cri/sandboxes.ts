@@ -103,7 +103,10 @@ export class CriSandboxes {
   async find(id: string): Promise<KnownSandbox | undefined> {
     const { client, network } = this.deps;
     const { status, info } = (await client.find(cri.sandboxStatus, { id, verbose: true })) ?? {};
-    if (!status) return void this.#forget(id);
+    if (!status) {
+      this.#forget(id);
+      return undefined;
+    }
     const found = knownSandboxOf(status, info?.['info']);
     const isStopped = this.known.get(id)?.hasNetwork === false;
     const known = isStopped ? { ...found, hasNetwork: false } : found;

@@ -21,7 +21,7 @@ async function assertDrained(runtime: RuntimeCleanup, dataDirectory: string): Pr
   const isWanted = (uid: string) => wanted?.some(({ metadata }) => metadata.uid === uid) ?? true;
   for (const nodeName of await runtime.nodeNames()) {
     const driver = runtime.openDriver(nodeName);
-    const { containers } = await driver.list().finally(() => driver.close());
+    const { containers } = await driver.list().finally(() => void driver.close());
     const running = containers.filter((container) => container.state === 'running' && isWanted(container.pod.uid));
     const names = [...new Set(running.map(({ pod }) => `${pod.namespace}/${pod.name}`))];
     if (names.length === 0) continue;

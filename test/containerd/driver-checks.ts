@@ -125,7 +125,7 @@ const criChecks: Readonly<Record<string, (stage: CriStage) => Promise<void>>> = 
       for (const [channel, text] of frames)
         await (text ? theirs.write(channel, Buffer.from(text)) : theirs.end(channel));
       const value = await result.finally(() => ours.close());
-      return [value, (await output).get(1), (await output).get(2)];
+      return [value, (await output).get(1), (await output).get(2)] as const;
     };
     const large = 'x'.repeat(3_000_000);
     const copy = { ...STREAMS, ...script('cat; echo error >&2; exit 7') };
@@ -151,7 +151,7 @@ const criChecks: Readonly<Record<string, (stage: CriStage) => Promise<void>>> = 
     const [, heard] = await talk((stream) => runtime.attach(id, STREAMS, stream), [0, 'attached\n'], [0, '']);
     await stage.until(async () => (await runtime.container(id))?.state === 'exited');
     // With stdinOnce, containerd may detach before the last output.
-    assert.ok('attached\nover\n'.startsWith(String(heard ?? '')));
+    assert.ok('attached\nover\n'.startsWith(heard ?? ''));
     assert.equal(await logText(runtime, id), 'attached\nover\n');
     await assert.rejects(runtime.attach(id, STREAMS, createStreamPair()[0]), /has exited$/);
   },

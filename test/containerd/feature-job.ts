@@ -93,7 +93,7 @@ export async function runFeatureJob(troupe: TroupeProcess, machine: BareMachine,
     await k.ok('wait --for=jsonpath={.status.phase}=Succeeded pod/job --timeout=60s');
     await until(
       () => machine.sh('cat /var/log/containers/job_* || true'),
-      (text) => /Z stdout F last words\n$/.test(text),
+      (text) => text.endsWith('Z stdout F last words\n'),
     );
     await k.ok('delete pod job');
     assert.match(
