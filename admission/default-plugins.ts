@@ -19,6 +19,7 @@ import { defaultIngressClass } from './plugins/default-ingress-class.js';
 import { defaultPriorityClass } from './plugins/default-priority-class.js';
 import { defaultStorageClass } from './plugins/default-storage-class.js';
 import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.js';
+import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
 import { helmChartPermissions, helmRollbackRequester } from './plugins/helm-requester.js';
@@ -95,6 +96,7 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     nodeDeclaredFeatureValidator(lookup),
     podResizeValidator(lookup),
     deviceAdminAccess(lookup),
+    claimStatusPermissions(authorizer),
     unenforcedPolicyWarning(lookup),
     unservedIngressWarning(lookup),
     enforced(mutatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),

@@ -31,6 +31,7 @@ import { CustomNamesController } from './custom-types/custom-names-controller.js
 import { daemonSetWorkload } from './workloads/daemon-set/daemon-set-workload.js';
 import { PullSlotController } from './workloads/image-pulls/pull-slot-controller.js';
 import { DeploymentController } from './workloads/deployment-controller.js';
+import { deviceTaintController, resourceClaimController } from './devices/device-controllers.js';
 import { DisruptionController } from './disruption/disruption-controller.js';
 import { DefaultClassController } from './storage/default-class-controller.js';
 import { EndpointSliceController } from './networking/endpoints/endpoint-slice-controller.js';
@@ -146,9 +147,10 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new NamespaceDefaultsController(defaultServiceAccounts)]),
     new ControllerShard(() => [new NamespaceDefaultsController(rootCaConfigMaps(dependencies.caCertificatePem))]),
     new ControllerShard(() => [new GarbageCollector(kinds)]),
-    // Both follow all pods.
+    // Each follows all pods.
     new ControllerShard(() => [
       new PodGarbageCollector(),
+      deviceTaintController(),
       ...(dependencies.alerts ? [new AlertReceiverController(kinds, dependencies.alerts)] : []),
     ]),
     new ControllerShard(() => {
@@ -180,7 +182,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new GatewayController(kinds, records, balancerPool === 'off' ? [] : balancerPool)]),
     new ControllerShard(() => [new VolumeBindingController()]),
     new ControllerShard(() => [new AttachDetachController()]),
-    byNamespace(() => [new EphemeralClaimsController()]),
+    byNamespace(() => [new EphemeralClaimsController(), resourceClaimController()]),
     new ControllerShard(() => [new DefaultClassController(records)]),
     new ControllerShard(() => [new DirectoryProvisioner(directories)]),
     byNamespace(() => [new EndpointSliceController()]),

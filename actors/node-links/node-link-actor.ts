@@ -8,6 +8,7 @@ import { apiCallsSubject, nodeUpSubject } from '../../bus/subjects.js';
 import type { Actor, ActorContext } from '../../runtime/actor/actor.js';
 import { ping } from '../../runtime/reconcile/node-ping.js';
 import { BadRequestError, ForbiddenError, ServiceUnavailableError } from '../../schemas/errors.js';
+import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { ConfigAnswer } from '../../schemas/messages/config-reads.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import { policyFeed } from '../../networking/policies/policy-feed.js';
@@ -58,6 +59,8 @@ type Reply<M extends keyof NodeLinkProtocol> = Awaited<ReturnType<NodeLinkProtoc
 
 const GREET_MS = 2_000;
 const API_CALL_MS = 5_000;
+/** Shorter than the agent's timeout. */
+const POD_CLAIMS_MS = 8_000;
 /** Per-pod messages. Those from an in-process agent skip validation, because they already have the validated form. */
 const frequent: ReadonlySet<string> = new Set(['report', 'events']);
 
@@ -251,6 +254,15 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   async volumeGrown(message: Message<'volumeGrown'>): Promise<void> {
     await (await this.#storage()).reportResized(message);
+  }
+
+  async resourceClaims(message: Message<'resourceClaims'>): Promise<Reply<'resourceClaims'>> {
+    await this.#reads.ownPod(message.namespace, message.pod);
+    return this.self.directory.ref<AuctioneerProtocol>('auctioneer', 'main').podClaims(message, POD_CLAIMS_MS);
+  }
+
+  async removeSlices({ driver }: Message<'removeSlices'>): Promise<void> {
+    await (await import('./remove-slices.js')).removeSlices(this.self, this.deps.caches, driver);
   }
 
   async storageDrivers(message: Message<'storageDrivers'>): Promise<void> {

@@ -289,7 +289,8 @@ export class ResourceActor implements ResourceBehaviour {
     if (dryRun) return this.#dryRun(context, object, managers, warnings, existing.resourceVersion);
     if (completesDeletion(object, definition))
       return written('deleted', await context.remove(object, managers), warnings);
-    return written('updated', await context.put(object, managers, withReservations(settled)), warnings, message);
+    const guards = withReservations(settled, 'guards' in message ? message.guards : undefined);
+    return written('updated', await context.put(object, managers, guards), warnings, message);
   }
 
   /** Even a reply that writes nothing is valid only if this host still owns the object. */

@@ -8,7 +8,7 @@ import { KeyedMutex } from '../keyed-mutex.js';
 import type { PluginKind } from '../volumes/csi/plugin-registry.js';
 import { GrpcClient } from '../../runtime/grpc/grpc-client.js';
 import { GrpcServer } from '../../runtime/grpc/grpc-server.js';
-import { choiceOf, DeviceCheckpoint, type Granted } from './device-checkpoint.js';
+import { choiceOf, type DeviceAllocation, DeviceCheckpoint, type Granted } from './device-checkpoint.js';
 import { DEVICE_API, getOptions, register } from './device-messages.js';
 import { DevicePlugin, type PluginOptions } from './device-plugin.js';
 
@@ -78,6 +78,15 @@ export class DevicePlugins implements PluginKind {
     const count = (of: 'all' | 'healthy') =>
       Object.fromEntries([...names].map((name) => [name, String(this.#plugins.get(name)?.[of].length ?? 0)]));
     return { capacity: count('all'), allocatable: count('healthy') };
+  }
+
+  get allocations(): readonly DeviceAllocation[] {
+    return this.#checkpoint.all;
+  }
+
+  /** The IDs of each resource's healthy devices, whether or not they are allocated. */
+  get healthy(): readonly { readonly resource: string; readonly ids: readonly string[] }[] {
+    return [...this.#plugins].flatMap(([resource, { healthy: ids }]) => (ids.length > 0 ? [{ resource, ids }] : []));
   }
 
   /** Returns the same devices each time while the pod exists. Throws DeviceError or GrpcError. */

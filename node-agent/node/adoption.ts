@@ -27,6 +27,8 @@ export class Adoption {
   #found = new Map<string, ExistingPod>();
   /** Pods that received runtime events while they had no worker. */
   readonly #stale = new SparseSet<string>();
+  /** The orphans whose removal has begun and not succeeded. */
+  readonly #removing = new SparseSet<string>();
   #synced = false;
 
   constructor(
@@ -93,6 +95,16 @@ export class Adoption {
     this.#synced = true;
   }
 
+  /** Whether the control plane has sent the desired pods. */
+  get isSynced(): boolean {
+    return this.#synced;
+  }
+
+  /** Whether containers of the orphan may still be running. */
+  isRemoving(uid: string): boolean {
+    return this.#found.has(uid) || this.#removing.has(uid);
+  }
+
   /** Whether unadopted pods exist and the control plane has not yet sent the desired pods. */
   get hasUnclaimed(): boolean {
     return !this.#synced && this.#found.size > 0;
@@ -118,12 +130,14 @@ export class Adoption {
 
   async #remove(uid: string, { sandboxes, containers }: ExistingPod): Promise<void> {
     this.logger.info({ uid, containers: containers.length }, 'removing orphaned pod');
+    this.#removing.add(uid);
     await Promise.all(containers.map(({ id }) => this.runtime.stopContainer(id, ORPHAN_GRACE_SECONDS)));
     await Promise.all(containers.map(({ id }) => this.runtime.removeContainer(id)));
     for (const { id } of sandboxes) {
       await this.runtime.stopSandbox(id);
       await this.runtime.removeSandbox(id);
     }
+    this.#removing.delete(uid);
     await this.volumes.remove(uid);
   }
 }

@@ -5,6 +5,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { Pod } from '../../schemas/meta/object.js';
+import type { ClaimHost } from '../claims/claim-host.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
 import type { ArchiveOpener } from '../logs/node-logs.js';
 import type { ClusterDns } from '../network/resolv-conf.js';
@@ -43,6 +44,8 @@ export interface NodeAgentDependencies extends Pick<LogShippingDependencies, 'si
   /** How probes and hooks reach pods: NetworkProbeTransport, or the simulated runtime itself. */
   readonly transport: ProbeTransport;
   readonly devices?: PodServices['devices'];
+  /** Absent for simulated nodes, which need no drivers. */
+  readonly claimHost?: ClaimHost | undefined;
   readonly localApi?: PodServices['localApi'];
   readonly isStillRouted?: PodServices['isStillRouted'];
   readonly workMetrics?: PodServices['workMetrics'];

@@ -14,6 +14,7 @@ import { NodeLogs } from '../logs/node-logs.js';
 import { Connectivity } from '../offline/connectivity.js';
 import { LocalEndpoints } from '../offline/local-endpoints.js';
 import { ExecSlots } from '../probes/exec-slots.js';
+import { NodeClaims } from '../claims/node-claims.js';
 import { Adoption } from './adoption.js';
 import { AgentEvents } from './agent-events.js';
 import { agentLimits } from '../agent-limits.js';
@@ -58,6 +59,7 @@ export class NodeAgent {
   readonly ingressCaBundles: ConfigSource<ConfigMap>;
   /** The node's log archive. */
   readonly logs: NodeLogs;
+  readonly claims: NodeClaims;
   readonly #config: ConfigCache;
   readonly #connectivity: Connectivity;
   /** Undefined on simulated nodes. */
@@ -133,6 +135,7 @@ export class NodeAgent {
       report: (message) => this.#sync.report(message),
       onLost: () => registration.lost(),
     }));
+    this.claims = new NodeClaims({ ...deps, link });
     const services = this.#servicesOf(config);
     const lease = (this.#lease = new PodLease({
       ...deps,
@@ -234,6 +237,11 @@ export class NodeAgent {
     return this.#link.ask('storageDrivers', drivers);
   }
 
+  /** Deletes this node's ResourceSlices of a DRA driver. */
+  removeSlices(driver: string): Promise<void> {
+    return this.#link.ask('removeSlices', { driver });
+  }
+
   get nodeName(): string {
     return this.#deps.nodeName;
   }
@@ -254,7 +262,13 @@ export class NodeAgent {
       bus.subscribe(nodeDownSubject(nodeName), (message) => this.#onMessage(message)),
       bus.serve(nodeAskSubject(nodeName), (ask) => {
         if (ask.method === 'ping') this.#registration.resumeSoon();
-        return handleNodeRequest(ask, { desired: this.#desired, volumes, streams: this.#streams, metrics });
+        return handleNodeRequest(ask, {
+          desired: this.#desired,
+          volumes,
+          streams: this.#streams,
+          metrics,
+          claims: this.claims,
+        });
       }),
       bus.serveStreams(nodeStreamSubject(nodeName), (open, stream) => {
         void this.#streams.serve(open as StreamOpen, stream);
@@ -288,6 +302,7 @@ export class NodeAgent {
     this.#connectivity.stop();
     this.#endpoints?.stop();
     this.#pods.stop();
+    this.claims.stop();
     this.#shares.stop();
     this.#housekeeping?.stop();
     void this.#traces?.then((traces) => traces.stop());
@@ -300,6 +315,7 @@ export class NodeAgent {
       ...this.#deps,
       slots: new ExecSlots(agentLimits.execProbesMax, this.#deps.clock),
       config,
+      claims: this.claims,
       clusterDomain,
       clusterDns,
       apiService,

@@ -110,7 +110,17 @@ export class NodePods {
       finish,
     });
     void removal.then(() => this.#admitWaiting()); // There may have been no orphans.
+    void removal.then(() => this.#releaseOrphanedClaims());
     if (this.deps.config.isPersistent) this.#forgetConfig();
+  }
+
+  /** An orphan's devices stay prepared until its containers have been stopped. */
+  #releaseOrphanedClaims(): Promise<void> | undefined {
+    const { adoption, desired, services } = this.deps;
+    if (!adoption.isSynced) return undefined;
+    return services.claims.releaseOrphans(
+      (uid) => !desired.has(uid) && !this.#workers.has(uid) && !adoption.isRemoving(uid),
+    );
   }
 
   /** `key` is `KIND/NAMESPACE/NAME`. */

@@ -3,6 +3,7 @@ import type { Ask } from '../../bus/bus.js';
 import { BadRequestError, ServiceUnavailableError } from '../../schemas/errors.js';
 import type { PodMetricRequest, RequestRateRequest } from '../../schemas/messages/custom-metrics.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
+import type { NodeClaims } from '../claims/node-claims.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
 import type { DesiredState } from './desired-state.js';
 import type { LazyCustomMetrics } from './lazy-custom-metrics.js';
@@ -13,6 +14,7 @@ interface RequestHandlers {
   readonly volumes: PodVolumes;
   readonly streams: Pick<NodeStreams, 'usage'>;
   readonly metrics: LazyCustomMetrics;
+  readonly claims: Pick<NodeClaims, 'report'>;
 }
 
 /**
@@ -20,7 +22,7 @@ interface RequestHandlers {
  * the node.
  */
 export async function handleNodeRequest({ method, message }: Ask, answerers: RequestHandlers): Promise<unknown> {
-  const { desired, volumes, streams, metrics } = answerers;
+  const { desired, volumes, streams, metrics, claims } = answerers;
   switch (method) {
     case 'ping':
       return { storeGeneration: desired.storeGeneration, revision: desired.revision };
@@ -28,6 +30,8 @@ export async function handleNodeRequest({ method, message }: Ask, answerers: Req
       return volumes.createDirectory(message as VolumeDirectory).catch(throwUnavailable);
     case 'removeFolder':
       return volumes.removeDirectory(message as VolumeDirectory).catch(throwUnavailable);
+    case 'preparedClaims':
+      return claims.report();
     case 'usage':
       return streams.usage().catch(throwUnavailable);
     case 'podMetric':

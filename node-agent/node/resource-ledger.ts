@@ -3,6 +3,7 @@
  * the scheduler's check.
  */
 import { type Amounts, podRequests } from '../../schemas/kinds/pod/pod-requests.js';
+import { CLASS_RESOURCE_PREFIX, isClaimedResource } from '../../schemas/kinds/devices/claims-of-pod.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
@@ -34,7 +35,7 @@ export class ResourceLedger {
   /** Returns why the pod does not fit, or undefined if it does. */
   findFitProblem(pod: Pod): PodVerdict | undefined {
     if (this.#holdings.has(pod.metadata.uid)) return undefined;
-    const [shortage] = this.#shortages({ pods: 1, ...podRequests(pod.spec) });
+    const [shortage] = this.#shortages(pod, { pods: 1 });
     if (shortage) return { reason: `OutOf${shortage.name}`, message: textOf(shortage) };
     if (!portsOf(pod).some((port) => this.#taken(port))) return undefined;
     const message = "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports";
@@ -47,7 +48,7 @@ export class ResourceLedger {
    */
   shortfallsFor(pod: Pod): readonly Shortfall[] {
     if (portsOf(pod).some((port) => this.#taken(port))) return [];
-    return this.#shortages({ pods: 1, ...podRequests(pod.spec) }).map(({ name, requested, used, capacity }) => ({
+    return this.#shortages(pod, { pods: 1 }).map(({ name, requested, used, capacity }) => ({
       name,
       amount: requested + used - capacity,
     }));
@@ -60,7 +61,7 @@ export class ResourceLedger {
   resize(pod: Pod): PodVerdict | undefined {
     const held = this.#holdings.get(pod.metadata.uid);
     if (!held) return undefined;
-    const shortages = this.#shortages(podRequests(pod.spec), held.amounts);
+    const shortages = this.#shortages(pod, {}, held.amounts);
     const never = shortages.find(({ requested, capacity }) => requested > capacity);
     if (never) {
       const { name, requested, capacity } = never;
@@ -74,10 +75,11 @@ export class ResourceLedger {
   }
 
   /** Returns the resources that do not fit alongside other pods. A pod may always keep what it already holds. */
-  #shortages(need: Amounts, held: Amounts = {}): Shortage[] {
+  #shortages(pod: Pod, extra: Amounts, held: Amounts = {}): Shortage[] {
+    const need = { ...extra, ...podRequests(pod.spec) };
     const shortages: Shortage[] = [];
     for (const name in need) {
-      if (!this.#counts(name)) continue;
+      if (!this.#counts(name) || isClaimedResource(pod, name)) continue;
       const requested = need[name]!;
       const own = held[name] ?? 0;
       const used = name === 'pods' ? this.#holdings.size : (this.#used[name] ?? 0) - own;
@@ -92,7 +94,9 @@ export class ResourceLedger {
    * accounts for those.
    */
   #counts(name: string): boolean {
-    return this.allocatable[name] !== undefined || !isExtendedResource(name);
+    return (
+      this.allocatable[name] !== undefined || !(isExtendedResource(name) || name.startsWith(CLASS_RESOURCE_PREFIX))
+    );
   }
 
   hold(pod: Pod): void {

@@ -1,5 +1,7 @@
-/** Allocates a container's devices from the node's device plugins. */
+/** Collects a container's devices: those of its pod's ResourceClaims, and those from the node's device plugins. */
+import { isClaimedResource, usesClaims } from '../../schemas/kinds/devices/claims-of-pod.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
+import type { Pod } from '../../schemas/meta/object.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
 import type { Device, Mount } from '../containers/container-runtime.js';
 import type { StartRequest } from './container-starter.js';
@@ -15,12 +17,35 @@ export interface GrantedDevices {
 
 const NONE: GrantedDevices = { env: [], mounts: [], devices: [], cdi: [] };
 
+type DeviceOrder = Pick<StartRequest, 'pod' | 'container' | 'kind'>;
+
+/** Has the drivers prepare the pod's claims. Idempotent. A failure is recorded as an Event and thrown. */
+export async function prepareClaims({ claims, event }: PodServices, pod: Pod): Promise<void> {
+  try {
+    await claims.prepare(pod);
+  } catch (error) {
+    const message = `Failed to prepare dynamic resources: ${(error as Error).message}`;
+    event(pod, 'Warning', 'FailedPrepareDynamicResources', message);
+    throw error;
+  }
+}
+
+/** Throws if the devices are not available at present. */
+export async function allocateDevices(services: PodServices, order: DeviceOrder): Promise<GrantedDevices> {
+  const { pod, container } = order;
+  const granted = await fromPlugins(services, order);
+  if (!usesClaims(pod) && !services.claims.isInUse) return granted;
+  await prepareClaims(services, pod); // The sandbox may have been adopted.
+  const claimed = await services.claims.devicesOf(pod.metadata.uid, container.name);
+  const cdi = claimed.flatMap(({ devices }) => devices.flatMap((device) => device.cdi));
+  return { ...granted, cdi: [...new Set([...granted.cdi, ...cdi])] };
+}
+
 /** Throws DeviceError and GrpcError. */
-export async function allocateDevices(
-  { devices }: PodServices,
-  { pod, container, kind }: Pick<StartRequest, 'pod' | 'container' | 'kind'>,
-): Promise<GrantedDevices> {
-  const extended = Object.entries(container.resources?.limits ?? {}).filter(([name]) => isExtendedResource(name));
+async function fromPlugins({ devices }: PodServices, { pod, container, kind }: DeviceOrder): Promise<GrantedDevices> {
+  const extended = Object.entries(container.resources?.limits ?? {}).filter(
+    ([name]) => isExtendedResource(name) && !isClaimedResource(pod, name),
+  );
   const plugins = extended.length > 0 ? devices?.() : undefined;
   if (!plugins) return NONE;
   const granted = await plugins.grant({

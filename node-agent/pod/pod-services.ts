@@ -8,6 +8,7 @@ import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { CertificateState, ProjectionSource } from '../../schemas/messages/pod-certificates.js';
 import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
+import type { NodeClaims } from '../claims/node-claims.js';
 import type { ContainerRuntime, RuntimeInfo, UnenforcedLimit } from '../containers/container-runtime.js';
 import type { DevicePlugins } from '../devices/device-plugins.js';
 import type { WorkMetrics } from '../kubelet-api/work-metrics.js';
@@ -74,6 +75,7 @@ export interface PodServices {
   readonly config: ConfigSource;
   /** Absent on nodes that cannot have a local API, such as simulated ones. */
   readonly localApi?: LocalApiHooks | undefined;
+  readonly claims: NodeClaims;
   /** Absent, or returns undefined, if the node has no device plugins. */
   readonly devices?: () => Pick<DevicePlugins, 'grant'> | undefined;
   /**

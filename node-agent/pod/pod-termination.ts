@@ -33,6 +33,7 @@ export class PodTermination {
   isScratchRemoved = false;
   #isTerminalReported = false;
   #isReleased = false;
+  #areClaimsReleased = false;
 
   constructor(
     private readonly services: PodServices,
@@ -70,8 +71,16 @@ export class PodTermination {
     if (this.tasks.count > containers.pulling || containers.record.anyRunning) return;
     const { sandbox } = containers.record;
     if (sandbox?.running) return this.#runTask('sandbox', () => this.sandbox.stop(sandbox));
+    // The pod's terminal phase frees its devices for other pods, so they are unprepared first.
+    if (!this.#areClaimsReleased && this.services.claims.isInUse)
+      return this.#runTask('claims', () => this.#releaseClaims());
     this.stopped = true;
     this.#release();
+  }
+
+  async #releaseClaims(): Promise<void> {
+    await this.services.claims.release(this.host.uid);
+    this.#areClaimsReleased = true;
   }
 
   /** Releases the volumes of a pod that stays only for its logs, so that other pods can use them. */
@@ -90,6 +99,7 @@ export class PodTermination {
     this.#runTask('clean up', async () => {
       await this.#removeContainers();
       await this.sandbox.remove();
+      if (this.services.claims.isInUse) await this.#releaseClaims(); // A rejected pod may have had them before a reboot.
       await this.services.volumes.remove(this.host.uid);
       this.host.onRemoved();
     });

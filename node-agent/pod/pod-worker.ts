@@ -3,6 +3,7 @@
  * state and executes the resulting plan. At most one task runs at a time per container, for the sandbox and for the
  * volumes.
  */
+import { usesClaims } from '../../schemas/kinds/devices/claims-of-pod.js';
 import { findUnsupportedFields } from '../../schemas/kinds/pod/pod-unsupported-fields.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
@@ -13,6 +14,7 @@ import { ActiveDeadline } from './active-deadline.js';
 import { agentLimits } from '../agent-limits.js';
 import { PodTasks } from './pod-tasks.js';
 import { CurrentStatus } from './current-status.js';
+import { prepareClaims } from './granted-devices.js';
 import { MountedVolumes, VOLUMES } from './mounted-volumes.js';
 import { PodContainers } from './pod-containers.js';
 import { PodTermination } from './pod-termination.js';
@@ -145,8 +147,8 @@ export class PodWorker {
     const found = findUnsupportedFields(pod);
     if (found.length === 0) return;
     const reported = findUnsupportedFields(previous).map(({ path }) => path);
-    for (const { path, message, reason = 'UnsupportedField' } of found)
-      if (!reported.includes(path)) this.#services.event(pod, 'Warning', reason, `${message} (${path})`);
+    for (const { path, message } of found)
+      if (!reported.includes(path)) this.#services.event(pod, 'Warning', 'UnsupportedField', `${message} (${path})`);
   }
 
   /** Fails the pod without starting it, because the node cannot run it. */
@@ -301,10 +303,16 @@ export class PodWorker {
 
   #act(action: PodAction): Promise<void> {
     if (action.kind === 'prepareVolumes') return this.#volumes.prepare();
-    if (action.kind === 'createSandbox') return this.#sandbox.create(action.attempt);
+    if (action.kind === 'createSandbox') return this.#createSandbox(action.attempt);
     if (action.kind === 'resize') return this.#containers.resize(action.container, action.id);
     if (action.kind === 'kill') return this.#containers.stopContainer(action.name, action.decision);
     return this.#containers.start(action.container, action.containerKind, action.attempt);
+  }
+
+  /** Claims are prepared first, because drivers of network devices act when the sandbox is created. */
+  #createSandbox(attempt: number): Promise<void> {
+    if (!usesClaims(this.#pod)) return this.#sandbox.create(attempt);
+    return prepareClaims(this.#services, this.#pod).then(() => this.#sandbox.create(attempt));
   }
 
   #handleFailure(what: string, error: Error): void {

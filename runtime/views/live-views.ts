@@ -155,6 +155,10 @@ class LiveView<P> implements View<P> {
     return this.cache.revision;
   }
 
+  get storeGeneration(): number {
+    return this.cache.storeGeneration;
+  }
+
   get size(): number {
     return this.#items.size;
   }

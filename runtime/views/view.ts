@@ -34,6 +34,8 @@ export interface ViewChange<P> {
 export interface View<P> {
   readonly type: string;
   readonly revision: number;
+  /** Increases when the store may have lost commits of the type. */
+  readonly storeGeneration?: number;
   readonly size: number;
   get(key: ObjectKey): P | undefined;
   all(): IterableIterator<[ObjectKey, P]>;

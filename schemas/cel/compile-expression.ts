@@ -5,7 +5,7 @@ import { compileProgram } from './run/compile.js';
 import { Frame } from './run/frame.js';
 import { walkExpression } from './syntax/children.js';
 import type { Expression } from './syntax/expression.js';
-import { parse } from './syntax/parser.js';
+import { parse, type SyntaxOptions } from './syntax/parser.js';
 import { describeErrors, type SourceError } from './syntax/source-errors.js';
 import type { Declared } from './types/declared.js';
 import type { CelType } from './types/type.js';
@@ -43,8 +43,9 @@ export function compileExpression(
   text: string,
   variables: ReadonlyMap<string, Declared>,
   objectTypes?: ObjectTypes,
+  syntax?: SyntaxOptions,
 ): Compilation {
-  const parsed = parse(text);
+  const parsed = parse(text, syntax);
   if ('errors' in parsed) return toCompileError(text, parsed.errors);
   const root = parsed.expression;
   const types = new Map(Array.from(variables, ([name, { type }]) => [name, type]));

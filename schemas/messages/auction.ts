@@ -4,6 +4,7 @@
  */
 import type { Bind, Guard } from './resource.js';
 import type { BidExplanation, CallForExplanation, ExplainPlacement, Explanation } from './placement.js';
+import type { PodClaims, PodOnNode } from './prepared-claims.js';
 import type { SchedulerProfile } from './scheduler-profile.js';
 import type { LabelSelector, Labels } from '../meta/label-selector.js';
 import type { ObjectKey, Toleration } from '../meta/object.js';
@@ -94,6 +95,8 @@ export interface PodRequest {
   readonly memoryBytes: number;
   /** All other resources, in whole units: ephemeral-storage, hugepages and extended resources. */
   readonly others: Readonly<Record<string, number>>;
+  /** The extended resources that a DeviceClass provides on nodes that have none of them. Set by the auctioneer. */
+  readonly delegated?: readonly string[];
   /** Used only for scoring. Includes a default for containers without requests. */
   readonly scoredCpuMillis: number;
   readonly scoredMemoryBytes: number;
@@ -186,8 +189,10 @@ export interface DomainRules {
   readonly antiAffinity: readonly DomainRule[];
   readonly existing: readonly DomainRule[];
   readonly scores: readonly DomainScore[];
-  /** Absent if every node of the pool can provide the volumes. */
+  /** Absent if every node of the pool can provide the volumes and devices. */
   readonly barred?: VolumeVerdicts;
+  /** The weighted DynamicResources score by node. Absent if it does not distinguish nodes. */
+  readonly deviceScores?: readonly (readonly [node: string, score: number])[];
 }
 
 /** Asks a bidder where `count` identical pods could run. */
@@ -356,6 +361,11 @@ export interface AuctioneerProtocol {
    * Returns `gone` if the pod is not unbound. Idempotent.
    */
   takeBack(message: RebindRequest): Promise<AwardOutcome>;
+  /**
+   * Returns the claims that a bound pod's node may prepare. Throws ServiceUnavailableError with the reason if it may not
+   * yet. Read-only.
+   */
+  podClaims(message: PodOnNode): Promise<PodClaims>;
   /** Read-only. */
   explain(message: ExplainPlacement): Promise<Explanation>;
 }

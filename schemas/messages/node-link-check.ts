@@ -6,6 +6,8 @@
 import { BadRequestError } from '../errors.js';
 import { normalizeObject } from '../openapi/structural.js';
 import type { NodeUpProtocol } from './node-link.js';
+import type { PreparedClaim } from './prepared-claims.js';
+import { isQuantity } from '../meta/quantity.js';
 import type { UsageSample } from './node-usage.js';
 import { failureReasons, type LogSource } from '../log-sinks/log-batch.js';
 
@@ -21,6 +23,7 @@ const eventsMax = 1_024;
 const audiencesMax = 16;
 const driversMax = 256;
 const podsMax = 8_192;
+const claimDevicesMax = 32;
 const containersMax = 1_024;
 const labelsMax = 1_024;
 const textMax = 32 * 1_024;
@@ -234,6 +237,8 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   claimedVolume: object({ namespace, claim: name, pod: object({ name, uid }) }),
   driverFacts: podVolume,
   volumeGrown: podVolume,
+  resourceClaims: object({ namespace, pod: object({ name, uid }) }),
+  removeSlices: object({ driver: anyText }),
   storageDrivers: object({
     drivers: list(
       object({
@@ -301,6 +306,28 @@ const sample = object({ ...totals, timeMs: amount, pods: list(measuredPod, podsM
 /** Validates an agent's reply to a usage request. Throws BadRequestError. */
 export function validateUsageSample(answer: unknown): UsageSample {
   return sample(answer, 'usage') as UsageSample;
+}
+
+const quantityMap: Check = (value, path) => {
+  const map = textMap(value, path) as Record<string, string>;
+  return Object.values(map).every(isQuantity) ? map : refuse(path, 'must have quantities as values');
+};
+const allocatedDevice = object({
+  ...Object.fromEntries(['request', 'driver', 'pool', 'device'].map((key) => [key, shortText])),
+  adminAccess: optional(isSet),
+  shareID: optional(uid),
+  consumedCapacity: optional(quantityMap),
+});
+const preparedClaim = object({
+  ...named,
+  uid,
+  devices: list(allocatedDevice, claimDevicesMax),
+  pods: list(object({ name, uid }), podsMax),
+});
+
+/** Validates an agent's list of prepared claims. Throws BadRequestError. */
+export function validatePreparedClaims(answer: unknown): readonly PreparedClaim[] {
+  return list(preparedClaim, podsMax)(answer, 'claims') as PreparedClaim[];
 }
 
 /** Whether JSON.parse could have produced the value. Throws RangeError if it is cyclic or nested too deeply. */

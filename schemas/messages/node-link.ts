@@ -2,6 +2,7 @@
  * Messages between a node agent and its `node-link/<node>` actor in the control plane. The agent opens the connection,
  * sends requests on `up`, and subscribes to `down`. All messages cross the bus, so they are plain JSON data.
  */
+import type { PodClaims, PodOnNode, PreparedClaim } from './prepared-claims.js';
 import type { ConfigMap, Node, PersistentVolume, Pod, PodStatus, Secret } from '../meta/object.js';
 import type { PodMetricRequest, PodMetricValue, RequestRate, RequestRateRequest } from './custom-metrics.js';
 import type { ConfigAnswer, ConfigKind, ConfigRead } from './config-reads.js';
@@ -152,6 +153,10 @@ export interface NodeUpProtocol {
   driverFacts(message: PodVolume): Promise<CsiVolumeInfo>;
   /** Reports that the volume's file system has been expanded. The claim's status is updated with the new size. */
   volumeGrown(message: PodVolume): Promise<void>;
+  /** Returns the ResourceClaims to prepare for a pod, or throws ServiceUnavailableError with the reason. */
+  resourceClaims(message: PodOnNode): Promise<PodClaims>;
+  /** Deletes this node's ResourceSlices of a DRA driver that has gone away. Idempotent. */
+  removeSlices(message: { driver: string }): Promise<void>;
   /** Reports all CSI drivers of the node and their topology labels. Sent whenever either changes. */
   storageDrivers(message: { drivers: NodeDriver[]; topology: Record<string, string> }): Promise<void>;
   /** Returns the handler of the pod's RuntimeClass, or undefined if the class does not exist. */
@@ -270,6 +275,8 @@ export interface NodeAskProtocol {
   makeFolder(message: VolumeDirectory): Promise<string>;
   /** Deletes the directory and its contents. Idempotent. */
   removeFolder(message: VolumeDirectory): Promise<void>;
+  /** Lists the ResourceClaims that are prepared. The agent then reads again any claims that it was just reading. */
+  preparedClaims(message: Record<string, never>): Promise<readonly PreparedClaim[]>;
   /** Returns the cumulative resource usage of the machine and its containers. */
   usage(message: Record<string, never>): Promise<UsageSample>;
   /** Scrapes one metric from each of the pods. */

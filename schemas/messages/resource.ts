@@ -83,6 +83,8 @@ export interface Replace extends WriteOptions {
   /** The uid to use if the PUT may create the object. */
   createUid?: string;
   namespaceUid?: string;
+  /** Fences the auctioneer's writes to ResourceClaims. */
+  guards?: readonly Guard[];
 }
 
 export interface Patch extends WriteOptions {

@@ -37,6 +37,8 @@ export interface SchedulerProfile {
   readonly ignoredResources: readonly string[];
   readonly ignoredResourceGroups: readonly string[];
   readonly scoring: ScoringStrategy;
+  /** DynamicResources: how long a pod waits for its devices' binding conditions. Defaults to ten minutes. */
+  readonly deviceBindingTimeoutMs?: number;
   /** NodeResourcesBalancedAllocation: the resources to balance. */
   readonly balancedResources: readonly string[];
   /** NodeAffinity: applies to every pod, in addition to the pod's own node affinity. */

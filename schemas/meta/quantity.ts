@@ -200,6 +200,11 @@ export function excessOf(a: string | number, b: string | number): string {
   return excess > 0n ? canonicalOf(excess, format) : '0';
 }
 
+/** Formats billionths in the format of `model`. Throws RangeError. */
+export function quantityLike(model: string | number, nanos: bigint): string {
+  return canonicalOf(nanos, mustParse(model).format);
+}
+
 /** Formats thousandths as Go does: 500 → `500m`, 2000 → `2`. */
 export function quantityOfMilli(milli: number): string {
   return canonicalOf(BigInt(Math.ceil(milli)) * 1_000_000n, 'decimal');

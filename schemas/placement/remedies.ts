@@ -19,6 +19,8 @@ export function remedyText({ hurdles, lacking = {}, nodes }: Obstacle): string {
   return [...others, ...(room.length > 0 ? [`${room.join(', ')}${nearest}`] : [])].join(' + ');
 }
 
+const NO_DEVICES = 'cannot allocate all claims';
+
 function describeBlocker({ kind, what }: Hurdle): string {
   switch (kind) {
     case 'cordon':
@@ -32,6 +34,7 @@ function describeBlocker({ kind, what }: Hurdle): string {
     case 'resource':
       return `more ${what}`;
     case 'rule':
+      if (what.startsWith(NO_DEVICES)) return `available devices${what.slice(NO_DEVICES.length)}`;
       return rules.find(([pattern]) => pattern.test(what))?.[1] ?? `a fix for: ${what}`;
   }
 }

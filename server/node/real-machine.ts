@@ -4,7 +4,8 @@ import path from 'node:path';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
 import type { NodeAgent } from '../../node-agent/node/node-agent.js';
-import type { NodePlugins, NodePluginsDependencies } from '../../node-agent/volumes/csi/node-plugins.js';
+import { MachineClaimHost } from '../../node-agent/claims/machine-claim-host.js';
+import type { NodePlugins } from '../../node-agent/volumes/csi/node-plugins.js';
 import type { ApiTunnel } from '../../node-agent/network/machines/api-tunnel.js';
 import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
 import { historyDirectory } from '../../node-agent/housekeeping/housekeeping-files.js';
@@ -107,7 +108,7 @@ export async function startRealMachine(
   const metrics = openMachineMetrics(deps, { thresholds, routesServices: network !== undefined, mayInstall });
   metrics.work.instrument(runtime);
   const hasKubeletDirectory = !privileges.isRootless && !inContainer;
-  const plugins = hasKubeletDirectory ? await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers)) : undefined;
+  const plugins = hasKubeletDirectory ? await nodePlugins(deps, () => agent) : undefined;
   const volumes = new DiskVolumes({
     plugins,
     published: hasKubeletDirectory ? await publishedVolumes(deps) : undefined,
@@ -183,6 +184,12 @@ export async function startRealMachine(
     sinkCursors: openSinkCursors(deps.dataDirectory, damage.report),
     siteStore: openSiteStore(deps.dataDirectory, damage.report),
     devices: () => plugins?.devices,
+    claimHost: new MachineClaimHost({
+      dataDirectory: deps.dataDirectory,
+      bootId: options.bootId ?? '',
+      reportDamage: damage.report,
+      findDriver: plugins && ((name) => plugins.findClaimDriver(name)),
+    }),
     isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
     host: new LinuxHost(
       addresses[0]!.address,
@@ -256,7 +263,7 @@ export async function startRealMachine(
 /** CSI drivers run as root, so only an agent that runs as root can call them. */
 async function nodePlugins(
   { dataDirectory, clock, logger }: MachineDependencies,
-  reportDrivers: NodePluginsDependencies['reportDrivers'],
+  agent: () => NodeAgent,
 ): Promise<NodePlugins> {
   const { bootId = '' } = machineIds();
   const { NodePlugins: Plugins } = await import('../../node-agent/volumes/csi/node-plugins.js');
@@ -265,7 +272,12 @@ async function nodePlugins(
     clock,
     logger,
     bootId,
-    reportDrivers,
+    reportDrivers: (drivers) => agent().reportDrivers(drivers),
+    removeSlices: (driver) => agent().removeSlices(driver),
+    podResources: {
+      activePods: () => [...agent().pods].flatMap(({ holdsResources, pod }) => (holdsResources ? [pod] : [])),
+      claimedDevices: (podUid, container) => agent().claims.devicesOf(podUid, container),
+    },
     asRoot: performRootTask,
   });
 }

@@ -72,6 +72,8 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
       logger,
       bootId,
       reportDrivers: tell,
+      removeSlices: async () => {},
+      podResources: { activePods: () => [], claimedDevices: async () => [] },
       asRoot: performRootTask,
     });
     agents.push(agent);

@@ -14,6 +14,7 @@ const CASES = [
   'containerd-kills',
   'runtime-change',
   'containerd-fleet',
+  'dra',
   'desktop',
   'non-root',
   'firewalld',

@@ -1,5 +1,6 @@
 /** A simulated node. Its hardware and containers outlive its agent, which can crash and restart. */
 import type { Bus } from '../../bus/bus.js';
+import type { ClaimHost } from '../../node-agent/claims/claim-host.js';
 import { MemoryAgentState } from '../../node-agent/node/agent-state.js';
 import type { HousekeepingContext, Housekeeping } from '../../node-agent/node/lazy-housekeeping.js';
 import { NodeAgent } from '../../node-agent/node/node-agent.js';
@@ -46,6 +47,8 @@ export class SimMachine {
   readonly #evictions: DiskAudit;
   #state = new MemoryAgentState();
   onEvicted: (pod: string) => void = () => {};
+  /** Set on a node that has a DRA driver. */
+  claimHostOf: ((agent: SimProcess) => ClaimHost) | undefined;
   /** No Job container fails during recovery, because the backoff after another failure might outlast that phase. */
   isCalm = false;
   #agentLife: SimProcess | undefined;
@@ -114,6 +117,7 @@ export class SimMachine {
       transport: life.scoped(new SimulatedTransport(this.network)),
       volumes: life.scoped(this.#volumes),
       dataStore: life.scoped(this.#state),
+      claimHost: this.claimHostOf?.(life),
       clock: life.clock,
       turn: life.turn,
       random: this.world.random(`${life.name} chance`),

@@ -6,6 +6,7 @@ import { runClusterSimulation } from './run-cluster-simulation.js';
 import { runSiteSimulation } from './sites/run-site-simulation.js';
 import { runSinkSimulation } from './sinks/run-sink-simulation.js';
 import { runHelmSimulation } from './helm/run-helm-simulation.js';
+import { runDeviceSimulation } from './devices/run-device-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -28,8 +29,18 @@ export interface SeedReport {
  * - `stores`: like `hosts`, with types that move between two store servers.
  * - `sinks`: a single-process cluster that ships logs to faulty engines.
  * - `helm`: a single-process cluster whose Helms are killed, paused and orphaned.
+ * - `devices`: like `full`, with pods that compete for devices through ResourceClaims.
  */
-export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites' | 'stores' | 'sinks' | 'helm';
+export type SimulationKind =
+  | 'clusters'
+  | 'hosts'
+  | 'full'
+  | 'keepers'
+  | 'sites'
+  | 'stores'
+  | 'sinks'
+  | 'helm'
+  | 'devices';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
@@ -40,6 +51,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   stores: (seed) => runHostSimulation(seed, true),
   sinks: runSinkSimulation,
   helm: runHelmSimulation,
+  devices: runDeviceSimulation,
 };
 
 /** The flag of `npm run simulate` that selects this kind. */

@@ -12,12 +12,14 @@ import type {
   RebindRequest,
 } from '../../../schemas/messages/auction.js';
 import type { Explanation, ExplainPlacement } from '../../../schemas/messages/placement.js';
+import type { PodClaims, PodOnNode } from '../../../schemas/messages/prepared-claims.js';
 import type { Guard } from '../../../schemas/messages/resource.js';
 import type { Actor, ActorContext } from '../../../runtime/actor/actor.js';
 import { sleep, type Timer } from '../../../runtime/process/clock.js';
 import type { View } from '../../../runtime/views/view.js';
 import { Awards, type Placement } from './awards.js';
 import { adjustDigest } from './bid-round.js';
+import { LazyDevices } from '../devices/lazy-devices.js';
 import { AuctionHistory } from '../explaining/auction-history.js';
 import { Explainer } from '../explaining/explainer.js';
 import { GroupAuction } from './group-auction.js';
@@ -71,6 +73,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   #explainer!: Explainer;
   #groups!: GroupAuction;
   #volumeWaits!: VolumeWaits;
+  #devices!: LazyDevices;
   #isBusy = false;
   #isScheduled = false;
   #flushTimer: Timer | undefined;
@@ -78,7 +81,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
 
   constructor(
     private readonly self: ActorContext,
-    hold: RecoveryHoldOptions = noHold,
+    private readonly hold: RecoveryHoldOptions = noHold,
     private readonly configuration: SchedulerConfiguration = defaultConfiguration,
     poolNodesMax?: number,
     private readonly metrics?: SchedulerMetrics,
@@ -112,8 +115,10 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     const dependencies = this.#roundDependencies();
     this.#rounds = new Rounds(dependencies);
     this.#volumeWaits = this.#createVolumeWaits();
+    this.#cluster.devices = this.#devices = this.#createDevices();
     this.#explainer = new Explainer({ ...dependencies, bound: this.#bound });
     this.#groups = this.#createGroupAuction();
+    await this.#devices.open();
     this.#pools.fill([...this.#nodes.all()].map(([key]) => key).sort());
     for (const [, { images }] of this.#nodes.all()) this.#images.add(images);
     for (const [, pod] of this.#unbound.all()) this.#unboundChanged(undefined, pod);
@@ -127,6 +132,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     if (this.metrics && !this.#stopped.signal.aborted) this.#subscriptions.push(this.metrics.watch(this.#pending));
     this.#preemptor = await this.#startPreemptor();
     this.#rebalancer = await this.#startRebalancer();
+    this.#devices.start();
     this.#scheduleFlush();
     void this.#pools.assignAll();
     const facts = [...this.#nodes.all()].map(([, node]) => node);
@@ -157,13 +163,34 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     });
   }
 
+  #createDevices(): LazyDevices {
+    return new LazyDevices({
+      self: this.self,
+      nodes: this.#nodes,
+      unbound: this.#unbound,
+      pending: this.#pending,
+      statusWriter: this.#statusWriter,
+      profiles: this.configuration.profiles,
+      holdMs: this.hold.holdMs,
+      signal: this.#stopped.signal,
+      award: (won) => this.#volumeWaits.awardOrWait(won),
+      onNominated: (won) => this.#placementNominated(won),
+      cancel: (won) => {
+        this.#rounds.cancel(won);
+        this.#wake(cause.podRemoved);
+      },
+      wake: (causes) => this.#wake(causes),
+    });
+  }
+
   #createGroupAuction(): GroupAuction {
     return new GroupAuction({
       pending: this.#pending,
       cluster: this.#cluster,
       bound: this.#bound,
       rounds: this.#rounds,
-      sendAwards: (won) => this.#volumeWaits.awardOrWait(won),
+      delegate: (pod) => this.#devices.delegate(pod),
+      sendAwards: (won) => this.#devices.awardOrWait(won),
       statusWriter: this.#statusWriter,
       decline: (pods, decline, dependsOnOtherPods) => this.#decline(pods, decline, dependsOnOtherPods),
     });
@@ -352,8 +379,10 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   }
 
   /** Auctions one batch. Returns false if nothing could be decided. */
-  async #auction({ pods, group }: PodBatch): Promise<boolean> {
+  async #auction({ pods: ready, group }: PodBatch): Promise<boolean> {
     await this.#pools.waitForAssignments();
+    const pods = this.#devices.admit(ready);
+    if (pods.length === 0) return true;
     if (group) return this.#groups.auction(group);
     let isDecided = false;
     for (const equivalent of this.#cluster.groupEquivalent(pods))
@@ -370,7 +399,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
       const startedMs = clock.monotonic();
       const round = await this.#rounds.run(rest);
       const biddingMs = clock.monotonic() - startedMs;
-      await this.#volumeWaits.awardOrWait(round.won);
+      await this.#devices.awardOrWait(round.won);
       this.metrics?.observe('scheduled', round.won.length, biddingMs, clock.monotonic() - startedMs);
       if (round.decline) {
         this.metrics?.observe('unschedulable', round.rest.length, biddingMs, biddingMs);
@@ -407,6 +436,10 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     return this.#explainer.explain(key);
   }
 
+  podClaims(message: PodOnNode): Promise<PodClaims> {
+    return this.#devices.podClaims(message);
+  }
+
   async takeBack({ key, uid, node, storeGeneration }: RebindRequest): Promise<AwardOutcome> {
     if (!(await this.#hold.allowsTakeBack(storeGeneration)))
       return { kind: 'refused', why: 'the store has not lost any commits recently' };
@@ -422,7 +455,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   }
 
   async #bindToNode(wanted: ExternalBinding, areRunning = false): Promise<AwardOutcome> {
-    const { request, identity, key, uid, node, binding } = wanted;
+    const { request, identity, key, uid, node, binding } = await this.#devices.delegateWhenLoaded(wanted);
     const pool = this.#pools.of(node);
     if (!pool) return { kind: 'refused', why: `node ${JSON.stringify(node)} not found` };
     await this.#pools.waitForAssignments([pool]);
@@ -436,6 +469,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   async #decline(pods: readonly UnboundPod[], decline: Decline, dependsOnOtherPods: boolean): Promise<void> {
     const wakeCauses = wakeCausesOf(decline.reasons);
     for (const pod of pods) this.#pending.wait(pod, wakeCauses);
+    this.#devices.deallocate(pods);
     await this.#preemptor!.preempt(pods, decline, dependsOnOtherPods);
   }
 }

@@ -6,7 +6,7 @@ import type { CallForBids, PodRequest, PoolDigest } from '../../../schemas/messa
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { namedNodes } from '../filters/node-affinity.js';
 import { type Domains, domainsOf, pointsOf, checkTopology } from '../topology/topology-rules.js';
-import type { LiveRules } from '../topology/live-rules.js';
+import { checkStorageAndDevices, type LiveRules } from '../topology/live-rules.js';
 import type { ClusterState } from '../topology/cluster-state.js';
 import { hasMatchingNode } from './pool-affinity.js';
 import type { Pool } from './pools.js';
@@ -116,6 +116,6 @@ function* domainsOfPool(pool: Pool, rules: LiveRules, cluster: ClusterState): It
   }
   for (const name of pool.nodes) {
     const node = cluster.locations.nodes.get(name);
-    if (node && !rules.checkVolumes?.(node).length) yield domainsOf(rules, node.labels);
+    if (node && checkStorageAndDevices(rules, node).length === 0) yield domainsOf(rules, node.labels);
   }
 }

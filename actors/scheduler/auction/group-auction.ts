@@ -16,6 +16,8 @@ export interface GroupDependencies {
   readonly cluster: ClusterState;
   readonly bound: View<BoundPod>;
   readonly rounds: Rounds;
+  /** Marks the extended resources that a DeviceClass provides. */
+  delegate(pod: UnboundPod): UnboundPod;
   sendAwards(won: readonly Placement[]): Promise<void>;
   readonly statusWriter: PodStatusWriter;
   decline(pods: readonly UnboundPod[], decline: Decline, dependsOnOtherPods: boolean): Promise<void>;
@@ -39,7 +41,7 @@ export class GroupAuction {
     const declined: Round[] = [];
     let isSilent = false;
     for (const equal of Map.groupBy(present, ({ request }) => request).values()) {
-      for (const equivalent of this.dependencies.cluster.groupEquivalent(equal)) {
+      for (const equivalent of this.dependencies.cluster.groupEquivalent(equal.map(this.dependencies.delegate))) {
         let round = await this.dependencies.rounds.run(equivalent, won);
         won.push(...round.won);
         while (round.won.length > 0 && round.rest.length > 0 && !round.decline) {

@@ -9,7 +9,7 @@ import type { ActorContext } from '../../../runtime/actor/actor.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import { ping } from '../../../runtime/reconcile/node-ping.js';
 import { ServiceUnavailableError } from '../../../schemas/errors.js';
-import type { NodeFacts } from '../facts/node-facts.js';
+import { isReachableNode, type NodeFacts } from '../facts/node-facts.js';
 
 export interface RecoveryHoldOptions {
   /** The maximum duration of the hold. 0 disables it, for the embedded store, which loses no commits. */
@@ -28,7 +28,6 @@ const RETRY_DELAY_MS = 100;
 const TAKE_BACK_WINDOW_MS = 60_000;
 const MINUTES_ZERO_MS = Date.UTC(2026, 0, 1);
 const RECENT_MINUTES = 2;
-const UNREACHABLE = 'node.kubernetes.io/unreachable';
 
 type Self = Pick<ActorContext, 'bus' | 'clock'>;
 
@@ -125,5 +124,5 @@ export class RecoveryHold {
 }
 
 function reachable(nodes: Iterable<NodeFacts>): string[] {
-  return [...nodes].filter(({ taints }) => !taints.some(({ key }) => key === UNREACHABLE)).map(({ name }) => name);
+  return [...nodes].filter(isReachableNode).map(({ name }) => name);
 }

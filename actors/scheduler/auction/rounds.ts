@@ -8,7 +8,7 @@ import type { VictimsAnswer, VictimsRequest } from '../preemption/preemptor.js';
 import type { SchedulerConfiguration } from '../profiles/default-profile.js';
 import type { PendingPods } from '../queue/pending-pods.js';
 import type { ImageSpread } from '../scores/image-locality.js';
-import type { LiveRules } from '../topology/live-rules.js';
+import { checkStorageAndDevices, type LiveRules } from '../topology/live-rules.js';
 import type { ClusterState } from '../topology/cluster-state.js';
 import type { Placement } from './awards.js';
 import { type Call, callForBids, adjustDigest, type PoolBid } from './bid-round.js';
@@ -26,7 +26,7 @@ export interface Round {
   readonly won: readonly Placement[];
   readonly rest: readonly UnboundPod[];
   readonly decline?: Decline;
-  /** True if topology rules or volumes constrain the placement. */
+  /** True if topology rules, volumes or devices constrain the placement. */
   readonly dependsOnOtherPods: boolean;
 }
 
@@ -58,9 +58,10 @@ export class Rounds {
     const profile = this.dependencies.configuration.profiles.get(first.request.profile)!;
     const rejection = this.dependencies.cluster.volumes.preFilter(first, profile);
     if (rejection) return this.#refused(requested, rejection);
+    const rules = this.dependencies.cluster.rulesFor(first, profile);
+    if (rules?.devices?.rejection) return this.#refused(requested, rules.devices.rejection);
     const random = () => this.dependencies.self.random.next();
     const call = this.#callFor(first, requested, placed);
-    const rules = this.dependencies.cluster.rulesFor(first, profile);
     const results = await callForBids(
       this.dependencies.pools,
       this.dependencies.cluster,
@@ -153,13 +154,14 @@ export class Rounds {
       this.dependencies.pending.award(pod);
       this.dependencies.cluster.award(pod, node);
       this.dependencies.cluster.volumes.choose(pod, node);
+      if (rules?.devices) this.dependencies.cluster.devices?.scheduler?.choose(pod, node);
       adjustDigest(pool, pod, 1);
       won.push({ pod, node, pool });
     };
     const labelsOf = (name: string) => {
       const node = this.dependencies.cluster.locations.nodes.get(name);
-      // Volumes may have changed since the call.
-      const isBarred = node && rules?.checkVolumes && rules.checkVolumes(node).length > 0;
+      // Volumes and devices may have changed since the call.
+      const isBarred = node && rules && checkStorageAndDevices(rules, node).length > 0;
       return isBarred ? undefined : node?.labels;
     };
     if (rules) mergeByRules(offers, pods.length, rules, labelsOf, random, win);
@@ -174,6 +176,7 @@ export class Rounds {
   cancel({ pod, pool }: Placement): void {
     this.dependencies.cluster.release(pod);
     this.dependencies.cluster.volumes.forget(pod);
+    this.dependencies.cluster.devices?.scheduler?.forget(pod.uid);
     adjustDigest(pool, pod, -1);
     this.dependencies.pending.cancelAward(pod.uid);
   }

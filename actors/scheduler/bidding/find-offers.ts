@@ -82,6 +82,7 @@ function candidatesIn(
   const blocks = new DomainBlocks<Candidate>(rules);
   const checkBarred = barredNodeFilter(demands?.barred);
   const scoreVolumes = volumeScorer(demands?.barred);
+  const deviceScores = demands?.deviceScores && new Map(demands.deviceScores);
   for (const node of ledger.nodes) {
     const { facts, use } = node;
     const failure =
@@ -91,7 +92,8 @@ function candidatesIn(
       continue;
     }
     const bonus = preferred?.has(facts.name) ? NOMINATED_NODE_BONUS : 0;
-    const staticScore = bonus + profile.staticScore(facts, request, images) + (scoreVolumes?.(facts.name) ?? 0);
+    const ofClaims = (scoreVolumes?.(facts.name) ?? 0) + (deviceScores?.get(facts.name) ?? 0);
+    const staticScore = bonus + ofClaims + profile.staticScore(facts, request, images);
     blocks.add(facts.labels, {
       node,
       staticScore,

@@ -30,6 +30,7 @@ class ExplanationBuilder {
   readonly #rules: TopologyRules | undefined;
   readonly #checkBarred: ReturnType<typeof barredNodeFilter>;
   readonly #scoreVolumes: ReturnType<typeof volumeScorer>;
+  readonly #deviceScores: ReadonlyMap<string, number>;
   readonly #reasons = new Map<string, { nodes: number; names: string[] }>();
   readonly #obstacles = new Map<string, Obstacle>();
   readonly #fitting: ScoredNode[] = [];
@@ -41,6 +42,7 @@ class ExplanationBuilder {
     this.#rules = query.rules && localRules(query.rules);
     this.#checkBarred = barredNodeFilter(query.rules?.barred);
     this.#scoreVolumes = volumeScorer(query.rules?.barred);
+    this.#deviceScores = new Map(query.rules?.deviceScores);
   }
 
   addNode(node: LedgerNode, isCurrentNode: boolean): void {
@@ -66,7 +68,13 @@ class ExplanationBuilder {
   #scoreNode({ facts, use }: LedgerNode, domains: Domains | undefined): ScoredNode {
     const { profile, request, images } = this.query;
     const volumes = this.#scoreVolumes && { VolumeBinding: this.#scoreVolumes(facts.name) };
-    const parts = { ...profile.breakdown(facts, use, request, images), ...this.#rulePoints(domains), ...volumes };
+    const devices = this.#deviceScores.has(facts.name) && { DynamicResources: this.#deviceScores.get(facts.name)! };
+    const parts = {
+      ...profile.breakdown(facts, use, request, images),
+      ...this.#rulePoints(domains),
+      ...volumes,
+      ...devices,
+    };
     const total = Object.values(parts).reduce((sum, points) => sum + points, 0);
     return { node: facts.name, total, parts };
   }

@@ -76,7 +76,8 @@ export class Explainer {
   /** Runs a dry-run auction for the pod. Its `schedulerName` must name a configured profile. */
   async now(pod: Pod, key: ObjectKey): Promise<HypotheticalAuction> {
     const { pools: manager } = this.dependencies;
-    const incoming = unboundPodOf(pod, key);
+    const unbound = unboundPodOf(pod, key);
+    const incoming = this.dependencies.cluster.devices?.delegate(unbound) ?? unbound;
     const pools = manager.all.filter(({ nodes }) => nodes.size > 0);
     const calls = this.#callsFor(incoming, pod.spec.nodeName || undefined, pools);
     const all = await Promise.all(pools.map((pool, i) => this.#queryPool(pool, calls[i]!)));

@@ -50,3 +50,6 @@ export const nodeFactsView: ViewSpec<NodeFacts> = {
   type: 'nodes',
   project: (object) => (object.metadata.deletionTimestamp === undefined ? nodeFacts(object) : undefined),
 };
+
+export const isReachableNode = ({ taints }: NodeFacts): boolean =>
+  !taints.some(({ key }) => key === 'node.kubernetes.io/unreachable');

@@ -1,5 +1,5 @@
 /**
- * What a pod may need from a node's container runtime. Nodes report it in `status.runtimeHandlers` and `status.features`,
+ * What a pod may need from a node's container runtime and agent. It follows from the node's status,
  * and the scheduler treats it like a declared feature. The names are never stored.
  */
 import type { Node, PodSpec } from '../../../schemas/meta/object.js';
@@ -9,25 +9,32 @@ export const runtimeFeature = {
   /** The scheduler does not know which handler a RuntimeClass names. */
   userNamespacesInAnyHandler: 'runtime/UserNamespacesInAnyHandler',
   strictGroups: 'runtime/SupplementalGroupsPolicy',
+  resourceClaims: 'agent/ResourceClaims',
 } as const;
 
-const ALL = Object.values(runtimeFeature);
+const OF_RUNTIME = Object.values(runtimeFeature).filter((feature) => feature.startsWith('runtime/'));
+/** These agents would run a pod without the devices that it claims. */
+const WITHOUT_CLAIMS = /^v1\.36\.\d+\+troupe/;
 
 /** A node that reports nothing about its runtime, such as a simulated one, is not excluded. */
 export function runtimeFeaturesOf(status: Node['status']): readonly string[] {
-  if (!status?.features && !status?.runtimeHandlers) return ALL;
+  const ofAgent = WITHOUT_CLAIMS.test(status?.nodeInfo?.kubeletVersion ?? '') ? [] : [runtimeFeature.resourceClaims];
+  if (!status?.features && !status?.runtimeHandlers) return [...ofAgent, ...OF_RUNTIME];
   const handlers = (status.runtimeHandlers ?? []).filter(({ features }) => features?.userNamespaces);
   return [
+    ...ofAgent,
     ...(handlers.some(({ name }) => !name) ? [runtimeFeature.userNamespaces] : []),
     ...(handlers.length > 0 ? [runtimeFeature.userNamespacesInAnyHandler] : []),
     ...(status.features?.supplementalGroupsPolicy ? [runtimeFeature.strictGroups] : []),
   ];
 }
 
-export function neededRuntimeFeatures({ hostUsers, runtimeClassName, securityContext }: PodSpec): readonly string[] {
+export function neededRuntimeFeatures(spec: PodSpec): readonly string[] {
+  const { hostUsers, runtimeClassName, securityContext, resourceClaims } = spec;
   const { userNamespaces, userNamespacesInAnyHandler, strictGroups } = runtimeFeature;
   return [
     ...(hostUsers === false ? [runtimeClassName ? userNamespacesInAnyHandler : userNamespaces] : []),
     ...(securityContext?.supplementalGroupsPolicy === 'Strict' ? [strictGroups] : []),
+    ...(resourceClaims?.length ? [runtimeFeature.resourceClaims] : []),
   ];
 }

@@ -21,6 +21,7 @@ export function checkResources(node: NodeFacts, use: NodeUse, request: PodReques
   for (const resource in others) {
     const amount = others[resource] ?? 0;
     const total = node.others[resource] ?? 0;
+    if (total === 0 && request.delegated?.includes(resource)) continue;
     if (amount > 0 && (use.others.get(resource) ?? 0) + amount > total)
       lacks(`Insufficient ${resource}`, amount > total);
   }

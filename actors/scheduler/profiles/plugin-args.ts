@@ -1,5 +1,6 @@
 /** Parses a profile's `pluginConfig` and validates the plugin arguments as Kubernetes does. */
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
+import { parseDurationMs } from '../../../schemas/go/duration.js';
 import { duplicate, forbidden, invalid } from '../../../schemas/meta/field-errors.js';
 import { readAddedAffinity } from './added-affinity.js';
 import { defaultProfile } from './default-profile.js';
@@ -20,6 +21,7 @@ const argsOf: Readonly<Record<string, Args>> = {
     fields: ['minCandidateNodesPercentage', 'minCandidateNodesAbsolute'],
     read: readPreemption,
   },
+  DynamicResources: { fields: ['bindingTimeout'], read: readDynamicResources },
   InterPodAffinity: {
     fields: ['hardPodAffinityWeight', 'ignorePreferredTermsOfExistingPods'],
     read: readInterPodAffinity,
@@ -89,6 +91,15 @@ function readPreemption(reader: FieldReader, args: Fields, path: string): Settin
       invalid(absoluteAt, 0, 'cannot be zero at the same time as minCandidateNodesPercentage'),
     );
   return { minCandidateNodesPercentage: percentage, minCandidateNodesAbsolute: absolute };
+}
+
+function readDynamicResources(reader: FieldReader, args: Fields, path: string): Settings {
+  if (args['bindingTimeout'] === undefined) return {};
+  const at = child(path, 'bindingTimeout');
+  const text = reader.text(args['bindingTimeout'], at);
+  const deviceBindingTimeoutMs = parseDurationMs(text) ?? 0;
+  if (deviceBindingTimeoutMs < 1_000) reader.reject(invalid(at, text, 'must be at least 1 second'));
+  return { deviceBindingTimeoutMs };
 }
 
 function readInterPodAffinity(reader: FieldReader, args: Fields, path: string): Settings {

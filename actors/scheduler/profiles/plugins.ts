@@ -45,11 +45,11 @@ export const schedulerPlugins: ReadonlyMap<string, SchedulerPlugin> = new Map<st
   ['PodTopologySpread', { points: [...filters, ...scores], weight: 2 }],
   ['InterPodAffinity', { points: [...filters, ...scores], weight: 2 }],
   ['NodeDeclaredFeatures', { points: filters }],
+  ['DynamicResources', { points: ['preEnqueue', ...filters, 'postFilter', 'score', 'reserve', 'preBind'], weight: 2 }],
   ['DefaultPreemption', { points: ['preEnqueue', 'postFilter'] }],
   ['NodeResourcesBalancedAllocation', { points: scores, weight: 1 }],
   ['ImageLocality', { points: ['score'], weight: 1 }],
   ['DefaultBinder', { points: ['bind'] }],
-  ['DynamicResources', { points: ['preEnqueue', ...filters, 'postFilter', 'reserve', 'preBind'], isUnsupported: true }],
   ['GangScheduling', { points: ['preEnqueue', 'reserve', 'permit'], isUnsupported: true }],
 ]);
 

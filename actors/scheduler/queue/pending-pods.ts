@@ -12,7 +12,6 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
 import { type BackoffLimits, backoffMs } from './backoff.js';
 import type { PodGroup } from '../facts/pod-group.js';
-import { cause } from './wake-causes.js';
 
 /**
  * Pods that are auctioned together, oldest first: either pods with the same request and priority, or the members of one
@@ -161,12 +160,12 @@ export class PendingPods {
     if ((this.#missedCauses & wakeCauses) !== 0 || this.#retried.has(pod.uid)) this.#activate(entry, isIdle);
   }
 
-  /** Parks a pod that waits for its volumes on the nominated node. No backoff applies unless a failure is recorded. */
-  waitForVolumes(pod: UnboundPod): void {
+  /** Parks a pod that waits for its volumes or devices. No backoff applies unless a failure is recorded. */
+  park(pod: UnboundPod, wakeCauses: number): void {
     const entry = this.#entries.get(pod.uid);
     if (entry?.state !== 'ready') return;
     entry.triedMs = Number.NEGATIVE_INFINITY;
-    this.#await(entry, cause.time);
+    this.#await(entry, wakeCauses);
   }
 
   /** Records a failure to bind the pod's volumes, so that the pod backs off before its next attempt. */

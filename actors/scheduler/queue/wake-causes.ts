@@ -19,9 +19,11 @@ export const cause = {
   volume: 512,
   /** The periodic retry, for events that no other cause covers. */
   time: 1024,
+  /** A device was published or freed, or a class or taint changed. */
+  device: 2048,
 } as const;
 
-export const ANY_CAUSE = 2047;
+export const ANY_CAUSE = 4095;
 
 const {
   nodeAdded,
@@ -34,6 +36,7 @@ const {
   podLabels,
   namespace,
   volume,
+  device,
 } = cause;
 const CAPACITY = nodeAdded | nodeAllocatable | podRemoved;
 
@@ -46,6 +49,7 @@ const RULES: readonly (readonly [RegExp, number])[] = [
   [/anti-affinity rules/, nodeAdded | nodeLabels | podRemoved | podLabels | namespace],
   [/pod affinity rules/, nodeAdded | nodeLabels | podAdded | podRemoved | podLabels | namespace],
   [/topology spread/, nodeAdded | nodeLabels | nodeTaints | nodeRemoved | podAdded | podRemoved | podLabels],
+  [/resourceclaim|all claims|device/, nodeAdded | nodeLabels | nodeAllocatable | volume | device],
   [/volume|claim|disk|free storage/i, nodeAdded | nodeLabels | podRemoved | volume],
 ];
 

@@ -6,12 +6,13 @@ import type { DomainRules, SpreadConstraint } from '../../../schemas/messages/au
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { View, Views } from '../../../runtime/views/view.js';
+import type { LazyDevices } from '../devices/lazy-devices.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 import { type BoundPod, namespaceLabelsView, type UnboundPod } from '../facts/scheduling-views.js';
 import { DefaultSelectors } from './default-selectors.js';
 import { barredNodes } from '../volumes/barred-nodes.js';
 import { VolumeState } from '../volumes/volume-state.js';
-import { type LiveRules, liveRules, NO_RULES } from './live-rules.js';
+import { checkStorageAndDevices, type LiveRules, liveRules, NO_RULES } from './live-rules.js';
 import { PodLocations } from './pod-locations.js';
 import { type PoolDomainsCache, createDomainsCache } from './pool-domains.js';
 
@@ -24,6 +25,7 @@ export type Awarded = Pick<UnboundPod, 'uid' | 'identity' | 'request'>;
 
 export class ClusterState {
   readonly locations: PodLocations;
+  devices: LazyDevices | undefined;
   readonly #domains: PoolDomainsCache;
 
   private constructor(
@@ -115,10 +117,11 @@ export class ClusterState {
 
   /**
    * Splits pods that share a request into groups which the same affinity terms and default spread selectors match. Each
-   * pod forms its own group if placing one affects the volumes of the next.
+   * pod forms its own group if placing one affects the volumes or devices of the next.
    */
   groupEquivalent(pods: readonly UnboundPod[]): readonly (readonly UnboundPod[])[] {
-    if (pods.length > 1 && !this.volumes.isShareable(pods[0]!)) return pods.map((pod) => [pod]);
+    if (pods.length > 1 && (!this.volumes.isShareable(pods[0]!) || this.devices?.concerns(pods[0]!.request)))
+      return pods.map((pod) => [pod]);
     const isSpread = pods.length > 0 && this.#effectiveDefaults(pods[0]!).length > 0;
     if (!this.locations.hasTerms && !isSpread) return [pods];
     const groups = Map.groupBy(pods, (pod) => {
@@ -145,15 +148,17 @@ export class ClusterState {
   }
 
   /**
-   * Returns the pod's rules, which read the live state, or undefined if neither other pods nor volumes constrain it.
+   * Returns the pod's rules, which read the live state, or undefined if no other pod, volume or claim constrains it.
    */
   rulesFor(pod: UnboundPod, profile: SchedulerProfile): LiveRules | undefined {
     const { request, identity } = pod;
     const rules = liveRules(this.locations, { request, identity, defaultSpread: this.#defaultSpread(pod) }, profile);
     const checkVolumes = this.volumes.checkVolumes(pod, profile);
-    return checkVolumes
+    const withVolumes = checkVolumes
       ? { ...(rules ?? NO_RULES), checkVolumes, scoreVolumes: this.volumes.scoreVolumes(pod, profile) }
       : rules;
+    const devices = this.devices?.rulesFor(pod, profile);
+    return devices ? { ...(withVolumes ?? NO_RULES), devices } : withVolumes;
   }
 
   /** Returns the topology rules of a bound pod. Default spread constraints and volumes are not considered. */
@@ -162,8 +167,10 @@ export class ClusterState {
   }
 
   forPool(rules: LiveRules, pool: Pool): DomainRules {
-    const barred =
-      rules.checkVolumes && barredNodes(pool.nodes, this.locations.nodes, rules.checkVolumes, rules.scoreVolumes);
-    return { ...rules.forPool(this.#domains(pool)), ...(barred ? { barred } : {}) };
+    const check = rules.devices ? (node: NodeFacts) => checkStorageAndDevices(rules, node) : rules.checkVolumes;
+    const barred = check && barredNodes(pool.nodes, this.locations.nodes, check, rules.scoreVolumes);
+    const score = rules.devices?.score;
+    const deviceScores = score && [...pool.nodes].map((node) => [node, score(node)] as const);
+    return { ...rules.forPool(this.#domains(pool)), ...(barred && { barred }), ...(deviceScores && { deviceScores }) };
   }
 }

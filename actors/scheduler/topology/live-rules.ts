@@ -7,6 +7,8 @@ import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profi
 import { type LiveCount, liveAffinity, type LivePoints } from './live-affinity.js';
 import { type LiveSkew, liveSpread } from './live-spread.js';
 import type { VolumeFilter, VolumeScore } from '../volumes/volume-users.js';
+import type { DeviceRules } from '../devices/device-rules.js';
+import type { NodeFacts } from '../facts/node-facts.js';
 import type { PodLocations } from './pod-locations.js';
 import { type IncomingPod, Keys, type TopologyRules } from './topology-rules.js';
 
@@ -17,8 +19,17 @@ export interface LiveRules extends TopologyRules {
   /** Rejects nodes on which the pod's volumes are unavailable. Absent if volumes do not restrict the pod. */
   readonly checkVolumes?: VolumeFilter;
   readonly scoreVolumes?: VolumeScore | undefined;
+  /** Absent if ResourceClaims do not restrict the pod. */
+  readonly devices?: DeviceRules;
   /** Serializes the rules for one bidder, restricted to its pool's domains. */
   forPool(domains: PoolDomains): DomainRules;
+}
+
+/** Returns why the pod's volumes or devices are unavailable on the node, or an empty list. */
+export function checkStorageAndDevices({ checkVolumes, devices }: LiveRules, node: NodeFacts): readonly string[] {
+  const reasons = checkVolumes?.(node) ?? [];
+  const reason = reasons.length === 0 ? devices?.check(node) : undefined;
+  return reason === undefined ? reasons : [reason];
 }
 
 /** Rules for a pod whose placement does not depend on other pods. */

@@ -4,6 +4,7 @@
 import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { Placement } from '../auction/awards.js';
+import { waitBriefly } from '../queue/wait-briefly.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
 import { setNominatedNode } from '../queue/nominations.js';
 import type { PendingPods } from '../queue/pending-pods.js';
@@ -24,8 +25,6 @@ export interface VolumeWaitsCallbacks {
   wake(causes: number): void;
 }
 
-const NOMINATION_WAIT_MS = 1_000;
-
 export class VolumeWaits {
   constructor(
     private readonly self: Pick<ActorContext, 'client' | 'clock'>,
@@ -44,21 +43,8 @@ export class VolumeWaits {
     const ready = open.length === 0 ? won : won.filter(({ pod }) => this.state.hasBoundClaims(pod));
     for (const { pod } of ready) if (pod.request.claims) this.state.forget(pod); // Its claims may just have been bound.
     this.callbacks.award(ready);
-    if (open.length > 0) await this.#waitBriefly(Promise.all(open.map((each) => this.#nominate(each))));
-  }
-
-  /**
-   * Waits for the nominations, since bidders may offer the capacity to other pods until they see them. The wait is
-   * bounded so that a slow write cannot stall scheduling.
-   */
-  #waitBriefly(work: Promise<unknown>): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.self.clock.after(NOMINATION_WAIT_MS, resolve);
-      void work.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    // Bidders may offer the capacity to other pods until they see the nominations.
+    if (open.length > 0) await waitBriefly(this.self.clock, Promise.all(open.map((each) => this.#nominate(each))));
   }
 
   async #nominate(won: Placement): Promise<void> {
@@ -96,7 +82,7 @@ export class VolumeWaits {
   #requeue({ pod }: Placement): void {
     this.state.forget(pod);
     this.pending.cancelAward(pod.uid);
-    this.pending.waitForVolumes(pod);
+    this.pending.park(pod, cause.time);
   }
 
   async #clearNomination(pod: UnboundPod): Promise<void> {

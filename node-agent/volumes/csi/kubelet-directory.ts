@@ -20,7 +20,7 @@ export const kubeletDirectory = '/var/lib/kubelet';
 const OWNER = '.troupe';
 /** Entries that do not indicate another owner. Tools install seccomp profiles even where there is no kubelet. */
 const NEUTRAL_ENTRIES: readonly string[] = ['seccomp', OWNER];
-const DIRECTORIES = ['device-plugins', 'plugins', 'plugins_registry', 'pods'] as const;
+const DIRECTORIES = ['device-plugins', 'plugins', 'plugins_registry', 'pod-resources', 'pods'] as const;
 
 async function ownerOf(root: string): Promise<string | undefined> {
   return readFile(join(root, OWNER), 'utf8').catch(() => undefined);

@@ -1,11 +1,13 @@
 /**
- * The node's CSI and device plugins. Nothing is loaded and the machine is not modified until a pod first mounts the
+ * The node's CSI, DRA and device plugins. Nothing is loaded and the machine is not modified until a pod first mounts the
  * kubelet directory.
  */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { NodeUpProtocol } from '../../../schemas/messages/node-link.js';
 import type { RootWork } from '../../root-work/root-tasks.js';
+import type { ClaimDriver } from '../../claims/claim-host.js';
+import type { PodResourceSources } from '../../devices/pod-resources.js';
 import type { DevicePlugins } from '../../devices/device-plugins.js';
 import type { CsiVolumes } from './csi-volumes.js';
 import { isOwnedBy, kubeletDirectory } from './kubelet-directory.js';
@@ -24,6 +26,9 @@ export interface NodePluginsDependencies {
   readonly bootId: string;
   /** Reports the registered CSI drivers to the API. Throws on failure. */
   readonly reportDrivers: (drivers: DriverReport) => Promise<void>;
+  /** Deletes this node's ResourceSlices of a DRA driver. Throws on failure. */
+  readonly removeSlices: (driver: string) => Promise<void>;
+  readonly podResources: PodResourceSources;
 }
 
 export class NodePlugins {
@@ -63,6 +68,10 @@ export class NodePlugins {
 
   get devices(): DevicePlugins | undefined {
     return this.#open?.devices;
+  }
+
+  findClaimDriver(name: string): ClaimDriver | undefined {
+    return this.#open?.claimDrivers.find(name);
   }
 
   /** Releases a pod's CSI volumes and devices. Can be retried after a failure. */

@@ -80,7 +80,7 @@ function negate(value: Value): Value {
 }
 
 export function isIn(item: Value, aggregate: Value, meter: Meter): boolean {
-  if (aggregate instanceof MapValue) return aggregate.find(item) !== undefined;
+  if (aggregate instanceof MapValue) return aggregate.has(item);
   if (!(aggregate instanceof ListValue)) return noSuchOverload();
   for (let i = 0; i < aggregate.size; i++) if (equal(aggregate.at(i), item, meter)) return true;
   return false;

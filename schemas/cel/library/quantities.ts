@@ -58,7 +58,7 @@ const WITH_ANY_SUFFIX = /^[+-]?\d*(\.\d*)?[eEinumkKMGTP]*[+-]?\d*$/;
 const withDefaultNumber = (text: string) => (text === '' ? text : text.replace(/^[+-]?(?![\d+-])/, '$&0'));
 
 /** Throws a Failure for an invalid quantity. */
-function parse(given: string): Quantity {
+export function parseQuantity(given: string): Quantity {
   const text = withDefaultNumber(given);
   const problem = findQuantityError(text);
   if (problem)
@@ -82,7 +82,7 @@ const QUANTITY = 'kubernetes.Quantity';
 const parsing = stringCost(0);
 
 export const quantityFunctions: readonly Definition[] = [
-  [`quantity(string): ${QUANTITY}`, ([text]) => parse(text), parsing],
+  [`quantity(string): ${QUANTITY}`, ([text]) => parseQuantity(text), parsing],
   ['isQuantity(string): bool', ([text]) => isQuantity(withDefaultNumber(text)), parsing],
   [`sign(${QUANTITY}): int`, ([quantity]) => order([quantity, fromInt(0n)])],
   [`${QUANTITY} isGreaterThan(${QUANTITY}): bool`, (args) => order(args) > 0n],

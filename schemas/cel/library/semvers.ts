@@ -70,7 +70,7 @@ function identifier(text: string): Identifier {
 }
 
 /** Throws a Failure for an invalid version. */
-function parse(text: string): Semver {
+export function parseSemver(text: string): Semver {
   if (text === '') throw new Failure('Version string empty');
   const [major, minor, ...rest] = text.split('.');
   if (minor === undefined || rest.length === 0) throw new Failure('No Major.Minor.Patch elements found');
@@ -94,7 +94,8 @@ function normalized(text: string): string {
   return parts.map((part) => (part.length > 1 ? part.replace(/^0+(?=\d)/, '') : part)).join('.');
 }
 
-const read = ([text, normalize]: readonly Value[]) => parse(normalize ? normalized(text as string) : (text as string));
+const read = ([text, normalize]: readonly Value[]) =>
+  parseSemver(normalize ? normalized(text as string) : (text as string));
 
 function isSemver(args: readonly Value[]): boolean {
   try {

@@ -176,6 +176,19 @@ export function expandMember(
   return macro.expand(new Builder(at), target, variables as unknown as Variables, args.slice(macro.variables));
 }
 
+/** Expands `cel.bind(name, value, result)`. Results are as for `expandMember`. */
+export function expandBind(
+  at: number,
+  target: Expression,
+  name: string,
+  args: Args,
+): Expression | SourceError | undefined {
+  if (target.kind !== 'identifier' || target.name !== 'cel' || name !== 'bind' || args.length !== 3) return undefined;
+  const [variable, value, result] = args as [Expression, Expression, Expression];
+  if (variable.kind === 'identifier') return new Builder(at).bind(variable.name, value, result);
+  return { at: variable.at, message: 'cel.bind() variable names must be simple identifiers' };
+}
+
 /** Expands `has(a.b)`, the only global macro. Results are as for `expandMember`. */
 export function expandGlobal(at: number, name: string, args: Args): Expression | SourceError | undefined {
   const [arg] = args;

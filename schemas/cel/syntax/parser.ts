@@ -1,7 +1,7 @@
 import { Cursor, keywords } from './cursor.js';
 import type { Expression, ListLiteral, MapEntry, ObjectField, ObjectLiteral } from './expression.js';
 import { badLiteral, literalValue } from './literal.js';
-import { expandGlobal, expandMember } from './macros.js';
+import { expandBind, expandGlobal, expandMember } from './macros.js';
 import { type SourceError, SyntaxFailure } from './source-errors.js';
 import { type Token, tokensOf } from './tokens.js';
 
@@ -25,7 +25,7 @@ const INDEX_STARTS = `{'[', '{', '(', '.', '-', '!', '?', ${LITERALS}`;
 export type Parsed = { readonly expression: Expression } | { readonly errors: readonly SourceError[] };
 
 /** Parses an expression and expands its macros. Never throws, whatever the input. */
-export function parse(text: string): Parsed {
+export function parse(text: string, { hasBind = false }: SyntaxOptions = {}): Parsed {
   const size = text.length > LENGTH_MAX ? Array.from(text).length : 0;
   if (size > LENGTH_MAX) {
     const message = `expression code point size exceeds limit: size: ${size}, limit ${LENGTH_MAX}`;
@@ -33,7 +33,7 @@ export function parse(text: string): Parsed {
   }
   const errors: SourceError[] = [];
   try {
-    const expression = new Parser(tokensOf(text, errors), errors).whole();
+    const expression = new Parser(tokensOf(text, errors), errors, hasBind).whole();
     return errors.length > 0 ? { errors } : { expression };
   } catch (failure) {
     if (failure instanceof SyntaxFailure) return { errors: [...errors, failure.error] };
@@ -41,11 +41,24 @@ export function parse(text: string): Parsed {
   }
 }
 
+export interface SyntaxOptions {
+  /** Enables the macro `cel.bind`, which Kubernetes has only in device selectors. */
+  readonly hasBind?: boolean;
+}
+
 type Rule = 'expression' | 'relation' | 'sum' | 'member';
 
 class Parser extends Cursor {
   private starts = STARTS;
   private readonly depths: Record<Rule, number> = { expression: 0, relation: 0, sum: 0, member: 0 };
+
+  constructor(
+    tokens: readonly Token[],
+    errors: SourceError[],
+    private readonly hasBind: boolean,
+  ) {
+    super(tokens, errors);
+  }
 
   whole(): Expression {
     const expression = this.expression();
@@ -145,8 +158,9 @@ class Parser extends Cursor {
     const open = optional ? undefined : this.take('(');
     if (!open) return { kind: 'select', at, operand: target, field, ...(optional && { mode: 'optional' }) };
     const args = this.args();
+    const bind = this.hasBind ? expandBind(open.at, target, field, args) : undefined;
     return (
-      this.expanded(expandMember(open.at, target, field, args)) ?? {
+      this.expanded(bind ?? expandMember(open.at, target, field, args)) ?? {
         kind: 'call',
         at: open.at,
         name: field,

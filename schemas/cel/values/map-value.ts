@@ -6,6 +6,10 @@ export abstract class MapValue {
   abstract find(key: Value): Value | undefined;
 
   abstract keys(): readonly Value[];
+
+  has(key: Value): boolean {
+    return this.find(key) !== undefined;
+  }
 }
 
 /** A CEL map key, normalized for a JavaScript Map: 1, 1u and 1.0 are the same key. */

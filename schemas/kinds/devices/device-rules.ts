@@ -1,11 +1,21 @@
 /** Validation shared by the kinds of resource.k8s.io (dynamic resource allocation). */
 import type { IDeviceSelector, IDeviceToleration, IOpaqueDeviceConfiguration } from '../../api/resource-v1.js';
-import { duplicate, invalid, notSupported, pushInvalid, required, tooLong, tooMany } from '../../meta/field-errors.js';
+import {
+  duplicate,
+  forbidden,
+  invalid,
+  notSupported,
+  pushInvalid,
+  required,
+  tooLong,
+  tooMany,
+} from '../../meta/field-errors.js';
 import { dns1123Subdomain, labelValue, qualifiedName, regexMessage } from '../../meta/names.js';
 import type { KubeObject } from '../../meta/object.js';
-import { checkExpression } from '../admission/cel-expressions.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC, STATUS } from '../pod/pod-path.js';
+import { ratcheted } from '../ratcheting.js';
+import { compileSelector, SELECTOR_COST_MAX } from './device-selector.js';
 
 export const DEVICE_GROUP = 'resource.k8s.io';
 
@@ -81,8 +91,13 @@ export function checkDeviceKey(errors: Errors, path: Path, key: string): void {
 }
 
 function checkSelector(errors: Errors, path: Path, expression = ''): void {
-  if (Buffer.byteLength(expression) <= EXPRESSION_BYTES_MAX) checkExpression(errors, path, expression);
-  else errors.push(tooLong(path, expression, EXPRESSION_BYTES_MAX));
+  if (expression.trim() === '') return void errors.push(required(path));
+  if (Buffer.byteLength(expression) > EXPRESSION_BYTES_MAX)
+    return void errors.push(tooLong(path, expression, EXPRESSION_BYTES_MAX));
+  const compiled = compileSelector(expression);
+  if ('errors' in compiled) errors.push(ratcheted(invalid(path, expression, compiled.errors)));
+  else if (compiled.expression.costMax > SELECTOR_COST_MAX)
+    errors.push(ratcheted(forbidden(path, 'too complex, exceeds cost limit')));
 }
 
 export function checkSelectors(errors: Errors, path: Path, selectors: readonly IDeviceSelector[] | undefined): void {

@@ -32,7 +32,7 @@ import { checkNodeSelector } from '../pod/pod-scheduling.js';
 type Claim = KubeObject & { status?: IResourceClaimStatus };
 type DeviceId = { driver: string; pool: string; device: string; shareID?: string };
 
-const CONSUMERS_MAX = 256;
+export const CONSUMERS_MAX = 256;
 const CONDITIONS_MAX = 8;
 const DATA_BYTES_MAX = 10 * 1024;
 const ADDRESSES_MAX = 16;

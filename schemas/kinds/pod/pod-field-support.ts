@@ -9,8 +9,6 @@ export interface Limitation {
   readonly message: string;
   /** The values to which the limitation applies. By default, all non-empty values. */
   readonly concerns?: (value: unknown) => boolean;
-  /** The event's reason; `UnsupportedField` by default. */
-  readonly reason?: string;
   /** The API server does not store the field, so no node sees it. */
   readonly isDropped?: true;
 }
@@ -22,11 +20,6 @@ export interface TypeSupport {
 }
 
 const windows: Limitation = { message: 'Windows nodes are not supported, so this setting is ignored' };
-
-const resourceClaims: Limitation = {
-  message: 'no node has drivers for ResourceClaims yet, so the containers run without the devices that they claim',
-  reason: 'FailedPrepareDynamicResources',
-};
 
 const unsupportedSource = (instead: string): Limitation => ({
   message: `this volume source is not supported, so a pod that mounts it cannot start; use ${instead}`,
@@ -48,15 +41,14 @@ export const podFieldSupport = {
     applied: `activeDeadlineSeconds affinity automountServiceAccountToken containers dnsConfig dnsPolicy
       enableServiceLinks ephemeralContainers hostAliases hostIPC hostNetwork hostPID hostUsers hostname hostnameOverride
       imagePullSecrets initContainers nodeName nodeSelector overhead preemptionPolicy priority priorityClassName
-      readinessGates resources restartPolicy runtimeClassName schedulerName schedulingGates securityContext
-      serviceAccount serviceAccountName setHostnameAsFQDN shareProcessNamespace subdomain
+      readinessGates resourceClaims resources restartPolicy runtimeClassName schedulerName schedulingGates
+      securityContext serviceAccount serviceAccountName setHostnameAsFQDN shareProcessNamespace subdomain
       terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes`,
     limited: {
       os: {
         message: 'only linux is supported, so nodes reject a pod for another operating system',
         concerns: (os) => (os as { name?: string }).name !== 'linux',
       },
-      resourceClaims,
       schedulingGroup: { message: 'pod groups are not supported, so the pod is scheduled on its own' },
     },
   },
@@ -76,7 +68,9 @@ export const podFieldSupport = {
       runAsGroup runAsNonRoot runAsUser seccompProfile seLinuxOptions`,
     limited: { windowsOptions: windows },
   },
-  ResourceRequirements: { applied: 'limits requests', limited: { claims: resourceClaims } },
+  ResourceRequirements: { applied: 'claims limits requests' },
+  PodResourceClaim: { applied: 'name resourceClaimName resourceClaimTemplateName' },
+  ResourceClaim: { applied: 'name request' },
   Lifecycle: {
     applied: 'postStart preStop',
     limited: {

@@ -46,6 +46,8 @@ export class FullAudit extends HostAudit {
   readonly lostBinds = new Map<string, LostBind>();
   readonly rooms = new Map<string, Room>();
   witness: Witness | undefined;
+  /** Called after each commit of an object, with its previous state. */
+  onCommit: ((type: string, object: KubeObject, before: KubeObject | undefined) => void) | undefined;
   lostAtMs = Number.NEGATIVE_INFINITY;
   readonly #bound = new Map<string, BoundPod>();
   readonly #nodeOfUid = new Map<string, string>();
@@ -71,6 +73,7 @@ export class FullAudit extends HostAudit {
       if (type === 'pods' && stored.object) this.theWorld.trace.add(`    ${summaryOf(stored.object as Pod)}`);
       if (type === 'pods') this.#pod(stored, before);
       if (type === 'nodes') this.#node(stored, before);
+      if (stored.object) this.onCommit?.(type, stored.object, before?.object);
       if (stored.object) this.batch.committed(type, stored.object, log.kind === 'delete');
       if (stored.object) this.#quotas.committed(type, stored.object, log.kind === 'delete', before?.object);
     }

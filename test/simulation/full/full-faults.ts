@@ -22,6 +22,7 @@ export type FullFault =
   | 'store restart'
   | 'tail lost'
   | 'clock jump'
+  | 'late allocation'
   | 'lease ends early'
   | 'message lost'
   | 'message late'

@@ -33,16 +33,6 @@ test('an exited container is restarted immediately, then with backoff, and repor
   t.true(stage.eventsOf('web').includes(`BackOff: Back-off restarting failed container c in pod web_default(${uid})`));
 });
 
-test('a pod with resourceClaims runs without the devices and gets an event', async (t) => {
-  const stage = await startLinkStage();
-  await stage.createPod('ai', 'node-a', { resourceClaims: [{ name: 'gpu', resourceClaimName: 'gpu' }] });
-  await running(stage, 'ai');
-  await stage.until(() =>
-    stage.eventsOf('ai').some((event) => event.startsWith('FailedPrepareDynamicResources: no node has')),
-  );
-  t.pass();
-});
-
 test('a pod gets an event for each setting that is ignored', async (t) => {
   const stage = await startLinkStage();
   await stage.createPod('web', 'node-a', {

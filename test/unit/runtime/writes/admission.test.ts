@@ -45,7 +45,7 @@ test('admin access to devices is allowed only in namespaces with the admin-acces
   const { controlPlane } = await startStage();
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'admins', labels: LABELLED } };
   await controlPlane.ensure([namespace]);
-  const client = controlPlane.clientFor('gateway').as(ANNA);
+  const client = controlPlane.clientFor('gateway').as({ ...ANNA, groups: ['system:masters'] });
   const refused = await t.throwsAsync(client.create(type, aClaim('default', true)));
   t.is(
     refused?.message,

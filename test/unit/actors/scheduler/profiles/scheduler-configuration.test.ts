@@ -33,6 +33,7 @@ test('an empty configuration gives the default plugins, weights and backoff of K
     NodeResourcesBalancedAllocation: 1,
     ImageLocality: 1,
     VolumeBinding: 1,
+    DynamicResources: 2,
   });
 });
 
@@ -76,6 +77,7 @@ profiles:
       InterPodAffinity: 2,
       ImageLocality: 1,
       VolumeBinding: 1,
+      DynamicResources: 2,
     },
     ignoredResources: ['example.com/foo'],
     ignoredResourceGroups: ['example.org'],
@@ -195,8 +197,8 @@ const refusals: readonly (readonly [what: string, yaml: string, ...lines: string
   ],
   [
     'a plugin that Troupe does not support',
-    'profiles: [{plugins: {multiPoint: {enabled: [{name: DynamicResources}]}}}]',
-    'profiles[0].plugins.multiPoint.enabled[0]: plugin "DynamicResources" is not supported',
+    'profiles: [{plugins: {multiPoint: {enabled: [{name: GangScheduling}]}}}]',
+    'profiles[0].plugins.multiPoint.enabled[0]: plugin "GangScheduling" is not supported',
   ],
   [
     'a negative weight',

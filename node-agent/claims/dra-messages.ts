@@ -1,0 +1,35 @@
+/** The kubelet's DRAPlugin service (k8s.io/kubelet/pkg/apis/dra). Its two versions have the same messages. */
+import { list, message, text } from '../../runtime/grpc/protobuf.js';
+
+/** In order of preference. A plugin names them as `<version>.DRAPlugin`. */
+export const DRA_VERSIONS = ['v1', 'v1beta1'] as const;
+export type DraVersion = (typeof DRA_VERSIONS)[number];
+
+const request = { claims: [1, list(message({ namespace: [1, text], uid: [2, text], name: [3, text] }))] } as const;
+
+const device = {
+  requests: [1, list(text)],
+  pool: [2, text],
+  device: [3, text],
+  cdi: [4, list(text)],
+  shareID: [5, text],
+} as const;
+
+const prepared = { devices: [1, list(message(device))], error: [2, text] } as const;
+
+const serviceOf = (version: DraVersion): string => `/k8s.io.kubelet.pkg.apis.dra.${version}.DRAPlugin`;
+
+/** A reply is a map by claim UID, which has the encoding of a list of entries. */
+export const prepareResources = (version: DraVersion) =>
+  ({
+    path: `${serviceOf(version)}/NodePrepareResources`,
+    request,
+    reply: { claims: [1, list(message({ uid: [1, text], result: [2, message(prepared)] }))] },
+  }) as const;
+
+export const unprepareResources = (version: DraVersion) =>
+  ({
+    path: `${serviceOf(version)}/NodeUnprepareResources`,
+    request,
+    reply: { claims: [1, list(message({ uid: [1, text], result: [2, message({ error: [1, text] })] }))] },
+  }) as const;
