@@ -40,6 +40,8 @@ import { unservedIngressWarning } from './plugins/unserved-ingress-warning.js';
 import { serviceAccountPlugin } from './plugins/service-account.js';
 import { serviceAllocation } from './plugins/service-allocation.js';
 import { storageObjectInUseProtection } from './plugins/storage-object-in-use-protection.js';
+import { droppedSourceWarning } from './plugins/dropped-source-warning.js';
+import { unusedCniWarning } from './plugins/unused-cni-warning.js';
 import { unenforcedPolicyWarning } from './plugins/unenforced-policy-warning.js';
 import { taintNodesByCondition } from './plugins/taint-nodes-by-condition.js';
 import { validatingAdmissionPolicy } from './plugins/validating-admission-policy.js';
@@ -99,6 +101,8 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     claimStatusPermissions(authorizer),
     unenforcedPolicyWarning(lookup),
     unservedIngressWarning(lookup),
+    unusedCniWarning(lookup),
+    droppedSourceWarning,
     enforced(mutatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),
     enforced(mutatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
     enforced(validatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),

@@ -81,6 +81,7 @@ function main([command = 'up', ...rest]) {
     'check-nfs': [path.join(root, 'build', 'test', 'virtual-machine', 'main.js'), 'nfs'],
     'check-logs': [path.join(root, 'build', 'test', 'logs', 'main.js')],
     'check-monitoring': [path.join(root, 'build', 'test', 'monitoring', 'main.js')],
+    'check-cni': [path.join(root, 'build', 'test', 'cni', 'main.js')],
     'check-csi': [path.join(root, 'build', 'test', 'csi', 'main.js')],
     'check-edge-fleets': [path.join(root, 'build', 'test', 'edge-fleets', 'main.js')],
     'check-fan-out': [path.join(root, 'build', 'bench', 'scale-out', 'check-fan-out.js')],

@@ -11,6 +11,7 @@ import { assertClusterName } from '../../server/cluster/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
 import { ClusterClient } from '../../client/cluster-client.js';
+import { findSettingsPluginProblem } from '../../server/flags/network-plugin-flags.js';
 import { Progress } from '../../server/process/progress.js';
 import { parseServiceRangeFlag } from '../../server/control-plane/service-ranges.js';
 import { checkSettings } from '../settings/check-settings.js';
@@ -78,6 +79,8 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
   assertClusterName(options.cluster);
   const settings = embedFiles(withAuthorizationMode(options.settings ?? {}, fleet));
   await checkSettings(settings, options.settings);
+  const pluginProblem = findSettingsPluginProblem(settings.flags, options.runtime);
+  if (pluginProblem !== undefined) throw new Error(pluginProblem);
   if (!contents) await checkServiceRange(settings);
   const directory = new FleetDirectory(options.fleet);
   const plan = await planMachine({

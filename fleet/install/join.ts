@@ -108,6 +108,7 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
     secret,
     machine: { name: machine, ...address, ...processes, ...recordSettings(ownSettings.flags) },
     hardware: options.hardware,
+    runtime: options.runtime,
     knownFlags: [...settingCatalog().keys()],
     expectedSettings: settingHashes(pickSettings(given, (flag) => !isNodeSetting(flag))),
   });

@@ -36,6 +36,8 @@ export interface JoinRequest {
   readonly machine: Omit<MachineRecord, 'since' | 'site'>;
   /** The settings that the machine's version supports. Absent in releases without fleet settings. */
   readonly knownFlags?: readonly string[];
+  /** The value of `--runtime`. Absent in releases without network plug-ins. */
+  readonly runtime?: string;
   /** Whether the machine will reach NATS over WebSocket. */
   readonly usesTunnel?: boolean;
   /** The identifiers of an enrolling machine, for the administrator who approves it. They cannot be verified. */

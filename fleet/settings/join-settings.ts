@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetSettings, SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
+import { findSettingsPluginProblem } from '../../server/flags/network-plugin-flags.js';
 import { isNodeSetting } from './setting-flags.js';
 import { isAuditFlag } from '../state/audit-files.js';
 import type { JoinRequest } from '../join/join-messages.js';
@@ -30,7 +31,7 @@ export function unsupportedFlags(flags: SettingFlags, fleet: Fleet, knownFlags?:
 
 /** Returns why the machine cannot join with these settings, or undefined if it can. */
 export function findSettingsMismatch(
-  { knownFlags, expectedSettings = {} }: JoinRequest,
+  { knownFlags, expectedSettings = {}, runtime, machine }: JoinRequest,
   isControlPlane: boolean,
   settings: FleetSettings,
   fleet: Fleet,
@@ -39,6 +40,9 @@ export function findSettingsMismatch(
   const unsupported = unsupportedFlags(flags, fleet, Array.isArray(knownFlags) ? knownFlags : undefined);
   if (unsupported.length > 0)
     return `this version of Troupe would ignore the cluster's ${unsupported.join(', ')}: install the version that the cluster runs`;
+  const pluginProblem =
+    typeof runtime === 'string' ? findSettingsPluginProblem({ ...flags, ...machine.settings }, runtime) : undefined;
+  if (pluginProblem !== undefined) return `with the cluster's settings, ${pluginProblem}`;
   const actual = settingHashes(settings);
   const different = Object.keys(expectedSettings ?? {}).filter((flag) => expectedSettings[flag] !== actual[flag]);
   if (different.length === 0) return undefined;

@@ -2,6 +2,7 @@
 import type { EncryptionRule } from '../../runtime/snapshots/encryption/encryption-configuration.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { encryptionFile } from '../../server/control-plane/encryption-file.js';
+import { networkPluginFlagNames } from '../../server/flags/network-plugin-flags.js';
 import { changedFlags } from './process-settings.js';
 
 export const ENCRYPTION_FLAG = '--encryption-config';
@@ -33,7 +34,7 @@ export function changeProblems(before: SettingValues, after: SettingValues, cont
 
 /** Flags whose values the processes persist themselves. */
 export const isRemembered = (flag: string): boolean =>
-  flag.startsWith('--edge') || ['--network', '--service-driver'].includes(flag);
+  flag.startsWith('--edge') || ['--network', '--service-driver', ...networkPluginFlagNames].includes(flag);
 
 function rulesOf({ flags, files }: SettingValues): readonly EncryptionRule[] {
   const text = files[flags[ENCRYPTION_FLAG]?.at(-1) ?? ''];

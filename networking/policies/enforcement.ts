@@ -3,10 +3,14 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 
 const ANNOTATION = 'node.troupe.dev/network-policies';
 const ENFORCED = 'enforced';
+const EXTERNAL = 'external';
 
-/** The annotation is set in both cases, so that it overwrites the value from an earlier agent. */
-export const policyAnnotation = (isEnforced: boolean): Readonly<Record<string, string>> => ({
-  [ANNOTATION]: isEnforced ? ENFORCED : 'ignored',
+/** The annotation is set in all cases, so that it overwrites the value from an earlier agent. */
+export const policyAnnotation = (isEnforced: boolean, isExternal = false): Readonly<Record<string, string>> => ({
+  [ANNOTATION]: isExternal ? EXTERNAL : isEnforced ? ENFORCED : 'ignored',
 });
 
 export const enforcesPolicies = ({ metadata }: KubeObject): boolean => metadata.annotations?.[ANNOTATION] === ENFORCED;
+
+/** The node leaves policies to its network plug-in, which may or may not enforce them. */
+export const delegatesPolicies = ({ metadata }: KubeObject): boolean => metadata.annotations?.[ANNOTATION] === EXTERNAL;

@@ -17,11 +17,18 @@ export interface DataPathCheck {
   readonly fix?: string | undefined;
 }
 
+export interface Obstacle {
+  readonly cause: string;
+  readonly fix: string;
+}
+
 export interface DataPathReport {
   readonly time: string;
   readonly checks: readonly DataPathCheck[];
   /** Why the test did not run. There are then no checks. */
   readonly skipped?: string | undefined;
+  /** What is known to block traffic although the test did not run. */
+  readonly obstacles?: readonly Obstacle[] | undefined;
   /** Set if the node has changed its Service driver because of this test or an earlier one. */
   readonly notice?: string | undefined;
 }
@@ -39,6 +46,9 @@ const TARGET_NAMES: Readonly<Record<DataPathTarget, string>> = {
   api: 'the API',
 };
 
+/** A plug-in such as Calico connects only pods that exist in the API, which test pods do not. */
+export const PLUGIN_NOT_TESTED = 'an external network plug-in connects the pods';
+
 const UNKNOWN_CAUSE_FIX = 'look for a rule that drops the traffic with `nft list ruleset` and `iptables-save`';
 
 const listOf = (words: readonly string[]): string =>
@@ -51,7 +61,11 @@ export const failuresOf = (checks: readonly DataPathCheck[]): readonly DataPathC
   checks.filter(({ outcome }) => outcome === 'failed');
 
 /** Returns one entry for each obstacle, with all the checks that it blocks. */
-export function describeFailures({ checks }: DataPathReport): { readonly text: string; readonly fix: string }[] {
+export function describeFailures({
+  checks,
+  obstacles,
+}: DataPathReport): { readonly text: string; readonly fix: string }[] {
+  if (obstacles) return obstacles.map(({ cause, fix }) => ({ text: cause, fix }));
   return [...Map.groupBy(failuresOf(checks), ({ cause, fix }) => `${cause} ${fix}`).values()].map((group) => {
     const { cause, fix = UNKNOWN_CAUSE_FIX } = group[0]!;
     const targets = group.map((check) => `${namesOf([check])} (${check.address}, ${check.detail})`);
@@ -69,7 +83,8 @@ export function describeSuccess({ checks }: DataPathReport): string {
 }
 
 export function toDataPathCondition(report: DataPathReport): DataPathCondition {
-  if (report.skipped !== undefined) return { status: 'Unknown', reason: 'TestSkipped', message: report.skipped };
+  if (report.skipped !== undefined && !report.obstacles)
+    return { status: 'Unknown', reason: 'TestSkipped', message: report.skipped };
   const failures = describeFailures(report).map(({ text, fix }) => `${text}. Fix: ${fix}`);
   if (failures.length > 0) return { status: 'False', reason: 'TestFailed', message: failures.join('; ') };
   return { status: 'True', reason: 'TestPassed', message: describeSuccess(report) };
@@ -77,7 +92,7 @@ export function toDataPathCondition(report: DataPathReport): DataPathCondition {
 
 /** The lines that `up`, `init` and `join` print. */
 export function dataPathLines(report: DataPathReport): readonly string[] {
-  if (report.skipped !== undefined) return [`The data path test was skipped: ${report.skipped}.`];
+  if (report.skipped !== undefined && !report.obstacles) return [`The data path test was skipped: ${report.skipped}.`];
   const failures = describeFailures(report).flatMap(({ text, fix }) => [
     `The data path test failed: ${text}.`,
     `  Fix: ${fix}`,

@@ -2,10 +2,13 @@
  * Encodes the state of a node's service network in the Node condition that network plugins use. Users see it in
  * `kubectl describe node`, and the load balancer controller parses it.
  */
+import { hasExternalNetwork } from '../../schemas/addresses/pod-ranges.js';
 import type { Node } from '../../schemas/meta/object.js';
 
 /** False when healthy. Kubernetes taints a node on which it is True. */
 export const NETWORK_CONDITION = 'NetworkUnavailable';
+/** Takes its place on a node with an external network plug-in, because that writes NetworkUnavailable itself. */
+const SERVICES_CONDITION = 'ServicesRouted';
 
 const SERVED = 'ServicesAreServed';
 const UNSERVED = 'OnlyPodsAreConnected';
@@ -13,6 +16,9 @@ const UNSERVED = 'OnlyPodsAreConnected';
 const TAKEN = 'programs of this machine have ports that Services want at its address: ';
 
 export interface NetworkCondition {
+  /** They default to NetworkUnavailable and False. */
+  readonly type?: string;
+  readonly status?: 'True' | 'False';
   readonly reason: string;
   readonly message: string;
 }
@@ -27,9 +33,18 @@ export function toNetworkCondition(taken: readonly string[] | undefined): Networ
   return { reason: SERVED, message: `Service addresses are routed to their pods${exceptions}` };
 }
 
+/** The same for a node with an external network plug-in. */
+export const toServicesCondition = (taken: readonly string[] | undefined): NetworkCondition => ({
+  ...toNetworkCondition(taken),
+  type: SERVICES_CONDITION,
+  status: taken ? 'True' : 'False',
+  ...(!taken && { message: 'Troupe does not route Service addresses on this node' }),
+});
+
 /** Reads back the ports that were passed to `toNetworkCondition`. */
-export function takenPortsOf({ status }: Node): readonly string[] | undefined {
-  const condition = status?.conditions?.find(({ type }) => type === NETWORK_CONDITION);
+export function takenPortsOf(node: Node): readonly string[] | undefined {
+  const wanted = hasExternalNetwork(node) ? SERVICES_CONDITION : NETWORK_CONDITION;
+  const condition = node.status?.conditions?.find(({ type }) => type === wanted);
   if (condition?.reason !== SERVED) return undefined;
   return condition.message?.split(TAKEN)[1]?.split(', ') ?? [];
 }

@@ -2,7 +2,7 @@
 import type { EndpointSlice } from '../../schemas/kinds/networking/endpoint-slice.js';
 import type { KubeObject, Node, Pod, Service } from '../../schemas/meta/object.js';
 import type { NetworkPolicy } from '../policies/compile-policy.js';
-import { enforcesPolicies } from '../policies/enforcement.js';
+import { delegatesPolicies, enforcesPolicies } from '../policies/enforcement.js';
 import type { NetworkStatus } from '../services/network-status.js';
 import { type ApiReader, FORBIDDEN, ignoreCodes, NOT_FOUND, type ReadQuery } from './api-reader.js';
 import type { ServiceReference } from './service-reference.js';
@@ -98,6 +98,8 @@ async function readPolicies(
   return {
     policies,
     namespaces: new Map(namespaces.map(({ metadata }) => [metadata.name, metadata.labels ?? {}])),
-    ignoredAt: nodes.filter((node) => !enforcesPolicies(node)).map(({ metadata }) => metadata.name),
+    ignoredAt: nodes
+      .filter((node) => !enforcesPolicies(node) && !delegatesPolicies(node))
+      .map(({ metadata }) => metadata.name),
   };
 }

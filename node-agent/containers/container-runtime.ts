@@ -52,6 +52,10 @@ export interface RuntimeInfo {
   /** The low-level runtimes that the runtime reports. The default one has the empty name. */
   readonly handlers?: readonly RuntimeHandler[];
   readonly hasSupplementalGroupsPolicy?: boolean;
+  /** Pods are connected by the CNI plug-in that is installed on the machine. */
+  readonly callsCniPlugins?: boolean;
+  /** Why that plug-in cannot connect pods now. Pods on the host's network can still run. */
+  readonly networkProblem?: string | undefined;
   /** The machine's huge pages in bytes, by resource name. Absent if the runtime cannot limit their use. */
   readonly hugePages?: Readonly<Record<string, number>>;
   /** A directory on the filesystem that holds images. Absent if the runtime is on another machine. */

@@ -26,9 +26,16 @@ export async function nodesInCri(options: ClusterOptions): Promise<string[]> {
   return [...new Set(found.flatMap((sandbox) => sandbox.labels?.[labels.node] ?? []))];
 }
 
-/** Also removes the CNI plug-in, unless another cluster uses it. Idempotent. Throws RuntimeError. */
+/** The runtime has killed the sandbox by then, but keeps its record. */
+const isCniFailure = ({ message }: Error): boolean => /failed to destroy network/.test(message);
+
+/**
+ * Also removes Troupe's CNI plug-in, unless another cluster uses it. An installed one may need its own pods or the API,
+ * which are gone; `warn` then gets one line. Idempotent. Throws RuntimeError.
+ */
 export async function removeClusterFromCri(
   options: ClusterOptions,
+  warn: (line: string) => void = () => {},
 ): Promise<{ containers: number; sandboxes: number }> {
   const removed = { containers: 0, sandboxes: 0 };
   for (const nodeName of await nodesInCri(options)) {
@@ -36,9 +43,15 @@ export async function removeClusterFromCri(
     try {
       const { containers, sandboxes } = await runtime.list();
       await Promise.all(containers.map(({ id }) => runtime.removeContainer(id)));
-      await Promise.all(sandboxes.map(({ id }) => runtime.removeSandbox(id)));
+      const failures: Error[] = [];
+      const note = (error: Error) => (isCniFailure(error) ? void failures.push(error) : Promise.reject(error));
+      await Promise.all(sandboxes.map(({ id }) => runtime.removeSandbox(id).catch(note)));
+      if (failures[0])
+        warn(
+          `Warning: the CNI plug-in failed to release the addresses of ${failures.length} stopped pods; the next start tries again: ${failures[0].message}`,
+        );
       removed.containers += containers.length;
-      removed.sandboxes += sandboxes.length;
+      removed.sandboxes += sandboxes.length - failures.length;
     } finally {
       await runtime.close();
     }

@@ -10,6 +10,7 @@ import { findExecutable } from '../network/executables.js';
 import { RuntimeError } from '../containers/container-runtime.js';
 import type { Owner } from '../containers/identity.js';
 import type { LinkCommands } from '../containers/pod-interfaces.js';
+import { isCniConfig } from './cni-config.js';
 import type { RuntimeFacts } from './runtime-facts.js';
 
 /** Shared by all clusters of the machine, as the plug-in may be. Each file is named after a pod's UID. */
@@ -53,13 +54,11 @@ function writeIfChanged(file: string, text: string, mode: number): void {
 /** Idempotent. Throws RuntimeError `invalid` if the runtime has another network, which this would displace. */
 export function installCniPlugin({ binDirectory, configDirectory }: RuntimeFacts['cni']): void {
   for (const directory of [binDirectory, configDirectory]) mkdirSync(directory, { recursive: true, mode: 0o755 });
-  const other = readdirSync(configDirectory).find(
-    (name) => /\.(conf|conflist|json)$/.test(name) && name !== CONFIG_FILE,
-  );
+  const other = readdirSync(configDirectory).find((name) => isCniConfig(name) && name !== CONFIG_FILE);
   if (other !== undefined)
     throw new RuntimeError(
       'invalid',
-      `the container runtime has another CNI network, ${join(configDirectory, other)}: remove that file, or use --runtime containerd`,
+      `the container runtime has another CNI network, ${join(configDirectory, other)}: use it with --network-plugin external, remove that file, or use --runtime containerd`,
     );
   writeIfChanged(join(binDirectory, 'troupe'), mainScript(), 0o755);
   if (!existsSync(join(binDirectory, 'loopback')))

@@ -90,6 +90,7 @@ export class CriRuntime implements ContainerRuntime {
       client,
       clock,
       hasOwnNetwork: network.isOwn,
+      checkExternalPlugin: options.checkExternalPlugin,
       ensureSandboxImage: async () =>
         void (sandboxImage && (await ensureSandboxImage(sandboxImage, ctr, images, clock))),
     }));
@@ -101,12 +102,13 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   async info(): Promise<RuntimeInfo> {
-    const [{ info }, unreadiness] = await Promise.all([
+    const [{ info }, unreadiness, networkProblem] = await Promise.all([
       this.#setUp.facts(),
       findUnreadiness(this.#client, 'RuntimeReady'),
+      this.#setUp.findNetworkProblem(),
     ]);
     if (unreadiness !== undefined) throw new RuntimeError('unavailable', unreadiness);
-    return info;
+    return this.options.checkExternalPlugin ? { ...info, callsCniPlugins: true, networkProblem } : info;
   }
 
   async list(): Promise<{ sandboxes: readonly Sandbox[]; containers: readonly ContainerState[] }> {

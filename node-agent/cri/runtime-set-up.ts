@@ -1,9 +1,12 @@
 /** Caches a CRI runtime's facts, and gives it what it needs before the first sandbox. */
 import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { RuntimeError } from '../containers/container-runtime.js';
+import { InstalledPlugin } from './cni-config.js';
 import { installCniPlugin } from './cni-plugin.js';
 import type { CriClient } from './cri-client.js';
 import { readHugePages } from './machine-facts.js';
 import { findUnreadiness, queryRuntimeFacts, type RuntimeFacts } from './runtime-facts.js';
+import type { NetworkPorts } from './sandbox-network.js';
 
 /** The runtime notices a new CNI configuration within milliseconds. If it does not, the sandbox reports why. */
 const NETWORK_POLL_MS = 20;
@@ -27,7 +30,7 @@ class Once<T> {
   }
 }
 
-interface Dependencies {
+interface Dependencies extends Pick<NetworkPorts, 'checkExternalPlugin'> {
   readonly client: CriClient;
   readonly clock: Clock;
   readonly hasOwnNetwork: boolean;
@@ -38,8 +41,11 @@ export class RuntimeSetUp {
   readonly #facts = new Once(() => queryRuntimeFacts(this.deps.client));
   readonly #image = new Once(() => this.deps.ensureSandboxImage());
   readonly #network = new Once(() => this.#installNetwork());
+  readonly #installed: InstalledPlugin | undefined;
 
-  constructor(private readonly deps: Dependencies) {}
+  constructor(private readonly deps: Dependencies) {
+    this.#installed = deps.checkExternalPlugin && new InstalledPlugin(deps.client, deps.checkExternalPlugin);
+  }
 
   /** Huge pages are read each time, because they can be reserved while the node runs. */
   async facts(): Promise<RuntimeFacts> {
@@ -51,6 +57,14 @@ export class RuntimeSetUp {
   async prepareSandboxes(isOnHostNetwork: boolean): Promise<void> {
     const image = this.#image.get().finally(() => this.#image.forget());
     await Promise.all([image, !isOnHostNetwork && this.deps.hasOwnNetwork && this.#network.get()]);
+    // containerd could not remove a sandbox that it had begun without a network.
+    const problem = isOnHostNetwork ? undefined : await this.findNetworkProblem();
+    if (problem !== undefined) throw new RuntimeError('start-failed', `network is not ready: ${problem}`);
+  }
+
+  /** Returns why the installed CNI plug-in cannot connect pods. Undefined if it can, or the node does not use it. */
+  async findNetworkProblem(): Promise<string | undefined> {
+    return this.#installed?.findProblem((await this.facts()).cni.configDirectory);
   }
 
   /** Call when the runtime or its files may have changed. */

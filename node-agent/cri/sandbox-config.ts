@@ -14,7 +14,7 @@ const PAUSE_USER = { value: 65_535 };
 
 export interface SandboxEnvironment {
   readonly logDirectory: string;
-  /** One per IP family. Empty if the agent does not assign them, which leaves host ports to the CNI plug-in too. */
+  /** One per IP family. Empty if the agent does not assign them, in which case the CNI plug-in gets the host ports too. */
   readonly addresses: readonly string[];
   /** The first of the machine's IDs that the pod's user namespace maps. */
   readonly firstUserId: number | undefined;
@@ -67,7 +67,7 @@ export function sandboxConfigOf(
     ...sandboxLabels(owner, spec),
     ...(address && { [labels.address]: address }),
     ...(secondAddress && { [labels.secondAddress]: secondAddress }),
-    ...(address && spec.ports.length > 0 && { [labels.ports]: JSON.stringify(spec.ports) }),
+    ...(!spec.hostNetwork && spec.ports.length > 0 && { [labels.ports]: JSON.stringify(spec.ports) }),
   });
   return { ...config, ...own, annotations: { ...own.annotations, [CONFIG_ANNOTATION]: JSON.stringify(config) } };
 }

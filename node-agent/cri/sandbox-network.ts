@@ -7,9 +7,14 @@ import { PLUGIN_PID, writePlan } from './cni-plugin.js';
 import { isOnHostNetwork, type KnownSandbox } from './sandbox-config.js';
 
 export interface NetworkPorts {
-  /** Without `linkCommands`, the runtime's own CNI plug-in assigns addresses and opens host ports. */
+  /** Without `linkCommands`, the runtime's own CNI plug-in assigns addresses. */
   readonly interfaces?: PodInterfaces | undefined;
   readonly hostPorts?: HostPorts | undefined;
+  /**
+   * Set if the machine's installed CNI plug-in connects the pods. Receives its type, and returns why the node must not
+   * use it.
+   */
+  readonly checkExternalPlugin?: ((type: string | undefined) => string | undefined) | undefined;
 }
 
 export const NO_NETWORK =
@@ -27,13 +32,17 @@ export class SandboxNetwork {
 
   /** Whether sandboxes are connected by Troupe's own CNI plug-in. */
   get isOwn(): boolean {
-    return this.ports.interfaces?.linkCommands !== undefined;
+    return !this.ports.checkExternalPlugin && this.ports.interfaces?.linkCommands !== undefined;
   }
 
   /** Runs `create` with the new sandbox's addresses, if the agent assigns them. They are released if it fails. */
   async withAddresses<T>(spec: SandboxSpec, create: (addresses: readonly string[]) => Promise<T>): Promise<T> {
     const { interfaces, hostPorts } = this.ports;
-    if (spec.hostNetwork || !interfaces || !this.isOwn) return create([]);
+    if (spec.hostNetwork) return create([]);
+    if (!interfaces || !this.isOwn) {
+      await hostPorts?.assertFree(spec.ports).catch(startFailed);
+      return create([]);
+    }
     const address = await (async () => interfaces.allocate(spec.pod.uid))().catch(startFailed);
     if (address === undefined) throw new RuntimeError('start-failed', NO_NETWORK);
     let removePlan: (() => void) | undefined;
@@ -51,12 +60,12 @@ export class SandboxNetwork {
   }
 
   /** Reserves a sandbox's addresses and applies its policies, until `release`. Idempotent. */
-  hold({ sandbox: { id, ips, pod, running }, address, ports, pid }: KnownSandbox): void {
+  hold({ sandbox: { id, ips, pod, running }, ports, pid }: KnownSandbox): void {
     const { interfaces, hostPorts } = this.ports;
     if (ips[0] === undefined) return;
     interfaces?.hold(id, ips[0]);
     interfaces?.guard?.(id, ips, pod.uid);
-    if (address && pid && running) interfaces?.watchClients?.(pid, address);
+    if (pid && running) interfaces?.watchClients?.(pid, ips[0]);
     if (ports && running) hostPorts?.open(id, { addresses: ips, ports });
     else hostPorts?.close(id);
   }

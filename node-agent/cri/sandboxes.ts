@@ -29,6 +29,7 @@ interface Dependencies {
 /** Messages that do not name their cause. */
 const HINTS: readonly (readonly [pattern: RegExp, hint: string])[] = [
   [/cni (plugin|config) not initialized|no address to this pod/, NO_NETWORK],
+  [/failed to find plugin/, 'install the reference CNI plug-ins in that directory: see docs/guides/cni-plugins.md'],
   [
     /can't get final child's PID|oom_score_adj/,
     'without CAP_SYS_RESOURCE, containerd needs restrict_oom_score_adj = true',

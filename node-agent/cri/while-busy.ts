@@ -3,8 +3,8 @@ import { type Clock, sleep } from '../../runtime/process/clock.js';
 import { CALL_MS } from './cri-client.js';
 
 const RETRY_MS = 200;
-/** The wording of containerd and CRI-O for an object that is being created, started or removed. */
-const BUSY = /is reserved|failed to reserve|is (already )?in (starting|removing) state/;
+/** The wording of containerd and CRI-O for an object that is being created, started, stopped or removed. */
+const BUSY = /is reserved|failed to reserve|is (already )?in (starting|removing) state|is still running, to stop first/;
 
 /**
  * Repeats `attempt` while its object is busy. An object is not listed while it is being created, so an attempt to create

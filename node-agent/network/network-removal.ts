@@ -7,19 +7,22 @@ import { policyTableOf, portTableOf, tableOf } from './node-network.js';
 import { SERVERS_FILE } from './services/ipvs/ipvs-support.js';
 
 /** The ranges that the cluster used on this machine. */
-export interface UsedRanges extends RangesOfPods {
+export interface UsedRanges extends Partial<RangesOfPods> {
   readonly services: string;
+  /** Set in place of `pods` if a CNI plug-in connected the pods. */
+  readonly gateway?: string;
 }
 
 /** Idempotent. */
 export async function removeNetwork(clusterId: string, used: UsedRanges): Promise<void> {
-  const { pods, services, services6 } = used;
-  if (!parseIpRange(pods) || !findExecutable('nft') || !findExecutable('ip')) return;
+  const { pods = '', gateway, services, services6 } = used;
+  if (!(gateway ?? parseIpRange(pods)) || !findExecutable('nft') || !findExecutable('ip')) return;
   const [ignored, table] = [() => undefined, tableOf(clusterId)];
   if (existsSync(SERVERS_FILE)) await (await import('./services/ipvs/open-ipvs.js')).removeIpvs(table);
   for (const name of [table, policyTableOf(clusterId), portTableOf(clusterId)])
     await runExecutable('nft', ['delete', 'table', 'inet', name]).catch(ignored);
-  for (const range of rangesOfPods(clusterId, used)) await removeRange(clusterId, range);
+  if (gateway) await runExecutable('ip', ['addr', 'del', `${gateway}/32`, 'dev', 'lo']).catch(ignored);
+  for (const range of pods ? rangesOfPods(clusterId, { ...used, pods }) : []) await removeRange(clusterId, range);
   await removeTunnels(clusterId);
   // Another cluster on this machine may use the same Service routes.
   const tables = await runExecutable('nft', ['list', 'tables']).catch(() => '');

@@ -17,7 +17,6 @@ import { ensureMachineSettings, ensureSourceValidation } from './machine-setting
 import { markOf } from './machines/peer-routes.js';
 import { hasTable, findExecutable } from './executables.js';
 import { type MachineRoute, machineRoutes, findOverlappingNetwork } from './machine-routes.js';
-import { announceOnDemand } from './balancers/announce-on-demand.js';
 import { PodAddresses } from './pod-addresses.js';
 import { interfacesOf, PodLinks, type PodLinksOptions } from './pod-links.js';
 import { gatewayOf } from '../../networking/services/pod-gateway.js';
@@ -26,11 +25,8 @@ import { NftServiceRules } from './services/nft-service-rules.js';
 import type { PodNetworkConfig, RuleTableConfig } from './services/rule-table.js';
 import type { DriverChoice } from './services/service-driver.js';
 import type { ServiceRules } from './services/service-rules.js';
-import { HealthChecks } from './services/health-checks.js';
-import { listeningPorts } from './services/listening-ports.js';
-import { MachinePorts } from './services/machine-ports.js';
-import { ServiceFollower, type ServiceFollowerDependencies } from './services/service-follower.js';
-import { StaleFlows } from './services/stale-flows.js';
+import { followServices } from './services/follow-services.js';
+import type { ServiceFollower, ServiceFollowerDependencies } from './services/service-follower.js';
 import { getNetworkStatus } from './network-status.js';
 import { SERVERS_FILE } from './services/ipvs/ipvs-support.js';
 
@@ -133,24 +129,10 @@ export class NodeNetwork {
   /** Starts synchronizing Service rules with the control plane. */
   follow(feeds: Pick<FeedSubscriptions, 'subscribe' | 'onAnswered'>, location: NodeNetworkContext): void {
     const { rules, options } = this;
-    const { addresses } = location;
-    this.#context = location;
-    const listening = () => listeningPorts(addresses);
-    const ports = new MachinePorts({ addresses, listening, onConflictsChanged: (taken) => void (this.taken = taken) });
     const { firewall } = options;
-    const onChange = (): void => void firewall.update({ healthChecks: checks.endpoints });
-    const checks = new HealthChecks({ ...options, location, onChange });
-    this.#follower = new ServiceFollower({
-      ...options,
-      feeds,
-      rules,
-      context: location,
-      ports,
-      checks,
-      onExposed: (frontends) => void firewall.update({ frontends, healthChecks: checks.endpoints }),
-      flows: new StaleFlows(options.clock, options.logger),
-    });
-    announceOnDemand({ ...options, feeds, location });
+    this.#context = location;
+    const onConflictsChanged = (taken: readonly string[]) => void (this.taken = taken);
+    this.#follower = followServices({ ...options, feeds, location, rules, onConflictsChanged });
     const reportBridged = ({ size }: ReadonlySet<string>) => void firewall.update({ hasBridgedPods: size > 0 });
     reportBridged(this.links.bridged);
     this.links.onBridged = (addresses) => {

@@ -80,6 +80,10 @@ export class Machine implements MachineFacts {
     return this.#info?.hasAppArmor ?? false;
   }
 
+  get callsCniPlugins(): boolean {
+    return this.#info?.callsCniPlugins ?? false;
+  }
+
   get hasSeLinux(): boolean {
     return this.#info?.hasSeLinux ?? false;
   }
@@ -139,7 +143,7 @@ export class Machine implements MachineFacts {
     } catch {
       this.#down = RUNTIME_DOWN;
     }
-    const down = this.isShuttingDown ? 'node is shutting down' : this.#down;
+    const down = this.isShuttingDown ? 'node is shutting down' : (this.#down ?? this.#info?.networkProblem);
     const observed = { down, images, pressures: this.pressures, isInSite: this.isInSite };
     return nodeStatus(this.#info, this.options, observed, this.#sent, this.clock.now());
   }

@@ -200,7 +200,14 @@ function conditionsOf(
     ...pressureConditions(pressures),
     ...limitConditions(info),
     ...(networkStatus
-      ? [[NETWORK_CONDITION, 'False', networkStatus.reason, networkStatus.message] satisfies ConditionTuple]
+      ? [
+          [
+            networkStatus.type ?? NETWORK_CONDITION,
+            networkStatus.status ?? 'False',
+            networkStatus.reason,
+            networkStatus.message,
+          ] satisfies ConditionTuple,
+        ]
       : []),
     ...(served
       ? [[INGRESS_PROXY_CONDITION, served.status, served.reason, served.message] satisfies ConditionTuple]

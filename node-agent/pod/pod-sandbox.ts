@@ -1,4 +1,5 @@
 /** Manages one pod's sandbox. It is created before the containers, recreated if it dies, and removed with the pod. */
+import { describeUnusedPlugin, installsCniPlugin } from '../../networking/services/network-plugin.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../cgroups/cgroup-parent.js';
 import { RuntimeError, type Sandbox } from '../containers/container-runtime.js';
@@ -54,6 +55,8 @@ export class PodSandbox {
     const usedDns = dns.servers.length > 0 ? dns : undefined;
     if (usedDns && !clusterDns && wantsClusterDns(pod)) this.#reportMissingDns(pod);
     for (const omission of dns.omitted) this.services.event(pod, 'Warning', 'DNSConfigForming', omission);
+    if (!machine.callsCniPlugins && installsCniPlugin(pod.spec))
+      this.services.event(pod, 'Warning', 'CNIPluginNotUsed', describeUnusedPlugin('this node'));
     const hostname = kernelNameOf(pod, this.services.clusterDomain);
     const seLinux = machine.hasSeLinux && { seLinux: seLinuxOptionsOf(pod) };
     const spec = { ...sandboxSpec(pod, hostname, attempt, usedDns, cgroupParent, handler), ...seLinux };

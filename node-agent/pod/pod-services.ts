@@ -56,6 +56,7 @@ export interface MachineFacts {
   readonly memoryBytes: number;
   readonly hasRecursiveReadOnly: boolean;
   readonly hasSeLinux: boolean;
+  readonly callsCniPlugins?: boolean;
   readonly unenforcedLimits: readonly UnenforcedLimit[];
   readonly seccompDefault: boolean;
   readonly cgroupDriver: RuntimeInfo['cgroupDriver'];

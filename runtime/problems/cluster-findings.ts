@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { INGRESS_PROXY_CONDITION } from '../../networking/proxy/node-condition.js';
 import { DATA_PATH_CONDITION } from '../../networking/services/data-path.js';
 import { takenPortsOf } from '../../networking/services/node-network-condition.js';
+import { hasExternalNetwork } from '../../schemas/addresses/pod-ranges.js';
 import type { KubeObject, Node, Secret, Service } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { LIMITS_CONDITION } from '../../schemas/problems/limits-condition.js';
@@ -48,7 +49,9 @@ const dataPathRule = byCondition(
 /** A node whose Service routing was switched off keeps its last result. */
 const findBlockedDataPath = (node: KubeObject): Finding[] =>
   dataPathRule(node).flatMap((finding) =>
-    takenPortsOf(node as Node) ? { ...finding, command: `troupe doctor --node ${argumentsOf(node)}` } : [],
+    takenPortsOf(node as Node) || hasExternalNetwork(node)
+      ? { ...finding, command: `troupe doctor --node ${argumentsOf(node)}` }
+      : [],
   );
 
 const nodeRules = [

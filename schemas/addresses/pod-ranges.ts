@@ -1,5 +1,6 @@
 /** Allocates each node's pod CIDR from the cluster CIDR. */
 import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../go/ip-address.js';
+import type { KubeObject } from '../meta/object.js';
 
 /**
  * The networks that a node's machine is attached to, reported by its agent. The node's pod CIDR must not overlap them.
@@ -10,6 +11,10 @@ export const NETWORKS_ANNOTATION = 'node.troupe.dev/networks';
 export const MACHINE6_ANNOTATION = 'node.troupe.dev/ipv6';
 /** The node's WireGuard public key; absent if it has none. */
 export const WIREGUARD_ANNOTATION = 'node.troupe.dev/wireguard-key';
+/** `external` if an installed CNI plug-in connects the node's pods. */
+export const PLUGIN_ANNOTATION = 'node.troupe.dev/network-plugin';
+export const hasExternalNetwork = ({ metadata }: KubeObject): boolean =>
+  metadata.annotations?.[PLUGIN_ANNOTATION] === 'external';
 /** Further networks in the annotation are ignored. */
 export const NETWORKS_MAX = 64;
 

@@ -1,6 +1,6 @@
 /** Node feed of pod networks: each node's pod CIDR and the machine address that routes to it. */
 import type { KubeObject, Node } from '../meta/object.js';
-import { MACHINE6_ANNOTATION, WIREGUARD_ANNOTATION } from '../addresses/pod-ranges.js';
+import { hasExternalNetwork, MACHINE6_ANNOTATION, WIREGUARD_ANNOTATION } from '../addresses/pod-ranges.js';
 import { containsIp, parseIp, parseIpRange } from '../go/ip-address.js';
 import type { NodeFeed } from './node-link-feeds.js';
 
@@ -16,6 +16,8 @@ export interface PodRangeItem {
   readonly key?: string;
   /** Set for a control-plane node, which all other nodes can reach. */
   readonly isHub?: true;
+  /** Set for a node whose pods an installed CNI plug-in connects. */
+  readonly isExternal?: true;
   /** Set in the broadcast for a node in a site. */
   readonly isInSite?: true;
   /** Set in the broadcast for a node that exchanges pod traffic with the sites. */
@@ -55,6 +57,7 @@ export const podRangesFeed: NodeFeed<PodRangeItem> = {
       range,
       ...(machine && !machine.startsWith('127.') && { machine }),
       ...(range6 && { range6, ...(machine6 && { machine6 }) }),
+      ...(hasExternalNetwork(object) && { isExternal: true }),
       ...(KEY.test(key) && { key, ...(CONTROL_PLANE in (metadata.labels ?? {}) && { isHub: true }) }),
     };
   },

@@ -11,6 +11,7 @@ import { addEncryptionFlag } from './encryption-flag.js';
 import { withHelmFlag } from './helm-flag.js';
 import { withImagePulls } from './image-pulls-flag.js';
 import { withLogArchiveFlags } from './log-archive-flags.js';
+import { withNetworkPluginFlags } from './network-plugin-flags.js';
 import { withNodeGrace } from './node-grace-flag.js';
 import { withNodeRegistration } from './node-registration-flags.js';
 import { withPodRangeFlags } from './pod-range-flags.js';
@@ -116,7 +117,7 @@ export function defineUp(program: Command): Command {
         '--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379',
       ]),
     );
-  withLocalDashboardFlags(up);
+  withLocalDashboardFlags(withNetworkPluginFlags(up));
   // Added last, because the help lists flags in this order.
   return addEncryptionFlag(
     withIngressProxyFlags(
@@ -215,7 +216,9 @@ export function defineGateway(program: Command): Command {
 /** Defines `node` without an action. */
 export function defineNode(program: Command): Command {
   return withLogArchiveFlags(
-    withNodeRegistration(withIngressProxyFlags(withClusterFlags(program.command('node'), false))),
+    withNodeRegistration(
+      withNetworkPluginFlags(withIngressProxyFlags(withClusterFlags(program.command('node'), false))),
+    ),
   )
     .description("Run the node agent, which runs this machine's pods")
     .option(

@@ -1,10 +1,11 @@
-/** Takes a drained node's remaining pods out of its former container runtime. Volumes and the network stay. */
+/** Removes a drained node's remaining pods when its container runtime or network plug-in changes. Volumes stay. */
 import path from 'node:path';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import { readContainerRecord } from '../node/container/container-record.js';
 import type { RealMachineOptions } from '../node/machine.js';
-import { persistMachine, readPersistedMachine } from '../node/persisted-machine.js';
+import { resetNetworkOf } from '../node/machine-network.js';
+import { isNetworkPluginChanged, persistMachine, readPersistedMachine } from '../node/persisted-machine.js';
 import { describeRuntime } from '../flags/runtime-name.js';
 import { commandLine, dataFlag } from '../process/command-line.js';
 import type { Progress } from '../process/progress.js';
@@ -12,7 +13,7 @@ import { shortList, terminatePods } from './pod-shutdown.js';
 import { openRuntimeCleanup, type RuntimeCleanup } from './runtime-cleanup.js';
 
 /** Throws if pods run that `kubectl drain` would have evicted, which are all but those of DaemonSets and deleted ones. */
-async function assertDrained(runtime: RuntimeCleanup, dataDirectory: string): Promise<void> {
+async function assertDrained(runtime: RuntimeCleanup, dataDirectory: string, what: string): Promise<void> {
   const state = await new FileAgentState(path.join(dataDirectory, 'agent.json')).load();
   const wanted = state?.pods.filter(
     ({ metadata }) =>
@@ -29,7 +30,7 @@ async function assertDrained(runtime: RuntimeCleanup, dataDirectory: string): Pr
       ? `, or stop them with \`${commandLine('down', dataFlag(dataDirectory))}\``
       : '';
     throw new Error(
-      `cannot change the container runtime while pods run in ${runtime.title} (${shortList(names)}): drain the node with \`kubectl drain ${nodeName} --ignore-daemonsets\`${stop}`,
+      `cannot change the ${what} while pods run in ${runtime.title} (${shortList(names)}): drain the node with \`kubectl drain ${nodeName} --ignore-daemonsets\`${stop}`,
     );
   }
 }
@@ -37,6 +38,7 @@ async function assertDrained(runtime: RuntimeCleanup, dataDirectory: string): Pr
 /** Runs `work` if the node's runtime answers and the node is drained. Returns why the runtime does not answer. */
 async function withDrainedRuntime(
   dataDirectory: string,
+  what: 'container runtime' | 'network plug-in',
   work: (runtime: RuntimeCleanup) => Promise<void>,
 ): Promise<string | undefined> {
   const clusterId = knownClusterId(dataDirectory);
@@ -45,7 +47,7 @@ async function withDrainedRuntime(
   try {
     const problem = await runtime.reach();
     if (problem !== undefined) return problem;
-    await assertDrained(runtime, dataDirectory);
+    await assertDrained(runtime, dataDirectory, what);
     await work(runtime);
     return undefined;
   } finally {
@@ -55,7 +57,7 @@ async function withDrainedRuntime(
 
 /** Throws a one-line Error if the node is not drained. */
 export async function assertRuntimeCanChange(dataDirectory: string): Promise<void> {
-  await withDrainedRuntime(dataDirectory, async () => {});
+  await withDrainedRuntime(dataDirectory, 'container runtime', async () => {});
 }
 
 /** Call this before the agent starts. Throws a one-line Error, without any change, if the node is not drained. */
@@ -68,14 +70,26 @@ export async function changeRuntime(
     throw new Error(
       "this cluster's node runs in a Docker container, and its volumes cannot be moved: choose another directory with --data",
     );
-  const problem = await withDrainedRuntime(dataDirectory, async (runtime) => {
+  const isSameRuntime = readPersistedMachine(dataDirectory)?.cri === machine.runtime;
+  const isOtherPlugin = isNetworkPluginChanged(machine, dataDirectory);
+  const what = isSameRuntime ? 'network plug-in' : 'container runtime';
+  const problem = await withDrainedRuntime(dataDirectory, what, async (runtime) => {
     await terminatePods({ runtime, progress, dataDirectory, ownsArchive: false });
-    await progress.step(`Removing the node's containers from ${runtime.title}`, () => runtime.removeAll());
+    await progress.step(`Removing the node's containers from ${runtime.title}`, () =>
+      runtime.removeAll((line) => progress.print(line)),
+    );
   });
+  if (problem !== undefined && isSameRuntime) throw new Error(`cannot change the network plug-in: ${problem}`);
   if (problem !== undefined) progress.print(`Left the node's containers in its former runtime: ${problem}.`);
+  if (isOtherPlugin) await resetNetworkOf(dataDirectory, knownClusterId(dataDirectory));
   // Now, or a start that fails later would let the next one return to the former runtime.
   const { apiHost, apiPort, dashboardPort, authorizationMode } = readPersistedMachine(dataDirectory) ?? {};
   persistMachine(dataDirectory, machine, { apiHost, apiPort, dashboardPort, authorizationMode });
+  if (isOtherPlugin && !machine.externalNetwork)
+    progress.print(
+      "The node now uses Troupe's own network. Reboot the machine to remove the interfaces and routes of the CNI plug-in.",
+    );
+  if (isSameRuntime) return;
   progress.print(
     `The node now uses ${describeRuntime(machine.runtime)}. It pulls its images again; import those that you have built locally.`,
   );

@@ -18,8 +18,8 @@ export function criCleanup(name: CriRuntimeName, dataDirectory: string, clusterI
     asRoot: performRootTask,
     nodeNames: () => nodesInCri(options),
     openDriver: (nodeName) => new CriRuntime({ ...options, nodeName, isGuest: true }),
-    async removeAll() {
-      const removed = await removeClusterFromCri(options);
+    async removeAll(warn) {
+      const removed = await removeClusterFromCri(options, warn);
       await endpoint.containerd?.stop();
       return removed;
     },

@@ -67,7 +67,7 @@ export class NodeCleanup {
     const { progress, dataDirectory, ownsArchive } = this;
     if (!kills)
       await (await import('./pod-shutdown.js')).terminatePods({ runtime, progress, dataDirectory, ownsArchive });
-    const removed = await progress.step('Removing containers', () => runtime.removeAll());
+    const removed = await progress.step('Removing containers', () => runtime.removeAll((line) => progress.print(line)));
     await uninstallIngressProxy(this.dataDirectory);
     await removeNetworkOf(this.dataDirectory, clusterId);
     await this.#removeFirewall(clusterId);

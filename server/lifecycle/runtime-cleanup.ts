@@ -18,7 +18,7 @@ export interface RuntimeCleanup {
   nodeNames(): Promise<readonly string[]>;
   openDriver(nodeName: string): ContainerRuntime;
   /** Kills and removes everything of the cluster, and returns the counts by kind. Idempotent. Throws RuntimeError. */
-  removeAll(): Promise<Readonly<Record<string, number>>>;
+  removeAll(warn: (line: string) => void): Promise<Readonly<Record<string, number>>>;
   close(): void;
 }
 

@@ -50,15 +50,17 @@ export async function openDataPath(
       const { probeDataPath } = await import('../../node-agent/network/data-path/probe-data-path.js');
       return probeDataPath(tested, { dns, isOnline: () => bus.isConnected(), findFirewallProblems }, clock);
     },
+    findObstacles: network.findObstacles?.bind(network),
     onFallback: () => persistDriver(dataDirectory, 'nftables'),
     onReport(report, isNews) {
       if (isNews) {
         progress.print(dataPathLines(report).join('\n'));
         onStatusChanged();
       }
-      void save({ ...state, report });
+      if (isNews || !network.findObstacles) void save({ ...state, report });
     },
   });
+  if (network.findObstacles) network.onObstaclesChanged = () => void monitor.test();
   const onSignal = () => void monitor.test().then(() => save({ ...state, requests: state.requests + 1 }));
   process.on(TEST_SIGNAL, onSignal);
   await save(state);

@@ -15,6 +15,8 @@ import type { ReportDamage } from '../../node-agent/offline/checkpoint-file.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
+import type { Obstacle } from '../../networking/services/data-path.js';
+import type { ExternalNetworkChoice } from '../../networking/services/network-plugin.js';
 import type { NodeNetworkContext } from '../../networking/services/frontends.js';
 import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import type { EngineLocation } from './engine-location.js';
@@ -27,6 +29,8 @@ interface PersistedNetwork {
   readonly network: NetworkSwitch;
   /** This node's pod CIDR, once it has had one. */
   readonly pods?: string;
+  /** The node's address for its pods, in place of `pods` if an installed CNI plug-in connects them. */
+  readonly gateway?: string;
   /** The Service CIDR. Older versions always used the default and did not store it. */
   readonly services?: string;
   /** If `pods` is set but this is not, the file is from a version that supported only nftables. */
@@ -58,12 +62,15 @@ export interface MachineNetwork {
   readonly links: PodInterfaces;
   /** Annotations for the Node. */
   readonly annotations?: Readonly<Record<string, string>>;
-  /** Service ports that other processes on this machine are using. */
-  readonly taken: readonly string[];
+  /** Service ports that other processes on this machine are using. Undefined if Troupe does not route Services. */
+  readonly taken: readonly string[] | undefined;
   /** The status that `troupe network` shows. */
   readonly status: NodeNetwork['status'];
   /** What the data path test uses. Undefined until Services are routed. */
   readonly tested: NodeNetwork['tested'];
+  /** Replaces the data path test with an external network plug-in. */
+  findObstacles?(): readonly Obstacle[];
+  onObstaclesChanged?: () => void;
   /** Whether a pod address belongs to a node of this node's site. */
   isInOwnSite?(address: string): boolean;
   /**
@@ -142,6 +149,24 @@ export async function openNetwork(
   }
 }
 
+/** Throws a one-line Error, because the plug-in would run pods without the Services and policies that were asked for. */
+export async function openExternalNetwork(
+  deps: NetworkDependencies & Pick<NodeNetworkOptions, 'firewall'>,
+  choice: ExternalNetworkChoice,
+): Promise<MachineNetwork> {
+  const { network, dataDirectory, serviceRange: services } = deps;
+  if (network !== 'on') throw new Error('--network-plugin external requires --network on: add that flag');
+  const { ExternalNetwork } = await import('../../node-agent/network/external/external-network.js');
+  const { services6 = readPersisted(dataDirectory)?.services6 } = deps;
+  return ExternalNetwork.open({
+    ...deps,
+    choice,
+    services,
+    services6,
+    onApplied: (used) => persist(dataDirectory, { network, services, ...used }),
+  });
+}
+
 const asSingleNodeNetwork = (network: NodeNetwork): MachineNetwork => ({
   links: network.links,
   get taken() {
@@ -205,13 +230,20 @@ export async function openHostPorts(
 /** Call this after the cluster's containers are removed. Idempotent. */
 export async function removeNetworkOf(dataDirectory: string, clusterId: string): Promise<void> {
   const persisted = readPersisted(dataDirectory);
-  if (persisted?.pods === undefined || process.geteuid?.() !== 0) return;
+  if (!persisted || (persisted.pods ?? persisted.gateway) === undefined || process.geteuid?.() !== 0) return;
   const { removeNetwork } = await import('../../node-agent/network/network-removal.js');
   await removeNetwork(clusterId, {
     ...persisted,
-    pods: persisted.pods,
     services: persisted.services ?? DEFAULT_SERVICE_RANGE,
   });
+}
+
+/** Removes the network and forgets its addresses, before the node changes its network plug-in. Idempotent. */
+export async function resetNetworkOf(dataDirectory: string, clusterId: string | undefined): Promise<void> {
+  const persisted = readPersisted(dataDirectory);
+  if (!persisted || clusterId === undefined) return;
+  await removeNetworkOf(dataDirectory, clusterId);
+  persist(dataDirectory, { network: persisted.network, services: persisted.services });
 }
 
 /** Returns this node's pod CIDR of each address family. */

@@ -1,6 +1,7 @@
 /** Starts this process's nodes: one agent on a container runtime, or any number of simulated ones. */
 import { hostname } from 'node:os';
 import { type Bus, NoResponderError } from '../../bus/bus.js';
+import type { ExternalNetworkChoice } from '../../networking/services/network-plugin.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
 import type { SimulatedShape } from '../../node-agent/node/simulated-fleet.js';
 import type { Threshold } from '../../node-agent/housekeeping/thresholds.js';
@@ -44,6 +45,8 @@ interface AgentSettings {
   readonly upstream?: UpstreamChoice | undefined;
   readonly dns?: DnsChoice | undefined;
   readonly serviceDriver?: ServiceDriver | undefined;
+  /** Set if the installed CNI plug-in connects the pods, which requires a CRI runtime. */
+  readonly externalNetwork?: ExternalNetworkChoice | undefined;
   /** With `yes`, HAProxy is installed without asking. */
   readonly edge?: IngressProxyFlags & { readonly yes?: boolean };
 }

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import type { ExternalNetworkChoice } from '../../networking/services/network-plugin.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { AuthorizationMode } from '../auth/authorization.js';
@@ -21,6 +22,8 @@ export interface PersistedMachine extends PersistedApi {
   readonly docker?: DockerAddress;
   /** The same for a CRI runtime. At most one of the two is set. */
   readonly cri?: CriRuntimeName;
+  /** Set if the installed CNI plug-in connects the pods of that runtime. */
+  readonly externalNetwork?: ExternalNetworkChoice | undefined;
 }
 
 /** The API settings of the last start. Absent for a standalone agent, and in clusters of older versions. */
@@ -44,11 +47,17 @@ export function readPersistedMachine(dataDirectory: string): PersistedMachine | 
   }
 }
 
-/** Whether the node has, or last had, its containers in another runtime. */
-export function isRuntimeChanged({ runtime }: Pick<MachineOptions, 'runtime'>, dataDirectory: string): boolean {
+type RuntimeChoice = Pick<MachineOptions, 'runtime'> & Pick<PersistedMachine, 'externalNetwork'>;
+
+export const isNetworkPluginChanged = ({ externalNetwork }: RuntimeChoice, dataDirectory: string): boolean =>
+  !externalNetwork !== !readPersistedMachine(dataDirectory)?.externalNetwork;
+
+/** Whether the node has, or last had, its containers in another runtime or on another network plug-in. */
+export function isRuntimeChanged(machine: RuntimeChoice, dataDirectory: string): boolean {
   const persisted = readPersistedMachine(dataDirectory);
   const before = persisted?.cri ?? (persisted?.docker && 'docker');
-  return runtime !== 'simulated' && before !== undefined && before !== runtime;
+  if (machine.runtime === 'simulated' || before === undefined) return false;
+  return before !== machine.runtime || isNetworkPluginChanged(machine, dataDirectory);
 }
 
 /** Call this once the cluster is running, so that a failed start changes nothing. */
@@ -63,9 +72,13 @@ export function persistMachine(dataDirectory: string, machine: MachineOptions, a
 
 function toPersisted(machine: MachineOptions, before: PersistedMachine = {}): PersistedMachine {
   if (machine.runtime === 'docker') return { runtime: 'docker', docker: machine.docker };
-  if (machine.runtime !== 'simulated') return { runtime: machine.runtime, cri: machine.runtime };
+  if (machine.runtime !== 'simulated')
+    return { runtime: machine.runtime, cri: machine.runtime, externalNetwork: machine.externalNetwork };
   const { nodes, shapes, isStandIn } = machine;
-  const last = { ...(before.docker && { docker: before.docker }), ...(before.cri && { cri: before.cri }) };
+  const last = {
+    ...(before.docker && { docker: before.docker }),
+    ...(before.cri && { cri: before.cri, externalNetwork: before.externalNetwork }),
+  };
   return isStandIn ? last : { runtime: 'simulated', nodes, ...(shapes && { isShaped: true }), ...last };
 }
 

@@ -13,9 +13,10 @@ import { addressOwnersOf } from '../../node-agent/offline/address-owners.js';
 import { DamageReports } from '../../node-agent/offline/damage-reports.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { ApiRoute } from '../../networking/services/frontends.js';
-import { toNetworkCondition } from '../../networking/services/node-network-condition.js';
+import { toNetworkCondition, toServicesCondition } from '../../networking/services/node-network-condition.js';
 import { policyAnnotation } from '../../networking/policies/enforcement.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
+import { PLUGIN_ANNOTATION } from '../../schemas/addresses/pod-ranges.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
 import { registryCredentialFiles } from './docker-address.js';
@@ -32,7 +33,7 @@ import { createCollectorDirectories, logRootsOf } from './log-roots.js';
 import { openMachineMetrics } from './machine-metrics.js';
 import { openSiteStore } from './machine-site.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
-import { openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
+import { openExternalNetwork, openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
 import { loadNodeRuntime } from './runtimes/node-runtime.js';
@@ -72,6 +73,7 @@ export async function startRealMachine(
     thresholds: chosen,
     shutdownSeconds,
     serviceDriver,
+    externalNetwork: external,
     edge: edgeFlags = {},
   } = machine;
   const damage = new DamageReports(deps.logger);
@@ -81,14 +83,18 @@ export async function startRealMachine(
     await Promise.all([
       loading,
       loading.then(({ openRuntime }) => openRuntime(deps)),
-      openNetwork(
-        { ...deps, firewall, engineLocation, addressOwners: () => addressOwnersOf(agent.pods) },
-        serviceDriver,
-      ),
+      external
+        ? openExternalNetwork({ ...deps, firewall }, external)
+        : openNetwork(
+            { ...deps, firewall, engineLocation, addressOwners: () => addressOwnersOf(agent.pods) },
+            serviceDriver,
+          ),
       openCaches(deps, damage.report),
     ]);
   const { privileges } = nodeRuntime;
-  const { bus, clock, random, turn, logger, clusterId, policies = true, inContainer } = deps;
+  const { bus, clock, random, turn, logger, clusterId, inContainer } = deps;
+  const arePoliciesExternal = external?.policies === 'external';
+  const policies = (deps.policies ?? true) && !arePoliciesExternal;
   const thresholds = chosen ?? defaultThresholds(deps.isControlPlane);
   const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
   const hostPorts = await openHostPorts(deps, network);
@@ -105,7 +111,7 @@ export async function startRealMachine(
     credentials: await credentialsOf(machine, deps),
   });
   const mayInstall = edgeFlags.yes === true;
-  const metrics = openMachineMetrics(deps, { thresholds, routesServices: network !== undefined, mayInstall });
+  const metrics = openMachineMetrics(deps, { thresholds, routesServices: network?.taken !== undefined, mayInstall });
   metrics.work.instrument(runtime);
   const hasKubeletDirectory = !privileges.isRootless && !inContainer;
   const plugins = hasKubeletDirectory ? await nodePlugins(deps, () => agent) : undefined;
@@ -137,8 +143,11 @@ export async function startRealMachine(
     serviceLinks: true,
     ...machineIds(),
     addresses,
-    podsMax: Math.min(podsMaxOf(totalmem()), deps.isMultiNode && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
-    network: () => toNetworkCondition(network?.taken),
+    podsMax: Math.min(
+      podsMaxOf(totalmem()),
+      (deps.isMultiNode || external) && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY,
+    ),
+    network: () => (external ? toServicesCondition : toNetworkCondition)(network?.taken),
     ingressProxyCondition: () => ingressProxy.condition,
     dataPathCondition: () => dataPath?.monitor.condition,
     volumesInUse: () => plugins?.volumesInUse,
@@ -148,7 +157,8 @@ export async function startRealMachine(
       ...inContainer?.annotations,
       ...network?.annotations,
       ...metrics.annotations,
-      ...policyAnnotation(network !== undefined && policies),
+      ...policyAnnotation(network !== undefined && policies, arePoliciesExternal),
+      [PLUGIN_ANNOTATION]: external ? 'external' : 'troupe',
     },
     capacity,
     evictionHard: Object.fromEntries(thresholds.map(({ signal, least }) => [signal, least])),

@@ -10,6 +10,7 @@ import type { ServiceDriver } from '../../node-agent/network/services/service-dr
 import { resolveDockerAddress } from './docker-address.js';
 import { type IngressProxyFlags, pickIngressProxyFlags } from '../flags/ingress-proxy-flags.js';
 import { type LogArchiveFlags, logArchiveLimitsOf } from '../flags/log-archive-flags.js';
+import { externalNetworkOf, findNetworkPluginProblem, type NetworkPluginFlags } from '../flags/network-plugin-flags.js';
 import { ensureEngine } from './docker-engine.js';
 import { type PersistedMachine, readPersistedMachine, withPersistedDefaults } from './persisted-machine.js';
 import type { MachineOptions } from './machine.js';
@@ -18,7 +19,7 @@ import { parseSystemReserved } from './reserved-resources.js';
 import { describeRuntime, isCriRuntime, runsContainers, type RuntimeName } from '../flags/runtime-name.js';
 import type { Progress } from '../process/progress.js';
 
-export interface MachineChoice extends IngressProxyFlags, LogArchiveFlags {
+export interface MachineChoice extends IngressProxyFlags, LogArchiveFlags, NetworkPluginFlags {
   readonly runtime?: RuntimeName;
   /** The number of simulated nodes. Defaults to one, or to the total in the shapes file. */
   readonly nodes?: number;
@@ -61,6 +62,10 @@ async function resolveRuntime(
 ): Promise<MachineOptions> {
   const persisted = readPersistedMachine(dataDirectory);
   const options = withPersistedDefaults(choice, persisted, dataDirectory);
+  const pluginProblem = findNetworkPluginProblem(options, persisted?.externalNetwork);
+  if (pluginProblem !== undefined) throw new Error(pluginProblem);
+  if (options.runtime === 'simulated' && options.networkPlugin === 'external')
+    progress.print('--network-plugin external has no effect on simulated nodes, whose pods have no network.');
   const upstream = await upstreamOf(options);
   const reserved = options.systemReserved === undefined ? undefined : parseSystemReserved(options.systemReserved);
   const thresholds = options.evictionHard === undefined ? undefined : parseThresholds(options.evictionHard);
@@ -82,7 +87,8 @@ async function resolveRuntime(
         `${describeRuntime(options.runtime)} runs one node, not ${nodes}: remove --nodes, or use --runtime simulated`,
       );
     await (await import('./runtimes/ensure-cri.js')).ensureCri(options.runtime, yes, progress);
-    return { runtime: options.runtime, providers, dns, ...own };
+    const externalNetwork = externalNetworkOf(options, persisted?.externalNetwork);
+    return { runtime: options.runtime, providers, dns, ...own, ...(externalNetwork && { externalNetwork }) };
   }
   const engine = await ensureEngine(resolveDockerAddress(persisted?.docker), {
     assumeYes: options.yes,

@@ -26,7 +26,7 @@ export async function runDriverChecks(context: PlatformContext, machine: BareMac
 }
 
 /** Imports the test image from a gzipped archive. */
-async function importTestImage({ dataDirectory, owner }: TroupeProcess, directory: string): Promise<void> {
+export async function importTestImage({ dataDirectory, owner }: TroupeProcess, directory: string): Promise<void> {
   const file = path.join(directory, 'image.tar.gz');
   writeFileSync(file, gzipSync(await busyboxImage(TEST_IMAGE)));
   await runTroupe(['image', 'import', file, '--data', dataDirectory], owner);

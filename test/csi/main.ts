@@ -3,9 +3,10 @@
  * that use them.
  */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
+import { copyFileSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { onPath } from '../../server/node/docker-engine.js';
+import { goProgram } from '../harness/go-program.js';
 
 const VENDORS = 'github.com/kubernetes-csi';
 /** Go modules by binary name. */
@@ -30,6 +31,7 @@ if (!onPath('go') || process.getuid?.() !== 0) {
 }
 mkdirSync(programs, { recursive: true });
 for (const [program, module] of Object.entries(SIDECARS)) buildSidecar(program, module);
+buildSnapshotter();
 buildDriver();
 const asked = process.argv.slice(2);
 const line = [
@@ -55,6 +57,25 @@ function buildSidecar(program: string, module: string): void {
   go(source, 'build', ...WITHOUT_LIBRARIES, '-o', made, `./cmd/${program}`);
   const rights = path.join(source, 'deploy', 'kubernetes', 'rbac.yaml');
   if (existsSync(rights)) copyFileSync(rights, `${made}.yaml`);
+}
+
+/** Also writes the upstream CRDs and RBAC manifests to `snapshots.yaml`. */
+function buildSnapshotter(): void {
+  const [module, client] = ['v8', 'client/v8'].map((name) => `${VENDORS}/external-snapshotter/${name}`);
+  for (const program of ['csi-snapshotter', 'snapshot-controller'])
+    if (!existsSync(path.join(programs, program)))
+      goProgram(`csi-programs/${program}`, 'test/csi/snapshotter', `${module}/cmd/${program}`);
+  const versions = readFileSync(path.join(root, 'test', 'csi', 'snapshotter', 'go.mod'), 'utf8');
+  const sourceOf = (name: string): string =>
+    JSON.parse(go(root, 'mod', 'download', '-json', `${name}@${versions.split(`${name} `)[1]!.split('\n')[0]}`)).Dir;
+  const [source, definitions] = [sourceOf(module!), path.join(sourceOf(client!), 'config', 'crd')];
+  const files = [
+    ...globSync(`${definitions}/*snapshot*.yaml`),
+    ...['csi-snapshotter', 'snapshot-controller'].map(
+      (name) => `${source}/deploy/kubernetes/${name}/rbac-${name}.yaml`,
+    ),
+  ];
+  writeFileSync(path.join(programs, 'snapshots.yaml'), files.map((file) => readFileSync(file, 'utf8')).join('\n---\n'));
 }
 
 /** Uses the same module versions as the other tests that build Kubernetes code. */

@@ -32,7 +32,7 @@ export function findUnsupportedFeature({ spec }: PersistentVolumeClaim): string 
     return `a directory on one node's disk cannot be ${mode}: only ReadWriteOnce and ReadWriteOncePod are supported`;
   if (spec.volumeMode === 'Block') return 'a directory is not a block device: only volumeMode Filesystem is supported';
   if (spec.dataSource || spec.dataSourceRef)
-    return 'data sources are not supported: volumes start as empty directories';
+    return 'data sources are not supported: this class only creates empty directories. To clone a claim or restore a snapshot, use the StorageClass of a CSI driver';
   if (spec.selector) return 'claim Selector is not supported';
   return undefined;
 }

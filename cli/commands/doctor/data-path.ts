@@ -5,9 +5,11 @@ import {
   type DataPathReport,
   describeFailures,
   describeSuccess,
+  PLUGIN_NOT_TESTED,
 } from '../../../networking/services/data-path.js';
 import type { NetworkStatus } from '../../../networking/services/network-status.js';
 import { NETWORK_CONDITION, takenPortsOf } from '../../../networking/services/node-network-condition.js';
+import { hasExternalNetwork } from '../../../schemas/addresses/pod-ranges.js';
 import { bad, type Finding, ok, summarizeNames, warn } from '../../../schemas/findings/finding.js';
 import type { Node } from '../../../schemas/meta/object.js';
 import { requestDataPathReport } from '../../../server/node/data-path-file.js';
@@ -34,7 +36,7 @@ export async function dataPathFindings(client: Client, only?: string): Promise<F
   });
   if (!all) return [warn(ABOUT, 'not tested, because you may not read nodes', GRANT)];
   const hasFailed = (node: Node) => Number(statusOf(node, DATA_PATH_CONDITION) === 'False');
-  const real = all.filter((node) => statusOf(node, NETWORK_CONDITION) !== undefined);
+  const real = all.filter((node) => statusOf(node, NETWORK_CONDITION) !== undefined || hasExternalNetwork(node));
   const nodes = real.toSorted((a, b) => hasFailed(b) - hasFailed(a)).slice(0, NODES_MAX);
   const results = await Promise.all(
     nodes.map(async (node) => (await testNode(client, node)).map((finding) => ({ finding, name: node.metadata.name }))),
@@ -67,6 +69,7 @@ async function testNode(client: Client, node: Node): Promise<Finding[]> {
   const untested = (why: string, fix: string) => [warn(ABOUT, `not tested, because ${why}`, fix)];
   const seeProblems = `see \`${commandLine('problems')}\``;
   if (statusOf(node, 'Ready') !== 'True') return untested('the node is not ready', seeProblems);
+  if (hasExternalNetwork(node)) return [judgeExternalNode(node)];
   if (!takenPortsOf(node)) return [warn(ABOUT, NOT_ROUTED, "the node's startup output names the cause")];
   try {
     const where = `/api/v1/nodes/${encodeURIComponent(node.metadata.name)}/network`;
@@ -79,8 +82,18 @@ async function testNode(client: Client, node: Node): Promise<Finding[]> {
   }
 }
 
+const notTestable = ok(ABOUT, `not tested, because ${PLUGIN_NOT_TESTED}`);
+
+/** Such a node runs no test, and keeps its condition current. */
+function judgeExternalNode({ status }: Node): Finding {
+  const condition = status?.conditions?.find(({ type }) => type === DATA_PATH_CONDITION);
+  const [text = '', fix = ''] = condition?.message?.split('. Fix: ') ?? [];
+  return condition?.status === 'False' ? bad(ABOUT, text, fix) : notTestable;
+}
+
 function judgeReport(report: DataPathReport): Finding[] {
-  if (report.skipped !== undefined)
+  if (report.skipped === PLUGIN_NOT_TESTED && !report.obstacles) return [notTestable];
+  if (report.skipped !== undefined && !report.obstacles)
     return [warn(ABOUT, `not tested, because ${report.skipped}`, 'remove that cause, and run this again')];
   const failures = describeFailures(report).map(({ text, fix }) => bad(ABOUT, text, fix));
   const notice = report.notice === undefined ? '' : `. ${report.notice}`;

@@ -4,6 +4,7 @@
  */
 import { accessFlagValues } from '../../../server/auth/access-options.js';
 import { ingressProxyFlagValues } from '../../../server/flags/ingress-proxy-flags.js';
+import { networkPluginFlagValues } from '../../../server/flags/network-plugin-flags.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import { localDashboardFlagValues } from '../../../server/flags/dashboard-flags.js';
 import type { RunFile } from '../../../server/process/run-file.js';
@@ -49,6 +50,7 @@ function flagsOf(options: UpOptions): Flags {
     ...accessFlagValues(options),
     '--encryption-config': options.encryptionConfig,
     '--network': options.network,
+    ...networkPluginFlagValues(options),
     '--load-balancer': options.loadBalancer,
     '--load-balancer-pool': options.loadBalancerPool,
     '--service-cidr': options.serviceCidr,

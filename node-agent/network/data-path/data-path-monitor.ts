@@ -7,6 +7,8 @@ import {
   type DataPathCondition,
   type DataPathReport,
   failuresOf,
+  type Obstacle,
+  PLUGIN_NOT_TESTED,
   toDataPathCondition,
 } from '../../../networking/services/data-path.js';
 import { type Clock, sleep, type Timer } from '../../../runtime/process/clock.js';
@@ -29,6 +31,8 @@ export interface DataPathMonitorDependencies {
   network(): TestedNetwork | undefined;
   /** Rejects with one line if the test cannot run. */
   probe(network: TestedNetwork): Promise<readonly DataPathCheck[]>;
+  /** Replaces the test on a node with an external network plug-in. */
+  readonly findObstacles?: (() => readonly Obstacle[]) | undefined;
   /** Called once the node has settled on nftables instead of IPVS. */
   onFallback(): void;
   /** Called after each test. `isNews` is true for the first result and for one that differs from the last. */
@@ -68,7 +72,12 @@ export class DataPathMonitor {
   }
 
   async #run(): Promise<DataPathReport> {
-    const { clock } = this.deps;
+    const { clock, findObstacles } = this.deps;
+    if (findObstacles) {
+      const found = findObstacles();
+      const obstacles = found.length > 0 ? found : undefined;
+      return this.#publish({ time: formatTime(clock.now()), checks: [], skipped: PLUGIN_NOT_TESTED, obstacles });
+    }
     this.#retryTimer?.cancel();
     for (let ms = 0; ms < READY_WAIT_MS && !this.#isStopped && this.#whyNotReady(); ms += READY_POLL_MS)
       await sleep(clock, READY_POLL_MS);
@@ -79,7 +88,12 @@ export class DataPathMonitor {
     if (notReady !== undefined || failuresOf(report.checks).length > 0)
       this.#retryTimer = clock.after(this.#backOff.next(), () => void this.test());
     else this.#backOff.reset();
-    const summary = JSON.stringify([report.skipped, report.checks.map(({ outcome, cause }) => [outcome, cause])]);
+    return this.#publish(report);
+  }
+
+  #publish(report: DataPathReport): DataPathReport {
+    const outcomes = report.checks.map(({ outcome, cause }) => [outcome, cause]);
+    const summary = JSON.stringify([report.skipped, report.obstacles, outcomes]);
     const isNews = summary !== this.#summary;
     this.#summary = summary;
     if (isNews) this.condition = toDataPathCondition(report);

@@ -7,7 +7,8 @@ import { runExecutable } from '../executables.js';
 import type { ProbeLink } from '../pod-links.js';
 import { probeEndpoints } from '../probe-endpoints.js';
 import type { DroppedPacket } from './packet-trace.js';
-import type { Obstacle, TestedNetwork, TestedNode } from './tested-network.js';
+import type { Obstacle } from '../../../networking/services/data-path.js';
+import type { TestedNetwork, TestedNode } from './tested-network.js';
 
 export interface Failure {
   readonly target: DataPathTarget;

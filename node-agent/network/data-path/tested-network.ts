@@ -1,4 +1,5 @@
 /** What the data path test needs to know about a node. */
+import type { Obstacle } from '../../../networking/services/data-path.js';
 import type { PodLinks } from '../pod-links.js';
 import type { DriverChoice } from '../services/service-driver.js';
 import type { SwitchableRules } from './switchable-rules.js';
@@ -12,11 +13,6 @@ export interface TestedNetwork {
   readonly services: string;
   /** Returns why the Service rules are out of date, or undefined if they are current. */
   problem(): string | undefined;
-}
-
-export interface Obstacle {
-  readonly cause: string;
-  readonly fix: string;
 }
 
 export interface TestedNode {

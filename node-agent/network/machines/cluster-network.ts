@@ -167,7 +167,7 @@ export class ClusterNetwork {
     const others = [...items].flatMap(([node, item]) => (node === this.#followed!.node ? [] : [item]));
     const remoteRanges = others.flatMap(({ range, range6 }) => (range6 ? [range, range6] : [range]));
     this.#network?.setRemotePodRanges(new Set(remoteRanges));
-    const peers = peersAmong(others, item);
+    const peers = peersAmong(others, item).filter(({ isExternal }) => !isExternal);
     const machines = [...new Set(peers.flatMap(({ machine }) => machine ?? []))].sort();
     void this.options.firewall.update({
       peers: { pods: coveringRanges(remoteRanges), machines, hasWireguard: this.wireguard !== undefined },

@@ -92,6 +92,7 @@ export class GuardedLinks implements PodInterfaces {
   }
 
   guard(sandbox: string, addresses: readonly string[], pod: string): void {
+    this.links?.guard?.(sandbox, addresses, pod);
     this.#policies?.hold(sandbox, addresses, pod);
   }
 
@@ -125,10 +126,11 @@ export class GuardedLinks implements PodInterfaces {
   }
 
   markAdopted(): void {
+    this.links?.markAdopted?.();
     this.#policies?.start();
   }
 
   async waitForPolicies(pod: string): Promise<void> {
-    await this.#policies?.waitForPolicies(pod);
+    await Promise.all([this.links?.waitForPolicies?.(pod), this.#policies?.waitForPolicies(pod)]);
   }
 }

@@ -13,7 +13,7 @@ import type { ServiceRules } from './service-rules.js';
 const LINE_CHARS_MAX = 32_768;
 const NOBODY: ReadonlySet<string> = new Set();
 
-type FilledSet = `${'bridged' | 'elsewhere'}${FamilyDigit}`;
+type FilledSet = `${'bridged' | 'elsewhere' | 'itself'}${FamilyDigit}`;
 
 export class NftServiceRules implements ServiceRules {
   readonly #loaded: LoadedFrontends;
@@ -25,6 +25,7 @@ export class NftServiceRules implements ServiceRules {
     private readonly config: RuleTableConfig,
     clock: Clock,
     private readonly logger: Logger,
+    private readonly text = tableText(config),
   ) {
     this.#session = new NftSession(config.table, clock);
     this.#loaded = new LoadedFrontends(config.table, config.driver);
@@ -42,11 +43,13 @@ export class NftServiceRules implements ServiceRules {
   }
 
   setBridged(addresses: ReadonlySet<string>): Promise<void> {
-    return this.#fill('bridged', addresses);
+    // Without a pod range, the table cannot list in advance the pods that may reach themselves.
+    const pairs = this.config.pods === '' && new Set([...addresses].map((address) => `${address} . ${address}`));
+    return this.#run([...this.#fill('bridged', addresses), ...(pairs ? this.#fill('itself', pairs) : [])]);
   }
 
   setRemotePodRanges(ranges: ReadonlySet<string>): Promise<void> {
-    return this.#fill('elsewhere', ranges);
+    return this.#run(this.#fill('elsewhere', ranges));
   }
 
   check(): Promise<void> {
@@ -74,7 +77,7 @@ export class NftServiceRules implements ServiceRules {
 
   *#whole(): Generator<string> {
     const { table } = this.config;
-    yield `table inet ${table}\ndelete table inet ${table}\n${tableText(this.config)}\n`;
+    yield `table inet ${table}\ndelete table inet ${table}\n${this.text}\n`;
     for (const [set, elements] of this.#sets)
       for (const command of this.#elements('add', set, [...elements])) yield `${command}\n`;
     for (const command of this.#loaded.all()) yield `${command}\n`;
@@ -85,8 +88,9 @@ export class NftServiceRules implements ServiceRules {
     return this.config.six ? frontends : frontends.filter(({ address }) => digitOf(address) === 4);
   }
 
-  #fill(name: 'bridged' | 'elsewhere', all: ReadonlySet<string>): Promise<void> {
-    const commands = (this.config.six ? ([4, 6] as const) : ([4] as const)).flatMap((digit) => {
+  /** Records a set's new content, and returns the commands that change it. */
+  #fill(name: 'bridged' | 'elsewhere' | 'itself', all: ReadonlySet<string>): string[] {
+    return (this.config.six ? ([4, 6] as const) : ([4] as const)).flatMap((digit) => {
       const set: FilledSet = `${name}${digit}`;
       const [before, now] = [
         this.#sets.get(set) ?? NOBODY,
@@ -97,7 +101,6 @@ export class NftServiceRules implements ServiceRules {
       const added = [...now].filter((element) => !before.has(element));
       return [...this.#elements('delete', set, gone), ...this.#elements('add', set, added)];
     });
-    return this.#run(commands);
   }
 
   #elements(verb: 'add' | 'delete', set: string, elements: readonly string[]): string[] {

@@ -10,7 +10,7 @@ import { frontendOf, type RuleFamily, ruleFamilies } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
 
 export interface PodNetworkConfig {
-  /** This machine's pod range. */
+  /** This machine's pod range. Empty if a CNI plug-in assigns the addresses. */
   readonly pods: string;
   /** Every address in the pod range. */
   readonly podAddresses: readonly string[];
@@ -55,22 +55,17 @@ function untrackedProbeRules({ ip, pods }: Family): string {
 const vacant = ({ ip, digit }: Family, interfaces: string): string =>
   `${ip} daddr @pods${digit} fib daddr type != local oifname != "${interfaces}*" goto refuse`;
 
-/**
- * Renders the whole table except the frontends' elements. An IPv4 Service address that is assigned to the machine, such
- * as that of DNS, is delivered locally.
- */
-export function tableText(config: RuleTableConfig): string {
-  const { table, six, driver, interfaces } = config;
-  const families: Family[] = [{ ...config, ...ruleFamilies[4] }, ...(six ? [{ ...six, ...ruleFamilies[6] }] : [])];
-  const isIpvs = driver === 'ipvs';
+export const familiesOf = (config: RuleTableConfig): readonly Family[] => [
+  { ...config, ...ruleFamilies[4] },
+  ...(config.six ? [{ ...config.six, ...ruleFamilies[6] }] : []),
+];
+
+/** The chains that look up a frontend for clients in the cluster, and that apply its source ranges. */
+export function lookupChains(families: readonly Family[]): string {
   const each = (lines: (family: Family) => readonly string[]) => families.flatMap(lines).join('\n    ');
-  const ofRouted = (rule: string) => [`ct status dnat ${rule}`, ...(isIpvs ? [`ct mark ${ROUTED} ${rule}`] : [])];
-  return `table inet ${table} {
-  set asked { type mark; }
-  ${families.map(setsText).join('\n  ')}
-  chain inside {
+  return `chain inside {
     ${each((family) => [`${frontendOf(family)} vmap @inner${family.digit}`, `${frontendOf(family)} vmap @fronts${family.digit}`])}
-  }${isIpvs ? IPVS_CHAINS : ''}${six && interfaces ? ownNameChain(interfaces) : ''}
+  }
   chain guard {
     ${each((family) => {
       const { ip, digit } = family;
@@ -87,7 +82,28 @@ export function tableText(config: RuleTableConfig): string {
   chain guard_out {
     type filter hook output priority -105
     goto guard
-  }
+  }`;
+}
+
+export const REFUSE_CHAIN = `chain refuse {
+    meta l4proto tcp reject with tcp reset
+    reject with icmpx port-unreachable
+  }`;
+
+/**
+ * Renders the whole table except the frontends' elements. An IPv4 Service address that is assigned to the machine, such
+ * as that of DNS, is delivered locally.
+ */
+export function tableText(config: RuleTableConfig): string {
+  const { table, six, driver, interfaces } = config;
+  const families = familiesOf(config);
+  const isIpvs = driver === 'ipvs';
+  const each = (lines: (family: Family) => readonly string[]) => families.flatMap(lines).join('\n    ');
+  const ofRouted = (rule: string) => [`ct status dnat ${rule}`, ...(isIpvs ? [`ct mark ${ROUTED} ${rule}`] : [])];
+  return `table inet ${table} {
+  set asked { type mark; }
+  ${families.map(setsText).join('\n  ')}
+  ${lookupChains(families)}${isIpvs ? IPVS_CHAINS : ''}${six && interfaces ? ownNameChain(interfaces) : ''}
   chain ways_out {
     type filter hook output priority raw
     ${each((family) => [untrackedProbeRules(family)])}
@@ -118,10 +134,7 @@ export function tableText(config: RuleTableConfig): string {
       ];
     })}
   }
-  chain refuse {
-    meta l4proto tcp reject with tcp reset
-    reject with icmpx port-unreachable
-  }
+  ${REFUSE_CHAIN}
   chain unserved {
     ip daddr @services4 fib daddr type local return
     ${each((family) => [`${frontendOf(family)} vmap @empty${family.digit}`])}
@@ -148,15 +161,17 @@ export function tableText(config: RuleTableConfig): string {
 }`;
 }
 
-function setsText({ digit, type, pods, podAddresses, services }: Family): string {
+const elementsText = (elements: string): string => (elements === '' ? '' : ` elements = { ${elements} };`);
+
+export function setsText({ digit, type, pods, podAddresses, services }: Family): string {
   const [frontend, end] = [`${type} . inet_proto . inet_service`, `${type} . inet_service`];
   const itself = podAddresses.map((address) => `${address} . ${address}`).join(', ');
   return [
-    `set pods${digit} { type ${type}; flags interval; elements = { ${pods} }; }`,
+    `set pods${digit} { type ${type}; flags interval;${elementsText(pods)} }`,
     `set bridged${digit} { type ${type}; }`,
     `set elsewhere${digit} { type ${type}; flags interval; }`,
     `set services${digit} { type ${type}; flags interval; elements = { ${services} }; }`,
-    `set itself${digit} { type ${type} . ${type}; elements = { ${itself} }; }`,
+    `set itself${digit} { type ${type} . ${type};${elementsText(itself)} }`,
     `map fronts${digit} { type ${frontend} : verdict; }`,
     `map ends${digit} { type ${frontend} . mark : ${end}; }`,
     `map inner${digit} { type ${frontend} : verdict; }`,

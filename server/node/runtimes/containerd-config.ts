@@ -6,6 +6,9 @@ import { isAtLeast } from '../../dependencies/inspect-dependency.js';
 export const SANDBOX_IMAGE = 'troupe.invalid/pause:1';
 /** containerd's usual place for the mirrors and CAs of registries. It reads them at each pull. */
 const REGISTRY_HOSTS = '/etc/containerd/certs.d';
+/** Where installers put CNI plug-ins, and where Debian and Fedora do. Before 2.1, containerd searches only one. */
+const CNI_PROGRAMS = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni'];
+const CNI_CONFIGS = '/etc/cni/net.d';
 
 /** A low-level runtime that a RuntimeClass can name. */
 export interface Handler {
@@ -25,6 +28,8 @@ export interface ContainerdSettings {
   readonly socketPath: string;
   readonly snapshotter: string;
   readonly handlers: readonly Handler[];
+  /** The machine's installed CNI plug-in connects the pods, instead of Troupe's. */
+  readonly isNetworkExternal?: boolean;
   readonly hasSystemd: boolean;
   readonly hasSeLinux: boolean;
   /** Requires CAP_SYS_RESOURCE, which nested environments may lack. */
@@ -66,7 +71,7 @@ export function containerdConfig(settings: ContainerdSettings): string {
   const plugin = (name: string) => `plugins."io.containerd.${name}"`;
   const runtime = plugin(has('2') ? 'cri.v1.runtime' : 'grpc.v1.cri');
   const images = has('2') ? plugin('cri.v1.images') : runtime;
-  const bin = path.join(directory, 'cni', 'bin');
+  const bins = settings.isNetworkExternal ? CNI_PROGRAMS : [path.join(directory, 'cni', 'bin')];
   const tables: Table[] = [
     [
       '',
@@ -98,8 +103,8 @@ export function containerdConfig(settings: ContainerdSettings): string {
     [
       `${runtime}.cni`,
       {
-        conf_dir: path.join(directory, 'cni', 'net.d'),
-        ...(has('2.1') ? { bin_dirs: [bin] } : { bin_dir: bin }),
+        conf_dir: settings.isNetworkExternal ? CNI_CONFIGS : path.join(directory, 'cni', 'net.d'),
+        ...(has('2.1') ? { bin_dirs: bins } : { bin_dir: bins[0] }),
         use_internal_loopback: has('2') || undefined,
       },
     ],

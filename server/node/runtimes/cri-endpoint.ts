@@ -2,6 +2,7 @@
 import path from 'node:path';
 import type { CriRuntimeOptions } from '../../../node-agent/cri/cri-runtime.js';
 import { programPath } from '../../dependencies/inspect-dependency.js';
+import { readPersistedMachine } from '../persisted-machine.js';
 import { SANDBOX_IMAGE } from './containerd-config.js';
 import { findCriProblem } from './cri-problem.js';
 import { OwnContainerd } from './own-containerd.js';
@@ -19,8 +20,12 @@ export interface CriEndpoint {
 export const NEEDS_ROOT = 'a CRI runtime requires root on Linux: use sudo, or --runtime docker';
 
 /** The data directory must exist. */
-export function criEndpointOf(name: CriRuntimeName, dataDirectory: string): CriEndpoint {
-  const containerd = name === 'containerd' ? new OwnContainerd(dataDirectory) : undefined;
+export function criEndpointOf(
+  name: CriRuntimeName,
+  dataDirectory: string,
+  isNetworkExternal = readPersistedMachine(dataDirectory)?.externalNetwork !== undefined,
+): CriEndpoint {
+  const containerd = name === 'containerd' ? new OwnContainerd(dataDirectory, isNetworkExternal) : undefined;
   const socketPath = name === 'containerd' ? containerd!.socketPath : socketOf(name);
   const ctr = { program: programPath('ctr'), snapshotter: containerd?.snapshotter };
   const directory = path.resolve(dataDirectory, criDirectory);

@@ -1,4 +1,5 @@
 /** A node's runtime on containerd or CRI-O. */
+import type { ExternalNetworkChoice } from '../../../networking/services/network-plugin.js';
 import { preparePodSlices } from '../../../node-agent/cgroups/pod-cgroup.js';
 import { CriRuntime } from '../../../node-agent/cri/cri-runtime.js';
 import { performRootTask } from '../../../node-agent/root-work/root-tasks.js';
@@ -12,8 +13,9 @@ import type { CriRuntimeName } from '../../flags/runtime-name.js';
 export async function openCriRuntime(
   name: CriRuntimeName,
   { dataDirectory, logger, progress }: MachineDependencies,
+  external: ExternalNetworkChoice | undefined,
 ): Promise<NodeRuntime> {
-  const endpoint = criEndpointOf(name, dataDirectory);
+  const endpoint = criEndpointOf(name, dataDirectory, external !== undefined);
   const { containerd, options } = endpoint;
   await containerd?.stopIfOutdated();
   const problem = await endpoint.reach();
@@ -22,15 +24,24 @@ export async function openCriRuntime(
   const warn = (what: string) => (error: Error) => logger.warn({ error: error.message }, what);
   preparePodSlices().catch(warn('failed to stop the systemd slices of deleted pods'));
   const revive = async () => containerd?.start().catch(warn('failed to restart containerd'));
+  const checkExternalPlugin = external && (await pluginCheckOf(external));
   return {
     hasLocalSocket: true,
     usesSystemLogs: true,
     privileges: { asRoot: performRootTask, isRootless: false },
     openDriver(deps) {
-      if (containerd && !deps.interfaces)
+      if (containerd && !deps.interfaces && !external)
         progress.print('Without Service routing (--network on), only hostNetwork pods can run in containerd.');
-      return new CriRuntime({ ...deps, ...options, revive });
+      return new CriRuntime({ ...deps, ...options, revive, checkExternalPlugin });
     },
     stop: () => {},
   };
+}
+
+async function pluginCheckOf(choice: ExternalNetworkChoice) {
+  const [{ findPluginProblem }, { areBridgesFiltered }] = await Promise.all([
+    import('../../../node-agent/network/external/plugin-problems.js'),
+    import('../../../node-agent/network/external/external-settings.js'),
+  ]);
+  return (type: string | undefined) => findPluginProblem(type, choice, areBridgesFiltered);
 }

@@ -33,5 +33,5 @@ export async function loadNodeRuntime(
     return (deps) => openDockerRuntime(machine, deps);
   }
   const { openCriRuntime } = await import('./cri-node-runtime.js');
-  return (deps) => openCriRuntime(machine.runtime, deps);
+  return (deps) => openCriRuntime(machine.runtime, deps, machine.externalNetwork);
 }

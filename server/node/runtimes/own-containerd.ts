@@ -36,7 +36,10 @@ export class OwnContainerd {
   readonly #runDirectory: string;
   readonly #configFile: string;
 
-  constructor(dataDirectory: string) {
+  constructor(
+    dataDirectory: string,
+    private readonly isNetworkExternal = false,
+  ) {
     const real = realpathSync(dataDirectory);
     this.#directory = path.join(real, containerdDirectory);
     this.#runDirectory = `/run/troupe/containerd-${hash('sha256', real).slice(0, 12)}`;
@@ -46,7 +49,7 @@ export class OwnContainerd {
     this.snapshotter = statfsSync(real).type === OVERLAYFS_MAGIC ? 'native' : 'overlayfs';
   }
 
-  /** Stops containerd if its version or its handlers have changed, so that `start` applies that. Containers keep running. */
+  /** Stops containerd if its version or its configuration has changed, so that `start` applies that. Containers keep running. */
   async stopIfOutdated(): Promise<void> {
     if (textOf(this.#configFile) !== this.#config().trim()) await this.#stopProcess();
   }
@@ -79,6 +82,7 @@ export class OwnContainerd {
       socketPath: this.socketPath,
       snapshotter: this.snapshotter,
       handlers: findHandlers(searchedDirectories()),
+      isNetworkExternal: this.isNetworkExternal,
       hasSystemd: existsSync('/run/systemd/system'),
       hasSeLinux: existsSync('/sys/fs/selinux/enforce'),
       canLowerOomScore: !isInUserNamespace && (BigInt(`0x${capabilities}`) & CAP_SYS_RESOURCE) !== 0n,

@@ -65,6 +65,7 @@ type stops struct {
 	sync.Mutex
 	last    int
 	waiting map[string]chan struct{}
+	copies  *copies
 }
 
 func (s *stops) at(point string) {
@@ -89,7 +90,11 @@ func (s *stops) free(number string) {
 func (s *stops) intercept(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
 	step, found := steps[path.Base(info.FullMethod)]
 	if !found {
-		return handle(ctx, request)
+		reply, err := handle(ctx, request)
+		if err == nil {
+			err = s.copies.after(request, reply)
+		}
+		return reply, err
 	}
 	s.at(step + " before")
 	reply, err := handle(ctx, request)
@@ -110,7 +115,7 @@ func main() {
 	if err != nil {
 		panic(err)
 	}
-	calls := &stops{waiting: map[string]chan struct{}{}}
+	calls := &stops{waiting: map[string]chan struct{}{}, copies: &copies{data: data, volumes: map[string]string{}}}
 	server := driver.NewCSIDriver(&driver.CSIDriverServers{Controller: volumes, Identity: volumes, Node: volumes})
 	if err := server.Start(listener, calls.intercept); err != nil {
 		panic(err)
