@@ -85,7 +85,10 @@ function checkObject(value: unknown, plan: TypePlan): unknown {
     } else if (before !== null && before !== undefined) {
       walk.path[depth] = name;
       after = checkField(before, field);
-      if (field.isAlpha && after !== undefined) after = void recordAlphaField();
+      if (field.isAlpha && after !== undefined) {
+        recordAlphaField();
+        after = undefined;
+      }
     }
     previous = field ?? previous;
     if (pruned === object) {

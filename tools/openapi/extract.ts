@@ -40,7 +40,7 @@ export function tableOf(types: ExtractedTypes): Record<string, TypeShape> {
     ...shape,
     fields: mapValues(
       shape.fields,
-      ({ number: _, ...field }, name): FieldShape => (isAlpha(type, name) ? { ...field, alpha: true } : field),
+      ({ number: _number, ...field }, name): FieldShape => (isAlpha(type, name) ? { ...field, alpha: true } : field),
     ),
   }));
 }

@@ -11,7 +11,7 @@ import { flowConditionErrors } from './flow-conditions.js';
 import { MANDATORY_SCHEMAS } from './flow-control-objects.js';
 import { checkFlowRule } from './flow-schema-rules.js';
 
-type FlowSchema = Omit<IFlowSchema, 'metadata'> & KubeObject;
+type FlowSchema = Partial<Omit<IFlowSchema, 'metadata'>> & KubeObject;
 type Spec = NonNullable<IFlowSchema['spec']>;
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };

@@ -10,7 +10,7 @@ import { AGE_COLUMN, ageCell, column, defineKind, keepMetadata, NAME_COLUMN, STA
 import { flowConditionErrors } from './flow-conditions.js';
 import { MANDATORY_LEVELS } from './flow-control-objects.js';
 
-type PriorityLevel = Omit<IPriorityLevelConfiguration, 'metadata'> & KubeObject;
+type PriorityLevel = Partial<Omit<IPriorityLevelConfiguration, 'metadata'>> & KubeObject;
 type Spec = NonNullable<IPriorityLevelConfiguration['spec']>;
 type Limited = NonNullable<Spec['limited']>;
 type Response = NonNullable<Limited['limitResponse']>;

@@ -47,7 +47,7 @@ async function start(t: ExecutionContext, source: object) {
   t.teardown(async () => {
     await disk().remove(pod.metadata.uid);
     await rm(root, { recursive: true });
-    await stage.controlPlane.stop();
+    stage.controlPlane.stop();
   });
   const read = async (file: string) => readFile(join((await disk().prepare(pod, sources)).get('v')!, file), 'utf8');
   const requests = async (): Promise<any[]> =>
