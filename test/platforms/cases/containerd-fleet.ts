@@ -1,5 +1,6 @@
 /** Two machines with different runtimes, of which the worker then changes to containerd and loses power. */
 import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
 import { waitFor } from '../../harness/deadlines.js';
 import { TEST_IMAGE } from '../../harness/images.js';
 import { until } from '../../harness/kubectl-session.js';
@@ -9,6 +10,9 @@ import { kubectlOn, startMachines } from '../firewalls/behind-firewalls.js';
 import { Exposure } from '../firewalls/exposure.js';
 import { runScript } from '../firewalls/firewalled-machine.js';
 import type { Platform } from '../platform.js';
+
+/** A process returns the memory of its start within this time. */
+const SETTLE_MS = 60_000;
 
 /** Prints the PSS of the agent, its supervisor and Troupe's containerd. */
 const MEMORY = `for process in /proc/[0-9]*; do
@@ -48,7 +52,8 @@ export const platform: Platform = {
       await mustRunOn(second, 'image', 'import', TEST_IMAGE);
       await k.ok('uncordon m2');
       await until(runtimes, (text) => /^containerd:\S+ containerd:/.test(text));
-      context.note(`a worker without pods: ${await runScript(second, MEMORY)}PSS`);
+      await pause(SETTLE_MS);
+      context.note(`an idle worker: ${await runScript(second, MEMORY)}PSS`);
       await assertTraffic();
     });
     await step('A power failure, and NetworkPolicies', async () => {
@@ -64,7 +69,7 @@ export const platform: Platform = {
       for (const machine of [second, first]) {
         await mustRunOn(machine, 'reset', '--yes');
         const traces =
-          'ls -d /var/lib/troupe /run/troupe/containerd-* 2> /dev/null; grep -ls containerd-shim /proc/[0-9]*/comm';
+          'ls -d /var/lib/troupe-machine /run/troupe/containerd-* 2> /dev/null; grep -ls [c]ontainerd-shim /proc/[0-9]*/cmdline';
         assert.equal(await runScript(machine, `(${traces}) || true`), '');
       }
     });
