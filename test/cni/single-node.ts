@@ -45,7 +45,7 @@ export async function checkSingleNode(context: Omit<PlatformContext, 'note'>, se
     await untilCondition(k, node, 'Ready', /cannot enforce NetworkPolicies with the CNI plug-in "macvlan"/);
   });
   await machine.sh(WRITE_CONFIG, referenceConfig('ptp', SUBNET));
-  await runTrafficJob({ kubectl: k, nodes: [node, node], outside: machine.sh }, progress);
+  await runTrafficJob({ kubectl: k, nodes: [node, node], outside: (script) => machine.sh(script) }, progress);
   await k.ok('wait --for=condition=Ready pod/early --timeout=180s');
 
   await progress.step('Services work after a crash, and the plug-in cannot change under running pods', async () => {

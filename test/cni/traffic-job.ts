@@ -54,7 +54,7 @@ export interface TrafficSetting {
   /** The two may be the same. */
   readonly nodes: readonly [string, string];
   /** Runs a shell script on the first node's machine, or on a machine that reaches it. */
-  outside(script: string): Promise<string>;
+  readonly outside: (script: string) => Promise<string>;
 }
 
 const fetchScript = (urls: readonly string[]) =>
