@@ -26,7 +26,8 @@ const CALM_MAX_MS = 200_000;
 export async function runDeviceSimulation(seed: number): Promise<SeedReport> {
   const world = new World(seed);
   const onUnhandled = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
-  const cluster = new FullWorld(world, { hosts: 2, gateways: 1, machines: 3 });
+  // With two hosts, the auctioneer and the claims' actor would share one, and no allocation could arrive late.
+  const cluster = new FullWorld(world, { hosts: 3, gateways: 1, machines: 3 });
   let isOver = false;
   process.on('unhandledRejection', onUnhandled);
   new DeviceRun(cluster).run().then(() => (isOver = true), onUnhandled);
@@ -65,6 +66,7 @@ class DeviceRun {
       await this.#ensure(`${GROUP}/${path}`, object);
     await this.#ensure(CLAIMS, aClaim('common', requestsFor('remote')));
     await cluster.sleep(5_000);
+    await this.#gang();
     await this.#lateWrite();
     cluster.faults.isStorm = true;
     await this.#during(10_000, () => this.#accidents.any());
@@ -74,6 +76,19 @@ class DeviceRun {
     await this.#loss();
     await this.#calm();
     await this.#deleteAll();
+  }
+
+  /** The members of a gang choose their devices before any allocation is stored. */
+  async #gang(): Promise<void> {
+    for (let i = 0; i < 2; i++) {
+      const pod = this.#pod('remote', claiming({ template: 'remote' }));
+      const labels = { kind: 'remote', 'scheduling.troupe.dev/pod-group': 'gang' };
+      const annotations = { 'scheduling.troupe.dev/pod-group-min': '2' };
+      await this.#ensure(PODS, { ...pod, metadata: { name: `pod-${this.#serial}`, labels, annotations } });
+    }
+    await this.cluster.sleep(2_000);
+    for (const { metadata } of this.#audit.pods) await this.#request('DELETE', `${PODS}/${metadata.name}`);
+    await this.cluster.sleep(2_000);
   }
 
   async #deleteAll(): Promise<void> {
@@ -132,12 +147,8 @@ class DeviceRun {
       if (!host || !metadata.finalizers) return;
       this.#audit.onClaim = () => {};
       cluster.faults.count('late allocation', 'idle', host.name);
-      // The response to this write must still arrive.
-      void cluster.sleep(this.#chance.next() * 4).then(async () => {
-        cluster.faults.slow(host.name, 12_000, 50);
-        await cluster.sleep(50);
-        aboutToAllocate.resolve(host.kill());
-      });
+      cluster.faults.slow(host.name, 2_000 + this.#chance.next() * 3_000, 50);
+      void cluster.sleep(50).then(() => aboutToAllocate.resolve(host.kill()));
     };
     await this.#ensure(PODS, this.#pod('rare', claiming({ claim: 'late' })));
     const first = `${PODS}/pod-${this.#serial}`;
@@ -151,15 +162,16 @@ class DeviceRun {
   /** The store loses allocations and deallocations while the nodes that have acted on them are slow to say so. */
   async #loss(): Promise<void> {
     const { faults, server, machines } = this.cluster;
-    const create = async (kind: DeviceKind) => {
-      await this.#ensure(PODS, this.#pod(kind, claiming({ template: kind })));
+    const on = (index: number) => ({ nodeSelector: { 'kubernetes.io/hostname': [...machines.keys()][index]! } });
+    const create = async (kind: DeviceKind, spec: object = {}) => {
+      await this.#ensure(PODS, this.#pod(kind, claiming({ template: kind }, spec)));
       return `${PODS}/pod-${this.#serial}`;
     };
     [faults.isQuiet, faults.isCleanLoss] = [true, true];
     // The first pod's allocation will reappear, and the next one's will be lost.
-    const first = await create('rare');
-    await this.cluster.sleep(this.#chance.pick([0, 10, 1_500]));
-    await create('rare');
+    const first = await create('rare', on(0));
+    await this.cluster.sleep(this.#chance.pick([10, 1_500]));
+    await create('rare', on(1));
     faults.isStorm = true;
     for (let i = 0; i < 4; i++) {
       await create(this.#chance.pick(DEVICE_KINDS));
@@ -171,6 +183,7 @@ class DeviceRun {
     for (const machine of machines.values())
       this.#accidents.agentSlow(machine, 300 + this.#chance.next() * 600, 12_000);
     this.#accidents.storeRestart(this.#chance.next() * 500, true);
+    await create('rare', { ...on(2), priorityClassName: 'system-cluster-critical' });
     await this.#during(5_000, () => {});
     await this.cluster.sleep(10_000);
     faults.isCleanLoss = false;
