@@ -2,6 +2,7 @@
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
+import { multiclusterDefinitions } from '../../schemas/federation/multicluster-definitions.js';
 import { helmDefinitions } from '../../schemas/helm/helm-definitions.js';
 import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
 import { manifestFileDefinition } from '../../schemas/manifests/manifest-file.js';
@@ -68,4 +69,11 @@ const helm: Bundle = {
   load: async () => structuredClone(helmDefinitions),
 };
 
-export const bundles: readonly Bundle[] = [gatewayApi, troupe, helm];
+const multicluster: Bundle = {
+  title: 'the API group multicluster.x-k8s.io',
+  names: multiclusterDefinitions,
+  isOurs: () => true,
+  load: async () => structuredClone(multiclusterDefinitions),
+};
+
+export const bundles: readonly Bundle[] = [gatewayApi, troupe, helm, multicluster];

@@ -16,7 +16,7 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 const foundation = ['schemas', 'networking', 'bus', 'runtime'];
 const components = ['admission', 'actors', 'node-agent', 'gateway'];
-const product = [...foundation, ...components, 'client', 'compose', 'server', 'fleet', 'cli'];
+const product = [...foundation, ...components, 'member-agent', 'client', 'compose', 'server', 'fleet', 'cli'];
 const rooms = [...product, 'tools', 'bench', 'test'];
 
 /** The top-level directories that each one may import, besides itself. */
@@ -28,8 +28,9 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   compose: ['schemas', 'client'],
   runtime: ['schemas', 'networking', 'bus'],
   ...Object.fromEntries(components.map((name) => [name, foundation])),
-  server: [...foundation, ...components],
-  fleet: [...foundation, ...components, 'client', 'server'],
+  'member-agent': [...foundation, 'actors', 'node-agent'],
+  server: [...foundation, ...components, 'member-agent'],
+  fleet: [...foundation, ...components, 'member-agent', 'client', 'server'],
   cli: product,
   tools: product,
   test: [...product, 'tools'],
@@ -50,7 +51,7 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
 ];
 
 const portRooms =
-  /^(schemas|networking|admission|actors|runtime|gateway|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
+  /^(schemas|networking|admission|actors|runtime|gateway|member-agent|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
 /** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
 const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/)/;
 const pastThePorts =

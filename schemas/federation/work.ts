@@ -1,0 +1,78 @@
+/**
+ * SIG Multicluster's Work: objects that one member should have. It is in that member's namespace at the hub. The fields
+ * beside `workload`, `conditions` and `identifier` are Troupe's additions.
+ */
+import type { Condition, KubeObject } from '../meta/object.js';
+import { MULTICLUSTER_GROUP } from './cluster-profile.js';
+
+export const WORK_TYPE = `works.${MULTICLUSTER_GROUP}`;
+/** Marks the objects that the agent manages in a member, so that it can watch only these. The value is `true`. */
+export const MANAGED_LABEL = 'troupe.dev/federated-object';
+/** Names the Work that manages an object in a member. */
+export const WORK_ANNOTATION = 'troupe.dev/work';
+
+export interface Manifest {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: Partial<KubeObject['metadata']> & { readonly name: string };
+  readonly [field: string]: unknown;
+}
+
+export interface WorkSpec {
+  /** Applied in order, as they are. */
+  readonly workload: { readonly manifests: readonly Manifest[] };
+  /** The hub's object from which the Work was made. The agent does not receive it. */
+  readonly source?: Readonly<Record<string, unknown>>;
+  /**
+   * `Delete` is the only way to remove the objects from the member. `Orphan` leaves them, and so does a Work that
+   * disappears. The writer of the Work deletes it once the condition `Deleted` is True for this generation.
+   */
+  readonly tombstone?: 'Delete' | 'Orphan';
+  /** Takes over objects that exist in the member without belonging to this Work. */
+  readonly adopt?: boolean;
+  /** `spec.replicas` is only the initial value, because an autoscaler in the member owns it. */
+  readonly memberOwnsReplicas?: boolean;
+  /** Never creates the objects again once they have existed, as for a Job that its member has cleaned up. */
+  readonly runOnce?: boolean;
+}
+
+export interface ManifestCondition {
+  readonly identifier: {
+    readonly ordinal: number;
+    readonly group?: string;
+    readonly version?: string;
+    readonly kind?: string;
+    readonly namespace?: string;
+    readonly name?: string;
+  };
+  readonly conditions: readonly Condition[];
+}
+
+/** A Work's first object in the member, no older than the apply of the Work's observed generation. */
+export interface MemberObject {
+  readonly generation?: number;
+  /** Its `spec.replicas`. */
+  readonly replicas?: number;
+  /** Absent if it has none, or it is too large. */
+  readonly status?: Readonly<Record<string, unknown>>;
+}
+
+export interface WorkStatus {
+  /** The generation of the Work that the rest describes. */
+  readonly observedGeneration?: number;
+  /**
+   * `Applied` is False if the member rejected a manifest (reasons `AlreadyExists`, `Invalid`, `Forbidden` and others of
+   * Status), and Unknown after any other error. Both are retried. `Available` means that all objects exist.
+   * `Deleted` is True once a tombstone has been carried out, and the objects' pods are gone.
+   */
+  readonly conditions?: readonly Condition[];
+  readonly manifestConditions?: readonly ManifestCondition[];
+  readonly object?: MemberObject;
+  /** The first object's pods that the member's scheduler has found unschedulable. */
+  readonly unschedulable?: number;
+}
+
+export interface Work extends KubeObject {
+  spec: WorkSpec;
+  status?: WorkStatus;
+}
