@@ -1,0 +1,47 @@
+/** The auction among clusters: the hub's calls for bids, the members' bids, and the awards. */
+import type { LabelSelector } from '../meta/label-selector.js';
+import type { PodTemplateSpec } from '../meta/object.js';
+import type { Manifest } from './work.js';
+
+/** How long a member holds a reservation whose pods are not bound. */
+export const RESERVATION_TTL_MS = 60_000;
+/** How long the hub waits for a bid. A member that is slower takes no part in that auction. */
+export const BID_TIMEOUT_MS = 3_000;
+
+export interface CallForClusterBids {
+  readonly auction: string;
+  /** Identifies the workload. A call replaces the reservation of the workload's previous one. */
+  readonly workload: string;
+  /** What the member would receive, for a dry run. */
+  readonly manifest: Manifest;
+  readonly template: PodTemplateSpec;
+  /** Selects the workload's pods in the manifest's namespace. */
+  readonly selector: LabelSelector;
+  /** The replicas that the member has been awarded so far. */
+  readonly current: number;
+  /** The replicas on offer. */
+  readonly count: number;
+  /** The member reserves all replicas or none. */
+  readonly isWhole: boolean;
+  /**
+   * The other workloads that the member has won or bid for, and whose pods it has not reported yet. The member renews
+   * their reservations, and declines if it has lost one of them.
+   */
+  readonly outstanding: readonly string[];
+}
+
+export interface ClusterBid {
+  /** How many more replicas fit. Of these, at most the call's `count` are reserved. */
+  readonly fits: number;
+  /** Why fewer than `count` fit. */
+  readonly reason?: string;
+  /** The member already has the manifest's object. */
+  readonly exists?: boolean;
+}
+
+/** Shrinks a bid's reservation to what the member has won. If it is lost, the rest is released when it expires. */
+export interface ClusterAward {
+  readonly auction: string;
+  readonly workload: string;
+  readonly won: number;
+}
