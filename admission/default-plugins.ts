@@ -21,6 +21,7 @@ import { defaultStorageClass } from './plugins/default-storage-class.js';
 import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
+import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
 import { helmChartPermissions, helmRollbackRequester } from './plugins/helm-requester.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
@@ -29,6 +30,7 @@ import { namespaceLifecycle } from './plugins/namespace-lifecycle.js';
 import { nodeDeclaredFeatureValidator } from './plugins/node-declared-feature-validator.js';
 import { nodeRestriction } from './plugins/node-restriction.js';
 import { persistentVolumeClaimResize } from './plugins/persistent-volume-claim-resize.js';
+import { placementRules } from './plugins/placement-rules.js';
 import { podResizeValidator } from './plugins/pod-resize-validator.js';
 import { podSecurity } from './plugins/pod-security.js';
 import { podTopologyLabels } from './plugins/pod-topology-labels.js';
@@ -73,6 +75,9 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
   const enforced = (plugin: AdmissionPlugin) => whenEnforced(lookup, plugin, rehearsal);
   const all = [
     namespaceLifecycle,
+    federatedNamespaces(authorizer),
+    federatedPods(lookup),
+    placementRules({ lookup, kinds, authorizer }),
     enforced(limitRanger(caches)),
     certificateRequester,
     helmRollbackRequester,
@@ -84,18 +89,18 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     priorityPlugin(lookup),
     defaultPriorityClass(lookup),
     defaultTolerationSeconds,
-    defaultStorageClass(lookup),
+    unlessFederated(lookup, defaultStorageClass(lookup)),
     storageObjectInUseProtection,
-    persistentVolumeClaimResize(lookup),
+    unlessFederated(lookup, persistentVolumeClaimResize(lookup)),
     runtimeClassPlugin(lookup),
     certificateSubjectRestriction,
-    defaultIngressClass(lookup),
+    unlessFederated(lookup, defaultIngressClass(lookup)),
     podTopologyLabels(lookup),
     nodeDeclaredFeatureValidator(lookup),
     podResizeValidator(lookup),
     deviceAdminAccess(lookup),
-    unenforcedPolicyWarning(lookup),
-    unservedIngressWarning(lookup),
+    unlessFederated(lookup, unenforcedPolicyWarning(lookup)),
+    unlessFederated(lookup, unservedIngressWarning(lookup)),
     enforced(mutatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn })),
     enforced(mutatingAdmissionWebhook({ caches, lookup, kinds, authorizer }, webhooks)),
     enforced(validatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn })),

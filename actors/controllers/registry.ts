@@ -76,6 +76,8 @@ import type { SinkLookup } from '../../runtime/log-sinks/sink-lookup.js';
 import { LogSinkController } from './log-sinks/log-sink-controller.js';
 import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
 import { HelmController } from './helm/helm-controller.js';
+import { FederationController, type FederationPorts } from './federation/federation-controller.js';
+import { OutsideFederation } from './namespaces/outside-federation.js';
 
 export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
@@ -116,8 +118,11 @@ export interface ControllerRegistryDependencies {
   readonly logSinks?: SinkLookup;
   /** Without it, HelmCharts and HelmRollbacks are ignored. */
   readonly helm?: OpenHelmSession | undefined;
+  /** Without it, the objects of federated namespaces are sent to no member. */
+  readonly federation?: FederationPorts;
 }
 
+const local = (controller: Controller): Controller => new OutsideFederation(controller);
 const byNamespace = (create: ControllerShard['create']): ControllerShard => new ControllerShard(create, true);
 
 /** Each controller has its own shard, except for those that must run together. */
@@ -127,14 +132,17 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
   const { sites, explainPlacement, imagePullsMax, helm } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
-    byNamespace(() => [new WorkloadController(replicaSetWorkload)]),
-    byNamespace(() => [new WorkloadController(replicationControllerWorkload)]),
-    new ControllerShard(() => [new WorkloadController(daemonSetWorkload), new PullSlotController(imagePullsMax)]),
-    byNamespace(() => [new WorkloadController(statefulSetWorkload)]),
-    byNamespace(() => [new WorkloadController(jobWorkload), new JobOrphansController()]),
+    byNamespace(() => [local(new WorkloadController(replicaSetWorkload))]),
+    byNamespace(() => [local(new WorkloadController(replicationControllerWorkload))]),
+    new ControllerShard(() => [
+      local(new WorkloadController(daemonSetWorkload)),
+      new PullSlotController(imagePullsMax),
+    ]),
+    byNamespace(() => [local(new WorkloadController(statefulSetWorkload))]),
+    byNamespace(() => [local(new WorkloadController(jobWorkload)), new JobOrphansController()]),
     byNamespace(() => [new TtlAfterFinishedController()]),
-    new ControllerShard(() => [new CronJobController()]),
-    byNamespace(() => [new DeploymentController()]),
+    new ControllerShard(() => [local(new CronJobController())]),
+    byNamespace(() => [local(new DeploymentController())]),
     new ControllerShard(() => [new NamespaceController(namespaceGuards, kinds, new RemoteContent(apis, servers))]),
     new ControllerShard(() => [new NamespaceDefaultsController(defaultServiceAccounts)]),
     new ControllerShard(() => [new NamespaceDefaultsController(rootCaConfigMaps(dependencies.caCertificatePem))]),
@@ -155,9 +163,9 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       ];
     }),
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
-    byNamespace(() => [new DisruptionController(kinds)]),
+    byNamespace(() => [local(new DisruptionController(kinds))]),
     byNamespace(() => [
-      new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics)),
+      local(new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics))),
     ]),
     new ControllerShard(() => [new CustomNamesController()]),
     new ControllerShard(() => [new CustomCleanupController(namespaceGuards)]),
@@ -165,17 +173,17 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     byNamespace(() => [new ClaimProtectionController()]),
     new ControllerShard(() => [new VolumeProtectionController()]),
     new ControllerShard(() => [new ServiceCidrController()]),
-    new ControllerShard(() => [balancerController(balancerPool)]),
-    new ControllerShard(() => [new IngressController(records)]),
+    new ControllerShard(() => [local(balancerController(balancerPool))]),
+    new ControllerShard(() => [local(new IngressController(records))]),
     new ControllerShard(() => [new GatewayController(kinds, records, balancerPool === 'off' ? [] : balancerPool)]),
-    new ControllerShard(() => [new VolumeBindingController()]),
+    new ControllerShard(() => [local(new VolumeBindingController())]),
     new ControllerShard(() => [new AttachDetachController()]),
     byNamespace(() => [new EphemeralClaimsController()]),
     new ControllerShard(() => [new DefaultClassController(records)]),
-    new ControllerShard(() => [new DirectoryProvisioner(directories)]),
-    byNamespace(() => [new EndpointSliceController()]),
-    byNamespace(() => [new EndpointsController()]),
-    byNamespace(() => [new MirroringController()]),
+    new ControllerShard(() => [local(new DirectoryProvisioner(directories))]),
+    byNamespace(() => [local(new EndpointSliceController())]),
+    byNamespace(() => [local(new EndpointsController())]),
+    byNamespace(() => [local(new MirroringController())]),
     byNamespace(() => [new QuotaController(kinds)]),
     new ControllerShard(() => [new SecretTokensController(tokens, dependencies.caCertificatePem)]),
     new ControllerShard(() => [new UnusedTokensController()]),
@@ -189,6 +197,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       new PolicyStatusController(kinds),
       ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
       ...(helm ? [new HelmController({ kinds, guards: namespaceGuards, openSession: helm })] : []),
+      ...(dependencies.federation ? [new FederationController({ ...dependencies.federation, kinds })] : []),
     ]),
   ];
 }

@@ -25,15 +25,16 @@ export function addActors(program: Command): void {
 export function addExplainPlacement(program: Command): void {
   program
     .command('explain-placement')
-    .description('Explain why a pod was or was not scheduled, or which nodes a DaemonSet skips')
-    .argument('<pod>', 'Pod name, or daemonset/NAME')
+    .description("Explain a pod's node, the nodes that a DaemonSet skips, or a federated workload's clusters")
+    .argument('<pod>', 'Pod name, daemonset/NAME, or a workload of a federated namespace, such as deployment/NAME')
+    .option('--cluster <name>', 'Print KIND/NAME as this member of a federation receives it, with its overrides')
     .option('-n, --namespace <name>', 'Namespace (default: from the kubeconfig)')
     .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
     .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',
-      `\nShows the scheduling auction: the bids with their scores, which nodes declined and why, and what\nwould have to change. A bound pod is evaluated as if it were not scheduled yet. Its original auction\nis shown too if it is among the last 2,048 (with at most 16,384 pods in total) and the auctioneer\nhas not moved to another host since.\n${examples('explain-placement', ['web-0', 'web-0 -n shop -o json', 'daemonset/logs'])}`,
+      `\nShows the scheduling auction: the bids with their scores, which nodes declined and why, and what\nwould have to change. A bound pod is evaluated as if it were not scheduled yet. Its original auction\nis shown too if it is among the last 2,048 (with at most 16,384 pods in total) and the auctioneer\nhas not moved to another host since.\n${examples('explain-placement', ['web-0', 'web-0 -n shop -o json', 'daemonset/logs', 'deployment/web -n shop', 'configmap/settings -n shop --cluster eu-1'])}`,
     )
     .action(async (pod, options) => (await import('./explain-placement/main.js')).explainPlacement(pod, options));
 }

@@ -3,6 +3,7 @@ import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
 import { multiclusterDefinitions } from '../../schemas/federation/multicluster-definitions.js';
+import { placementDefinitions } from '../../schemas/federation/placement-definitions.js';
 import { helmDefinitions } from '../../schemas/helm/helm-definitions.js';
 import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
 import { manifestFileDefinition } from '../../schemas/manifests/manifest-file.js';
@@ -53,6 +54,7 @@ const ownDefinitions = [
   alertReceiverDefinition,
   prometheusMetricDefinition,
   manifestFileDefinition,
+  ...placementDefinitions,
 ];
 
 const troupe: Bundle = {

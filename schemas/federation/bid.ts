@@ -21,7 +21,9 @@ export interface CallForClusterBids {
   readonly current: number;
   /** The replicas on offer. */
   readonly count: number;
-  /** The member reserves all replicas or none. */
+  /** The member reserves nothing if fewer fit. Defaults to 1. */
+  readonly countMin?: number;
+  /** The workload runs in one member only, so the bid must report whether it `exists`. */
   readonly isWhole: boolean;
   /**
    * The other workloads that the member has won or bid for, and whose pods it has not reported yet. The member renews

@@ -18,6 +18,7 @@ import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
+import { linkBids } from './link-bids.js';
 import type { ClusterFacts } from './cluster-actors.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
 
@@ -77,6 +78,10 @@ export class ClusterControllers {
       nodeGraceMs,
       imagePullsMax: facts.imagePullsMax,
       helm: facts.helm,
+      federation: {
+        bids: linkBids(this.directory),
+        storeGenerationOf: async (type) => (await caches.of(type)).storeGeneration,
+      },
       namespaceGuards: new StoreNamespaceGuards(this.ports.store),
     });
   }

@@ -44,14 +44,14 @@ export class MemberBidder {
 
   /** Synchronous, so that no two bids count the same capacity. The caller adds `exists` and makes the dry run. */
   bid(call: CallForClusterBids, state: MemberState): ClusterBid {
-    const { auction, workload, selector, current, count } = call;
+    const { auction, workload, selector, current, count, countMin = 1 } = call;
     const refusal = this.#renew(call);
     if (refusal) return { fits: 0, reason: refusal };
     const expiresAtMs = this.clock.monotonic() + RESERVATION_TTL_MS;
     const own = { auction, pod: podOf(call), selector, current, total: current, isFilled: false, expiresAtMs };
     this.#reservations.set(workload, own);
     const { fits, reason } = this.#remaining(state).capacityFor(own.pod, Math.max(count, FITS_COUNTED));
-    own.total += call.isWhole && fits < count ? 0 : Math.min(fits, count);
+    own.total += fits < countMin ? 0 : Math.min(fits, count);
     own.isFilled = false;
     return fits < count ? { fits, reason } : { fits };
   }
@@ -71,7 +71,8 @@ export class MemberBidder {
     let lost: string | undefined;
     for (const workload of outstanding) {
       const reservation = this.#reservations.get(workload);
-      if (reservation) reservation.expiresAtMs = nowMs + RESERVATION_TTL_MS;
+      // The pods that filled it may have been those of an earlier spec, which the member has yet to remove.
+      if (reservation) Object.assign(reservation, { expiresAtMs: nowMs + RESERVATION_TTL_MS, isFilled: false });
       else lost = workload;
     }
     if (lost) return 'waiting for the pods of an earlier award';

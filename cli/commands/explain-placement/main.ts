@@ -1,10 +1,13 @@
 /**
  * `troupe explain-placement`: shows why a pod is on its node or pending, by querying the auctioneer through the API.
- * For a DaemonSet, it shows which nodes have no pod and why.
+ * For a DaemonSet, it shows which nodes have no pod and why, and for a workload of a federation each cluster's bid.
  */
 import type { PlacementExplanation } from '../../../schemas/messages/placement.js';
 import type { DaemonSet, KubeObject, Node, Pod } from '../../../schemas/meta/object.js';
 import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import { yamlText } from '../../../schemas/openapi/yaml-text.js';
+import { readClusterPlacement, readMemberManifest, workloadOf } from './cluster-placement.js';
+import { clusterLines } from './cluster-view.js';
 import { daemonPlacement } from './daemon-placement.js';
 import { daemonLines } from './daemon-view.js';
 import { placementLines } from './placement-view.js';
@@ -13,16 +16,17 @@ export interface ExplainOptions {
   readonly namespace?: string;
   readonly kubeconfig?: string;
   readonly data?: string;
+  readonly cluster?: string;
   readonly output?: 'json';
 }
 
 /** Throws a one-line Error on failure. */
 export async function explainPlacement(what: string, options: ExplainOptions): Promise<void> {
-  const { type, name } = targetOf(what);
+  const { type, name } = targetOf(what, options.cluster !== undefined);
   const client = await ClusterClient.connect(options);
   try {
-    const explain = type === 'pod' ? explainPod : explainDaemonSet;
-    const { explained, lines } = await explain(client, name, options.namespace ?? client.namespace);
+    const target = { type, name, namespace: options.namespace ?? client.namespace };
+    const { explained, lines } = await explain(client, target, options.cluster);
     process.stdout.write(`${options.output === 'json' ? JSON.stringify(explained, null, 2) : lines.join('\n')}\n`);
   } finally {
     client.close();
@@ -30,16 +34,33 @@ export async function explainPlacement(what: string, options: ExplainOptions): P
 }
 
 const PODS = ['pod', 'pods', 'po'];
-const DAEMON_SETS = ['daemonset', 'daemonsets', 'ds', 'daemonsets.apps', 'daemonset.apps'];
 
-/** Parses `web`, `pod/web` or `daemonset/logs`. */
-function targetOf(text: string): { readonly type: 'pod' | 'daemonset'; readonly name: string } {
+/** Parses `web`, `pod/web` or `deployment/web`. With `isAnyKind`, the kind need not be a workload's. */
+function targetOf(text: string, isAnyKind: boolean): { readonly type: string; readonly name: string } {
   const [type = '', name, ...more] = text.split('/');
+  if (name === undefined && isAnyKind) throw new Error('--cluster needs KIND/NAME, such as configmap/settings');
   if (name === undefined) return { type: 'pod', name: text };
   const isSingle = name !== '' && more.length === 0;
   if (isSingle && PODS.includes(type)) return { type: 'pod', name };
-  if (isSingle && DAEMON_SETS.includes(type)) return { type: 'daemonset', name };
+  if (isSingle && (isAnyKind || workloadOf(type))) return { type, name };
   throw new Error(`${JSON.stringify(text)} is not a pod name: use NAME or daemonset/NAME, and -n for the namespace`);
+}
+
+async function explain(
+  client: ClusterClient,
+  target: { readonly type: string; readonly name: string; readonly namespace: string },
+  cluster: string | undefined,
+): Promise<ExplainResult> {
+  const { type, name, namespace } = target;
+  if (cluster !== undefined) {
+    const explained = await readMemberManifest(client, cluster, target);
+    return { explained, lines: [yamlText(explained).trimEnd()] };
+  }
+  if (type === 'pod') return explainPod(client, name, namespace);
+  const explained = await readClusterPlacement(client, type, name, namespace);
+  if (explained) return { explained, lines: clusterLines(explained) };
+  if (workloadOf(type)?.[0] === 'daemonset') return explainDaemonSet(client, name, namespace);
+  throw new Error(`no Placement applies to ${type}/${name}; to explain a choice of node, name one of its pods`);
 }
 
 interface ExplainResult {

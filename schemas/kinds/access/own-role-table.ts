@@ -9,6 +9,14 @@ alert-receiver-controller
   patch,update troupe.dev:alertreceivers/status
 default-storage-class-controller
   create,list,watch storage.k8s.io:storageclasses
+federation-controller
+  read *:*
+  patch,update *:*/status
+  create,delete,patch,update multicluster.x-k8s.io:works
+  create,delete,patch,update troupe.dev:allocations
+  create,delete,patch,update apps:replicasets
+  update apps:daemonsets/finalizers,deployments/finalizers,replicasets/finalizers,statefulsets/finalizers
+  record events
 folder-provisioner
   create,delete,get,list,patch,update,watch :persistentvolumes
   get,list,patch,update,watch :persistentvolumeclaims

@@ -11,7 +11,7 @@ import { addQuantities, compareQuantities, excessOf, isQuantity, sumQuantities }
 import { type ResourceQuota, enforcedLimitsOf, typeOfResource } from './quota-usage.js';
 import type { Amounts } from './usage.js';
 
-const ANNOTATION = 'quota.troupe.dev/charges';
+export const CHARGES_ANNOTATION = 'quota.troupe.dev/charges';
 
 interface Pending {
   readonly atMs: number;
@@ -22,7 +22,7 @@ interface Pending {
 
 /** Returns the pending charges by id, oldest first. Invalid annotation contents are ignored. */
 export function chargesOf({ metadata }: KubeObject): Map<string, Pending> {
-  const text = metadata.annotations?.[ANNOTATION];
+  const text = metadata.annotations?.[CHARGES_ANNOTATION];
   if (text === undefined) return new Map();
   try {
     return new Map(
@@ -117,9 +117,10 @@ function withPending({ used }: QuotaUsage, pending: ReadonlyMap<string, Pending>
 
 /** Drops the oldest charges if there are too many. They are the most likely to be stored and counted already. */
 function withCharges(metadata: KubeObject['metadata'], pending: ReadonlyMap<string, Pending>): KubeObject['metadata'] {
-  const { [ANNOTATION]: _, ...others } = metadata.annotations ?? {};
+  const { [CHARGES_ANNOTATION]: _, ...others } = metadata.annotations ?? {};
   const kept = [...pending].slice(-limits.chargesMax);
-  const annotations = kept.length > 0 ? { ...others, [ANNOTATION]: JSON.stringify(Object.fromEntries(kept)) } : others;
+  const annotations =
+    kept.length > 0 ? { ...others, [CHARGES_ANNOTATION]: JSON.stringify(Object.fromEntries(kept)) } : others;
   if (Object.keys(annotations).length > 0) return { ...metadata, annotations };
   const { annotations: __, ...rest } = metadata;
   return rest;

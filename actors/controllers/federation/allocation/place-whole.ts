@@ -1,0 +1,95 @@
+/**
+ * Chooses the one member of a workload that must not run twice. Silence does not prove that pods have stopped, so the
+ * workload moves only when an operator has fenced its member.
+ */
+import type { PlacementProblem } from '../../../../schemas/federation/placement.js';
+import type { Job } from '../../../../schemas/meta/object.js';
+import { finishOf } from '../../workloads/job/job-finish.js';
+import type { Member } from '../members.js';
+import type { Source } from '../objects/sources.js';
+import type { WorkItem } from '../objects/work-view.js';
+import { problemOf } from '../problems.js';
+import { tieBreakOf } from './division.js';
+import { REPLICAS_PER_STEP } from './shares.js';
+import { biddersOf, type Decision, type WorkloadState } from './workload-state.js';
+
+export interface StoreHistory {
+  /** The workload was created or last placed before the hub's store was restarted, which may have been a restore. */
+  readonly isFromEarlierGeneration: boolean;
+  readonly worksGeneration: number;
+}
+
+/** A Job's result is recorded in its Work and in the hub's Job. Either one keeps it from running again. */
+export const hasFinished = ({ type, object }: Source, work: WorkItem | undefined): boolean =>
+  type === 'jobs.batch' && [object, work?.object ?? {}].some((job) => finishOf(job as Job) !== undefined);
+
+/** The unfenced members that may still run the workload or an earlier one of its name, apart from `owner`. */
+export const predecessorsOf = ({ allWorks, works, views }: WorkloadState, owner: string | undefined): string[] =>
+  allWorks
+    .filter((work) => work.member !== owner || work !== works.get(owner))
+    .map(({ member }) => member)
+    .filter((name) => views.member(name)?.isFenced === false);
+
+/** A Job makes progress with one pod at a time, and a CronJob has no pods yet. */
+function sizeOf({ type, object: { spec } }: Source): { count: number; countMin: number; pods: number } {
+  const job = spec.jobTemplate?.spec ?? spec;
+  const wanted = type.endsWith('.batch') ? Math.min(job.parallelism ?? 1, job.completions ?? Infinity) : spec.replicas;
+  const count = Math.min(REPLICAS_PER_STEP, Math.max(1, wanted));
+  const pods = type === 'cronjobs.batch' || spec.suspend ? 0 : Math.min(count, wanted);
+  return { count, countMin: type.endsWith('.batch') ? 1 : count, pods };
+}
+
+const waitFor = (members: readonly string[], what: string): PlacementProblem[] =>
+  problemOf('WaitingForFence', members, (names) => `${names} ${what}; wait for the member, or fence it`);
+
+export async function placeWhole(state: WorkloadState, history: StoreHistory): Promise<Decision> {
+  const { source, shares, views, selected, works, memory } = state;
+  const [owner] = shares.keys();
+  if (hasFinished(source, works.get(owner ?? ''))) return { shares, problems: [] };
+  if (owner !== undefined && !views.member(owner)?.isFenced) {
+    memory.resetBackOff();
+    return { shares, problems: ownerProblems(state, owner) };
+  }
+  const predecessors = waitFor(predecessorsOf(state, owner), 'may still run an earlier copy');
+  if (predecessors.length > 0) return { shares, problems: predecessors };
+  const unfenced = [...selected.values()].filter(({ isFenced }) => !isFenced);
+  const mayBeRestored = history.isFromEarlierGeneration || unfenced.some(({ isHeld }) => isHeld);
+  const isUnknown = ({ isHeld, storeGeneration }: Member) => isHeld || storeGeneration !== history.worksGeneration;
+  const unknown = mayBeRestored ? unfenced.filter(isUnknown).map(({ name }) => name) : [];
+  const problems = waitFor(unknown, 'may run a copy that the hub lost when its store was restarted or restored');
+  return problems.length > 0 ? { shares, problems } : auctionWhole(state, mayBeRestored);
+}
+
+function ownerProblems(state: WorkloadState, owner: string): PlacementProblem[] {
+  const { views, selected, works } = state;
+  if (!views.member(owner)) {
+    const message = `${owner} has left the federation and may still run it; delete its Allocation to place it again`;
+    return [{ reason: 'ClusterLeft', message }];
+  }
+  if (!selected.has(owner)) {
+    const message = `it stays unchanged in ${owner}, which is no longer selected; fence the member or recreate the workload`;
+    return [{ reason: 'WaitingForFence', message }];
+  }
+  return works.has(owner) ? [] : waitFor(predecessorsOf(state, owner), 'may still run an earlier copy');
+}
+
+async function auctionWhole(state: WorkloadState, needsAllBids: boolean): Promise<Decision> {
+  const { source, shares, memory, auctions } = state;
+  const { count, countMin, pods } = sizeOf(source);
+  const offer = biddersOf(state, new Map());
+  const message = `no member has room for ${countMin === 1 ? 'a pod' : `all ${count} pods`}; run troupe explain-placement`;
+  const unplaced = { shares, problems: [{ reason: 'Unschedulable', message }] };
+  const inputs = [source.object.metadata.generation, ...offer.bidders.map(({ name }) => name)].join();
+  if (!memory.mayHoldAuction(inputs)) return unplaced;
+  const auction = await auctions.hold(source.id, { ...offer, count, countMin, isWhole: true });
+  const tieBreak = (name: string) => tieBreakOf(source.object.metadata.uid, name);
+  // A member that already has the object wins, so that no second copy starts beside it.
+  const [best] = [...auction.bids]
+    .filter(([, { fits, exists }]) => exists || fits >= countMin)
+    .sort(([a, x], [b, y]) => Number(y.exists) - Number(x.exists) || y.fits - x.fits || tieBreak(b) - tieBreak(a));
+  if (!best || (needsAllBids && auction.bids.size < offer.bidders.length))
+    return { ...unplaced, auction: auction.close(new Map()) };
+  const [name, { fits }] = best;
+  const recorded = auction.close(new Map([[name, count]]), new Map([[name, pods]]));
+  return { shares: new Map([[name, { name, replicas: count, weight: fits }]]), auction: recorded, problems: [] };
+}

@@ -1,0 +1,182 @@
+/** The part of the federation controller that is loaded on first use. Its keys are the IDs of objects and Placements. */
+import { again, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
+import { CLUSTER_PROFILE_TYPE, profileKeyOf } from '../../../schemas/federation/cluster-profile.js';
+import { isFederated } from '../../../schemas/federation/federated-namespace.js';
+import { PLACEMENT_TYPE } from '../../../schemas/federation/placement.js';
+import { workloadClassOf } from '../../../schemas/federation/propagated-types.js';
+import type { KindDefinition } from '../../../schemas/kinds/kind.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
+import { keyOf, type ObjectKey } from '../../../schemas/meta/object.js';
+import { formatTime } from '../../../schemas/meta/time.js';
+import { inBatches } from '../in-batches.js';
+import { isNamespaceTerminating, isRoutine, messageOf } from '../write-errors.js';
+import { Auctions } from './allocation/auctions.js';
+import { FailoverTimers } from './allocation/failover-timers.js';
+import { sizeOf } from './allocation/shares.js';
+import { DependencyReconciler } from './dependency-reconciler.js';
+import type { FederationDependencies } from './federation-controller.js';
+import { HubViews } from './hub-views.js';
+import type { ObjectResult, ObjectState } from './object-plan.js';
+import { addressOf, idOf } from './objects/object-id.js';
+import { Renderer } from './objects/renderer.js';
+import { type Source, Sources } from './objects/sources.js';
+import type { WorkItem } from './objects/work-view.js';
+import { deleteWork, removalWrite } from './objects/work-writes.js';
+import { quote, UNREACHABLE } from './problems.js';
+import { type Scope, scopeOf } from './scope.js';
+import { hasCreatedPods } from './status/member-progress.js';
+import { PlacementReports } from './status/placement-reports.js';
+import { writeStatus } from './status/write-status.js';
+import { Triggers } from './triggers.js';
+import { WorkloadReconciler } from './workload-reconciler.js';
+
+export class Hub {
+  readonly #views: HubViews;
+  readonly #sources: Sources;
+  readonly #auctions: Auctions;
+  readonly #triggers: Triggers;
+  readonly #workloads: WorkloadReconciler;
+  readonly #dependencies: DependencyReconciler;
+  readonly #reports = new PlacementReports();
+  readonly #renderers = new Map<string, Renderer>();
+  readonly #sizes = new Map<string, number>();
+  readonly #pending = new Set<string>();
+  /** The message of each object's last warning, which is not recorded again. */
+  readonly #warnings = new Map<string, string>();
+  #opening: { readonly kinds: readonly KindDefinition[]; readonly opened: Promise<void> } | undefined;
+
+  constructor(
+    private readonly deps: FederationDependencies,
+    private readonly context: ControllerContext,
+  ) {
+    const [{ kinds, bids, storeGenerationOf }, { clock }] = [deps, context];
+    const views = (this.#views = new HubViews(context.views, kinds));
+    const sources = (this.#sources = new Sources(kinds));
+    const auctions = (this.#auctions = new Auctions(bids, clock));
+    const timers = new FailoverTimers(views, clock);
+    const [reports, sizes, pending] = [this.#reports, this.#sizes, this.#pending];
+    this.#triggers = new Triggers({ context, kinds, views, sources, timers, reports, sizes, pending });
+    this.#workloads = new WorkloadReconciler({ views, auctions, timers, clock, storeGenerationOf });
+    this.#dependencies = new DependencyReconciler(views);
+  }
+
+  /** Resolves when the views of all defined types are open. A reconcile without one could take it for empty. */
+  async open(): Promise<void> {
+    const kinds = this.deps.kinds.stored;
+    if (this.#opening?.kinds !== kinds) {
+      const earlier = this.#opening?.opened.catch(() => {});
+      this.#opening = { kinds, opened: Promise.resolve(earlier).then(() => this.#open()) };
+    }
+    const opening = this.#opening;
+    await opening.opened.catch((error: unknown) => {
+      if (this.#opening === opening) this.#opening = undefined;
+      throw error;
+    });
+  }
+
+  async #open(): Promise<void> {
+    const { named, types } = await this.#views.open();
+    for (const name of named) this.#triggers.follow(name);
+    for (const type of types) this.#triggers.followObjects(type);
+    if (!named.includes('allocations')) return;
+    for (const { metadata, spec } of this.#views.all('allocations')) {
+      const id = idOf(spec.type, keyOf(metadata.namespace, metadata.ownerReferences?.[0]?.name ?? ''));
+      const works = new Map(this.#views.by('works', 'source', id).map((work) => [work.member, work]));
+      for (const share of spec.clusters)
+        if (!hasCreatedPods(spec.type, works.get(share.name), sizeOf(share))) this.#auctions.expect(id, share.name);
+    }
+  }
+
+  async reconcile(id: string, client: ResourceClient): Promise<Outcome> {
+    const { type, key, namespace } = addressOf(id);
+    if (type === PLACEMENT_TYPE) return this.#reportPlacement(key, client);
+    const source = await this.#sources.read(id, client);
+    await this.#forgetDeparted(id, client);
+    const allWorks = this.#views.by('works', 'source', id).filter(({ member }) => this.#views.member(member));
+    if (!source || (namespace && !(await this.#isFederated(namespace)))) return this.#retire(id, allWorks, client);
+    const scope = scopeOf(source, this.#views, this.deps.kinds.stored);
+    const own = allWorks.filter((work) => work.sourceUid === source.object.metadata.uid && !work.isTombstone);
+    const works = new Map(own.map((work) => [work.member, work]));
+    const state: ObjectState = { source, scope, renderer: this.#rendererOf(source, scope), works, allWorks };
+    this.#sizes.set(id, allWorks.length);
+    try {
+      const result = await (workloadClassOf(type) ? this.#workloads : this.#dependencies).reconcile(state, client);
+      this.#report(state, result);
+      return (result.recheckMs ?? Infinity) < Infinity ? again(result.recheckMs!) : done;
+    } catch (error) {
+      if (isNamespaceTerminating(error)) return again(1_000);
+      const problems = [{ reason: 'ReconcileFailed', message: quote(messageOf(error)) }];
+      if (!isRoutine(error)) this.#report(state, { problems, progress: undefined });
+      throw error;
+    }
+  }
+
+  async #isFederated(namespace: string): Promise<boolean> {
+    const holds = () => isFederated(this.#views.get('namespaces', namespace)?.metadata);
+    if (!holds()) await this.#views.view('namespaces')!.fresh();
+    return holds();
+  }
+
+  /** A member that has left keeps its objects. */
+  async #forgetDeparted(id: string, client: ResourceClient): Promise<void> {
+    const departed = this.#views.by('works', 'source', id).filter(({ member }) => !this.#views.member(member));
+    if (departed.length > 0) await this.#views.view('members')?.fresh();
+    await inBatches(departed, async (work) => {
+      if (!(await client.read(CLUSTER_PROFILE_TYPE, profileKeyOf(work.member)))) await deleteWork(work)(client);
+    });
+  }
+
+  async #retire(id: string, works: readonly WorkItem[], client: ResourceClient): Promise<Outcome> {
+    for (const known of [this.#renderers, this.#sizes, this.#pending, this.#warnings]) known.delete(id);
+    this.#workloads.forget(id);
+    this.#dependencies.forget(id);
+    for (const namespace of this.#reports.replace(id, new Map())) this.#triggers.enqueuePlacements(namespace);
+    await inBatches(works, async (work) => removalWrite(work, 'deleted')?.(client));
+    return done;
+  }
+
+  #rendererOf({ id, kind, manifest }: Source, { overrides }: Scope): Renderer {
+    const [known, version] = [this.#renderers.get(id), { manifest, overrides }];
+    if (known?.kind === kind && deepEqual(known.version, version)) return known;
+    this.#renderers.set(id, new Renderer(kind, version));
+    return this.#renderers.get(id)!;
+  }
+
+  #report({ source, scope }: ObjectState, { problems, progress }: ObjectResult): void {
+    const { id, namespace, name, kind, object } = source;
+    const problem = problems.find(({ reason }) => reason !== UNREACHABLE);
+    const pending =
+      problem ?? (progress === undefined ? undefined : (problems[0] ?? { reason: 'Progressing', message: progress }));
+    if (pending) this.#pending.add(id);
+    else this.#pending.delete(id);
+    const isWorthWarning = problem && (scope.placements.length > 0 || workloadClassOf(kind.type));
+    if (isWorthWarning && this.#warnings.get(id) !== problem.message)
+      this.context.events.record(object, 'Warning', problem.reason, problem.message);
+    if (problem) this.#warnings.set(id, problem.message);
+    else this.#warnings.delete(id);
+    // A cluster-scoped object is reported in the namespace of each Placement that sends it.
+    const homes = namespace ? [namespace] : scope.placements.map(({ metadata }) => metadata.namespace!);
+    const reportIn = (home: string) => {
+      const namesOf = (all: Scope['placements']) =>
+        all.flatMap(({ metadata }) => (metadata.namespace === home ? [metadata.name] : []));
+      return {
+        object: `${kind.kind}/${name}`,
+        placements: namesOf(scope.placements),
+        overruled: namesOf(scope.overruled),
+        pending,
+      };
+    };
+    const changed = this.#reports.replace(id, new Map(homes.map((home) => [home, reportIn(home)])));
+    for (const home of changed) this.#triggers.enqueuePlacements(home);
+  }
+
+  async #reportPlacement(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
+    const placement = this.#views.get('placements', key);
+    if (!placement) return done;
+    const members = Array.from(this.#views.selectedBy(placement), (name) => this.#views.member(name)!);
+    const status = this.#reports.statusOf(placement, members, formatTime(this.context.clock.now()));
+    if (status) await writeStatus(client, this.deps.kinds.byType(PLACEMENT_TYPE)!, placement, { ...placement, status });
+    return done;
+  }
+}

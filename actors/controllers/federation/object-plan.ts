@@ -1,0 +1,81 @@
+/** What a reconcile wants for one object, and the writes that bring its Works there. */
+import type { PlacementProblem } from '../../../schemas/federation/placement.js';
+import type { Member } from './members.js';
+import type { Rendered, Renderer } from './objects/renderer.js';
+import type { Source } from './objects/sources.js';
+import type { WorkItem } from './objects/work-view.js';
+import { removalWrite, type Target, targetWrite, type WorkWrite } from './objects/work-writes.js';
+import { problemOf, problemWithCause, UNREACHABLE } from './problems.js';
+import type { Scope } from './scope.js';
+
+/** The inputs that all kinds of object share. */
+export interface ObjectState {
+  readonly source: Source;
+  readonly scope: Scope;
+  readonly renderer: Renderer;
+  /** By member, the Works of this object that are not tombstones. */
+  readonly works: ReadonlyMap<string, WorkItem>;
+  /** All Works of this name in current members, including tombstones and those of an earlier object. */
+  readonly allWorks: readonly WorkItem[];
+}
+
+export interface ObjectResult {
+  readonly problems: readonly PlacementProblem[];
+  /** Describes what is not ready yet. Undefined if the object is ready in all reachable members. */
+  readonly progress: string | undefined;
+  readonly recheckMs?: number;
+}
+
+export function renderFor(renderer: Renderer, { labels }: Member): Rendered | undefined {
+  const result = renderer.render(labels);
+  return 'error' in result ? undefined : result;
+}
+
+/** A Work without a target is removed unless `isKept`. That of an earlier object is removed before its successor's. */
+export function workWritesOf(
+  { source, allWorks }: ObjectState,
+  targets: ReadonlyMap<string, Target>,
+  isKept: (work: WorkItem) => boolean,
+): WorkWrite[] {
+  const isOwn = (work: WorkItem) => work.sourceUid === source.object.metadata.uid;
+  const existing = new Map(allWorks.map((work) => [work.member, work]));
+  const removals = allWorks.map((work) => {
+    if (!isOwn(work)) return removalWrite(work, 'deleted');
+    return targets.has(work.member) || (!work.isTombstone && isKept(work))
+      ? undefined
+      : removalWrite(work, 'deselected');
+  });
+  const updates = Array.from(targets, ([member, target]) => {
+    const work = existing.get(member);
+    return work && !isOwn(work) ? undefined : targetWrite(source, member, target, work);
+  });
+  return [...removals, ...updates].filter((write) => write !== undefined);
+}
+
+/** The problems that any object can have in `members`, most important first. */
+export function deliveryProblems(
+  { scope, renderer, works }: ObjectState,
+  members: readonly Member[],
+): PlacementProblem[] {
+  if (scope.placements.length === 0)
+    return [{ reason: 'NoPlacement', message: 'no Placement in the namespace selects this object' }];
+  if (scope.members.size === 0) return [{ reason: 'NoClusters', message: 'its Placement selects no member' }];
+  const causes = (causeOf: (member: Member) => string | undefined) =>
+    members.flatMap((member) => {
+      const cause = causeOf(member);
+      return cause === undefined ? [] : [[member.name, cause] as const];
+    });
+  const renderErrors = causes(({ labels }) => (renderer.render(labels) as { error?: string }).error);
+  const rejections = causes(({ name, isActive }) => (isActive ? works.get(name)?.rejection : undefined));
+  return [
+    ...problemWithCause('InvalidOverride', renderErrors, 'an override does not apply for'),
+    ...problemWithCause('ApplyFailed', rejections, 'rejected by'),
+  ];
+}
+
+export const unreachableProblems = (members: readonly Member[]): PlacementProblem[] =>
+  problemOf(
+    UNREACHABLE,
+    members.filter(({ isActive }) => !isActive).map(({ name }) => name),
+    (names) => `unreachable, held or fenced: ${names}`,
+  );

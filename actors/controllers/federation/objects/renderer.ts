@@ -1,0 +1,66 @@
+/** Renders one version of an object for each member. Members with the same overrides share one result. */
+import { createHash } from 'node:crypto';
+import { StatusError } from '../../../../schemas/errors.js';
+import type { ApprovedVersion } from '../../../../schemas/federation/allocation.js';
+import { applyOverride } from '../../../../schemas/federation/apply-override.js';
+import type { Manifest } from '../../../../schemas/federation/work.js';
+import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
+import { type Labels, matchesSelector } from '../../../../schemas/meta/label-selector.js';
+import { isJsonObject } from '../../../../schemas/patch/json-value.js';
+import { replicasIn } from './work-view.js';
+
+export interface Rendered {
+  readonly manifest: Manifest;
+  /** Ignores `spec.replicas`, so that scaling is not a rollout. */
+  readonly revision: string;
+}
+
+/** The message of an override that does not apply. */
+export interface RenderFailure {
+  readonly error: string;
+}
+
+export const withSpec = (manifest: Manifest, fields: object): Manifest => ({
+  ...manifest,
+  spec: { ...(manifest['spec'] as object), ...fields },
+});
+
+const sortKeys = (_: string, value: unknown): unknown =>
+  isJsonObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
+
+export function renderedOf(manifest: Manifest): Rendered {
+  const hashed = replicasIn(manifest) === undefined ? manifest : withSpec(manifest, { replicas: undefined });
+  return {
+    manifest,
+    revision: createHash('sha256').update(JSON.stringify(hashed, sortKeys)).digest('hex').slice(0, 16),
+  };
+}
+
+export class Renderer {
+  /** By the indexes of the overrides that apply. */
+  readonly #variants = new Map<string, Rendered | RenderFailure>();
+
+  constructor(
+    readonly kind: KindDefinition,
+    readonly version: ApprovedVersion,
+  ) {}
+
+  render(labels: Labels): Rendered | RenderFailure {
+    const { manifest, overrides } = this.version;
+    const indexes = overrides.flatMap(({ clusters }, index) =>
+      !clusters || matchesSelector(clusters, labels) ? [index] : [],
+    );
+    let variant = this.#variants.get(indexes.join());
+    if (variant) return variant;
+    try {
+      variant = renderedOf(
+        indexes.reduce((next, index) => applyOverride(this.kind, next, overrides[index]!), manifest),
+      );
+    } catch (error) {
+      if (!(error instanceof StatusError)) throw error;
+      variant = { error: error.message };
+    }
+    this.#variants.set(indexes.join(), variant);
+    return variant;
+  }
+}

@@ -1,0 +1,59 @@
+/**
+ * Reads the hub's objects that go to members. They are read from their actors and cached until they change, so the
+ * controller follows only the metadata of all other objects.
+ */
+import type { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
+import { customResourceDefinition } from '../../../../schemas/custom/custom-resource-definition.js';
+import { ServiceUnavailableError } from '../../../../schemas/errors.js';
+import { isFederated } from '../../../../schemas/federation/federated-namespace.js';
+import { isPropagatedObject } from '../../../../schemas/federation/propagated-types.js';
+import type { Manifest } from '../../../../schemas/federation/work.js';
+import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
+import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { memberManifestOf } from './member-manifest.js';
+import { addressOf, type ObjectAddress } from './object-id.js';
+
+export interface Source extends ObjectAddress {
+  readonly id: string;
+  readonly kind: KindDefinition;
+  readonly object: KubeObject;
+  /** Before overrides. */
+  readonly manifest: Manifest;
+}
+
+export class Sources {
+  readonly #cached = new Map<string, Promise<Source | undefined>>();
+
+  constructor(private readonly kinds: KindCatalog) {}
+
+  invalidate(id: string): void {
+    this.#cached.delete(id);
+  }
+
+  /** Undefined only if the object's actor has confirmed that it is gone, or is not one to send. Errors are thrown. */
+  async read(id: string, client: ResourceClient): Promise<Source | undefined> {
+    const reading = this.#cached.get(id) ?? this.#read(id, client);
+    this.#cached.set(id, reading);
+    let source: Source | undefined;
+    try {
+      return (source = await reading);
+    } finally {
+      if (!source) this.#cached.delete(id);
+    }
+  }
+
+  async #read(id: string, client: ResourceClient): Promise<Source | undefined> {
+    const address = addressOf(id);
+    const { type, key } = address;
+    const kind = this.kinds.byType(type);
+    if (!kind) {
+      if (!(await client.read(customResourceDefinition.type, type))) return undefined;
+      throw new ServiceUnavailableError(`${type} is not served yet`);
+    }
+    const stored = await client.read(type, key);
+    if (!stored || !isPropagatedObject(type, stored.object)) return undefined;
+    if (type === 'namespaces' && !isFederated(stored.object.metadata)) return undefined;
+    return { ...address, id, kind, object: stored.object, manifest: memberManifestOf(type, stored) };
+  }
+}

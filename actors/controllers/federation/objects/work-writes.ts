@@ -1,0 +1,97 @@
+/** Creates, updates and tombstones the Works of one object. */
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
+import { workNameOf } from '../../../../schemas/federation/allocation.js';
+import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../../schemas/federation/cluster-profile.js';
+import { ADOPT_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
+import { WORK_TYPE, type WorkSpec } from '../../../../schemas/federation/work.js';
+import { addressOf } from './object-id.js';
+import { type Rendered, withSpec } from './renderer.js';
+import type { Source } from './sources.js';
+import { replicasIn, type WorkItem, type WorkSource } from './work-view.js';
+
+/** What one member should have. Without `rendered`, it keeps its version and only scales. */
+export interface Target {
+  readonly rendered: Rendered | undefined;
+  /** Replaces the manifest's. */
+  readonly replicas?: number | undefined;
+  readonly memberOwnsReplicas: boolean;
+}
+
+export type WorkWrite = (client: ResourceClient) => Promise<unknown>;
+
+/** Every member has these already, or other objects depend on them. They are taken over, and never deleted. */
+function isShared(id: string): boolean {
+  const { type, name } = addressOf(id);
+  return type === 'namespaces' || (type === 'serviceaccounts' && name === 'default');
+}
+
+function specOf({ id, type, key, object }: Source, rendered: Rendered, target: Target): WorkSpec {
+  const { manifest, revision } = rendered;
+  const { replicas, memberOwnsReplicas } = target;
+  const source: WorkSource = { type, key, uid: object.metadata.uid, revision };
+  const isAdopting = isShared(id) || manifest.metadata.annotations?.[ADOPT_ANNOTATION] === 'true';
+  return {
+    workload: { manifests: [replicas === undefined ? manifest : withSpec(manifest, { replicas })] },
+    source,
+    ...(isAdopting && { adopt: true }),
+    ...(memberOwnsReplicas && { memberOwnsReplicas }),
+    ...(type === 'jobs.batch' && { runOnce: true }),
+  };
+}
+
+/** Conditional on the UID only, because the member link writes the status at any time. */
+const patchWork =
+  ({ key, uid }: WorkItem, values: Readonly<Record<string, unknown>>): WorkWrite =>
+  (client) => {
+    const patch = Object.entries(values).map(([path, value]) => ({ op: 'add', path, value }));
+    return client.patch(WORK_TYPE, key, {
+      patchType: 'json',
+      patch,
+      target: '',
+      preconditions: { uid },
+      isBrief: true,
+    });
+  };
+
+/** Returns undefined if the Work is up to date. */
+export function targetWrite(
+  source: Source,
+  member: string,
+  target: Target,
+  work: WorkItem | undefined,
+): WorkWrite | undefined {
+  const { rendered, memberOwnsReplicas } = target;
+  if (rendered && !work) {
+    const metadata = { name: workNameOf(source.type, source.key), namespace: workNamespaceOf(member) };
+    const draft = { apiVersion: MULTICLUSTER_VERSION, kind: 'Work', metadata, spec: specOf(source, rendered, target) };
+    return (client) => client.create(WORK_TYPE, draft, { isBrief: true });
+  }
+  if (!work) return undefined;
+  if (rendered && (work.isTombstone || work.revision !== rendered.revision))
+    return patchWork(work, { '/spec': specOf(source, rendered, target) });
+  const replicas = target.replicas ?? replicasIn(rendered?.manifest) ?? work.replicas;
+  if (work.isTombstone || (replicas === work.replicas && memberOwnsReplicas === work.memberOwnsReplicas))
+    return undefined;
+  return patchWork(work, {
+    '/spec/memberOwnsReplicas': memberOwnsReplicas,
+    ...(replicas !== undefined && { '/spec/workload/manifests/0/spec/replicas': replicas }),
+  });
+}
+
+/**
+ * The next step of a Work's removal, if any. A cluster-scoped object is deleted only with the hub's, and a CRD never,
+ * because that would delete the member's own custom resources.
+ */
+export function removalWrite(work: WorkItem, cause: 'deleted' | 'deselected'): WorkWrite | undefined {
+  if (work.isDeleted) return deleteWork(work);
+  if (work.isTombstone) return undefined;
+  const isDefinition = work.id.startsWith('customresourcedefinitions.');
+  const isLeft = isShared(work.id) || isDefinition || (cause === 'deselected' && work.namespace === '');
+  return patchWork(work, { '/spec/tombstone': isLeft ? 'Orphan' : 'Delete' });
+}
+
+/** Removes only the hub's record. The member keeps its object. */
+export const deleteWork =
+  ({ key, uid }: WorkItem): WorkWrite =>
+  (client) =>
+    client.delete(WORK_TYPE, key, { preconditions: { uid } });

@@ -1,0 +1,64 @@
+/** Finds the Placements that apply to an object, and the members that they select. */
+import { targetsObject } from '../../../schemas/federation/apply-override.js';
+import { type Override, type Placement, resolveKind } from '../../../schemas/federation/placement.js';
+import { workloadClassOf } from '../../../schemas/federation/propagated-types.js';
+import type { KindDefinition } from '../../../schemas/kinds/kind.js';
+import { type LabelSelector, matchesSelector } from '../../../schemas/meta/label-selector.js';
+import type { HubViews } from './hub-views.js';
+import type { Member } from './members.js';
+import type { Source } from './objects/sources.js';
+
+export interface Scope {
+  /** Oldest first. A workload has at most one. */
+  readonly placements: readonly Placement[];
+  /** The younger Placements that match a workload too. */
+  readonly overruled: readonly Placement[];
+  /** In the order of their names. */
+  readonly members: ReadonlyMap<string, Member>;
+  readonly overrides: readonly Override[];
+}
+
+const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+
+const byAge = ({ metadata: a }: Placement, { metadata: b }: Placement): number =>
+  compare(a.creationTimestamp, b.creationTimestamp) || compare(a.name, b.name);
+
+function matchingPlacements(source: Source, views: HubViews, kinds: readonly KindDefinition[]): Placement[] {
+  const { type, namespace, name, kind, object } = source;
+  if (type === 'namespaces') return views.by('placements', 'namespace', name);
+  if (!namespace)
+    return views
+      .by('placements', 'resource', `${kind.kind}/${name}`)
+      .filter(({ spec }) =>
+        spec.clusterResources!.some((one) => one.name === name && resolveKind(kinds, one)?.type === type),
+      );
+  const all = views.by('placements', 'namespace', namespace);
+  if (!workloadClassOf(type)) return all;
+  return all.filter(({ spec }) => !spec.workloads || matchesSelector(spec.workloads, object.metadata.labels));
+}
+
+/** An object other than a workload goes to the members of all Placements, so that no workload ever waits for it. */
+export function scopeOf(source: Source, views: HubViews, kinds: readonly KindDefinition[]): Scope {
+  const placements = matchingPlacements(source, views, kinds).sort(byAge);
+  const overruled = workloadClassOf(source.type) ? placements.splice(1) : [];
+  const names = placements.flatMap((placement) => [...views.selectedBy(placement)]);
+  if (placements.length > 1) names.sort();
+  const overrides = placements.flatMap(({ spec }) =>
+    (spec.overrides ?? [])
+      .filter((override) => targetsObject(override, kinds, source))
+      .map((override) => (placements.length > 1 ? limitedTo(spec.clusters, override) : override)),
+  );
+  return { placements, overruled, members: new Map(names.map((name) => [name, views.member(name)!])), overrides };
+}
+
+/** An override must not reach the members that only another Placement selects. */
+function limitedTo(selector: LabelSelector = {}, override: Override): Override {
+  const labels = Object.entries(selector.matchLabels ?? {}).map(([key, value]) => ({
+    key,
+    operator: 'In',
+    values: [value],
+  }));
+  const { clusters = {} } = override;
+  const matchExpressions = [...(clusters.matchExpressions ?? []), ...(selector.matchExpressions ?? []), ...labels];
+  return { ...override, clusters: { ...clusters, matchExpressions } };
+}

@@ -1,0 +1,85 @@
+/** How far one member has come with a workload, from the status that it reports. The status is untrusted. Pure. */
+import type { Condition } from '../../../../schemas/meta/object.js';
+import type { WorkItem } from '../objects/work-view.js';
+
+export interface Progress {
+  /** The member's controller has seen the wanted version. Until then no replica counts as updated. */
+  readonly isObserved: boolean;
+  readonly desired: number;
+  readonly replicas: number;
+  readonly updated: number;
+  readonly ready: number;
+  readonly available: number;
+  /** All desired replicas are updated and available, and no other remains. */
+  readonly isComplete: boolean;
+  /** Why the wanted version has exceeded its progress deadline in the member. */
+  readonly timeout: string | undefined;
+}
+
+type Status = Readonly<Record<string, unknown>>;
+
+/** Keeps the sum of a thousand members within an int32. */
+const COUNT_MAX = 1_000_000;
+
+export const countOf = (value: unknown): number =>
+  Number.isInteger(value) ? Math.min(COUNT_MAX, Math.max(0, value as number)) : 0;
+
+export function conditionIn(status: Status | undefined, type: string): Condition | undefined {
+  const conditions = status?.['conditions'];
+  return Array.isArray(conditions) ? conditions.find((condition) => condition?.type === type) : undefined;
+}
+
+const FIELDS = ['replicas', 'updatedReplicas', 'readyReplicas', 'availableReplicas'];
+const SET_FIELDS = ['replicas', 'replicas', 'readyReplicas', 'availableReplicas'];
+const fieldsByType: Readonly<Record<string, readonly string[]>> = {
+  'daemonsets.apps': ['currentNumberScheduled', 'updatedNumberScheduled', 'numberReady', 'numberAvailable'],
+  'replicasets.apps': SET_FIELDS,
+  replicationcontrollers: SET_FIELDS,
+};
+
+/** `share` is the number of replicas that count for the member, if its Work may specify more. */
+export function progressOf(
+  type: string,
+  work: WorkItem | undefined,
+  revision: string | undefined,
+  share?: number,
+): Progress {
+  const { generation = 0, replicas: specified, status = {} } = work?.object ?? {};
+  const isDelivered = work !== undefined && work.isApplied && work.revision === revision && work.object !== undefined;
+  const isBatch = type.endsWith('.batch');
+  const isObserved = isDelivered && (isBatch || Number(status['observedGeneration'] ?? -1) >= generation);
+  const [replicas = 0, current = 0, ready = 0, available = 0] = (fieldsByType[type] ?? FIELDS).map((field) =>
+    countOf(status[field]),
+  );
+  const owned = work?.memberOwnsReplicas && share !== 0 ? specified : undefined;
+  const desired = countOf(
+    type === 'daemonsets.apps' ? status['desiredNumberScheduled'] : (owned ?? share ?? work?.replicas),
+  );
+  const updated = isObserved ? Math.min(current, desired, replicas) : 0;
+  const progressing = isObserved ? conditionIn(status, 'Progressing') : undefined;
+  return {
+    isObserved,
+    desired,
+    replicas,
+    updated,
+    ready,
+    available,
+    isComplete: isObserved && updated === desired && replicas === desired && available >= desired,
+    timeout: progressing?.reason === 'ProgressDeadlineExceeded' ? String(progressing.message) : undefined,
+  };
+}
+
+/** Whether the member has created the pods of its Work, or is not going to, so that it needs no reservation. */
+export function hasCreatedPods(type: string, work: WorkItem | undefined, size: number): boolean {
+  if (!work || work.rejection !== undefined) return work !== undefined;
+  const { isObserved, replicas, timeout } = progressOf(type, work, work.revision);
+  const status = work.object?.status;
+  if (!isObserved) return false;
+  if (type === 'jobs.batch')
+    return status?.['startTime'] !== undefined || conditionIn(status, 'Suspended') !== undefined;
+  const isStalled =
+    conditionIn(status, 'ReplicaFailure') ?? conditionIn(status, 'Progressing')?.reason === 'DeploymentPaused';
+  const isAutoscaled = work.memberOwnsReplicas;
+  const isOrdered = type === 'statefulsets.apps' || type === 'cronjobs.batch';
+  return replicas >= size || timeout !== undefined || Boolean(isStalled) || isAutoscaled || isOrdered;
+}

@@ -1,0 +1,97 @@
+/** Collects the outcomes of each namespace's objects, and computes the status of its Placements from them. */
+import type { Placement, PlacementProblem, PlacementStatus } from '../../../../schemas/federation/placement.js';
+import { setCondition } from '../../../../schemas/meta/conditions.js';
+import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
+import type { Condition } from '../../../../schemas/meta/object.js';
+import type { Member } from '../members.js';
+import { listNames } from '../problems.js';
+
+const PENDING_MAX = 20;
+
+export interface ObjectReport {
+  /** `Kind/name`. */
+  readonly object: string;
+  /** The names of the Placements that apply, and of those that lose to an older one. */
+  readonly placements: readonly string[];
+  readonly overruled: readonly string[];
+  /** Absent if the object is ready. */
+  readonly pending: PlacementProblem | undefined;
+}
+
+export class PlacementReports {
+  /** By namespace and ID. An undefined report is awaited. */
+  readonly #reports = new Map<string, Map<string, ObjectReport | undefined>>();
+  /** The namespaces in which each object has a report. */
+  readonly #homes = new Map<string, Set<string>>();
+
+  /** The namespace's Placements get no status until the object has been reconciled. */
+  expect(namespace: string, id: string): void {
+    this.#put(namespace, id, undefined);
+  }
+
+  #put(namespace: string, id: string, report: ObjectReport | undefined): void {
+    this.#reports.set(namespace, (this.#reports.get(namespace) ?? new Map()).set(id, report));
+    this.#homes.set(id, (this.#homes.get(id) ?? new Set<string>()).add(namespace));
+  }
+
+  /** Replaces an object's reports, by namespace. Returns the namespaces in which anything has changed. */
+  replace(id: string, reports: ReadonlyMap<string, ObjectReport>): string[] {
+    const left = [...(this.#homes.get(id) ?? [])].filter((namespace) => !reports.has(namespace));
+    const changed = [...reports].filter(([namespace, one]) => !deepEqual(this.#reports.get(namespace)?.get(id), one));
+    for (const namespace of left) {
+      const others = this.#reports.get(namespace)!;
+      if (others.delete(id) && others.size === 0) this.#reports.delete(namespace);
+    }
+    this.#homes.delete(id);
+    for (const [namespace, report] of reports) this.#put(namespace, id, report);
+    return [...left, ...changed.map(([namespace]) => namespace)];
+  }
+
+  /** Undefined while a report is awaited. */
+  statusOf({ metadata, status }: Placement, members: readonly Member[], now: string): PlacementStatus | undefined {
+    const all = [...(this.#reports.get(metadata.namespace ?? '')?.values() ?? [])];
+    if (!all.every((report) => report !== undefined)) return undefined;
+    all.sort((a, b) => (a.object < b.object ? -1 : 1));
+    const own = all.filter(({ placements }) => placements.includes(metadata.name));
+    const pending = own
+      .flatMap(({ object, pending: problem }) => (problem ? [{ object, ...problem }] : []))
+      .sort((a, b) => Number(a.reason === 'Progressing') - Number(b.reason === 'Progressing'));
+    const lost = all.filter(({ overruled }) => overruled.includes(metadata.name));
+    const inactive = members.filter(({ isActive }) => !isActive).map(({ name }) => name);
+    const next = [
+      readyCondition(members.length, own.length, pending[0]),
+      condition('ClustersReachable', inactive.length === 0, ['Reachable', 'ClustersUnreachable'], listNames(inactive)),
+      condition('Conflict', lost.length > 0, ['OlderPlacement', 'NoConflict'], conflictMessage(lost)),
+    ];
+    const observedGeneration = metadata.generation;
+    return {
+      observedGeneration,
+      clusters: members.length,
+      reachableClusters: members.length - inactive.length,
+      objects: own.length,
+      readyObjects: own.length - pending.length,
+      ...(pending.length > 0 && { pending: pending.slice(0, PENDING_MAX) }),
+      conditions: next.reduce(
+        (list, one) => setCondition(list, { ...one, observedGeneration }, now),
+        status?.conditions ?? [],
+      ),
+    };
+  }
+}
+
+const condition = (type: string, isTrue: boolean, reasons: readonly [string, string], message: string): Condition => ({
+  type,
+  status: isTrue ? 'True' : 'False',
+  reason: reasons[isTrue ? 0 : 1],
+  message,
+});
+
+function readyCondition(clusters: number, objects: number, first: (PlacementProblem & { object: string }) | undefined) {
+  if (clusters === 0)
+    return condition('Ready', false, ['', 'NoClusters'], 'no member that the namespace may use matches spec.clusters');
+  const message = first ? `${first.object}: ${first.message}` : `all ${objects} objects are ready`;
+  return condition('Ready', !first, ['Ready', first?.reason ?? ''], message);
+}
+
+const conflictMessage = (lost: readonly ObjectReport[]): string =>
+  listNames(lost.map(({ object, placements }) => `${object} belongs to Placement ${placements[0]}`));

@@ -1,0 +1,166 @@
+/** Maps each change at the hub to the objects that it concerns, and to no others. */
+import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
+import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
+import type { ViewChange } from '../../../runtime/views/view.js';
+import type { Allocation } from '../../../schemas/federation/allocation.js';
+import { isFederated } from '../../../schemas/federation/federated-namespace.js';
+import { type Placement, PLACEMENT_TYPE, resolveKind } from '../../../schemas/federation/placement.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
+import {
+  controllerOf,
+  keyOf,
+  keyOfObject,
+  type Namespace,
+  type ObjectKey,
+  splitKey,
+} from '../../../schemas/meta/object.js';
+import { batchingDelayMs } from '../batching-delay.js';
+import type { FailoverTimers } from './allocation/failover-timers.js';
+import { AUTOSCALER_TYPE, type HubViews, type ItemOf, type ViewName } from './hub-views.js';
+import { type Member, permittedClustersOf, selectionOf } from './members.js';
+import { idOf } from './objects/object-id.js';
+import type { Sources } from './objects/sources.js';
+import type { WorkItem } from './objects/work-view.js';
+import type { PlacementReports } from './status/placement-reports.js';
+
+/** Batches the changes of a Placement's objects, and those of members that reconnect together. */
+const BATCH_MS = 100;
+
+type Change<P> = Omit<ViewChange<P>, 'revision'>;
+
+interface Dependencies {
+  readonly context: ControllerContext;
+  readonly kinds: KindCatalog;
+  readonly views: HubViews;
+  readonly sources: Sources;
+  readonly timers: FailoverTimers;
+  readonly reports: PlacementReports;
+  /** The number of members that each object had at its last reconcile. */
+  readonly sizes: ReadonlyMap<string, number>;
+  /** The objects that are not ready, which any member's return may help. */
+  readonly pending: ReadonlySet<string>;
+}
+
+export class Triggers {
+  readonly #handlers: { readonly [N in ViewName]: (change: Change<ItemOf<N>>) => void } = {
+    namespaces: (change) => this.#namespaceChanged(change),
+    members: (change) => this.#memberChanged(change),
+    works: (change) => this.#workChanged(change),
+    placements: (change) => this.#placementChanged(change),
+    allocations: ({ before, after }) => this.#allocationChanged((after ?? before)!),
+    autoscalers: ({ key, before, after }) => {
+      const { namespace = '' } = splitKey(key);
+      if (deepEqual(before, after) || !this.#isFederated(namespace)) return;
+      this.#enqueue(AUTOSCALER_TYPE, key);
+      for (const { target } of [before, after].filter((one) => one !== undefined))
+        this.#enqueue(this.deps.kinds.byGroupAndKind(target.group, target.kind)?.type, keyOf(namespace, target.name));
+    },
+    replicaSets: ({ before, after }) => {
+      const { metadata } = (after ?? before)!;
+      const owner = controllerOf({ metadata });
+      if (owner?.kind === 'Deployment' && this.#isFederated(metadata.namespace))
+        this.#enqueueBatched(idOf('deployments.apps', keyOf(metadata.namespace, owner.name)));
+    },
+  };
+
+  constructor(private readonly deps: Dependencies) {}
+
+  /** Treats the view's items as new, and follows their changes. */
+  follow<N extends ViewName>(name: N): void {
+    const [view, handle] = [this.deps.views.view(name)!, this.#handlers[name]];
+    for (const [key, after] of view.all()) handle({ key, before: undefined, after });
+    this.deps.context.watchChanges(view, (change) => (handle(change), []));
+  }
+
+  followObjects(type: string): void {
+    const { context, views, kinds, sources } = this.deps;
+    const kind = kinds.byType(type)?.kind;
+    context.watch(views.objects.get(type)!, ({ namespace }, key) => {
+      sources.invalidate(idOf(type, key));
+      const isSent =
+        namespace || type === 'namespaces'
+          ? this.#isFederated(namespace ?? key)
+          : views.has('placements', 'resource', `${kind}/${key}`);
+      return isSent || views.has('works', 'source', idOf(type, key)) ? [idOf(type, key)] : [];
+    });
+  }
+
+  enqueuePlacements(namespace: string): void {
+    for (const placement of this.deps.views.by('placements', 'namespace', namespace))
+      this.deps.context.enqueue(idOf(PLACEMENT_TYPE, keyOfObject(placement)), BATCH_MS);
+  }
+
+  #isFederated(namespace = ''): boolean {
+    return isFederated(this.deps.views.get('namespaces', namespace)?.metadata);
+  }
+
+  #enqueue(type: string | undefined, key: ObjectKey): void {
+    if (type) this.deps.context.enqueue(idOf(type, key));
+  }
+
+  /** A reconcile visits all members of its object, so the reports of many members share one. */
+  #enqueueBatched(id: string): void {
+    this.deps.context.enqueue(id, batchingDelayMs(this.deps.sizes.get(id) ?? 0));
+  }
+
+  #enqueueNamespace(namespace: string, placements = this.deps.views.by('placements', 'namespace', namespace)): void {
+    const { views, kinds, reports } = this.deps;
+    for (const [type, view] of views.objects)
+      for (const { key } of view.by('namespace', namespace)) {
+        reports.expect(namespace, idOf(type, key));
+        this.#enqueue(type, key);
+      }
+    this.#enqueue('namespaces', namespace);
+    for (const reference of placements.flatMap(({ spec }) => spec.clusterResources ?? []))
+      this.#enqueue(resolveKind(kinds.stored, reference)?.type, reference.name);
+    this.enqueuePlacements(namespace);
+  }
+
+  #namespaceChanged({ key, before, after }: Change<Namespace>): void {
+    if (!isFederated((after ?? before)!.metadata) || permittedClustersOf(before) === permittedClustersOf(after)) return;
+    this.deps.views.forgetSelections();
+    this.#enqueueNamespace(key);
+  }
+
+  #placementChanged({ key, before, after }: Change<Placement>): void {
+    if (before?.metadata.uid === after?.metadata.uid && deepEqual(before?.spec, after?.spec)) return;
+    this.deps.views.forgetSelections(key);
+    this.#enqueueNamespace(
+      splitKey(key).namespace!,
+      [before, after].filter((one) => one !== undefined),
+    );
+  }
+
+  #memberChanged({ key, before, after }: Change<Member>): void {
+    if (deepEqual(before, after)) return;
+    const { views, timers, pending, context } = this.deps;
+    const { name } = splitKey(key);
+    const isRelabeled = !deepEqual(before?.labels, after?.labels);
+    timers.observe(name, after);
+    if (isRelabeled) views.forgetSelections();
+    for (const placement of views.all('placements')) {
+      const [matches, { namespace = '' }] = [selectionOf(placement, views.namespaceOf(placement)), placement.metadata];
+      if (![before, after].some((member) => member && matches(member.labels))) continue;
+      if (isRelabeled) this.#enqueueNamespace(namespace);
+      else this.enqueuePlacements(namespace);
+    }
+    for (const id of [...views.by('works', 'member', name).map((work) => work.id), ...pending])
+      context.enqueue(id, BATCH_MS);
+  }
+
+  #workChanged({ before, after }: Change<WorkItem>): void {
+    const { views, context } = this.deps;
+    const { id, member, namespace, isWorkload } = (after ?? before)!;
+    this.#enqueueBatched(id);
+    if (after || !isWorkload || views.has('works', 'workloads', `${member}/${namespace}`)) return;
+    for (const work of views.by('works', 'dependencies', `${member}/${namespace}`)) context.enqueue(work.id, BATCH_MS);
+  }
+
+  #allocationChanged({ metadata }: Allocation): void {
+    const { kind = '', name = '', apiVersion = '' } = metadata.ownerReferences?.[0] ?? {};
+    const key = keyOf(metadata.namespace, name);
+    this.#enqueue(this.deps.kinds.byGroupAndKind(apiVersion.split('/').at(-2) ?? '', kind)?.type, key);
+    for (const autoscaler of this.deps.views.by('autoscalers', 'target', `${kind}/${key}`))
+      this.#enqueue(AUTOSCALER_TYPE, autoscaler.key);
+  }
+}

@@ -1,0 +1,173 @@
+/** Places one workload: decides its Allocation, commits it, writes the Works and reports the status. */
+import type { Clock } from '../../../runtime/process/clock.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
+import type { Allocation, AllocationSpec } from '../../../schemas/federation/allocation.js';
+import { WORK_TYPE } from '../../../schemas/federation/work.js';
+import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
+import { inBatches } from '../in-batches.js';
+import { allocationOf, commitAllocation, modeOf, startingShares } from './allocation/allocation-record.js';
+import type { Auctions } from './allocation/auctions.js';
+import type { FailoverTimers } from './allocation/failover-timers.js';
+import { hasFinished, placeWhole, predecessorsOf } from './allocation/place-whole.js';
+import { ReplicaDivision } from './allocation/replica-division.js';
+import { sizeOf, storedShares } from './allocation/shares.js';
+import { WorkloadMemory } from './allocation/workload-memory.js';
+import type { Decision, WorkloadState } from './allocation/workload-state.js';
+import type { FederationPorts } from './federation-controller.js';
+import type { HubViews } from './hub-views.js';
+import type { Member } from './members.js';
+import { type ObjectResult, type ObjectState, renderFor, workWritesOf } from './object-plan.js';
+import { Renderer } from './objects/renderer.js';
+import type { Source } from './objects/sources.js';
+import { reportWorkload } from './report-workload.js';
+import { hasCreatedPods, progressOf } from './status/member-progress.js';
+import { type Assignment, rolloutStepOf, targetsOf } from './workload-targets.js';
+
+interface Dependencies extends Pick<FederationPorts, 'storeGenerationOf'> {
+  readonly views: HubViews;
+  readonly auctions: Auctions;
+  readonly timers: FailoverTimers;
+  readonly clock: Clock;
+}
+
+export class WorkloadReconciler {
+  readonly #memories = new Map<string, WorkloadMemory>();
+  readonly #approved = new WeakMap<object, Renderer>();
+
+  constructor(private readonly deps: Dependencies) {}
+
+  forget(id: string): void {
+    this.#memories.delete(id);
+    this.deps.auctions.settle(id, () => true);
+  }
+
+  async reconcile(state: ObjectState, client: ResourceClient): Promise<ObjectResult> {
+    const { views, auctions, timers, clock } = this.deps;
+    const { source, scope, works, renderer } = state;
+    const memory = this.#memories.get(source.id) ?? new WorkloadMemory(clock);
+    this.#memories.set(source.id, memory);
+    memory.recheckMs = Infinity;
+    const [allocation, [placement]] = [allocationOf(views, source), scope.placements];
+    const mode = placement ? modeOf(source, placement) : (allocation?.spec.mode ?? 'Duplicate');
+    const shares = startingShares(allocation, mode, works);
+    auctions.settle(
+      source.id,
+      (name) => !shares.has(name) || hasCreatedPods(source.type, works.get(name), sizeOf(shares.get(name))),
+    );
+    const report = { views, memory, clock, client, desired: this.#desiredOf(source) };
+    // Without a Placement, the members keep what they have.
+    if (!placement) {
+      await inBatches(
+        workWritesOf(state, new Map(), () => true),
+        (write) => write(client),
+      );
+      const members = Array.from(works.keys(), (name) => views.member(name)!);
+      return reportWorkload(state, { mode, shares, members, isAutoscaled: false }, { ...report, problems: [] });
+    }
+    const policy = mode === 'Whole' ? undefined : placement.spec.rollout;
+    const approved = policy && this.#approvedOf(state, allocation);
+    const manifestFor = (member: Member) => {
+      const current = renderFor(renderer, member);
+      return (
+        !approved || works.get(member.name)?.revision === current?.revision ? current : renderFor(approved, member)
+      )?.manifest;
+    };
+    const workload = {
+      ...state,
+      placement,
+      selected: scope.members,
+      shares,
+      views,
+      auctions,
+      timers,
+      memory,
+      manifestFor,
+    };
+    const decision = await this.#decide(workload, mode, allocation, report.desired);
+    const assignment = this.#assign(workload, mode, decision);
+    const step = approved && rolloutStepOf(state, assignment, approved, policy);
+    const spec: AllocationSpec = {
+      type: source.type,
+      uid: source.object.metadata.uid,
+      placement: placement.metadata.name,
+      mode,
+      clusters: storedShares(decision.shares),
+      storeGeneration:
+        decision.shares === shares || mode !== 'Whole'
+          ? generationOf(source, allocation)
+          : await this.deps.storeGenerationOf(source.type),
+      ...(approved && { approved: (step?.isApproved ? renderer : approved).version }),
+    };
+    await commitAllocation(client, views, source, spec, decision.auction);
+    const targets = targetsOf(state, assignment, step && { approved: approved!, step });
+    if (mode === 'Whole') for (const name of targets.keys()) if (!this.#mayRun(workload, name)) targets.delete(name);
+    await inBatches(workWritesOf(state, targets, this.#keptWorks(state, assignment)), (write) => write(client));
+    const problems = [...(step?.problems ?? []), ...decision.problems];
+    return reportWorkload(state, assignment, { ...report, problems, stage: step?.stage });
+  }
+
+  /** The replicas to divide. With an autoscaler, they are only where each member's starts from. */
+  #desiredOf({ kind, key, object }: Source): number {
+    const [autoscaler] = this.deps.views.by('autoscalers', 'target', `${kind.kind}/${key}`);
+    const replicas: number = object['spec'].replicas ?? 0;
+    return autoscaler && replicas > 0 ? Math.min(autoscaler.max, Math.max(autoscaler.min, replicas)) : replicas;
+  }
+
+  /** The first version is approved at once, because no member has an earlier one to keep. */
+  #approvedOf({ source, renderer }: ObjectState, allocation: Allocation | undefined): Renderer {
+    const version = allocation?.spec.approved;
+    if (!version) return renderer;
+    const approved = this.#approved.get(version) ?? new Renderer(source.kind, version);
+    this.#approved.set(version, approved);
+    return approved;
+  }
+
+  async #decide(
+    state: WorkloadState,
+    mode: Assignment['mode'],
+    allocation: Allocation | undefined,
+    desired: number,
+  ): Promise<Decision> {
+    const { source, shares, selected } = state;
+    if (mode === 'Duplicate' || selected.size === 0) return { shares, problems: [] };
+    if (mode === 'Divide') return new ReplicaDivision(state, desired).decide();
+    const { storeGenerationOf } = this.deps;
+    const isFromEarlierGeneration = generationOf(source, allocation) < (await storeGenerationOf(source.type));
+    return placeWhole(state, { isFromEarlierGeneration, worksGeneration: await storeGenerationOf(WORK_TYPE) });
+  }
+
+  #assign(
+    { source, selected, works, views }: WorkloadState,
+    mode: Assignment['mode'],
+    { shares }: Decision,
+  ): Assignment {
+    const isAutoscaled = views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
+    // A member whose share has shrunk to nothing keeps an empty workload, unless it owns the replicas.
+    const isEmptied = (name: string) => mode === 'Divide' && !isAutoscaled && selected.get(name)?.isFenced === false;
+    const holders = [...shares.keys()].filter((name) => sizeOf(shares.get(name)) > 0);
+    const names =
+      mode === 'Duplicate' ? selected.keys() : new Set([...holders, ...[...works.keys()].filter(isEmptied)].sort());
+    return { mode, shares, members: [...names].flatMap((name) => views.member(name) ?? []), isAutoscaled };
+  }
+
+  /** A Work is created only when no earlier copy can run, and never for a finished Job. */
+  #mayRun(state: WorkloadState, owner: string): boolean {
+    if (state.works.has(owner)) return true;
+    return !hasFinished(state.source, undefined) && predecessorsOf(state, owner).length === 0;
+  }
+
+  /** A member that is no longer selected keeps its duplicate until the selected ones are ready. */
+  #keptWorks({ source, works }: ObjectState, { mode, members }: Assignment): () => boolean {
+    const isReady = (member: Member) => {
+      const work = works.get(member.name);
+      const { isObserved, available, desired } = progressOf(source.type, work, work?.revision);
+      return isObserved && available >= desired;
+    };
+    const active = members.filter(({ isActive }) => isActive);
+    const isKept = mode === 'Duplicate' && (active.length === 0 || !active.every(isReady));
+    return () => isKept;
+  }
+}
+
+const generationOf = ({ object }: Source, allocation: Allocation | undefined): number =>
+  allocation?.spec.storeGeneration ?? decodeResourceVersion(object.metadata.resourceVersion)?.storeGeneration ?? 0;

@@ -1,0 +1,60 @@
+/** Decides which version of a workload, and how many replicas, each member gets now. Pure. */
+import type { AllocationSpec } from '../../../schemas/federation/allocation.js';
+import type { RolloutPolicy } from '../../../schemas/federation/placement.js';
+import { type Shares, sizeOf } from './allocation/shares.js';
+import type { Member } from './members.js';
+import { type ObjectState, renderFor } from './object-plan.js';
+import type { Renderer } from './objects/renderer.js';
+import { replicasIn } from './objects/work-view.js';
+import type { Target } from './objects/work-writes.js';
+import { type Candidate, nextRolloutStep, type RolloutStep } from './rollout-stages.js';
+import { progressOf } from './status/member-progress.js';
+
+export interface Assignment {
+  readonly mode: AllocationSpec['mode'];
+  readonly shares: Shares;
+  /** The members that should have the workload. */
+  readonly members: readonly Member[];
+  readonly isAutoscaled: boolean;
+}
+
+/** `approved` renders the last version that passed all stages. */
+export function rolloutStepOf(
+  { source, renderer, works }: ObjectState,
+  { members }: Assignment,
+  approved: Renderer,
+  policy: RolloutPolicy,
+): RolloutStep {
+  const candidates = members.flatMap((member): Candidate[] => {
+    const [revision, work] = [renderFor(renderer, member)?.revision, works.get(member.name)];
+    if (revision === renderFor(approved, member)?.revision) return [];
+    const isUpdated = work !== undefined && work.revision === revision;
+    const { isComplete, timeout } = progressOf(source.type, work, revision);
+    return [{ member, isUpdated, isComplete, failure: isUpdated ? (work.rejection ?? timeout) : undefined }];
+  });
+  return nextRolloutStep(candidates, members.length, policy);
+}
+
+/** Without `staged`, all members get the current version. */
+export function targetsOf(
+  { scope, renderer, works }: ObjectState,
+  { mode, shares, members, isAutoscaled }: Assignment,
+  staged?: { readonly approved: Renderer; readonly step: RolloutStep },
+): Map<string, Target> {
+  const versionFor = (member: Member) => {
+    const [current, work] = [renderFor(renderer, member), works.get(member.name)];
+    if (!staged || staged.step.isApproved || staged.step.admitted.has(member.name)) return current;
+    const approved = renderFor(staged.approved, member);
+    if ([work?.revision, approved?.revision].includes(current?.revision)) return current;
+    return work && member.isActive ? undefined : approved;
+  };
+  return new Map(
+    members.map((member) => {
+      const share = shares.get(member.name);
+      const replicas = mode === 'Divide' ? sizeOf(share) : replicasIn(renderFor(renderer, member)?.manifest);
+      // A member that is no longer selected receives no new version while its replicas move.
+      const rendered = scope.members.has(member.name) ? versionFor(member) : undefined;
+      return [member.name, { rendered, replicas, memberOwnsReplicas: isAutoscaled && replicas !== 0 }];
+    }),
+  );
+}

@@ -1,0 +1,14 @@
+/** A federated namespace: its objects run in members, and never at the hub. */
+import type { Labels } from '../meta/label-selector.js';
+
+/** With the value `true` on a Namespace. It can be set only at creation, and never removed. */
+export const FEDERATED_LABEL = 'troupe.dev/federated';
+/** On a federated Namespace, a label selector that limits the members that its Placements can select. */
+export const PERMITTED_CLUSTERS_ANNOTATION = 'troupe.dev/permitted-clusters';
+/** With the value `true`, an object stays at the hub. */
+export const HUB_ONLY_ANNOTATION = 'troupe.dev/hub-only';
+/** With the value `true`, an object takes over the one of the same name that a member already has. */
+export const ADOPT_ANNOTATION = 'troupe.dev/adopt';
+
+export const isFederated = (metadata: { readonly labels?: Labels | undefined } | undefined): boolean =>
+  metadata?.labels?.[FEDERATED_LABEL] === 'true';

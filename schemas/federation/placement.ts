@@ -1,0 +1,77 @@
+/** The Placement type: which members receive the objects of a federated namespace, and how. */
+import type { LabelSelector } from '../meta/label-selector.js';
+import type { Condition, KubeObject } from '../meta/object.js';
+
+export const PLACEMENT_TYPE = 'placements.troupe.dev';
+
+export interface KindReference {
+  /** Needed only if several groups have the kind. Built-in kinds come first. */
+  readonly group?: string;
+  readonly kind: string;
+}
+
+export interface Override {
+  /** Defaults to all selected members. */
+  readonly clusters?: LabelSelector;
+  /** Without a name, all objects of the kind. */
+  readonly target: KindReference & { readonly name?: string };
+  /** A strategic merge patch or, for a custom resource, a JSON merge patch. */
+  readonly patch: Readonly<Record<string, unknown>>;
+}
+
+export interface Spread {
+  readonly by: string;
+  readonly minGroups: number;
+}
+
+export interface RolloutPolicy {
+  readonly stagesBy?: string;
+  readonly order?: readonly string[];
+  readonly maxUnavailable?: number | string;
+}
+
+export interface FailoverPolicy {
+  readonly after: string;
+  readonly maxClusters: number;
+  readonly failback: boolean;
+}
+
+/** Defaults are in placement-definitions.ts. */
+export interface PlacementSpec {
+  readonly clusters?: LabelSelector;
+  readonly workloads?: LabelSelector;
+  readonly replicas: 'Duplicate' | 'Divide';
+  readonly spread?: Spread;
+  readonly overrides?: readonly Override[];
+  readonly rollout?: RolloutPolicy;
+  readonly failover?: FailoverPolicy;
+  readonly clusterResources?: readonly (KindReference & { readonly name: string })[];
+}
+
+/** Why an object does not run as specified in all its members. */
+export interface PlacementProblem {
+  readonly reason: string;
+  readonly message: string;
+}
+
+export interface PlacementStatus {
+  readonly observedGeneration?: number;
+  readonly clusters?: number;
+  readonly reachableClusters?: number;
+  readonly objects?: number;
+  readonly readyObjects?: number;
+  /** The first few objects that are not ready. `object` is `Kind/name`. */
+  readonly pending?: readonly (PlacementProblem & { readonly object: string })[];
+  readonly conditions?: readonly Condition[];
+}
+
+export interface Placement extends KubeObject {
+  spec: PlacementSpec;
+  status?: PlacementStatus;
+}
+
+/** `kinds` must list the built-in kinds first. */
+export const resolveKind = <K extends { readonly group: string; readonly kind: string }>(
+  kinds: readonly K[],
+  { group, kind }: KindReference,
+): K | undefined => kinds.find((known) => known.kind === kind && (group ?? known.group) === known.group);

@@ -1,0 +1,109 @@
+import test, { type ExecutionContext } from 'ava';
+import type { Authorizer } from '../../../gateway/access/authorizer.js';
+import { ApiStage } from '../../harness/api-stage.js';
+
+const PLACEMENTS = '/apis/troupe.dev/v1/namespaces/shop/placements';
+const MERGE = { 'content-type': 'application/merge-patch+json' };
+const labels = { 'troupe.dev/federated': 'true' };
+const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [{ name: 'web', image: 'web:1' }] } };
+
+/** The user has every permission but those in `denied`, as `verb resource`. */
+async function aHub(t: ExecutionContext) {
+  const denied = new Set<string>();
+  const authorize = ({ verb, resource }: { verb: string; resource: string }) => ({ allowed: !denied.has(`${verb} ${resource}`) });
+  const api = await ApiStage.start(t, {
+    controllers: ['customresourcedefinition-names-controller'],
+    isOffering: true,
+    authorizer: { authorize } as unknown as Authorizer,
+  });
+  await api.ok('POST', '/api/v1/namespaces', { metadata: { name: 'shop', labels } });
+  let isDefined = false;
+  void api.ok('GET', PLACEMENTS).then(() => (isDefined = true));
+  await api.until(() => isDefined);
+  const place = (spec: object, path = PLACEMENTS) =>
+    api.request('POST', `${path}?dryRun=All`, { apiVersion: 'troupe.dev/v1', kind: 'Placement', metadata: { name: 'all' }, spec });
+  return { api, denied, place };
+}
+
+test('a namespace is federated from its creation or never, through any subresource', async (t) => {
+  const { api } = await aHub(t);
+  const fixed = /metadata.labels\[troupe.dev\/federated\]: Forbidden: can be set only when the namespace is created/;
+  for (const subresource of ['', '/status']) {
+    const patch = (name: string, value: string | null) =>
+      api.ok('PATCH', `/api/v1/namespaces/${name}${subresource}`, { metadata: { labels: { 'troupe.dev/federated': value } } }, MERGE);
+    await t.throwsAsync(patch('default', 'true'), { message: fixed });
+    await t.throwsAsync(patch('shop', null), { message: fixed });
+  }
+  const misspelled = { metadata: { name: 'other', labels: { 'troupe.dev/federated': 'yes' } } };
+  await t.throwsAsync(api.ok('POST', '/api/v1/namespaces', misspelled), { message: /Unsupported value: "yes"/ });
+});
+
+test('only a user with the verb federate creates a federated namespace, widens it or sends cluster-scoped objects', async (t) => {
+  const { api, denied, place } = await aHub(t);
+  const permit = (value: string | null) =>
+    api.request('PATCH', '/api/v1/namespaces/shop', { metadata: { annotations: { 'troupe.dev/permitted-clusters': value } } }, MERGE);
+  const clusterResources = [{ kind: 'ClusterRole', name: 'reader' }];
+  t.is((await permit('env in (')).status, 422);
+  t.is((await permit('env=test')).status, 200);
+  t.is((await place({ clusterResources })).status, 201);
+  denied.add('federate namespaces');
+  t.is((await permit(null)).status, 403);
+  t.is((await place({ clusterResources })).status, 403);
+  t.is((await api.request('POST', '/api/v1/namespaces', { metadata: { name: 'mine', labels } })).status, 403);
+  t.is((await api.request('PATCH', '/api/v1/namespaces/shop', { metadata: { labels: { team: 'a' } } }, MERGE)).status, 200);
+  t.is((await place({})).status, 201);
+});
+
+test('an override needs the permission to patch its target', async (t) => {
+  const { denied, place } = await aHub(t);
+  denied.add('patch secrets');
+  const { status, body } = await place({ overrides: [{ target: { kind: 'Secret' }, patch: { data: {} } }] });
+  t.is(status, 403);
+  t.regex(body.message, /needs the verb "patch" on secrets/);
+});
+
+test("a federated namespace gets no pods, and none of the hub's default classes", async (t) => {
+  const { api } = await aHub(t);
+  const pod = { metadata: { name: 'web' }, spec: template.spec };
+  await t.throwsAsync(api.ok('POST', '/api/v1/namespaces/shop/pods', pod), { message: /runs no pods at the hub/ });
+  const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
+  await api.ok('POST', '/apis/storage.k8s.io/v1/storageclasses', { metadata: { name: 'hub', annotations }, provisioner: 'a.b/c' });
+  const claim = { metadata: { name: 'data' }, spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } } };
+  const classIn = async (name: string) => (await api.ok('POST', `/api/v1/namespaces/${name}/persistentvolumeclaims`, claim)).spec.storageClassName;
+  t.deepEqual([await classIn('shop'), await classIn('default')], [undefined, 'hub']);
+});
+
+test('an invalid Placement is refused with the path of the field', async (t) => {
+  const { api, place } = await aHub(t);
+  const web = { metadata: { name: 'web' }, spec: { selector: { matchLabels: { app: 'web' } }, template } };
+  await api.ok('POST', '/apis/apps/v1/namespaces/shop/deployments', web);
+  const override = (patch: object, kind = 'Deployment', name?: string) => ({ overrides: [{ target: { kind, name }, patch }] });
+  const container = (fields: object, name?: string) => override({ spec: { template: { spec: { containers: [fields] } } } }, 'Deployment', name);
+  const PATCH = 'spec.overrides[0].patch';
+  const cases: readonly (readonly [spec: object, field: string])[] = [
+    [container({ name: 'web', imagee: 'web:2' }, 'later'), `${PATCH}.spec.template.spec.containers[0].imagee`],
+    [container({ name: 'web', imagePullPolicy: 'Sometimes' }), `${PATCH}.spec.template.spec.containers[0].imagePullPolicy`],
+    [container({ name: 'misspelled', tty: true }), `${PATCH}.spec.template.spec.containers[0].image`],
+    [container({ image: 'web:2' }), PATCH],
+    [override({ data: { port: 80 } }, 'ConfigMap'), PATCH],
+    [override({ metadata: { namespace: 'kube-system' } }), `${PATCH}.metadata.namespace`],
+    [override({ $patch: 'replace' }), `${PATCH}.$patch`],
+    [{ ...override({ spec: { replicas: 2 } }), replicas: 'Divide' }, `${PATCH}.spec.replicas`],
+    [override({}, 'Deploymnet'), 'spec.overrides[0].target.kind'],
+    [override({}, 'RoleBinding'), 'spec.overrides[0].target.kind'],
+    [override({}, 'ClusterRole'), 'spec.overrides[0].target.kind'],
+    [{ clusterResources: [{ kind: 'Secret', name: 'a' }] }, 'spec.clusterResources[0].kind'],
+    [{ clusters: { matchExpressions: [{ key: 'env', operator: 'Is' }] } }, 'spec.clusters.matchExpressions[0].operator'],
+    [{ failover: {} }, 'spec.failover'],
+    [{ replicas: 'Divide', failover: { after: '5 minutes' } }, 'spec.failover.after'],
+    [{ rollout: { maxUnavailable: '0%' } }, 'spec.rollout.maxUnavailable'],
+    [{ rollout: { order: ['canary'] } }, 'spec.rollout.stagesBy'],
+  ];
+  for (const [spec, field] of cases) {
+    const { status, body } = await place(spec);
+    t.deepEqual([status, body.details?.causes?.[0]?.field], [422, field], body.message);
+  }
+  t.is((await place(container({ name: 'web', image: 'web:2' }))).status, 201);
+  t.is((await place(container({ name: 'sidecar', $patch: 'delete' }, 'later'))).status, 201);
+  t.regex((await place({}, PLACEMENTS.replace('shop', 'default'))).body.message, /created with the label troupe.dev\/federated=true/);
+});
