@@ -20,7 +20,7 @@ import { MemoryBus } from './memory-bus.js';
 import { Responder } from './nats/responder.js';
 import { Requester } from './nats/requester.js';
 import { type ConnectOptions, connectNats } from './nats/connect.js';
-import { Connection, type ProblemListener } from './nats/connection.js';
+import { type Connection, type ProblemListener, ServerConnection } from './nats/connection.js';
 import { natsLimits } from './nats/limits.js';
 import { PacedReceiver } from './nats/paced-receiver.js';
 import { PacedSender } from './nats/paced-sender.js';
@@ -66,7 +66,7 @@ export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> 
 }
 
 async function connectProcess(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
-  return new Connection(await connectNats(options, options.random), options.clock, onProblem);
+  return new ServerConnection(await connectNats(options, options.random), options.clock, onProblem);
 }
 
 /** The longest delay of a timer. The NATS client has no option that turns its pings off. */
@@ -76,7 +76,7 @@ const NEVER_MS = 2 ** 31 - 1;
 async function connectAgent(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
   const { clock, random, reconnectPolicy = new ReconnectPolicy(clock, random) } = options;
   const nats = await connectNats({ ...options, reconnectPolicy, pingIntervalMs: NEVER_MS }, random);
-  const connection = new Connection(nats, clock, onProblem, options.pingIntervalMs ?? natsLimits.agentProbeMs);
+  const connection = new ServerConnection(nats, clock, onProblem, options.pingIntervalMs ?? natsLimits.agentProbeMs);
   reconnectPolicy.setConnected(true);
   connection.onConnection((isConnected) => reconnectPolicy.setConnected(isConnected));
   return connection;

@@ -3,7 +3,7 @@
  * subjects. The server denies everything that is not listed.
  */
 import { type BusIdentity, selfToken } from './nats/wire-subjects.js';
-import { chaosSubject, nodeToken } from './subjects.js';
+import { chaosSubject, MEMBERS_TOKEN, nodeToken } from './subjects.js';
 
 /** Permissions in the format of the NATS server's configuration. */
 export interface BusPermissions {
@@ -29,6 +29,7 @@ export function getBusPermissions(
   const name = nodeToken(identity.name);
   const chaos = [chaosSubject, `${chaosSubject}.>`];
   const allowedChaos = allowChaos ? chaos : [];
+  const members = [`up.${MEMBERS_TOKEN}.>`, `down.${MEMBERS_TOKEN}.>`];
   switch (identity.role) {
     case 'agent':
       // An agent receives messages for its own node and, outside a site, for all nodes. Fault injection also uses its
@@ -44,7 +45,7 @@ export function getBusPermissions(
       };
     case 'gateway':
       return {
-        publish: { allow: within(['ask.>', 'raise', `down.*.stream.${self}.*`, 'reply.operator.>']) },
+        publish: { allow: within(['ask.>', 'raise', `down.*.stream.${self}.*`, 'reply.operator.>', ...members]) },
         subscribe: {
           allow: within([
             'changes.>',
@@ -54,6 +55,7 @@ export function getBusPermissions(
             'admin.>',
             `reply.${self}.>`,
             `up.*.stream.${self}.*`,
+            ...members,
             ...allowedChaos,
           ]),
         },

@@ -92,3 +92,27 @@ export const metricsHostSubject = (host: string): string => `ask.metrics.host.${
 
 /** Gateway or host → the host that runs Prometheus and Alertmanager: requests to their HTTP APIs. */
 export const monitoringSubject = 'ask.metrics.servers';
+
+/**
+ * Stands where a node's token does in the subjects of a federation's members. No node has this name, so a member can
+ * never be taken for one. A member reaches these subjects only through a gateway, which relays those of its own name.
+ */
+export const MEMBERS_TOKEN = 'Members';
+
+/** Member's agent → its member link: requests. */
+export const memberUpSubject = (member: string): string => `up.${MEMBERS_TOKEN}.ask.${member}`;
+
+/** Member's agent → hosts: announces the agent, so that its member link is activated. `*` stands for all members. */
+export const memberHelloSubject = (member: string): string => `up.${MEMBERS_TOKEN}.hello.${member}`;
+
+/** Member link → agent: Works and calls for bids. */
+export const memberAskSubject = (member: string): string => `down.${MEMBERS_TOKEN}.ask.${member}`;
+
+/** Gateway → agent: proxied requests to the member's API. */
+export const memberStreamSubject = (member: string): string => `down.${MEMBERS_TOKEN}.stream.${member}`;
+
+/** Gateway → gateways: a member has connected, so its earlier connection is stale. */
+export const memberConnectedSubject = `down.${MEMBERS_TOKEN}.connected`;
+
+/** Gateway → agent, on the member's own connection only: the CAs of the hub's API. */
+export const memberTrustSubject = `down.${MEMBERS_TOKEN}.trust`;

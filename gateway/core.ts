@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream';
 import type { RemoteApi } from '../runtime/aggregation/remote-api.js';
 import type { Authenticator } from './access/authenticator.js';
 import type { AccessAttributes } from './access/authorizer.js';
-import { pathAttributes, resourceAttributes, requestAttributes } from './access/request-attributes.js';
+import { pathAttributes, proxiedMemberOf, resourceAttributes, requestAttributes } from './access/request-attributes.js';
 import { findQueryRoute } from './access/query-permissions.js';
 import { RequestAccess } from './access/request-access.js';
 import type { User } from './access/user.js';
@@ -103,7 +103,7 @@ export class ApiServer implements RequestHandler {
       return this.aggregator!.upgrade(remote, request, user, socket, head);
     }
     const resource = parseResourcePath(path);
-    if (!resource) throw new UnknownPathError();
+    if (!resource) return this.#upgradeOther(request, path, socket, head);
     const unheard: string[] = []; // Warnings are discarded, because an upgrade response does not carry them.
     const { call, action } = await this.#route(request, resource, query, unheard);
     if (!action.upgrade) throw new MethodNotAllowedError();
@@ -111,7 +111,17 @@ export class ApiServer implements RequestHandler {
   }
 
   isProxied(target: string): boolean {
-    return this.aggregator?.apiOf(target) !== undefined;
+    return this.aggregator?.apiOf(target) !== undefined || proxiedMemberOf(target) !== undefined;
+  }
+
+  async #upgradeOther(request: ApiRequest, path: string, socket: Duplex, head: Uint8Array): Promise<void> {
+    const { federation } = this.deps;
+    if (federation?.isOfMembers(path)) return federation.upgrade(request, path, socket, head);
+    const member = proxiedMemberOf(path);
+    if (!federation || member === undefined) throw new UnknownPathError();
+    // A WebSocket starts with GET, but can run commands.
+    const user = await this.#remoteUserOf({ ...request, method: 'POST' });
+    return federation.proxyUpgrade(member, request, user, socket, head);
   }
 
   async #proxy(api: RemoteApi, request: ApiRequest, startedMs: number, visit?: FlowTicket): Promise<ApiResponse> {
@@ -120,7 +130,7 @@ export class ApiServer implements RequestHandler {
     return response;
   }
 
-  /** Authenticates and authorizes a request for an aggregated API, whose server also applies its own rules. */
+  /** Authenticates and authorizes a request for an aggregated API or a member, whose server also applies its own rules. */
   async #remoteUserOf(request: ApiRequest, visit?: FlowTicket): Promise<User> {
     const user = await this.#access.userOf(request);
     const { path, query } = splitTarget(request.target);
@@ -142,6 +152,10 @@ export class ApiServer implements RequestHandler {
   }
 
   async #handleOther(request: ApiRequest, path: string, query: string, visit?: FlowTicket): Promise<ApiResponse> {
+    const { federation } = this.deps;
+    if (federation?.isOfMembers(path)) return federation.handle(request, path);
+    const member = proxiedMemberOf(path);
+    if (federation && member !== undefined) return federation.proxy(member, request, await this.#remoteUserOf(request, visit));
     const route = findQueryRoute(request.method, path);
     const run = route && queryRoutes[route];
     if (run) {
@@ -211,7 +225,8 @@ export class ApiServer implements RequestHandler {
     const offered = definition ? undefined : this.deps.offered?.ensureDefined(path.group);
     if (offered) return offered.then(() => this.#actionFor(user, request, path, query, warnings));
     if (!definition) throw this.#isBuiltIn(path) ? new UnknownPathError() : new NoPageError();
-    const action = actionOf(definition, request.method, path, query);
+    const own = actionOf(definition, request.method, path, query);
+    const action = this.deps.federation?.actionFor(definition, path, own) ?? own;
     const call = {
       deps: this.deps,
       request,

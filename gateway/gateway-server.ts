@@ -101,6 +101,7 @@ export class GatewayCore {
   beginShutdown(): void {
     this.#isStopping = true;
     this.watches.closeAll();
+    this.server.deps.federation?.stop();
   }
 
   /** The server address that discovery publishes. */

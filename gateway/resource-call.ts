@@ -19,6 +19,7 @@ import type { PolledUserRegistry } from './access/polled-user-registry.js';
 import type { User } from './access/user.js';
 import type { LinkReport } from '../schemas/sites/site-report.js';
 import type { ApiRequest, ApiResponse } from './api-request.js';
+import type { FederationRoutes } from './federation/federation-routes.js';
 import type { Fairness } from './fairness/fairness.js';
 import type { PostJson } from '../runtime/webhooks/post-json.js';
 import type { Bus } from '../bus/bus.js';
@@ -71,6 +72,8 @@ export interface GatewayDependencies {
   readonly readSecuritySettings?: (() => Promise<SecuritySettings>) | undefined;
   /** Reaches hosts for `/troupe/v1/hosts`, `actors` and `faults`; 404 without. */
   readonly hostBus?: Pick<Bus, 'ask' | 'gather'> | undefined;
+  /** `/clusters`, the members' endpoints, and the pods of federated namespaces; 404 without. */
+  readonly federation?: FederationRoutes | undefined;
   /** metrics.k8s.io; 503 without. */
   readonly usage?: UsageReader | undefined;
   /** POST serviceaccounts/token; 501 without. */

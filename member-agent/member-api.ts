@@ -15,6 +15,8 @@ export interface Selection extends ObjectKind {
   readonly namespace?: string;
   /** Selects the objects that have this label, with any value. */
   readonly label?: string;
+  /** Only saves traffic: the listener must cope with objects that it does not select. */
+  readonly fieldSelector?: string;
 }
 
 /** `object` is undefined if it was deleted or is no longer selected. */
@@ -25,9 +27,7 @@ export interface MemberApi {
   version(): Promise<string>;
   get(ref: ObjectRef): Promise<KubeObject | undefined>;
   list(selection: Selection): Promise<readonly KubeObject[]>;
-  /** Fails with 409 if the object exists. */
-  create(manifest: Manifest): Promise<KubeObject>;
-  /** A forced server-side apply. A `uid` in the manifest is a precondition. */
+  /** A forced server-side apply. A `uid` or `resourceVersion` in the manifest is a precondition. */
   apply(manifest: Manifest, options?: { readonly dryRun?: boolean }): Promise<KubeObject>;
   /** Deletes in the foreground, so the object remains until its pods are gone. Succeeds if it does not exist. */
   delete(ref: ObjectRef, uid?: string): Promise<void>;

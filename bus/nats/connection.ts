@@ -22,7 +22,10 @@ export interface WireSubscription extends Subscription {
 /** Receives reports of background problems, which have no caller to fail. */
 export type ProblemListener = (message: string) => void;
 
-export class Connection {
+/** What the bus needs of its transport. peer/peer-connection.ts is the other implementation. */
+export type Connection = Pick<ServerConnection, keyof ServerConnection>;
+
+export class ServerConnection {
   #isConnected = true;
   #isClosed = false;
   readonly #traffic = new SocketTraffic();
@@ -218,7 +221,7 @@ export class Connection {
   }
 }
 
-function addListener<T>(listeners: Set<T>, listener: T): Subscription {
+export function addListener<T>(listeners: Set<T>, listener: T): Subscription {
   listeners.add(listener);
   return { unsubscribe: () => void listeners.delete(listener) };
 }

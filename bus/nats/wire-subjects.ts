@@ -3,7 +3,7 @@
  * replies and stream frames. An agent may publish only on `<cluster>.up.<node>.>` and receives its own traffic on
  * `<cluster>.down.<node>.>`. Replies to requests under `down.<node>` therefore go under `up.<node>`, and vice versa.
  */
-import { nodeToken } from '../subjects.js';
+import { MEMBERS_TOKEN, nodeToken } from '../subjects.js';
 
 export type BusRole = 'host' | 'gateway' | 'agent' | 'operator';
 
@@ -128,8 +128,10 @@ export class WireSubjects {
   #withNodeWildcard(wire: string, subject: string, last?: string): string {
     const tokens = wire.split('.');
     const first = subject.split('.')[0];
-    // An agent may subscribe only under its own node, so it gets no wildcard.
-    if ((first === 'up' || first === 'down') && this.identity.role !== 'agent') tokens[2] = '*';
+    // An agent may subscribe only under its own node, and a gateway not to the replies to nodes.
+    const { role } = this.identity;
+    const isExact = role === 'agent' || (role === 'gateway' && tokens[2] === MEMBERS_TOKEN);
+    if ((first === 'up' || first === 'down') && !isExact) tokens[2] = '*';
     return (last ? [...tokens, last] : tokens).join('.');
   }
 }

@@ -1,7 +1,7 @@
 /** `troupe join TOKEN`: adds this machine to a cluster. */
 import { availableParallelism, hostname } from 'node:os';
 import { type ProxyVariables, proxyVariablesOf } from '../../bus/nats/https-proxy.js';
-import { type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
+import { hashCaKey, type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
 import {
   type Fleet,
   hasFailoverManagers,
@@ -14,7 +14,6 @@ import { isNodeSetting, settingCatalog, type SettingOptions } from '../settings/
 import { Progress } from '../../server/process/progress.js';
 import { requestJoin, type JoinTarget, findJoinServer } from '../join/join-client.js';
 import { checkSettings } from '../settings/check-settings.js';
-import { hashCaKey } from '../state/fleet-ca.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
 import { settingHashes } from '../settings/join-settings.js';
@@ -42,6 +41,8 @@ interface JoinOptions extends MachineSetupOptions, SettingOptions {
 export async function join(text: string, options: JoinOptions): Promise<void> {
   const progress = new Progress();
   const token = parseJoinToken(text);
+  if (token.isMember)
+    throw new Error(`this token admits a cluster to a federation: use \`${commandLine('federation', ['join', 'TOKEN'])}\``);
   if (options.hosts !== undefined && !token.isNonVoting)
     throw new Error(`--hosts requires a token from \`${commandLine('machines', ['token', '--non-voting'])}\``);
   const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();

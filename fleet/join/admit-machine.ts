@@ -12,8 +12,9 @@ import { findSettingsMismatch } from '../settings/join-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { type FleetRecords, nextJoinTime } from '../state/fleet-records.js';
 import { reviewApplicant } from './approval-queue.js';
-import type { JoinRequest, TokenRecord } from './join-messages.js';
-import { findTokenProblem, recordTokenUse } from './token-rules.js';
+import type { JoinRequest } from './join-messages.js';
+import type { TokenRecord } from '../../schemas/fleet/token-record.js';
+import { findTokenProblem, recordTokenUse } from '../../schemas/fleet/token-rules.js';
 
 interface AdmissionDependencies {
   readonly directory: Pick<FleetDirectory, 'readSettings'>;

@@ -1,6 +1,7 @@
 /** The machines that wait for an administrator's approval, which are kept in their enrolment token's record. Pure. */
-import type { Applicant, JoinRequest, TokenRecord } from './join-messages.js';
-import { fingerprintOf } from './token-rules.js';
+import type { JoinRequest } from './join-messages.js';
+import type { Applicant, TokenRecord } from '../../schemas/fleet/token-record.js';
+import { fingerprintOf } from '../../schemas/fleet/token-rules.js';
 
 /** Keeps the record small, whatever the holder of the token sends. */
 export const APPLICANTS_MAX = 100;

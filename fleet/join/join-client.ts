@@ -4,12 +4,11 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { chooseProxy, endpointOf, type ProxyVariables } from '../../bus/nats/https-proxy.js';
-import type { JoinToken } from '../../schemas/fleet/join-token.js';
+import { hashCaKey, type JoinToken } from '../../schemas/fleet/join-token.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
-import { hashCaKey } from '../state/fleet-ca.js';
 import type { FleetFacts, JoinResult, JoinRequest } from './join-messages.js';
 import { openRequest, type RequestOptions, SLOW_LINK_TIMEOUT_MS, untrustedServerError } from '../state/open-request.js';
-import { describeExpiry } from './token-rules.js';
+import { describeExpiry } from '../../schemas/fleet/token-rules.js';
 
 const deadlineMs = 10_000;
 /** A join request waits until all servers accept the new machine. */

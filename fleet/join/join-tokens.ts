@@ -2,17 +2,16 @@
  * Creates join tokens. The cluster stores only a hash of the secret. Anyone who has the token can join until it
  * expires.
  */
-import { encodeJoinToken } from '../../schemas/fleet/join-token.js';
+import { hashCaKey, encodeJoinToken } from '../../schemas/fleet/join-token.js';
 import { tokenSecretName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { type Random, SystemRandom } from '../../runtime/process/random.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { hashCaKey } from '../state/fleet-ca.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords, Versioned } from '../state/fleet-records.js';
 import { joinAddresses, publicAddresses } from '../state/join-addresses.js';
-import type { TokenRecord } from './join-messages.js';
-import { hashSecret } from './token-rules.js';
+import type { TokenRecord } from '../../schemas/fleet/token-record.js';
+import { hashSecret } from '../../schemas/fleet/token-rules.js';
 
 /** A margin for a clock that is ahead. */
 const EXPIRED_KEPT_MS = 7 * 24 * 3_600_000;

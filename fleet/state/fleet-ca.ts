@@ -3,7 +3,7 @@
  * renewed from local files before anything connects. Otherwise a cluster that was off for years would need its store to
  * renew the certificates for reaching its store.
  */
-import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import {
@@ -22,12 +22,6 @@ import type { FleetDirectory } from './fleet-directory.js';
 interface Ports {
   readonly clock: Pick<Clock, 'now'>;
   readonly random: Random;
-}
-
-/** The SHA-256 hash of the CA's public key in hex, as embedded in join tokens. */
-export function hashCaKey(certificatePem: string): string {
-  const key = new X509Certificate(certificatePem).publicKey.export({ type: 'spki', format: 'der' });
-  return createHash('sha256').update(key).digest('hex');
 }
 
 /** Issues the certificates that are missing, due for renewal or lack an address. Returns whether any was issued. */

@@ -11,7 +11,7 @@ import type { WorkerUpdate } from '../join/join-messages.js';
 import { createMachineProof } from '../join/machine-proof.js';
 import { openRequest, SLOW_LINK_TIMEOUT_MS } from '../state/open-request.js';
 import { KEEP_ALIVE_MS, RARE_KEEP_ALIVE } from '../join/update-feed.js';
-import { hashCaKey } from '../state/fleet-ca.js';
+import { hashCaKey } from '../../schemas/fleet/join-token.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { joinAddresses } from '../state/join-addresses.js';
 import { applyCaCertificate, applyFleetFacts, eraOf, isOutdated } from './peer-reports.js';

@@ -1,4 +1,5 @@
 /** Derives a request's authorization attributes from its method and URL alone, whether or not the resource exists. */
+import { FEDERATION_NAMESPACE, MULTICLUSTER_GROUP } from '../../schemas/federation/cluster-profile.js';
 import { Query } from '../query.js';
 import { parseResourcePath, type ResourcePath } from '../resource-path.js';
 import { selectedName } from '../selection.js';
@@ -41,10 +42,23 @@ export const pathAttributes = (user: User, method: string, path: string): Access
   path,
 });
 
+/** Returns the member of a federation to which a path or target below `/clusters/NAME` is proxied. */
+export const proxiedMemberOf = (target: string): string | undefined =>
+  target.startsWith('/clusters/') ? /^\/clusters\/([^/?]+)/.exec(target)?.[1] : undefined;
+
+const PROXY_VERBS: Readonly<Record<string, string>> = { ...OTHER_VERBS, GET: 'get', HEAD: 'get', DELETE: 'delete' };
+
+function memberProxyAttributes(user: User, method: string, name: string): AccessAttributes {
+  const resource = { group: MULTICLUSTER_GROUP, version: 'v1alpha1', resource: 'clusterprofiles', subresource: 'proxy' };
+  return { user, verb: PROXY_VERBS[method] ?? '', ...resource, namespace: FEDERATION_NAMESPACE, name };
+}
+
 /** Returns the attributes of a resource or non-resource request, depending on the path. */
 export function requestAttributes(user: User, method: string, path: string, queryText: string): AccessAttributes {
   const resourcePath = parseResourcePath(path);
   if (resourcePath) return resourceAttributes(user, method, resourcePath, new Query(queryText));
+  const member = proxiedMemberOf(path);
+  if (member !== undefined) return memberProxyAttributes(user, method, member);
   const route = findQueryRoute(method, path);
   if (!route) return pathAttributes(user, method, path);
   const query = new Query(queryText);

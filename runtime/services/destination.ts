@@ -4,16 +4,18 @@ import type { Duplex } from 'node:stream';
 import { AskTimeoutError, type Bus, NoResponderError } from '../../bus/bus.js';
 import type { BusStream } from '../../bus/stream.js';
 import { toDuplex } from '../../bus/stream-duplex.js';
-import { nodeStreamSubject } from '../../bus/subjects.js';
-import { InternalError } from '../../schemas/errors.js';
+import { memberStreamSubject, nodeStreamSubject } from '../../bus/subjects.js';
+import { InternalError, ServiceUnavailableError } from '../../schemas/errors.js';
+import type { MemberStreamOpen } from '../../schemas/messages/member-link.js';
 import { type StreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
 
 /**
  * Either a stream through a node's agent, which is the only route to pods that works from every machine, or a direct
- * address that does not belong to a pod.
+ * address that does not belong to a pod, or the API of a federation's member.
  */
 export type Destination =
   | { readonly node: string; readonly open: StreamOpen }
+  | { readonly member: string; readonly open: MemberStreamOpen }
   | { readonly address: string; readonly port: number };
 
 const CONNECT_MS = 5_000;
@@ -29,10 +31,18 @@ export async function openNodeStream(bus: Pick<Bus, 'openStream'>, node: string,
   }
 }
 
+function openMemberStream(bus: Pick<Bus, 'openStream'>, member: string, open: MemberStreamOpen): Promise<BusStream> {
+  return bus.openStream(memberStreamSubject(member), open).catch((error: unknown) => {
+    if (!(error instanceof NoResponderError || error instanceof AskTimeoutError)) throw error;
+    throw new ServiceUnavailableError(`the member ${member} is not connected`);
+  });
+}
+
 /** Connects to the destination. Later connection errors are emitted by the Duplex. */
 export async function connectTo(bus: Pick<Bus, 'openStream'>, to: Destination): Promise<Duplex> {
-  if (!('node' in to)) return dial(to.address, to.port);
-  return toDuplex(await openNodeStream(bus, to.node, to.open), streamChannel.data);
+  if ('address' in to) return dial(to.address, to.port);
+  const opening = 'node' in to ? openNodeStream(bus, to.node, to.open) : openMemberStream(bus, to.member, to.open);
+  return toDuplex(await opening, streamChannel.data);
 }
 
 function dial(host: string, port: number): Promise<Socket> {

@@ -1,4 +1,5 @@
 /** SIG Multicluster's ClusterProfile: the hub's record of one member. Its labels are what Placements select. */
+import { conditionOf as findCondition } from '../meta/conditions.js';
 import type { Condition, KubeObject } from '../meta/object.js';
 
 export const MULTICLUSTER_GROUP = 'multicluster.x-k8s.io';
@@ -8,6 +9,8 @@ export const CLUSTER_PROFILE_TYPE = `clusterprofiles.${MULTICLUSTER_GROUP}`;
 export const FEDERATION_NAMESPACE = 'troupe-federation';
 export const CLUSTER_MANAGER = 'troupe';
 
+/** A member's name: a label of its ClusterProfile, and an annotation of its pods as the hub lists them. */
+export const NAME_LABEL = 'troupe.dev/cluster';
 /** The member's public key. Removing it, or the ClusterProfile, revokes the member. */
 export const MEMBER_KEY_ANNOTATION = 'troupe.dev/member-key';
 /** Set by an operator to `status.heldAt`, to let a restored hub overwrite what the member runs. */
@@ -63,7 +66,7 @@ export const isMember = ({ metadata, spec }: ClusterProfile): boolean =>
 export const conditionOf = (
   object: { readonly status?: { readonly conditions?: readonly Condition[] } },
   type: string,
-): Condition | undefined => object.status?.conditions?.find((condition) => condition.type === type);
+): Condition | undefined => findCondition(object.status?.conditions, type);
 
 export const isReachable = (profile: ClusterProfile): boolean =>
   conditionOf(profile, 'ControlPlaneHealthy')?.status === 'True';

@@ -48,7 +48,7 @@ export interface ManifestCondition {
   readonly conditions: readonly Condition[];
 }
 
-/** A Work's first object in the member, no older than the apply of the Work's observed generation. */
+/** A Work's first object in the member. If `Applied` is True, it is no older than that apply. */
 export interface MemberObject {
   readonly generation?: number;
   /** Its `spec.replicas`. */

@@ -2,6 +2,7 @@
  * A join token encodes what a machine needs to join a cluster: the join servers' addresses, a hash of the CA to verify
  * them, and a secret.
  */
+import { createHash, X509Certificate } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 
 export interface JoinToken {
@@ -16,6 +17,8 @@ export interface JoinToken {
   readonly hasSite?: boolean;
   /** Whether the token is long-lived, for a disk image. */
   readonly isEnrolment?: boolean;
+  /** Whether the token admits a cluster to a federation. `places` and `authority` are then those of the hub's API. */
+  readonly isMember?: boolean;
   /** The token's public identifier: six bytes in hex. */
   readonly id: string;
   /** Sixteen bytes in hex. */
@@ -38,10 +41,17 @@ const PUBLIC = 4;
 const SITE = 8;
 const ENROLMENT = 16;
 const NON_VOTING = 32;
+const MEMBER = 64;
 
 /** The message is a single line. */
 export class JoinTokenError extends Error {
   override readonly name = 'JoinTokenError';
+}
+
+/** The SHA-256 hash of the CA's public key in hex, as embedded in join tokens. */
+export function hashCaKey(certificatePem: string): string {
+  const key = new X509Certificate(certificatePem).publicKey.export({ type: 'spki', format: 'der' });
+  return createHash('sha256').update(key).digest('hex');
 }
 
 export function encodeJoinToken(token: JoinToken): string {
@@ -53,7 +63,8 @@ export function encodeJoinToken(token: JoinToken): string {
       (isPublic ? PUBLIC : 0) |
       (hasSite ? SITE : 0) |
       (isEnrolment ? ENROLMENT : 0) |
-      (token.isNonVoting ? NON_VOTING : 0),
+      (token.isNonVoting ? NON_VOTING : 0) |
+      (token.isMember ? MEMBER : 0),
   );
   head.writeUInt32BE(Math.floor(untilMs / 1000), 1);
   const secrets = [id, secret, authority].map((text) => Buffer.from(text, 'hex'));
@@ -76,6 +87,7 @@ export function parseJoinToken(text: string): JoinToken {
     ...((body.readUInt8(0) & SITE) !== 0 && { hasSite: true }),
     ...((body.readUInt8(0) & ENROLMENT) !== 0 && { isEnrolment: true }),
     ...((body.readUInt8(0) & NON_VOTING) !== 0 && { isNonVoting: true }),
+    ...((body.readUInt8(0) & MEMBER) !== 0 && { isMember: true }),
     untilMs: body.readUInt32BE(1) * 1000,
     id: hex(5, 11),
     secret: hex(11, 27),

@@ -1,7 +1,9 @@
 /**
  * The messages between a member's agent and its actor at the hub, `member-link/<member>`. A member's Works are a feed
- * (node-link-feeds.ts) on the member's own subject.
+ * (node-link-feeds.ts). Its messages travel as requests, because a Work may be larger than any event.
  */
+import { createHash } from 'node:crypto';
+import type { CallForClusterBids, ClusterAward, ClusterBid } from '../federation/bid.js';
 import type { WorkSpec, WorkStatus } from '../federation/work.js';
 import type { FeedDifference, FeedName, FeedSnapshot } from './node-link-feeds.js';
 
@@ -10,14 +12,26 @@ export const MEMBER_HEARTBEAT_MS = 5_000;
 /** A member is unreachable after this long without a heartbeat. The time restarts with its member link. */
 export const MEMBER_SILENCE_MS = 30_000;
 
-/** A Work as its agent receives it, under the Work's name. */
+export const memberLimits = {
+  reportsMax: 64,
+  /** A larger status of an object is not reported. */
+  statusCharsMax: 32 * 1_024,
+  messageCharsMax: 1_024,
+  differingWorksMax: 20,
+} as const;
+
+/** A Work as its agent receives it. */
 export interface WorkItem {
   readonly uid: string;
   readonly generation: number;
   readonly spec: Omit<WorkSpec, 'source'>;
 }
 
-export const workFeed: FeedName<WorkItem> = { name: 'works' };
+/** Maps a Work's name to its WorkItem as JSON text, which takes less memory than the parsed form. */
+export const workFeed: FeedName<string> = { name: 'works' };
+
+export const digestOfWork = (text: string): string =>
+  createHash('sha256').update(text).digest().toString('base64url', 0, 12);
 
 /** A point in the history of the hub's Works. */
 export interface HubMark {
@@ -27,53 +41,67 @@ export interface HubMark {
   readonly revision: number;
 }
 
-/** Member link → agent, as an event. */
 export interface WorkUpdate {
   readonly mark: HubMark;
-  readonly feed: FeedDifference<WorkItem> | FeedSnapshot<WorkItem>;
-}
-
-export interface MemberFacts {
-  /** Why the agent cannot use the member's API. */
-  readonly apiError?: string;
-  readonly kubernetesVersion?: string;
-  /** Present while the agent rejects the Works of a restored hub: the names of some that differ. */
-  readonly differingWorks?: readonly string[];
+  readonly feed: FeedDifference<string> | FeedSnapshot<string>;
 }
 
 export interface MemberHeartbeat {
-  /** The position of the agent's copy of the feed. */
-  readonly position: string;
+  /** The position of the agent's copy of the feed. Absent until the agent has loaded its saved Works. */
+  readonly position?: string | undefined;
   /** The mark of the last change that the agent accepted. */
-  readonly accepted?: HubMark;
-  /** The store generation for which the agent has compared its Works with the hub's. */
-  readonly checkedGeneration?: number;
-  readonly facts: MemberFacts;
+  readonly accepted?: HubMark | undefined;
+  /** The store generation for which the agent has compared its Works with the hub's, and reported their statuses. */
+  readonly checkedGeneration?: number | undefined;
+  /** Present while the agent rejects the Works of a restored hub: the names of some that differ. */
+  readonly differingWorks?: readonly string[] | undefined;
+  /** Why the agent cannot use the member's API. */
+  readonly apiError?: string | undefined;
+  readonly kubernetesVersion?: string | undefined;
 }
 
 export interface MemberHeartbeatReply {
   readonly mark: HubMark;
   /** The position of the feed at `mark`. */
   readonly position: string;
-  /** The hub's history does not contain `accepted`, and no operator has accepted that. */
-  readonly isRestored: boolean;
+  /** Whether the hub's history contains `accepted`. `overruled` means that it is lost, and an operator accepts that. */
+  readonly history: 'known' | 'lost' | 'overruled';
 }
 
 export interface WorkReport {
   readonly name: string;
-  readonly uid: string;
+  /** The digest of the item that the status describes. Generations repeat after a restore. */
+  readonly digest: string;
   readonly status: WorkStatus;
+}
+
+export interface WorkReports {
+  /** Identifies the agent's process. Within it, `serial` orders the reports. */
+  readonly session: string;
+  readonly serial: number;
+  readonly reports: readonly WorkReport[];
 }
 
 /** Agent → member link. The subject identifies the member. */
 export interface MemberUpProtocol {
   heartbeat(message: MemberHeartbeat): Promise<MemberHeartbeatReply>;
-  /** Idempotent. Returns the names of the Works whose reports must be sent again. */
-  report(message: { readonly reports: readonly WorkReport[] }): Promise<{ readonly failed: readonly string[] }>;
-  /** Deletes the member's ClusterProfile, which revokes its key. */
-  leave(message: object): Promise<void>;
+  /** Returns the names of the Works whose reports must be sent again. */
+  report(message: WorkReports): Promise<{ readonly failed: readonly string[] }>;
+}
+
+/** The hub → agent. Calls for bids bypass the member link, which has no part in them. */
+export interface MemberDownProtocol {
+  works(message: { readonly updates: readonly WorkUpdate[] }): Promise<void>;
+  bid(call: CallForClusterBids): Promise<ClusterBid>;
+  award(award: ClusterAward): Promise<void>;
 }
 
 export interface MemberLinkProtocol {
   wake(message: object): Promise<void>;
+}
+
+/** Gateway → agent: opens an HTTP/1.1 connection to the member's API, whose requests are made for this user of the hub. */
+export interface MemberStreamOpen {
+  readonly user: string;
+  readonly groups: readonly string[];
 }

@@ -3,18 +3,14 @@
  * names, which become keys. Statuses are validated against their API types. An agent may be malicious, so no
  * unvalidated data may reach code that trusts it.
  */
-import { BadRequestError } from '../errors.js';
 import { normalizeObject } from '../openapi/structural.js';
+import { amount, type Check, isPlain, list, nonNegativeInteger, object, oneOf, optional, refuse, type Shape, text } from './message-checks.js';
 import type { NodeUpProtocol } from './node-link.js';
 import type { UsageSample } from './node-usage.js';
 import { failureReasons, type LogSource } from '../log-sinks/log-batch.js';
 
 export type UpMethod = keyof NodeUpProtocol;
 export type UpMessage<M extends UpMethod> = Parameters<NodeUpProtocol[M]>[0];
-
-/** Returns the sanitized value. Throws BadRequestError. */
-type Check = (value: unknown, path: string) => unknown;
-type Shape = Readonly<Record<string, Check>>;
 
 const reportsMax = 1_024;
 const eventsMax = 1_024;
@@ -24,62 +20,6 @@ const podsMax = 8_192;
 const containersMax = 1_024;
 const labelsMax = 1_024;
 const textMax = 32 * 1_024;
-
-function refuse(path: string, reason: string): never {
-  throw new BadRequestError(`${path} ${reason}`);
-}
-
-/** Fields that are not in the shape are dropped. */
-const object = (shape: Shape): Check => {
-  const fields = Object.entries(shape);
-  return (value, path) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) refuse(path, 'must be an object');
-    const checked: Record<string, unknown> = {};
-    for (const [name, check] of fields) {
-      const field: unknown = Object.hasOwn(value, name) ? (value as Record<string, unknown>)[name] : undefined;
-      const checkedValue = check(field, `${path}.${name}`);
-      if (checkedValue !== undefined) checked[name] = checkedValue;
-    }
-    return checked;
-  };
-};
-
-const list =
-  (item: Check, max: number): Check =>
-  (value, path) => {
-    if (!Array.isArray(value) || value.length > max) refuse(path, `must be a list of at most ${max} items`);
-    return Array.from(value, (element, i) => item(element, `${path}[${i}]`));
-  };
-
-const optional =
-  (check: Check): Check =>
-  (value, path) =>
-    value === undefined || value === null ? undefined : check(value, path);
-
-const text =
-  (pattern: RegExp, max: number): Check =>
-  (value, path) => {
-    if (typeof value !== 'string' || value.length > max || !pattern.test(value))
-      refuse(path, 'must be a string of valid format and length');
-    return value;
-  };
-
-const oneOf =
-  (...values: readonly string[]): Check =>
-  (value, path) => {
-    if (!values.includes(value as string)) refuse(path, `must be one of ${values.join(', ')}`);
-    return value;
-  };
-
-const nonNegativeInteger: Check = (value, path) => {
-  if (!Number.isSafeInteger(value) || (value as number) < 0) refuse(path, 'must be a non-negative integer');
-  return value;
-};
-
-const amount: Check = (value, path) => {
-  if (typeof value !== 'number' || !Number.isFinite(value) || value < 0) refuse(path, 'must be a non-negative number');
-  return value;
-};
 
 /** `requiredFields` lists the key fields that every item of these lists must have. */
 const containers = ['name'];
@@ -298,14 +238,4 @@ const sample = object({ ...totals, timeMs: amount, pods: list(measuredPod, podsM
 /** Validates an agent's reply to a usage request. Throws BadRequestError. */
 export function validateUsageSample(answer: unknown): UsageSample {
   return sample(answer, 'usage') as UsageSample;
-}
-
-/** Whether JSON.parse could have produced the value. Throws RangeError if it is cyclic or nested too deeply. */
-function isPlain(value: unknown): boolean {
-  if (value === null || typeof value === 'string' || typeof value === 'boolean') return true;
-  if (typeof value === 'number') return Number.isFinite(value);
-  if (Array.isArray(value)) return value.every(isPlain);
-  if (typeof value !== 'object') return value === undefined;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return (prototype === Object.prototype || prototype === null) && Object.values(value).every(isPlain);
 }

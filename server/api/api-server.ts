@@ -14,6 +14,7 @@ import { DelegatedTokens } from '../../gateway/access/delegated-tokens.js';
 import { TokenChain } from '../../gateway/access/token-chain.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import { versionInfo } from '../../gateway/discovery/version.js';
+import { FederationRoutes } from '../../gateway/federation/federation-routes.js';
 import { Fairness } from '../../gateway/fairness/fairness.js';
 import { type GatewayOptions, GatewayServer } from '../../gateway/gateway-server.js';
 import { OfferedTypes } from '../../gateway/offered/offered-types.js';
@@ -146,7 +147,8 @@ export class ApiServerFactory {
     const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
     const deps = { ...this.gatewayOptions(), goawayChance };
     const offered = new OfferedTypes(deps);
-    const options = { ...deps, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
+    const federation = new FederationRoutes({ ...deps, bus, proxy, caPem: () => server.tls.caPem });
+    const options = { ...deps, offered, federation, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
     const { audited, anonymous, proxies } = controls ?? {};
     const traced = this.ports.tracing?.traceApi;
     let routes: Promise<MetricsRoutes> | undefined;

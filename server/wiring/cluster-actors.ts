@@ -9,6 +9,7 @@ import type { SecretTokens } from '../../actors/controllers/access/secret-tokens
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
+import { memberLinkDefinition } from '../../actors/node-links/members/member-link-definition.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import type { TokenIssuer } from '../../actors/node-links/token-issuer.js';
 import { schedulerDefinitions } from '../../actors/scheduler/definitions.js';
@@ -22,7 +23,7 @@ import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
 import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
 
-export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper'];
+export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper', 'member-link'];
 
 export interface ClusterFacts {
   /** All trusted CA certificates. Read each time a controller is created. */
@@ -77,6 +78,7 @@ export class ClusterActors {
         logSinks: this.logSinks,
         recordSpans: this.ports.tracing?.recordNodeSpans,
       }),
+      memberLinkDefinition(caches),
     ];
   }
 }

@@ -28,7 +28,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   compose: ['schemas', 'client'],
   runtime: ['schemas', 'networking', 'bus'],
   ...Object.fromEntries(components.map((name) => [name, foundation])),
-  'member-agent': [...foundation, 'actors', 'node-agent'],
+  'member-agent': [...foundation, 'actors', 'node-agent', 'gateway'],
   server: [...foundation, ...components, 'member-agent'],
   fleet: [...foundation, ...components, 'member-agent', 'client', 'server'],
   cli: product,

@@ -1,6 +1,6 @@
 /** `troupe enrolment`: creates, lists and revokes enrolment tokens, and decides on the machines that wait for approval. */
 import { withDecision } from '../../../fleet/join/approval-queue.js';
-import type { Applicant, TokenRecord } from '../../../fleet/join/join-messages.js';
+import type { Applicant, TokenRecord } from '../../../schemas/fleet/token-record.js';
 import { createJoinToken, readTokens, tokenContextOf } from '../../../fleet/join/join-tokens.js';
 import { type MachinesOptions, withCluster } from '../../../fleet/state/cluster-access.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';

@@ -47,6 +47,9 @@ log-sink-controller
   read troupe.dev:logsinks
   patch,update troupe.dev:logsinks/status
   read :events
+member-link
+  read multicluster.x-k8s.io:clusterprofiles,works
+  patch,update multicluster.x-k8s.io:clusterprofiles/status,works/status
 `;
 
 /** The CronJob controller uses its service account's creation time to determine since when CronJobs have been run. */

@@ -2,9 +2,9 @@
 import test from 'ava';
 import { admitMachine } from '../../../../fleet/join/admit-machine.js';
 import { APPLICANTS_MAX, withDecision } from '../../../../fleet/join/approval-queue.js';
-import type { Applicant, TokenRecord } from '../../../../fleet/join/join-messages.js';
+import type { Applicant, TokenRecord } from '../../../../schemas/fleet/token-record.js';
 import { createJoinToken, readTokens, type TokenOptions } from '../../../../fleet/join/join-tokens.js';
-import { hashOf } from '../../../../fleet/join/token-rules.js';
+import { hashOf } from '../../../../schemas/fleet/token-rules.js';
 import type { FleetRecords } from '../../../../fleet/state/fleet-records.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';

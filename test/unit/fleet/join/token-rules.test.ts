@@ -1,6 +1,7 @@
 import test from 'ava';
-import type { JoinRequest, TokenRecord } from '../../../../fleet/join/join-messages.js';
-import { recordTokenUse, hashOf, findTokenProblem } from '../../../../fleet/join/token-rules.js';
+import type { JoinRequest } from '../../../../fleet/join/join-messages.js';
+import type { TokenRecord } from '../../../../schemas/fleet/token-record.js';
+import { recordTokenUse, hashOf, findTokenProblem } from '../../../../schemas/fleet/token-rules.js';
 
 const nowMs = Date.UTC(2027, 0, 1);
 const record: TokenRecord = {

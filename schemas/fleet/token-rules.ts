@@ -1,7 +1,13 @@
 /** Validates join tokens and records their use. Pure. */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { ENROLMENT_DAYS_MAX } from '../../schemas/fleet/machine-record.js';
-import type { JoinRequest, TokenRecord } from './join-messages.js';
+import { ENROLMENT_DAYS_MAX } from './machine-record.js';
+import type { TokenRecord } from './token-record.js';
+
+/** A machine, or a member of a federation. */
+interface Joiner {
+  readonly name: string;
+  readonly keys: unknown;
+}
 
 /** The longest lifetime that `--hours` allows, plus an hour for clock skew. */
 const lifetimeMaxMs = (24 * 7 + 1) * 3_600_000;
@@ -23,7 +29,7 @@ export function hashSecret(secret: string, { site, isNonVoting }: Pick<TokenReco
 
 export function findTokenProblem(
   token: TokenRecord | undefined,
-  { secret, machine }: JoinRequest,
+  { secret, machine }: { readonly secret: string; readonly machine: Joiner },
   nowMs: number,
 ): string | undefined {
   const isKnown =
@@ -41,7 +47,7 @@ export function findTokenProblem(
  * Returns the record after this machine's use. Undefined if the machine has used it before and is retrying after a lost
  * response.
  */
-export function recordTokenUse(token: TokenRecord, machine: JoinRequest['machine']): TokenRecord | undefined {
+export function recordTokenUse(token: TokenRecord, machine: Joiner): TokenRecord | undefined {
   if (token.enrolment) return recordEnrolment(token, machine);
   if (hasUsed(token, machine)) return undefined;
   const { usesLeft, usedBy, usedWith = [] } = token;
@@ -54,7 +60,7 @@ export function recordTokenUse(token: TokenRecord, machine: JoinRequest['machine
 }
 
 /** Uses up the approval, so that a machine that is later removed needs a new one. */
-function recordEnrolment(token: TokenRecord, machine: JoinRequest['machine']): TokenRecord {
+function recordEnrolment(token: TokenRecord, machine: Joiner): TokenRecord {
   const { usesLeft, usedWith = [], enrolment } = token;
   return {
     ...token,
@@ -64,9 +70,9 @@ function recordEnrolment(token: TokenRecord, machine: JoinRequest['machine']): T
   };
 }
 
-export const fingerprintOf = ({ name, keys }: JoinRequest['machine']): string => hashOf(JSON.stringify([name, keys]));
+export const fingerprintOf = ({ name, keys }: Joiner): string => hashOf(JSON.stringify([name, keys]));
 
-const hasUsed = ({ usedWith = [] }: TokenRecord, machine: JoinRequest['machine']): boolean =>
+const hasUsed = ({ usedWith = [] }: TokenRecord, machine: Joiner): boolean =>
   usedWith.includes(fingerprintOf(machine));
 
 export function describeExpiry(untilMs: number, nowMs: number): string {

@@ -1,0 +1,45 @@
+/** Computes a ClusterProfile's status from its agent's heartbeats. It changes only on transitions. Pure. */
+import type { ClusterProfileStatus } from '../../../schemas/federation/cluster-profile.js';
+import { type HubMark, MEMBER_SILENCE_MS, type MemberHeartbeat } from '../../../schemas/messages/member-link.js';
+import { setCondition } from '../../../schemas/meta/conditions.js';
+import type { Condition } from '../../../schemas/meta/object.js';
+
+const HEALTHY = 'ControlPlaneHealthy';
+
+export const markText = ({ storeGeneration, revision }: HubMark): string => `${storeGeneration}.${revision}`;
+
+const condition = (type: string, status: Condition['status'], reason: string, message: string): Condition => ({
+  type,
+  status,
+  reason,
+  message,
+});
+
+const withCondition = (status: ClusterProfileStatus, next: Condition, now: string): ClusterProfileStatus => ({
+  ...status,
+  conditions: setCondition(status.conditions, next, now),
+});
+
+export function silentStatus(status: ClusterProfileStatus, now: string): ClusterProfileStatus {
+  const message = `The agent has sent no heartbeat for ${MEMBER_SILENCE_MS / 1_000} s.`;
+  return withCondition(status, condition(HEALTHY, 'Unknown', 'AgentSilent', message), now);
+}
+
+/** `storeGeneration` is the hub's. A member becomes healthy only when it has reported its Works for that generation. */
+export function reportedStatus(
+  before: ClusterProfileStatus,
+  { apiError, kubernetesVersion, checkedGeneration, differingWorks, accepted }: MemberHeartbeat,
+  storeGeneration: number,
+  now: string,
+): ClusterProfileStatus {
+  const status = kubernetesVersion ? { ...before, version: { kubernetes: kubernetesVersion } } : before;
+  if (apiError !== undefined) return withCondition(status, condition(HEALTHY, 'False', 'APIUnavailable', apiError), now);
+  if (checkedGeneration !== storeGeneration) return status;
+  const connected = condition(HEALTHY, 'True', 'AgentConnected', 'The agent is connected.');
+  const { heldAt: _, differingWorks: __, ...healthy } = withCondition({ ...status, storeGeneration }, connected, now);
+  if (!differingWorks || !accepted)
+    return withCondition(healthy, condition('Synced', 'True', 'Following', 'The member follows the hub.'), now);
+  const message = 'The hub has lost changes that the member has applied. The member accepts no further change.';
+  const held = { ...healthy, heldAt: markText(accepted), differingWorks };
+  return withCondition(held, condition('Synced', 'False', 'HubRestored', message), now);
+}

@@ -1,0 +1,56 @@
+/**
+ * Joins a member's own connection to the hub's bus. The subjects on the hub's side come only from the authenticated
+ * name, so nothing that a member sends can reach, or subscribe to, any others.
+ */
+import type { Ask, Bus, Subscription } from '../../bus/bus.js';
+import type { BusStream } from '../../bus/stream.js';
+import { memberAskSubject, memberHelloSubject, memberStreamSubject, memberUpSubject } from '../../bus/subjects.js';
+import { TooManyRequestsError } from '../../schemas/errors.js';
+
+/** An agent has one heartbeat and one report in flight, and may retry both. */
+const REQUESTS_MAX = 8;
+const BUDGET_MAX_MS = 30_000;
+const HELLO_INTERVAL_MS = 200;
+
+/** Returns a function that stops relaying. `now` is monotonic. */
+export function relayMember(name: string, member: Bus, hub: Bus, now: () => number): () => void {
+  let requests = 0;
+  let greetedMs = Number.NEGATIVE_INFINITY;
+  const askHub = async ({ method, message, budgetMs }: Ask) => {
+    if (requests >= REQUESTS_MAX) throw new TooManyRequestsError('too many requests of this member are in progress');
+    const ask = { id: '', address: `member-link/${name}`, method, message, from: 'system' } as const;
+    requests++;
+    return hub.ask(memberUpSubject(name), { ...ask, budgetMs: Math.min(budgetMs, BUDGET_MAX_MS) }).finally(() => requests--);
+  };
+  const subscriptions: Subscription[] = [
+    member.serve(memberUpSubject(name), askHub),
+    member.subscribe(memberHelloSubject(name), () => {
+      if (now() - greetedMs < HELLO_INTERVAL_MS) return;
+      greetedMs = now();
+      hub.publish(memberHelloSubject(name), {});
+    }),
+    hub.serve(memberAskSubject(name), (ask) => member.ask(memberAskSubject(name), ask)),
+    hub.serveStreams(memberStreamSubject(name), (open, near) => {
+      member.openStream(memberStreamSubject(name), open).then(
+        (far) => Promise.all([copyFrames(near, far), copyFrames(far, near)]),
+        (error: Error) => near.close(error),
+      );
+    }),
+  ];
+  return () => {
+    for (const subscription of subscriptions) subscription.unsubscribe();
+  };
+}
+
+/** Never rejects. */
+async function copyFrames(from: BusStream, to: BusStream): Promise<void> {
+  try {
+    for await (const { channel, data } of from.frames) {
+      if (data.length === 0) to.end(channel);
+      else await to.write(channel, data);
+    }
+    to.close(await from.closed);
+  } catch {
+    // `to` is closed. The other direction passes on its remaining frames, and then closes `from`.
+  }
+}

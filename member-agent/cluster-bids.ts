@@ -1,0 +1,69 @@
+/** Answers the hub's calls for bids: a server-side dry run, then the scheduler's filters over the watched cluster. */
+import { MemberBidder } from '../actors/scheduler/members/member-bidder.js';
+import type { MemberState } from '../actors/scheduler/members/member-capacity.js';
+import { loadOnce } from '../actors/node-links/feeds/follow-type.js';
+import type { Clock } from '../runtime/process/clock.js';
+import type { Random } from '../runtime/process/random.js';
+import type { CallForClusterBids, ClusterAward, ClusterBid } from '../schemas/federation/bid.js';
+import type { KubeObject, ObjectKey } from '../schemas/meta/object.js';
+import type { MemberApi } from './member-api.js';
+import { isRejection, messageOf } from './work-status.js';
+
+export class ClusterBids {
+  readonly #bidder: MemberBidder;
+  readonly #nodes = this.#watch('Node');
+  readonly #pods = this.#watch('Pod');
+  readonly #quotas = this.#watch('ResourceQuota');
+
+  constructor(
+    private readonly api: MemberApi,
+    private readonly signal: AbortSignal,
+    clock: Clock,
+    random: Random,
+  ) {
+    this.#bidder = new MemberBidder(clock, random);
+  }
+
+  /** Rejects if the member cannot tell, which the hub treats as no answer rather than as no capacity. */
+  async bid(call: CallForClusterBids): Promise<ClusterBid> {
+    const [found, rejection, nodes, pods, quotas] = await Promise.all([
+      this.api.get(call.manifest),
+      this.#tryOut(call),
+      this.#nodes(),
+      this.#pods(),
+      this.#quotas(),
+    ]);
+    const exists = found !== undefined;
+    if (rejection !== undefined) return { fits: 0, reason: rejection, exists };
+    const state = { nodes: [...nodes.values()], pods: [...pods.values()], quotas: [...quotas.values()] };
+    return { ...this.#bidder.bid(call, state as MemberState), exists };
+  }
+
+  award(award: ClusterAward): void {
+    this.#bidder.award(award);
+  }
+
+  /** Returns why the member would reject the manifest. */
+  async #tryOut({ manifest }: CallForClusterBids): Promise<string | undefined> {
+    try {
+      await this.api.apply(manifest, { dryRun: true });
+    } catch (error) {
+      if (isRejection(error)) return messageOf(error);
+      // The namespace arrives together with the workload.
+      if ((error as { code?: unknown }).code !== 404) throw error;
+    }
+    return undefined;
+  }
+
+  #watch(kind: string): () => Promise<ReadonlyMap<ObjectKey, KubeObject>> {
+    return loadOnce(async () => {
+      const objects = new Map<ObjectKey, KubeObject>();
+      const keep = (key: ObjectKey, object: KubeObject | undefined) => {
+        if (object) objects.set(key, { ...object, metadata: { ...object.metadata, managedFields: undefined } });
+        else objects.delete(key);
+      };
+      await this.api.watch({ apiVersion: 'v1', kind }, keep, this.signal);
+      return objects;
+    });
+  }
+}

@@ -1,0 +1,128 @@
+/** Brings one object of a Work to its manifest, or removes it. It touches only objects that belong to the Work. */
+import { createHash } from 'node:crypto';
+import type { Clock } from '../runtime/process/clock.js';
+import { backOffMs } from '../schemas/back-off.js';
+import { StatusError } from '../schemas/errors.js';
+import { MANAGED_LABEL, type Manifest, WORK_ANNOTATION } from '../schemas/federation/work.js';
+import type { WorkItem } from '../schemas/messages/member-link.js';
+import type { KubeObject } from '../schemas/meta/object.js';
+import type { MemberApi } from './member-api.js';
+
+/** A write without a response may still take effect until the API server's request timeout. */
+const IN_FLIGHT_MS = 60_000;
+/** Repairs slow down while something in the member keeps undoing them. */
+const REPAIR_FIRST_MS = 100;
+const REPAIR_MAX_MS = 30_000;
+
+export interface ManagedObjectDependencies {
+  readonly api: MemberApi;
+  readonly clock: Clock;
+  /** Whether the agent has this Work. */
+  readonly isLive: (work: string) => boolean;
+}
+
+export interface ObjectOutcome {
+  /** The object, if it exists and belongs to the Work. */
+  readonly object?: KubeObject | undefined;
+  readonly error?: Error;
+  /** The work is not finished, and should be resumed after this time. */
+  readonly againMs?: number;
+}
+
+export const ownerOf = (object: KubeObject | undefined): string | undefined =>
+  object?.metadata.annotations?.[WORK_ANNOTATION];
+
+/** Covers everything that a manifest can set. */
+function fingerprintOf({ status: _, metadata, ...rest }: KubeObject): string {
+  const { uid, labels, annotations, finalizers, ownerReferences } = metadata;
+  const text = JSON.stringify([uid, labels, annotations, finalizers, ownerReferences, rest]);
+  return createHash('sha256').update(text).digest('base64');
+}
+
+export class ManagedObject {
+  #applied: { readonly digest: string; readonly uid: string; readonly fingerprint: string } | undefined;
+  #repairs = 0;
+  #repairedMs = Number.NEGATIVE_INFINITY;
+  #uncertainUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    private readonly work: string,
+    private readonly deps: ManagedObjectDependencies,
+  ) {}
+
+  /** `digest` identifies the version of the Work. Never rejects. */
+  async apply(manifest: Manifest, found: KubeObject | undefined, spec: WorkItem['spec'], digest: string): Promise<ObjectOutcome> {
+    const { api, clock } = this.deps;
+    const conflict = found && this.#findConflict(found, spec.adopt === true);
+    if (conflict) return { error: conflict };
+    const own = found && this.#owns(found) ? found : undefined;
+    const isRepair = this.#applied?.digest === digest;
+    const fingerprint = found && fingerprintOf(found);
+    if (isRepair && fingerprint === this.#applied?.fingerprint) return { object: found };
+    const waitMs = isRepair ? this.#repairDelayMs() : 0;
+    if (waitMs > 0) return { object: own, againMs: waitMs };
+    try {
+      const object = await api.apply(this.#marked(manifest, found, spec));
+      this.#applied = { digest, uid: object.metadata.uid, fingerprint: fingerprintOf(object) };
+      if (isRepair && fingerprint !== this.#applied.fingerprint) {
+        this.#repairs++;
+        this.#repairedMs = clock.monotonic();
+      }
+      return { object };
+    } catch (error) {
+      const isRejected = error instanceof StatusError && error.code < 500;
+      if (!isRejected) this.#uncertainUntilMs = clock.monotonic() + IN_FLIGHT_MS;
+      return { object: own, error: error as Error };
+    }
+  }
+
+  /** The object is gone if the outcome is empty. Never rejects. */
+  async delete(found: KubeObject | undefined): Promise<ObjectOutcome> {
+    const waitMs = this.#uncertainUntilMs - this.deps.clock.monotonic();
+    if (!found || !this.#owns(found)) return waitMs > 0 ? { againMs: waitMs } : {};
+    try {
+      if (!found.metadata.deletionTimestamp) await this.deps.api.delete(found, found.metadata.uid);
+      return { object: found, againMs: REPAIR_MAX_MS };
+    } catch (error) {
+      return { object: found, error: error as Error };
+    }
+  }
+
+  /** The UID covers an object whose annotation was removed. */
+  #owns(object: KubeObject): boolean {
+    const owner = ownerOf(object);
+    return owner === undefined ? object.metadata.uid === this.#applied?.uid : owner === this.work;
+  }
+
+  #findConflict(found: KubeObject, mayAdopt: boolean): StatusError | undefined {
+    const about = `${found.kind} ${found.metadata.name}`;
+    const owner = ownerOf(found);
+    if (found.metadata.deletionTimestamp) return new StatusError(409, 'Conflict', `${about} is being deleted`);
+    if (this.#owns(found)) return undefined;
+    if (owner !== undefined && this.deps.isLive(owner))
+      return new StatusError(409, 'AlreadyExists', `${about} belongs to the Work ${owner}`);
+    if (mayAdopt) return undefined;
+    return new StatusError(409, 'AlreadyExists', `${about} already exists in the member: delete it there, or adopt it`);
+  }
+
+  #repairDelayMs(): number {
+    const sinceMs = this.deps.clock.monotonic() - this.#repairedMs;
+    if (sinceMs > 2 * REPAIR_MAX_MS) this.#repairs = 0;
+    return backOffMs(this.#repairs, REPAIR_FIRST_MS, REPAIR_MAX_MS) - sinceMs;
+  }
+
+  #marked(manifest: Manifest, found: KubeObject | undefined, { memberOwnsReplicas }: WorkItem['spec']): Manifest {
+    const { labels, annotations } = manifest.metadata;
+    const metadata = {
+      ...manifest.metadata,
+      ...(found && { uid: found.metadata.uid }),
+      labels: { ...labels, [MANAGED_LABEL]: 'true' },
+      annotations: { ...annotations, [WORK_ANNOTATION]: this.work },
+    };
+    const replicas: unknown = memberOwnsReplicas ? found?.spec?.replicas : undefined;
+    if (!found || replicas === undefined) return { ...manifest, metadata };
+    // Leaving the field out would reset it while the agent is its only owner.
+    const { resourceVersion } = found.metadata;
+    return { ...manifest, metadata: { ...metadata, resourceVersion }, spec: { ...(manifest['spec'] as object), replicas } };
+  }
+}
