@@ -23,6 +23,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'run',
     'reset',
   ],
+  'Multi-cluster commands:': ['federation'],
   'Backup and recovery commands:': ['backup', 'restore', 'store'],
   'Security commands:': ['doctor', 'user', 'access', 'certs'],
   'Troubleshooting commands:': ['explain-placement', 'monitoring', 'network', 'edge', 'actors', 'chaos'],

@@ -13,6 +13,7 @@ import { addChaos } from './commands/chaos/chaos-commands.js';
 import { addDashboard } from './commands/dashboard/dashboard-command.js';
 import { addDoctor } from './commands/doctor/doctor-command.js';
 import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
+import { addFederation } from './commands/federation/federation-command.js';
 import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
 import { addFailoverManager } from './commands/fleet/failover-manager-command.js';
 import { addHelm } from './commands/helm/helm-command.js';
@@ -92,6 +93,7 @@ function commandsFor(word: string): Command {
   addCerts(program);
   addFleet(program);
   addSites(program);
+  addFederation(program);
   addMonitoring(program);
   addDashboard(program);
   addClient(program);

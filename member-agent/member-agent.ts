@@ -111,7 +111,7 @@ export class MemberAgent implements MemberDownProtocol {
   async #checkApi(): Promise<void> {
     const before = this.#health;
     try {
-      await (this.#loaded ? this.#store.check() : this.#load());
+      await (this.#loaded ? this.#store.readMark() : this.#load());
       this.#health = { kubernetesVersion: before.kubernetesVersion ?? (await this.deps.api.version()) };
     } catch (error) {
       this.#health = { apiError: messageOf(error) };

@@ -4,6 +4,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { AGENT_NAMESPACE } from '../schemas/federation/membership.js';
 import type { MemberObject } from '../schemas/federation/work.js';
 import type { HubMark } from '../schemas/messages/member-link.js';
+import type { KubeObject } from '../schemas/meta/object.js';
 import type { MemberApi, ObjectRef } from './member-api.js';
 
 const LABEL = 'troupe.dev/agent-state';
@@ -30,28 +31,29 @@ const secretNameOf = (work: string): string => `work-${createHash('sha256').upda
 
 const pack = (value: object): Buffer => gzipSync(JSON.stringify(value));
 
+function unpack({ metadata, data }: KubeObject): unknown {
+  try {
+    return JSON.parse(gunzipSync(Buffer.from(data.state, 'base64')).toString());
+  } catch {
+    throw new Error(`the Secret ${AGENT_NAMESPACE}/${metadata.name} is damaged: delete it`);
+  }
+}
+
 export class WorkStore {
   constructor(private readonly api: MemberApi) {}
 
   /** Rejects if a Secret is damaged, because an agent that has lost its mark would obey a restored hub. */
   async load(): Promise<{ mark: HubMark | undefined; works: SavedWork[] }> {
     const secrets = await this.api.list({ apiVersion: 'v1', kind: 'Secret', namespace: AGENT_NAMESPACE, label: LABEL });
-    const states = new Map<string, unknown>();
-    for (const { metadata, data } of secrets) {
-      try {
-        states.set(metadata.name, JSON.parse(gunzipSync(Buffer.from(data.state, 'base64')).toString()));
-      } catch {
-        throw new Error(`the Secret ${AGENT_NAMESPACE}/${metadata.name} is damaged: delete it`);
-      }
-    }
+    const states = new Map(secrets.map((secret) => [secret.metadata.name, unpack(secret)]));
     const mark = states.get(MARK_NAME) as HubMark | undefined;
     states.delete(MARK_NAME);
     return { mark, works: [...states.values()] as SavedWork[] };
   }
 
-  /** Rejects unless the agent can read from its cluster. */
-  async check(): Promise<void> {
-    await this.api.get(refOf(MARK_NAME));
+  async readMark(): Promise<HubMark | undefined> {
+    const secret = await this.api.get(refOf(MARK_NAME));
+    return secret && (unpack(secret) as HubMark);
   }
 
   saveMark(mark: HubMark): Promise<void> {

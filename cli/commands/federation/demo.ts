@@ -1,0 +1,112 @@
+/** `troupe federation demo`: runs a hub and three members as child processes, with an application across them. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
+import { commandLine, shellWord } from '../../../server/process/command-line.js';
+import { Progress } from '../../../server/process/progress.js';
+import { onStopSignal } from '../../../server/process/stop-signals.js';
+import { demoDeployment, demoObjects, REGIONS } from './demo-objects.js';
+import { joinFederation } from './join.js';
+import { withCluster } from './open-cluster.js';
+import { readReport } from './status.js';
+import { statusLines } from './status-view.js';
+import { createToken } from './token.js';
+
+const ROLLOUT_MS = 120_000;
+const POLL_MS = 250;
+
+class DemoClusters {
+  readonly processes = new Map<string, ChildProcess>();
+  #stopped: Promise<void> | undefined;
+
+  constructor(readonly directory: string) {}
+
+  kubeconfig(name: string): string {
+    return path.join(this.directory, name, 'admin.kubeconfig');
+  }
+
+  get isStopping(): boolean {
+    return this.#stopped !== undefined;
+  }
+
+  start(name: string): Promise<void> {
+    const flags = ['--data', path.join(this.directory, name), '--api', '127.0.0.1:0', '--runtime', 'simulated', '--nodes', '2'];
+    const child = spawn(process.execPath, [...process.execArgv, process.argv[1]!, 'up', ...flags, '--no-dashboard'], {
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    });
+    this.processes.set(name, child);
+    let output = '';
+    child.stderr!.on('data', (chunk) => (output = (output + chunk).slice(-1_000)));
+    return new Promise((resolve, reject) => {
+      child.once('message', () => resolve()).once('error', reject);
+      child.once('close', () => reject(new Error(`failed to start the cluster ${name}: ${output.trim().split('\n').at(-1)}`)));
+    });
+  }
+
+  /** Idempotent. */
+  stop(): Promise<void> {
+    return (this.#stopped ??= this.#stop());
+  }
+
+  async #stop(): Promise<void> {
+    const running = [...this.processes.values()].filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
+    // The clusters have no containers and their data is deleted, and one may have been paused.
+    await Promise.all(running.map((child) => child.kill('SIGKILL') && once(child, 'exit')));
+    await rm(this.directory, { recursive: true, force: true });
+  }
+}
+
+async function deploy(api: HttpMemberApi): Promise<void> {
+  for (const object of demoObjects) await api.apply(object);
+  for (const endMs = performance.now() + ROLLOUT_MS; performance.now() < endMs; await pause(POLL_MS)) {
+    const deployment = await api.get(demoDeployment);
+    if (deployment?.['status']?.availableReplicas === demoDeployment.spec.replicas) return;
+  }
+  throw new Error("the demo's Deployment did not become available");
+}
+
+async function setUp(clusters: DemoClusters, progress: Progress): Promise<void> {
+  const hub = { kubeconfig: clusters.kubeconfig('hub') };
+  await progress.step('Starting a hub and three clusters', () => Promise.all(['hub', ...REGIONS].map((name) => clusters.start(name))));
+  const join = async (name: string) => {
+    const { token } = await createToken({ ...hub, name, label: [`region=${name}`], hours: 1 });
+    await joinFederation(token, { kubeconfig: clusters.kubeconfig(name), clusterRole: 'cluster-admin' }, { print() {} });
+  };
+  await progress.step('Joining them to the hub', () => Promise.all(REGIONS.map(join)));
+  await progress.step('Dividing a Deployment among them', () => withCluster(hub, deploy));
+  const status = statusLines((await withCluster(hub, readReport))!, Date.now());
+  const { pid } = clusters.processes.get(REGIONS[0]!)!;
+  process.stdout.write(`
+${status.join('\n')}
+
+Try it in another terminal:
+
+  export KUBECONFIG=${shellWord(hub.kubeconfig)}
+  ${commandLine('k', ['get', 'pods', '-n', 'shop'])}
+  ${commandLine('k', ['scale', 'deployment/web', '--replicas', '12', '-n', 'shop'])}
+  kill -STOP ${pid}   # loses ${REGIONS[0]}, whose replicas fail over; kill -CONT ${pid} brings it back
+  ${commandLine('federation', ['status'])}
+
+Ctrl-C stops the demo and deletes its data.
+`);
+}
+
+export async function runDemo(): Promise<void> {
+  const clusters = new DemoClusters(await mkdtemp(path.join(tmpdir(), 'troupe-federation-')));
+  const stop = () => clusters.stop().then(() => process.exit(0));
+  onStopSignal(stop);
+  process.once('SIGHUP', stop);
+  try {
+    await setUp(clusters, new Progress());
+    await once(clusters.processes.get('hub')!, 'exit');
+    throw new Error("the demo's hub has stopped");
+  } catch (error) {
+    const isWanted = clusters.isStopping;
+    await clusters.stop();
+    if (!isWanted) throw error;
+  }
+}

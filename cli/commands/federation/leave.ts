@@ -1,0 +1,43 @@
+/** `troupe federation leave`: revokes the member at its hub and removes the agent. Workloads keep running. */
+import { proxyVariablesOf } from '../../../bus/nats/https-proxy.js';
+import type { ConnectOptions } from '../../../client/cluster-client.js';
+import { requestLeave } from '../../../member-agent/transport/hub-client.js';
+import { StatusError } from '../../../schemas/errors.js';
+import { type Membership, membershipIn, membershipRef } from '../../../schemas/federation/membership.js';
+import { commandLine } from '../../../server/process/command-line.js';
+import { Progress } from '../../../server/process/progress.js';
+import { printable } from '../../output/printable.js';
+import { agentNamespace, clusterObjects } from './agent-objects.js';
+import { withCluster } from './open-cluster.js';
+
+/** Returns why the hub may still list the member. */
+async function tellHub(membership: Membership): Promise<string | undefined> {
+  let problem: string | undefined;
+  for (const place of membership.places) {
+    try {
+      await requestLeave({ place, proxy: proxyVariablesOf(process.env) }, membership);
+      return undefined;
+    } catch (error) {
+      if (error instanceof StatusError && error.code === 401) return undefined; // Already revoked or replaced.
+      problem = `${place}: ${printable((error as Error).message)}`;
+    }
+  }
+  return problem;
+}
+
+export function leaveFederation(options: ConnectOptions): Promise<void> {
+  const progress = new Progress();
+  return withCluster(options, async (api, url) => {
+    const namespace = await api.get(agentNamespace);
+    if (!namespace) throw new Error(`the cluster at ${url} is not a member of a federation`);
+    const membership = membershipIn(await api.get(membershipRef));
+    if (membership) progress.print(`Leaving the hub at ${membership.places.join(', ')} …`);
+    const problem = membership && (await tellHub(membership));
+    await api.delete(membershipRef);
+    for (const object of clusterObjects('any')) await api.delete(object);
+    if (!namespace.metadata.deletionTimestamp) await api.delete(agentNamespace);
+    progress.print('The cluster has left the federation. Its workloads keep running.');
+    if (problem)
+      progress.print(`The hub was not reached (${problem}). Run \`${commandLine('federation', ['remove', membership.name])}\` there.`);
+  });
+}
