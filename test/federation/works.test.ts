@@ -118,6 +118,9 @@ test('only a Delete tombstone deletes, and it is confirmed only when the pods ar
   await eu.reported('web', 'Deleted');
   await eu.reported('orphan', 'Deleted');
   t.is(eu.api.all('ConfigMap').length, 2);
+  for (const orphan of eu.api.all('ConfigMap')) eu.api.remove(orphan);
+  await hub.wait(30_000);
+  t.deepEqual(eu.api.all('ConfigMap'), [], 'orphans are no longer repaired');
 });
 
 test('a rejection is False, any other error is Unknown, and both are retried', async (t) => {

@@ -16,12 +16,14 @@ import {
   membershipRef,
   recordData,
   recordIn,
+  tokenSecretOf,
 } from '../../../schemas/federation/membership.js';
 import { type JoinToken, parseJoinToken } from '../../../schemas/fleet/join-token.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { printable } from '../../output/printable.js';
 import { agentNamespace, clusterObjects, namespacedObjects } from './agent-objects.js';
+import { removeAgentNamespace } from './leave.js';
 import { isTroupe } from './members.js';
 import { withCluster } from './open-cluster.js';
 
@@ -49,13 +51,13 @@ async function findHub({ places, authority }: JoinToken): Promise<{ route: HubRo
   throw new Error(`failed to reach the hub (${problems.join('; ')}): check its firewall, or create a token with another --address`);
 }
 
-/** Fails before the token is used if the user may not install the agent. Returns the key of an interrupted attempt. */
-async function checkMember(api: HttpMemberApi, { clusterRole }: JoinOptions): Promise<string | undefined> {
+/** Fails before the token is used if the user may not install the agent. `earlierSeed` is an interrupted attempt's. */
+async function checkMember(api: HttpMemberApi, { isReplacing }: JoinToken, { clusterRole }: JoinOptions) {
   if ((await api.get(agentNamespace))?.metadata.deletionTimestamp)
     throw new Error(`the namespace ${AGENT_NAMESPACE} is still being deleted: try again shortly`);
   const secret = await api.get(membershipRef);
   const known = membershipIn(secret);
-  if (known)
+  if (known && !isReplacing)
     throw new Error(
       `this cluster is already the member ${known.name} of the hub at ${known.places[0]}: run \`${commandLine('federation', ['leave'])}\` first`,
     );
@@ -65,21 +67,23 @@ async function checkMember(api: HttpMemberApi, { clusterRole }: JoinOptions): Pr
   // The binding of the agent's own role cannot be tried before that role exists.
   const objects = clusterObjects(clusterRole).filter(({ kind, metadata }) => kind === role.kind || metadata.name !== AGENT_NAME);
   for (const object of [agentNamespace, ...objects]) await api.apply(object, { dryRun: true });
-  return recordIn<Membership>(secret)?.seed;
+  return { known, earlierSeed: recordIn<{ nextSeed: string }>(secret)?.nextSeed };
 }
 
 /** Resolves with whether an agent will run without further steps. Repeating it with the same token is safe. */
 async function enrol(api: HttpMemberApi, token: JoinToken, options: JoinOptions) {
-  const earlierSeed = await checkMember(api, options);
+  if (await api.get({ ...membershipRef, metadata: tokenSecretOf(token.id) }))
+    throw new Error("this cluster is the hub itself: select the member's kubeconfig with --kubeconfig");
+  const { known, earlierSeed } = await checkMember(api, token, options);
   const isBuiltIn = !options.externalAgent && options.image === undefined && (await isTroupe(api));
   const { route, caPem } = await findHub(token);
   const { seed, publicKey } = earlierSeed ? parseUserSeed(earlierSeed) : newUserKey();
   await api.apply(agentNamespace);
-  await api.apply({ ...membershipRef, data: recordData({ seed }) });
+  await api.apply({ ...membershipRef, data: recordData({ ...known, nextSeed: seed }) });
   const wanted = { id: token.id, secret: token.secret, name: options.name, publicKey };
   const joined = await requestMembership(route, caPem, wanted).catch(async (error: Error) => {
     const code = error instanceof StatusError ? error.code : 500;
-    if (code < 500 && !earlierSeed) await api.delete(code === 403 ? agentNamespace : membershipRef);
+    if (code < 500 && !earlierSeed && !known) await removeAgentNamespace(api);
     const hint = code === 403 ? `. Run \`${commandLine('federation', ['token'])}\` on the hub for a new one` : '';
     throw new Error(`failed to join the hub at ${route.place}: ${printable(error.message)}${hint}`);
   });

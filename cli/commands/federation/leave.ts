@@ -1,6 +1,8 @@
 /** `troupe federation leave`: revokes the member at its hub and removes the agent. Workloads keep running. */
+import { setTimeout as pause } from 'node:timers/promises';
 import { proxyVariablesOf } from '../../../bus/nats/https-proxy.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
+import type { MemberApi } from '../../../member-agent/member-api.js';
 import { requestLeave } from '../../../member-agent/transport/hub-client.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { type Membership, membershipIn, membershipRef } from '../../../schemas/federation/membership.js';
@@ -9,6 +11,9 @@ import { Progress } from '../../../server/process/progress.js';
 import { printable } from '../../output/printable.js';
 import { agentNamespace, clusterObjects } from './agent-objects.js';
 import { withCluster } from './open-cluster.js';
+
+const REMOVAL_MS = 30_000;
+const POLL_MS = 200;
 
 /** Returns why the hub may still list the member. */
 async function tellHub(membership: Membership): Promise<string | undefined> {
@@ -25,17 +30,23 @@ async function tellHub(membership: Membership): Promise<string | undefined> {
   return problem;
 }
 
+/** Waits a while for it to be gone, so that the cluster can join again at once. */
+export async function removeAgentNamespace(api: MemberApi): Promise<void> {
+  if (!(await api.get(agentNamespace))?.metadata.deletionTimestamp) await api.delete(agentNamespace);
+  const endMs = performance.now() + REMOVAL_MS;
+  while (performance.now() < endMs && (await api.get(agentNamespace))) await pause(POLL_MS);
+}
+
 export function leaveFederation(options: ConnectOptions): Promise<void> {
   const progress = new Progress();
   return withCluster(options, async (api, url) => {
-    const namespace = await api.get(agentNamespace);
-    if (!namespace) throw new Error(`the cluster at ${url} is not a member of a federation`);
+    if (!(await api.get(agentNamespace))) throw new Error(`the cluster at ${url} is not a member of a federation`);
     const membership = membershipIn(await api.get(membershipRef));
     if (membership) progress.print(`Leaving the hub at ${membership.places.join(', ')} …`);
     const problem = membership && (await tellHub(membership));
     await api.delete(membershipRef);
     for (const object of clusterObjects('any')) await api.delete(object);
-    if (!namespace.metadata.deletionTimestamp) await api.delete(agentNamespace);
+    await removeAgentNamespace(api);
     progress.print('The cluster has left the federation. Its workloads keep running.');
     if (problem)
       progress.print(`The hub was not reached (${problem}). Run \`${commandLine('federation', ['remove', membership.name])}\` there.`);
