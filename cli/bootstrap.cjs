@@ -25,6 +25,7 @@ const bundled = [
   'compose',
   'fleet',
   'gateway',
+  'member-agent',
   'networking',
   'node-agent',
   'runtime',

@@ -75,6 +75,7 @@ import { VolumeBindingController } from './storage/volume-binding-controller.js'
 import type { SinkLookup } from '../../runtime/log-sinks/sink-lookup.js';
 import { LogSinkController } from './log-sinks/log-sink-controller.js';
 import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
+import { MemberAgentController, type RunMemberAgent } from './membership/member-agent-controller.js';
 import { HelmController } from './helm/helm-controller.js';
 import { FederationController, type FederationPorts } from './federation/federation-controller.js';
 import { OutsideFederation } from './namespaces/outside-federation.js';
@@ -118,6 +119,8 @@ export interface ControllerRegistryDependencies {
   readonly logSinks?: SinkLookup;
   /** Without it, HelmCharts and HelmRollbacks are ignored. */
   readonly helm?: OpenHelmSession | undefined;
+  /** Without it, the cluster needs an external agent to be a member of a federation. */
+  readonly memberAgent?: RunMemberAgent | undefined;
   /** Without it, the objects of federated namespaces are sent to no member. */
   readonly federation?: FederationPorts;
 }
@@ -198,6 +201,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
       ...(helm ? [new HelmController({ kinds, guards: namespaceGuards, openSession: helm })] : []),
       ...(dependencies.federation ? [new FederationController({ ...dependencies.federation, kinds })] : []),
+      ...(dependencies.memberAgent ? [new MemberAgentController(dependencies.memberAgent)] : []),
     ]),
   ];
 }

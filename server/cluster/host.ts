@@ -25,6 +25,7 @@ import { parseServiceRangeFlag, ensureServiceRange } from '../control-plane/serv
 import { loadSchedulerConfiguration, type SchedulingOptions } from '../control-plane/scheduler-config.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../flags/balancer-pool-flag.js';
 import type { HelmFlag } from '../flags/helm-flag.js';
+import { builtInAgent } from '../federation/built-in-agent.js';
 import { lazyHelm } from '../helm/lazy-helm.js';
 import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../flags/node-grace-flag.js';
@@ -166,6 +167,7 @@ export async function startHostProcess(
     nodeGraceMs,
     imagePullsMax: options.maxConcurrentImagePulls,
     helm: lazyHelm({ helm: options.helm, dataDirectory: context.dataDirectory, api, tokens }),
+    memberAgent: builtInAgent(context, api, tokens),
   });
   const changed = (next: ClusterCertificates) => {
     ({ ca } = next);

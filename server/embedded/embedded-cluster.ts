@@ -54,6 +54,7 @@ import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
 import type { HelmFlag } from '../flags/helm-flag.js';
+import { builtInAgent } from '../federation/built-in-agent.js';
 import { lazyHelm } from '../helm/lazy-helm.js';
 import { loadTracing } from '../process/tracing.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
@@ -176,6 +177,7 @@ async function startComponents(
     nodeGraceMs: options.nodeGraceMs,
     imagePullsMax: options.imagePullsMax,
     helm: lazyHelm({ helm: options.helm, dataDirectory: context.dataDirectory, api, tokens }),
+    memberAgent: builtInAgent(context, api, tokens),
     serviceRange,
   };
   await controlPlane.run(container.resolve(ClusterActors).definitions(facts), []);

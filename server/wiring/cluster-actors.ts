@@ -6,6 +6,7 @@ import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
 import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
+import type { RunMemberAgent } from '../../actors/controllers/membership/member-agent-controller.js';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
@@ -41,6 +42,7 @@ export interface ClusterFacts {
   readonly nodeGraceMs?: number | undefined;
   readonly imagePullsMax?: number | undefined;
   readonly helm?: OpenHelmSession | undefined;
+  readonly memberAgent?: RunMemberAgent | undefined;
   /**
    * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they
    * run. Absent for a store that cannot lose commits.

@@ -10,6 +10,7 @@ import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { callMonitoring } from '../../runtime/metrics/monitoring-call.js';
+import { memberBidsOn } from '../../runtime/reconcile/ask-member.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import { NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
@@ -18,7 +19,6 @@ import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
-import { linkBids } from './link-bids.js';
 import type { ClusterFacts } from './cluster-actors.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
 
@@ -78,8 +78,9 @@ export class ClusterControllers {
       nodeGraceMs,
       imagePullsMax: facts.imagePullsMax,
       helm: facts.helm,
+      memberAgent: facts.memberAgent,
       federation: {
-        bids: linkBids(this.directory),
+        bids: memberBidsOn(bus),
         storeGenerationOf: async (type) => (await caches.of(type)).storeGeneration,
       },
       namespaceGuards: new StoreNamespaceGuards(this.ports.store),
