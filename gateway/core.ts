@@ -155,7 +155,8 @@ export class ApiServer implements RequestHandler {
     const { federation } = this.deps;
     if (federation?.isOfMembers(path)) return federation.handle(request, path);
     const member = proxiedMemberOf(path);
-    if (federation && member !== undefined) return federation.proxy(member, request, await this.#remoteUserOf(request, visit));
+    if (federation && member !== undefined)
+      return federation.proxy(member, request, await this.#remoteUserOf(request, visit));
     const route = findQueryRoute(request.method, path);
     const run = route && queryRoutes[route];
     if (run) {

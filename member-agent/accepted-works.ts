@@ -131,7 +131,8 @@ export class AcceptedWorks {
     const changes = new Map<string, AcceptedWork | undefined>();
     for (const name of this.#differing) {
       const [text, own] = [this.#feed.items.get(name), this.#works.get(name)];
-      const work = text === undefined ? undefined : { text, digest: text === own?.text ? own.digest : digestOfWork(text) };
+      const work =
+        text === undefined ? undefined : { text, digest: text === own?.text ? own.digest : digestOfWork(text) };
       if (work?.digest !== own?.digest) changes.set(name, work);
       else {
         this.#differing.delete(name);

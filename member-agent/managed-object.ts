@@ -51,7 +51,12 @@ export class ManagedObject {
   ) {}
 
   /** `digest` identifies the version of the Work. Never rejects. */
-  async apply(manifest: Manifest, found: KubeObject | undefined, spec: WorkItem['spec'], digest: string): Promise<ObjectOutcome> {
+  async apply(
+    manifest: Manifest,
+    found: KubeObject | undefined,
+    spec: WorkItem['spec'],
+    digest: string,
+  ): Promise<ObjectOutcome> {
     const { api, clock } = this.deps;
     const conflict = found && this.#findConflict(found, spec.adopt === true);
     if (conflict) return { error: conflict };
@@ -123,6 +128,10 @@ export class ManagedObject {
     if (!found || replicas === undefined) return { ...manifest, metadata };
     // Leaving the field out would reset it while the agent is its only owner.
     const { resourceVersion } = found.metadata;
-    return { ...manifest, metadata: { ...metadata, resourceVersion }, spec: { ...(manifest['spec'] as object), replicas } };
+    return {
+      ...manifest,
+      metadata: { ...metadata, resourceVersion },
+      spec: { ...(manifest['spec'] as object), replicas },
+    };
   }
 }

@@ -46,7 +46,14 @@ function askHub<M extends keyof MemberUpProtocol>(
   method: M,
   message: Parameters<MemberUpProtocol[M]>[0],
 ): ReturnType<MemberUpProtocol[M]> {
-  const ask = { id: '', address: `member-link/${name}`, method, message, budgetMs: REQUEST_MS, from: 'system' } as const;
+  const ask = {
+    id: '',
+    address: `member-link/${name}`,
+    method,
+    message,
+    budgetMs: REQUEST_MS,
+    from: 'system',
+  } as const;
   return bus.ask(memberUpSubject(name), ask) as ReturnType<MemberUpProtocol[M]>;
 }
 
@@ -100,7 +107,8 @@ export class MemberAgent implements MemberDownProtocol {
   }
 
   async bid(call: CallForClusterBids): ReturnType<MemberDownProtocol['bid']> {
-    if (!this.#loaded || this.#loaded.works.held) throw new ServiceUnavailableError('the member does not follow the hub');
+    if (!this.#loaded || this.#loaded.works.held)
+      throw new ServiceUnavailableError('the member does not follow the hub');
     return this.#bids.bid(call);
   }
 
@@ -115,7 +123,8 @@ export class MemberAgent implements MemberDownProtocol {
       this.#health = { kubernetesVersion: before.kubernetesVersion ?? (await this.deps.api.version()) };
     } catch (error) {
       this.#health = { apiError: messageOf(error) };
-      if (before.apiError === undefined) this.deps.logger.warn({ error: messageOf(error) }, "failed to use the member's API");
+      if (before.apiError === undefined)
+        this.deps.logger.warn({ error: messageOf(error) }, "failed to use the member's API");
     }
     if (before.kubernetesVersion !== this.#health.kubernetesVersion) this.#heartbeatSoon();
     this.#after('check', MEMBER_HEARTBEAT_MS, () => this.#checkApi());
@@ -129,7 +138,8 @@ export class MemberAgent implements MemberDownProtocol {
       onChange: (name) => applier.reconcile(name),
       onStale: () => this.#heartbeatSoon(),
       onChecked: () => {
-        if (works.held) this.deps.logger.warn({ works: works.held.size }, 'the hub has lost changes; ignoring its Works');
+        if (works.held)
+          this.deps.logger.warn({ works: works.held.size }, 'the hub has lost changes; ignoring its Works');
         this.#reporter.resendAll();
       },
     });

@@ -68,7 +68,8 @@ export class ObjectWatches {
 
   #handlePod(key: ObjectKey, pod: Pod | undefined): void {
     const before = this.#stuck.get(key);
-    const after = pod && isUnschedulable(pod) ? { namespace: pod.metadata.namespace, labels: pod.metadata.labels } : undefined;
+    const after =
+      pod && isUnschedulable(pod) ? { namespace: pod.metadata.namespace, labels: pod.metadata.labels } : undefined;
     if (after) this.#stuck.set(key, after);
     else if (!this.#stuck.delete(key)) return;
     for (const [work, selection] of this.#selections)

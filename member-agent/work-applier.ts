@@ -50,7 +50,8 @@ interface WorkState {
   lastSeen?: MemberObject;
 }
 
-const idOf = ({ apiVersion, kind, metadata }: Manifest) => [apiVersion, kind, metadata.namespace, metadata.name].join(' ');
+const idOf = ({ apiVersion, kind, metadata }: Manifest) =>
+  [apiVersion, kind, metadata.namespace, metadata.name].join(' ');
 
 /** Otherwise a Work could reach the agent's key, or its permission to impersonate any user. */
 const isAgentsOwn = ({ kind, metadata }: Manifest) =>
@@ -102,7 +103,8 @@ export class WorkApplier {
       await (work ? this.#reconcile(name, work, state) : this.#forget(name));
       state.failures = 0;
     } catch (error) {
-      if (state.failures === 3) this.deps.logger.warn({ work: name, error: messageOf(error) }, 'failed to apply a Work');
+      if (state.failures === 3)
+        this.deps.logger.warn({ work: name, error: messageOf(error) }, 'failed to apply a Work');
       this.#queue.addAfter(name, backOffMs(state.failures++, RETRY_FIRST_MS, RETRY_MAX_MS));
     }
     if (this.#unvisited.delete(name) && this.isStarted) this.deps.onStarted();
@@ -129,7 +131,10 @@ export class WorkApplier {
       for (const manifest of manifests) outcomes.push(await this.#reconcileObject(name, manifest, item, state));
     } catch (error) {
       // The member could not be read, which says nothing new about a version that has been reported.
-      const status = statusOf(item, Array.from(manifests, () => ({ error: error as Error })));
+      const status = statusOf(
+        item,
+        Array.from(manifests, () => ({ error: error as Error })),
+      );
       if (state.reported !== digest) this.deps.reporter.set({ name, digest, status });
       throw error;
     }
@@ -153,9 +158,15 @@ export class WorkApplier {
   }
 
   /** Rejects if the object cannot be read. */
-  async #reconcileObject(name: string, manifest: Manifest, { spec }: WorkItem, state: WorkState): Promise<ObjectOutcome> {
+  async #reconcileObject(
+    name: string,
+    manifest: Manifest,
+    { spec }: WorkItem,
+    state: WorkState,
+  ): Promise<ObjectOutcome> {
     if (spec.tombstone === 'Orphan') return {};
-    if (isAgentsOwn(manifest)) return { error: new StatusError(403, 'Forbidden', "the agent's own namespace is off limits") };
+    if (isAgentsOwn(manifest))
+      return { error: new StatusError(403, 'Forbidden', "the agent's own namespace is off limits") };
     const { api, clock, signal } = this.deps;
     const isLive = (other: string) => this.deps.accepted(other) !== undefined;
     const managed = state.objects.get(idOf(manifest)) ?? new ManagedObject(name, { api, clock, isLive });

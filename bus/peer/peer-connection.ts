@@ -66,7 +66,11 @@ export class PeerConnection implements Connection {
       }
     };
     return new Promise((resolve) => {
-      socket.on('error', () => {}).on('data', read).on('end', () => socket.destroy()).setNoDelay();
+      socket
+        .on('error', () => {})
+        .on('data', read)
+        .on('end', () => socket.destroy())
+        .setNoDelay();
       socket.once('close', () => {
         this.#setSocket(undefined);
         resolve();
@@ -83,7 +87,11 @@ export class PeerConnection implements Connection {
     return isSent;
   }
 
-  subscribe(pattern: string, handler: WireHandler, options: Parameters<Connection['subscribe']>[2] = {}): WireSubscription {
+  subscribe(
+    pattern: string,
+    handler: WireHandler,
+    options: Parameters<Connection['subscribe']>[2] = {},
+  ): WireSubscription {
     const { unsubscribe } = addListener(this.#receivers, { pattern, handler, noResponder: options.noResponder });
     return { unsubscribe, drain: unsubscribe };
   }
@@ -104,7 +112,9 @@ export class PeerConnection implements Connection {
   roundTrip(budgetMs: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const timer = this.clock.after(budgetMs, () => reject(new AskTimeoutError('the peer did not respond')));
-      void this.#ping().then(resolve, reject).finally(() => timer.cancel());
+      void this.#ping()
+        .then(resolve, reject)
+        .finally(() => timer.cancel());
     });
   }
 

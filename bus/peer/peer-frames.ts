@@ -21,7 +21,12 @@ export interface PeerFrame {
 }
 
 /** Returns undefined if a subject is too long. */
-export function encodeFrame(kind: number, wire = '', reply = '', payload: Uint8Array = new Uint8Array()): Buffer | undefined {
+export function encodeFrame(
+  kind: number,
+  wire = '',
+  reply = '',
+  payload: Uint8Array = new Uint8Array(),
+): Buffer | undefined {
   if (wire.length > 255 || reply.length > 255) return undefined;
   const subjects = Buffer.from(wire + reply, 'latin1');
   const head = Buffer.from([0, 0, 0, 0, kind, wire.length, reply.length]);
@@ -44,7 +49,10 @@ export class FrameReader {
       const wireEnd = HEAD_BYTES + frame[1]!;
       const replyEnd = wireEnd + frame[2]!;
       if (replyEnd > length) throw new MalformedMessageError('invalid subject length');
-      const [wire, reply] = [frame.toString('latin1', HEAD_BYTES, wireEnd), frame.toString('latin1', wireEnd, replyEnd)];
+      const [wire, reply] = [
+        frame.toString('latin1', HEAD_BYTES, wireEnd),
+        frame.toString('latin1', wireEnd, replyEnd),
+      ];
       yield { kind: frame[0]!, wire, reply, payload: frame.subarray(replyEnd) };
     }
     this.#rest = Buffer.alloc(0); // Otherwise an idle connection would retain its last chunk.

@@ -42,7 +42,9 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   const progress = new Progress();
   const token = parseJoinToken(text);
   if (token.isMember)
-    throw new Error(`this token admits a cluster to a federation: use \`${commandLine('federation', ['join', 'TOKEN'])}\``);
+    throw new Error(
+      `this token admits a cluster to a federation: use \`${commandLine('federation', ['join', 'TOKEN'])}\``,
+    );
   if (options.hosts !== undefined && !token.isNonVoting)
     throw new Error(`--hosts requires a token from \`${commandLine('machines', ['token', '--non-voting'])}\``);
   const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();

@@ -49,7 +49,12 @@ export const proxiedMemberOf = (target: string): string | undefined =>
 const PROXY_VERBS: Readonly<Record<string, string>> = { ...OTHER_VERBS, GET: 'get', HEAD: 'get', DELETE: 'delete' };
 
 function memberProxyAttributes(user: User, method: string, name: string): AccessAttributes {
-  const resource = { group: MULTICLUSTER_GROUP, version: 'v1alpha1', resource: 'clusterprofiles', subresource: 'proxy' };
+  const resource = {
+    group: MULTICLUSTER_GROUP,
+    version: 'v1alpha1',
+    resource: 'clusterprofiles',
+    subresource: 'proxy',
+  };
   return { user, verb: PROXY_VERBS[method] ?? '', ...resource, namespace: FEDERATION_NAMESPACE, name };
 }
 

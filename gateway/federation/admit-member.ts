@@ -98,10 +98,20 @@ async function register(
     if (!(error instanceof StatusError) || error.reason !== 'AlreadyExists') throw error;
   });
   const labels = { ...token.labels, [NAME_LABEL]: name, 'x-k8s.io/cluster-manager': CLUSTER_MANAGER };
-  const metadata = { name, namespace: FEDERATION_NAMESPACE, labels, annotations: { [MEMBER_KEY_ANNOTATION]: publicKey } };
+  const metadata = {
+    name,
+    namespace: FEDERATION_NAMESPACE,
+    labels,
+    annotations: { [MEMBER_KEY_ANNOTATION]: publicKey },
+  };
   const spec = { displayName: name, clusterManager: { name: CLUSTER_MANAGER } };
   await (existing
     ? client.patch(CLUSTER_PROFILE_TYPE, profileKeyOf(name), { patchType: 'merge', patch: { metadata }, target: '' })
-    : client.create(CLUSTER_PROFILE_TYPE, { apiVersion: MULTICLUSTER_VERSION, kind: 'ClusterProfile', metadata, spec }));
+    : client.create(CLUSTER_PROFILE_TYPE, {
+        apiVersion: MULTICLUSTER_VERSION,
+        kind: 'ClusterProfile',
+        metadata,
+        spec,
+      }));
   return (await client.read(CLUSTER_PROFILE_TYPE, profileKeyOf(name)))?.object.metadata.uid ?? '';
 }

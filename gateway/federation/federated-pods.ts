@@ -68,14 +68,17 @@ export class FederatedPods {
 
   async upgrade(own: Action, call: ResourceCall, socket: Duplex, head: Uint8Array): Promise<void> {
     const found = call.path.name === undefined ? undefined : await this.#find(call, call.path.name, 'partial');
-    return found ? this.proxy.upgrade(found.member, call.request, call.user, socket, head) : own.upgrade!(call, socket, head);
+    return found
+      ? this.proxy.upgrade(found.member, call.request, call.user, socket, head)
+      : own.upgrade!(call, socket, head);
   }
 
   async #get(call: ResourceCall, name: string): Promise<ApiResponse> {
     const negotiated = negotiate(call.request, call.query.get('pretty'), ['object', 'table', 'partial']);
     const found = await this.#find(call, name, negotiated);
     if (!found) throw new NotFoundError({ group: '', resource: 'pods', name });
-    const body = negotiated.shape === 'table' ? { ...found.body, ...mergeTables([found]) } : annotated(found.body, found.member);
+    const body =
+      negotiated.shape === 'table' ? { ...found.body, ...mergeTables([found]) } : annotated(found.body, found.member);
     return encodeResponse(200, Buffer.from(JSON.stringify(body)), negotiated);
   }
 
@@ -90,7 +93,9 @@ export class FederatedPods {
     const content =
       negotiated.shape === 'table'
         ? mergeTables(holders)
-        : { items: holders.flatMap(({ member, body }) => objectsIn(body['items']).map((pod) => annotated(pod, member))) };
+        : {
+            items: holders.flatMap(({ member, body }) => objectsIn(body['items']).map((pod) => annotated(pod, member))),
+          };
     const list = { kind, apiVersion, metadata: isOfOnePod ? metadata : { resourceVersion: '0' }, ...content };
     return encodeResponse(200, Buffer.from(JSON.stringify(list)), negotiated);
   }
@@ -101,12 +106,18 @@ export class FederatedPods {
     const answers = await queryMembers(call, targetOf(call, name), accept, this.deps);
     if (answers.length <= 1) return answers[0];
     const members = answers.slice(0, 5).map(({ member }) => member);
-    throw new StatusError(409, 'Conflict', `the pod ${name} exists in several members (${members.join(', ')}): use /clusters/NAME`);
+    throw new StatusError(
+      409,
+      'Conflict',
+      `the pod ${name} exists in several members (${members.join(', ')}): use /clusters/NAME`,
+    );
   }
 }
 
 function targetOf({ path, query }: ResourceCall, name?: string): string {
-  const parameters = PASSED_PARAMETERS.flatMap((key) => (query.get(key) ? `${key}=${encodeURIComponent(query.get(key))}` : []));
+  const parameters = PASSED_PARAMETERS.flatMap((key) =>
+    query.get(key) ? `${key}=${encodeURIComponent(query.get(key))}` : [],
+  );
   const collection = `/api/v1/namespaces/${encodeURIComponent(path.namespace!)}/pods`;
   return `${collection}${name === undefined ? '' : `/${encodeURIComponent(name)}`}?${parameters.join('&')}`;
 }

@@ -12,7 +12,10 @@ import type { HubDependencies } from './federation-routes.js';
 export const isPublicKey = (key: unknown): key is string => typeof key === 'string' && /^U[A-Z2-7]{55}$/.test(key);
 
 /** A consistent read. */
-export async function findMember({ catalog, caches }: HubDependencies, name: string): Promise<ClusterProfile | undefined> {
+export async function findMember(
+  { catalog, caches }: HubDependencies,
+  name: string,
+): Promise<ClusterProfile | undefined> {
   if (!isMemberName(name) || !catalog.byType(CLUSTER_PROFILE_TYPE)) return undefined;
   const profiles = await caches.of(CLUSTER_PROFILE_TYPE);
   await profiles.fresh();

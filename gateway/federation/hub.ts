@@ -3,7 +3,12 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { hasKeyProof } from '../../bus/key-proof.js';
 import { StatusError, TooManyRequestsError } from '../../schemas/errors.js';
-import { CLUSTER_PROFILE_TYPE, type ClusterProfile, profileKeyOf, workNamespaceOf } from '../../schemas/federation/cluster-profile.js';
+import {
+  CLUSTER_PROFILE_TYPE,
+  type ClusterProfile,
+  profileKeyOf,
+  workNamespaceOf,
+} from '../../schemas/federation/cluster-profile.js';
 import { hubPaths, MEMBER_PROTOCOL } from '../../schemas/federation/membership.js';
 import { type ApiRequest, type ApiResponse, headerOf } from '../api-request.js';
 import { NoPageError } from '../http-errors.js';

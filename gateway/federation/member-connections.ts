@@ -32,7 +32,9 @@ export class MemberConnections {
   /** Takes over an authenticated socket, and displaces the member's earlier connection at any gateway. Never rejects. */
   async serve(name: string, key: string, socket: Socket, head: Uint8Array): Promise<void> {
     const { bus: hub, clock, random, logger, caPem } = this.deps;
-    const { bus, connection } = createPeerBus('gateway', this.deps, (problem) => logger.warn({ member: name }, problem));
+    const { bus, connection } = createPeerBus('gateway', this.deps, (problem) =>
+      logger.warn({ member: name }, problem),
+    );
     this.#connections.get(name)?.close();
     const stopRelay = relayMember(name, bus, hub, () => clock.monotonic());
     const own: MemberConnection = {

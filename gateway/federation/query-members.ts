@@ -2,7 +2,11 @@
 import { httpsCall } from '../../runtime/services/https-call.js';
 import { type Status, StatusError } from '../../schemas/errors.js';
 import { workNameOf } from '../../schemas/federation/allocation.js';
-import { CLUSTER_PROFILE_TYPE, FEDERATION_NAMESPACE, workNamespaceOf } from '../../schemas/federation/cluster-profile.js';
+import {
+  CLUSTER_PROFILE_TYPE,
+  FEDERATION_NAMESPACE,
+  workNamespaceOf,
+} from '../../schemas/federation/cluster-profile.js';
 import { WORK_TYPE } from '../../schemas/federation/work.js';
 import { parseExactly } from '../../schemas/json/slow-json.js';
 import { keyOf } from '../../schemas/meta/object.js';
@@ -33,15 +37,28 @@ async function membersOf(namespace: string, { caches, catalog }: HubDependencies
  * Returns the successful answers, ordered by member, and adds a warning for each other one except 404. If there are
  * none, and a member has rejected the request, throws that rejection.
  */
-export async function queryMembers(call: ResourceCall, target: string, accept: string, deps: HubDependencies): Promise<MemberAnswer[]> {
+export async function queryMembers(
+  call: ResourceCall,
+  target: string,
+  accept: string,
+  deps: HubDependencies,
+): Promise<MemberAnswer[]> {
   const members = await membersOf(call.path.namespace!, deps);
   const results: (MemberAnswer | Error)[] = [];
   let [next, totalBytes] = [0, 0];
   const query = async (member: string): Promise<MemberAnswer> => {
     const to = destinationOf(member, call.user);
     const limits = { timeoutMs: TIMEOUT_MS, responseBytesMax: MEMBER_BYTES_MAX };
-    const response = await httpsCall(deps.bus, { method: 'GET', url: `http://member${target}`, to, tls: {}, headers: { accept }, ...limits });
-    if ((totalBytes += response.body.length) > TOTAL_BYTES_MAX) throw new Error('the list is too large: use a selector');
+    const response = await httpsCall(deps.bus, {
+      method: 'GET',
+      url: `http://member${target}`,
+      to,
+      tls: {},
+      headers: { accept },
+      ...limits,
+    });
+    if ((totalBytes += response.body.length) > TOTAL_BYTES_MAX)
+      throw new Error('the list is too large: use a selector');
     const body = (parseExactly(response.body.toString()) ?? {}) as MemberAnswer['body'];
     if (response.status === 200) return { member, body };
     const { reason, message } = body as Partial<Status>;

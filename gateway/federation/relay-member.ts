@@ -20,7 +20,9 @@ export function relayMember(name: string, member: Bus, hub: Bus, now: () => numb
     if (requests >= REQUESTS_MAX) throw new TooManyRequestsError('too many requests of this member are in progress');
     const ask = { id: '', address: `member-link/${name}`, method, message, from: 'system' } as const;
     requests++;
-    return hub.ask(memberUpSubject(name), { ...ask, budgetMs: Math.min(budgetMs, BUDGET_MAX_MS) }).finally(() => requests--);
+    return hub
+      .ask(memberUpSubject(name), { ...ask, budgetMs: Math.min(budgetMs, BUDGET_MAX_MS) })
+      .finally(() => requests--);
   };
   const subscriptions: Subscription[] = [
     member.serve(memberUpSubject(name), askHub),

@@ -22,10 +22,16 @@ interface List {
   readonly items: readonly KubeObject[] | null;
 }
 
-export async function listCollection(requests: ApiRequests, { path, apiVersion, kind }: Collection, signal?: AbortSignal) {
+export async function listCollection(
+  requests: ApiRequests,
+  { path, apiVersion, kind }: Collection,
+  signal?: AbortSignal,
+) {
   const items: KubeObject[] = [];
   for (let next = ''; ; ) {
-    const page = await requests.json<List>('GET', `${path}limit=${PAGE_ITEMS}&continue=${encodeURIComponent(next)}`, { signal });
+    const page = await requests.json<List>('GET', `${path}limit=${PAGE_ITEMS}&continue=${encodeURIComponent(next)}`, {
+      signal,
+    });
     // The items of a built-in kind's list do not name their kind.
     for (const item of page.items ?? []) items.push({ ...item, apiVersion, kind });
     if (!page.metadata.continue) return { items, resourceVersion: page.metadata.resourceVersion };

@@ -84,7 +84,8 @@ export class HttpMemberApi implements MemberApi {
 
   /** Throws 404 if the member does not serve the kind. Discovery is read again then, because a CRD may be new. */
   async #collectionPath({ apiVersion, kind }: ObjectKind, namespace: string | undefined): Promise<string> {
-    if (!API_VERSION.test(apiVersion)) throw new StatusError(422, 'Invalid', `invalid apiVersion ${JSON.stringify(apiVersion)}`);
+    if (!API_VERSION.test(apiVersion))
+      throw new StatusError(422, 'Invalid', `invalid apiVersion ${JSON.stringify(apiVersion)}`);
     const root = `/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion}`;
     const find = () => this.#resources.get(root)?.find((one) => one.kind === kind && !one.name.includes('/'));
     if (!find()) {

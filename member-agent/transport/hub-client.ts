@@ -47,13 +47,20 @@ const trusting = (ca: string): ConnectionOptions => ({
 });
 
 /** Throws StatusError for an error response. */
-async function send({ place, proxy, signal: stopping }: HubRoute, { tls, path, body, seed }: HubRequest): Promise<HubResponse> {
+async function send(
+  { place, proxy, signal: stopping }: HubRoute,
+  { tls, path, body, seed }: HubRequest,
+): Promise<HubResponse> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   const signal = stopping ? AbortSignal.any([stopping, timeout]) : timeout;
   const socket = await dialTls(endpointOf(new URL(`https://${place}`)), { tls, proxy, signal });
   const giveUp = () => socket.destroy(new Error('request timed out'));
   timeout.addEventListener('abort', giveUp);
-  const upgrade = seed && { connection: 'Upgrade', upgrade: MEMBER_PROTOCOL, authorization: createKeyProof(seed, socket) };
+  const upgrade = seed && {
+    connection: 'Upgrade',
+    upgrade: MEMBER_PROTOCOL,
+    authorization: createKeyProof(seed, socket),
+  };
   const headers = { host: place, 'user-agent': 'troupe-federation', ...upgrade };
   const result = await new Promise<HubResponse>((resolve, reject) => {
     request({ method: body ? 'POST' : 'GET', path, headers, createConnection: () => socket })
@@ -86,9 +93,15 @@ export async function fetchHubCa(route: HubRoute, authority: string): Promise<st
   return readText(send(route, { tls: trusting(ca), path: hubPaths.ca }));
 }
 
-export async function requestMembership(route: HubRoute, caPem: string, wanted: MemberJoinRequest): Promise<MemberJoinResult> {
+export async function requestMembership(
+  route: HubRoute,
+  caPem: string,
+  wanted: MemberJoinRequest,
+): Promise<MemberJoinResult> {
   const body = JSON.stringify(wanted);
-  return JSON.parse(await readText(send(route, { tls: trusting(caPem), path: hubPaths.join, body }))) as MemberJoinResult;
+  return JSON.parse(
+    await readText(send(route, { tls: trusting(caPem), path: hubPaths.join, body })),
+  ) as MemberJoinResult;
 }
 
 export const connectToHub = (route: HubRoute, { name, seed, caPem }: Membership): Promise<HubResponse> =>

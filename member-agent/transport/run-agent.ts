@@ -39,7 +39,8 @@ export async function runAgent(options: AgentOptions, signal: AbortSignal): Prom
   const follow = (secret: KubeObject | undefined) => {
     const stored = membershipIn(secret);
     const membership = stored?.isBuiltIn === isBuiltIn && !signal.aborted ? stored : undefined;
-    if (stored && !membership && !isBuiltIn) logger.warn({}, "the cluster's control plane runs the agent, so this one waits");
+    if (stored && !membership && !isBuiltIn)
+      logger.warn({}, "the cluster's control plane runs the agent, so this one waits");
     if (session && session.membership.seed === membership?.seed) return void (session.membership = membership);
     session?.ending.abort();
     const next = membership && { membership, ending: new AbortController() };
@@ -53,7 +54,8 @@ export async function runAgent(options: AgentOptions, signal: AbortSignal): Prom
       if (!session && !isBuiltIn) logger.info({}, 'waiting for `troupe federation join`');
       if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
     } catch (error) {
-      if (failures % 30 === (isBuiltIn ? 5 : 0)) logger.warn({ error: (error as Error).message }, 'failed to read the federation membership');
+      if (failures % 30 === (isBuiltIn ? 5 : 0))
+        logger.warn({ error: (error as Error).message }, 'failed to read the federation membership');
       await sleep(clock, API_RETRY_MS, signal).catch(() => {});
     }
   }
@@ -95,7 +97,8 @@ async function runSession(current: () => Membership, api: HttpMemberApi, options
       if (!signal.aborted) logger.warn({ hub: place }, 'lost the connection to the hub; workloads keep running');
     } catch (error) {
       const { message } = error as Error;
-      if (!reported.includes(message) && !signal.aborted) logger.warn({ hub: place, error: message }, 'failed to connect to the hub; retrying');
+      if (!reported.includes(message) && !signal.aborted)
+        logger.warn({ hub: place, error: message }, 'failed to connect to the hub; retrying');
       reported = (reported + message).slice(-2_000);
     }
     await sleep(clock, Math.min(policy.intervalMs, REDIAL_MAX_MS), signal).catch(() => {});

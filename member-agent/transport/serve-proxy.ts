@@ -59,12 +59,18 @@ export function serveProxy(bus: Bus, name: string, endpoint: ApiEndpoint): Subsc
   const server = createServer((message, response) =>
     exchangeH1(handlers.get(message.socket)!, message, response, undefined, streaming),
   );
-  server.on('upgrade', (message, socket, head) => void upgradeH1(handlers.get(socket)!, message, socket, head, undefined));
+  server.on(
+    'upgrade',
+    (message, socket, head) => void upgradeH1(handlers.get(socket)!, message, socket, head, undefined),
+  );
   return bus.serveStreams(memberStreamSubject(name), (open, stream) => {
     const socket = toDuplex(stream, streamChannel.data).on('error', () => {});
     handlers.set(socket, {
       isProxied: () => true,
-      handle: (request) => callOf(endpoint, open, request).then((call) => proxy.pass(call)).catch(errorResponse),
+      handle: (request) =>
+        callOf(endpoint, open, request)
+          .then((call) => proxy.pass(call))
+          .catch(errorResponse),
       upgrade: async (request, ...rest) => proxy.upgrade(await callOf(endpoint, open, request), ...rest),
     });
     server.emit('connection', socket);

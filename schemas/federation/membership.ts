@@ -76,7 +76,8 @@ export function recordIn<T>(secret: KubeObject | undefined): Partial<T> | undefi
 /** Returns undefined until the member has finished joining. */
 export function membershipIn(secret: KubeObject | undefined): Membership | undefined {
   const record = recordIn<Membership>(secret);
-  const isWhole = record?.name && record.seed && record.caPem && Array.isArray(record.places) && record.places.length > 0;
+  const isWhole =
+    record?.name && record.seed && record.caPem && Array.isArray(record.places) && record.places.length > 0;
   return isWhole ? (record as Membership) : undefined;
 }
 

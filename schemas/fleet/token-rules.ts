@@ -72,8 +72,7 @@ function recordEnrolment(token: TokenRecord, machine: Joiner): TokenRecord {
 
 export const fingerprintOf = ({ name, keys }: Joiner): string => hashOf(JSON.stringify([name, keys]));
 
-const hasUsed = ({ usedWith = [] }: TokenRecord, machine: Joiner): boolean =>
-  usedWith.includes(fingerprintOf(machine));
+const hasUsed = ({ usedWith = [] }: TokenRecord, machine: Joiner): boolean => usedWith.includes(fingerprintOf(machine));
 
 export function describeExpiry(untilMs: number, nowMs: number): string {
   const minutes = Math.max(1, Math.round((nowMs - untilMs) / 60_000));

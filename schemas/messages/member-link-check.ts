@@ -1,7 +1,17 @@
 /** Validates the messages of a member's agent before any other code sees them. A member may be malicious. */
 import { BadRequestError } from '../errors.js';
 import { memberLimits, type MemberUpProtocol } from './member-link.js';
-import { type Check, isPlain, list, nonNegativeInteger, object, oneOf, optional, refuse, text } from './message-checks.js';
+import {
+  type Check,
+  isPlain,
+  list,
+  nonNegativeInteger,
+  object,
+  oneOf,
+  optional,
+  refuse,
+  text,
+} from './message-checks.js';
 
 /** As many as a Work may have. */
 const MANIFESTS_MAX = 100;

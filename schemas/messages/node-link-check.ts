@@ -4,7 +4,19 @@
  * unvalidated data may reach code that trusts it.
  */
 import { normalizeObject } from '../openapi/structural.js';
-import { amount, type Check, isPlain, list, nonNegativeInteger, object, oneOf, optional, refuse, type Shape, text } from './message-checks.js';
+import {
+  amount,
+  type Check,
+  isPlain,
+  list,
+  nonNegativeInteger,
+  object,
+  oneOf,
+  optional,
+  refuse,
+  type Shape,
+  text,
+} from './message-checks.js';
 import type { NodeUpProtocol } from './node-link.js';
 import type { UsageSample } from './node-usage.js';
 import { failureReasons, type LogSource } from '../log-sinks/log-batch.js';

@@ -148,7 +148,16 @@ export class ApiServerFactory {
     const deps = { ...this.gatewayOptions(), goawayChance };
     const offered = new OfferedTypes(deps);
     const federation = new FederationRoutes({ ...deps, bus, proxy, caPem: () => server.tls.caPem });
-    const options = { ...deps, offered, federation, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
+    const options = {
+      ...deps,
+      offered,
+      federation,
+      tokens,
+      tokenVerifier: tokens,
+      ...streams,
+      aggregation,
+      healthChecks,
+    };
     const { audited, anonymous, proxies } = controls ?? {};
     const traced = this.ports.tracing?.traceApi;
     let routes: Promise<MetricsRoutes> | undefined;

@@ -30,6 +30,9 @@ export function builtInAgent(
       known = { access, untilMs: clock.monotonic() + ACCESS_MS };
       return access;
     };
-    await runAgent({ clock, random, turn, logger, endpoint, proxy: proxyVariablesOf(process.env), isBuiltIn: true }, signal);
+    await runAgent(
+      { clock, random, turn, logger, endpoint, proxy: proxyVariablesOf(process.env), isBuiltIn: true },
+      signal,
+    );
   };
 }

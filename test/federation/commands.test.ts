@@ -4,10 +4,18 @@ import { once } from 'node:events';
 import ava from 'ava';
 import { findKubectl } from '../harness/kubectl.js';
 import { until } from '../harness/kubectl-session.js';
-import { removeTroupe, runTroupe, startTroupe, troupeEntryPoint, type TroupeProcess } from '../harness/troupe-process.js';
+import {
+  removeTroupe,
+  runTroupe,
+  startTroupe,
+  troupeEntryPoint,
+  type TroupeProcess,
+} from '../harness/troupe-process.js';
 
 const kubectl = findKubectl();
-const test = (kubectl.binary === undefined ? (title: string) => ava.skip(`${title} (${kubectl.why})`, () => {}) : ava.serial) as typeof ava.serial;
+const test = (
+  kubectl.binary === undefined ? (title: string) => ava.skip(`${title} (${kubectl.why})`, () => {}) : ava.serial
+) as typeof ava.serial;
 
 let hub: TroupeProcess;
 let eu: TroupeProcess;
@@ -18,15 +26,25 @@ ava.before(async () => {
 });
 ava.after.always(() => Promise.all([hub, eu].map((one) => one && removeTroupe(one))));
 
-const federation = (on: TroupeProcess, ...args: string[]) => runTroupe(['federation', ...args, '--kubeconfig', on.kubeconfig]);
+const federation = (on: TroupeProcess, ...args: string[]) =>
+  runTroupe(['federation', ...args, '--kubeconfig', on.kubeconfig]);
 const failure = (on: TroupeProcess, ...args: string[]) =>
   federation(on, ...args).then(
     ({ stdout }) => `succeeded: ${stdout}`,
     (error: { stderr: string }) => error.stderr,
   );
-const newToken = async (...flags: string[]) => (await federation(hub, 'token', ...flags)).stdout.trim().split(' ').at(-1)!;
+const newToken = async (...flags: string[]) =>
+  (await federation(hub, 'token', ...flags)).stdout.trim().split(' ').at(-1)!;
 const health = () =>
-  hub.kubectl.ok(['-n', 'troupe-federation', 'get', 'clusterprofile', 'eu', '-o', 'jsonpath={.status.conditions[*].status}']);
+  hub.kubectl.ok([
+    '-n',
+    'troupe-federation',
+    'get',
+    'clusterprofile',
+    'eu',
+    '-o',
+    'jsonpath={.status.conditions[*].status}',
+  ]);
 const throughHub = (line: string) => ['--server', `${hub.url}/clusters/eu`, ...line.split(' ')];
 
 const labels = { app: 'web' };
@@ -56,12 +74,23 @@ test('a cluster joins with one line, and the hub holds only its public key', asy
   const { data } = await eu.kubectl.get('secret membership -n troupe-federation-agent');
   const { seed } = JSON.parse(atob(data.record));
   const stored = await hub.kubectl.get('secrets,clusterprofiles -A');
-  t.false(stored.items.some((item: typeof stored) => (JSON.stringify(item) + atob(item.data?.record ?? '')).includes(seed)));
+  t.false(
+    stored.items.some((item: typeof stored) => (JSON.stringify(item) + atob(item.data?.record ?? '')).includes(seed)),
+  );
 });
 
 test('a federated namespace runs in the member, and its pods, logs and exec are served by the hub', async (t) => {
-  const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop', labels: { 'troupe.dev/federated': 'true' } } };
-  const placement = { apiVersion: 'troupe.dev/v1', kind: 'Placement', metadata: { name: 'default', namespace: 'shop' }, spec: { replicas: 'Divide' } };
+  const namespace = {
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: { name: 'shop', labels: { 'troupe.dev/federated': 'true' } },
+  };
+  const placement = {
+    apiVersion: 'troupe.dev/v1',
+    kind: 'Placement',
+    metadata: { name: 'default', namespace: 'shop' },
+    spec: { replicas: 'Divide' },
+  };
   await hub.kubectl.apply(namespace, placement, web('web:1'));
   const shop = hub.kubectl.in('shop');
   await shop.ok('rollout status deployment/web --timeout=60s');
@@ -80,7 +109,12 @@ test('/clusters/NAME passes on writes, watches, exec over both protocols, and po
   await watch.prints(/^proxied /m);
   await hub.kubectl.ok(throughHub('-n shop rollout status deployment/web --timeout=60s'));
   for (const KUBECTL_REMOTE_COMMAND_WEBSOCKETS of ['true', 'false'])
-    t.is(await hub.kubectl.ok(throughHub('-n shop exec deployment/web -- echo hi'), { env: { KUBECTL_REMOTE_COMMAND_WEBSOCKETS } }), 'hi\n');
+    t.is(
+      await hub.kubectl.ok(throughHub('-n shop exec deployment/web -- echo hi'), {
+        env: { KUBECTL_REMOTE_COMMAND_WEBSOCKETS },
+      }),
+      'hi\n',
+    );
   const forward = hub.kubectl.start(throughHub('-n shop port-forward deployment/web :80'));
   t.teardown(() => forward.stop());
   const [, port] = await forward.prints(/127\.0\.0\.1:(\d+)/);
@@ -94,20 +128,44 @@ test("a hub user needs a permission at the hub and in the member, and never gets
   const token = (await hub.kubectl.ok('create token jane')).trim();
   const kubeconfig = `${hub.dataDirectory}/jane.kubeconfig`;
   const { clusters } = JSON.parse(await hub.kubectl.ok('config view --raw -o json'));
-  await hub.kubectl.ok(['--kubeconfig', kubeconfig, 'config', 'set', 'clusters.hub.certificate-authority-data', clusters[0].cluster['certificate-authority-data']]);
+  await hub.kubectl.ok([
+    '--kubeconfig',
+    kubeconfig,
+    'config',
+    'set',
+    'clusters.hub.certificate-authority-data',
+    clusters[0].cluster['certificate-authority-data'],
+  ]);
   const jane = (line: string) => ['--kubeconfig', kubeconfig, '--cluster', 'hub', ...asJane(line)];
   const configMaps = 'get --raw /clusters/eu/api/v1/namespaces/default/configmaps';
   t.regex(await hub.kubectl.fails(jane(configMaps)), /cannot get resource "clusterprofiles\/proxy"/);
-  const rules = [{ apiGroups: ['multicluster.x-k8s.io'], resources: ['clusterprofiles/proxy'], resourceNames: ['eu'], verbs: ['*'] }];
-  await hub.kubectl.apply({ apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'Role', metadata: { name: 'eu', namespace: 'troupe-federation' }, rules });
+  const rules = [
+    { apiGroups: ['multicluster.x-k8s.io'], resources: ['clusterprofiles/proxy'], resourceNames: ['eu'], verbs: ['*'] },
+  ];
+  await hub.kubectl.apply({
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'Role',
+    metadata: { name: 'eu', namespace: 'troupe-federation' },
+    rules,
+  });
   await hub.kubectl.ok('-n troupe-federation create rolebinding jane --role eu --serviceaccount default:jane');
-  await eu.kubectl.ok('create clusterrolebinding namesake --clusterrole cluster-admin --serviceaccount default:jane --group system:serviceaccounts');
-  t.regex(await hub.kubectl.fails(jane(configMaps)), /User "federation:system:serviceaccount:default:jane" cannot list/);
+  await eu.kubectl.ok(
+    'create clusterrolebinding namesake --clusterrole cluster-admin --serviceaccount default:jane --group system:serviceaccounts',
+  );
+  t.regex(
+    await hub.kubectl.fails(jane(configMaps)),
+    /User "federation:system:serviceaccount:default:jane" cannot list/,
+  );
   t.regex(await hub.kubectl.fails(jane(`--as admin --as-group system:masters ${configMaps}`)), /cannot impersonate/);
-  await eu.kubectl.ok('create rolebinding jane --clusterrole view --user federation:system:serviceaccount:default:jane');
+  await eu.kubectl.ok(
+    'create rolebinding jane --clusterrole view --user federation:system:serviceaccount:default:jane',
+  );
   t.regex(await hub.kubectl.ok(jane(configMaps)), /proxied/);
   await hub.kubectl.ok('-n shop create rolebinding jane --clusterrole view --serviceaccount default:jane');
-  await until(() => eu.kubectl.run('-n shop get rolebinding jane'), ({ code }) => code === 0);
+  await until(
+    () => eu.kubectl.run('-n shop get rolebinding jane'),
+    ({ code }) => code === 0,
+  );
   t.regex(await hub.kubectl.fails(jane('get --raw /api/v1/namespaces/shop/pods')), /member eu: .*cannot list/);
 });
 
@@ -125,7 +183,10 @@ test('a member gets a new key without leaving', async (t) => {
   t.regex(await failure(eu, 'join', usedToken), /already the member eu/);
   await federation(eu, 'join', await newToken('--name', 'eu', '--replace'));
   await hub.kubectl.ok('-n shop create configmap after-replacing');
-  await until(() => eu.kubectl.run('-n shop get configmap after-replacing'), ({ code }) => code === 0);
+  await until(
+    () => eu.kubectl.run('-n shop get configmap after-replacing'),
+    ({ code }) => code === 0,
+  );
 });
 
 test('leaving keeps the workloads, and the used token does not admit the cluster again', async (t) => {
@@ -136,8 +197,14 @@ test('leaving keeps the workloads, and the used token does not admit the cluster
 });
 
 test('a cluster joins again under its name, with the agent as a process, until it is removed', async (t) => {
-  await until(() => hub.kubectl.run('get namespace troupe-member-eu'), ({ code }) => code !== 0);
-  t.regex((await federation(eu, 'join', await newToken('--name', 'eu'), '--external-agent')).stderr, /Now start its agent/);
+  await until(
+    () => hub.kubectl.run('get namespace troupe-member-eu'),
+    ({ code }) => code !== 0,
+  );
+  t.regex(
+    (await federation(eu, 'join', await newToken('--name', 'eu'), '--external-agent')).stderr,
+    /Now start its agent/,
+  );
   const agent = spawn(process.execPath, [troupeEntryPoint, 'federation', 'agent', '--kubeconfig', eu.kubeconfig]);
   t.teardown(() => agent.kill('SIGKILL'));
   let log = '';
@@ -145,7 +212,10 @@ test('a cluster joins again under its name, with the agent as a process, until i
   await hub.kubectl.apply(web('web:3'));
   await until(imageInMember, (image) => image === 'web:3');
   await federation(hub, 'remove', 'eu');
-  await until(async () => log, (text) => text.includes('not a member of this federation'));
+  await until(
+    async () => log,
+    (text) => text.includes('not a member of this federation'),
+  );
   t.is(await imageInMember(), 'web:3');
   agent.kill();
   t.deepEqual(await once(agent, 'exit'), [0, null]);

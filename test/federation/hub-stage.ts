@@ -67,7 +67,11 @@ export class StagedMember {
     const spec = { workload: { manifests: [manifest] }, ...more };
     const metadata = { name, namespace: workNamespaceOf(this.name) };
     const { client } = this.hub;
-    if (before) await client.update(WORK_TYPE, `${metadata.namespace}/${name}`, before.metadata.uid, (work) => ({ ...work, spec }));
+    if (before)
+      await client.update(WORK_TYPE, `${metadata.namespace}/${name}`, before.metadata.uid, (work) => ({
+        ...work,
+        spec,
+      }));
     else await client.create(WORK_TYPE, { apiVersion: MULTICLUSTER_VERSION, kind: 'Work', metadata, spec });
   }
 
@@ -114,9 +118,14 @@ export class HubStage {
       hub.stage.controlPlane.stop();
     });
     await hub.#run();
-    await hub.stage.controlPlane.ensure([...namespaces(FEDERATION_NAMESPACE), ...structuredClone(multiclusterDefinitions)]);
+    await hub.stage.controlPlane.ensure([
+      ...namespaces(FEDERATION_NAMESPACE),
+      ...structuredClone(multiclusterDefinitions),
+    ]);
     const { kinds, caches } = hub.stage.controlPlane;
-    await hub.until(() => [CLUSTER_PROFILE_TYPE, WORK_TYPE].every((type) => kinds.customType(type)?.served.length && caches.loaded(type)));
+    await hub.until(() =>
+      [CLUSTER_PROFILE_TYPE, WORK_TYPE].every((type) => kinds.customType(type)?.served.length && caches.loaded(type)),
+    );
     return hub;
   }
 

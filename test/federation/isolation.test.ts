@@ -48,8 +48,21 @@ ava.before(async () => {
   const start = (role: 'host' | 'gateway', name: string, ...more: string[]) => {
     const keys = path.join(stage.out, 'hub', `${role}.${name}`);
     const bus = ['--bus', nats.url, '--bus-nkey-file', `${keys}/bus.nkey`];
-    const store = ['--store', `redis://hub.${role}.${name}@127.0.0.1:${redis.port}`, '--store-password-file', `${keys}/store.password`];
-    const started = new RoleProcess(role, path.join(data, name), ['--cluster', 'hub', '--name', name, ...bus, ...store, ...more]);
+    const store = [
+      '--store',
+      `redis://hub.${role}.${name}@127.0.0.1:${redis.port}`,
+      '--store-password-file',
+      `${keys}/store.password`,
+    ];
+    const started = new RoleProcess(role, path.join(data, name), [
+      '--cluster',
+      'hub',
+      '--name',
+      name,
+      ...bus,
+      ...store,
+      ...more,
+    ]);
     stage.ends(() => started.stop('SIGKILL'));
     return started;
   };
@@ -85,7 +98,12 @@ async function connect(t: ExecutionContext, membership: Membership, gateway = 0)
 
 async function putWork(member: string, data: object): Promise<void> {
   const manifests = [{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'key', namespace: 'default' }, data }];
-  const work = { apiVersion: 'multicluster.x-k8s.io/v1alpha1', kind: 'Work', metadata: { name: 'key' }, spec: { workload: { manifests } } };
+  const work = {
+    apiVersion: 'multicluster.x-k8s.io/v1alpha1',
+    kind: 'Work',
+    metadata: { name: 'key' },
+    spec: { workload: { manifests } },
+  };
   const { status, body } = await gateways[1]!.api('POST', `${API}/troupe-member-${member}/works`, JSON.stringify(work));
   if (status !== 201) throw new Error(body.message);
 }
@@ -94,7 +112,10 @@ test("a member's credentials can neither read another member's Works nor speak f
   const [eu, us] = [await join('eu'), await join('us')];
   await t.throwsAsync(connect(t, { ...eu, name: 'us' }), { message: /has another key/ });
   const identity = { role: 'agent', name: 'eu' } as const;
-  await t.throwsAsync(connectBus(nats.url, { cluster: 'hub', identity, credentials: { kind: 'nkey', seed: eu.seed } }), { message: /rejected the credentials/ });
+  await t.throwsAsync(
+    connectBus(nats.url, { cluster: 'hub', identity, credentials: { kind: 'nkey', seed: eu.seed } }),
+    { message: /rejected the credentials/ },
+  );
 
   const { bus } = await connect(t, eu);
   const received: unknown[] = [];
@@ -115,11 +136,18 @@ test("a member's credentials can neither read another member's Works nor speak f
 
   const reports = [{ name: 'key', digest: '', status: { observedGeneration: 7, conditions: [] } }];
   const report = { ...anAsk('', { session: 's', serial: 1, reports }), address: 'member-link/us', method: 'report' };
-  for (const subject of [memberUpSubject('us'), nodeUpSubject('eu'), askSubject('secrets', 0), askSubject('member-link', 0)])
+  for (const subject of [
+    memberUpSubject('us'),
+    nodeUpSubject('eu'),
+    askSubject('secrets', 0),
+    askSubject('member-link', 0),
+  ])
     await t.throwsAsync(bus.ask(subject, report), { instanceOf: NoResponderError }, subject);
   await waitFor(() => bus.ask(memberUpSubject('eu'), { ...report, method: 'heartbeat' }).catch(() => false));
   t.deepEqual(await bus.ask(memberUpSubject('eu'), report), { failed: ['key'] });
-  await t.throwsAsync(bus.ask(memberUpSubject('eu'), { ...report, method: 'constructor' }), { message: /may not call/ });
+  await t.throwsAsync(bus.ask(memberUpSubject('eu'), { ...report, method: 'constructor' }), {
+    message: /may not call/,
+  });
   t.is((await statusOfWork()).observedGeneration, 1);
 });
 
@@ -128,7 +156,13 @@ test('a token admits one cluster, even if two use it at once at different gatewa
   const results = await Promise.allSettled([join('first', token, 0), join('second', token, 1)]);
   t.deepEqual(results.map(({ status }) => status).sort(), ['fulfilled', 'rejected']);
   await t.throwsAsync(join('eu', newToken()), { message: /the name eu is taken/ });
-  await t.throwsAsync(join('third', newToken().then((one) => ({ ...one, secret: '0'.repeat(32) }))), { message: /unknown token/ });
+  await t.throwsAsync(
+    join(
+      'third',
+      newToken().then((one) => ({ ...one, secret: '0'.repeat(32) })),
+    ),
+    { message: /unknown token/ },
+  );
   await t.throwsAsync(fetchHubCa(routeTo(0), '0'.repeat(64)), { message: /another cluster/ });
 });
 
@@ -148,7 +182,8 @@ test('a new connection, a new key and a removal each close the connection of a m
 
 test("any gateway proxies to a member, only as the prefixed user, and without the hub's credentials", async (t) => {
   const server = createServer((request, response) => {
-    if (request.url!.startsWith('/redirect')) response.writeHead(307, { location: decodeURIComponent(request.url!.split('=')[1]!) });
+    if (request.url!.startsWith('/redirect'))
+      response.writeHead(307, { location: decodeURIComponent(request.url!.split('=')[1]!) });
     response.end(JSON.stringify(request.headersDistinct));
   });
   t.teardown(() => server.close());
@@ -156,9 +191,17 @@ test("any gateway proxies to a member, only as the prefixed user, and without th
   const { bus } = await connect(t, await join('proxied'), 0);
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   serveProxy(bus, 'proxied', async () => ({ url, tls: {}, authorization: 'Bearer agent' }));
-  const get = (target: string, headers = {}) => gateways[1]!.api('GET', `/clusters/proxied${target}`, undefined, { headers });
+  const get = (target: string, headers = {}) =>
+    gateways[1]!.api('GET', `/clusters/proxied${target}`, undefined, { headers });
   await waitFor(async () => (await get('/')).status === 200);
-  const claims = { 'impersonate-user': 'jane', 'impersonate-group': 'system:masters', 'impersonate-uid': '1', 'x-remote-user': 'root', cookie: 'a=b', connection: 'impersonate-user' };
+  const claims = {
+    'impersonate-user': 'jane',
+    'impersonate-group': 'system:masters',
+    'impersonate-uid': '1',
+    'x-remote-user': 'root',
+    cookie: 'a=b',
+    connection: 'impersonate-user',
+  };
   const { body } = await get('/api', claims);
   t.deepEqual(Object.fromEntries(Object.entries(body).filter(([name]) => /^(imp|x-remote|auth|cookie)/.test(name))), {
     authorization: ['Bearer agent'],

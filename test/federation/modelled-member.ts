@@ -73,7 +73,10 @@ export class ModelledMember implements MemberApi {
     const before = this.#objects.get(idOf(manifest));
     if (namespace && !this.find('Namespace', undefined, namespace))
       throw new StatusError(404, 'NotFound', `namespaces "${namespace}" not found`);
-    if ((uid && uid !== before?.metadata.uid) || (resourceVersion && resourceVersion !== before?.metadata.resourceVersion))
+    if (
+      (uid && uid !== before?.metadata.uid) ||
+      (resourceVersion && resourceVersion !== before?.metadata.resourceVersion)
+    )
       throw new StatusError(409, 'Conflict', 'the object has been modified');
     if (dryRun) return manifest as KubeObject;
     const { deletionTimestamp } = before?.metadata ?? {};
@@ -99,7 +102,8 @@ export class ModelledMember implements MemberApi {
     await this.intercept('watch');
     signal.throwIfAborted();
     const watch = [selection, listener] as const;
-    for (const object of this.all(selection.kind)) if (selects(selection, object)) listener(keyOfObject(object), object);
+    for (const object of this.all(selection.kind))
+      if (selects(selection, object)) listener(keyOfObject(object), object);
     this.#watches.add(watch);
     signal.addEventListener('abort', () => this.#watches.delete(watch));
   }

@@ -7,7 +7,10 @@ import { WORK_TYPE } from '../../schemas/federation/work.js';
 import { HubStage, settings } from './hub-stage.js';
 
 const labels = { app: 'web' };
-const template = { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'web', resources: { requests: { cpu: '1' } } }] } };
+const template = {
+  metadata: { labels },
+  spec: { containers: [{ name: 'c', image: 'web', resources: { requests: { cpu: '1' } } }] },
+};
 const workload = (kind: string, spec: object = {}) => ({
   apiVersion: kind === 'Job' ? 'batch/v1' : 'apps/v1',
   kind,
@@ -17,7 +20,12 @@ const workload = (kind: string, spec: object = {}) => ({
 const pod = (owner: string, status: object = {}) => ({
   apiVersion: 'v1',
   kind: 'Pod',
-  metadata: { name: 'web-1', namespace: 'shop', labels, ownerReferences: [{ apiVersion: '', kind: '', name: '', uid: owner }] },
+  metadata: {
+    name: 'web-1',
+    namespace: 'shop',
+    labels,
+    ownerReferences: [{ apiVersion: '', kind: '', name: '', uid: owner }],
+  },
   spec: template.spec,
   status,
 });
@@ -143,7 +151,10 @@ test("an autoscaler's replicas survive an update if the member owns them", async
   const eu = await hub.join('eu');
   await eu.put('web', workload('Deployment', { replicas: 2 }), { memberOwnsReplicas: true });
   await eu.reported('web', 'Applied');
-  eu.api.put({ ...eu.api.find('Deployment', 'shop', 'web')!, ...{ spec: workload('Deployment', { replicas: 7 }).spec } });
+  eu.api.put({
+    ...eu.api.find('Deployment', 'shop', 'web')!,
+    ...{ spec: workload('Deployment', { replicas: 7 }).spec },
+  });
   await eu.put('web', workload('Deployment', { replicas: 2, paused: true }), { memberOwnsReplicas: true });
   await eu.reported('web', 'Applied');
   t.like(eu.api.find('Deployment', 'shop', 'web'), { spec: { replicas: 7, paused: true } });
@@ -185,13 +196,25 @@ test('a bid counts the nodes, reserves, and fails rather than guesses if the mem
   const hub = await HubStage.start(t);
   const eu = await hub.join('eu');
   const allocatable = { cpu: '4', memory: '8Gi', pods: '110' };
-  eu.api.put({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' }, spec: {}, status: { allocatable, conditions: [{ type: 'Ready', status: 'True' }] } });
+  eu.api.put({
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: 'n' },
+    spec: {},
+    status: { allocatable, conditions: [{ type: 'Ready', status: 'True' }] },
+  });
   const offer = { template, selector: { matchLabels: labels }, current: 0, count: 3, isWhole: false, outstanding: [] };
-  const call = (id: string): CallForClusterBids => ({ auction: id, workload: id, manifest: workload('Deployment'), ...offer });
+  const call = (id: string): CallForClusterBids => ({
+    auction: id,
+    workload: id,
+    manifest: workload('Deployment'),
+    ...offer,
+  });
   const bid = (id: string) => memberBidsOn(hub.stage.bus).bid('eu', call(id));
   t.like(await bid('a'), { fits: 4, exists: false });
   t.like(await bid('b'), { fits: 1 });
-  eu.api.intercept = (verb) => (verb === 'dryRun' ? Promise.reject(new StatusError(403, 'Forbidden', 'policy')) : undefined);
+  eu.api.intercept = (verb) =>
+    verb === 'dryRun' ? Promise.reject(new StatusError(403, 'Forbidden', 'policy')) : undefined;
   t.like(await bid('c'), { fits: 0, reason: 'policy' });
   eu.api.intercept = (verb) => (verb === 'dryRun' ? Promise.reject(new InternalError('webhook')) : undefined);
   await t.throwsAsync(bid('c'), { message: /webhook/ });

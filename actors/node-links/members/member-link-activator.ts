@@ -3,11 +3,7 @@ import type { Subscription } from '../../../bus/bus.js';
 import { memberHelloSubject } from '../../../bus/subjects.js';
 import type { Actor, ActorContext } from '../../../runtime/actor/actor.js';
 import type { Timer } from '../../../runtime/process/clock.js';
-import {
-  MEMBER_LINK_TYPE,
-  MEMBER_SILENCE_MS,
-  type MemberLinkProtocol,
-} from '../../../schemas/messages/member-link.js';
+import { MEMBER_LINK_TYPE, MEMBER_SILENCE_MS, type MemberLinkProtocol } from '../../../schemas/messages/member-link.js';
 import type { HubObjects } from './hub-objects.js';
 
 export class MemberLinkActivator implements Actor {

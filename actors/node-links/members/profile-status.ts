@@ -33,7 +33,8 @@ export function reportedStatus(
   now: string,
 ): ClusterProfileStatus {
   const status = kubernetesVersion ? { ...before, version: { kubernetes: kubernetesVersion } } : before;
-  if (apiError !== undefined) return withCondition(status, condition(HEALTHY, 'False', 'APIUnavailable', apiError), now);
+  if (apiError !== undefined)
+    return withCondition(status, condition(HEALTHY, 'False', 'APIUnavailable', apiError), now);
   if (checkedGeneration !== storeGeneration) return status;
   const connected = condition(HEALTHY, 'True', 'AgentConnected', 'The agent is connected.');
   const { heldAt: _, differingWorks: __, ...healthy } = withCondition({ ...status, storeGeneration }, connected, now);

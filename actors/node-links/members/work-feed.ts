@@ -60,7 +60,8 @@ export class WorkFeed {
   get mark(): HubMark | undefined {
     const [{ works }, profile] = [this.objects, this.objects.profile(this.self.name)];
     return (
-      works && profile && { hub: profile.metadata.uid, storeGeneration: works.storeGeneration, revision: works.revision }
+      works &&
+      profile && { hub: profile.metadata.uid, storeGeneration: works.storeGeneration, revision: works.revision }
     );
   }
 

@@ -12,7 +12,13 @@ export const agentNamespace: Manifest = { apiVersion: 'v1', kind: 'Namespace', m
 
 const binding = (metadata: Manifest['metadata'], role: string, subjects: readonly object[]): Manifest => {
   const kind = metadata.namespace ? 'Role' : 'ClusterRole';
-  return { apiVersion: RBAC, kind: `${kind}Binding`, metadata, roleRef: { apiGroup: RBAC_GROUP, kind, name: role }, subjects };
+  return {
+    apiVersion: RBAC,
+    kind: `${kind}Binding`,
+    metadata,
+    roleRef: { apiGroup: RBAC_GROUP, kind, name: role },
+    subjects,
+  };
 };
 
 /** The hub's administrators get the same role, because they can already use it through Works. */
@@ -24,12 +30,16 @@ export function clusterObjects(clusterRole: string | false): Manifest[] {
   return [
     { apiVersion: RBAC, kind: 'ClusterRole', metadata: { name: AGENT_NAME }, rules },
     binding({ name: AGENT_NAME }, AGENT_NAME, [agent]),
-    ...(clusterRole === false ? [] : [binding({ name: 'troupe-federation-hub' }, clusterRole, [agent, hubAdministrators])]),
+    ...(clusterRole === false
+      ? []
+      : [binding({ name: 'troupe-federation-hub' }, clusterRole, [agent, hubAdministrators])]),
   ];
 }
 
 export function namespacedObjects(image: string | undefined): Manifest[] {
-  const rules = [{ apiGroups: [''], resources: ['secrets'], verbs: ['get', 'list', 'watch', 'create', 'patch', 'delete'] }];
+  const rules = [
+    { apiGroups: [''], resources: ['secrets'], verbs: ['get', 'list', 'watch', 'create', 'patch', 'delete'] },
+  ];
   return [
     { apiVersion: RBAC, kind: 'Role', metadata: own, rules },
     binding(own, AGENT_NAME, [agent]),

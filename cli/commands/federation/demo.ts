@@ -34,7 +34,16 @@ class DemoClusters {
   }
 
   start(name: string): Promise<void> {
-    const flags = ['--data', path.join(this.directory, name), '--api', '127.0.0.1:0', '--runtime', 'simulated', '--nodes', '2'];
+    const flags = [
+      '--data',
+      path.join(this.directory, name),
+      '--api',
+      '127.0.0.1:0',
+      '--runtime',
+      'simulated',
+      '--nodes',
+      '2',
+    ];
     const child = spawn(process.execPath, [...process.execArgv, process.argv[1]!, 'up', ...flags, '--no-dashboard'], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     });
@@ -43,7 +52,9 @@ class DemoClusters {
     child.stderr!.on('data', (chunk) => (output = (output + chunk).slice(-1_000)));
     return new Promise((resolve, reject) => {
       child.once('message', () => resolve()).once('error', reject);
-      child.once('close', () => reject(new Error(`failed to start the cluster ${name}: ${output.trim().split('\n').at(-1)}`)));
+      child.once('close', () =>
+        reject(new Error(`failed to start the cluster ${name}: ${output.trim().split('\n').at(-1)}`)),
+      );
     });
   }
 
@@ -53,7 +64,9 @@ class DemoClusters {
   }
 
   async #stop(): Promise<void> {
-    const running = [...this.processes.values()].filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
+    const running = [...this.processes.values()].filter(
+      ({ exitCode, signalCode }) => exitCode === null && signalCode === null,
+    );
     // The clusters have no containers and their data is deleted, and one may have been paused.
     await Promise.all(running.map((child) => child.kill('SIGKILL') && once(child, 'exit')));
     await rm(this.directory, { recursive: true, force: true });
@@ -71,10 +84,16 @@ async function deploy(api: HttpMemberApi): Promise<void> {
 
 async function setUp(clusters: DemoClusters, progress: Progress): Promise<void> {
   const hub = { kubeconfig: clusters.kubeconfig('hub') };
-  await progress.step('Starting a hub and three clusters', () => Promise.all(['hub', ...REGIONS].map((name) => clusters.start(name))));
+  await progress.step('Starting a hub and three clusters', () =>
+    Promise.all(['hub', ...REGIONS].map((name) => clusters.start(name))),
+  );
   const join = async (name: string) => {
     const { token } = await createToken({ ...hub, name, label: [`region=${name}`], hours: 1 });
-    await joinFederation(token, { kubeconfig: clusters.kubeconfig(name), clusterRole: 'cluster-admin' }, { print() {} });
+    await joinFederation(
+      token,
+      { kubeconfig: clusters.kubeconfig(name), clusterRole: 'cluster-admin' },
+      { print() {} },
+    );
   };
   await progress.step('Joining them to the hub', () => Promise.all(REGIONS.map(join)));
   await progress.step('Dividing a Deployment among them', () => withCluster(hub, deploy));

@@ -29,15 +29,25 @@ export function addFederation(program: Command): void {
     .command('federation')
     .helpCommand(false)
     .description('Manage many clusters as one, from a hub')
-    .addHelpText('after', examples('federation', ['demo', 'token --name eu --label region=eu', 'join TOKEN', 'status']));
+    .addHelpText(
+      'after',
+      examples('federation', ['demo', 'token --name eu --label region=eu', 'join TOKEN', 'status']),
+    );
   withCluster(federation.command('token'))
     .description('On the hub: print the command with which one cluster joins')
     .option('--name <name>', "The member's name (default: the member chooses)", parseName)
     .option('--label <key=value>', 'A label of the member, which Placements select; repeatable', collect)
-    .option('--address <host:port>', "The hub's API as members reach it; repeatable (default: as in the kubeconfig)", collect)
+    .option(
+      '--address <host:port>',
+      "The hub's API as members reach it; repeatable (default: as in the kubeconfig)",
+      collect,
+    )
     .option('--hours <count>', 'How long the token is valid', parseHours, 24)
     .option('--replace', 'Give the existing member of this name a new key, and keep its labels and Works')
-    .addHelpText('after', examples('federation token', ['--name eu --label region=eu', '--address hub.example.com:6443']))
+    .addHelpText(
+      'after',
+      examples('federation token', ['--name eu --label region=eu', '--address hub.example.com:6443']),
+    )
     .action(async (options) => (await import('./token.js')).printToken(options));
   withCluster(federation.command('join'))
     .description('On a member: join the federation. The member can be any Kubernetes cluster')

@@ -48,7 +48,9 @@ async function findHub({ places, authority }: JoinToken): Promise<{ route: HubRo
       problems.push(`${place}: ${printable((error as Error).message)}`);
     }
   }
-  throw new Error(`failed to reach the hub (${problems.join('; ')}): check its firewall, or create a token with another --address`);
+  throw new Error(
+    `failed to reach the hub (${problems.join('; ')}): check its firewall, or create a token with another --address`,
+  );
 }
 
 /** Fails before the token is used if the user may not install the agent. `earlierSeed` is an interrupted attempt's. */
@@ -65,7 +67,9 @@ async function checkMember(api: HttpMemberApi, { isReplacing }: JoinToken, { clu
   if (clusterRole !== false && !(await api.get({ ...role, metadata: { name: clusterRole } })))
     throw new Error(`the ClusterRole ${clusterRole} does not exist in this cluster`);
   // The binding of the agent's own role cannot be tried before that role exists.
-  const objects = clusterObjects(clusterRole).filter(({ kind, metadata }) => kind === role.kind || metadata.name !== AGENT_NAME);
+  const objects = clusterObjects(clusterRole).filter(
+    ({ kind, metadata }) => kind === role.kind || metadata.name !== AGENT_NAME,
+  );
   for (const object of [agentNamespace, ...objects]) await api.apply(object, { dryRun: true });
   return { known, earlierSeed: recordIn<{ nextSeed: string }>(secret)?.nextSeed };
 }
@@ -87,7 +91,8 @@ async function enrol(api: HttpMemberApi, token: JoinToken, options: JoinOptions)
     const hint = code === 403 ? `. Run \`${commandLine('federation', ['token'])}\` on the hub for a new one` : '';
     throw new Error(`failed to join the hub at ${route.place}: ${printable(error.message)}${hint}`);
   });
-  for (const object of [...clusterObjects(options.clusterRole), ...namespacedObjects(options.image)]) await api.apply(object);
+  for (const object of [...clusterObjects(options.clusterRole), ...namespacedObjects(options.image)])
+    await api.apply(object);
   const membership: Membership = { name: joined.name, seed, places: token.places, caPem, isBuiltIn };
   await api.apply({ ...membershipRef, data: recordData(membership) });
   return { joined, hasAgent: isBuiltIn || options.image !== undefined };
@@ -98,16 +103,24 @@ async function waitForAgent(api: HttpMemberApi, { uid }: MemberJoinResult, { ima
   const store = new WorkStore(api);
   for (const endMs = performance.now() + CONNECT_MS; (await store.readMark())?.hub !== uid; await pause(POLL_MS)) {
     if (performance.now() < endMs) continue;
-    const where = image === undefined ? "the cluster's log" : `\`kubectl -n ${AGENT_NAMESPACE} describe pods\` and their logs`;
+    const where =
+      image === undefined ? "the cluster's log" : `\`kubectl -n ${AGENT_NAMESPACE} describe pods\` and their logs`;
     throw new Error(`the cluster has joined, but its agent has not connected yet, and keeps trying: see ${where}`);
   }
 }
 
-export async function joinFederation(text: string, options: JoinOptions, progress: Pick<Progress, 'print'> = new Progress()): Promise<void> {
+export async function joinFederation(
+  text: string,
+  options: JoinOptions,
+  progress: Pick<Progress, 'print'> = new Progress(),
+): Promise<void> {
   const token = parseJoinToken(text.trim());
   if (!token.isMember)
-    throw new Error(`this token is for a machine: run \`${commandLine('federation', ['token'])}\` on the hub for one that admits a cluster`);
-  if (options.externalAgent && options.image !== undefined) throw new Error('--external-agent and --image exclude each other');
+    throw new Error(
+      `this token is for a machine: run \`${commandLine('federation', ['token'])}\` on the hub for one that admits a cluster`,
+    );
+  if (options.externalAgent && options.image !== undefined)
+    throw new Error('--external-agent and --image exclude each other');
   await withCluster(options, async (api, url) => {
     progress.print(`Joining ${url} to the hub at ${token.places.join(', ')} …`);
     const { joined, hasAgent } = await enrol(api, token, options);

@@ -49,6 +49,8 @@ export function leaveFederation(options: ConnectOptions): Promise<void> {
     await removeAgentNamespace(api);
     progress.print('The cluster has left the federation. Its workloads keep running.');
     if (problem)
-      progress.print(`The hub was not reached (${problem}). Run \`${commandLine('federation', ['remove', membership.name])}\` there.`);
+      progress.print(
+        `The hub was not reached (${problem}). Run \`${commandLine('federation', ['remove', membership.name])}\` there.`,
+      );
   });
 }

@@ -18,7 +18,8 @@ const PROFILE = { apiVersion: MULTICLUSTER_VERSION, kind: 'ClusterProfile' };
 export const isTroupe = async (api: HttpMemberApi): Promise<boolean> => (await api.version()).includes('+troupe.');
 
 export async function requireTroupe(api: HttpMemberApi): Promise<void> {
-  if (!(await isTroupe(api))) throw new Error("a hub must be a Troupe cluster: select the hub's kubeconfig with --kubeconfig");
+  if (!(await isTroupe(api)))
+    throw new Error("a hub must be a Troupe cluster: select the hub's kubeconfig with --kubeconfig");
 }
 
 /** Installs the type if the cluster does not have it yet. */
@@ -26,11 +27,17 @@ export async function listProfiles(api: HttpMemberApi): Promise<ClusterProfile[]
   return ((await api.list({ ...PROFILE, namespace: FEDERATION_NAMESPACE })) as ClusterProfile[]).filter(isMember);
 }
 
-const namespaceOf = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: workNamespaceOf(name) } });
+const namespaceOf = (name: string) => ({
+  apiVersion: 'v1',
+  kind: 'Namespace',
+  metadata: { name: workNamespaceOf(name) },
+});
 const profileOf = (name: string) => ({ ...PROFILE, metadata: { name, namespace: FEDERATION_NAMESPACE } });
 
 const unknownMember = (name: string) =>
-  new Error(`the member ${name} does not exist: \`${commandLine('federation', ['status'])}\` on the hub lists the members`);
+  new Error(
+    `the member ${name} does not exist: \`${commandLine('federation', ['status'])}\` on the hub lists the members`,
+  );
 
 export function removeMember(name: string, options: ConnectOptions): Promise<void> {
   return withCluster(options, async (api) => {
@@ -46,7 +53,8 @@ export function removeMember(name: string, options: ConnectOptions): Promise<voi
 
 export function resumeMember(name: string, options: ConnectOptions): Promise<void> {
   return withCluster(options, async (api) => {
-    const profile = (await api.get(namespaceOf(name))) && ((await api.get(profileOf(name))) as ClusterProfile | undefined);
+    const profile =
+      (await api.get(namespaceOf(name))) && ((await api.get(profileOf(name))) as ClusterProfile | undefined);
     if (!profile) throw unknownMember(name);
     if (!isHeld(profile)) throw new Error(`the member ${name} is not held, so there is nothing to resume`);
     const own = { uid: profile.metadata.uid, annotations: { [ACCEPT_RESTORE_ANNOTATION]: profile.status!.heldAt! } };

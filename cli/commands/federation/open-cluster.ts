@@ -10,7 +10,8 @@ import { SystemClock } from '../../../runtime/process/clock.js';
 const CREDENTIALS_MS = 10_000;
 
 export async function endpointOf(options: ConnectOptions): Promise<ApiEndpoint> {
-  const isInPod = !options.kubeconfig && !options.data && !process.env['KUBECONFIG'] && process.env['KUBERNETES_SERVICE_HOST'];
+  const isInPod =
+    !options.kubeconfig && !options.data && !process.env['KUBECONFIG'] && process.env['KUBERNETES_SERVICE_HOST'];
   const config = isInPod ? new KubeConfig() : (await ClusterClient.connect(options)).config;
   if (isInPod) config.loadFromCluster();
   const url = config.getCurrentCluster()!.server.replace(/\/$/, '');
@@ -21,7 +22,11 @@ export async function endpointOf(options: ConnectOptions): Promise<ApiEndpoint> 
     await config.applyToHTTPSOptions(secrets);
     const { ca, cert, key, rejectUnauthorized = true, servername, headers } = secrets;
     const authorization = (headers as Record<string, string> | undefined)?.['Authorization'];
-    const access = { url, tls: { ca, cert, key, rejectUnauthorized, ...(servername && { servername }) }, authorization };
+    const access = {
+      url,
+      tls: { ca, cert, key, rejectUnauthorized, ...(servername && { servername }) },
+      authorization,
+    };
     known = { access, untilMs: performance.now() + CREDENTIALS_MS };
     return access;
   };

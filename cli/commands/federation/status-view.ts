@@ -1,5 +1,12 @@
 /** Summarizes a hub's members, Works and Placements. Pure. */
-import { type ClusterProfile, conditionOf, isFenced, isHeld, NAME_LABEL, workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
+import {
+  type ClusterProfile,
+  conditionOf,
+  isFenced,
+  isHeld,
+  NAME_LABEL,
+  workNamespaceOf,
+} from '../../../schemas/federation/cluster-profile.js';
 import type { Placement } from '../../../schemas/federation/placement.js';
 import type { Work } from '../../../schemas/federation/work.js';
 import { formatLabels } from '../../../schemas/meta/label-selector.js';
@@ -48,7 +55,9 @@ function memberOf(profile: ClusterProfile, works: readonly Work[]): MemberReport
     name,
     state,
     isFenced: isFenced(profile),
-    since: conditionOf(profile, state === 'Held' ? 'Synced' : 'ControlPlaneHealthy')?.lastTransitionTime ?? creationTimestamp,
+    since:
+      conditionOf(profile, state === 'Held' ? 'Synced' : 'ControlPlaneHealthy')?.lastTransitionTime ??
+      creationTimestamp,
     version: profile.status?.version?.kubernetes,
     labels,
     works: works.length,
@@ -77,7 +86,11 @@ function problemsOf(profile: ClusterProfile, works: readonly Work[]): string[] {
   }
 }
 
-export function reportOf(profiles: readonly ClusterProfile[], works: readonly Work[], placements: readonly Placement[]): FederationReport {
+export function reportOf(
+  profiles: readonly ClusterProfile[],
+  works: readonly Work[],
+  placements: readonly Placement[],
+): FederationReport {
   const byNamespace = Map.groupBy(works, ({ metadata }) => metadata.namespace);
   const worksOf = ({ metadata }: ClusterProfile) => byNamespace.get(workNamespaceOf(metadata.name)) ?? [];
   return {
@@ -96,7 +109,8 @@ function section(title: string, lines: readonly string[]): string[] {
 
 /** Members supply some of the text, so all of it is made printable. */
 export function statusLines({ members, placements, problems }: FederationReport, nowMs: number): string[] {
-  if (members.length === 0) return [`The federation has no members. \`${commandLine('federation', ['token'])}\` invites one.`];
+  if (members.length === 0)
+    return [`The federation has no members. \`${commandLine('federation', ['token'])}\` invites one.`];
   const memberRows = members.map((member) => [
     member.name,
     member.isFenced ? `${member.state},Fenced` : member.state,
@@ -105,11 +119,13 @@ export function statusLines({ members, placements, problems }: FederationReport,
     `${member.appliedWorks}/${member.works}`,
     formatLabels(member.labels),
   ]);
-  const placementRows = placements.map(({ name, reachableClusters = 0, clusters = 0, readyObjects = 0, objects = 0 }) => [
-    name,
-    `${reachableClusters}/${clusters}`,
-    `${readyObjects}/${objects}`,
-  ]);
+  const placementRows = placements.map(
+    ({ name, reachableClusters = 0, clusters = 0, readyObjects = 0, objects = 0 }) => [
+      name,
+      `${reachableClusters}/${clusters}`,
+      `${readyObjects}/${objects}`,
+    ],
+  );
   const pending = placements.flatMap(({ name, pending: objects = [] }) =>
     objects.map(({ object, reason, message }) => `${name}: ${object}: ${reason}: ${message}`),
   );
@@ -117,6 +133,9 @@ export function statusLines({ members, placements, problems }: FederationReport,
     ...columnsOf([['MEMBER', 'STATUS', 'SINCE', 'VERSION', 'APPLIED', 'LABELS'], ...memberRows]),
     ...(placementRows.length > 0 ? ['', ...columnsOf([['PLACEMENT', 'REACHABLE', 'READY'], ...placementRows])] : []),
     ...section('Not rolled out yet:', pending),
-    ...section('Problems:', problems.map(({ subject, message }) => `${subject}: ${message}`)),
+    ...section(
+      'Problems:',
+      problems.map(({ subject, message }) => `${subject}: ${message}`),
+    ),
   ].map(printable);
 }

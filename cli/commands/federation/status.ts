@@ -16,7 +16,8 @@ export interface StatusOptions extends ConnectOptions {
 
 export async function readReport(api: HttpMemberApi): Promise<FederationReport | undefined> {
   // Listing the types would install them in a cluster that is not a hub.
-  if (!(await api.get({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: FEDERATION_NAMESPACE } }))) return undefined;
+  if (!(await api.get({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: FEDERATION_NAMESPACE } })))
+    return undefined;
   const [profiles, works, placements] = await Promise.all([
     listProfiles(api),
     api.list({ apiVersion: MULTICLUSTER_VERSION, kind: 'Work' }),
@@ -28,7 +29,9 @@ export async function readReport(api: HttpMemberApi): Promise<FederationReport |
 export function showStatus(options: StatusOptions): Promise<void> {
   return withCluster(options, async (api, url) => {
     const report = await readReport(api);
-    const membership = membershipIn(await api.get(membershipRef).catch((error) => (report ? undefined : Promise.reject(error))));
+    const membership = membershipIn(
+      await api.get(membershipRef).catch((error) => (report ? undefined : Promise.reject(error))),
+    );
     if (!report && !membership)
       throw new Error(
         `the cluster at ${url} is neither a hub nor a member: \`${commandLine('federation', ['token'])}\` makes it a hub`,

@@ -6,7 +6,14 @@ import type { ConnectOptions } from '../../../client/cluster-client.js';
 import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
 import type { FieldError } from '../../../schemas/errors.js';
 import { FEDERATION_NAMESPACE, NAME_LABEL } from '../../../schemas/federation/cluster-profile.js';
-import { hubPaths, type MemberTokenRecord, recordData, recordIn, TOKEN_LABEL, tokenSecretOf } from '../../../schemas/federation/membership.js';
+import {
+  hubPaths,
+  type MemberTokenRecord,
+  recordData,
+  recordIn,
+  TOKEN_LABEL,
+  tokenSecretOf,
+} from '../../../schemas/federation/membership.js';
 import { encodeJoinToken, hashCaKey } from '../../../schemas/fleet/join-token.js';
 import { hashSecret } from '../../../schemas/fleet/token-rules.js';
 import { validateLabels } from '../../../schemas/meta/label-selector.js';
@@ -58,14 +65,26 @@ export function createToken(options: TokenOptions): Promise<{ token: string; pla
     await requireTroupe(api);
     const isTaken = (await listProfiles(api)).some(({ metadata }) => metadata.name === name);
     if (isTaken !== replace)
-      throw new Error(isTaken ? `the member ${name} already exists: choose another name, or add --replace` : `the member ${name} does not exist: omit --replace`);
+      throw new Error(
+        isTaken
+          ? `the member ${name} already exists: choose another name, or add --replace`
+          : `the member ${name} does not exist: omit --replace`,
+      );
     const authority = hashCaKey(await text(await api.requests.open('GET', hubPaths.ca)));
     await api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: FEDERATION_NAMESPACE } });
     await removeExpiredTokens(api);
-    const [id, secret, untilMs] = [randomBytes(6).toString('hex'), randomBytes(16).toString('hex'), Date.now() + hours * 3_600_000];
+    const [id, secret, untilMs] = [
+      randomBytes(6).toString('hex'),
+      randomBytes(16).toString('hex'),
+      Date.now() + hours * 3_600_000,
+    ];
     const uses = { hash: hashSecret(secret, {}), isControl: false, untilMs, usesLeft: 1, usedBy: [] };
     const record: MemberTokenRecord = { ...uses, member: name, isReplacing: replace, labels };
-    await api.apply({ ...SECRET, metadata: { ...tokenSecretOf(id), labels: { [TOKEN_LABEL]: 'true' } }, data: recordData(record) });
+    await api.apply({
+      ...SECRET,
+      metadata: { ...tokenSecretOf(id), labels: { [TOKEN_LABEL]: 'true' } },
+      data: recordData(record),
+    });
     const kind = { isMember: true, isControl: false, isReplacing: replace };
     return { token: encodeJoinToken({ ...kind, id, secret, authority, untilMs, places }), places };
   });
