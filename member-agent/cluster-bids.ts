@@ -1,19 +1,19 @@
 /** Answers the hub's calls for bids: a server-side dry run, then the scheduler's filters over the watched cluster. */
 import { MemberBidder } from '../actors/scheduler/members/member-bidder.js';
-import type { MemberState } from '../actors/scheduler/members/member-capacity.js';
 import { loadOnce } from '../actors/node-links/feeds/follow-type.js';
 import type { Clock } from '../runtime/process/clock.js';
 import type { Random } from '../runtime/process/random.js';
 import type { CallForClusterBids, ClusterAward, ClusterBid } from '../schemas/federation/bid.js';
-import type { KubeObject, ObjectKey } from '../schemas/meta/object.js';
+import type { ResourceQuota } from '../schemas/kinds/quota/quota-usage.js';
+import type { KubeObject, Node, ObjectKey, Pod } from '../schemas/meta/object.js';
 import type { MemberApi } from './member-api.js';
 import { isRejection, messageOf } from './work-status.js';
 
 export class ClusterBids {
   readonly #bidder: MemberBidder;
-  readonly #nodes = this.#watch('Node');
-  readonly #pods = this.#watch('Pod');
-  readonly #quotas = this.#watch('ResourceQuota');
+  readonly #nodes = this.#watch<Node>('Node');
+  readonly #pods = this.#watch<Pod>('Pod');
+  readonly #quotas = this.#watch<ResourceQuota>('ResourceQuota');
 
   constructor(
     private readonly api: MemberApi,
@@ -36,7 +36,7 @@ export class ClusterBids {
     const exists = found !== undefined;
     if (rejection !== undefined) return { fits: 0, reason: rejection, exists };
     const state = { nodes: [...nodes.values()], pods: [...pods.values()], quotas: [...quotas.values()] };
-    return { ...this.#bidder.bid(call, state as MemberState), exists };
+    return { ...this.#bidder.bid(call, state), exists };
   }
 
   award(award: ClusterAward): void {
@@ -55,11 +55,11 @@ export class ClusterBids {
     return undefined;
   }
 
-  #watch(kind: string): () => Promise<ReadonlyMap<ObjectKey, KubeObject>> {
+  #watch<T>(kind: string): () => Promise<ReadonlyMap<ObjectKey, T>> {
     return loadOnce(async () => {
-      const objects = new Map<ObjectKey, KubeObject>();
+      const objects = new Map<ObjectKey, T>();
       const keep = (key: ObjectKey, object: KubeObject | undefined) => {
-        if (object) objects.set(key, { ...object, metadata: { ...object.metadata, managedFields: undefined } });
+        if (object) objects.set(key, { ...object, metadata: { ...object.metadata, managedFields: undefined } } as T);
         else objects.delete(key);
       };
       await this.api.watch({ apiVersion: 'v1', kind }, keep, this.signal);
