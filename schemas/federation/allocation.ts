@@ -26,6 +26,13 @@ export interface ApprovedVersion {
   readonly overrides: readonly Override[];
 }
 
+/** A member in which a revision has failed. It halts the rollout until the member reports otherwise. */
+export interface RolloutFailure {
+  readonly name: string;
+  readonly revision: string;
+  readonly message: string;
+}
+
 export interface AllocationSpec {
   /** The workload's type and UID. */
   readonly type: string;
@@ -36,6 +43,7 @@ export interface AllocationSpec {
   /** The workload's store generation when it was last placed. An earlier one may predate a restore of the hub. */
   readonly storeGeneration: number;
   readonly approved?: ApprovedVersion;
+  readonly failures?: readonly RolloutFailure[];
 }
 
 export interface RecordedBid {

@@ -152,6 +152,7 @@ const allocationSpec = {
   clusters: list(object(share, ['name', 'replicas', 'weight'])),
   storeGeneration: integer,
   approved: anyObject,
+  failures: list(object({ name: string, revision: string, message: string })),
 };
 
 const allocation = definitionOf(

@@ -15,6 +15,7 @@ import { routingMutations } from './full/routing-mutations.js';
 import { storeMutations } from './stores/store-mutations.js';
 import { sinkMutations } from './sinks/sink-mutations.js';
 import { helmMutations } from './helm/helm-mutations.js';
+import { federationMutations } from './federation/federation-mutations.js';
 
 export interface JudgedMutation extends Mutation {
   readonly by: SimulationKind;
@@ -35,4 +36,5 @@ export const allMutations: readonly JudgedMutation[] = [
   ...storeMutations.map((mutation) => ({ ...mutation, by: 'stores' as const })),
   ...sinkMutations.map((mutation) => ({ ...mutation, by: 'sinks' as const })),
   ...helmMutations.map((mutation) => ({ ...mutation, by: 'helm' as const })),
+  ...federationMutations.map((mutation) => ({ ...mutation, by: 'federation' as const })),
 ];

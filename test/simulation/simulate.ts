@@ -23,6 +23,7 @@ interface Options {
   readonly stores?: true;
   readonly sinks?: true;
   readonly helm?: true;
+  readonly federation?: true;
 }
 
 function wholeNumber(text: string): number {
@@ -45,6 +46,7 @@ const values = new Command('npm run simulate --')
   .option('--stores', 'Like --hosts, with types that move between two store servers')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
   .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
+  .option('--federation', 'Simulate a hub and its members under crashes, partitions and a restore from an old backup')
   .option('--lines <n>', 'Number of trace lines to print for a failed seed', wholeNumber, 40)
   .option('--about <text>', 'Print the trace lines that contain this text, even if the seed passes')
   .option('--stop', 'Stop at the first failure')
@@ -69,8 +71,9 @@ Examples:
 
 const MANY_SEEDS = 1_000;
 const kind: SimulationKind =
-  (['full', 'hosts', 'keepers', 'sites', 'stores', 'sinks', 'helm'] as const).find((flag) => values[flag]) ??
-  'clusters';
+  (['full', 'hosts', 'keepers', 'sites', 'stores', 'sinks', 'helm', 'federation'] as const).find(
+    (flag) => values[flag],
+  ) ?? 'clusters';
 const first = values.seed ?? values.from;
 const count = values.seed === undefined ? (values.seeds ?? 100) : 1;
 const isMany = count >= MANY_SEEDS;

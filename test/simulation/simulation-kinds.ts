@@ -6,6 +6,7 @@ import { runClusterSimulation } from './run-cluster-simulation.js';
 import { runSiteSimulation } from './sites/run-site-simulation.js';
 import { runSinkSimulation } from './sinks/run-sink-simulation.js';
 import { runHelmSimulation } from './helm/run-helm-simulation.js';
+import { runFederationSimulation } from './federation/run-federation-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -28,8 +29,18 @@ export interface SeedReport {
  * - `stores`: like `hosts`, with types that move between two store servers.
  * - `sinks`: a single-process cluster that ships logs to faulty engines.
  * - `helm`: a single-process cluster whose Helms are killed, paused and orphaned.
+ * - `federation`: a single-process hub, and the agents of modelled members.
  */
-export type SimulationKind = 'clusters' | 'hosts' | 'full' | 'keepers' | 'sites' | 'stores' | 'sinks' | 'helm';
+export type SimulationKind =
+  | 'clusters'
+  | 'hosts'
+  | 'full'
+  | 'keepers'
+  | 'sites'
+  | 'stores'
+  | 'sinks'
+  | 'helm'
+  | 'federation';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
@@ -40,6 +51,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   stores: (seed) => runHostSimulation(seed, true),
   sinks: runSinkSimulation,
   helm: runHelmSimulation,
+  federation: runFederationSimulation,
 };
 
 /** The flag of `npm run simulate` that selects this kind. */

@@ -78,7 +78,7 @@ function reportOf(state: ObjectState, assignment: Assignment, context: ReportCon
     isDuplicated: mode !== 'Divide',
     isComplete: isFinished || (isPlaced && unplaced === 0 && counted.every(({ isComplete }) => isComplete)),
     problems: isFinished ? [] : problems,
-    failure: timeout?.message,
+    failure: (halt ?? timeout)?.message,
     ownerStatus: ownerWork?.object?.status,
     nowMs: context.clock.now(),
   };

@@ -85,7 +85,8 @@ export class WorkloadReconciler {
     };
     const decision = await this.#decide(workload, mode, allocation, report.desired);
     const assignment = this.#assign(workload, mode, decision);
-    const step = approved && rolloutStepOf(state, assignment, approved, policy);
+    const recorded = allocation?.spec.failures ?? [];
+    const step = approved && rolloutStepOf(state, assignment, { approved, policy, recorded });
     const spec: AllocationSpec = {
       type: source.type,
       uid: source.object.metadata.uid,
@@ -97,6 +98,7 @@ export class WorkloadReconciler {
           ? generationOf(source, allocation)
           : await this.deps.storeGenerationOf(source.type),
       ...(approved && { approved: (step?.isApproved ? renderer : approved).version }),
+      ...(step?.failures.length && { failures: step.failures }),
     };
     await commitAllocation(client, views, source, spec, decision.auction);
     const targets = targetsOf(state, assignment, step && { approved: approved!, step });

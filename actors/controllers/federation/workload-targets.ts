@@ -1,5 +1,5 @@
 /** Decides which version of a workload, and how many replicas, each member gets now. Pure. */
-import type { AllocationSpec } from '../../../schemas/federation/allocation.js';
+import type { AllocationSpec, RolloutFailure } from '../../../schemas/federation/allocation.js';
 import type { RolloutPolicy } from '../../../schemas/federation/placement.js';
 import { type Shares, sizeOf } from './allocation/shares.js';
 import type { Member } from './members.js';
@@ -7,8 +7,12 @@ import { type ObjectState, renderFor } from './object-plan.js';
 import type { Renderer } from './objects/renderer.js';
 import { replicasIn } from './objects/work-view.js';
 import type { Target } from './objects/work-writes.js';
+import { quote } from './problems.js';
 import { type Candidate, nextRolloutStep, type RolloutStep } from './rollout-stages.js';
 import { progressOf } from './status/member-progress.js';
+
+/** Bounds the size of an Allocation. One is enough to halt. */
+const FAILURES_MAX = 20;
 
 export interface Assignment {
   readonly mode: AllocationSpec['mode'];
@@ -18,21 +22,28 @@ export interface Assignment {
   readonly isAutoscaled: boolean;
 }
 
-/** `approved` renders the last version that passed all stages. */
+/**
+ * `approved` renders the last version that passed all stages. `recorded` failures outlast a Work's status, which no
+ * longer counts once the Work is scaled.
+ */
 export function rolloutStepOf(
   { source, renderer, works }: ObjectState,
   { members }: Assignment,
-  approved: Renderer,
-  policy: RolloutPolicy,
-): RolloutStep {
+  { approved, policy, recorded }: { approved: Renderer; policy: RolloutPolicy; recorded: readonly RolloutFailure[] },
+): RolloutStep & { readonly failures: readonly RolloutFailure[] } {
+  const failures: RolloutFailure[] = [];
   const candidates = members.flatMap((member): Candidate[] => {
-    const [revision, work] = [renderFor(renderer, member)?.revision, works.get(member.name)];
+    const { name } = member;
+    const [revision, work] = [renderFor(renderer, member)?.revision, works.get(name)];
     if (revision === renderFor(approved, member)?.revision) return [];
     const isUpdated = work !== undefined && work.revision === revision;
-    const { isComplete, timeout } = progressOf(source.type, work, revision);
-    return [{ member, isUpdated, isComplete, failure: isUpdated ? (work.rejection ?? timeout) : undefined }];
+    const { isObserved, isComplete, timeout } = progressOf(source.type, work, revision);
+    const earlier = isObserved ? undefined : recorded.find((one) => one.name === name && one.revision === revision);
+    const failure = (isUpdated ? (work.rejection ?? timeout) : undefined) ?? earlier?.message;
+    if (failure !== undefined) failures.push({ name, revision: revision!, message: quote(failure) });
+    return [{ member, isUpdated, isComplete, failure }];
   });
-  return nextRolloutStep(candidates, members.length, policy);
+  return { ...nextRolloutStep(candidates, members.length, policy), failures: failures.slice(0, FAILURES_MAX) };
 }
 
 /** Without `staged`, all members get the current version. */

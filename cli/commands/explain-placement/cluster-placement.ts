@@ -1,6 +1,11 @@
 /** Reads how a workload of a federated namespace is placed, and what one member receives. */
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
-import { type Allocation, allocationNameOf, type RecordedAuction, type Share } from '../../../schemas/federation/allocation.js';
+import {
+  type Allocation,
+  allocationNameOf,
+  type RecordedAuction,
+  type Share,
+} from '../../../schemas/federation/allocation.js';
 import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
 import type { Manifest, Work } from '../../../schemas/federation/work.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
@@ -52,7 +57,14 @@ export async function readClusterPlacement(
   const { spec, status } = (await client.get<Allocation>(path).catch(unlessMissing)) ?? {};
   if (message === undefined && !spec) return undefined;
   const { placement, mode, clusters = [] } = spec ?? {};
-  return { workload: `${workload.kind} ${namespace}/${name}`, placement, mode, message, clusters, auction: status?.auction };
+  return {
+    workload: `${workload.kind} ${namespace}/${name}`,
+    placement,
+    mode,
+    message,
+    clusters,
+    auction: status?.auction,
+  };
 }
 
 /** Throws a one-line Error if the member does not receive the object. */
@@ -71,5 +83,7 @@ export async function readMemberManifest(
   };
   const manifest = items.find(isWanted)?.spec.workload.manifests[0];
   if (manifest) return manifest;
-  throw new Error(`cluster ${member} receives no ${type}/${name} in namespace ${namespace}: check the names, and the Placement's status`);
+  throw new Error(
+    `cluster ${member} receives no ${type}/${name} in namespace ${namespace}: check the names, and the Placement's status`,
+  );
 }

@@ -23,7 +23,9 @@ export function clusterLines({ workload, placement, mode, message, clusters, auc
 
 function shareRow({ name, replicas, surplus, failedOver, standIns }: Share): string[] {
   const notes = [
-    ...(surplus ? [failedOver ? `${surplus} failed over` : `${surplus} more until their replacements are available`] : []),
+    ...(surplus
+      ? [failedOver ? `${surplus} failed over` : `${surplus} more until their replacements are available`]
+      : []),
     ...(standIns ? [`${standIns} for an unreachable cluster`] : []),
   ];
   return [name, String(replicas), notes.join('; ')];

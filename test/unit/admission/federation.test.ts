@@ -10,7 +10,9 @@ const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [{ 
 /** The user has every permission but those in `denied`, as `verb resource`. */
 async function aHub(t: ExecutionContext) {
   const denied = new Set<string>();
-  const authorize = ({ verb, resource }: { verb: string; resource: string }) => ({ allowed: !denied.has(`${verb} ${resource}`) });
+  const authorize = ({ verb, resource }: { verb: string; resource: string }) => ({
+    allowed: !denied.has(`${verb} ${resource}`),
+  });
   const api = await ApiStage.start(t, {
     controllers: ['customresourcedefinition-names-controller'],
     isOffering: true,
@@ -21,7 +23,12 @@ async function aHub(t: ExecutionContext) {
   void api.ok('GET', PLACEMENTS).then(() => (isDefined = true));
   await api.until(() => isDefined);
   const place = (spec: object, path = PLACEMENTS) =>
-    api.request('POST', `${path}?dryRun=All`, { apiVersion: 'troupe.dev/v1', kind: 'Placement', metadata: { name: 'all' }, spec });
+    api.request('POST', `${path}?dryRun=All`, {
+      apiVersion: 'troupe.dev/v1',
+      kind: 'Placement',
+      metadata: { name: 'all' },
+      spec,
+    });
   return { api, denied, place };
 }
 
@@ -30,7 +37,12 @@ test('a namespace is federated from its creation or never, through any subresour
   const fixed = /metadata.labels\[troupe.dev\/federated\]: Forbidden: can be set only when the namespace is created/;
   for (const subresource of ['', '/status']) {
     const patch = (name: string, value: string | null) =>
-      api.ok('PATCH', `/api/v1/namespaces/${name}${subresource}`, { metadata: { labels: { 'troupe.dev/federated': value } } }, MERGE);
+      api.ok(
+        'PATCH',
+        `/api/v1/namespaces/${name}${subresource}`,
+        { metadata: { labels: { 'troupe.dev/federated': value } } },
+        MERGE,
+      );
     await t.throwsAsync(patch('default', 'true'), { message: fixed });
     await t.throwsAsync(patch('shop', null), { message: fixed });
   }
@@ -41,7 +53,12 @@ test('a namespace is federated from its creation or never, through any subresour
 test('only a user with the verb federate creates a federated namespace, widens it or sends cluster-scoped objects', async (t) => {
   const { api, denied, place } = await aHub(t);
   const permit = (value: string | null) =>
-    api.request('PATCH', '/api/v1/namespaces/shop', { metadata: { annotations: { 'troupe.dev/permitted-clusters': value } } }, MERGE);
+    api.request(
+      'PATCH',
+      '/api/v1/namespaces/shop',
+      { metadata: { annotations: { 'troupe.dev/permitted-clusters': value } } },
+      MERGE,
+    );
   const clusterResources = [{ kind: 'ClusterRole', name: 'reader' }];
   t.is((await permit('env in (')).status, 422);
   t.is((await permit('env=test')).status, 200);
@@ -50,7 +67,10 @@ test('only a user with the verb federate creates a federated namespace, widens i
   t.is((await permit(null)).status, 403);
   t.is((await place({ clusterResources })).status, 403);
   t.is((await api.request('POST', '/api/v1/namespaces', { metadata: { name: 'mine', labels } })).status, 403);
-  t.is((await api.request('PATCH', '/api/v1/namespaces/shop', { metadata: { labels: { team: 'a' } } }, MERGE)).status, 200);
+  t.is(
+    (await api.request('PATCH', '/api/v1/namespaces/shop', { metadata: { labels: { team: 'a' } } }, MERGE)).status,
+    200,
+  );
   t.is((await place({})).status, 201);
 });
 
@@ -67,9 +87,16 @@ test("a federated namespace gets no pods, and none of the hub's default classes"
   const pod = { metadata: { name: 'web' }, spec: template.spec };
   await t.throwsAsync(api.ok('POST', '/api/v1/namespaces/shop/pods', pod), { message: /runs no pods at the hub/ });
   const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
-  await api.ok('POST', '/apis/storage.k8s.io/v1/storageclasses', { metadata: { name: 'hub', annotations }, provisioner: 'a.b/c' });
-  const claim = { metadata: { name: 'data' }, spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } } };
-  const classIn = async (name: string) => (await api.ok('POST', `/api/v1/namespaces/${name}/persistentvolumeclaims`, claim)).spec.storageClassName;
+  await api.ok('POST', '/apis/storage.k8s.io/v1/storageclasses', {
+    metadata: { name: 'hub', annotations },
+    provisioner: 'a.b/c',
+  });
+  const claim = {
+    metadata: { name: 'data' },
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+  };
+  const classIn = async (name: string) =>
+    (await api.ok('POST', `/api/v1/namespaces/${name}/persistentvolumeclaims`, claim)).spec.storageClassName;
   t.deepEqual([await classIn('shop'), await classIn('default')], [undefined, 'hub']);
 });
 
@@ -77,12 +104,18 @@ test('an invalid Placement is refused with the path of the field', async (t) => 
   const { api, place } = await aHub(t);
   const web = { metadata: { name: 'web' }, spec: { selector: { matchLabels: { app: 'web' } }, template } };
   await api.ok('POST', '/apis/apps/v1/namespaces/shop/deployments', web);
-  const override = (patch: object, kind = 'Deployment', name?: string) => ({ overrides: [{ target: { kind, name }, patch }] });
-  const container = (fields: object, name?: string) => override({ spec: { template: { spec: { containers: [fields] } } } }, 'Deployment', name);
+  const override = (patch: object, kind = 'Deployment', name?: string) => ({
+    overrides: [{ target: { kind, name }, patch }],
+  });
+  const container = (fields: object, name?: string) =>
+    override({ spec: { template: { spec: { containers: [fields] } } } }, 'Deployment', name);
   const PATCH = 'spec.overrides[0].patch';
   const cases: readonly (readonly [spec: object, field: string])[] = [
     [container({ name: 'web', imagee: 'web:2' }, 'later'), `${PATCH}.spec.template.spec.containers[0].imagee`],
-    [container({ name: 'web', imagePullPolicy: 'Sometimes' }), `${PATCH}.spec.template.spec.containers[0].imagePullPolicy`],
+    [
+      container({ name: 'web', imagePullPolicy: 'Sometimes' }),
+      `${PATCH}.spec.template.spec.containers[0].imagePullPolicy`,
+    ],
     [container({ name: 'misspelled', tty: true }), `${PATCH}.spec.template.spec.containers[0].image`],
     [container({ image: 'web:2' }), PATCH],
     [override({ data: { port: 80 } }, 'ConfigMap'), PATCH],
@@ -93,7 +126,10 @@ test('an invalid Placement is refused with the path of the field', async (t) => 
     [override({}, 'RoleBinding'), 'spec.overrides[0].target.kind'],
     [override({}, 'ClusterRole'), 'spec.overrides[0].target.kind'],
     [{ clusterResources: [{ kind: 'Secret', name: 'a' }] }, 'spec.clusterResources[0].kind'],
-    [{ clusters: { matchExpressions: [{ key: 'env', operator: 'Is' }] } }, 'spec.clusters.matchExpressions[0].operator'],
+    [
+      { clusters: { matchExpressions: [{ key: 'env', operator: 'Is' }] } },
+      'spec.clusters.matchExpressions[0].operator',
+    ],
     [{ failover: {} }, 'spec.failover'],
     [{ replicas: 'Divide', failover: { after: '5 minutes' } }, 'spec.failover.after'],
     [{ rollout: { maxUnavailable: '0%' } }, 'spec.rollout.maxUnavailable'],
@@ -105,5 +141,8 @@ test('an invalid Placement is refused with the path of the field', async (t) => 
   }
   t.is((await place(container({ name: 'web', image: 'web:2' }))).status, 201);
   t.is((await place(container({ name: 'sidecar', $patch: 'delete' }, 'later'))).status, 201);
-  t.regex((await place({}, PLACEMENTS.replace('shop', 'default'))).body.message, /created with the label troupe.dev\/federated=true/);
+  t.regex(
+    (await place({}, PLACEMENTS.replace('shop', 'default'))).body.message,
+    /created with the label troupe.dev\/federated=true/,
+  );
 });

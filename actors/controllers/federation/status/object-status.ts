@@ -22,7 +22,7 @@ export function objectStatusOf(
   works: readonly WorkItem[],
   isApplied: boolean,
 ): Status | undefined {
-  const statuses = works.flatMap((work) => work.object?.status ?? []);
+  const statuses = works.map((work) => work.object?.status).filter((status) => status !== undefined);
   const [first] = statuses;
   if (!first) return undefined;
   const observedGeneration = isApplied ? object.metadata.generation : object['status']?.observedGeneration;

@@ -79,9 +79,15 @@ test('the first request for Sites installs only the CRDs of their group, and the
   t.is((await api.ok('GET', '/apis/troupe.dev/v1')).resources[0].name, 'sites');
   t.deepEqual(await definitionsIn(api), []);
   t.is((await late(api, post('shop'))).status, 201);
-  const installed = ['alertreceivers', 'allocations', 'logsinks', 'manifestfiles', 'placements', 'prometheusmetrics', 'sites'].map(
-    (name) => `${name}.troupe.dev`,
-  );
+  const installed = [
+    'alertreceivers',
+    'allocations',
+    'logsinks',
+    'manifestfiles',
+    'placements',
+    'prometheusmetrics',
+    'sites',
+  ].map((name) => `${name}.troupe.dev`);
   t.deepEqual(await definitionsIn(api), installed);
   const { spec } = await api.ok('GET', '/apis/troupe.dev/v1/sites/shop');
   t.deepEqual(spec.disconnection, { policy: 'Keep', afterSeconds: 300 });

@@ -1,8 +1,20 @@
 import test from 'ava';
-import { addReplicas, apportion, removeReplicas, type Seat } from '../../../../../actors/controllers/federation/allocation/division.js';
+import {
+  addReplicas,
+  apportion,
+  removeReplicas,
+  type Seat,
+} from '../../../../../actors/controllers/federation/allocation/division.js';
 import { fc } from '../../../../harness/fast-check.js';
 
-const seat = (name: string, fields: Partial<Seat> = {}): Seat => ({ name, replicas: 0, weight: 100, group: '', limit: 100, ...fields });
+const seat = (name: string, fields: Partial<Seat> = {}): Seat => ({
+  name,
+  replicas: 0,
+  weight: 100,
+  group: '',
+  limit: 100,
+  ...fields,
+});
 const add = (seats: readonly Seat[], count: number, minGroups = 0) =>
   Object.fromEntries(addReplicas({ seats, workload: 'web', count, minGroups }));
 
@@ -13,12 +25,18 @@ test('replicas are divided in proportion to the weights, within each limit', (t)
 
 test('over many workloads, the remainder goes to each of three equal members equally often', (t) => {
   const seats = ['eu-1', 'eu-2', 'eu-3'].map((name) => seat(name));
-  const winners = Array.from({ length: 900 }, (_, i) => [...addReplicas({ seats, workload: `uid-${i}`, count: 1 }).keys()][0]);
+  const winners = Array.from(
+    { length: 900 },
+    (_, i) => [...addReplicas({ seats, workload: `uid-${i}`, count: 1 }).keys()][0],
+  );
   for (const { name } of seats) t.true(Math.abs(winners.filter((winner) => winner === name).length - 300) < 50, name);
 });
 
 test('scaling in two steps equals scaling at once, and scaling down undoes the last step', (t) => {
-  const members = fc.array(fc.record({ weight: fc.integer({ min: 1, max: 50 }), group: fc.constantFrom('eu', 'us') }), { minLength: 1, maxLength: 6 });
+  const members = fc.array(fc.record({ weight: fc.integer({ min: 1, max: 50 }), group: fc.constantFrom('eu', 'us') }), {
+    minLength: 1,
+    maxLength: 6,
+  });
   fc.assert(
     fc.property(members, fc.nat(30), fc.nat(30), (all, first, second) => {
       const seats = all.map((fields, i) => seat(`m${i}`, fields));

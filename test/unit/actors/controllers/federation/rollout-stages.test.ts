@@ -6,7 +6,15 @@ import type { RolloutPolicy } from '../../../../../schemas/federation/placement.
 function candidate(text: string): Candidate {
   const [name = '', ring, state = ''] = text.split(':');
   const isActive = !state.endsWith('-offline');
-  const member = { name, labels: ring ? { ring } : {}, isActive, isSilent: !isActive, isFenced: false, isHeld: false, storeGeneration: 1 };
+  const member = {
+    name,
+    labels: ring ? { ring } : {},
+    isActive,
+    isSilent: !isActive,
+    isFenced: false,
+    isHeld: false,
+    storeGeneration: 1,
+  };
   const failure = state.startsWith('failed') ? 'timed out' : undefined;
   return { member, isUpdated: !state.startsWith('old'), isComplete: state.startsWith('done'), failure } as Candidate;
 }
@@ -14,7 +22,12 @@ function candidate(text: string): Candidate {
 const cases: readonly (readonly [title: string, members: string, policy: RolloutPolicy, expected: string])[] = [
   ['the first stage starts alone', 'a:1:old b:1:old c:2:old', {}, 'a b'],
   ['stages are ordered as numbers', 'a:10:old b:9:old', {}, 'b'],
-  ['listed stages come first, and members without the label last', 'a::old b:alpha:old c:canary:done', { order: ['canary'] }, 'b'],
+  [
+    'listed stages come first, and members without the label last',
+    'a::old b:alpha:old c:canary:done',
+    { order: ['canary'] },
+    'b',
+  ],
   ['a stage waits for the previous one', 'a:1:updating b:2:old', {}, ''],
   ['maxUnavailable counts the members that are updating', 'a:1:updating b:1:old c:1:old', { maxUnavailable: 2 }, 'b'],
   ['a small percentage admits one member', 'a:1:old b:1:old', { maxUnavailable: '10%' }, 'a'],
@@ -29,6 +42,12 @@ const cases: readonly (readonly [title: string, members: string, policy: Rollout
 for (const [title, text, policy, expected] of cases)
   test(title, (t) => {
     const members = text.split(' ').map(candidate);
-    const { admitted, isApproved, problems } = nextRolloutStep(members, members.length, { stagesBy: 'ring', ...policy });
-    t.is([...admitted, ...problems.map(({ reason }) => reason), ...(isApproved ? ['approved'] : [])].join(' '), expected);
+    const { admitted, isApproved, problems } = nextRolloutStep(members, members.length, {
+      stagesBy: 'ring',
+      ...policy,
+    });
+    t.is(
+      [...admitted, ...problems.map(({ reason }) => reason), ...(isApproved ? ['approved'] : [])].join(' '),
+      expected,
+    );
   });

@@ -6,7 +6,9 @@ import { type CallForClusterBids, RESERVATION_TTL_MS } from '../../../../../sche
 import type { Node, Pod } from '../../../../../schemas/meta/object.js';
 
 const spec = { containers: [{ name: 'app', image: 'app', resources: { requests: { cpu: '1' } } }] };
-const nodes = [{ metadata: { name: 'one' }, status: { allocatable: { cpu: '10', memory: '1Gi', pods: '100' } } }] as unknown as Node[];
+const nodes = [
+  { metadata: { name: 'one' }, status: { allocatable: { cpu: '10', memory: '1Gi', pods: '100' } } },
+] as unknown as Node[];
 const empty: MemberState = { nodes, pods: [], quotas: [] };
 
 const podsOf = (app: string, count: number, nodeName?: string) =>
@@ -73,7 +75,10 @@ test('a bid that is too small for a whole workload reserves nothing', (t) => {
 test("the namespace's quota limits a bid, and reservations count against it", (t) => {
   const { bidder } = aBidder();
   const status = { hard: { 'requests.cpu': '6' }, used: { 'requests.cpu': '1' } };
-  const state = { ...empty, quotas: [{ metadata: { name: 'team', namespace: 'shop' }, status }] } as unknown as MemberState;
+  const state = {
+    ...empty,
+    quotas: [{ metadata: { name: 'team', namespace: 'shop' }, status }],
+  } as unknown as MemberState;
   t.is(bidder.bid(call('web', 2), state).fits, 5);
   t.deepEqual(bidder.bid(call('api', 4), state), { fits: 3, reason: 'exceeded quota: team, resource: requests.cpu' });
 });

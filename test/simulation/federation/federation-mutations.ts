@@ -1,0 +1,98 @@
+/** The mutations of a federation's rules. The federation simulation must detect each. */
+import type { Mutation } from '../mutations.js';
+
+const HUB = 'actors/controllers/federation/';
+const DIVISION = `${HUB}allocation/replica-division.js`;
+const TIMERS = `${HUB}allocation/failover-timers.js`;
+const WHOLE = `${HUB}allocation/place-whole.js`;
+const STAGES = `${HUB}rollout-stages.js`;
+const WORKLOADS = `${HUB}workload-reconciler.js`;
+const BIDDER = 'actors/scheduler/members/member-bidder.js';
+
+const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
+  [
+    'a silent member is no longer selected',
+    `${HUB}scope.js`,
+    '[...views.selectedBy(placement)]',
+    '[...views.selectedBy(placement)].filter((name) => !views.member(name).isSilent)',
+  ],
+  [
+    'an agent deletes what the hub no longer has',
+    'member-agent/work-applier.js',
+    'this.#watches.forget(name);',
+    'this.#watches.forget(name); for (const one of JSON.parse(this.#states.get(name).saved?.text ?? "{}").spec?.workload.manifests ?? []) await this.deps.api.delete(one);',
+  ],
+  ['an agent follows a restored hub', 'member-agent/accepted-works.js', '!this.#areEquivalent(changes)', 'false'],
+  ['replicas leave before they are won', `${HUB}allocation/shares.js`, 'Math.min(count, spare)', 'count'],
+  ['a surplus is removed before its replacement runs', DIVISION, 'this.#availableIn(name) >= replicas', 'true'],
+  ['a duplicate is removed before its replacement runs', WORKLOADS, 'return () => isKept;', 'return () => false;'],
+  [
+    'a ConfigMap is removed before its workload',
+    `${HUB}dependency-reconciler.js`,
+    'return this.views.has(',
+    'return false && this.views.has(',
+  ],
+  [
+    'a rejected update moves the replicas',
+    DIVISION,
+    'if (lost.has(from))',
+    'if (lost.has(from) || works.get(from)?.rejection)',
+  ],
+  ['a finished Job gets a new Work', WORKLOADS, 'return !hasFinished(', 'return true || !hasFinished('],
+  ['a finished Job moves after a fence', WHOLE, 'if (hasFinished(', 'if (false && hasFinished('],
+  ['an agent creates a finished Job again', `${HUB}objects/work-writes.js`, 'runOnce: true', 'runOnce: false'],
+  ['the hub resets autoscaled replicas', `${HUB}workload-targets.js`, 'isAutoscaled && replicas !== 0', 'false'],
+  [
+    'replicas of an earlier version count as updated',
+    `${HUB}status/member-progress.js`,
+    'work.isApplied && work.revision === revision',
+    'true',
+  ],
+  ['duplicates are summed', `${HUB}status/replica-counts.js`, 'isDuplicated ? Math.max', 'false ? Math.max'],
+  [
+    'ties are broken by name',
+    `${HUB}allocation/division.js`,
+    'tieBreakOf(workload, seat.name)',
+    '-seat.name.charCodeAt(0)',
+  ],
+  [
+    'scaling divides all replicas again',
+    DIVISION,
+    'shares = this.#withoutSurplus(shares);',
+    'shares = totalOf(shares) < this.desired && this.state.works.size > 1 ? new Map() : this.#withoutSurplus(shares);',
+  ],
+  ['replicas never fail back', `${HUB}allocation/shares.js`, 'isFailback ? Math.min', 'false ? Math.min'],
+  ['a rollout waits for offline members', STAGES, 'candidates.filter(({ member }) => member.isActive)', 'candidates'],
+  ['a rollout ignores a failure', STAGES, 'failures.length > 0', 'false'],
+  ['scaling lifts a halt', WORKLOADS, 'allocation?.spec.failures ?? []', '[]'],
+  [
+    'a returning member gets an unapproved version',
+    `${HUB}workload-targets.js`,
+    'renderFor(staged.approved, member)',
+    'current',
+  ],
+  ['a bid reserves nothing', BIDDER, 'Math.min(fits, count)', '0'],
+  ['a member that has lost a reservation bids', BIDDER, 'if (lost)', 'if (false)'],
+  ['a restarted hub forgets its awards', `${HUB}hub.js`, 'this.#auctions.expect(id, share.name)', 'void 0'],
+  ['a StatefulSet leaves a silent member', WHOLE, '!views.member(owner)?.isFenced', 'views.member(owner)?.isActive'],
+  ['a successor does not wait for its predecessor', WHOLE, '?.isFenced === false', '?.isFenced === null'],
+  ['a restored hub places a StatefulSet at once', WHOLE, 'history.isFromEarlierGeneration ||', ''],
+  ['failover does not pause', TIMERS, 'this.#silentSinceMs.size > this.#unfenced.size / 2', 'false'],
+  ["failover's timers run during a pause", TIMERS, 'wasPaused && !this.isPaused', 'false'],
+  ['failover is unbounded', TIMERS, 'placement.spec.failover.maxClusters', 'Infinity'],
+  ['unschedulable replicas stay', DIVISION, 'stuck.includes(from)', 'false'],
+  ["a namespace's permitted members are ignored", `${HUB}members.js`, 'isPermitted(labels) &&', ''],
+  [
+    'the hub runs a federated workload',
+    'actors/controllers/namespaces/outside-federation.js',
+    'isFederated(this.#namespaces.get(name)?.metadata)',
+    'false',
+  ],
+];
+
+export const federationMutations: readonly Mutation[] = rules.map(([name, module, find, replace]) => ({
+  name: `federation: ${name}`,
+  module,
+  find,
+  replace,
+}));

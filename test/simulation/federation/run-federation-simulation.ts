@@ -1,0 +1,45 @@
+/** Simulates a hub and its members. Consecutive seeds run each scripted case in turn, and then random faults. */
+// The product imports these on first use, which would take real time in the middle of a run.
+import '../../../actors/controllers/federation/hub.js';
+import '../../../actors/node-links/members/member-link.js';
+import '../../../schemas/federation/validate-placement.js';
+import type { SeedReport } from '../simulation-kinds.js';
+import { World } from '../world/world.js';
+import { FederationStory } from './federation-story.js';
+import { randomFaults } from './random-faults.js';
+import { ruleCases } from './rule-cases.js';
+import { type Case, trapCases } from './trap-cases.js';
+
+export const scriptedCases: readonly (readonly [string, Case])[] = Object.entries({ ...trapCases, ...ruleCases });
+
+/** The scripted cases repeat, with other timing, after this many seeds. */
+const CYCLE = 100;
+
+export async function runFederationSimulation(seed: number): Promise<SeedReport> {
+  const world = new World(seed);
+  const story = new FederationStory(world);
+  const [rule, run] = scriptedCases[(seed - 1) % CYCLE] ?? ['random faults', randomFaults];
+  const fail = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
+  let isOver = false;
+  process.on('unhandledRejection', fail);
+  story.count(rule);
+  story
+    .start()
+    .then(() => run(story, rule))
+    .then(() => (isOver = true), fail);
+  await world.run(() => isOver);
+  process.off('unhandledRejection', fail);
+  if (!world.failure && !isOver) world.broken('the simulation makes progress', 'nothing is left to do');
+  const { steps, elapsedMs: virtualMs, failure, trace } = world;
+  const faults = new Map([...story.faults, ...story.hub.faults.counts]);
+  return {
+    seed,
+    commits: story.hub.commits,
+    faults,
+    steps,
+    virtualMs,
+    digest: trace.digest(),
+    failure,
+    lastLines: trace.lines,
+  };
+}
