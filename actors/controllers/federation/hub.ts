@@ -17,15 +17,16 @@ import { sizeOf } from './allocation/shares.js';
 import { DependencyReconciler } from './dependency-reconciler.js';
 import type { FederationDependencies } from './federation-controller.js';
 import { HubViews } from './hub-views.js';
-import type { ObjectResult, ObjectState } from './object-plan.js';
+import type { ObjectState } from './object-plan.js';
 import { addressOf, idOf } from './objects/object-id.js';
 import { Renderer } from './objects/renderer.js';
 import { type Source, Sources } from './objects/sources.js';
 import type { WorkItem } from './objects/work-view.js';
 import { deleteWork, removalWrite } from './objects/work-writes.js';
-import { quote, UNREACHABLE } from './problems.js';
+import { quote } from './problems.js';
 import { type Scope, scopeOf } from './scope.js';
 import { hasCreatedPods } from './status/member-progress.js';
+import { ObjectReporter } from './status/object-reporter.js';
 import { PlacementReports } from './status/placement-reports.js';
 import { writeStatus } from './status/write-status.js';
 import { Triggers } from './triggers.js';
@@ -41,9 +42,7 @@ export class Hub {
   readonly #reports = new PlacementReports();
   readonly #renderers = new Map<string, Renderer>();
   readonly #sizes = new Map<string, number>();
-  readonly #pending = new Set<string>();
-  /** The message of each object's last warning, which is not recorded again. */
-  readonly #warnings = new Map<string, string>();
+  readonly #reporter: ObjectReporter;
   #opening: { readonly kinds: readonly KindDefinition[]; readonly opened: Promise<void> } | undefined;
 
   constructor(
@@ -55,7 +54,9 @@ export class Hub {
     const sources = (this.#sources = new Sources(kinds));
     const auctions = (this.#auctions = new Auctions(bids, clock));
     const timers = new FailoverTimers(views, clock);
-    const [reports, sizes, pending] = [this.#reports, this.#sizes, this.#pending];
+    const [reports, sizes] = [this.#reports, this.#sizes];
+    this.#reporter = new ObjectReporter(reports, context.events, (home) => this.#triggers.enqueuePlacements(home));
+    const { pending } = this.#reporter;
     this.#triggers = new Triggers({ context, kinds, views, sources, timers, reports, sizes, pending });
     this.#workloads = new WorkloadReconciler({ views, auctions, timers, clock, storeGenerationOf });
     this.#dependencies = new DependencyReconciler(views);
@@ -102,12 +103,12 @@ export class Hub {
     this.#sizes.set(id, allWorks.length);
     try {
       const result = await (workloadClassOf(type) ? this.#workloads : this.#dependencies).reconcile(state, client);
-      this.#report(state, result);
+      this.#reporter.report(state, result);
       return (result.recheckMs ?? Infinity) < Infinity ? again(result.recheckMs!) : done;
     } catch (error) {
       if (isNamespaceTerminating(error)) return again(1_000);
       const problems = [{ reason: 'ReconcileFailed', message: quote(messageOf(error)) }];
-      if (!isRoutine(error)) this.#report(state, { problems, progress: undefined });
+      if (!isRoutine(error)) this.#reporter.report(state, { problems, progress: undefined });
       throw error;
     }
   }
@@ -128,10 +129,10 @@ export class Hub {
   }
 
   async #retire(id: string, works: readonly WorkItem[], client: ResourceClient): Promise<Outcome> {
-    for (const known of [this.#renderers, this.#sizes, this.#pending, this.#warnings]) known.delete(id);
+    for (const known of [this.#renderers, this.#sizes]) known.delete(id);
     this.#workloads.forget(id);
     this.#dependencies.forget(id);
-    for (const namespace of this.#reports.replace(id, new Map())) this.#triggers.enqueuePlacements(namespace);
+    this.#reporter.forget(id);
     await inBatches(works, async (work) => removalWrite(work, 'deleted')?.(client));
     return done;
   }
@@ -141,34 +142,6 @@ export class Hub {
     if (known?.kind === kind && deepEqual(known.version, version)) return known;
     this.#renderers.set(id, new Renderer(kind, version));
     return this.#renderers.get(id)!;
-  }
-
-  #report({ source, scope }: ObjectState, { problems, progress }: ObjectResult): void {
-    const { id, namespace, name, kind, object } = source;
-    const problem = problems.find(({ reason }) => reason !== UNREACHABLE);
-    const pending =
-      problem ?? (progress === undefined ? undefined : (problems[0] ?? { reason: 'Progressing', message: progress }));
-    if (pending) this.#pending.add(id);
-    else this.#pending.delete(id);
-    const isWorthWarning = problem && (scope.placements.length > 0 || workloadClassOf(kind.type));
-    if (isWorthWarning && this.#warnings.get(id) !== problem.message)
-      this.context.events.record(object, 'Warning', problem.reason, problem.message);
-    if (problem) this.#warnings.set(id, problem.message);
-    else this.#warnings.delete(id);
-    // A cluster-scoped object is reported in the namespace of each Placement that sends it.
-    const homes = namespace ? [namespace] : scope.placements.map(({ metadata }) => metadata.namespace!);
-    const reportIn = (home: string) => {
-      const namesOf = (all: Scope['placements']) =>
-        all.flatMap(({ metadata }) => (metadata.namespace === home ? [metadata.name] : []));
-      return {
-        object: `${kind.kind}/${name}`,
-        placements: namesOf(scope.placements),
-        overruled: namesOf(scope.overruled),
-        pending,
-      };
-    };
-    const changed = this.#reports.replace(id, new Map(homes.map((home) => [home, reportIn(home)])));
-    for (const home of changed) this.#triggers.enqueuePlacements(home);
   }
 
   async #reportPlacement(key: ObjectKey, client: ResourceClient): Promise<Outcome> {

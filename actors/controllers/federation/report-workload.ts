@@ -4,6 +4,7 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import type { PlacementProblem } from '../../../schemas/federation/placement.js';
 import type { Deployment } from '../../../schemas/meta/object.js';
 import type { DeploymentCondition } from '../workloads/deployment-status.js';
+import type { Assignment } from './allocation/assignment.js';
 import { hasFinished } from './allocation/place-whole.js';
 import { totalOf } from './allocation/shares.js';
 import type { WorkloadMemory } from './allocation/workload-memory.js';
@@ -16,6 +17,7 @@ import {
   renderFor,
   unreachableProblems,
 } from './object-plan.js';
+import type { Source } from './objects/sources.js';
 import { replicasIn } from './objects/work-view.js';
 import { problemWithCause } from './problems.js';
 import { progressDeadlineMs } from './status/deployment-conditions.js';
@@ -24,7 +26,6 @@ import { combineCounts, describeRollout } from './status/replica-counts.js';
 import { RevisionSets } from './status/revision-sets.js';
 import { type WorkloadReport, workloadStatusOf } from './status/workload-status.js';
 import { writeStatus } from './status/write-status.js';
-import type { Assignment } from './workload-targets.js';
 
 interface ReportContext {
   readonly views: HubViews;
@@ -49,6 +50,15 @@ function progressByMember({ source, renderer, works }: ObjectState, assignment: 
       return [member.name, progressOf(source.type, work, renderFor(renderer, member)?.revision, shareOf(member))];
     }),
   );
+}
+
+/** A StatefulSet's partition, and the strategy OnDelete, keep old pods on purpose. */
+function isSettled({ type, object }: Source, progress: Progress): boolean {
+  if (type !== 'statefulsets.apps') return progress.isComplete;
+  const { isObserved, desired, replicas, updated, available } = progress;
+  const { type: strategy, rollingUpdate } = object['spec'].updateStrategy ?? {};
+  const kept: number = strategy === 'OnDelete' ? desired : (rollingUpdate?.partition ?? 0);
+  return isObserved && replicas === desired && available >= desired && updated >= desired - kept;
 }
 
 function reportOf(state: ObjectState, assignment: Assignment, context: ReportContext): WorkloadReport {
@@ -76,7 +86,7 @@ function reportOf(state: ObjectState, assignment: Assignment, context: ReportCon
     members: counted,
     unplaced,
     isDuplicated: mode !== 'Divide',
-    isComplete: isFinished || (isPlaced && unplaced === 0 && counted.every(({ isComplete }) => isComplete)),
+    isComplete: isFinished || (isPlaced && unplaced === 0 && counted.every((one) => isSettled(source, one))),
     problems: isFinished ? [] : problems,
     failure: (halt ?? timeout)?.message,
     ownerStatus: ownerWork?.object?.status,

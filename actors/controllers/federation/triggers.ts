@@ -68,7 +68,8 @@ export class Triggers {
   /** Treats the view's items as new, and follows their changes. */
   follow<N extends ViewName>(name: N): void {
     const [view, handle] = [this.deps.views.view(name)!, this.#handlers[name]];
-    for (const [key, after] of view.all()) handle({ key, before: undefined, after });
+    if (name === 'members') this.#membersOpened();
+    else for (const [key, after] of view.all()) handle({ key, before: undefined, after });
     this.deps.context.watchChanges(view, (change) => (handle(change), []));
   }
 
@@ -129,6 +130,14 @@ export class Triggers {
       splitKey(key).namespace!,
       [before, after].filter((one) => one !== undefined),
     );
+  }
+
+  /** Enqueues each object once, instead of once for each member. */
+  #membersOpened(): void {
+    const { views, timers } = this.deps;
+    for (const member of views.all('members')) timers.observe(member.name, member);
+    for (const namespace of new Set(views.all('placements').map(({ metadata }) => metadata.namespace!)))
+      this.#enqueueNamespace(namespace);
   }
 
   #memberChanged({ key, before, after }: Change<Member>): void {

@@ -6,9 +6,10 @@ import { WORK_TYPE } from '../../../schemas/federation/work.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 import { inBatches } from '../in-batches.js';
 import { allocationOf, commitAllocation, modeOf, startingShares } from './allocation/allocation-record.js';
+import { type Assignment, assignmentOf, awaitsReplacement } from './allocation/assignment.js';
 import type { Auctions } from './allocation/auctions.js';
 import type { FailoverTimers } from './allocation/failover-timers.js';
-import { hasFinished, placeWhole, predecessorsOf } from './allocation/place-whole.js';
+import { mayRun, placeWhole } from './allocation/place-whole.js';
 import { ReplicaDivision } from './allocation/replica-division.js';
 import { sizeOf, storedShares } from './allocation/shares.js';
 import { WorkloadMemory } from './allocation/workload-memory.js';
@@ -20,8 +21,8 @@ import { type ObjectResult, type ObjectState, renderFor, workWritesOf } from './
 import { Renderer } from './objects/renderer.js';
 import type { Source } from './objects/sources.js';
 import { reportWorkload } from './report-workload.js';
-import { hasCreatedPods, progressOf } from './status/member-progress.js';
-import { type Assignment, rolloutStepOf, targetsOf } from './workload-targets.js';
+import { hasCreatedPods } from './status/member-progress.js';
+import { rolloutStepOf, targetsOf } from './workload-targets.js';
 
 interface Dependencies extends Pick<FederationPorts, 'storeGenerationOf'> {
   readonly views: HubViews;
@@ -84,7 +85,7 @@ export class WorkloadReconciler {
       manifestFor,
     };
     const decision = await this.#decide(workload, mode, allocation, report.desired);
-    const assignment = this.#assign(workload, mode, decision);
+    const assignment = assignmentOf(workload, mode, decision);
     const recorded = allocation?.spec.failures ?? [];
     const step = approved && rolloutStepOf(state, assignment, { approved, policy, recorded });
     const spec: AllocationSpec = {
@@ -102,8 +103,9 @@ export class WorkloadReconciler {
     };
     await commitAllocation(client, views, source, spec, decision.auction);
     const targets = targetsOf(state, assignment, step && { approved: approved!, step });
-    if (mode === 'Whole') for (const name of targets.keys()) if (!this.#mayRun(workload, name)) targets.delete(name);
-    await inBatches(workWritesOf(state, targets, this.#keptWorks(state, assignment)), (write) => write(client));
+    if (mode === 'Whole') for (const name of targets.keys()) if (!mayRun(workload, name)) targets.delete(name);
+    const isKept = awaitsReplacement(workload, assignment);
+    await inBatches(workWritesOf(state, targets, () => isKept), (write) => write(client));
     const problems = [...(step?.problems ?? []), ...decision.problems];
     return reportWorkload(state, assignment, { ...report, problems, stage: step?.stage });
   }
@@ -136,38 +138,6 @@ export class WorkloadReconciler {
     const { storeGenerationOf } = this.deps;
     const isFromEarlierGeneration = generationOf(source, allocation) < (await storeGenerationOf(source.type));
     return placeWhole(state, { isFromEarlierGeneration, worksGeneration: await storeGenerationOf(WORK_TYPE) });
-  }
-
-  #assign(
-    { source, selected, works, views }: WorkloadState,
-    mode: Assignment['mode'],
-    { shares }: Decision,
-  ): Assignment {
-    const isAutoscaled = views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
-    // A member whose share has shrunk to nothing keeps an empty workload, unless it owns the replicas.
-    const isEmptied = (name: string) => mode === 'Divide' && !isAutoscaled && selected.get(name)?.isFenced === false;
-    const holders = [...shares.keys()].filter((name) => sizeOf(shares.get(name)) > 0);
-    const names =
-      mode === 'Duplicate' ? selected.keys() : new Set([...holders, ...[...works.keys()].filter(isEmptied)].sort());
-    return { mode, shares, members: [...names].flatMap((name) => views.member(name) ?? []), isAutoscaled };
-  }
-
-  /** A Work is created only when no earlier copy can run, and never for a finished Job. */
-  #mayRun(state: WorkloadState, owner: string): boolean {
-    if (state.works.has(owner)) return true;
-    return !hasFinished(state.source, undefined) && predecessorsOf(state, owner).length === 0;
-  }
-
-  /** A member that is no longer selected keeps its duplicate until the selected ones are ready. */
-  #keptWorks({ source, works }: ObjectState, { mode, members }: Assignment): () => boolean {
-    const isReady = (member: Member) => {
-      const work = works.get(member.name);
-      const { isObserved, available, desired } = progressOf(source.type, work, work?.revision);
-      return isObserved && available >= desired;
-    };
-    const active = members.filter(({ isActive }) => isActive);
-    const isKept = mode === 'Duplicate' && (active.length === 0 || !active.every(isReady));
-    return () => isKept;
   }
 }
 

@@ -1,7 +1,8 @@
 /** Decides which version of a workload, and how many replicas, each member gets now. Pure. */
-import type { AllocationSpec, RolloutFailure } from '../../../schemas/federation/allocation.js';
+import type { RolloutFailure } from '../../../schemas/federation/allocation.js';
 import type { RolloutPolicy } from '../../../schemas/federation/placement.js';
-import { type Shares, sizeOf } from './allocation/shares.js';
+import type { Assignment } from './allocation/assignment.js';
+import { sizeOf } from './allocation/shares.js';
 import type { Member } from './members.js';
 import { type ObjectState, renderFor } from './object-plan.js';
 import type { Renderer } from './objects/renderer.js';
@@ -13,14 +14,6 @@ import { progressOf } from './status/member-progress.js';
 
 /** Bounds the size of an Allocation. One is enough to halt. */
 const FAILURES_MAX = 20;
-
-export interface Assignment {
-  readonly mode: AllocationSpec['mode'];
-  readonly shares: Shares;
-  /** The members that should have the workload. */
-  readonly members: readonly Member[];
-  readonly isAutoscaled: boolean;
-}
 
 /**
  * `approved` renders the last version that passed all stages. `recorded` failures outlast a Work's status, which no

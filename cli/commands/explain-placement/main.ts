@@ -43,7 +43,7 @@ function targetOf(text: string, isAnyKind: boolean): { readonly type: string; re
   const isSingle = name !== '' && more.length === 0;
   if (isSingle && PODS.includes(type)) return { type: 'pod', name };
   if (isSingle && (isAnyKind || workloadOf(type))) return { type, name };
-  throw new Error(`${JSON.stringify(text)} is not a pod name: use NAME or daemonset/NAME, and -n for the namespace`);
+  throw new Error(`${JSON.stringify(text)} is not a pod name: use NAME, daemonset/NAME or deployment/NAME, and -n for the namespace`);
 }
 
 async function explain(

@@ -6,7 +6,7 @@ import type { ModelledMember } from '../../federation/modelled-member.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 
 export const BAD_IMAGE = 'bad';
-export const JOB_MS = 20_000;
+const JOB_MS = 20_000;
 const DEADLINE_MS = 30_000;
 const KINDS = ['Deployment', 'StatefulSet', 'Job'];
 

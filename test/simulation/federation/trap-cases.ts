@@ -176,7 +176,9 @@ export const trapCases: Readonly<Record<string, Case>> = {
     s.expect(rule, s.members.filter(({ api }) => api.all('Pod').length === 0).length, 0);
     for (const replicas of [5, 6, 11, 7, 2]) {
       const [before, sign] = [s.running('app-0'), Math.sign(replicas - s.total('app-0'))];
-      s.random.pick(s.members).workloads.setCpus(s.random.between(50, 900));
+      // A new division would now give this member less than it has.
+      const largest = s.members[before.indexOf(Math.max(...before))]!;
+      if (replicas === 11) largest.workloads.setCpus(largest.api.all('Pod').length + 1);
       await s.patch('Deployment', 'app-0', { spec: { replicas } });
       await s.rolledOut('app-0');
       s.expect(

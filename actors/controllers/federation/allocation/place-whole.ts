@@ -3,12 +3,11 @@
  * workload moves only when an operator has fenced its member.
  */
 import type { PlacementProblem } from '../../../../schemas/federation/placement.js';
-import type { Job } from '../../../../schemas/meta/object.js';
-import { finishOf } from '../../workloads/job/job-finish.js';
 import type { Member } from '../members.js';
 import type { Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
 import { problemOf } from '../problems.js';
+import { conditionIn } from '../status/member-progress.js';
 import { tieBreakOf } from './division.js';
 import { REPLICAS_PER_STEP } from './shares.js';
 import { biddersOf, type Decision, type WorkloadState } from './workload-state.js';
@@ -19,16 +18,28 @@ export interface StoreHistory {
   readonly worksGeneration: number;
 }
 
+/** The last two decide the result before the Job's pods have stopped. */
+const JOB_RESULTS = ['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget'];
+
 /** A Job's result is recorded in its Work and in the hub's Job. Either one keeps it from running again. */
 export const hasFinished = ({ type, object }: Source, work: WorkItem | undefined): boolean =>
-  type === 'jobs.batch' && [object, work?.object ?? {}].some((job) => finishOf(job as Job) !== undefined);
+  type === 'jobs.batch' &&
+  [object['status'], work?.object?.status].some((status) =>
+    JOB_RESULTS.some((result) => conditionIn(status, result)?.status === 'True'),
+  );
 
 /** The unfenced members that may still run the workload or an earlier one of its name, apart from `owner`. */
-export const predecessorsOf = ({ allWorks, works, views }: WorkloadState, owner: string | undefined): string[] =>
+const predecessorsOf = ({ allWorks, works, views }: WorkloadState, owner: string | undefined): string[] =>
   allWorks
     .filter((work) => work.member !== owner || work !== works.get(owner))
     .map(({ member }) => member)
     .filter((name) => views.member(name)?.isFenced === false);
+
+/** A Work is created only when no earlier copy can run, and never for a finished Job. */
+export function mayRun(state: WorkloadState, owner: string): boolean {
+  if (state.works.has(owner)) return true;
+  return !hasFinished(state.source, undefined) && predecessorsOf(state, owner).length === 0;
+}
 
 /** A Job makes progress with one pod at a time, and a CronJob has no pods yet. */
 function sizeOf({ type, object: { spec } }: Source): { count: number; countMin: number; pods: number } {

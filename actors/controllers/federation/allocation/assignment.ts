@@ -1,0 +1,35 @@
+/** The members that should have a workload, given its shares. */
+import type { AllocationSpec } from '../../../../schemas/federation/allocation.js';
+import type { Member } from '../members.js';
+import { progressOf } from '../status/member-progress.js';
+import { type Shares, sizeOf } from './shares.js';
+import type { Decision, WorkloadState } from './workload-state.js';
+
+export interface Assignment {
+  readonly mode: AllocationSpec['mode'];
+  readonly shares: Shares;
+  readonly members: readonly Member[];
+  readonly isAutoscaled: boolean;
+}
+
+export function assignmentOf(state: WorkloadState, mode: Assignment['mode'], { shares }: Decision): Assignment {
+  const { source, selected, works, views } = state;
+  const isAutoscaled = views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
+  // A member whose share has shrunk to nothing keeps an empty workload, unless it owns the replicas.
+  const isEmptied = (name: string) => mode === 'Divide' && !isAutoscaled && selected.get(name)?.isFenced === false;
+  const holders = [...shares.keys()].filter((name) => sizeOf(shares.get(name)) > 0);
+  const names =
+    mode === 'Duplicate' ? selected.keys() : new Set([...holders, ...[...works.keys()].filter(isEmptied)].sort());
+  return { mode, shares, members: [...names].flatMap((name) => views.member(name) ?? []), isAutoscaled };
+}
+
+/** Whether the members that are no longer selected keep their duplicates, because the selected ones are not ready. */
+export function awaitsReplacement({ source, works }: WorkloadState, { mode, members }: Assignment): boolean {
+  const isReady = (member: Member) => {
+    const work = works.get(member.name);
+    const { isObserved, available, desired } = progressOf(source.type, work, work?.revision);
+    return isObserved && available >= desired;
+  };
+  const active = members.filter(({ isActive }) => isActive);
+  return mode === 'Duplicate' && (active.length === 0 || !active.every(isReady));
+}

@@ -1,0 +1,55 @@
+/** Reports the result of an object's reconcile to its Placements, and a new problem as an Event. */
+import type { ControllerEvents } from '../../../../runtime/reconcile/controller-events.js';
+import { workloadClassOf } from '../../../../schemas/federation/propagated-types.js';
+import type { ObjectResult, ObjectState } from '../object-plan.js';
+import { UNREACHABLE } from '../problems.js';
+import type { Scope } from '../scope.js';
+import type { PlacementReports } from './placement-reports.js';
+
+export class ObjectReporter {
+  /** The objects that are not ready. */
+  readonly pending = new Set<string>();
+  /** The message of each object's last warning, which is not recorded again. */
+  readonly #warnings = new Map<string, string>();
+
+  /** `onChange` gets each namespace whose Placements need a new status. */
+  constructor(
+    private readonly reports: PlacementReports,
+    private readonly events: ControllerEvents,
+    private readonly onChange: (namespace: string) => void,
+  ) {}
+
+  report({ source, scope }: ObjectState, { problems, progress }: ObjectResult): void {
+    const { id, namespace, name, kind, object } = source;
+    const problem = problems.find(({ reason }) => reason !== UNREACHABLE);
+    const pending =
+      problem ?? (progress === undefined ? undefined : (problems[0] ?? { reason: 'Progressing', message: progress }));
+    if (pending) this.pending.add(id);
+    else this.pending.delete(id);
+    const isWorthWarning = problem && (scope.placements.length > 0 || workloadClassOf(kind.type));
+    if (isWorthWarning && this.#warnings.get(id) !== problem.message)
+      this.events.record(object, 'Warning', problem.reason, problem.message);
+    if (problem) this.#warnings.set(id, problem.message);
+    else this.#warnings.delete(id);
+    // A cluster-scoped object is reported in the namespace of each Placement that sends it.
+    const homes = namespace ? [namespace] : scope.placements.map(({ metadata }) => metadata.namespace!);
+    const reportIn = (home: string) => {
+      const namesOf = (all: Scope['placements']) =>
+        all.flatMap(({ metadata }) => (metadata.namespace === home ? [metadata.name] : []));
+      return {
+        object: `${kind.kind}/${name}`,
+        placements: namesOf(scope.placements),
+        overruled: namesOf(scope.overruled),
+        pending,
+      };
+    };
+    const changed = this.reports.replace(id, new Map(homes.map((home) => [home, reportIn(home)])));
+    for (const home of changed) this.onChange(home);
+  }
+
+  forget(id: string): void {
+    this.pending.delete(id);
+    this.#warnings.delete(id);
+    for (const namespace of this.reports.replace(id, new Map())) this.onChange(namespace);
+  }
+}

@@ -1,0 +1,141 @@
+/** What kubectl and Helm see of a hub with two members. The tests build on each other. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import ava from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
+import { findHelms, runHelm } from '../harness/helm.js';
+import { findKubectl } from '../harness/kubectl.js';
+import { until } from '../harness/kubectl-session.js';
+import { removeTroupe, runTroupe, startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
+
+const [kubectl, [helm]] = [findKubectl(), findHelms()];
+const missing = kubectl.binary === undefined ? kubectl.why : helm ? undefined : 'Helm is not installed';
+const test = (missing ? (title: string) => ava.skip(`${title} (${missing})`, () => {}) : ava.serial) as typeof ava.serial;
+
+let hub: TroupeProcess;
+let eu: TroupeProcess;
+let us: TroupeProcess;
+
+const troupe = async (on: TroupeProcess, line: string) =>
+  (await runTroupe([...line.split(' '), '--kubeconfig', on.kubeconfig])).stdout;
+
+ava.before(async () => {
+  if (missing) return;
+  [hub, eu, us] = await Promise.all([startTroupe(undefined), startTroupe(undefined), startTroupe(undefined)]);
+  for (const [name, member] of Object.entries({ eu, us })) {
+    const line = await troupe(hub, `federation token --name ${name} --label region=${name}`);
+    await troupe(member, `federation join ${line.trim().split(' ').at(-1)}`);
+  }
+});
+ava.after.always(() => Promise.all([hub, eu, us].map((one) => one && removeTroupe(one))));
+
+const templateOf = (app: string, more = {}) => ({
+  metadata: { labels: { app } },
+  spec: { containers: [{ name: app, image: `${app}:1` }], ...more },
+});
+
+const workload = (kind: string, name: string, spec = {}) => ({
+  apiVersion: 'apps/v1',
+  kind,
+  metadata: { name },
+  spec: { selector: { matchLabels: { app: name } }, template: templateOf(name), ...spec },
+});
+
+const placement = {
+  apiVersion: 'troupe.dev/v1',
+  kind: 'Placement',
+  metadata: { name: 'default' },
+  spec: {
+    rollout: { stagesBy: 'region' },
+    overrides: [
+      { clusters: { matchLabels: { region: 'eu' } }, target: { kind: 'ConfigMap' }, patch: { data: { currency: 'EUR' } } },
+    ],
+  },
+};
+
+const chartObjects = [
+  placement,
+  workload('Deployment', 'web', { replicas: 2 }),
+  workload('StatefulSet', 'db', { replicas: 2 }),
+  workload('DaemonSet', 'logs'),
+  { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' }, data: { currency: 'USD' } },
+  { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec: { type: 'NodePort', ports: [{ port: 80 }] } },
+  {
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: { name: 'web' },
+    spec: { minAvailable: 1, selector: { matchLabels: { app: 'web' } } },
+  },
+  {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name: 'migrate', annotations: { 'helm.sh/hook': 'post-install' } },
+    spec: {
+      template: templateOf('migrate', {
+        restartPolicy: 'Never',
+        containers: [{ name: 'migrate', image: 'migrate:1', command: ['true'] }],
+      }),
+    },
+  },
+];
+
+function writeChart(): string {
+  const chart = path.join(hub.dataDirectory, 'chart');
+  mkdirSync(path.join(chart, 'templates'), { recursive: true });
+  writeFileSync(path.join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: shop\nversion: 1.0.0\n');
+  for (const [index, object] of chartObjects.entries())
+    writeFileSync(path.join(chart, 'templates', `${index}.yaml`), JSON.stringify(object, null, 2));
+  return chart;
+}
+
+/** The images of an application's running pods in both members. */
+const images = (app: string) =>
+  Promise.all(
+    [eu, us].map(({ kubectl: k }) =>
+      k.ok(`get pods -n shop -l app=${app} --field-selector status.phase=Running -o jsonpath={..spec.containers[0].image}`),
+    ),
+  );
+const rolledOut = (what: string) => hub.kubectl.ok(`rollout status -n shop ${what} --timeout=60s`);
+
+test('helm install --wait returns when an unchanged chart runs in the members', async (t) => {
+  const labels = { 'troupe.dev/federated': 'true' };
+  await hub.kubectl.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop', labels } });
+  const timeout = `--timeout=${Math.round(deadlineFor(60_000) / 1_000)}s`;
+  await runHelm(helm!, hub.kubectl.in('shop'), ['install', 'shop', writeChart(), '--wait', timeout]);
+  t.deepEqual(await images('web'), ['web:1 web:1', 'web:1 web:1']);
+  t.deepEqual((await images('db')).sort(), ['', 'db:1 db:1']);
+  for (const what of ['deployment/web', 'statefulset/db', 'daemonset/logs']) await rolledOut(what);
+  await hub.kubectl.ok('wait -n shop --for condition=Ready placement/default --timeout=60s');
+  t.regex(await troupe(hub, 'explain-placement configmap/settings -n shop --cluster eu'), /currency: EUR/);
+  t.is(await eu.kubectl.ok('get secrets -n shop -o name'), '', "Helm's release record stays at the hub");
+});
+
+test('a bad image halts at the first stage, and kubectl rollout undo recovers', async (t) => {
+  const shop = hub.kubectl.in('shop');
+  const spec = { progressDeadlineSeconds: 1, template: { spec: { containers: [{ name: 'web', image: 'missing' }] } } };
+  await shop.ok(['patch', 'deployment/web', '-p', JSON.stringify({ spec })]);
+  t.regex(await shop.fails('rollout status deployment/web --timeout=60s'), /exceeded its progress deadline/);
+  await shop.ok('wait --for jsonpath={.status.pending[0].reason}=RolloutHalted placement/default --timeout=60s');
+  t.is(await us.kubectl.ok('get -n shop deployment/web -o jsonpath={..image}'), 'web:1');
+  await shop.ok('rollout undo deployment/web');
+  await shop.ok(['patch', 'deployment/web', '-p', '{"spec":{"progressDeadlineSeconds":600}}']);
+  await rolledOut('deployment/web');
+  t.deepEqual(await images('web'), ['web:1 web:1', 'web:1 web:1']);
+});
+
+test("explain-placement shows each cluster's bid for divided replicas", async (t) => {
+  const shop = hub.kubectl.in('shop');
+  await shop.ok(['patch', 'placement/default', '--type', 'merge', '-p', '{"spec":{"replicas":"Divide"}}']);
+  await shop.ok('scale deployment/web --replicas 6');
+  await rolledOut('deployment/web');
+  const explained = await troupe(hub, 'explain-placement deploy/web -n shop');
+  t.log(explained);
+  t.regex(explained, /6 of 6 replicas are updated and 6 are available, in 2 clusters/);
+  t.regex(explained, /CLUSTER +FIT +WON +REASON\n +\w\w +\d+ +\d *\n +\w\w +\d+ +\d/);
+});
+
+test('helm uninstall removes the chart from the members, although it deletes the Placement too', async (t) => {
+  await runHelm(helm!, hub.kubectl.in('shop'), ['uninstall', 'shop']);
+  for (const { kubectl: k } of [eu, us])
+    t.is(await until(() => k.ok('get deploy,sts,ds,svc,pdb -n shop -o name'), (names) => names === ''), '');
+});
