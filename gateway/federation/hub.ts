@@ -52,6 +52,7 @@ export class Hub {
     const key = keyOfMember(profile);
     if (!profile || !key || !hasKeyProof(key, headerOf(request, 'authorization'), socket as TLSSocket))
       throw new StatusError(401, 'Unauthorized', 'the cluster is not a member of this federation, or has another key');
+    await request.audit?.recordUser({ name: `system:member:${name}`, groups: [] });
     if (path === hubPaths.leave(name)) {
       await this.#remove(profile);
       return void socket.end(SWITCHED).resume();

@@ -1,5 +1,5 @@
 /** Lists and watches one collection, as an informer does. */
-import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
 import { parseExactly } from '../../schemas/json/slow-json.js';
@@ -39,6 +39,17 @@ export async function listCollection(
   }
 }
 
+/** Not `readline`, which also breaks at U+2028 inside a JSON string. */
+async function* linesOf(stream: Readable): AsyncGenerator<string> {
+  let rest = '';
+  for await (const chunk of stream.setEncoding('utf8')) {
+    const lines = (chunk as string).split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop()!;
+    yield* lines;
+  }
+}
+
 /** Implements `MemberApi.watch`. */
 export async function followCollection(
   requests: ApiRequests,
@@ -62,7 +73,7 @@ export async function followCollection(
     const path = `${collection.path}watch=true&allowWatchBookmarks=true&timeoutSeconds=${WATCH_SECONDS}&resourceVersion=${version}`;
     const response = await requests.open('GET', path, { signal, silenceMs: (WATCH_SECONDS + 30) * 1_000 });
     try {
-      for await (const line of createInterface({ input: response })) {
+      for await (const line of linesOf(response)) {
         const { type, object } = parseExactly(line) as { type: string; object: KubeObject };
         if (type === 'ERROR') throw new Error('the watch has expired');
         retries.reset();
