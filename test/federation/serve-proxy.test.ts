@@ -15,14 +15,20 @@ import { waitFor } from '../harness/deadlines.js';
 
 test('an upgraded connection carries bytes both ways, beyond any window', async (t) => {
   const api = createServer().on('upgrade', (_, socket) => {
-    socket.on('error', () => {}).write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n\r\n');
+    socket
+      .on('error', () => {})
+      .write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n\r\n');
     socket.pipe(socket);
   });
   const listener = createTcpServer();
   await Promise.all([api, listener].map((server) => once(server.listen(0, '127.0.0.1'), 'listening')));
   const portOf = (server: typeof listener) => (server.address() as AddressInfo).port;
   const ports = { clock: new SystemClock(), random: new SystemRandom(), turn: new SystemTurn() };
-  const [gateway, agent, hub] = [createPeerBus('gateway', ports, t.fail), createPeerBus('agent', ports, t.fail), new MemoryBus()];
+  const [gateway, agent, hub] = [
+    createPeerBus('gateway', ports, t.fail),
+    createPeerBus('agent', ports, t.fail),
+    new MemoryBus(),
+  ];
   t.teardown(() => Promise.all([agent.bus.close(), api.close(), listener.close()]));
   void agent.connection.run(connect(portOf(listener), '127.0.0.1'), new Uint8Array());
   void gateway.connection.run(((await once(listener, 'connection')) as [Socket])[0], new Uint8Array());
