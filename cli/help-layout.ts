@@ -25,8 +25,17 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   ],
   'Multi-cluster commands:': ['federation'],
   'Backup and recovery commands:': ['backup', 'restore', 'store'],
-  'Security commands:': ['doctor', 'user', 'access', 'certs'],
-  'Troubleshooting commands:': ['explain-placement', 'monitoring', 'network', 'edge', 'actors', 'chaos'],
+  'Security commands:': ['user', 'access', 'certs'],
+  'Troubleshooting commands:': [
+    'doctor',
+    'support-bundle',
+    'explain-placement',
+    'monitoring',
+    'network',
+    'edge',
+    'actors',
+    'chaos',
+  ],
   'Manual installation commands:': ['host', 'gateway', 'node', 'keeper', 'rights'],
   'Other commands:': ['completion', 'version'],
 };
@@ -34,7 +43,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
 /** For the server processes. Flags that match no pattern are the everyday ones, which are listed first. */
 const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'Node options:':
-    /^(node-(shapes|labels|taints)|allowed-unsafe|no-seccomp|system-reserved|image-|max-concurrent-image-|eviction-|shutdown-|log-)/,
+    /^(node-(shapes|labels|taints|container)|allowed-unsafe|no-seccomp|system-reserved|image-|max-concurrent-image-|eviction-|shutdown-|log-)/,
   'Scheduling options:': /^(scheduler-|rebalance|node-monitor-)/,
   'Network options:': /^(network|dns|service-(cidr|driver)|load-balancer|(cluster|node)-cidr)/,
   'Ingress proxy options:': /^edge/,

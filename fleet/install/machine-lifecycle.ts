@@ -9,54 +9,57 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { runsControlPlane, troupeProcesses } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { installDebianPackages, runVisibly } from '../../server/process/debian-install.js';
+import { installPackages } from '../../server/dependencies/install-dependencies.js';
+import { runVisibly } from '../../server/process/debian-install.js';
+import { presetMachineAddress } from '../../server/process/machine-address.js';
 import type { Progress } from '../../server/process/progress.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { machineUnit } from './machine-unit.js';
 import { updateInstallManifest } from '../state/install-manifest.js';
 import { hasSystemd, type MachinePlan, unitFile } from './machine-plan.js';
+import { programsToRecord } from '../state/server-programs.js';
 import { clearProcessStatus, readProcessStatus } from '../state/process-status.js';
 
-const readyDeadlineMs = 120_000;
+/** A single-board computer with an SD card, or an emulated machine, needs minutes. */
+const readyDeadlineMs = 300_000;
 const pollIntervalMs = 200;
 const stopDeadlineMs = 90_000;
-/** Systemd service names by Debian package. */
-const serviceOf: Readonly<Record<string, string>> = {
-  'redis-server': 'redis-server',
-  'nats-server': 'nats-server',
-  'etcd-server': 'etcd',
-};
 
 export interface StartMachineOptions {
   readonly fleet: string;
   readonly data: string;
   /** Empty to use the runtime of the previous start. */
   readonly runtime: string;
+  /** The value of `--node-ip`. */
+  readonly address?: string | undefined;
   readonly progress: Progress;
 }
 
 /** Installs packages and creates users. Call it before writing the machine's own files. */
-export async function prepareMachine({ manifest }: MachinePlan, directory: string, progress: Progress): Promise<void> {
+export async function prepareMachine(
+  { manifest, servers }: MachinePlan,
+  directory: string,
+  progress: Progress,
+): Promise<void> {
   // Service users must be able to reach their directories. Secrets are written with explicit modes.
   process.umask(0o022);
   updateInstallManifest(directory, manifest);
-  if (manifest.packages.length > 0) await installDebianPackages(manifest.packages, progress);
-  // Otherwise Debian's own services would start next to Troupe's at the next boot.
-  const services = manifest.packages.flatMap((name) => serviceOf[name] ?? []);
-  if (hasSystemd() && services.length > 0) await runVisibly('systemctl', ['disable', '--now', ...services]);
+  await installPackages(manifest.packages, progress);
+  updateInstallManifest(directory, { ...manifest, programs: programsToRecord(servers) });
   for (const user of manifest.users)
     await runVisibly('useradd', ['--system', '--user-group', '--no-create-home', '--shell', '/usr/sbin/nologin', user]);
 }
 
 /** Resolves when all processes are ready. On timeout, rejects with their last output and leaves them running. */
 export async function startMachine(
-  { fleet, data, runtime, progress }: StartMachineOptions,
+  { fleet, data, runtime, address, progress }: StartMachineOptions,
   isControlPlane: boolean,
 ): Promise<void> {
   const line = [...process.execArgv, process.argv[1]!, 'run', '--fleet', fleet];
   if (runtime !== '') line.push('--runtime', runtime);
   ensureDirectory(data, 0o711);
+  if (address !== undefined) presetMachineAddress(data, address);
   if (hasSystemd()) {
     writeFileAtomicSync(unitFile, machineUnit([process.execPath, ...line], data), 0o644);
     await runVisibly('systemctl', ['daemon-reload']);

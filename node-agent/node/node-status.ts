@@ -5,9 +5,11 @@ import type { Condition, Node } from '../../schemas/meta/object.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { quantityOfMilli } from '../../schemas/meta/quantity.js';
 import { formatTime } from '../../schemas/meta/time.js';
+import { DATA_PATH_CONDITION, type DataPathCondition } from '../../networking/services/data-path.js';
 import { type NetworkCondition, NETWORK_CONDITION } from '../../networking/services/node-network-condition.js';
 import type { RuntimeInfo } from '../containers/container-runtime.js';
 import type { DeviceCounts } from '../devices/device-plugins.js';
+import { LIMITS_CONDITION } from '../../schemas/problems/limits-condition.js';
 import { release } from '../../schemas/release.js';
 import { PRE_PULL_FEATURE } from '../../schemas/sites/image-pulls.js';
 import { agentLimits } from '../agent-limits.js';
@@ -34,6 +36,8 @@ export interface NodeOptions {
   readonly network?: () => NetworkCondition;
   /** Returns the ingress proxy's condition, or undefined while no proxy is needed. */
   readonly ingressProxyCondition?: () => IngressProxyCondition | undefined;
+  /** Returns the result of the last data path test, or undefined before the first. */
+  readonly dataPathCondition?: () => DataPathCondition | undefined;
   /**
    * Returns the device counts of the node's device plugins, if there are any. The plugins themselves prevent
    * overcommitment.
@@ -116,9 +120,14 @@ export function nodeStatus(
   return {
     capacity: { ...capacity, ...devices?.capacity },
     allocatable: { ...(options.reserved ? allocatableOf(info, options) : capacity), ...devices?.allocatable },
-    conditions: conditionsOf(down, pressures, options, (before?.conditions ?? []) as Condition[], nowMs) as NonNullable<
-      Node['status']
-    >['conditions'],
+    conditions: conditionsOf(
+      info,
+      down,
+      pressures,
+      options,
+      (before?.conditions ?? []) as Condition[],
+      nowMs,
+    ) as NonNullable<Node['status']>['conditions'],
     addresses: (options.addresses ?? []) as NonNullable<Node['status']>['addresses'],
     declaredFeatures: isInSite ? [...DECLARED_FEATURES, PRE_PULL_FEATURE].sort() : DECLARED_FEATURES,
     daemonEndpoints: { kubeletEndpoint: { Port: options.agentPort ?? 0 } },
@@ -150,26 +159,36 @@ function featuresOf(info: RuntimeInfo | undefined): object {
   return { features: { supplementalGroupsPolicy: false }, runtimeHandlers: [{ name: '', features }] };
 }
 
+/** Swap accounting does not count, because it matters only on a machine with swap. */
+function limitConditions(info: RuntimeInfo | undefined): ConditionTuple[] {
+  const messages = (info?.unenforcedLimits ?? []).flatMap(({ kind, message }) => (kind === 'swap' ? [] : message));
+  return messages.length > 0 ? [[LIMITS_CONDITION, 'True', 'CgroupControllerMissing', messages.join('; ')]] : [];
+}
+
 function conditionsOf(
+  info: RuntimeInfo | undefined,
   down: string | undefined,
   pressures: readonly Pressure[],
-  { network, ingressProxyCondition }: NodeOptions,
+  { network, ingressProxyCondition, dataPathCondition }: NodeOptions,
   before: readonly Condition[],
   nowMs: number,
 ): Condition[] {
   const networkStatus = network?.();
   const served = ingressProxyCondition?.();
+  const tested = dataPathCondition?.();
   const ready: ConditionTuple = down
     ? ['Ready', 'False', 'KubeletNotReady', down]
     : ['Ready', 'True', 'KubeletReady', 'kubelet is posting ready status'];
   const wanted: ConditionTuple[] = [
     ...pressureConditions(pressures),
+    ...limitConditions(info),
     ...(networkStatus
       ? [[NETWORK_CONDITION, 'False', networkStatus.reason, networkStatus.message] satisfies ConditionTuple]
       : []),
     ...(served
       ? [[INGRESS_PROXY_CONDITION, served.status, served.reason, served.message] satisfies ConditionTuple]
       : []),
+    ...(tested ? [[DATA_PATH_CONDITION, tested.status, tested.reason, tested.message] satisfies ConditionTuple] : []),
     ready,
   ];
   const time = formatTime(nowMs);

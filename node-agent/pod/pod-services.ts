@@ -7,7 +7,7 @@ import type { Random } from '../../runtime/process/random.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
-import type { ContainerRuntime, RuntimeInfo } from '../containers/container-runtime.js';
+import type { ContainerRuntime, RuntimeInfo, UnenforcedLimit } from '../containers/container-runtime.js';
 import type { DevicePlugins } from '../devices/device-plugins.js';
 import type { WorkMetrics } from '../kubelet-api/work-metrics.js';
 import type { ClusterDns } from '../network/resolv-conf.js';
@@ -50,6 +50,8 @@ export interface MachineFacts {
   readonly hostIPs: readonly string[];
   readonly memoryBytes: number;
   readonly hasRecursiveReadOnly: boolean;
+  readonly hasSeLinux: boolean;
+  readonly unenforcedLimits: readonly UnenforcedLimit[];
   readonly seccompDefault: boolean;
   readonly cgroupDriver: RuntimeInfo['cgroupDriver'];
   /** Maps resource names to quantities. Used for `resourceFieldRef` on limits that are not set. */
@@ -80,8 +82,8 @@ export interface PodServices {
   readonly random: Random;
   readonly logger: Logger;
   readonly machine: MachineFacts;
-  /** Applies the current pod-level cgroup settings of all pods. Never rejects. */
-  applyPodCgroups(): Promise<void>;
+  /** Applies the pod-level cgroup settings of this pod, and of all that have changed. Never rejects. */
+  applyPodCgroups(podUid: string): Promise<void>;
   /** Records an Event. Never throws or blocks. */
   event(pod: Pod, type: 'Normal' | 'Warning', reason: string, message: string, container?: string): void;
   /** Records an image pull. `isNew` means that the node had no image with this name before. */

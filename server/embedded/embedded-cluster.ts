@@ -46,6 +46,8 @@ import { createKubeletPortOpener } from '../api/kubelet-port.js';
 import { ensureServiceRange, loadServiceRange6 } from '../control-plane/service-ranges.js';
 import { podTokens } from '../auth/pod-tokens.js';
 import { createPodsApiOpener, publishPodListener } from '../api/pods-api.js';
+import { knownClusterId } from '../node/cluster-id.js';
+import { keepMachineAddress } from '../process/machine-address.js';
 import { runCleanups, type ProcessContext, processPorts } from '../process/process-ports.js';
 import { resolvePolicyEnforcement } from '../control-plane/policy-switch.js';
 import type { Progress } from '../process/progress.js';
@@ -123,7 +125,9 @@ async function startComponents(
   const controls = await loadAccessControls(options.access ?? {}, context);
   const tracing = await loadTracing(options, { service: 'troupe', name: options.cluster ?? 'troupe' }, context);
   const [bus, incarnation] = [new MemoryBus(), random.uuid()];
+  const hasRun = knownClusterId(options.dataDirectory) !== undefined;
   const store = await openStore(options, context, incarnation);
+  keepMachineAddress(options.dataDirectory, hasRun); // Only now is the directory known to be this process's.
   loadMachine(options.machine).catch(() => undefined); // startMachine reports any failure.
   await persistIngressProxySwitch(store, options.edge);
   const { range: requestedRange, range6: serviceRange6 } = options.serviceRanges ?? {};

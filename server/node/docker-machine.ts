@@ -24,6 +24,8 @@ import type { Machine, MachineOptions, MachineDependencies } from './machine.js'
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import { LocalApiSwitch } from './local-api-switch.js';
 import { openCaches } from './machine-caches.js';
+import { openDataPath } from './machine-data-path.js';
+import { openFirewall } from './machine-firewall.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
 import { createArchiveOpener } from './machine-logs.js';
@@ -68,6 +70,7 @@ export async function startDocker(
 ): Promise<Machine> {
   const {
     docker,
+    engineLocation,
     upstream,
     reserved,
     thresholds: chosen,
@@ -76,16 +79,20 @@ export async function startDocker(
     edge: edgeFlags = {},
   } = machine;
   const damage = new DamageReports(deps.logger);
+  const firewall = await openFirewall(deps);
   const [{ DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost }, network, caches] =
     await Promise.all([
       loadDocker(),
-      openNetwork({ ...deps, addressOwners: () => addressOwnersOf(agent.pods) }, serviceDriver),
+      openNetwork(
+        { ...deps, firewall, engineLocation, addressOwners: () => addressOwnersOf(agent.pods) },
+        serviceDriver,
+      ),
       openCaches(deps, damage.report),
     ]);
-  const { bus, clock, random, turn, logger, clusterId, policies = true } = deps;
+  const { bus, clock, random, turn, logger, clusterId, policies = true, inContainer } = deps;
   const thresholds = chosen ?? defaultThresholds(deps.isControlPlane);
   const root = await containedRoot({ docker, clusterId, clock });
-  const privileges = { asRoot: root?.run ?? performRootTask, isRootless: root !== undefined };
+  const privileges = { asRoot: root?.run ?? inContainer?.asRoot ?? performRootTask, isRootless: root !== undefined };
   const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
   const hostPorts = await openHostPorts(deps, network);
   const logRoots = logRootsOf(docker, deps.dataDirectory);
@@ -98,7 +105,8 @@ export async function startDocker(
     logger,
     interfaces: guarded ?? network?.links,
     hostPorts,
-    loginFiles: registryCredentialFiles(),
+    hostNetwork: inContainer?.hostNetwork,
+    loginFiles: inContainer?.loginFiles ?? registryCredentialFiles(),
     credentials: await credentialsOf(machine, deps),
     ...privileges,
     ...(root && { startAsRoot: root.start }),
@@ -106,10 +114,11 @@ export async function startDocker(
   const mayInstall = edgeFlags.yes === true;
   const metrics = openMachineMetrics(deps, { thresholds, routesServices: network !== undefined, mayInstall });
   metrics.work.instrument(runtime);
-  const plugins = root ? undefined : await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers));
+  const hasKubeletDirectory = !root && !inContainer;
+  const plugins = hasKubeletDirectory ? await nodePlugins(deps, (drivers) => agent.reportDrivers(drivers)) : undefined;
   const volumes = new DiskVolumes({
     plugins,
-    published: root ? undefined : await publishedVolumes(deps),
+    published: hasKubeletDirectory ? await publishedVolumes(deps) : undefined,
     root: path.join(deps.dataDirectory, 'pods'),
     clock,
     ...privileges,
@@ -122,8 +131,12 @@ export async function startDocker(
   const addresses = addressesOf(nodeName);
   const capacity = { 'ephemeral-storage': diskOf(deps.dataDirectory) };
   const isDnsExternal = machine.dns === 'external';
-  const dns = isDnsExternal ? undefined : await openNodeDns(docker, deps, upstream);
+  // Pods on Docker's network reach the DNS address only if the engine has this process's network namespace.
+  const isDnsReachable = network !== undefined || (!inContainer && engineLocation !== 'elsewhere');
+  const dns = isDnsExternal || !isDnsReachable ? undefined : await openNodeDns(docker, deps, upstream);
   const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
+  const testedDns = { address: dnsServer, isExternal: isDnsExternal };
+  const dataPath = network && (await openDataPath(network, testedDns, () => agent.statusChanged(), deps));
   const options: NodeAgentOptions = {
     ...agents,
     clusterDns: dnsServer === undefined ? undefined : { servers: [dnsServer], domain: CLUSTER_DOMAIN },
@@ -133,10 +146,12 @@ export async function startDocker(
     podsMax: Math.min(podsMaxOf(totalmem()), deps.isMultiNode && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
     network: () => toNetworkCondition(network?.taken),
     ingressProxyCondition: () => ingressProxy.condition,
+    dataPathCondition: () => dataPath?.monitor.condition,
     volumesInUse: () => plugins?.volumesInUse,
     devices: () => plugins?.devices?.counts,
     annotations: {
       ...agents.annotations,
+      ...inContainer?.annotations,
       ...network?.annotations,
       ...metrics.annotations,
       ...policyAnnotation(network !== undefined && policies),
@@ -150,11 +165,14 @@ export async function startDocker(
     ),
     agentPort: await deps.openPort?.(nodeName, addresses[0]!.address),
   };
+  const kubelet =
+    options.agentPort === undefined ? undefined : { address: addresses[0]!.address, port: options.agentPort };
+  void firewall.update({ dns: dns?.address, kubelet, ...(!network && { hasBridgedPods: true }) });
   const dataStore = new FileAgentState(path.join(deps.dataDirectory, 'agent.json'), damage.report);
   const tunnel =
     network && deps.isMultiNode && !deps.openPodsApi ? await createApiTunnel(random, () => agent) : undefined;
   const localApi = tunnel && new LocalApiSwitch();
-  const ingressProxy = openIngressProxy(nodeName, edgeFlags, deps);
+  const ingressProxy = openIngressProxy(nodeName, edgeFlags, deps, (ingress) => void firewall.update({ ingress }));
   const agent: NodeAgent = new NodeAgent({
     nodeName,
     bus,
@@ -179,6 +197,7 @@ export async function startDocker(
       (id) => runtime.stats(id),
       {
         network: network?.status,
+        testDataPath: dataPath && (() => dataPath.monitor.test()),
         ingressProxy: ingressProxy.status,
         edgeMetrics: ingressProxy.metrics,
         countRequests: ingressProxy.countRequests,
@@ -189,7 +208,11 @@ export async function startDocker(
     ),
     logArchive: createArchiveOpener(deps, machine.logs, logRoots),
     historyDirectory: path.join(deps.dataDirectory, historyDirectory),
-    loadHousekeeping: createHousekeeping(deps, { thresholds, shutdownSeconds }),
+    loadHousekeeping: createHousekeeping(deps, {
+      thresholds,
+      shutdownSeconds,
+      isEngineElsewhere: engineLocation === 'elsewhere',
+    }),
     options,
   });
   damage.sendTo(agent);
@@ -198,6 +221,7 @@ export async function startDocker(
   await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
     ingressProxy.openToPods(gateway);
     const api = await openApiEndpoint(gateway, deps, tunnel);
+    await firewall.update({ api: api?.endpoint });
     return {
       node: nodeName,
       addresses: [machineAddress(), hasIpv6 ? machineAddress6() : undefined].filter((address) => address !== undefined),
@@ -211,10 +235,13 @@ export async function startDocker(
   const isUndecided = deps.network === 'undecided';
   const reportSwitch =
     isUndecided && (await import('./network-switch-preview.js')).previewNetworkSwitch(agent.feeds, deps);
+  const started = agent.start().then(() => void dataPath?.monitor.test());
   return {
     nodeNames: [nodeName],
-    registered: reportSwitch ? agent.start().then(reportSwitch) : agent.start(),
+    agent,
+    registered: reportSwitch ? started.then(reportSwitch) : started,
     async stop() {
+      await dataPath?.stop();
       await agent.stop();
       await ingressProxy.stop();
       await metrics.stop();
@@ -226,6 +253,7 @@ export async function startDocker(
       await network?.stop();
       await guarded?.stop();
       await hostPorts?.stop();
+      await firewall.stop();
       root?.stop();
       await runtime.close();
     },

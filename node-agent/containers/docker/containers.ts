@@ -3,6 +3,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { ContainerInspectInfo } from 'dockerode';
+import { OomKills } from '../../cgroups/oom-kills.js';
 import {
   type ContainerResources,
   type ContainerSpec,
@@ -10,7 +11,7 @@ import {
   RuntimeError,
 } from '../container-runtime.js';
 import { containerOptions, resourceOptions } from './container-options.js';
-import { createRequest } from './create-request.js';
+import { requestCreate } from './create-request.js';
 import { type Engine, messageOf } from './engine.js';
 import { type Labels, labels, type Owner, podOf, containerNameOf } from './identity.js';
 import { removeForcibly } from './remove.js';
@@ -74,22 +75,30 @@ function checkMemory({ memoryBytes }: ContainerResources): void {
 }
 
 export class DockerContainers {
+  private readonly oomKills = new OomKills();
+
   constructor(
     private readonly engine: Engine,
     private readonly owner: Owner,
     private readonly sandboxes: DockerSandboxes,
   ) {}
 
-  async create(sandboxId: string, spec: ContainerSpec): Promise<string> {
+  async create(sandboxId: string, spec: ContainerSpec, onWarning?: (message: string) => void): Promise<string> {
     checkMemory(spec.resources);
+    const isPodman = await this.engine.isPodman();
+    if (isPodman) (await import('./podman.js')).checkMountPaths(spec.mounts);
     const sandbox = await this.sandboxes.namespaces(sandboxId);
     const machine = {
       oomScoreAdjMin: await this.sandboxes.oomScoreAdjMin(),
-      seccompProfile: await this.seccompProfile(spec),
+      seccompProfile: await this.seccompProfile(spec, isPodman),
+      isPodman,
     };
+    if (spec.cgroupParent) this.oomKills.watch(spec.cgroupParent);
     const options = containerOptions(spec, this.owner, sandbox, machine);
     try {
-      return (await this.engine.urgent((docker) => docker.createContainer(createRequest(options)))).id;
+      const { id, warnings } = await this.engine.urgent((docker) => requestCreate(docker, options));
+      for (const warning of warnings) onWarning?.(warning);
+      return id;
     } catch (error) {
       const existing = await this.inspect(containerNameOf(spec));
       if (existing) return existing.Id;
@@ -104,7 +113,17 @@ export class DockerContainers {
 
   async find(id: string): Promise<ContainerState | undefined> {
     const found = await this.inspect(id);
-    return found && containerStateOf(found);
+    return found && containerStateOf(this.withOomKill(found));
+  }
+
+  /** Adds an OOM kill that the engine has missed. */
+  private withOomKill(found: ContainerInspectInfo): ContainerInspectInfo {
+    const { State: state, HostConfig: config } = found;
+    if (!config.CgroupParent) return found;
+    if (state.Running) this.oomKills.watch(config.CgroupParent);
+    const wasKilled = !state.Running && (state.OOMKilled || state.ExitCode === SIGKILL_EXIT);
+    if (!wasKilled || !this.oomKills.explains(config.CgroupParent, found.Id)) return found;
+    return { ...found, State: { ...state, OOMKilled: true } };
   }
 
   /**
@@ -142,11 +161,12 @@ export class DockerContainers {
     return this.engine.find((docker) => docker.getContainer(id).inspect());
   }
 
-  private async seccompProfile({ security }: ContainerSpec): Promise<string | undefined> {
+  private async seccompProfile({ security }: ContainerSpec, isPodman: boolean): Promise<string | undefined> {
     if (typeof security.seccomp !== 'object') return undefined;
-    const { localhostPath } = security.seccomp;
-    return readFile(join(SECCOMP_PROFILES, localhostPath), 'utf8').catch(() => {
-      throw new RuntimeError('invalid', `cannot load seccomp profile "${join(SECCOMP_PROFILES, localhostPath)}"`);
+    const file = join(SECCOMP_PROFILES, security.seccomp.localhostPath);
+    const profile = await readFile(file, 'utf8').catch(() => {
+      throw new RuntimeError('invalid', `cannot load seccomp profile "${file}"`);
     });
+    return isPodman ? file : profile;
   }
 }
