@@ -13,6 +13,7 @@ export interface KindReference {
 export interface Override {
   /** Defaults to all selected members. */
   readonly clusters?: LabelSelector;
+  readonly sites?: LabelSelector;
   /** Without a name, all objects of the kind. */
   readonly target: KindReference & { readonly name?: string };
   /** A strategic merge patch or, for a custom resource, a JSON merge patch. */
@@ -39,6 +40,8 @@ export interface FailoverPolicy {
 /** Defaults are in placement-definitions.ts. */
 export interface PlacementSpec {
   readonly clusters?: LabelSelector;
+  /** Replaces `clusters` in a namespace for sites. */
+  readonly sites?: LabelSelector;
   readonly workloads?: LabelSelector;
   readonly replicas: 'Duplicate' | 'Divide';
   readonly spread?: Spread;

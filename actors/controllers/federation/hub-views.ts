@@ -44,7 +44,7 @@ const autoscalers: ViewSpec<Autoscaler> = {
 
 const placements: ViewSpec<Placement> = {
   type: PLACEMENT_TYPE,
-  project: (object) => (object.metadata.deletionTimestamp ? undefined : (object as Placement)),
+  project: (object) => (object.metadata.deletionTimestamp || object['spec']?.sites ? undefined : (object as Placement)),
   indexes: {
     namespace: ({ metadata }) => [metadata.namespace ?? ''],
     resource: ({ spec }) => (spec.clusterResources ?? []).map(({ kind, name }) => `${kind}/${name}`),
@@ -69,7 +69,7 @@ const allocations: ViewSpec<Allocation> = {
   },
 };
 
-const specs = {
+export const memberSpecs = {
   namespaces: namespacesView,
   members: membersView,
   works: worksView,
@@ -79,8 +79,8 @@ const specs = {
   autoscalers,
 };
 
-export type ViewName = keyof typeof specs;
-export type ItemOf<N extends ViewName> = (typeof specs)[N] extends ViewSpec<infer P> ? P : never;
+export type ViewName = keyof typeof memberSpecs;
+export type ItemOf<N extends ViewName> = (typeof memberSpecs)[N] extends ViewSpec<infer P> ? P : never;
 
 export class HubViews {
   /** The metadata of all types that can go to members. */
@@ -92,14 +92,16 @@ export class HubViews {
   constructor(
     private readonly views: Views,
     private readonly kinds: KindCatalog,
+    private readonly specs: Partial<typeof memberSpecs> = memberSpecs,
+    private readonly isFollowed = isPropagatedType,
   ) {}
 
   /** Opens the views of the types that are defined now, and returns those that were not open yet. */
   async open(): Promise<{ readonly named: readonly ViewName[]; readonly types: readonly string[] }> {
     const openAll = <K, P>(all: readonly (readonly [K, ViewSpec<P>])[]) =>
       Promise.all(all.map(async ([name, spec]) => [name, await this.views.of(spec)] as const));
-    const defined = Object.entries(specs).filter(([, { type }]) => this.kinds.byType(type));
-    const propagated = this.kinds.stored.filter(({ type }) => isPropagatedType(type));
+    const defined = Object.entries(this.specs).filter(([, { type }]) => this.kinds.byType(type));
+    const propagated = this.kinds.stored.filter(({ type }) => this.isFollowed(type));
     const [named, objects] = await Promise.all([
       openAll(defined as [ViewName, ViewSpec<unknown>][]),
       openAll(propagated.map(({ type }) => [type, objectsView(type)] as const)),
