@@ -84,6 +84,7 @@ function main([command = 'up', ...rest]) {
     'check-monitoring': [path.join(root, 'build', 'test', 'monitoring', 'main.js')],
     'check-csi': [path.join(root, 'build', 'test', 'csi', 'main.js')],
     'check-edge-fleets': [path.join(root, 'build', 'test', 'edge-fleets', 'main.js')],
+    'check-federation': [path.join(root, 'build', 'test', 'federation-lab', 'main.js')],
     'check-fan-out': [path.join(root, 'build', 'bench', 'scale-out', 'check-fan-out.js')],
     'check-log-sinks': [path.join(root, 'build', 'test', 'log-sinks', 'main.js')],
     'check-life': [path.join(root, 'build', 'test', 'lifecycle', 'main.js')],

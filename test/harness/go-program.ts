@@ -7,7 +7,12 @@ import { root } from './source-rules.js';
 /**
  * Returns undefined without Go. `folder` is the module, whose go.sum is not committed. The first build takes minutes.
  */
-export function goProgram(name: string, folder: string, source = '.'): string | undefined {
+export function goProgram(
+  name: string,
+  folder: string,
+  source = '.',
+  flags: readonly string[] = [],
+): string | undefined {
   try {
     execFileSync('go', ['version']);
   } catch {
@@ -19,7 +24,7 @@ export function goProgram(name: string, folder: string, source = '.'): string | 
   const cwd = path.join(root, folder);
   copyFileSync(path.join(cwd, 'go.mod'), module);
   const env = { ...process.env, CGO_ENABLED: '0' };
-  execFileSync('go', ['build', '-mod=mod', `-modfile=${module}`, '-o', program, source], {
+  execFileSync('go', ['build', '-mod=mod', `-modfile=${module}`, ...flags, '-o', program, source], {
     cwd,
     env,
     stdio: ['ignore', 'ignore', 'inherit'],

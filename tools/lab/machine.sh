@@ -26,7 +26,8 @@ remove_traces() {
 
 # The kernel keeps the cgroups of containers that were killed with their engine.
 remove_cgroups() {
-  set -- -name none
+  lab=${LAB_FOLDER%/*}
+  set -- -path "*/${lab##*/}-${LAB_FOLDER##*/}" -o -path "*/${lab##*/}-${LAB_FOLDER##*/}/*" # A kubelet's containers.
   for container in $(names_in docker/containers); do set -- "$@" -o -name "$container"; done
   for uid in $(names_in node/pods); do set -- "$@" -o -name "pod$uid"; done
   find /sys/fs/cgroup -depth -type d \( "$@" \) -exec rmdir {} + 2> /dev/null || :

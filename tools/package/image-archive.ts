@@ -9,11 +9,11 @@ import {
   createWriteStream,
   globSync,
   mkdirSync,
-  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
@@ -28,6 +28,7 @@ const run = promisify(execFile);
 /** The tools that the node agent uses and a shell (`base`), and the servers that `troupe run` starts (`servers`). */
 const base = 'base-files base-passwd dash coreutils sed grep tar gzip util-linux mount passwd perl-base libstdc++6';
 const servers = 'redis-server nats-server etcd-server haproxy iproute2 nftables';
+export const DEBIAN_PACKAGES = `${base} ${servers}`.split(' ');
 const links = { bin: 'usr/bin', sbin: 'usr/sbin', lib: 'usr/lib', lib64: 'usr/lib64' };
 /** World-writable, so that the container can run as any user. A new volume inherits these permissions. */
 const worldWritable = ['tmp', 'var/tmp', 'data'];
@@ -35,35 +36,48 @@ const unused = 'usr/share/{man,info,locale,lintian,bash-completion,zsh,vim,perl5
 
 /** Builds the image at `file`. `directory` is an empty staging directory. */
 export async function makeImageArchive(source: Source, directory: string, file: string): Promise<void> {
-  const [debian, troupe, image] = ['debian', 'troupe', 'image'].map((name) => path.join(directory, name));
-  await unpackDebianPackages(debian!);
+  const [debianLayer, whole] = [path.join(directory, 'debian.tar'), `${file}.tar`];
+  await makeDebianLayer(source, directory, debianLayer);
+  await assembleImage(source, debianLayer, directory, whole);
+  await pipeline(createReadStream(whole), createGzip(), createWriteStream(file));
+  rmSync(whole);
+}
+
+/** Writes the image's first layer, which has nothing of Troupe, to `file`. */
+export async function makeDebianLayer(source: Source, directory: string, file: string): Promise<void> {
+  const debian = path.join(directory, 'debian');
+  await unpackDebianPackages(debian);
+  await seal(debian, source, worldWritable);
+  await archive(debian, file);
+}
+
+/** Writes the uncompressed image to `file`. */
+export async function assembleImage(
+  source: Source,
+  debianLayer: string,
+  directory: string,
+  file: string,
+): Promise<void> {
+  const [troupe, troupeLayer, image] = ['troupe', 'troupe.tar', 'image'].map((name) => path.join(directory, name));
   await stageInstalledFiles(source, troupe!);
+  await seal(troupe!, source);
+  await archive(troupe!, troupeLayer!);
   mkdirSync(image!);
-  const layers = [await layerOf(debian!, source, image!, worldWritable), await layerOf(troupe!, source, image!)];
+  const layers = [await addLayer(debianLayer, image!), await addLayer(troupeLayer!, image!)];
   const config = JSON.stringify(configOf(source, layers));
   writeFileSync(path.join(image!, 'config.json'), config);
   const manifest = { Config: 'config.json', RepoTags: [`troupe:${source.version}`], Layers: layers.map(fileOf) };
   writeFileSync(path.join(image!, 'manifest.json'), JSON.stringify([manifest]));
   await seal(image!, source);
-  const whole = `${file}.tar`;
-  await archive(image!, whole);
-  await pipeline(createReadStream(whole), createGzip(), createWriteStream(file));
-  rmSync(whole);
+  await archive(image!, file);
 }
 
 const fileOf = (hash: string): string => `${hash}.tar`;
 
-async function layerOf(
-  directory: string,
-  source: Source,
-  image: string,
-  open: readonly string[] = [],
-): Promise<string> {
-  await seal(directory, source, open);
-  const layer = path.join(image, 'layer');
-  await archive(directory, layer);
+/** Returns the layer's hash. */
+async function addLayer(layer: string, image: string): Promise<string> {
   const hash = await hashOf(layer);
-  renameSync(layer, path.join(image, fileOf(hash)));
+  await copyFile(layer, path.join(image, fileOf(hash)));
   return hash;
 }
 
@@ -79,16 +93,12 @@ async function unpackDebianPackages(directory: string): Promise<void> {
     mkdirSync(path.join(directory, target), { recursive: true });
     symlinkSync(target, path.join(directory, name));
   }
-  await withPackages(
-    path.dirname(directory),
-    { names: `${base} ${servers}`.split(' '), suite, has: '' },
-    async (archives) => {
-      for (const one of archives) {
-        const unpack = 'dpkg-deb --fsys-tarfile "$1" | tar -x --keep-directory-symlink --no-same-owner -C "$2"';
-        await run('bash', ['-o', 'pipefail', '-c', unpack, 'unpack', one, directory]);
-      }
-    },
-  );
+  await withPackages(path.dirname(directory), { names: DEBIAN_PACKAGES, suite, has: '' }, async (archives) => {
+    for (const one of archives) {
+      const unpack = 'dpkg-deb --fsys-tarfile "$1" | tar -x --keep-directory-symlink --no-same-owner -C "$2"';
+      await run('bash', ['-o', 'pipefail', '-c', unpack, 'unpack', one, directory]);
+    }
+  });
   for (const name of globSync(unused, { cwd: directory })) rmSync(path.join(directory, name), { recursive: true });
   for (const name of ['passwd', 'group'])
     cpSync(path.join(directory, 'usr/share/base-passwd', `${name}.master`), path.join(directory, 'etc', name));
