@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { Progress } from '../../server/process/progress.js';
 import type { BareLab } from '../../tools/lab/bare-lab.js';
 import { TEST_IMAGE } from '../harness/images.js';
-import { parseJoinToken } from '../harness/machine-commands.js';
+import { parseJoinToken, runOn } from '../harness/machine-commands.js';
 import { KubernetesCluster, type KubernetesParts } from './kubernetes/kubernetes-cluster.js';
 import { type ClusterPlan, type LabCluster, runScript, workstationOf } from './lab-cluster.js';
 import { TroupeCluster } from './troupe-cluster.js';
@@ -61,9 +61,10 @@ export class Federation {
     if (cluster !== this.hub)
       await cluster.shell(`nft -f - <<'RULES'
         table ip dial-out {
+          counter dials {}
           chain in {
             type filter hook prerouting priority mangle
-            ip saddr ${this.hub.address} tcp flags & (syn | ack) == syn counter
+            ip saddr ${this.hub.address} tcp flags & (syn | ack) == syn counter name dials
             ip saddr ${this.hub.address} ct state new drop
           }
         }\nRULES`);
@@ -89,10 +90,27 @@ export class Federation {
     return runScript(this.workstation, script);
   }
 
-  /** Returns how many connections the hub has tried to open to a member since that member booted. */
-  async countHubDials(member: LabCluster): Promise<number> {
-    const [, packets] = /packets (\d+)/.exec(await member.shell('nft list table ip dial-out')) ?? [];
-    assert.ok(packets, `the firewall of ${member.name} has no counter`);
-    return Number(packets);
+  /** Returns the output of `troupe federation status`, whose exit code must be 1 exactly if it lists problems. */
+  async status(): Promise<string> {
+    const { code, stdout, stderr } = await runOn(
+      this.hub.machine,
+      'federation',
+      'status',
+      '--kubeconfig',
+      this.hub.kubeconfig,
+    );
+    assert.equal(code, stdout.includes('Problems:') ? 1 : 0, stdout + stderr);
+    return stdout;
+  }
+
+  /** Waits until the hub considers a member reachable, or unreachable. */
+  async waitForContact({ name }: LabCluster, isReachable: boolean): Promise<void> {
+    const condition = `condition=ControlPlaneHealthy=${isReachable ? 'True' : 'Unknown'}`;
+    await this.hub.kubectl.ok(`wait -n troupe-federation clusterprofile/${name} --for ${condition} --timeout=60s`);
+  }
+
+  /** Returns how many connections the hub has tried to open to a member since the previous call. */
+  async takeHubDials(member: LabCluster): Promise<number> {
+    return Number(/packets (\d+)/.exec(await member.shell('nft reset counter ip dial-out dials'))?.[1]);
   }
 }

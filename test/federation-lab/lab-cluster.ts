@@ -26,7 +26,9 @@ export const workstationOf = (network: LabNetwork): string[] => ['nsenter', `--n
 
 /** Returns the output of a shell script that runs behind a command prefix. Rejects if it fails. */
 export async function runScript([program, ...args]: readonly string[], script: string): Promise<string> {
-  return (await promisify(execFile)(program!, [...args, 'sh', '-ec', script], { maxBuffer: 2 ** 24 })).stdout;
+  // npm puts node_modules/.bin first, which has an unrelated program named nft.
+  const options = { env: { ...process.env, PATH: `/usr/sbin:/sbin:${process.env['PATH']}` }, maxBuffer: 2 ** 24 };
+  return (await promisify(execFile)(program!, [...args, 'sh', '-ec', script], options)).stdout;
 }
 
 export abstract class LabCluster {
@@ -64,9 +66,9 @@ export abstract class LabCluster {
   /** The log files that help to explain a failure. */
   abstract logFiles(): readonly string[];
 
-  /** Gives the cluster an image with BusyBox. `tag` is `name:tag`. */
-  async addImage(tag: string, options: BusyboxImageOptions = {}): Promise<void> {
-    await buildBusyboxImage(this.docker, tag, options);
+  /** Gives the cluster an image with BusyBox, and returns its ID. `tag` is `name:tag`. */
+  addImage(tag: string, options: BusyboxImageOptions = {}): Promise<string> {
+    return buildBusyboxImage(this.docker, tag, options);
   }
 
   /** Runs `troupe` on the machine, for this cluster. Returns its standard output, and rejects if it fails. */

@@ -1,4 +1,5 @@
 /** `npm run check:federation -- PART…` runs a hub and its members with real containers. Without a name, all parts run. */
+import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
@@ -10,7 +11,7 @@ import type { KubernetesParts } from './kubernetes/kubernetes-cluster.js';
 import { findKubernetes, parseSource } from './kubernetes/programs.js';
 
 /** The files in parts/, in the order in which they run. */
-const PARTS = ['divide'];
+const PARTS = ['divide', 'override', 'stages', 'kinds', 'kubectl', 'failover', 'hub-outage', 'leave'];
 const LOG_LINES = 15;
 
 type NamedPart = Part & { readonly name: string };
@@ -36,7 +37,11 @@ async function runParts(parts: readonly NamedPart[], kubernetes: KubernetesParts
   try {
     await progress.step(`Starting ${lab.machines.length} machines`, () => lab.ready());
     await federation.start();
-    for (const part of parts) await progress.step(part.name, () => part.run(federation));
+    for (const part of parts) {
+      await progress.step(part.name, () => part.run(federation));
+      for (const member of federation.members)
+        assert.equal(await federation.takeHubDials(member), 0, `the hub has tried to connect to ${member.name}`);
+    }
   } catch (error) {
     printLogs(federation);
     if (keep) {

@@ -12,7 +12,7 @@ export const MEMBERS: readonly ClusterPlan[] = [
   { name: 'asia', kind: 'kubernetes', podCidr: '10.200.0.0/22', labels: { region: 'asia', ring: 'canary' } },
 ];
 
-const SERVE = `mkdir /www; echo $(cat /version) $CURRENCY $(hostname) > /www/index.html
+const SERVE = `mkdir -p /www; echo $(cat /version) $CURRENCY $(hostname) > /www/index.html
   echo "serving as $(hostname)"; trap exit TERM; httpd -f -p 80 -h /www & wait`;
 
 let nextNodePort = 30_100;
@@ -26,7 +26,12 @@ function manifestsOf(replicas: number, nodePort: number): object[] {
     command: ['sh', '-c', SERVE],
     envFrom: [{ configMapRef: { name: 'settings' } }],
     resources: { requests: { cpu: '10m' } },
-    readinessProbe: { httpGet: { port: 80 }, periodSeconds: 1, timeoutSeconds: 10, failureThreshold: 10 },
+    readinessProbe: {
+      httpGet: { port: 80, path: '/ready' },
+      periodSeconds: 1,
+      timeoutSeconds: 10,
+      failureThreshold: 10,
+    },
   };
   const template = { metadata: { labels }, spec: { containers: [container] } };
   const ports = [{ port: 80, nodePort }];
@@ -73,10 +78,10 @@ export class Shop {
     this.kubectl = federation.hub.kubectl.in(namespace);
   }
 
-  /** Gives members the image `shop:VERSION`. */
-  async addVersion(version: number, members = this.federation.members): Promise<void> {
-    const files = { '/version': { content: `v${version}` } };
-    await Promise.all(members.map((member) => member.addImage(`shop:${version}`, { files })));
+  /** Gives all members the image `shop:VERSION`. Its pods are ready while they have the file /www/ready. */
+  async addVersion(version: number, { isReady = true } = {}): Promise<void> {
+    const files = { '/version': { content: `v${version}` }, ...(isReady && { '/www/ready': { content: '' } }) };
+    await Promise.all(this.federation.members.map((member) => member.addImage(`shop:${version}`, { files })));
   }
 
   async rolledOut(): Promise<void> {
@@ -114,6 +119,11 @@ export class Shop {
       assert.fail(`${member.name} should serve "${page}" from ${pods} pods, but is ${error.message}`),
     );
     return answers.map((answer) => answer.slice(page.length + 1)).sort();
+  }
+
+  /** Like `serves` with one pod, for all members. Returns the pods' names in the order of the members. */
+  async servesEverywhere(page: string): Promise<string[]> {
+    return (await Promise.all(this.federation.members.map((member) => this.serves(member, page, 1)))).flat();
   }
 
   explain(...words: readonly string[]): Promise<string> {

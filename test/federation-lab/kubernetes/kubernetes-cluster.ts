@@ -38,6 +38,7 @@ export class KubernetesCluster extends LabCluster {
   readonly kind = 'kubernetes';
   readonly #token = randomUUID();
   readonly #settings: NodeSettings;
+  readonly #imported = new Set<string>();
   #troupeImage: Promise<string> | undefined;
 
   constructor(
@@ -62,11 +63,14 @@ export class KubernetesCluster extends LabCluster {
     await Promise.all([images, this.#startNode()]);
   }
 
-  override async addImage(tag: string, options?: BusyboxImageOptions): Promise<void> {
-    await super.addImage(tag, options);
+  override async addImage(tag: string, options?: BusyboxImageOptions): Promise<string> {
+    const id = await super.addImage(tag, options);
+    if (this.#imported.has(id)) return id;
+    this.#imported.add(id);
     const file = path.join(this.machine.directory, `${randomUUID()}.tar`);
     await pipeline(await this.docker.getImage(tag).get(), createWriteStream(file));
     await this.#import(file);
+    return id;
   }
 
   /** Builds Troupe's image from this checkout, once, and returns its name. */

@@ -1,4 +1,5 @@
 /** Builds the image of `npm run package -- image`. To be quicker, it caches the Debian layer and does not compress. */
+import { hash } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { machineSuite } from '../../../tools/debian-package.js';
@@ -7,7 +8,6 @@ import { assembleImage, DEBIAN_PACKAGES, makeDebianLayer } from '../../../tools/
 import { readSource } from '../../../tools/package/runtime-files.js';
 import { root } from '../../harness/source-rules.js';
 import { cachedDirectory } from '../../platforms/debian-root.js';
-import { hash } from 'node:crypto';
 
 /** `directory` is created for staging, and removed again. The archive is next to it. */
 export async function buildTroupeImage(directory: string): Promise<{ name: string; file: string }> {

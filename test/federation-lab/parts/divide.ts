@@ -10,13 +10,13 @@ export const part: Part = {
     const shop = await Shop.deploy(federation, 'divide', { replicas: 'Divide', spread: { by: 'region' } }, 3);
     // No waiting here: `kubectl rollout status` has just claimed that all replicas run.
     assert.deepEqual(await shop.countContainers([hub, ...members]), { hub: 0, eu: 1, us: 1, asia: 1 });
-    const first = await Promise.all(members.map((member) => shop.serves(member, 'v1 USD', 1)));
+    const first = await shop.servesEverywhere('v1 USD');
 
     await shop.kubectl.ok('scale deployment/web --replicas 6');
     await shop.rolledOut();
     assert.deepEqual(await shop.countContainers(), { eu: 2, us: 2, asia: 2 });
     for (const [index, member] of members.entries())
-      assert.ok((await shop.serves(member, 'v1 USD', 2)).includes(first[index]![0]!), `${member.name} kept its pod`);
+      assert.ok((await shop.serves(member, 'v1 USD', 2)).includes(first[index]!), `${member.name} kept its pod`);
     assert.match(await shop.kubectl.ok('get deployment/web'), /^web +6\/6 +6 +6 /m);
 
     const explained = await shop.explain('deployment/web');
