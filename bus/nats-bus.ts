@@ -84,6 +84,10 @@ async function connectAgent(options: NatsBusOptions & ConnectOptions, onProblem:
 
 type NatsBusDependencies = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & {
   readonly onProblem: (message: string) => void;
+  /** Replaces `natsLimits.assemblyBytesMax`. */
+  readonly incomingBytesMax?: number | undefined;
+  /** Whether large requests to agents are paced too. Those of agents always are. */
+  readonly pacesRequests?: boolean;
 };
 
 export class NatsBus implements Bus {
@@ -106,18 +110,19 @@ export class NatsBus implements Bus {
     private readonly subjects: WireSubjects,
     private readonly dependencies: NatsBusDependencies,
   ) {
-    const { clock, random, turn, onProblem } = dependencies;
+    const { clock, random, turn, onProblem, incomingBytesMax, pacesRequests } = dependencies;
     const nextTransferId = () => `${subjects.instanceId}.${++this.#transfers}`;
-    this.#pacedReceiver = new PacedReceiver(connection, subjects, clock);
-    const receiver = new Receiver(connection, this.#pacedReceiver, clock, onProblem);
+    this.#pacedReceiver = new PacedReceiver(connection, subjects, clock, incomingBytesMax);
+    const receiver = new Receiver(connection, this.#pacedReceiver, clock, onProblem, incomingBytesMax);
     const subscribeToReplies = (pattern: string) => this.#subscribeToReplies(pattern);
     const paced = new PacedSender({ connection, subjects, clock, subscribeToReplies });
     this.#paced = paced;
     this.#local = new MemoryBus(clock);
     this.#receiver = receiver;
-    this.#requester = new Requester({ connection, subjects, paced, clock, turn, nextTransferId, subscribeToReplies });
+    const sending = { connection, subjects, paced, turn, nextTransferId };
+    this.#requester = new Requester({ ...sending, clock, subscribeToReplies, pacesRequests });
     const home = subjects.role === 'host' ? subjects.home() : undefined;
-    const responder = new Responder({ connection, subjects, paced, turn, nextTransferId, onProblem, home });
+    const responder = new Responder({ ...sending, onProblem, home });
     this.#servers = new WireServers(receiver, subjects, responder);
     if (home) this.#servers.serveHome(home, (subject) => this.#shardHandler(subject) ?? notServedHandler(subject));
     this.#events = new WireEvents(receiver, subjects, this.#localEvents);

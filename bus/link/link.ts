@@ -13,10 +13,17 @@ type Message =
   | readonly [kind: 'result' | 'error', id: number, value: unknown];
 
 const HEADER_BYTES = 4;
+/** The memory that a queued message needs besides its data. It bounds a flood of tiny ones. */
+const QUEUED_OVERHEAD_BYTES = 256;
+
+export interface LinkLimits {
+  readonly messageBytesMax: number;
+  /** A peer that has this much unread is considered gone. */
+  readonly backlogBytesMax: number;
+}
+
 /** Far above the largest message, which is a node's complete list of pods. */
-const MESSAGE_BYTES_MAX = 64 * 1_024 * 1_024;
-/** A peer that has this much unread is considered gone. */
-const BACKLOG_BYTES_MAX = 4 * MESSAGE_BYTES_MAX;
+const NODE_LIMITS: LinkLimits = { messageBytesMax: 64 * 1_024 * 1_024, backlogBytesMax: 256 * 1_024 * 1_024 };
 
 export class Link {
   /** Resolves when the connection has closed, for any reason. */
@@ -27,8 +34,12 @@ export class Link {
   #received: Buffer[] = [];
   #receivedBytes = 0;
   #neededBytes = HEADER_BYTES;
+  #queued = 0;
 
-  constructor(private readonly connection: Duplex) {
+  constructor(
+    private readonly connection: Duplex,
+    private readonly limits = NODE_LIMITS,
+  ) {
     this.closed = new Promise((resolve) => connection.once('close', () => resolve()));
     void this.closed.then(() => {
       for (const { reject } of this.#pending.values()) reject(new AnswerLostError('the connection was closed'));
@@ -70,11 +81,13 @@ export class Link {
   #send(message: Message): void {
     if (this.connection.destroyed) return;
     const body = encode(message);
-    if (body.length > MESSAGE_BYTES_MAX) throw new MessageTooLargeError(`the message has ${body.length} bytes`);
+    const { messageBytesMax, backlogBytesMax } = this.limits;
+    if (body.length > messageBytesMax) throw new MessageTooLargeError(`the message has ${body.length} bytes`);
     const header = Buffer.alloc(HEADER_BYTES);
     header.writeUInt32BE(body.length);
-    this.connection.write(Buffer.concat([header, body]));
-    if (this.connection.writableLength > BACKLOG_BYTES_MAX) this.close();
+    this.#queued++;
+    this.connection.write(Buffer.concat([header, body]), () => this.#queued--);
+    if (this.connection.writableLength + this.#queued * QUEUED_OVERHEAD_BYTES > backlogBytesMax) this.close();
   }
 
   #receive(chunk: Buffer): void {
@@ -84,13 +97,14 @@ export class Link {
     let rest = Buffer.concat(this.#received);
     for (;;) {
       const bodyBytes = rest.length < HEADER_BYTES ? 0 : rest.readUInt32BE();
-      if (bodyBytes > MESSAGE_BYTES_MAX) throw new MessageTooLargeError(`the message has ${bodyBytes} bytes`);
+      if (bodyBytes > this.limits.messageBytesMax) throw new MessageTooLargeError(`the message has ${bodyBytes} bytes`);
       this.#neededBytes = HEADER_BYTES + bodyBytes;
       if (rest.length < this.#neededBytes) break;
       this.#dispatch(decode(rest.subarray(HEADER_BYTES, this.#neededBytes)) as Message);
       rest = rest.subarray(this.#neededBytes);
     }
-    [this.#received, this.#receivedBytes] = [[rest], rest.length];
+    // An empty view would make an idle connection retain its last chunk.
+    [this.#received, this.#receivedBytes] = [rest.length > 0 ? [rest] : [], rest.length];
   }
 
   #dispatch(message: Message): void {

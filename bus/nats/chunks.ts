@@ -41,7 +41,10 @@ export class ChunkAssembler {
   readonly #assemblies = new Map<string, Assembly>();
   #bytes = 0;
 
-  constructor(private readonly clock: BusClock) {}
+  constructor(
+    private readonly clock: BusClock,
+    private readonly bytesMax: number = natsLimits.assemblyBytesMax,
+  ) {}
 
   get pending(): number {
     return this.#assemblies.size;
@@ -65,7 +68,7 @@ export class ChunkAssembler {
     assembly.parts.push(Buffer.from(chunk.bytes)); // Copy, because a view would retain the whole receive buffer.
     assembly.bytes += chunk.bytes.length;
     this.#bytes += chunk.bytes.length;
-    if (assembly.bytes > natsLimits.messageBytesMax) {
+    if (assembly.bytes > Math.min(natsLimits.messageBytesMax, this.bytesMax)) {
       this.#drop(key);
       throw new MalformedMessageError('a chunked message exceeds the size limit');
     }
@@ -92,7 +95,7 @@ export class ChunkAssembler {
   /** Enforces the limits by dropping the oldest transfers, which are the most likely to have lost a chunk. */
   #evictOldest(exceptKey: string): void {
     for (const key of this.#assemblies.keys()) {
-      if (this.#bytes <= natsLimits.assemblyBytesMax && this.#assemblies.size <= natsLimits.assembliesMax) return;
+      if (this.#bytes <= this.bytesMax && this.#assemblies.size <= natsLimits.assembliesMax) return;
       if (key !== exceptKey) this.#drop(key);
     }
   }

@@ -168,7 +168,11 @@ export class NatsStream implements BusStream {
     // Copy, because the frame may be queued for long and a view would retain the whole receive buffer.
     this.#incoming.push({ channel, data: Buffer.from(data) });
     this.#incomingBytes += data.length;
-    if (this.#incomingBytes > natsLimits.windowBytes + natsLimits.overrunBytesMax)
+    // Empty frames use no credit, so their number is limited too.
+    if (
+      this.#incomingBytes > natsLimits.windowBytes + natsLimits.overrunBytesMax ||
+      this.#incoming.length > 2 * natsLimits.windowBytes
+    )
       return this.close(new Error('the peer exceeded the flow control window'));
     this.#reader?.();
   }

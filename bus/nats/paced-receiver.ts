@@ -32,6 +32,7 @@ export class PacedReceiver {
     private readonly connection: Pick<Connection, 'publish'>,
     private readonly subjects: WireSubjects,
     private readonly clock: BusClock,
+    private readonly bytesMax: number = natsLimits.assemblyBytesMax,
   ) {}
 
   /**
@@ -81,7 +82,7 @@ export class PacedReceiver {
     this.#incomplete.set(key, message);
     this.#memoryBytes += memoryOf(message);
     for (const stalest of this.#incomplete.keys()) {
-      if (this.#memoryBytes <= natsLimits.assemblyBytesMax && this.#incomplete.size <= natsLimits.assembliesMax) return;
+      if (this.#memoryBytes <= this.bytesMax && this.#incomplete.size <= natsLimits.assembliesMax) return;
       this.#take(stalest);
     }
   }

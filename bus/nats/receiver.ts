@@ -30,8 +30,9 @@ export class Receiver {
     private readonly paced: PacedReceiver,
     private readonly clock: BusClock,
     private readonly onProblem: (message: string) => void,
+    incomingBytesMax?: number,
   ) {
-    this.#assembler = new ChunkAssembler(clock);
+    this.#assembler = new ChunkAssembler(clock, incomingBytesMax);
     connection.onConnection(() => this.#assembler.clear());
   }
 

@@ -49,6 +49,7 @@ export interface RequesterDependencies {
   readonly nextTransferId: () => string;
   /** Ensures that there is a subscription to the reply pattern. */
   readonly subscribeToReplies: (pattern: string) => void;
+  readonly pacesRequests?: boolean | undefined;
 }
 
 export class Requester {
@@ -209,9 +210,9 @@ export class Requester {
       this.#sent.set(request.number, request);
     }
     const isHome = batch[0]?.home !== undefined;
-    const { connection, subjects, paced } = this.dependencies;
+    const { connection, subjects, paced, pacesRequests = false } = this.dependencies;
     const session = subjects.role === 'agent' ? `${subjects.instanceId}.${this.#connections}` : undefined;
-    const isPaced = session !== undefined && paced.shouldPace(subjects.toWire(destination));
+    const isPaced = (session !== undefined || pacesRequests) && paced.shouldPace(subjects.toWire(destination));
     const toRecord = subjects.role === 'agent' ? toAgentAskRecord : toAskRecord;
     const encode = (some: readonly PendingRequest[]) =>
       encodeAsks(

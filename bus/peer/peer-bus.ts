@@ -10,13 +10,18 @@ interface PeerPorts {
   readonly turn: BusTurn;
 }
 
-/** The bus is disconnected except while `connection.run` is given a socket. */
+/**
+ * The bus is disconnected except while `connection.run` is given a socket. `incomingBytesMax` limits the peer's partly
+ * received messages, and so the size of one.
+ */
 export function createPeerBus(
   role: 'agent' | 'gateway',
   { clock, random, turn }: PeerPorts,
   onProblem: (message: string) => void,
+  incomingBytesMax?: number,
 ): { readonly bus: NatsBus; readonly connection: PeerConnection } {
   const connection = new PeerConnection(clock);
   const subjects = new WireSubjects('f', { role, name: 'f' }, Buffer.from(random.bytes(6)).toString('hex'));
-  return { connection, bus: new NatsBus(connection, subjects, { clock, random, turn, onProblem }) };
+  const dependencies = { clock, random, turn, onProblem, incomingBytesMax, pacesRequests: true };
+  return { connection, bus: new NatsBus(connection, subjects, dependencies) };
 }

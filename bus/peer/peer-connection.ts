@@ -1,19 +1,27 @@
 /**
- * Connects two buses directly over one socket, in place of a NATS server. Each side delivers what arrives to its own
+ * Connects two buses directly over a Link, in place of a NATS server. Each side delivers what arrives to its own
  * subscriptions, so a peer reaches nothing else. Requests, pacing and streams work as they do over NATS.
  */
 import type { Socket } from 'node:net';
 import { AskTimeoutError, type BusTraffic, NoResponderError, type Subscription } from '../bus.js';
+import { Link, type LinkLimits } from '../link/link.js';
 import { addListener, type Connection, type WireHandler, type WireSubscription } from '../nats/connection.js';
 import { natsLimits } from '../nats/limits.js';
 import { Liveness } from '../nats/liveness.js';
 import { SocketTraffic } from '../nats/socket-traffic.js';
 import type { BusClock } from '../ports.js';
 import { matchesSubject } from '../subject-pattern.js';
-import { encodeFrame, frameKinds, FrameReader, PAYLOAD_BYTES_MAX, type PeerFrame } from './peer-frames.js';
 
-/** A peer that leaves more than the largest message unread is disconnected. */
-const BACKLOG_BYTES_MAX = natsLimits.messageBytesMax + 1024 * 1024;
+const SUBJECT_CHARS_MAX = 1_024;
+const LIMITS: LinkLimits = {
+  messageBytesMax: natsLimits.payloadBytesMin + 8 * SUBJECT_CHARS_MAX,
+  backlogBytesMax: natsLimits.messageBytesMax + 1024 * 1024,
+};
+
+/** The Link's methods. They are short, because every message carries one. */
+const [PUBLISH, NO_RESPONDER, PING] = ['m', 'n', 'p'];
+
+const isSubject = (value: unknown): value is string => typeof value === 'string' && value.length <= SUBJECT_CHARS_MAX;
 
 interface Receiver {
   readonly pattern: string;
@@ -22,28 +30,27 @@ interface Receiver {
 }
 
 export class PeerConnection implements Connection {
-  readonly payloadBytesMax = PAYLOAD_BYTES_MAX;
+  /** Small, so that a heartbeat never waits long behind one message. The bus splits larger ones. */
+  readonly payloadBytesMax = natsLimits.payloadBytesMin;
   readonly #receivers = new Set<Receiver>();
   readonly #onConnection = new Set<(isConnected: boolean) => void>();
   readonly #traffic = new SocketTraffic();
   readonly #liveness: Liveness;
-  /** Each is called with whether its pong has arrived. */
-  readonly #pings: ((isAnswered: boolean) => void)[] = [];
-  #socket: Socket | undefined;
+  #current: { readonly socket: Socket; readonly link: Link } | undefined;
   #dropped = 0;
 
   constructor(private readonly clock: BusClock) {
     this.#liveness = new Liveness({
       clock,
       probeMs: 2 * natsLimits.agentProbeMs, // Longer than the interval of heartbeats, which then make pings unnecessary.
-      receivedBytes: () => this.#socket?.bytesRead ?? 0,
+      receivedBytes: () => this.#current?.socket.bytesRead ?? 0,
       ping: () => this.#ping(),
-      onDead: () => this.#socket?.destroy(),
+      onDead: () => this.#current?.link.close(),
     });
   }
 
   get isConnected(): boolean {
-    return this.#socket !== undefined;
+    return this.#current !== undefined;
   }
 
   get traffic(): BusTraffic {
@@ -55,36 +62,38 @@ export class PeerConnection implements Connection {
   }
 
   /** Uses the socket until it closes, and then resolves. `head` has already been read from it. One at a time. */
-  run(socket: Socket, head: Uint8Array): Promise<void> {
-    if (socket.destroyed) return Promise.resolve();
-    const reader = new FrameReader();
-    const read = (chunk: Buffer) => {
-      try {
-        for (const frame of reader.read(chunk)) this.#receive(frame);
-      } catch {
-        socket.destroy();
-      }
-    };
-    return new Promise((resolve) => {
-      socket
-        .on('error', () => {})
-        .on('data', read)
-        .on('end', () => socket.destroy())
-        .setNoDelay();
-      socket.once('close', () => {
-        this.#setSocket(undefined);
-        resolve();
-      });
-      this.#setSocket(socket);
-      read(Buffer.from(head));
+  async run(socket: Socket, head: Uint8Array): Promise<void> {
+    if (socket.destroyed) return;
+    if (head.length > 0) socket.unshift(head);
+    const link = new Link(socket.setNoDelay(), LIMITS);
+    link.handle(PUBLISH, ([wire, reply, payload]: readonly unknown[]) => {
+      if (isSubject(wire) && isSubject(reply) && payload instanceof Uint8Array) this.#deliver(wire, reply, payload);
+      else link.close();
     });
+    link.handle(NO_RESPONDER, (wire: unknown) => {
+      this.#liveness.recordReceived();
+      if (isSubject(wire)) for (const { noResponder } of this.#receiversOf(wire)) noResponder?.(wire);
+    });
+    link.handle(PING, () => this.#liveness.recordReceived());
+    this.#current = { socket, link };
+    this.#traffic.follow(socket);
+    this.#liveness.start();
+    for (const listener of this.#onConnection) listener(true);
+    await link.closed;
+    this.#current = undefined;
+    this.#liveness.stop();
+    for (const listener of this.#onConnection) listener(false);
   }
 
-  publish(wire: string, bytes: Uint8Array, reply?: string): boolean {
-    const isSent = this.#send(encodeFrame(frameKinds.message, wire, reply, bytes));
-    if (isSent) this.#liveness.recordSent();
-    else this.#dropped++;
-    return isSent;
+  publish(wire: string, bytes: Uint8Array, reply = ''): boolean {
+    const { socket, link } = this.#current ?? {};
+    if (!link || socket!.destroyed || !isSubject(wire)) {
+      this.#dropped++;
+      return false;
+    }
+    link.notify(PUBLISH, [wire, reply, bytes]);
+    this.#liveness.recordSent();
+    return true;
   }
 
   subscribe(
@@ -124,44 +133,23 @@ export class PeerConnection implements Connection {
   }
 
   async close(): Promise<void> {
-    this.#socket?.destroy();
+    this.#current?.link.close();
   }
 
-  #ping(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const settle = (isAnswered: boolean) => (isAnswered ? resolve() : reject(new NoResponderError('not connected')));
-      if (this.#send(encodeFrame(frameKinds.ping))) this.#pings.push(settle);
-      else settle(false);
-    });
-  }
-
-  #send(frame: Buffer | undefined): boolean {
-    const socket = this.#socket;
-    if (socket && socket.writableLength > BACKLOG_BYTES_MAX) socket.destroy();
-    if (!frame || !socket || socket.destroyed) return false;
-    socket.write(frame);
-    return true;
-  }
-
-  /** Unknown kinds are ignored, for later releases. */
-  #receive({ kind, wire, reply, payload }: PeerFrame): void {
+  async #ping(): Promise<void> {
+    if (!this.#current) throw new NoResponderError('not connected');
+    await this.#current.link.call(PING);
     this.#liveness.recordReceived();
-    if (kind === frameKinds.ping) this.#send(encodeFrame(frameKinds.pong));
-    if (kind === frameKinds.pong) this.#pings.shift()?.(true);
-    const receivers = [...this.#receivers].filter(({ pattern }) => matchesSubject(pattern, wire));
-    if (kind === frameKinds.noResponder) for (const { noResponder } of receivers) noResponder?.(wire);
-    if (kind !== frameKinds.message) return;
-    for (const { handler } of receivers) handler(payload, wire, reply);
-    if (receivers.length === 0 && reply !== '') this.#send(encodeFrame(frameKinds.noResponder, reply));
   }
 
-  #setSocket(socket: Socket | undefined): void {
-    this.#socket = socket;
-    if (socket) {
-      this.#traffic.follow(socket);
-      this.#liveness.start();
-    } else this.#liveness.stop();
-    for (const settle of this.#pings.splice(0)) settle(false);
-    for (const listener of this.#onConnection) listener(socket !== undefined);
+  #receiversOf(wire: string): Receiver[] {
+    return [...this.#receivers].filter(({ pattern }) => matchesSubject(pattern, wire));
+  }
+
+  #deliver(wire: string, reply: string, payload: Uint8Array): void {
+    this.#liveness.recordReceived();
+    const receivers = this.#receiversOf(wire);
+    for (const { handler } of receivers) handler(payload, wire, reply);
+    if (receivers.length === 0 && reply !== '') this.#current?.link.notify(NO_RESPONDER, reply);
   }
 }

@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
 import { AnswerLostError } from '../../bus/bus.js';
+import { Link } from '../../bus/link/link.js';
 import { createPeerBus } from '../../bus/peer/peer-bus.js';
-import { encodeFrame, FrameReader } from '../../bus/peer/peer-frames.js';
-import { memberAskSubject } from '../../bus/subjects.js';
+import { memberAskSubject, memberUpSubject } from '../../bus/subjects.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
@@ -25,8 +25,9 @@ async function socketPair(t: ExecutionContext): Promise<[Socket, Socket]> {
   return [near, far];
 }
 
-async function peers(t: ExecutionContext) {
-  const [gateway, agent] = [createPeerBus('gateway', ports, t.fail), createPeerBus('agent', ports, t.fail)];
+async function peers(t: ExecutionContext, onProblem: (message: string) => void = t.fail, incomingBytesMax?: number) {
+  const gateway = createPeerBus('gateway', ports, onProblem, incomingBytesMax);
+  const agent = createPeerBus('agent', ports, t.fail);
   const link = async () => {
     const [near, far] = await socketPair(t);
     const closed = Promise.all([gateway.connection.run(near, NOTHING), agent.connection.run(far, NOTHING)]);
@@ -55,19 +56,40 @@ test('a lost connection fails the pending asks, and the handlers serve the next 
   t.is(await caller.ask(memberAskSubject('eu'), anAsk('again', 60_000)), 'again');
 });
 
-test('frames are the same however the bytes are split', (t) => {
-  const bytes = Buffer.concat([encodeFrame(0, 'a.b', 'c', Buffer.from('hello'))!, encodeFrame(2)!]);
-  const reader = new FrameReader();
-  const frames = [...bytes].flatMap((byte) => [...reader.read(Buffer.from([byte]))]);
-  t.deepEqual(frames, [...new FrameReader().read(bytes)]);
-  t.like(frames, [{ wire: 'a.b', reply: 'c', payload: Buffer.from('hello') }, { kind: 2 }]);
+test('a small request to an agent overtakes a large one', async (t) => {
+  const { caller: gateway, server: agent } = await peers(t);
+  const sizes: number[] = [];
+  gateway.serve(memberUpSubject('eu'), async () => {});
+  agent.serve(memberAskSubject('eu'), async ({ message }) => void sizes.push((message as string).length));
+  await agent.ask(memberUpSubject('eu'), anAsk('heartbeat', 60_000));
+  const ask = (size: number) => gateway.ask(memberAskSubject('eu'), anAsk('x'.repeat(size), 60_000));
+  await Promise.all([ask(1_000_000), ask(1)]);
+  t.deepEqual(sizes, [1, 1_000_000]);
 });
 
-test('an oversized or inconsistent frame closes the connection', async (t) => {
-  for (const frame of ['7fffffff', '00000000', '0000000300ff00']) {
+test("a message above the gateway's limit is dropped, and the next one is served", async (t) => {
+  const problem = Promise.withResolvers<string>();
+  const { caller: gateway, server: agent } = await peers(t, problem.resolve, 200_000);
+  t.teardown(() => agent.close());
+  const sizes: number[] = [];
+  gateway.serve(memberUpSubject('eu'), async ({ message }) => void sizes.push((message as string).length));
+  const ask = (size: number) => agent.ask(memberUpSubject('eu'), anAsk('x'.repeat(size), 60_000));
+  ask(300_000).catch(() => {});
+  t.regex(await problem.promise, /exceeds the size limit/);
+  await ask(150_000);
+  t.deepEqual(sizes, [150_000]);
+});
+
+const misbehaviours: Record<string, (socket: Socket) => void> = {
+  'announces an oversized message': (socket) => socket.write(Buffer.from('00100000', 'hex')),
+  'sends bytes that are no message': (socket) => socket.write(Buffer.from('00000001c1', 'hex')),
+  'sends a message without a subject': (socket) => new Link(socket).notify('m', [7, '', NOTHING]),
+};
+
+for (const [title, misbehave] of Object.entries(misbehaviours))
+  test(`a peer that ${title} is disconnected`, async (t) => {
     const [near, far] = await socketPair(t);
-    near.write(Buffer.from(frame, 'hex'));
+    misbehave(near);
     await createPeerBus('gateway', ports, t.fail).connection.run(far, NOTHING);
     t.true(far.destroyed);
-  }
-});
+  });
