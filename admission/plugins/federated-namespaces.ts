@@ -20,8 +20,16 @@ const ANNOTATION_PATH = `metadata.annotations[${PERMITTED_CLUSTERS_ANNOTATION}]`
 const labelOf = (namespace: KubeObject | undefined) => namespace?.metadata.labels?.[FEDERATED_LABEL];
 const permittedOf = (namespace: KubeObject | undefined) =>
   namespace?.metadata.annotations?.[PERMITTED_CLUSTERS_ANNOTATION];
-const isUnchanged = ({ object, oldObject }: AdmissionRequest): boolean =>
-  labelOf(object) === labelOf(oldObject) && permittedOf(object) === permittedOf(oldObject);
+const belongsToHub = (name: string): boolean => name === FEDERATION_NAMESPACE || memberOfNamespace(name) !== undefined;
+/** Otherwise a user who gets the namespaces that they create could prepare tokens, or Works for a future member. */
+const createsHubNamespace = ({ object, oldObject, originator }: AdmissionRequest): boolean =>
+  !oldObject &&
+  originator.class === 'user' &&
+  belongsToHub(object!.metadata.name || (object!.metadata.generateName ?? ''));
+const isUnchanged = (request: AdmissionRequest): boolean =>
+  labelOf(request.object) === labelOf(request.oldObject) &&
+  permittedOf(request.object) === permittedOf(request.oldObject) &&
+  !createsHubNamespace(request);
 
 /** Throws ForbiddenError unless the originator may use `verb` on `subject`. */
 export async function requirePermission(
@@ -47,8 +55,7 @@ function validateFederation(namespace: KubeObject, old: KubeObject | undefined):
   const [label, permitted, { name }] = [labelOf(namespace), permittedOf(namespace), namespace.metadata];
   if (old && label !== labelOf(old)) return [forbidden(LABEL_PATH, 'can be set only when the namespace is created')];
   if (label !== undefined && label !== 'true') return [notSupported(LABEL_PATH, label, ['true'])];
-  if (label && (name === FEDERATION_NAMESPACE || memberOfNamespace(name) !== undefined))
-    return [forbidden(LABEL_PATH, 'this namespace belongs to the hub')];
+  if (label && belongsToHub(name)) return [forbidden(LABEL_PATH, 'this namespace belongs to the hub')];
   if (permitted === undefined) return [];
   if (!label) return [forbidden(ANNOTATION_PATH, `requires the label ${FEDERATED_LABEL}`)];
   try {
@@ -69,7 +76,8 @@ export const federatedNamespaces = (authorizer: AdmissionAuthorizer): AdmissionP
     const { name } = request.object!.metadata;
     const errors = validateFederation(request.object!, request.oldObject);
     if (errors.length > 0) throw new InvalidError({ ...request.definition, name }, errors);
-    await requirePermission(authorizer, request, federatePermission(name), 'decide which members a namespace may use');
+    const purpose = belongsToHub(name) ? 'create a namespace of the hub' : 'decide which members a namespace may use';
+    await requirePermission(authorizer, request, federatePermission(name), purpose);
   },
 });
 

@@ -67,6 +67,12 @@ test('only a user with the verb federate creates a federated namespace, widens i
   t.is((await permit(null)).status, 403);
   t.is((await place({ clusterResources })).status, 403);
   t.is((await api.request('POST', '/api/v1/namespaces', { metadata: { name: 'mine', labels } })).status, 403);
+  for (const metadata of [
+    { name: 'troupe-federation' },
+    { name: 'troupe-member-eu' },
+    { generateName: 'troupe-member-' },
+  ])
+    t.is((await api.request('POST', '/api/v1/namespaces', { metadata })).status, 403);
   t.is(
     (await api.request('PATCH', '/api/v1/namespaces/shop', { metadata: { labels: { team: 'a' } } }, MERGE)).status,
     200,
