@@ -114,5 +114,8 @@ export const memberStreamSubject = (member: string): string => `down.${MEMBERS_T
 /** Gateway → gateways: a member has connected, so its earlier connection is stale. */
 export const memberConnectedSubject = `down.${MEMBERS_TOKEN}.connected`;
 
+/** Gateway → agent, on the member's own connection only: another agent with the same key has connected. */
+export const memberDisplacedSubject = `down.${MEMBERS_TOKEN}.displaced`;
+
 /** Gateway → agent, on the member's own connection only: the CAs of the hub's API. */
 export const memberTrustSubject = `down.${MEMBERS_TOKEN}.trust`;

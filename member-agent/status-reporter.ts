@@ -66,11 +66,15 @@ export class StatusReporter {
   async #sendBatch(): Promise<void> {
     const { session, send, isWithheld } = this.deps;
     const reports: WorkReport[] = [];
+    let chars = 0;
     for (const name of this.#waiting) {
-      if (reports.length === memberLimits.reportsMax) break;
+      if (reports.length === memberLimits.reportsMax || chars >= memberLimits.reportsChars) break;
       this.#waiting.delete(name);
       if (isWithheld(name)) this.#failed.add(name);
-      else reports.push(this.#latest.get(name)!);
+      else {
+        reports.push(this.#latest.get(name)!);
+        chars += JSON.stringify(reports.at(-1)).length;
+      }
     }
     if (reports.length === 0) return;
     const reply = await send({ session, serial: ++this.#serial, reports }).catch(() => undefined);

@@ -56,7 +56,7 @@ export async function admitMember(body: Uint8Array | undefined, deps: HubDepende
   const machine = { name, keys: publicKey };
   const problem = findTokenProblem(token, { secret, machine }, clock.now());
   if (problem !== undefined || !token || !stored) throw rejected(problem!);
-  if (asked !== undefined && asked !== name) throw conflict(`the token is for the member ${name}: omit --name`);
+  if (asked !== undefined && asked !== name) throw conflict(`the token is for the member ${name}, not for ${asked}`);
   const existing = await findMember(deps, name);
   if (existing && keyOfMember(existing) === publicKey) return { name, uid: existing.metadata.uid };
   if (token.isSpent) throw rejected(`the token was already used by ${name}, which has been removed since`);

@@ -1,7 +1,6 @@
 /** Serves the pods of a federated namespace from its members. The user needs permission at the hub and in the member. */
 import type { Duplex } from 'node:stream';
 import { NotFoundError, StatusError } from '../../schemas/errors.js';
-import { NAME_LABEL } from '../../schemas/federation/cluster-profile.js';
 import { verbName } from '../access/verb-name.js';
 import type { ApiResponse } from '../api-request.js';
 import { encodeResponse } from '../encode.js';
@@ -13,33 +12,18 @@ import type { HubDependencies } from './federation-routes.js';
 import type { MemberProxy } from './member-proxy.js';
 import { type MemberAnswer, queryMembers } from './query-members.js';
 
-/** Pages and versions belong to one member, so they are not passed on. */
-const PASSED_PARAMETERS = ['labelSelector', 'fieldSelector', 'includeObject'];
 const SHAPES = { table: 'Table', partial: 'PartialObjectMetadata', partialList: 'PartialObjectMetadataList' };
 const CLUSTER_COLUMN = { name: 'Cluster', type: 'string', format: '', description: 'The member.', priority: 0 };
-
-type Json = MemberAnswer['body'];
-
-const objectsIn = (value: unknown): Json[] =>
-  Array.isArray(value) ? value.filter((item) => typeof item === 'object' && item !== null) : [];
 
 function acceptOf({ shape, metaVersion }: Negotiated): string {
   const version = metaVersion.split('/')[1];
   return shape === 'object' ? 'application/json' : `application/json;as=${SHAPES[shape]};g=meta.k8s.io;v=${version}`;
 }
 
-function annotated(pod: Json, member: string): Json {
-  const metadata = pod['metadata'] as { readonly annotations?: object } | undefined;
-  return { ...pod, metadata: { ...metadata, annotations: { ...metadata?.annotations, [NAME_LABEL]: member } } };
-}
-
-function mergeTables(answers: readonly MemberAnswer[]): Json {
-  const columns = objectsIn(answers[0]!.body['columnDefinitions']);
+function mergeTables(answers: readonly MemberAnswer[]): object {
+  const columns = answers[0]!.body.columnDefinitions ?? [];
   const rows = answers.flatMap(({ member, body }) =>
-    objectsIn(body['rows']).map((row) => {
-      const cells = columns.map((_, index) => (row['cells'] as unknown[] | undefined)?.[index] ?? '');
-      return { ...row, cells: [...cells, member] };
-    }),
+    (body.rows ?? []).map((row) => ({ ...row, cells: [...columns.map((_, index) => row.cells[index] ?? ''), member] })),
   );
   return { columnDefinitions: [...columns, CLUSTER_COLUMN], rows };
 }
@@ -77,25 +61,20 @@ export class FederatedPods {
     const negotiated = negotiate(call.request, call.query.get('pretty'), ['object', 'table', 'partial']);
     const found = await this.#find(call, name, negotiated);
     if (!found) throw new NotFoundError({ group: '', resource: 'pods', name });
-    const body =
-      negotiated.shape === 'table' ? { ...found.body, ...mergeTables([found]) } : annotated(found.body, found.member);
+    const body = negotiated.shape === 'table' ? { ...found.body, ...mergeTables([found]) } : found.body;
     return encodeResponse(200, Buffer.from(JSON.stringify(body)), negotiated);
   }
 
   async #list(call: ResourceCall, own: Action): Promise<ApiResponse> {
     const negotiated = negotiate(call.request, call.query.get('pretty'), ['object', 'table', 'partialList']);
-    const answers = await queryMembers(call, targetOf(call), acceptOf(negotiated), this.deps);
-    const holders = answers.filter(({ body }) => objectsIn(body['items'] ?? body['rows']).length > 0);
+    const answers = await queryMembers(call, undefined, acceptOf(negotiated), this.deps);
+    const holders = answers.filter(({ body }) => (body.items ?? body.rows)?.length);
     if (holders.length === 0) return own.run(call);
     const { kind, apiVersion, metadata } = holders[0]!.body;
     // A watch of one pod continues in its member. Any other starts anywhere.
     const isOfOnePod = holders.length === 1 && selectedName(call.query.get('fieldSelector')) !== undefined;
     const content =
-      negotiated.shape === 'table'
-        ? mergeTables(holders)
-        : {
-            items: holders.flatMap(({ member, body }) => objectsIn(body['items']).map((pod) => annotated(pod, member))),
-          };
+      negotiated.shape === 'table' ? mergeTables(holders) : { items: holders.flatMap(({ body }) => body.items ?? []) };
     const list = { kind, apiVersion, metadata: isOfOnePod ? metadata : { resourceVersion: '0' }, ...content };
     return encodeResponse(200, Buffer.from(JSON.stringify(list)), negotiated);
   }
@@ -103,7 +82,7 @@ export class FederatedPods {
   /** Throws if several members have a pod of this name, rather than choosing one. */
   async #find(call: ResourceCall, name: string, shape: Negotiated | 'partial'): Promise<MemberAnswer | undefined> {
     const accept = shape === 'partial' ? `application/json;as=${SHAPES.partial};g=meta.k8s.io;v=v1` : acceptOf(shape);
-    const answers = await queryMembers(call, targetOf(call, name), accept, this.deps);
+    const answers = await queryMembers(call, name, accept, this.deps);
     if (answers.length <= 1) return answers[0];
     const members = answers.slice(0, 5).map(({ member }) => member);
     throw new StatusError(
@@ -112,12 +91,4 @@ export class FederatedPods {
       `the pod ${name} exists in several members (${members.join(', ')}): use /clusters/NAME`,
     );
   }
-}
-
-function targetOf({ path, query }: ResourceCall, name?: string): string {
-  const parameters = PASSED_PARAMETERS.flatMap((key) =>
-    query.get(key) ? `${key}=${encodeURIComponent(query.get(key))}` : [],
-  );
-  const collection = `/api/v1/namespaces/${encodeURIComponent(path.namespace!)}/pods`;
-  return `${collection}${name === undefined ? '' : `/${encodeURIComponent(name)}`}?${parameters.join('&')}`;
 }

@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { hasKeyProof } from '../../bus/key-proof.js';
-import { StatusError, TooManyRequestsError } from '../../schemas/errors.js';
+import { ServiceUnavailableError, StatusError, TooManyRequestsError } from '../../schemas/errors.js';
 import {
   CLUSTER_PROFILE_TYPE,
   type ClusterProfile,
@@ -57,6 +57,7 @@ export class Hub {
       await this.#remove(profile);
       return void socket.end(SWITCHED).resume();
     }
+    if (!this.#connections.isAccepting) throw new ServiceUnavailableError('this gateway is stopping, or has lost NATS');
     socket.write(SWITCHED);
     void this.#connections.serve(name, key, socket as TLSSocket, head);
   }

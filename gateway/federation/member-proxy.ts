@@ -11,6 +11,9 @@ import { findMember } from './find-member.js';
 
 /** A member's response is served from the hub's origin, so a browser must not run it. */
 const CONFINED = { 'content-security-policy': 'sandbox', 'x-content-type-options': 'nosniff' };
+/** These would affect the client's use of the hub's whole origin. */
+const OF_ORIGIN =
+  /^(set-cookie|alt-svc|clear-site-data|strict-transport-security|service-worker-allowed|access-control-)/;
 
 const closedSink: ResponseSink = {
   write: () => false,
@@ -33,7 +36,7 @@ export class MemberProxy {
   async pass(member: string, request: ApiRequest, user: User): Promise<ApiResponse> {
     const call = await this.#callOf(member, request, user);
     const response = await this.deps.proxy.pass(call);
-    const { 'set-cookie': _, ...headers } = response.headers;
+    const headers = Object.fromEntries(Object.entries(response.headers).filter(([name]) => !OF_ORIGIN.test(name)));
     // Clients follow a redirect with their credentials of the hub, so it must not lead out of the member.
     const location = response.status >= 300 && response.status < 400 ? headers['location'] : undefined;
     if (location === undefined || isWithin(String(location), call.prefix))

@@ -1,4 +1,4 @@
-/** Sends one GET to each member that has a federated namespace, as the user. */
+/** Reads pods from each member that has a federated namespace, as the user. */
 import { httpsCall } from '../../runtime/services/https-call.js';
 import { type Status, StatusError } from '../../schemas/errors.js';
 import { workNameOf } from '../../schemas/federation/allocation.js';
@@ -12,17 +12,32 @@ import { parseExactly } from '../../schemas/json/slow-json.js';
 import { keyOf } from '../../schemas/meta/object.js';
 import type { ResourceCall } from '../resource-call.js';
 import type { HubDependencies } from './federation-routes.js';
+import { checkMemberPods, type MemberPods } from './member-pods.js';
 import { destinationOf } from './member-proxy.js';
 
+/** Pages and versions belong to one member, so they are not passed on. */
+const PASSED_PARAMETERS = ['labelSelector', 'fieldSelector', 'includeObject'];
 const CONCURRENCY = 64;
-const TIMEOUT_MS = 10_000;
+const MEMBER_MS = 10_000;
+/** For all members together, so that kubectl's request ends however many are slow. */
+const TOTAL_MS = 30_000;
 const MEMBER_BYTES_MAX = 16 * 1024 * 1024;
+/** For the responses that are being received. */
+const RECEIVING_BYTES_MAX = 256 * 1024 * 1024;
 const TOTAL_BYTES_MAX = 64 * 1024 * 1024;
+const TOO_LARGE = 'the list is too large: use a selector';
 
 export interface MemberAnswer {
   readonly member: string;
-  /** Untrusted. */
-  readonly body: Readonly<Record<string, unknown>>;
+  readonly body: MemberPods;
+}
+
+function targetOf({ path, query }: ResourceCall, name: string | undefined): string {
+  const parameters = PASSED_PARAMETERS.flatMap((key) =>
+    query.get(key) ? `${key}=${encodeURIComponent(query.get(key))}` : [],
+  );
+  const collection = `/api/v1/namespaces/${encodeURIComponent(path.namespace!)}/pods`;
+  return `${collection}${name === undefined ? '' : `/${encodeURIComponent(name)}`}?${parameters.join('&')}`;
 }
 
 async function membersOf(namespace: string, { caches, catalog }: HubDependencies): Promise<string[]> {
@@ -34,41 +49,47 @@ async function membersOf(namespace: string, { caches, catalog }: HubDependencies
 }
 
 /**
- * Returns the successful answers, ordered by member, and adds a warning for each other one except 404. If there are
- * none, and a member has rejected the request, throws that rejection.
+ * Gets the named pod, or lists all. Returns the successful answers, ordered by member, and adds a warning for each other
+ * one except 404. If there are none, and a member has rejected the request, throws that rejection.
  */
 export async function queryMembers(
   call: ResourceCall,
-  target: string,
+  name: string | undefined,
   accept: string,
   deps: HubDependencies,
 ): Promise<MemberAnswer[]> {
-  const members = await membersOf(call.path.namespace!, deps);
+  const namespace = call.path.namespace!;
+  const [members, target] = [await membersOf(namespace, deps), targetOf(call, name)];
+  const concurrency = Math.min(CONCURRENCY, members.length);
+  const responseBytesMax = Math.min(MEMBER_BYTES_MAX, Math.floor(RECEIVING_BYTES_MAX / concurrency));
+  const endMs = deps.clock.monotonic() + TOTAL_MS;
   const results: (MemberAnswer | Error)[] = [];
   let [next, totalBytes] = [0, 0];
   const query = async (member: string): Promise<MemberAnswer> => {
     const to = destinationOf(member, call.user);
-    const limits = { timeoutMs: TIMEOUT_MS, responseBytesMax: MEMBER_BYTES_MAX };
+    const timeoutMs = Math.min(MEMBER_MS, Math.floor(endMs - deps.clock.monotonic()));
+    if (timeoutMs <= 0) throw new Error('the members before it took too long');
+    if (totalBytes > TOTAL_BYTES_MAX) throw new Error(TOO_LARGE);
     const response = await httpsCall(deps.bus, {
       method: 'GET',
       url: `http://member${target}`,
       to,
       tls: {},
       headers: { accept },
-      ...limits,
+      timeoutMs,
+      responseBytesMax,
     });
-    if ((totalBytes += response.body.length) > TOTAL_BYTES_MAX)
-      throw new Error('the list is too large: use a selector');
-    const body = (parseExactly(response.body.toString()) ?? {}) as MemberAnswer['body'];
-    if (response.status === 200) return { member, body };
+    if ((totalBytes += response.body.length) > TOTAL_BYTES_MAX) throw new Error(TOO_LARGE);
+    const body = parseExactly(response.body.toString()) ?? {};
+    if (response.status === 200) return { member, body: checkMemberPods(body, { member, namespace, name }) };
     const { reason, message } = body as Partial<Status>;
-    throw new StatusError(response.status, String(reason), String(message).slice(0, 1_024));
+    throw new StatusError(response.status, String(reason).slice(0, 64), String(message).slice(0, 1_024));
   };
   const work = async () => {
     for (let index = next++; index < members.length; index = next++)
       results[index] = await query(members[index]!).catch((error: Error) => error);
   };
-  await Promise.all(Array.from({ length: Math.min(CONCURRENCY, members.length) }, work));
+  await Promise.all(Array.from({ length: concurrency }, work));
   const answers = results.filter((result): result is MemberAnswer => !(result instanceof Error));
   const failures = results.flatMap((error, index) =>
     error instanceof Error && (error as StatusError).code !== 404 ? [{ error, member: members[index]! }] : [],

@@ -6,15 +6,18 @@ import type { Ask, Bus, Subscription } from '../../bus/bus.js';
 import type { BusStream } from '../../bus/stream.js';
 import { memberAskSubject, memberHelloSubject, memberStreamSubject, memberUpSubject } from '../../bus/subjects.js';
 import { TooManyRequestsError } from '../../schemas/errors.js';
+import { streamChannel } from '../../schemas/messages/node-link.js';
 
 /** An agent has one heartbeat and one report in flight, and may retry both. */
 const REQUESTS_MAX = 8;
+/** Proxied requests, including watches. The limit keeps a stuck member from using up those of the others. */
+const STREAMS_MAX = 500;
 const BUDGET_MAX_MS = 30_000;
 const HELLO_INTERVAL_MS = 200;
 
 /** Returns a function that stops relaying. `now` is monotonic. */
 export function relayMember(name: string, member: Bus, hub: Bus, now: () => number): () => void {
-  let requests = 0;
+  let [requests, streams] = [0, 0];
   let greetedMs = Number.NEGATIVE_INFINITY;
   const askHub = async ({ method, message, budgetMs }: Ask) => {
     if (requests >= REQUESTS_MAX) throw new TooManyRequestsError('too many requests of this member are in progress');
@@ -33,6 +36,9 @@ export function relayMember(name: string, member: Bus, hub: Bus, now: () => numb
     }),
     hub.serve(memberAskSubject(name), (ask) => member.ask(memberAskSubject(name), ask)),
     hub.serveStreams(memberStreamSubject(name), (open, near) => {
+      if (streams >= STREAMS_MAX) return near.close(new Error(`${STREAMS_MAX} requests to ${name} are in progress`));
+      streams++;
+      void near.closed.then(() => streams--);
       member.openStream(memberStreamSubject(name), open).then(
         (far) => Promise.all([copyFrames(near, far), copyFrames(far, near)]),
         (error: Error) => near.close(error),
@@ -46,9 +52,12 @@ export function relayMember(name: string, member: Bus, hub: Bus, now: () => numb
 
 /** Never rejects. */
 async function copyFrames(from: BusStream, to: BusStream): Promise<void> {
+  let hasEnded = false;
   try {
     for await (const { channel, data } of from.frames) {
-      if (data.length === 0) to.end(channel);
+      if (channel !== streamChannel.data || hasEnded) continue;
+      hasEnded = data.length === 0;
+      if (hasEnded) to.end(channel);
       else await to.write(channel, data);
     }
     to.close(await from.closed);

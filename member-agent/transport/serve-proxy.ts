@@ -21,6 +21,9 @@ import type { MemberStreamOpen } from '../../schemas/messages/member-link.js';
 import { streamChannel } from '../../schemas/messages/node-link.js';
 import type { ApiEndpoint } from './api-endpoint.js';
 
+/** Above the gateway's limit, so that a long selector or command passes. */
+const HEADERS_BYTES_MAX = 128 * 1_024;
+
 /** HTTP drops whitespace at the end of a header, which would turn one user into another. */
 function prefixed(name: unknown): string {
   if (typeof name !== 'string' || !/^\P{Cc}*[^\p{Cc}\s]$/u.test(name) || !name.isWellFormed())
@@ -34,14 +37,16 @@ export function impersonationHeaders(open: unknown): ResponseHeaders {
   return { 'impersonate-user': prefixed(user), 'impersonate-group': Array.isArray(groups) ? groups.map(prefixed) : [] };
 }
 
+/** Behind a path prefix, dot segments could reach another cluster. Servers differ in what they decode and split at. */
+const isPlainPath = (target: string): boolean =>
+  target.startsWith('/') && !/(\/|\\|%2f|%5c)(\.|%2e){2}(\/|\\|%2f|%5c|[;#]|$)/i.test(target.split('?')[0]!);
+
 async function callOf(endpoint: ApiEndpoint, open: unknown, request: ApiRequest): Promise<ProxyCall> {
   const { url, tls, authorization } = await endpoint();
   const server = new URL(url);
   const { hostname: address, port } = endpointOf(server);
   const base = server.pathname.replace(/\/$/, '');
-  // Behind a path prefix, dot segments could reach another cluster.
-  if (!request.target.startsWith('/') || /\/(\.|%2e){2}(\/|%2f|$)/i.test(request.target.split('?')[0]!))
-    throw new BadRequestError('invalid path');
+  if (!isPlainPath(request.target)) throw new BadRequestError('invalid path');
   const names = { host: address, servername: tls.servername ?? (isIP(address) ? '' : address) };
   return {
     request,
@@ -56,7 +61,7 @@ export function serveProxy(bus: Bus, name: string, endpoint: ApiEndpoint): Subsc
   const proxy = new HttpProxy(bus);
   const handlers = new WeakMap<Duplex, RequestHandler>();
   const streaming = new StreamingResponses();
-  const server = createServer((message, response) =>
+  const server = createServer({ maxHeaderSize: HEADERS_BYTES_MAX }, (message, response) =>
     exchangeH1(handlers.get(message.socket)!, message, response, undefined, streaming),
   );
   server.on(

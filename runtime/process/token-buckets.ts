@@ -22,15 +22,15 @@ export class TokenBuckets {
     private readonly clock: Clock,
   ) {}
 
-  /** Takes a token, or returns false if there is none. An evicted key starts again with a full bucket. */
-  tryAcquire(key: string): boolean {
+  /** Takes `count` tokens, or returns false if there are fewer. An evicted key starts again with a full bucket. */
+  tryAcquire(key: string, count = 1): boolean {
     const { perSecond, burst } = this.rate;
     const atMs = this.clock.monotonic();
     const before = this.#buckets.get(key) ?? { left: burst, atMs };
     const available = Math.min(burst, before.left + ((atMs - before.atMs) / 1_000) * perSecond);
-    const isTaken = available >= 1;
+    const isTaken = available >= count;
     this.#buckets.delete(key);
-    this.#buckets.set(key, { left: isTaken ? available - 1 : available, atMs });
+    this.#buckets.set(key, { left: isTaken ? available - count : available, atMs });
     if (this.#buckets.size > this.keysMax) this.#buckets.delete(this.#buckets.keys().next().value!);
     return isTaken;
   }

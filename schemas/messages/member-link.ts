@@ -13,7 +13,11 @@ export const MEMBER_HEARTBEAT_MS = 5_000;
 export const MEMBER_SILENCE_MS = 30_000;
 
 export const memberLimits = {
+  /** What a gateway buffers of one member's messages. A larger message is dropped. */
+  incomingBytesMax: 2 * 1_024 * 1_024,
   reportsMax: 64,
+  /** A batch of reports ends once it has this size. */
+  reportsChars: 256 * 1_024,
   /** A larger status of an object is not reported. */
   statusCharsMax: 32 * 1_024,
   messageCharsMax: 1_024,

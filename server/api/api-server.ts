@@ -20,6 +20,7 @@ import { type GatewayOptions, GatewayServer } from '../../gateway/gateway-server
 import { OfferedTypes } from '../../gateway/offered/offered-types.js';
 import type { SecuritySettings } from '../../gateway/resource-call.js';
 import { HttpProxy } from '../../gateway/streams/proxy/http-proxy.js';
+import { streamLimits } from '../../gateway/streams/stream-limits.js';
 import { LazyStreams } from '../../gateway/streams/lazy-streams.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
@@ -147,7 +148,9 @@ export class ApiServerFactory {
     const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
     const deps = { ...this.gatewayOptions(), goawayChance };
     const offered = new OfferedTypes(deps);
-    const federation = new FederationRoutes({ ...deps, bus, proxy, caPem: () => server.tls.caPem });
+    // Its own proxy, so that watches of members cannot use up the connections to pods and aggregated APIs.
+    const memberProxy = new HttpProxy(bus, streamLimits.memberSessionsMax);
+    const federation = new FederationRoutes({ ...deps, bus, proxy: memberProxy, caPem: () => server.tls.caPem });
     const options = {
       ...deps,
       offered,

@@ -6,6 +6,7 @@ import type { Subscription } from '../../../bus/bus.js';
 import { memberUpSubject } from '../../../bus/subjects.js';
 import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { Timer } from '../../../runtime/process/clock.js';
+import { type Rate, TokenBuckets } from '../../../runtime/process/token-buckets.js';
 import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
 import { ForbiddenError, ServiceUnavailableError } from '../../../schemas/errors.js';
 import {
@@ -33,12 +34,16 @@ import { markText, reportedStatus, silentStatus } from './profile-status.js';
 import { WorkFeed } from './work-feed.js';
 import { WorkStatuses } from './work-statuses.js';
 
+/** Each change of a member's health makes the hub reconsider all its workloads, so a flapping one is slowed down. */
+const TRANSITIONS: Rate = { perSecond: 0.2, burst: 20 };
+
 type StatusChange = (status: ClusterProfileStatus, now: string) => ClusterProfileStatus;
 
 export class MemberLink implements MemberUpProtocol {
   readonly #feed: WorkFeed;
   readonly #statuses: WorkStatuses;
   readonly #subscription: Subscription;
+  readonly #transitions: TokenBuckets;
   #silence: Timer | undefined;
   #isStopped = false;
 
@@ -47,6 +52,7 @@ export class MemberLink implements MemberUpProtocol {
     private readonly objects: HubObjects,
   ) {
     this.#feed = new WorkFeed(self, objects);
+    this.#transitions = new TokenBuckets(TRANSITIONS, 1, self.clock);
     this.#statuses = new WorkStatuses(self, objects);
     this.#subscription = self.bus.serve(memberUpSubject(self.name), async ({ method, message }) =>
       dispatchMemberRequest(this, method, message),
@@ -112,7 +118,7 @@ export class MemberLink implements MemberUpProtocol {
       return this.#isStopped || deepEqual(next, status) ? undefined : next;
     };
     const profile = this.objects.profile(name);
-    if (!profile || !changed(profile)) return;
+    if (!profile || !changed(profile) || !this.#transitions.tryAcquire('')) return;
     await client.updateStatus(CLUSTER_PROFILE_TYPE, profileKeyOf(name), profile.metadata.uid, changed).catch(() => {});
   }
 }

@@ -1,5 +1,7 @@
 /** Commits the statuses that a member reports for its Works. A report that changes nothing costs no commit. */
 import type { ActorContext } from '../../../runtime/actor/actor.js';
+import { sleep } from '../../../runtime/process/clock.js';
+import { type Rate, TokenBuckets } from '../../../runtime/process/token-buckets.js';
 import { workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
 import { type Work, WORK_TYPE, type WorkStatus } from '../../../schemas/federation/work.js';
 import { digestOfWork, type WorkReport, type WorkReports } from '../../../schemas/messages/member-link.js';
@@ -10,6 +12,10 @@ import { formatTime } from '../../../schemas/meta/time.js';
 import { TooManyRequestsError } from '../../../schemas/errors.js';
 import type { HubObjects } from './hub-objects.js';
 import { itemTextOf } from './work-feed.js';
+
+/** Statuses per member, so that one cannot occupy the hub's store. An agent that is held back sends only the latest. */
+const RATE: Rate = { perSecond: 200, burst: 4_000 };
+const THROTTLE_MS = 100;
 
 function dated(conditions: readonly Condition[] = [], before: readonly Condition[] | undefined, now: string) {
   return conditions.map((condition) => conditionOf(setCondition(before, condition, now), condition.type)!);
@@ -30,11 +36,14 @@ function withTransitionTimes(status: WorkStatus, before: WorkStatus | undefined,
 export class WorkStatuses {
   #last = { session: '', serial: 0 };
   #isWriting = false;
+  readonly #budget: TokenBuckets;
 
   constructor(
     private readonly self: ActorContext,
     private readonly objects: HubObjects,
-  ) {}
+  ) {
+    this.#budget = new TokenBuckets(RATE, 1, self.clock);
+  }
 
   /** Returns the names of the Works whose statuses may not be stored. One batch at a time, so that order is kept. */
   async write({ session, serial, reports }: WorkReports): Promise<string[]> {
@@ -43,6 +52,7 @@ export class WorkStatuses {
     this.#last = { session, serial };
     this.#isWriting = true;
     const written = await Promise.all(reports.map((report) => this.#write(report).catch(() => false)));
+    while (!this.#budget.tryAcquire('', reports.length)) await sleep(this.self.clock, THROTTLE_MS);
     this.#isWriting = false;
     return reports.flatMap(({ name }, index) => (written[index] ? [] : [name]));
   }

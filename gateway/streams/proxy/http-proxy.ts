@@ -31,7 +31,10 @@ function unreachable(error: Error): StatusError {
 export class HttpProxy implements RequestProxy {
   #connections = 0;
 
-  constructor(private readonly bus: Bus) {}
+  constructor(
+    private readonly bus: Bus,
+    private readonly connectionsMax: number = streamLimits.sessionsMax,
+  ) {}
 
   async pass(call: ProxyCall): Promise<ApiResponse> {
     const { request } = call;
@@ -74,7 +77,7 @@ export class HttpProxy implements RequestProxy {
   }
 
   async #connect(target: ProxyTarget): Promise<Duplex> {
-    if (this.#connections >= streamLimits.sessionsMax)
+    if (this.#connections >= this.connectionsMax)
       throw new TooManyRequestsError('too many requests are being proxied, please try again later');
     this.#connections++;
     try {
