@@ -39,6 +39,8 @@ export interface Call {
 export interface ConnectOptions {
   readonly kubeconfig?: string;
   readonly data?: string;
+  /** Replaces the kubeconfig's current context. */
+  readonly context?: string;
 }
 
 const requestDeadlineMs = 60_000;
@@ -139,6 +141,10 @@ function loadInto(config: KubeConfig, options: ConnectOptions): KubeConfig {
     config.loadFromString(decodeText(readFileSync(files[0]!)));
     config.makePathsAbsolute(path.dirname(files[0]!));
   }
+  const { context } = options;
+  if (context === undefined) return config;
+  if (!config.getContextObject(context)) throw new Error(`the kubeconfig has no context ${JSON.stringify(context)}`);
+  config.setCurrentContext(context);
   return config;
 }
 

@@ -1,5 +1,6 @@
 /** Parses a watch response, which has one JSON document per line. */
 import type { Readable } from 'node:stream';
+import { splitLines } from '../schemas/encoding/split-lines.js';
 
 export interface WatchEvent<T> {
   readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
@@ -7,11 +8,5 @@ export interface WatchEvent<T> {
 }
 
 export async function* jsonLines<T>(stream: Readable): AsyncGenerator<T> {
-  let rest = '';
-  stream.setEncoding('utf8');
-  for await (const chunk of stream) {
-    const lines = (rest + (chunk as string)).split('\n');
-    rest = lines.pop()!;
-    for (const line of lines) if (line) yield JSON.parse(line) as T;
-  }
+  for await (const line of splitLines(stream.setEncoding('utf8'))) yield JSON.parse(line) as T;
 }

@@ -21,7 +21,11 @@ export interface ApiCall {
 export class ApiRequests {
   readonly #agent = new https.Agent({ keepAlive: true, timeout: 30_000 });
 
-  constructor(private readonly endpoint: ApiEndpoint) {}
+  /** `beforeWrite` prevents a write by rejecting. */
+  constructor(
+    private readonly endpoint: ApiEndpoint,
+    private readonly beforeWrite?: () => Promise<void>,
+  ) {}
 
   async json<T>(method: string, path: string, call?: ApiCall): Promise<T> {
     return parseExactly((await buffer(await this.open(method, path, call))).toString()) as T;
@@ -30,6 +34,7 @@ export class ApiRequests {
   /** Throws StatusError for an error response, and any other error if there is no response. */
   async open(method: string, path: string, call: ApiCall = {}): Promise<IncomingMessage> {
     const { url, tls, authorization } = await this.endpoint();
+    if (method !== 'GET') await this.beforeWrite?.();
     const { contentType = 'application/json', signal, silenceMs: timeout = SILENCE_MS } = call;
     const body = call.body === undefined ? undefined : Buffer.from(JSON.stringify(call.body));
     const headers = {

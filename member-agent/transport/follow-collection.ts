@@ -1,7 +1,7 @@
 /** Lists and watches one collection, as an informer does. */
-import type { Readable } from 'node:stream';
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
+import { splitLines } from '../../schemas/encoding/split-lines.js';
 import { parseExactly } from '../../schemas/json/slow-json.js';
 import { keyOfObject, type KubeObject, type ObjectKey } from '../../schemas/meta/object.js';
 import type { ObjectKind, ObjectListener } from '../member-api.js';
@@ -39,17 +39,6 @@ export async function listCollection(
   }
 }
 
-/** Not `readline`, which also breaks at U+2028 inside a JSON string. */
-async function* linesOf(stream: Readable): AsyncGenerator<string> {
-  let rest = '';
-  for await (const chunk of stream.setEncoding('utf8')) {
-    const lines = (chunk as string).split('\n');
-    lines[0] = rest + lines[0];
-    rest = lines.pop()!;
-    yield* lines;
-  }
-}
-
 /** Implements `MemberApi.watch`. */
 export async function followCollection(
   requests: ApiRequests,
@@ -73,7 +62,7 @@ export async function followCollection(
     const path = `${collection.path}watch=true&allowWatchBookmarks=true&timeoutSeconds=${WATCH_SECONDS}&resourceVersion=${version}`;
     const response = await requests.open('GET', path, { signal, silenceMs: (WATCH_SECONDS + 30) * 1_000 });
     try {
-      for await (const line of linesOf(response)) {
+      for await (const line of splitLines(response.setEncoding('utf8'))) {
         const { type, object } = parseExactly(line) as { type: string; object: KubeObject };
         if (type === 'ERROR') throw new Error('the watch has expired');
         retries.reset();

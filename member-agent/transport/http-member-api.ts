@@ -35,8 +35,9 @@ export class HttpMemberApi implements MemberApi {
   constructor(
     endpoint: ApiEndpoint,
     private readonly clock: Clock,
+    beforeWrite?: () => Promise<void>,
   ) {
-    this.requests = new ApiRequests(endpoint);
+    this.requests = new ApiRequests(endpoint, beforeWrite);
   }
 
   async version(): Promise<string> {

@@ -25,6 +25,7 @@ export interface HubRoute {
   readonly place: string;
   readonly proxy: ProxyVariables | undefined;
   readonly signal?: AbortSignal;
+  readonly timeoutMs?: number;
 }
 
 interface HubRequest {
@@ -48,10 +49,10 @@ const trusting = (ca: string): ConnectionOptions => ({
 
 /** Throws StatusError for an error response. */
 async function send(
-  { place, proxy, signal: stopping }: HubRoute,
+  { place, proxy, signal: stopping, timeoutMs = TIMEOUT_MS }: HubRoute,
   { tls, path, body, seed }: HubRequest,
 ): Promise<HubResponse> {
-  const timeout = AbortSignal.timeout(TIMEOUT_MS);
+  const timeout = AbortSignal.timeout(Math.ceil(timeoutMs));
   const signal = stopping ? AbortSignal.any([stopping, timeout]) : timeout;
   const socket = await dialTls(endpointOf(new URL(`https://${place}`)), { tls, proxy, signal });
   const giveUp = () => socket.destroy(new Error('request timed out'));

@@ -1,8 +1,7 @@
 /** Runs the agent for as long as its cluster is a member: it follows the membership's Secret and keeps the hub dialed. */
 import type { ProxyVariables } from '../../bus/nats/https-proxy.js';
-import { ReconnectPolicy } from '../../bus/nats/reconnect-policy.js';
 import { createPeerBus } from '../../bus/peer/peer-bus.js';
-import { memberTrustSubject } from '../../bus/subjects.js';
+import { memberDisplacedSubject, memberTrustSubject } from '../../bus/subjects.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { certificatesIn } from '../../schemas/custom/ca-bundle.js';
 import {
@@ -14,21 +13,24 @@ import {
   recordData,
 } from '../../schemas/federation/membership.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
+import { AgentClaim } from '../agent-claim.js';
 import { MemberAgent, type MemberAgentDependencies } from '../member-agent.js';
+import type { MemberApi } from '../member-api.js';
 import type { ApiEndpoint } from './api-endpoint.js';
 import { HttpMemberApi } from './http-member-api.js';
-import { connectToHub } from './hub-client.js';
+import { keepConnected } from './keep-connected.js';
 import { serveProxy } from './serve-proxy.js';
 
 const API_RETRY_MS = 2_000;
-/** A member has one connection, so unlike the nodes of a fleet it can afford to try often. */
-const REDIAL_MAX_MS = 10_000;
+/** How long a displaced agent waits before it takes over again. The other one has usually stopped by then. */
+const STANDBY_MS = 10_000;
 
 export interface AgentOptions extends Pick<MemberAgentDependencies, 'clock' | 'random' | 'turn' | 'logger'> {
   readonly endpoint: ApiEndpoint;
   readonly proxy: ProxyVariables | undefined;
   /** Whether this is a Troupe cluster's control plane. It runs only the memberships that ask for that. */
   readonly isBuiltIn: boolean;
+  readonly beforeDial?: () => Promise<void>;
 }
 
 /** Resolves when the signal aborts. Never rejects. */
@@ -45,7 +47,7 @@ export async function runAgent(options: AgentOptions, signal: AbortSignal): Prom
     session?.ending.abort();
     const next = membership && { membership, ending: new AbortController() };
     session = next;
-    if (next) void runSession(() => next.membership, api, options, next.ending.signal);
+    if (next) void runAsHolder(() => next.membership, api, options, next.ending.signal);
   };
   const selection = { ...membershipRef, namespace: AGENT_NAMESPACE, fieldSelector: `metadata.name=${MEMBERSHIP_NAME}` };
   for (let failures = 0; !signal.aborted; failures++) {
@@ -63,8 +65,35 @@ export async function runAgent(options: AgentOptions, signal: AbortSignal): Prom
   api.requests.close();
 }
 
-async function runSession(current: () => Membership, api: HttpMemberApi, options: AgentOptions, signal: AbortSignal) {
-  const { clock, random, logger, proxy } = options;
+/** Each session starts from the saved Works, so one that follows another agent's does not undo its changes. */
+async function runAsHolder(current: () => Membership, api: MemberApi, options: AgentOptions, stopping: AbortSignal) {
+  const { clock, random, logger, endpoint } = options;
+  for (let failures = 0; !stopping.aborted; ) {
+    const claim = new AgentClaim(random.uuid(), api, clock);
+    const signal = AbortSignal.any([stopping, claim.lost]);
+    const fenced = new HttpMemberApi(endpoint, clock, () => claim.confirm().then(() => signal.throwIfAborted()));
+    try {
+      await claim.acquire(signal);
+      // An agent that cannot use its API still connects, to report that.
+      await runSession(current, fenced, { ...options, beforeDial: () => claim.confirm().catch(() => {}) }, signal);
+      if (!stopping.aborted) logger.warn({}, 'another agent has taken over this member; run only one');
+    } catch (error) {
+      if (!stopping.aborted && failures++ % 30 === 0)
+        logger.warn({ error: (error as Error).message }, 'failed to start the federation agent; retrying');
+    }
+    fenced.requests.close();
+    await sleep(clock, claim.lost.aborted ? STANDBY_MS : API_RETRY_MS, stopping).catch(() => {});
+  }
+}
+
+/** Runs one agent, connected to the hub, until the signal aborts. */
+export async function runSession(
+  current: () => Membership,
+  api: MemberApi,
+  options: AgentOptions,
+  signal: AbortSignal,
+) {
+  const { logger } = options;
   const { name } = current();
   const { bus, connection } = createPeerBus('agent', options, (problem) => logger.warn({}, problem));
   const agent = new MemberAgent({ ...options, name, bus, api });
@@ -76,31 +105,15 @@ async function runSession(current: () => Membership, api: HttpMemberApi, options
       .apply({ ...membershipRef, data: recordData({ ...current(), caPem }) })
       .catch((error: Error) => logger.warn({ error: error.message }, "failed to save the hub's new CA"));
   });
+  bus.subscribe(memberDisplacedSubject, () =>
+    logger.warn(
+      { member: name },
+      `another agent has connected with this member's key; if it runs in a copy of this cluster, delete the namespace ${AGENT_NAMESPACE} there`,
+    ),
+  );
   signal.addEventListener('abort', () => {
     agent.stop();
     void bus.close();
   });
-  const policy = new ReconnectPolicy(clock, random);
-  let reported = '';
-  for (let attempt = 0; !signal.aborted; attempt++) {
-    const { places } = current();
-    const place = places[attempt % places.length]!;
-    policy.beginAttempt(places.length);
-    try {
-      const { socket, head } = await connectToHub({ place, proxy, signal }, current());
-      if (signal.aborted) return void socket.destroy();
-      logger.info({ member: name, hub: place }, 'connected to the hub');
-      reported = '';
-      policy.setConnected(true);
-      await connection.run(socket, head);
-      policy.setConnected(false);
-      if (!signal.aborted) logger.warn({ hub: place }, 'lost the connection to the hub; workloads keep running');
-    } catch (error) {
-      const { message } = error as Error;
-      if (!reported.includes(message) && !signal.aborted)
-        logger.warn({ hub: place, error: message }, 'failed to connect to the hub; retrying');
-      reported = (reported + message).slice(-2_000);
-    }
-    await sleep(clock, Math.min(policy.intervalMs, REDIAL_MAX_MS), signal).catch(() => {});
-  }
+  await keepConnected(connection, current, { ...options, api }, signal);
 }

@@ -32,6 +32,17 @@ export interface Membership {
   readonly caPem: string;
   /** Whether a Troupe member's own control plane runs the agent. */
   readonly isBuiltIn: boolean;
+  /** The token with which the member got its key. */
+  readonly tokenId?: string | undefined;
+}
+
+/** What the agent last recorded about its connection. */
+export interface HubConnection {
+  /** That of the agent's Membership. */
+  readonly tokenId?: string | undefined;
+  readonly connectedTo?: string;
+  /** The last error at each address, while it is not connected. */
+  readonly errors: readonly string[];
 }
 
 export interface MemberJoinRequest {
@@ -61,7 +72,7 @@ export interface MemberTokenRecord extends TokenRecord {
 export const tokenSecretOf = (id: string) => ({ namespace: FEDERATION_NAMESPACE, name: `token-${id}` });
 export const TOKEN_LABEL = 'troupe.dev/member-token';
 
-/** Both records are JSON under the key `record` of a Secret. */
+/** Each record is JSON under the key `record` of a Secret. */
 export const recordData = (record: object) => ({ record: Buffer.from(JSON.stringify(record)).toString('base64') });
 
 /** Returns undefined if the Secret is missing or damaged. */
@@ -80,6 +91,12 @@ export function membershipIn(secret: KubeObject | undefined): Membership | undef
     record?.name && record.seed && record.caPem && Array.isArray(record.places) && record.places.length > 0;
   return isWhole ? (record as Membership) : undefined;
 }
+
+export const connectionRef = {
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: 'hub-connection', namespace: AGENT_NAMESPACE },
+};
 
 export const membershipRef = {
   apiVersion: 'v1',

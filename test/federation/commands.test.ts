@@ -67,8 +67,13 @@ test('a cluster joins with one line, and the hub holds only its public key', asy
   t.regex(await failure(hub, 'token', '--label', 'region'), /invalid --label "region": use KEY=VALUE/);
   usedToken = await newToken('--name', 'eu', '--label', 'region=eu');
   t.regex(await failure(hub, 'join', usedToken), /is the hub itself/);
-  t.regex(await failure(eu, 'join', usedToken, '--name', 'us'), /the token is for the member eu/);
-  t.regex((await federation(eu, 'join', usedToken)).stderr, /Joined as eu\.$/m);
+  t.regex(await failure(eu, 'join', usedToken, '--name', 'us'), /the token is for the member eu, not for us/);
+  for (const flags of [
+    ['--cluster-role', 'view'],
+    ['--cluster-role', 'cluster-admin'],
+  ])
+    t.regex((await federation(eu, 'join', usedToken, ...flags)).stderr, /Joined as eu\.$/m, 'it can be repeated');
+  t.regex(await failure(eu, 'status', '--context', 'us'), /has no context "us"/);
   await until(health, (statuses) => statuses === 'True True');
   t.regex((await federation(hub, 'status')).stdout, /^eu +Ready +\S+ +v1\.\S+ +0\/0 +region=eu$/m);
   const { data } = await eu.kubectl.get('secret membership -n troupe-federation-agent');
@@ -174,13 +179,16 @@ test('drift is repaired while the hub is down, and changes follow when it is bac
     await eu.crash();
     await eu.kubectl.ok('-n shop set image deployment/web web=drifted');
     await until(imageInMember, (image) => image === 'web:1');
+    const status = await federation(eu, 'status').catch((error: { code: number; stdout: string }) => error);
+    t.like(status, { code: 1 });
+    t.regex(status.stdout, /Its agent cannot connect to .*ECONNREFUSED/);
   });
   await hub.kubectl.apply(web('web:2'));
   t.is(await until(imageInMember, (image) => image === 'web:2'), 'web:2');
 });
 
 test('a member gets a new key without leaving', async (t) => {
-  t.regex(await failure(eu, 'join', usedToken), /already the member eu/);
+  t.regex(await failure(eu, 'join', await newToken()), /already the member eu/);
   await federation(eu, 'join', await newToken('--name', 'eu', '--replace'));
   await hub.kubectl.ok('-n shop create configmap after-replacing');
   await until(

@@ -1,4 +1,4 @@
-/** A hub of a host and two gateways, on a NATS server with each role's permissions. Tests hold the members' keys. */
+/** A hub of hosts and two gateways, on a NATS server with each role's permissions. Tests hold the members' keys. */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -8,17 +8,24 @@ import path from 'node:path';
 import ava, { type ExecutionContext } from 'ava';
 import { NoResponderError } from '../../bus/bus.js';
 import { createPeerBus } from '../../bus/peer/peer-bus.js';
-import { askSubject, memberAskSubject, memberUpSubject, nodeUpSubject } from '../../bus/subjects.js';
+import {
+  askSubject,
+  memberAskSubject,
+  memberDisplacedSubject,
+  memberUpSubject,
+  nodeUpSubject,
+} from '../../bus/subjects.js';
 import { newUserKey } from '../../bus/user-keys.js';
 import { createToken } from '../../cli/commands/federation/token.js';
 import { MemberAgent } from '../../member-agent/member-agent.js';
 import { connectToHub, fetchHubCa, requestMembership } from '../../member-agent/transport/hub-client.js';
+import { runSession } from '../../member-agent/transport/run-agent.js';
 import { serveProxy } from '../../member-agent/transport/serve-proxy.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
-import type { Membership } from '../../schemas/federation/membership.js';
+import { AGENT_NAMESPACE, type HubConnection, type Membership, recordIn } from '../../schemas/federation/membership.js';
 import { parseJoinToken } from '../../schemas/fleet/join-token.js';
 import { RoleProcess, whyNoCluster } from '../harness/cluster-processes.js';
 import { waitFor } from '../harness/deadlines.js';
@@ -35,14 +42,16 @@ const API = '/apis/multicluster.x-k8s.io/v1alpha1/namespaces';
 
 let tearDown = async () => {};
 let nats: NatsServer;
-let gateways: { readonly kubeconfig: string; readonly place: string; readonly api: RawApi }[];
+let gateways: { readonly kubeconfig: string; readonly place: string; readonly api: RawApi; process: RoleProcess }[];
+let firstHost: RoleProcess;
+let startHost: (name: string) => Promise<RoleProcess>;
 
 ava.before(async () => {
   if (why) return;
   const data = mkdtempSync(path.join(tmpdir(), 'troupe-federation-'));
   const stage = new AclStage({ teardown: (fn) => (tearDown = fn) });
   stage.ends(() => rmSync(data, { recursive: true, force: true }));
-  stage.make({ cluster: 'hub', hosts: '1', gateways: '2' });
+  stage.make({ cluster: 'hub', hosts: '2', gateways: '2' });
   nats = await stage.nats();
   const redis = await stage.redis();
   const start = (role: 'host' | 'gateway', name: string, ...more: string[]) => {
@@ -66,13 +75,18 @@ ava.before(async () => {
     stage.ends(() => started.stop('SIGKILL'));
     return started;
   };
-  await start('host', 'host-1').prints(/ ready after/);
+  startHost = async (name) => {
+    const host = start('host', name);
+    await host.prints(/ ready after/);
+    return host;
+  };
+  firstHost = await startHost('host-1');
   gateways = await Promise.all(
     ['gateway-1', 'gateway-2'].map(async (name) => {
       const gateway = start('gateway', name, '--api', '127.0.0.1:0');
       const [, place] = await gateway.prints(/API +https:\/\/(\S+)[^]*kubeconfig +\S+/);
       const kubeconfig = path.join(gateway.dataDirectory, 'admin.kubeconfig');
-      return { kubeconfig, place: place!, api: rawApi(kubeconfig) };
+      return { kubeconfig, place: place!, api: rawApi(kubeconfig), process: gateway };
     }),
   );
 });
@@ -96,16 +110,20 @@ async function connect(t: ExecutionContext, membership: Membership, gateway = 0)
   return { bus, closed: connection.run(socket, head) };
 }
 
-async function putWork(member: string, data: object): Promise<void> {
-  const manifests = [{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'key', namespace: 'default' }, data }];
+async function putWork(member: string, data: object, name = 'key', gateway = 1): Promise<void> {
+  const manifests = [{ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'default' }, data }];
   const work = {
     apiVersion: 'multicluster.x-k8s.io/v1alpha1',
     kind: 'Work',
-    metadata: { name: 'key' },
+    metadata: { name },
     spec: { workload: { manifests } },
   };
-  const { status, body } = await gateways[1]!.api('POST', `${API}/troupe-member-${member}/works`, JSON.stringify(work));
-  if (status !== 201) throw new Error(body.message);
+  const { status, body } = await gateways[gateway]!.api(
+    'POST',
+    `${API}/troupe-member-${member}/works`,
+    JSON.stringify(work),
+  );
+  if (status !== 201 && status !== 409) throw new Error(body.message);
 }
 
 test("a member's credentials can neither read another member's Works nor speak for it", async (t) => {
@@ -169,8 +187,9 @@ test('a token admits one cluster, even if two use it at once at different gatewa
 test('a new connection, a new key and a removal each close the connection of a member', async (t) => {
   const old = await join('moves');
   const first = await connect(t, old, 0);
+  const displaced = new Promise((resolve) => first.bus.subscribe(memberDisplacedSubject, resolve));
   const second = await connect(t, old, 1);
-  await first.closed;
+  await Promise.all([displaced, first.closed]);
   const replaced = await join('moves', newToken('moves', true));
   await second.closed;
   await t.throwsAsync(connect(t, old), { message: /has another key/ });
@@ -184,6 +203,7 @@ test("any gateway proxies to a member, only as the prefixed user, and without th
   const server = createServer((request, response) => {
     if (request.url!.startsWith('/redirect'))
       response.writeHead(307, { location: decodeURIComponent(request.url!.split('=')[1]!) });
+    else response.writeHead(200, { 'set-cookie': 'a=b', 'alt-svc': 'h2=":1"' });
     response.end(JSON.stringify(request.headersDistinct));
   });
   t.teardown(() => server.close());
@@ -202,7 +222,11 @@ test("any gateway proxies to a member, only as the prefixed user, and without th
     cookie: 'a=b',
     connection: 'impersonate-user',
   };
-  const { body } = await get('/api', claims);
+  const { body, headers } = await get('/api', claims);
+  t.deepEqual([headers['set-cookie'], headers['alt-svc']], [undefined, undefined]);
+  for (const escaping of ['/a%2f..%2f..%2fb', '/a/%2E.%5Cb', '/a/..;/b'])
+    t.is((await get(escaping)).status, 400, escaping);
+  t.is((await get(`/api?labelSelector=${'a'.repeat(40_000)}`)).status, 200);
   t.deepEqual(Object.fromEntries(Object.entries(body).filter(([name]) => /^(imp|x-remote|auth|cookie)/.test(name))), {
     authorization: ['Bearer agent'],
     'impersonate-user': ['federation:jane'],
@@ -213,4 +237,34 @@ test("any gateway proxies to a member, only as the prefixed user, and without th
     t.is((await get(`/redirect?to=${encodeURIComponent(elsewhere)}`)).status, 502, elsewhere);
   t.is((await gateways[1]!.api('GET', '/clusters/proxied/api', undefined, { anonymous: true })).status, 401);
   t.deepEqual(nats.log.match(/.*Permissions Violation.*|.*(Publish|Subscription) Violation.*/g), null);
+});
+
+test('a member gets and reports its Works after its gateway has died, and then its host', async (t) => {
+  const membership = { ...(await join('survives')), places: gateways.map(({ place }) => place) };
+  const api = new ModelledMember();
+  api.put({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } });
+  const stopping = new AbortController();
+  t.teardown(() => stopping.abort());
+  const endpoint = () => Promise.reject(new Error('unused'));
+  void runSession(() => membership, api, { ...ports, endpoint, proxy: undefined, isBuiltIn: false }, stopping.signal);
+  const connectedTo = () => recordIn<HubConnection>(api.find('Secret', AGENT_NAMESPACE, 'hub-connection'))?.connectedTo;
+  await waitFor(connectedTo);
+  const dying = membership.places.indexOf(connectedTo()!);
+  const deliver = async (name: string) => {
+    await waitFor(() =>
+      putWork('survives', {}, name, 1 - dying).then(
+        () => true,
+        () => false,
+      ),
+    );
+    const read = () => gateways[1 - dying]!.api('GET', `${API}/troupe-member-survives/works/${name}`);
+    await waitFor(async () => (await read()).body.status?.conditions?.[0].status === 'True');
+    t.truthy(api.find('Secret', 'default', name));
+  };
+  await deliver('first');
+  await gateways[dying]!.process.stop('SIGKILL');
+  await deliver('second');
+  await firstHost.stop('SIGKILL');
+  await startHost('host-2');
+  await deliver('third');
 });

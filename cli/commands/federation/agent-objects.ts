@@ -10,6 +10,12 @@ const hubAdministrators = { apiGroup: RBAC_GROUP, kind: 'Group', name: `${IMPERS
 
 export const agentNamespace: Manifest = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: AGENT_NAMESPACE } };
 
+export const hubBindingRef = {
+  apiVersion: RBAC,
+  kind: 'ClusterRoleBinding',
+  metadata: { name: 'troupe-federation-hub' },
+};
+
 const binding = (metadata: Manifest['metadata'], role: string, subjects: readonly object[]): Manifest => {
   const kind = metadata.namespace ? 'Role' : 'ClusterRole';
   return {
@@ -30,9 +36,7 @@ export function clusterObjects(clusterRole: string | false): Manifest[] {
   return [
     { apiVersion: RBAC, kind: 'ClusterRole', metadata: { name: AGENT_NAME }, rules },
     binding({ name: AGENT_NAME }, AGENT_NAME, [agent]),
-    ...(clusterRole === false
-      ? []
-      : [binding({ name: 'troupe-federation-hub' }, clusterRole, [agent, hubAdministrators])]),
+    ...(clusterRole === false ? [] : [binding(hubBindingRef.metadata, clusterRole, [agent, hubAdministrators])]),
   ];
 }
 

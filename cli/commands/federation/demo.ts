@@ -89,11 +89,7 @@ async function setUp(clusters: DemoClusters, progress: Progress): Promise<void> 
   );
   const join = async (name: string) => {
     const { token } = await createToken({ ...hub, name, label: [`region=${name}`], hours: 1 });
-    await joinFederation(
-      token,
-      { kubeconfig: clusters.kubeconfig(name), clusterRole: 'cluster-admin' },
-      { print() {} },
-    );
+    await joinFederation(token, { kubeconfig: clusters.kubeconfig(name) }, { print() {} });
   };
   await progress.step('Joining them to the hub', () => Promise.all(REGIONS.map(join)));
   await progress.step('Dividing a Deployment among them', () => withCluster(hub, deploy));

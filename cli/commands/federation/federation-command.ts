@@ -10,6 +10,7 @@ const HOURS_MAX = 24 * 7;
 const withCluster = (command: Command): Command =>
   command
     .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
+    .option('--context <name>', "The kubeconfig's context to use (default: the current one)")
     .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
 
 const collect = (text: string, before: readonly string[] = []) => [...before, text];
@@ -53,11 +54,14 @@ export function addFederation(program: Command): void {
     .description('On a member: join the federation. The member can be any Kubernetes cluster')
     .argument('<token>', 'From `troupe federation token`')
     .option('--name <name>', "The member's name, unless the token has one", parseName)
-    .option('--cluster-role <name>', "The ClusterRole of the agent and of the hub's administrators", 'cluster-admin')
+    .option(
+      '--cluster-role <name>',
+      "The ClusterRole of the agent and of the hub's administrators (default: cluster-admin)",
+    )
     .option('--no-cluster-role', 'Bind no such role; you grant the permissions yourself')
     .option('--image <image>', 'Run the agent as a Deployment of this image of Troupe')
     .option('--external-agent', 'You run `troupe federation agent` yourself (default if the member is not Troupe)')
-    .addHelpText('after', examples('federation join', ['TOKEN', 'TOKEN --kubeconfig eu.kubeconfig --image IMAGE']))
+    .addHelpText('after', examples('federation join', ['TOKEN', 'TOKEN --context eu --image IMAGE']))
     .action(async (token, options) => (await import('./join.js')).joinFederation(token, options));
   withCluster(federation.command('status'))
     .description('Show the members, their problems and the rollouts; exits with 1 if there are problems')

@@ -8,9 +8,7 @@ import { fetchHubCa, type HubRoute, requestMembership } from '../../../member-ag
 import { WorkStore } from '../../../member-agent/work-store.js';
 import { StatusError } from '../../../schemas/errors.js';
 import {
-  AGENT_NAME,
   AGENT_NAMESPACE,
-  type MemberJoinResult,
   type Membership,
   membershipIn,
   membershipRef,
@@ -19,19 +17,18 @@ import {
   tokenSecretOf,
 } from '../../../schemas/federation/membership.js';
 import { type JoinToken, parseJoinToken } from '../../../schemas/fleet/join-token.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { printable } from '../../output/printable.js';
-import { agentNamespace, clusterObjects, namespacedObjects } from './agent-objects.js';
+import { agentNamespace } from './agent-objects.js';
+import { type AgentFlags, installAgent, planAgent } from './install-agent.js';
 import { removeAgentNamespace } from './leave.js';
-import { isTroupe } from './members.js';
+import { readConnection } from './members.js';
 import { withCluster } from './open-cluster.js';
 
-export interface JoinOptions extends ConnectOptions {
+export interface JoinOptions extends ConnectOptions, AgentFlags {
   readonly name?: string;
-  readonly clusterRole: string | false;
-  readonly image?: string;
-  readonly externalAgent?: boolean;
 }
 
 /** Allows for pulling the image. */
@@ -53,60 +50,63 @@ async function findHub({ places, authority }: JoinToken): Promise<{ route: HubRo
   );
 }
 
-/** Fails before the token is used if the user may not install the agent. `earlierSeed` is an interrupted attempt's. */
-async function checkMember(api: HttpMemberApi, { isReplacing }: JoinToken, { clusterRole }: JoinOptions) {
-  if ((await api.get(agentNamespace))?.metadata.deletionTimestamp)
-    throw new Error(`the namespace ${AGENT_NAMESPACE} is still being deleted: try again shortly`);
-  const secret = await api.get(membershipRef);
-  const known = membershipIn(secret);
-  if (known && !isReplacing)
-    throw new Error(
-      `this cluster is already the member ${known.name} of the hub at ${known.places[0]}: run \`${commandLine('federation', ['leave'])}\` first`,
-    );
-  const role = { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole' };
-  if (clusterRole !== false && !(await api.get({ ...role, metadata: { name: clusterRole } })))
-    throw new Error(`the ClusterRole ${clusterRole} does not exist in this cluster`);
-  // The binding of the agent's own role cannot be tried before that role exists.
-  const objects = clusterObjects(clusterRole).filter(
-    ({ kind, metadata }) => kind === role.kind || metadata.name !== AGENT_NAME,
-  );
-  for (const object of [agentNamespace, ...objects]) await api.apply(object, { dryRun: true });
-  return { known, earlierSeed: recordIn<{ nextSeed: string }>(secret)?.nextSeed };
-}
-
-/** Resolves with whether an agent will run without further steps. Repeating it with the same token is safe. */
-async function enrol(api: HttpMemberApi, token: JoinToken, options: JoinOptions) {
-  if (await api.get({ ...membershipRef, metadata: tokenSecretOf(token.id) }))
-    throw new Error("this cluster is the hub itself: select the member's kubeconfig with --kubeconfig");
-  const { known, earlierSeed } = await checkMember(api, token, options);
-  const isBuiltIn = !options.externalAgent && options.image === undefined && (await isTroupe(api));
+/** Returns the member's new record. Repeating it with the same token is safe. */
+async function enrol(api: HttpMemberApi, token: JoinToken, name: string | undefined, secret: KubeObject | undefined) {
+  const [known, earlierSeed] = [membershipIn(secret), recordIn<{ nextSeed: string }>(secret)?.nextSeed];
   const { route, caPem } = await findHub(token);
   const { seed, publicKey } = earlierSeed ? parseUserSeed(earlierSeed) : newUserKey();
   await api.apply(agentNamespace);
   await api.apply({ ...membershipRef, data: recordData({ ...known, nextSeed: seed }) });
-  const wanted = { id: token.id, secret: token.secret, name: options.name, publicKey };
+  // A member sends its own name, so that it cannot take over another's with a token that was meant for that one.
+  const wanted = { id: token.id, secret: token.secret, name: name ?? known?.name, publicKey };
   const joined = await requestMembership(route, caPem, wanted).catch(async (error: Error) => {
     const code = error instanceof StatusError ? error.code : 500;
-    if (code < 500 && !earlierSeed && !known) await removeAgentNamespace(api);
+    if (code < 500 && !secret) await removeAgentNamespace(api);
     const hint = code === 403 ? `. Run \`${commandLine('federation', ['token'])}\` on the hub for a new one` : '';
     throw new Error(`failed to join the hub at ${route.place}: ${printable(error.message)}${hint}`);
   });
-  for (const object of [...clusterObjects(options.clusterRole), ...namespacedObjects(options.image)])
-    await api.apply(object);
-  const membership: Membership = { name: joined.name, seed, places: token.places, caPem, isBuiltIn };
+  return { name: joined.name, seed, places: token.places, caPem, tokenId: token.id };
+}
+
+/** The token is used only after everything has been checked that can be. */
+async function join(api: HttpMemberApi, token: JoinToken, options: JoinOptions) {
+  if (await api.get({ ...membershipRef, metadata: tokenSecretOf(token.id) }))
+    throw new Error('this cluster is the hub itself: select the member with --kubeconfig or --context');
+  if ((await api.get(agentNamespace))?.metadata.deletionTimestamp)
+    throw new Error(`the namespace ${AGENT_NAMESPACE} is still being deleted: try again shortly`);
+  const secret = await api.get(membershipRef);
+  const known = membershipIn(secret);
+  const isRepeated = known?.tokenId === token.id;
+  if (known && ((options.name ?? known.name) !== known.name || !(isRepeated || token.isReplacing)))
+    throw new Error(
+      `this cluster is already the member ${known.name} of the hub at ${known.places[0]}: run \`${commandLine('federation', ['leave'])}\` first`,
+    );
+  const plan = await planAgent(api, options, known);
+  const enrolled = isRepeated ? known : await enrol(api, token, options.name, secret);
+  await installAgent(api, plan);
+  const membership: Membership = { ...enrolled, isBuiltIn: plan.runs === 'built-in' };
   await api.apply({ ...membershipRef, data: recordData(membership) });
-  return { joined, hasAgent: isBuiltIn || options.image !== undefined };
+  return { membership, runs: plan.runs };
 }
 
 /** The agent saves the hub's mark when it has received its Works. */
-async function waitForAgent(api: HttpMemberApi, { uid }: MemberJoinResult, { image }: JoinOptions): Promise<void> {
+async function waitForAgent(api: HttpMemberApi, membership: Membership, progress: Pick<Progress, 'print'>) {
   const store = new WorkStore(api);
-  for (const endMs = performance.now() + CONNECT_MS; (await store.readMark())?.hub !== uid; await pause(POLL_MS)) {
-    if (performance.now() < endMs) continue;
-    const where =
-      image === undefined ? "the cluster's log" : `\`kubectl -n ${AGENT_NAMESPACE} describe pods\` and their logs`;
-    throw new Error(`the cluster has joined, but its agent has not connected yet, and keeps trying: see ${where}`);
+  const shown = new Set<string>();
+  for (const endMs = performance.now() + CONNECT_MS; performance.now() < endMs; await pause(POLL_MS)) {
+    const connection = await readConnection(api, membership);
+    if (connection?.connectedTo !== undefined && (await store.readMark())) return;
+    for (const error of connection?.errors ?? []) {
+      if (!shown.has(error)) progress.print(`The agent cannot connect to ${printable(error)}. It keeps trying …`);
+      shown.add(error);
+    }
   }
+  const where = membership.isBuiltIn
+    ? "the cluster's log"
+    : `\`kubectl -n ${AGENT_NAMESPACE} describe pods\` and their logs`;
+  const advice =
+    shown.size > 0 ? 'check that the cluster can reach the hub, or set HTTPS_PROXY for the agent' : `see ${where}`;
+  throw new Error(`the cluster has joined, but its agent has not connected yet, and keeps trying: ${advice}`);
 }
 
 export async function joinFederation(
@@ -123,13 +123,14 @@ export async function joinFederation(
     throw new Error('--external-agent and --image exclude each other');
   await withCluster(options, async (api, url) => {
     progress.print(`Joining ${url} to the hub at ${token.places.join(', ')} …`);
-    const { joined, hasAgent } = await enrol(api, token, options);
-    if (!hasAgent) {
-      const agent = commandLine('federation', ['agent', '--kubeconfig', options.kubeconfig ?? 'FILE']);
-      return progress.print(`Joined as ${joined.name}. Now start its agent, and keep it running:\n\n  ${agent}`);
+    const { membership, runs } = await join(api, token, options);
+    if (runs === 'external') {
+      const context = options.context === undefined ? [] : ['--context', options.context];
+      const agent = commandLine('federation', ['agent', '--kubeconfig', options.kubeconfig ?? 'FILE', ...context]);
+      return progress.print(`Joined as ${membership.name}. Now start its agent, and keep it running:\n\n  ${agent}`);
     }
     progress.print('Waiting for the agent to connect …');
-    await waitForAgent(api, joined, options);
-    progress.print(`Joined as ${joined.name}.`);
+    await waitForAgent(api, membership, progress);
+    progress.print(`Joined as ${membership.name}.`);
   });
 }

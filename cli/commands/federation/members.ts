@@ -1,4 +1,4 @@
-/** `troupe federation remove` and `resume`, which act on the hub's ClusterProfiles. */
+/** Reads the records of members, and implements `troupe federation remove` and `resume`. */
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
 import {
@@ -10,6 +10,12 @@ import {
   MULTICLUSTER_VERSION,
   workNamespaceOf,
 } from '../../../schemas/federation/cluster-profile.js';
+import {
+  connectionRef,
+  type HubConnection,
+  type Membership,
+  recordIn,
+} from '../../../schemas/federation/membership.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { withCluster } from './open-cluster.js';
 
@@ -19,7 +25,13 @@ export const isTroupe = async (api: HttpMemberApi): Promise<boolean> => (await a
 
 export async function requireTroupe(api: HttpMemberApi): Promise<void> {
   if (!(await isTroupe(api)))
-    throw new Error("a hub must be a Troupe cluster: select the hub's kubeconfig with --kubeconfig");
+    throw new Error('a hub must be a Troupe cluster: select the hub with --kubeconfig or --context');
+}
+
+/** In a member. Undefined until the agent has tried the current key. */
+export async function readConnection(api: HttpMemberApi, { tokenId }: Membership) {
+  const connection = recordIn<HubConnection>(await api.get(connectionRef));
+  return connection?.tokenId === tokenId ? connection : undefined;
 }
 
 /** Installs the type if the cluster does not have it yet. */
@@ -34,6 +46,12 @@ const namespaceOf = (name: string) => ({
 });
 const profileOf = (name: string) => ({ ...PROFILE, metadata: { name, namespace: FEDERATION_NAMESPACE } });
 
+/** Does not install the type in a cluster that is not a hub. */
+async function findProfile(api: HttpMemberApi, name: string): Promise<ClusterProfile | undefined> {
+  const isHub = await api.get({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: FEDERATION_NAMESPACE } });
+  return isHub && ((await api.get(profileOf(name))) as ClusterProfile | undefined);
+}
+
 const unknownMember = (name: string) =>
   new Error(
     `the member ${name} does not exist: \`${commandLine('federation', ['status'])}\` on the hub lists the members`,
@@ -42,9 +60,9 @@ const unknownMember = (name: string) =>
 export function removeMember(name: string, options: ConnectOptions): Promise<void> {
   return withCluster(options, async (api) => {
     const namespace = await api.get(namespaceOf(name));
-    if (!namespace) throw unknownMember(name);
+    if (!(await findProfile(api, name)) && !namespace) throw unknownMember(name);
     await api.delete(profileOf(name));
-    if (!namespace.metadata.deletionTimestamp) await api.delete(namespace);
+    if (namespace && !namespace.metadata.deletionTimestamp) await api.delete(namespace);
     process.stdout.write(
       `Removed ${name}. Its workloads keep running. Run \`${commandLine('federation', ['leave'])}\` there to stop its agent.\n`,
     );
@@ -53,8 +71,7 @@ export function removeMember(name: string, options: ConnectOptions): Promise<voi
 
 export function resumeMember(name: string, options: ConnectOptions): Promise<void> {
   return withCluster(options, async (api) => {
-    const profile =
-      (await api.get(namespaceOf(name))) && ((await api.get(profileOf(name))) as ClusterProfile | undefined);
+    const profile = await findProfile(api, name);
     if (!profile) throw unknownMember(name);
     if (!isHeld(profile)) throw new Error(`the member ${name} is not held, so there is nothing to resume`);
     const own = { uid: profile.metadata.uid, annotations: { [ACCEPT_RESTORE_ANNOTATION]: profile.status!.heldAt! } };

@@ -11,10 +11,14 @@ const CREDENTIALS_MS = 10_000;
 
 export async function endpointOf(options: ConnectOptions): Promise<ApiEndpoint> {
   const isInPod =
-    !options.kubeconfig && !options.data && !process.env['KUBECONFIG'] && process.env['KUBERNETES_SERVICE_HOST'];
+    !(options.kubeconfig || options.data || options.context || process.env['KUBECONFIG']) &&
+    process.env['KUBERNETES_SERVICE_HOST'];
   const config = isInPod ? new KubeConfig() : (await ClusterClient.connect(options)).config;
   if (isInPod) config.loadFromCluster();
-  const url = config.getCurrentCluster()!.server.replace(/\/$/, '');
+  const { server, proxyUrl } = config.getCurrentCluster()!;
+  if (proxyUrl)
+    throw new Error("the kubeconfig's proxy-url is not supported: run the command where the cluster is reachable");
+  const url = server.replace(/\/$/, '');
   let known: { readonly access: Awaited<ReturnType<ApiEndpoint>>; readonly untilMs: number } | undefined;
   return async () => {
     if (known && performance.now() < known.untilMs) return known.access;

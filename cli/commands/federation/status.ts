@@ -2,11 +2,12 @@
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
 import { FEDERATION_NAMESPACE, MULTICLUSTER_VERSION } from '../../../schemas/federation/cluster-profile.js';
-import { membershipIn, membershipRef } from '../../../schemas/federation/membership.js';
+import { type Membership, membershipIn, membershipRef } from '../../../schemas/federation/membership.js';
 import type { Placement } from '../../../schemas/federation/placement.js';
 import type { Work } from '../../../schemas/federation/work.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { listProfiles } from './members.js';
+import { printable } from '../../output/printable.js';
+import { listProfiles, readConnection } from './members.js';
 import { withCluster } from './open-cluster.js';
 import { type FederationReport, reportOf, statusLines } from './status-view.js';
 
@@ -26,6 +27,18 @@ export async function readReport(api: HttpMemberApi): Promise<FederationReport |
   return reportOf(profiles, works as Work[], placements as Placement[]);
 }
 
+async function describeMembership(api: HttpMemberApi, membership: Membership) {
+  const { connectedTo, errors = [] } = (await readConnection(api, membership)) ?? {};
+  const { name, places: hub } = membership;
+  const lines = [
+    `This cluster is the member ${name} of the hub at ${hub.join(', ')}.`,
+    ...errors.map((error) => `Its agent cannot connect to ${printable(error)}`),
+  ];
+  if (errors.length === 0)
+    lines.push(connectedTo ? `Its agent last reported a connection to ${connectedTo}.` : 'Its agent has not started.');
+  return { memberOf: { name, hub, connectedTo, errors }, lines };
+}
+
 export function showStatus(options: StatusOptions): Promise<void> {
   return withCluster(options, async (api, url) => {
     const report = await readReport(api);
@@ -36,12 +49,9 @@ export function showStatus(options: StatusOptions): Promise<void> {
       throw new Error(
         `the cluster at ${url} is neither a hub nor a member: \`${commandLine('federation', ['token'])}\` makes it a hub`,
       );
-    const memberOf = membership && { name: membership.name, hub: membership.places };
-    const lines = [
-      ...(memberOf ? [`This cluster is the member ${memberOf.name} of the hub at ${memberOf.hub.join(', ')}.`] : []),
-      ...(report ? statusLines(report, Date.now()) : []),
-    ];
+    const { memberOf, lines: ownLines = [] } = membership ? await describeMembership(api, membership) : {};
+    const lines = [...ownLines, ...(report ? statusLines(report, Date.now()) : [])];
     process.stdout.write(`${options.output ? JSON.stringify({ memberOf, ...report }, null, 2) : lines.join('\n')}\n`);
-    if (report && report.problems.length > 0) process.exitCode = 1;
+    if (report?.problems.length || (memberOf && !memberOf.connectedTo)) process.exitCode = 1;
   });
 }
