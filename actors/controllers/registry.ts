@@ -78,6 +78,7 @@ import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
 import { MemberAgentController, type RunMemberAgent } from './membership/member-agent-controller.js';
 import { HelmController } from './helm/helm-controller.js';
 import { FederationController, type FederationPorts } from './federation/federation-controller.js';
+import { SitePlacementController } from './federation/sites/site-placement-controller.js';
 import { OutsideFederation } from './namespaces/outside-federation.js';
 
 export interface ControllerRegistryDependencies {
@@ -125,7 +126,8 @@ export interface ControllerRegistryDependencies {
   readonly federation?: FederationPorts;
 }
 
-const local = (controller: Controller): Controller => new OutsideFederation(controller);
+const local = (controller: Controller, copiedType?: string): Controller =>
+  new OutsideFederation(controller, copiedType);
 const byNamespace = (create: ControllerShard['create']): ControllerShard => new ControllerShard(create, true);
 
 /** Each controller has its own shard, except for those that must run together. */
@@ -135,17 +137,17 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
   const { sites, explainPlacement, imagePullsMax, helm } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
-    byNamespace(() => [local(new WorkloadController(replicaSetWorkload))]),
-    byNamespace(() => [local(new WorkloadController(replicationControllerWorkload))]),
+    byNamespace(() => [local(new WorkloadController(replicaSetWorkload), 'replicasets.apps')]),
+    byNamespace(() => [local(new WorkloadController(replicationControllerWorkload), 'replicationcontrollers')]),
     new ControllerShard(() => [
-      local(new WorkloadController(daemonSetWorkload)),
+      local(new WorkloadController(daemonSetWorkload), 'daemonsets.apps'),
       new PullSlotController(imagePullsMax),
     ]),
-    byNamespace(() => [local(new WorkloadController(statefulSetWorkload))]),
-    byNamespace(() => [local(new WorkloadController(jobWorkload)), new JobOrphansController()]),
+    byNamespace(() => [local(new WorkloadController(statefulSetWorkload), 'statefulsets.apps')]),
+    byNamespace(() => [local(new WorkloadController(jobWorkload), 'jobs.batch'), new JobOrphansController()]),
     byNamespace(() => [new TtlAfterFinishedController()]),
-    new ControllerShard(() => [local(new CronJobController())]),
-    byNamespace(() => [local(new DeploymentController())]),
+    new ControllerShard(() => [local(new CronJobController(), 'cronjobs.batch')]),
+    byNamespace(() => [local(new DeploymentController(), 'deployments.apps')]),
     new ControllerShard(() => [new NamespaceController(namespaceGuards, kinds, new RemoteContent(apis, servers))]),
     new ControllerShard(() => [new NamespaceDefaultsController(defaultServiceAccounts)]),
     new ControllerShard(() => [new NamespaceDefaultsController(rootCaConfigMaps(dependencies.caCertificatePem))]),
@@ -168,7 +170,10 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
     byNamespace(() => [local(new DisruptionController(kinds))]),
     byNamespace(() => [
-      local(new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics))),
+      local(
+        new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics)),
+        'horizontalpodautoscalers.autoscaling',
+      ),
     ]),
     new ControllerShard(() => [new CustomNamesController()]),
     new ControllerShard(() => [new CustomCleanupController(namespaceGuards)]),
@@ -179,11 +184,11 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [local(balancerController(balancerPool))]),
     new ControllerShard(() => [local(new IngressController(records))]),
     new ControllerShard(() => [new GatewayController(kinds, records, balancerPool === 'off' ? [] : balancerPool)]),
-    new ControllerShard(() => [local(new VolumeBindingController())]),
+    new ControllerShard(() => [local(new VolumeBindingController(), 'persistentvolumeclaims')]),
     new ControllerShard(() => [new AttachDetachController()]),
     byNamespace(() => [new EphemeralClaimsController()]),
     new ControllerShard(() => [new DefaultClassController(records)]),
-    new ControllerShard(() => [local(new DirectoryProvisioner(directories))]),
+    new ControllerShard(() => [local(new DirectoryProvisioner(directories), 'persistentvolumeclaims')]),
     byNamespace(() => [local(new EndpointSliceController())]),
     byNamespace(() => [local(new EndpointsController())]),
     byNamespace(() => [local(new MirroringController())]),
@@ -201,6 +206,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
       ...(helm ? [new HelmController({ kinds, guards: namespaceGuards, openSession: helm })] : []),
       ...(dependencies.federation ? [new FederationController({ ...dependencies.federation, kinds })] : []),
+      new SitePlacementController(kinds),
       ...(dependencies.memberAgent ? [new MemberAgentController(dependencies.memberAgent)] : []),
     ]),
   ];

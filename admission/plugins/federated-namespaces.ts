@@ -14,6 +14,7 @@ import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
 import { forbidPod, isNewPod } from './completed-pod.js';
 
+const LABEL_VALUES = ['true', 'sites'];
 const LABEL_PATH = `metadata.labels[${FEDERATED_LABEL}]`;
 const ANNOTATION_PATH = `metadata.annotations[${PERMITTED_CLUSTERS_ANNOTATION}]`;
 
@@ -54,10 +55,10 @@ export const federatePermission = (name: string | undefined) =>
 function validateFederation(namespace: KubeObject, old: KubeObject | undefined): FieldError[] {
   const [label, permitted, { name }] = [labelOf(namespace), permittedOf(namespace), namespace.metadata];
   if (old && label !== labelOf(old)) return [forbidden(LABEL_PATH, 'can be set only when the namespace is created')];
-  if (label !== undefined && label !== 'true') return [notSupported(LABEL_PATH, label, ['true'])];
+  if (label !== undefined && !LABEL_VALUES.includes(label)) return [notSupported(LABEL_PATH, label, LABEL_VALUES)];
   if (label && belongsToHub(name)) return [forbidden(LABEL_PATH, 'this namespace belongs to the hub')];
   if (permitted === undefined) return [];
-  if (!label) return [forbidden(ANNOTATION_PATH, `requires the label ${FEDERATED_LABEL}`)];
+  if (label !== 'true') return [forbidden(ANNOTATION_PATH, `requires the label ${FEDERATED_LABEL}=true`)];
   try {
     parseLabelSelector(permitted);
     return [];

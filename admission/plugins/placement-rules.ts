@@ -3,7 +3,7 @@ import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import { type FieldError, InvalidError } from '../../schemas/errors.js';
-import { FEDERATED_LABEL, isFederated } from '../../schemas/federation/federated-namespace.js';
+import { FEDERATED_LABEL, isFederated, isForSites } from '../../schemas/federation/federated-namespace.js';
 import { type Placement, PLACEMENT_TYPE, resolveKind } from '../../schemas/federation/placement.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { invalid } from '../../schemas/meta/field-errors.js';
@@ -49,8 +49,9 @@ async function checkPermissions(
 
 async function findErrors({ lookup, kinds }: Dependencies, { spec, metadata }: Placement): Promise<FieldError[]> {
   const { namespace = '' } = metadata;
-  if (!isFederated(await lookup.find('namespaces', namespace))) {
-    const reason = `must be a namespace that was created with the label ${FEDERATED_LABEL}=true`;
+  const home = await lookup.find('namespaces', namespace);
+  if (!isFederated(home) && !isForSites(home)) {
+    const reason = `must be a namespace that was created with the label ${FEDERATED_LABEL}=${spec.sites ? 'sites' : 'true'}`;
     return [invalid('metadata.namespace', namespace, reason)];
   }
   const { validatePlacement } = await import('../../schemas/federation/validate-placement.js');
@@ -63,5 +64,9 @@ async function findErrors({ lookup, kinds }: Dependencies, { spec, metadata }: P
     const isSelected = (object: KubeObject) => matchesSelector(selector, object.metadata.labels);
     objects.set(type, (await lookup.all(type, namespace)).filter(isSelected));
   }
-  return validatePlacement(spec, { kinds: kinds.stored, objectsOf: (type) => objects.get(type) ?? [] });
+  return validatePlacement(spec, {
+    kinds: kinds.stored,
+    isForSites: isForSites(home),
+    objectsOf: (type) => objects.get(type) ?? [],
+  });
 }

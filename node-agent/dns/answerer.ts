@@ -2,6 +2,7 @@
  * Answers a query for a cluster name, following the Kubernetes DNS-based service discovery specification and CoreDNS'
  * behavior. Pure.
  */
+import { hostnameOfCopiedPod } from '../../schemas/federation/site-copies.js';
 import { isIP, isIPv4 } from 'node:net';
 import {
   type ClusterRecords,
@@ -118,8 +119,11 @@ function serviceRecords(service: NamedService, full: string, below: readonly str
     const services = ports.flatMap(({ port }) => service.addresses.map((address) => ({ port, address, target: full })));
     return { addresses: service.addresses, services };
   }
+  // The pod of a StatefulSet's copy for a site is found by its own name too, not only by its hostname.
+  const isExact = endLabel === undefined || service.endpoints.some((end) => labelOf(end) === endLabel);
+  const label = isExact ? endLabel : hostnameOfCopiedPod(endLabel);
   const endpoints = service.endpoints.filter(
-    (end) => (endLabel === undefined || labelOf(end) === endLabel) && (below.length < 2 || end.ports.some(isWanted)),
+    (end) => (label === undefined || labelOf(end) === label) && (below.length < 2 || end.ports.some(isWanted)),
   );
   return endpoints.length > 0 ? endpointRecords(endpoints, full, isWanted) : undefined;
 }

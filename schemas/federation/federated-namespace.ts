@@ -1,7 +1,7 @@
 /** A federated namespace: its objects run in members, and never at the hub. */
 import type { Labels } from '../meta/label-selector.js';
 
-/** With the value `true` on a Namespace. It can be set only at creation, and never removed. */
+/** On a Namespace, with the value `true` for members or `sites` for sites. It can be set only at creation, and never removed. */
 export const FEDERATED_LABEL = 'troupe.dev/federated';
 /** On a federated Namespace, a label selector that limits the members that its Placements can select. */
 export const PERMITTED_CLUSTERS_ANNOTATION = 'troupe.dev/permitted-clusters';
@@ -12,3 +12,7 @@ export const ADOPT_ANNOTATION = 'troupe.dev/adopt';
 
 export const isFederated = (metadata: { readonly labels?: Labels | undefined } | undefined): boolean =>
   metadata?.labels?.[FEDERATED_LABEL] === 'true';
+
+/** The workloads of such a namespace run once in each selected site. Its pods and other objects are the hub's own. */
+export const isForSites = (metadata: { readonly labels?: Labels | undefined } | undefined): boolean =>
+  metadata?.labels?.[FEDERATED_LABEL] === 'sites';

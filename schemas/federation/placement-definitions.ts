@@ -31,6 +31,7 @@ const reference = (name: string) => ({
 const override = object(
   {
     clusters: selector('The members that receive the patched object. Defaults to all.'),
+    sites: selector('Replaces clusters in a Placement for sites.'),
     target: object(reference('The name of the object. Defaults to all objects of the kind.'), ['kind']),
     patch: { description: 'A strategic merge patch or, for a custom resource, a JSON merge patch.', ...anyObject },
   },
@@ -59,6 +60,9 @@ const failover = {
 
 const placementSpec = {
   clusters: selector('Selects members by the labels of their ClusterProfiles. Defaults to all.'),
+  sites: selector(
+    'Selects Sites by their labels, and {} selects all. It replaces clusters in a namespace with the label troupe.dev/federated=sites.',
+  ),
   workloads: selector(
     'Selects workloads by their labels. Defaults to all. If several Placements match, the oldest wins.',
   ),

@@ -11,6 +11,7 @@ import { qualifiedName } from '../meta/names.js';
 import type { KubeObject } from '../meta/object.js';
 import { type KindReference, type Override, type PlacementSpec, resolveKind } from './placement.js';
 import { isPropagatedObject, isPropagatedType } from './propagated-types.js';
+import { checkSitePlacement, forbidSites, withSitesAsClusters } from './site-placement.js';
 import { checkPatchedFields, checkPatchedObject, checkPatchStructure } from './validate-override.js';
 
 /** A shorter time would move replicas during an ordinary restart of an agent. */
@@ -19,11 +20,16 @@ const FAILOVER_AFTER_MAX_MS = 7 * 24 * 3_600_000;
 
 export interface PlacementContext {
   readonly kinds: readonly KindDefinition[];
+  /** Whether the Placement's namespace is one for sites. */
+  readonly isForSites?: boolean;
   /** The objects of an override's type that the Placement would patch. */
   objectsOf(type: string): readonly KubeObject[];
 }
 
-export function validatePlacement(spec: PlacementSpec, context: PlacementContext): FieldError[] {
+export function validatePlacement(given: PlacementSpec, context: PlacementContext): FieldError[] {
+  const misplaced = context.isForSites ? checkSitePlacement(given, context.kinds) : forbidSites(given);
+  if (misplaced.length > 0) return misplaced;
+  const spec = context.isForSites ? withSitesAsClusters(given) : given;
   const { clusters, workloads, overrides = [], clusterResources = [] } = spec;
   return [
     ...validateLabelSelector(clusters, 'spec.clusters'),

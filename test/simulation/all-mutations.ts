@@ -9,6 +9,7 @@ import type { SimulationKind } from './simulation-kinds.js';
 import { mutations, type Mutation } from './mutations.js';
 import { quotaMutations } from './quota-mutations.js';
 import { scalerMutations } from './scaler-mutations.js';
+import { copyMutations } from './sites/copy-mutations.js';
 import { siteMutations } from './sites/site-mutations.js';
 import { reshardingMutations } from './hosts/resharding-mutations.js';
 import { routingMutations } from './full/routing-mutations.js';
@@ -37,4 +38,5 @@ export const allMutations: readonly JudgedMutation[] = [
   ...sinkMutations.map((mutation) => ({ ...mutation, by: 'sinks' as const })),
   ...helmMutations.map((mutation) => ({ ...mutation, by: 'helm' as const })),
   ...federationMutations.map((mutation) => ({ ...mutation, by: 'federation' as const })),
+  ...copyMutations.map((mutation) => ({ ...mutation, by: 'copies' as const })),
 ];

@@ -24,6 +24,7 @@ interface Options {
   readonly sinks?: true;
   readonly helm?: true;
   readonly federation?: true;
+  readonly copies?: true;
 }
 
 function wholeNumber(text: string): number {
@@ -47,6 +48,7 @@ const values = new Command('npm run simulate --')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
   .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
   .option('--federation', 'Simulate a hub and its members under crashes, partitions and a restore from an old backup')
+  .option('--copies', 'Simulate a Placement whose sites lose their links before and during rollouts')
   .option('--lines <n>', 'Number of trace lines to print for a failed seed', wholeNumber, 40)
   .option('--about <text>', 'Print the trace lines that contain this text, even if the seed passes')
   .option('--stop', 'Stop at the first failure')
@@ -71,7 +73,7 @@ Examples:
 
 const MANY_SEEDS = 1_000;
 const kind: SimulationKind =
-  (['full', 'hosts', 'keepers', 'sites', 'stores', 'sinks', 'helm', 'federation'] as const).find(
+  (['full', 'hosts', 'keepers', 'sites', 'stores', 'sinks', 'helm', 'federation', 'copies'] as const).find(
     (flag) => values[flag],
   ) ?? 'clusters';
 const first = values.seed ?? values.from;

@@ -3,6 +3,7 @@ import { runFullSimulation } from './full/run-full-simulation.js';
 import { runHostSimulation } from './hosts/run-host-simulation.js';
 import { runFailoverSimulation } from './failover/run-failover-simulation.js';
 import { runClusterSimulation } from './run-cluster-simulation.js';
+import { runCopiesSimulation } from './sites/run-copies-simulation.js';
 import { runSiteSimulation } from './sites/run-site-simulation.js';
 import { runSinkSimulation } from './sinks/run-sink-simulation.js';
 import { runHelmSimulation } from './helm/run-helm-simulation.js';
@@ -30,6 +31,7 @@ export interface SeedReport {
  * - `sinks`: a single-process cluster that ships logs to faulty engines.
  * - `helm`: a single-process cluster whose Helms are killed, paused and orphaned.
  * - `federation`: a single-process hub, and the agents of modelled members.
+ * - `copies`: a single-process cluster with a Placement for three sites.
  */
 export type SimulationKind =
   | 'clusters'
@@ -40,7 +42,8 @@ export type SimulationKind =
   | 'stores'
   | 'sinks'
   | 'helm'
-  | 'federation';
+  | 'federation'
+  | 'copies';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
@@ -52,6 +55,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   sinks: runSinkSimulation,
   helm: runHelmSimulation,
   federation: runFederationSimulation,
+  copies: runCopiesSimulation,
 };
 
 /** The flag of `npm run simulate` that selects this kind. */

@@ -59,7 +59,10 @@ export function deliveryProblems(
 ): PlacementProblem[] {
   if (scope.placements.length === 0)
     return [{ reason: 'NoPlacement', message: 'no Placement in the namespace selects this object' }];
-  if (scope.members.size === 0) return [{ reason: 'NoClusters', message: 'its Placement selects no member' }];
+  if (scope.members.size === 0) {
+    const message = `its Placement selects no ${scope.placements[0]!.spec.sites ? 'Site' : 'member'}`;
+    return [{ reason: 'NoClusters', message }];
+  }
   const causes = (causeOf: (member: Member) => string | undefined) =>
     members.flatMap((member) => {
       const cause = causeOf(member);
@@ -73,9 +76,9 @@ export function deliveryProblems(
   ];
 }
 
-export const unreachableProblems = (members: readonly Member[]): PlacementProblem[] =>
+export const unreachableProblems = (members: readonly Member[], areSites = false): PlacementProblem[] =>
   problemOf(
     UNREACHABLE,
     members.filter(({ isActive }) => !isActive).map(({ name }) => name),
-    (names) => `unreachable, held or fenced: ${names}`,
+    (names) => `${areSites ? 'offline' : 'unreachable, held or fenced'}: ${names}`,
   );

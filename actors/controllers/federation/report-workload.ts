@@ -75,17 +75,19 @@ function reportOf(state: ObjectState, assignment: Assignment, context: ReportCon
   );
   const [halt] = context.problems.filter(({ reason }) => reason === 'RolloutHalted');
   const [timeout] = problemWithCause('RolloutFailed', timeouts, 'the rollout failed in');
+  const isInSites = state.scope.placements[0]?.spec.sites !== undefined;
   const problems = [
     ...context.problems,
     ...deliveryProblems(state, members),
     ...(timeout && !halt ? [timeout] : []),
-    ...unreachableProblems(members),
+    ...unreachableProblems(members, isInSites),
   ];
   return {
     desired: source.object['spec'].replicas ?? 0,
     members: counted,
     unplaced,
     isDuplicated: mode !== 'Divide',
+    isInSites,
     isComplete: isFinished || (isPlaced && unplaced === 0 && counted.every((one) => isSettled(source, one))),
     problems: isFinished ? [] : problems,
     failure: (halt ?? timeout)?.message,

@@ -50,6 +50,18 @@ log-sink-controller
 member-link
   read multicluster.x-k8s.io:clusterprofiles,works
   patch,update multicluster.x-k8s.io:clusterprofiles/status,works/status
+site-placement-controller
+  read :namespaces,nodes
+  read troupe.dev:allocations,placements,sites
+  patch,update troupe.dev:placements/status
+  create,delete,patch,update troupe.dev:allocations
+  create,delete,get,list,patch,update,watch :configmaps,persistentvolumeclaims,replicationcontrollers,secrets
+  create,delete,get,list,patch,update,watch apps:daemonsets,deployments,replicasets,statefulsets
+  create,delete,get,list,patch,update,watch autoscaling:horizontalpodautoscalers
+  create,delete,get,list,patch,update,watch batch:cronjobs,jobs
+  patch,update *:*/status
+  update *:*/finalizers
+  record events
 `;
 
 /** The CronJob controller uses its service account's creation time to determine since when CronJobs have been run. */

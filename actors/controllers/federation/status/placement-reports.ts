@@ -48,7 +48,11 @@ export class PlacementReports {
   }
 
   /** Undefined while a report is awaited. */
-  statusOf({ metadata, status }: Placement, members: readonly Member[], now: string): PlacementStatus | undefined {
+  statusOf(
+    { metadata, spec, status }: Placement,
+    members: readonly Member[],
+    now: string,
+  ): PlacementStatus | undefined {
     const all = [...(this.#reports.get(metadata.namespace ?? '')?.values() ?? [])];
     if (!all.every((report) => report !== undefined)) return undefined;
     all.sort((a, b) => (a.object < b.object ? -1 : 1));
@@ -59,7 +63,7 @@ export class PlacementReports {
     const lost = all.filter(({ overruled }) => overruled.includes(metadata.name));
     const inactive = members.filter(({ isActive }) => !isActive).map(({ name }) => name);
     const next = [
-      readyCondition(members.length, own.length, pending[0]),
+      members.length > 0 ? readyCondition(own.length, pending[0]) : noneSelected(spec),
       condition('ClustersReachable', inactive.length === 0, ['Reachable', 'ClustersUnreachable'], listNames(inactive)),
       condition('Conflict', lost.length > 0, ['OlderPlacement', 'NoConflict'], conflictMessage(lost)),
     ];
@@ -86,9 +90,12 @@ const condition = (type: string, isTrue: boolean, reasons: readonly [string, str
   message,
 });
 
-function readyCondition(clusters: number, objects: number, first: (PlacementProblem & { object: string }) | undefined) {
-  if (clusters === 0)
-    return condition('Ready', false, ['', 'NoClusters'], 'no member that the namespace may use matches spec.clusters');
+function noneSelected({ sites }: Placement['spec']): Condition {
+  const message = sites ? 'no Site matches spec.sites' : 'no member that the namespace may use matches spec.clusters';
+  return condition('Ready', false, ['', 'NoClusters'], message);
+}
+
+function readyCondition(objects: number, first: (PlacementProblem & { object: string }) | undefined) {
   const message = first ? `${first.object}: ${first.message}` : `all ${objects} objects are ready`;
   return condition('Ready', !first, ['Ready', first?.reason ?? ''], message);
 }

@@ -17,6 +17,7 @@ export interface Rollout {
   readonly unplaced: number;
   /** Each member runs all replicas. */
   readonly isDuplicated: boolean;
+  readonly isInSites?: boolean;
 }
 
 export const sumOf = (members: readonly Progress[], count: (member: Progress) => number): number =>
@@ -40,8 +41,8 @@ export function combineCounts({ desired, members, unplaced, isDuplicated }: Roll
 }
 
 /** The members' actual totals, which the counts do not show for duplicated or autoscaled replicas. */
-export function describeRollout({ members, unplaced }: Rollout): string {
+export function describeRollout({ members, unplaced, isInSites }: Rollout): string {
   const total = (field: keyof Counts | 'desired') => sumOf(members, (member) => member[field]);
   const clusters = members.filter(({ desired }) => desired > 0).length;
-  return `${total('updated')} of ${total('desired') + unplaced} replicas are updated and ${total('available')} are available, in ${clusters} ${clusters === 1 ? 'cluster' : 'clusters'}`;
+  return `${total('updated')} of ${total('desired') + unplaced} replicas are updated and ${total('available')} are available, in ${clusters} ${isInSites ? 'site' : 'cluster'}${clusters === 1 ? '' : 's'}`;
 }

@@ -1,4 +1,5 @@
 /** The view and drafts of a StatefulSet's pods. Each has an ordinal and a stable name derived from it. Pure. */
+import { COPY_OF_ANNOTATION } from '../../../../schemas/federation/site-copies.js';
 import type { KubeObject, Pod, PodTemplateSpec, StatefulSet } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import type { PodDraft } from '../pod-draft.js';
@@ -68,7 +69,9 @@ export function statefulDraft(set: StatefulSet, ordinal: number, { name: revisio
   const name = `${set.metadata.name}-${ordinal}`;
   const { serviceName, volumeClaimTemplates = [] } = set.spec;
   const { spec = { containers: [] } } = template;
-  const network = { hostname: name, ...(serviceName && { subdomain: serviceName }) };
+  // In each site, the pods of a copy have the hostnames that the original's would have.
+  const hostname = `${set.metadata.annotations?.[COPY_OF_ANNOTATION] ?? set.metadata.name}-${ordinal}`;
+  const network = { hostname, ...(serviceName && { subdomain: serviceName }) };
   return {
     name,
     distinguisher: String(ordinal),

@@ -46,6 +46,8 @@ const cases: readonly Case[] = [
   [`db.${svc}`, 'AAAA', 'NODATA'],
   [`empty.${svc}`, 'A', 'NXDOMAIN'],
   [`db-1.db.${svc}`, 'A', ['10.200.2.6']],
+  [`db--shop-12-1.db.${svc}`, 'A', ['10.200.2.6']],
+  [`db--shop-12-9.db.${svc}`, 'A', 'NXDOMAIN'],
   [`10-200-2-7.db.${svc}`, 'A', ['10.200.2.7']],
   [`10-200-2-6.db.${svc}`, 'A', 'NXDOMAIN'],
   [`10-200-1-5.web.${svc}`, 'A', ['10.200.1.5']],

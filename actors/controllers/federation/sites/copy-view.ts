@@ -1,0 +1,100 @@
+/** A view of a copied type: the copies without their contents, and of all other objects whether they are originals. */
+import { createHash } from 'node:crypto';
+import type { ViewSpec } from '../../../../runtime/views/view.js';
+import { isPropagatedObject } from '../../../../schemas/federation/propagated-types.js';
+import { CLAIM_TYPE, COPY_OF_ANNOTATION, runsAsCopies } from '../../../../schemas/federation/site-copies.js';
+import type { Manifest, MemberObject } from '../../../../schemas/federation/work.js';
+import { controllerOf, keyOf, type KubeObject, type ObjectKey } from '../../../../schemas/meta/object.js';
+import { isJsonObject } from '../../../../schemas/patch/json-value.js';
+import { SITE_LABEL } from '../../../../schemas/sites/site.js';
+
+/** The revision from which a copy was made. */
+export const REVISION_ANNOTATION = 'troupe.dev/copy-revision';
+/** Under a staged rollout, the approved revision when the copy was written. */
+export const APPROVED_ANNOTATION = 'troupe.dev/approved-revision';
+
+export interface Copy {
+  readonly key: ObjectKey;
+  readonly uid: string;
+  readonly site: string;
+  readonly originalKey: ObjectKey;
+  /** Undefined if the original was deleted without its dependents. */
+  readonly originalUid: string | undefined;
+  readonly revision: string;
+  readonly approvedRevision: string | undefined;
+  readonly fingerprint: string;
+  readonly isTerminating: boolean;
+  readonly object: MemberObject;
+}
+
+export interface CopiedTypeItem {
+  readonly key: ObjectKey;
+  readonly namespace: string;
+  /** Whether it has copies, given that its namespace is one for sites. */
+  readonly isOriginal: boolean;
+  readonly copy: Copy | undefined;
+}
+
+export const withoutOwners = (object: KubeObject): KubeObject => ({
+  ...object,
+  metadata: { ...object.metadata, ownerReferences: [] },
+});
+
+export function isOriginal(type: string, object: KubeObject): boolean {
+  // The ReplicaSets of an original Deployment only record its revisions.
+  if (!runsAsCopies(type, object) || (type === 'replicasets.apps' && controllerOf(object)?.kind === 'Deployment'))
+    return false;
+  // What an operator generates is copied too, because the operator does not run in each site.
+  return isPropagatedObject(type, withoutOwners(object));
+}
+
+const sortKeys = (_: string, value: unknown): unknown =>
+  isJsonObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
+
+/** Covers what the controller restores, except for the replicas. */
+export function fingerprintOf(type: string, object: Manifest): string {
+  const { replicas: _, ...spec } = (object['spec'] ?? {}) as Record<string, unknown>;
+  const parts = [object.metadata.labels, object['data'], object['binaryData']];
+  const text = JSON.stringify([...parts, type === CLAIM_TYPE ? spec['resources'] : spec], sortKeys);
+  return createHash('sha256').update(text).digest('base64').slice(0, 22);
+}
+
+export function copyOf(type: string, object: KubeObject): Copy | undefined {
+  const { name, namespace, uid, generation, labels, annotations, deletionTimestamp } = object.metadata;
+  const [site, original, owner] = [labels?.[SITE_LABEL], annotations?.[COPY_OF_ANNOTATION], controllerOf(object)];
+  // The ReplicaSets of a Deployment's copy inherit its labels and annotations.
+  if (site === undefined || original === undefined || (owner && owner.kind !== object.kind)) return undefined;
+  return {
+    key: keyOf(namespace, name),
+    uid,
+    site,
+    originalKey: keyOf(namespace, original),
+    originalUid: owner?.uid,
+    revision: annotations![REVISION_ANNOTATION] ?? '',
+    approvedRevision: annotations![APPROVED_ANNOTATION],
+    fingerprint: fingerprintOf(type, object),
+    isTerminating: deletionTimestamp !== undefined,
+    object: { generation, replicas: object['spec']?.replicas, status: object['status'] },
+  };
+}
+
+const specs = new Map<string, ViewSpec<CopiedTypeItem>>();
+
+/** `originals` indexes the originals by namespace, and `copies` the copies by their original's key. */
+export function copiedTypeView(type: string): ViewSpec<CopiedTypeItem> {
+  const spec = specs.get(type) ?? {
+    type,
+    project: (object, key) => ({
+      key,
+      namespace: object.metadata.namespace ?? '',
+      isOriginal: isOriginal(type, object),
+      copy: copyOf(type, object),
+    }),
+    indexes: {
+      originals: (item) => (item.isOriginal ? [item.namespace] : []),
+      copies: ({ copy }) => (copy ? [copy.originalKey] : []),
+    },
+  };
+  specs.set(type, spec);
+  return spec;
+}

@@ -1,0 +1,114 @@
+/** Runs one workload in each selected site, in the stages of its rollout, and reports their combined status. */
+import type { Clock } from '../../../../runtime/process/clock.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
+import type { AllocationSpec } from '../../../../schemas/federation/allocation.js';
+import type { Job } from '../../../../schemas/meta/object.js';
+import { allocationOf, commitAllocation } from '../allocation/allocation-record.js';
+import type { Assignment } from '../allocation/assignment.js';
+import { WorkloadMemory } from '../allocation/workload-memory.js';
+import type { Member } from '../members.js';
+import { deliveryProblems, type ObjectResult, type ObjectState, renderFor } from '../object-plan.js';
+import { Renderer } from '../objects/renderer.js';
+import type { WorkItem } from '../objects/work-view.js';
+import type { Target } from '../objects/work-writes.js';
+import { reportWorkload } from '../report-workload.js';
+import { conditionIn } from '../status/member-progress.js';
+import { writeStatus } from '../status/write-status.js';
+import { rolloutStepOf, targetsOf } from '../workload-targets.js';
+import { cronJobStatusOf, jobStatusOf } from './batch-status.js';
+import { asWorks, type CopyState, hasCopyIn, isDeselected, writeCopies } from './copy-plan.js';
+import type { CopyTarget } from './copy-writer.js';
+
+const approvedRenderers = new WeakMap<object, Renderer>();
+
+export async function copyWorkload(state: CopyState, client: ResourceClient, clock: Clock): Promise<ObjectResult> {
+  const { source, scope, renderer, copies, views } = state;
+  const memory = new WorkloadMemory(clock);
+  const isAutoscaled = views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
+  const members = [...scope.members.values()];
+  const assignment: Assignment = { mode: 'Duplicate', shares: new Map(), members, isAutoscaled };
+  const describe = () =>
+    asWorks(state, (work) => ({
+      ...work,
+      memberOwnsReplicas: isAutoscaled,
+      ...(isExcused(state, work, memory, clock.now()) && { object: undefined }),
+    }));
+  const [placement] = scope.placements;
+  const policy = source.type === 'jobs.batch' ? undefined : placement?.spec.rollout;
+  const allocation = allocationOf(views, source);
+  const approved = policy && approvedOf(state, allocation?.spec);
+  const before = describe();
+  const recorded = allocation?.spec.failures ?? [];
+  const step = approved && rolloutStepOf(before, assignment, { approved, policy, recorded });
+  const latest = step?.isApproved ? renderer : approved;
+  if (placement) {
+    const spec: AllocationSpec = {
+      type: source.type,
+      uid: source.object.metadata.uid,
+      placement: placement.metadata.name,
+      mode: 'Duplicate',
+      clusters: [],
+      storeGeneration: 0,
+      ...(latest && { approved: latest.version }),
+      ...(step?.failures.length && { failures: step.failures }),
+    };
+    await commitAllocation(client, views, source, spec, undefined);
+  }
+  const wanted = targetsOf(before, assignment, step && { approved: approved!, step });
+  // The copy of an offline site is not touched: its controller would replace the pods that still run there.
+  const targets = members
+    .filter(({ isActive }) => isActive)
+    .map((member) => copyTargetOf(state, member, wanted.get(member.name)!, latest));
+  const removed = [...copies.values()].filter(({ site }) => isDeselected(state, site));
+  memory.recheckAfter(await writeCopies(state, targets, removed, client));
+  const after = describe();
+  // A rejection changes no view, but may halt the rollout.
+  if (after.allWorks.some(({ member, rejection }) => rejection !== before.works.get(member)?.rejection))
+    memory.recheckAfter(0);
+  if (source.type.endsWith('.batch')) return { ...(await reportBatch(after, client)), recheckMs: memory.recheckMs };
+  const report = { views, memory, clock, client, desired: 0, problems: step?.problems ?? [], stage: step?.stage };
+  return reportWorkload(after, assignment, report);
+}
+
+/**
+ * A Deployment's copy exceeds its progress deadline while its site is offline, which is no failure of the version. After
+ * its return, the site gets the whole time again.
+ */
+function isExcused({ source, views }: CopyState, work: WorkItem, memory: WorkloadMemory, nowMs: number): boolean {
+  if (conditionIn(work.object?.status, 'Progressing')?.reason !== 'ProgressDeadlineExceeded') return false;
+  const returnedAtMs = views.member(work.member)!.isActive ? (views.returnedAtMs.get(work.member) ?? 0) : Infinity;
+  const leftMs = returnedAtMs + source.object['spec'].progressDeadlineSeconds * 1_000 - nowMs;
+  if (leftMs > 0) memory.recheckAfter(leftMs);
+  return leftMs > 0;
+}
+
+/** The first version is approved at once, because no site has an earlier one to keep. */
+function approvedOf({ source, renderer }: CopyState, spec: AllocationSpec | undefined): Renderer {
+  if (!spec?.approved) return renderer;
+  const approved = approvedRenderers.get(spec.approved) ?? new Renderer(source.kind, spec.approved);
+  approvedRenderers.set(spec.approved, approved);
+  return approved;
+}
+
+function copyTargetOf(state: CopyState, member: Member, target: Target, latest: Renderer | undefined): CopyTarget {
+  const [copy, approved] = [state.copies.get(member.name), latest && renderFor(latest, member)];
+  // Only a site that has an abandoned version keeps it until its turn. One that has missed an approval catches up.
+  const isAbandoned = copy && copy.revision !== approved?.revision && copy.approvedRevision === approved?.revision;
+  return {
+    site: member.name,
+    rendered: target.rendered ?? (isAbandoned ? undefined : approved),
+    replicas: (target.memberOwnsReplicas && copy?.object.replicas) || target.replicas,
+    approvedRevision: approved?.revision,
+    hasCopy: hasCopyIn(state, member),
+  };
+}
+
+async function reportBatch(state: ObjectState, client: ResourceClient): Promise<ObjectResult> {
+  const { source, scope, works } = state;
+  const { type, kind, object } = source;
+  const online = [...scope.members.values()].filter(({ isActive }) => isActive);
+  const statuses = online.map(({ name }) => works.get(name)?.object?.status ?? {});
+  const status = type === 'jobs.batch' ? jobStatusOf(object as Job, statuses) : cronJobStatusOf(object, statuses);
+  const invalid = await writeStatus(client, kind, object, { ...object, status });
+  return { problems: [...deliveryProblems(state, online), ...invalid], progress: undefined };
+}

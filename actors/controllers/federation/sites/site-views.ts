@@ -1,0 +1,99 @@
+/** The hub's views, with the Sites as members and only the Placements that select sites. */
+import type { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
+import type { View, Views, ViewSpec } from '../../../../runtime/views/view.js';
+import { isForSites } from '../../../../schemas/federation/federated-namespace.js';
+import type { Placement } from '../../../../schemas/federation/placement.js';
+import { COPIED_TYPES } from '../../../../schemas/federation/site-copies.js';
+import { withSitesAsClusters } from '../../../../schemas/federation/site-placement.js';
+import { conditionOf } from '../../../../schemas/meta/conditions.js';
+import type { Node, ObjectKey } from '../../../../schemas/meta/object.js';
+import { SITE_LABEL, SITE_TYPE, siteOfNode } from '../../../../schemas/sites/site.js';
+import { type Autoscaler, AUTOSCALER_TYPE, HubViews, memberSpecs } from '../hub-views.js';
+import type { Member } from '../members.js';
+import { type CopiedTypeItem, copiedTypeView, type Copy, isOriginal, withoutOwners } from './copy-view.js';
+
+interface SiteNode {
+  readonly site: string;
+  readonly isReady: boolean;
+}
+
+const nodes: ViewSpec<SiteNode> = {
+  type: 'nodes',
+  project(object) {
+    const [site, ready] = [siteOfNode(object), conditionOf((object as Node).status?.conditions, 'Ready')];
+    return site === undefined ? undefined : { site, isReady: ready?.status === 'True' };
+  },
+  indexes: { site: ({ site }) => [site], ready: ({ site, isReady }) => (isReady ? [site] : []) },
+};
+
+/** Each is offline, because a projection cannot see the nodes. */
+const members: ViewSpec<Member> = {
+  type: SITE_TYPE,
+  project: ({ metadata: { name, labels } }) => ({
+    name,
+    labels: Object.setPrototypeOf({ ...labels, [SITE_LABEL]: name }, null), // `constructor` is a valid label.
+    isActive: false,
+    isSilent: true,
+    isFenced: false,
+    isHeld: false,
+    storeGeneration: undefined,
+  }),
+};
+
+const placements: ViewSpec<Placement> = {
+  ...memberSpecs.placements,
+  project(object) {
+    const { metadata, spec } = object as Placement;
+    return metadata.deletionTimestamp || !spec?.sites ? undefined : { ...object, spec: withSitesAsClusters(spec) };
+  },
+};
+
+const autoscalers: ViewSpec<Autoscaler> = {
+  ...memberSpecs.autoscalers,
+  project: (object, key) =>
+    isOriginal(AUTOSCALER_TYPE, object) ? memberSpecs.autoscalers.project(withoutOwners(object), key) : undefined,
+};
+
+const { namespaces, replicaSets, allocations } = memberSpecs;
+
+export class SiteViews extends HubViews {
+  /** By type. They and `nodes` are open after the first `open`. */
+  readonly copied = new Map<string, View<CopiedTypeItem>>();
+  nodes!: View<SiteNode>;
+  /** When a node of each site was last seen to become ready. A Node's own condition has the time of its agent's start. */
+  readonly returnedAtMs = new Map<string, number>();
+  readonly #online = new WeakMap<Member, Member>();
+
+  constructor(
+    private readonly source: Views,
+    kinds: KindCatalog,
+  ) {
+    super(source, kinds, { namespaces, replicaSets, allocations, members, placements, autoscalers }, () => false);
+  }
+
+  override async open(): ReturnType<HubViews['open']> {
+    this.nodes = await this.source.of(nodes);
+    for (const type of COPIED_TYPES) this.copied.set(type, await this.source.of(copiedTypeView(type)));
+    return super.open();
+  }
+
+  /** A site is online while one of its nodes is ready. */
+  override member(name: string): Member | undefined {
+    const site = this.get('members', name);
+    if (!site || this.nodes.by('ready', name).next().done) return site;
+    if (!this.#online.has(site)) this.#online.set(site, { ...site, isActive: true, isSilent: false });
+    return this.#online.get(site);
+  }
+
+  hasNodes(site: string): boolean {
+    return this.nodes.by('site', site).next().done === false;
+  }
+
+  isForSites(namespace = ''): boolean {
+    return isForSites(this.get('namespaces', namespace)?.metadata);
+  }
+
+  copiesOf(type: string, original: ObjectKey): Copy[] {
+    return Array.from(this.copied.get(type)!.by('copies', original), ({ copy }) => copy!);
+  }
+}
