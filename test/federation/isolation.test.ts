@@ -200,7 +200,7 @@ test('a new connection, a new key and a removal each close the connection of a m
 });
 
 test("any gateway proxies to a member, only as the prefixed user, and without the hub's credentials", async (t) => {
-  const server = createServer((request, response) => {
+  const server = createServer({ maxHeaderSize: 100_000 }, (request, response) => {
     if (request.url!.startsWith('/redirect'))
       response.writeHead(307, { location: decodeURIComponent(request.url!.split('=')[1]!) });
     else response.writeHead(200, { 'set-cookie': 'a=b', 'alt-svc': 'h2=":1"' });
