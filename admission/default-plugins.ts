@@ -22,6 +22,7 @@ import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.j
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
 import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
+import { allocationWriters, federatedDeletion } from './plugins/federated-workloads.js';
 import { helmChartPermissions, helmRollbackRequester } from './plugins/helm-requester.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
@@ -77,6 +78,8 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     namespaceLifecycle,
     federatedNamespaces(authorizer),
     federatedPods(lookup),
+    federatedDeletion(lookup),
+    allocationWriters(authorizer),
     placementRules({ lookup, kinds, authorizer }),
     enforced(limitRanger(caches)),
     certificateRequester,

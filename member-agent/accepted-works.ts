@@ -14,7 +14,7 @@ import {
 } from '../schemas/messages/member-link.js';
 import { INITIAL_POSITION } from '../schemas/messages/node-link-feeds.js';
 import { deepEqual } from '../schemas/meta/deep-equal.js';
-import type { SavedWork, WorkStore } from './work-store.js';
+import type { SavedMark, SavedWork, WorkStore } from './work-store.js';
 
 export type AcceptedWork = Pick<SavedWork, 'digest' | 'text'>;
 
@@ -41,14 +41,17 @@ export class AcceptedWorks {
   #feedMark: HubMark | undefined;
   #verdict: Pick<MemberHeartbeatReply, 'mark' | 'history'> | undefined;
   #checked: { readonly mark: HubMark; readonly isHeld: boolean } | undefined;
+  #withheld: ReadonlyMap<string, string>;
   #isSaving = false;
 
   constructor(
-    saved: { readonly mark: HubMark | undefined; readonly works: readonly SavedWork[] },
+    saved: { readonly mark: SavedMark | undefined; readonly works: readonly SavedWork[] },
     private readonly store: Pick<WorkStore, 'saveMark'>,
     private readonly listener: AcceptedWorksListener,
   ) {
-    this.#mark = this.#savedMark = saved.mark;
+    const { withheld = {}, ...mark } = saved.mark ?? {};
+    this.#mark = this.#savedMark = saved.mark && (mark as HubMark);
+    this.#withheld = new Map(Object.entries(withheld));
     this.#works = new Map(saved.works.map(({ name, digest, text }) => [name, { digest, text }]));
     this.#differing = new Set(this.#works.keys());
     this.#feed.onChange((names) => {
@@ -78,6 +81,10 @@ export class AcceptedWorks {
     return this.#works.get(name);
   }
 
+  isWithheld(name: string, uid: string): boolean {
+    return this.#withheld.get(name) === uid;
+  }
+
   receive(updates: readonly WorkUpdate[]): void {
     for (const { mark, feed } of updates) {
       if (!this.#feed.receive(feed)) this.listener.onStale();
@@ -103,6 +110,7 @@ export class AcceptedWorks {
     const isContinued = verdict.history === 'known' && isSameHistory(mark, this.#mark);
     if (isContinued && mark.revision < this.#mark!.revision) return; // From a host whose cache is behind.
     if (isContinued && changes.size === 0 && this.#savedMark === this.#mark) return this.#setChecked(mark, false);
+    this.#withheld = this.#findWithheld(changes, verdict.history === 'overruled');
     this.#mark = mark;
     this.#verdict = { mark, history: 'known' };
     void this.#commit(mark, changes);
@@ -112,7 +120,10 @@ export class AcceptedWorks {
   async #commit(mark: HubMark, changes: ReadonlyMap<string, AcceptedWork | undefined>): Promise<void> {
     this.#isSaving = true;
     try {
-      await this.store.saveMark(mark);
+      await this.store.saveMark({
+        ...mark,
+        ...(this.#withheld.size > 0 && { withheld: Object.fromEntries(this.#withheld) }),
+      });
     } catch {
       return;
     } finally {
@@ -140,6 +151,17 @@ export class AcceptedWorks {
       }
     }
     return changes;
+  }
+
+  /** A singleton that left the member after the hub's backup may run in another one now. */
+  #findWithheld(changes: ReadonlyMap<string, AcceptedWork | undefined>, isOverruled: boolean): Map<string, string> {
+    const withheld = new Map([...this.#withheld].filter(([name]) => this.#feed.items.has(name)));
+    const itemOf = (work: AcceptedWork | undefined) => (work?.text ? (JSON.parse(work.text) as WorkItem) : undefined);
+    for (const [name, work] of isOverruled ? changes : []) {
+      const [item, own] = [itemOf(work), this.#works.get(name)];
+      if (item?.spec.singleton && (!own || itemOf(own)?.spec.tombstone)) withheld.set(name, item.uid);
+    }
+    return withheld;
   }
 
   /** Whether the changes leave every spec as it is. Works that were written again have other generations. */

@@ -48,7 +48,7 @@ export class ClusterBids {
     try {
       await this.api.apply(manifest, { dryRun: true });
     } catch (error) {
-      if (isRejection(error)) return messageOf(error);
+      if (isRejection(error) || messageOf(error).startsWith('no matches for kind')) return messageOf(error);
       // The namespace arrives together with the workload.
       if ((error as { code?: unknown }).code !== 404) throw error;
     }

@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '../runtime/process/clock.js';
 import { backOffMs } from '../schemas/back-off.js';
 import { StatusError } from '../schemas/errors.js';
-import { MANAGED_LABEL, type Manifest, WORK_ANNOTATION } from '../schemas/federation/work.js';
+import { MANAGED_LABEL, type Manifest, REPLICAS_PATH, WORK_ANNOTATION } from '../schemas/federation/work.js';
+import { valueAtPath, withValueAtPath } from '../schemas/kinds/custom-scale.js';
 import type { WorkItem } from '../schemas/messages/member-link.js';
 import type { KubeObject } from '../schemas/meta/object.js';
 import type { MemberApi } from './member-api.js';
@@ -116,7 +117,8 @@ export class ManagedObject {
     return backOffMs(this.#repairs, REPAIR_FIRST_MS, REPAIR_MAX_MS) - sinceMs;
   }
 
-  #marked(manifest: Manifest, found: KubeObject | undefined, { memberOwnsReplicas }: WorkItem['spec']): Manifest {
+  #marked(manifest: Manifest, found: KubeObject | undefined, spec: WorkItem['spec']): Manifest {
+    const { memberOwnsReplicas, replicasPath = REPLICAS_PATH } = spec;
     const { labels, annotations } = manifest.metadata;
     const metadata = {
       ...manifest.metadata,
@@ -124,14 +126,10 @@ export class ManagedObject {
       labels: { ...labels, [MANAGED_LABEL]: 'true' },
       annotations: { ...annotations, [WORK_ANNOTATION]: this.work },
     };
-    const replicas: unknown = memberOwnsReplicas ? found?.spec?.replicas : undefined;
+    const replicas = memberOwnsReplicas ? valueAtPath(found, replicasPath) : undefined;
     if (!found || replicas === undefined) return { ...manifest, metadata };
     // Leaving the field out would reset it while the agent is its only owner.
     const { resourceVersion } = found.metadata;
-    return {
-      ...manifest,
-      metadata: { ...metadata, resourceVersion },
-      spec: { ...(manifest['spec'] as object), replicas },
-    };
+    return withValueAtPath({ ...manifest, metadata: { ...metadata, resourceVersion } }, replicasPath, replicas);
   }
 }

@@ -8,6 +8,7 @@ import type { Turn } from '../runtime/process/turn.js';
 import { BackOff, withJitter } from '../schemas/back-off.js';
 import { BadRequestError, ServiceUnavailableError } from '../schemas/errors.js';
 import type { CallForClusterBids, ClusterAward } from '../schemas/federation/bid.js';
+import type { MetricsRequest } from '../schemas/federation/member-metrics.js';
 import {
   MEMBER_HEARTBEAT_MS,
   type MemberDownProtocol,
@@ -19,6 +20,7 @@ import {
 import { AcceptedWorks } from './accepted-works.js';
 import { ClusterBids } from './cluster-bids.js';
 import type { MemberApi } from './member-api.js';
+import { measurePods } from './pod-metrics.js';
 import { StatusReporter } from './status-reporter.js';
 import { WorkApplier } from './work-applier.js';
 import { messageOf } from './work-status.js';
@@ -85,6 +87,7 @@ export class MemberAgent implements MemberDownProtocol {
     const { bus, name } = this.deps;
     this.#subscriptions.push(
       bus.serve(memberAskSubject(name), async ({ method, message }) => {
+        if (method === 'measure') return this.measure(message as MetricsRequest);
         if (method === 'works' || method === 'bid' || method === 'award') return this[method](message as never);
         throw new BadRequestError(`the agent of ${name} has no method ${method}: upgrade it`);
       }),
@@ -114,6 +117,10 @@ export class MemberAgent implements MemberDownProtocol {
 
   async award(award: ClusterAward): Promise<void> {
     this.#bids.award(award);
+  }
+
+  measure(request: MetricsRequest): ReturnType<MemberDownProtocol['measure']> {
+    return measurePods(this.deps.api, request);
   }
 
   async #checkApi(): Promise<void> {
@@ -148,6 +155,7 @@ export class MemberAgent implements MemberDownProtocol {
       store: this.#store,
       reporter: this.#reporter,
       accepted: (name) => works.get(name),
+      isWithheld: (name, uid) => works.isWithheld(name, uid),
       onStarted: () => this.#reporter.resendAll(),
       signal,
     });

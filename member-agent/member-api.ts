@@ -27,6 +27,8 @@ export interface MemberApi {
   version(): Promise<string>;
   get(ref: ObjectRef): Promise<KubeObject | undefined>;
   list(selection: Selection): Promise<readonly KubeObject[]>;
+  /** Any GET, for the metrics APIs. `path` includes the query. */
+  read(path: string): Promise<unknown>;
   /** A forced server-side apply. A `uid` or `resourceVersion` in the manifest is a precondition. */
   apply(manifest: Manifest, options?: { readonly dryRun?: boolean }): Promise<KubeObject>;
   /** Deletes in the foreground, so the object remains until its pods are gone. Succeeds if it does not exist. */

@@ -6,7 +6,7 @@ import { WorkQueue } from '../runtime/reconcile/work-queue.js';
 import { backOffMs } from '../schemas/back-off.js';
 import { StatusError } from '../schemas/errors.js';
 import { AGENT_NAMESPACE } from '../schemas/federation/membership.js';
-import type { Manifest, MemberObject } from '../schemas/federation/work.js';
+import { type Manifest, type MemberObject, WITHHELD } from '../schemas/federation/work.js';
 import { parseExactly } from '../schemas/json/slow-json.js';
 import type { WorkItem } from '../schemas/messages/member-link.js';
 import { deepEqual } from '../schemas/meta/deep-equal.js';
@@ -32,6 +32,7 @@ export interface WorkApplierDependencies {
   readonly store: WorkStore;
   readonly reporter: Pick<StatusReporter, 'set' | 'forget'>;
   readonly accepted: (name: string) => AcceptedWork | undefined;
+  readonly isWithheld: (name: string, uid: string) => boolean;
   /** Every saved Work has been reconciled once. */
   readonly onStarted: () => void;
   readonly clock: Clock;
@@ -161,7 +162,7 @@ export class WorkApplier {
   async #reconcileObject(
     name: string,
     manifest: Manifest,
-    { spec }: WorkItem,
+    { spec, uid }: WorkItem,
     state: WorkState,
   ): Promise<ObjectOutcome> {
     if (spec.tombstone === 'Orphan') return {};
@@ -175,6 +176,8 @@ export class WorkApplier {
     const found = await api.get(manifest);
     signal.throwIfAborted();
     if (spec.tombstone === 'Delete') return managed.delete(found);
+    if (this.deps.isWithheld(name, uid) && (!found || found.metadata.deletionTimestamp))
+      return { error: new StatusError(403, WITHHELD, "it has left this member since the hub's backup") };
     if (spec.runOnce && state.saved?.ran && (!found || found.metadata.deletionTimestamp)) return {};
     return managed.apply(manifest, found, spec, state.saved!.digest);
   }

@@ -1,6 +1,7 @@
 /** Describes what happened to a Work's objects, as its status. Pure. */
 import { StatusError } from '../schemas/errors.js';
-import type { Manifest, MemberObject, WorkStatus } from '../schemas/federation/work.js';
+import { type Manifest, type MemberObject, REPLICAS_PATH, type WorkStatus } from '../schemas/federation/work.js';
+import { valueAtPath } from '../schemas/kinds/custom-scale.js';
 import { memberLimits, type WorkItem } from '../schemas/messages/member-link.js';
 import type { Condition, KubeObject } from '../schemas/meta/object.js';
 import type { ObjectOutcome } from './managed-object.js';
@@ -52,11 +53,12 @@ function identifierOf({ apiVersion, kind, metadata: { namespace, name } }: Manif
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 
-export function summarize({ metadata: { generation }, spec, status }: KubeObject): MemberObject {
+export function summarize(object: KubeObject, replicasPath = REPLICAS_PATH): MemberObject {
+  const [{ generation }, { status }, replicas] = [object.metadata, object, valueAtPath(object, replicasPath)];
   const text = status && typeof status === 'object' && !Array.isArray(status) ? JSON.stringify(status) : undefined;
   return {
     ...(isCount(generation) && { generation }),
-    ...(isCount(spec?.replicas) && { replicas: spec.replicas }),
+    ...(isCount(replicas) && { replicas }),
     ...(text !== undefined && text.length <= memberLimits.statusCharsMax && { status: JSON.parse(text) }),
   };
 }
@@ -71,6 +73,6 @@ export function statusOf({ generation, spec }: WorkItem, outcomes: readonly Obje
       identifier: identifierOf(spec.workload.manifests[ordinal]!, ordinal),
       conditions: conditionsOf([outcome], isTombstone),
     })),
-    ...(object && { object: summarize(object) }),
+    ...(object && { object: summarize(object, spec.replicasPath) }),
   };
 }

@@ -21,6 +21,12 @@ export interface SavedWork {
   readonly ran?: { readonly uid: string; readonly object?: MemberObject | undefined } | undefined;
 }
 
+/** Saved together, so that no crash separates a restored hub's mark from the Works that must not be created. */
+export interface SavedMark extends HubMark {
+  /** The UIDs of these Works, by name. */
+  readonly withheld?: Readonly<Record<string, string>>;
+}
+
 const refOf = (name: string): ObjectRef => ({
   apiVersion: 'v1',
   kind: 'Secret',
@@ -43,7 +49,7 @@ export class WorkStore {
   constructor(private readonly api: MemberApi) {}
 
   /** Rejects if a Secret is damaged, because an agent that has lost its mark would obey a restored hub. */
-  async load(): Promise<{ mark: HubMark | undefined; works: SavedWork[] }> {
+  async load(): Promise<{ mark: SavedMark | undefined; works: SavedWork[] }> {
     const secrets = await this.api.list({ apiVersion: 'v1', kind: 'Secret', namespace: AGENT_NAMESPACE, label: LABEL });
     const states = new Map(secrets.map((secret) => [secret.metadata.name, unpack(secret)]));
     const mark = states.get(MARK_NAME) as HubMark | undefined;
@@ -56,7 +62,7 @@ export class WorkStore {
     return secret && (unpack(secret) as HubMark);
   }
 
-  saveMark(mark: HubMark): Promise<void> {
+  saveMark(mark: SavedMark): Promise<void> {
     return this.#save(MARK_NAME, pack(mark));
   }
 

@@ -170,9 +170,15 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
     byNamespace(() => [local(new DisruptionController(kinds))]),
     byNamespace(() => [
-      local(
-        new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics)),
+      new OutsideFederation(
+        new PodAutoscaler(
+          kinds,
+          usage,
+          new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics),
+          dependencies.federation?.bids,
+        ),
         'horizontalpodautoscalers.autoscaling',
+        dependencies.federation !== undefined,
       ),
     ]),
     new ControllerShard(() => [new CustomNamesController()]),

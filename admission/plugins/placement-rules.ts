@@ -55,12 +55,12 @@ async function findErrors({ lookup, kinds }: Dependencies, { spec, metadata }: P
     return [invalid('metadata.namespace', namespace, reason)];
   }
   const { validatePlacement } = await import('../../schemas/federation/validate-placement.js');
-  const { isPropagatedType, workloadClassOf } = await import('../../schemas/federation/propagated-types.js');
+  const { isPropagatedType, workloadClassOfKind } = await import('../../schemas/federation/propagated-types.js');
   const objects = new Map<string, readonly KubeObject[]>();
   for (const { target } of spec.overrides ?? []) {
     const { type, namespaced } = resolveKind(kinds.stored, target) ?? {};
     if (!type || !namespaced || !isPropagatedType(type) || objects.has(type)) continue;
-    const selector = (workloadClassOf(type) && spec.workloads) || {};
+    const selector = (workloadClassOfKind(kinds.byType(type)!) && spec.workloads) || {};
     const isSelected = (object: KubeObject) => matchesSelector(selector, object.metadata.labels);
     objects.set(type, (await lookup.all(type, namespace)).filter(isSelected));
   }

@@ -10,6 +10,7 @@ import { selectedName } from '../selection.js';
 import type { Action } from '../verbs/verb-of.js';
 import type { HubDependencies } from './federation-routes.js';
 import type { MemberProxy } from './member-proxy.js';
+import { isPodCreation, memberForNewPod } from './new-pod.js';
 import { type MemberAnswer, queryMembers } from './query-members.js';
 
 const SHAPES = { table: 'Table', partial: 'PartialObjectMetadata', partialList: 'PartialObjectMetadataList' };
@@ -34,9 +35,9 @@ export class FederatedPods {
     private readonly proxy: MemberProxy,
   ) {}
 
-  /** `own` is the hub's own handler. It has no pods, so it serves empty lists and watches, and rejects new pods. */
+  /** `own` is the hub's own handler. It has no pods, so it serves only empty lists and watches. */
   async run(call: ResourceCall, own: Action): Promise<ApiResponse> {
-    const { request, path, query, user, warnings } = call;
+    const { request, path, query, user } = call;
     const verb = verbName(request.method, path, query);
     if (verb === 'list') return this.#list(call, own);
     if (verb === 'get' && path.subresource === undefined) return this.#get(call, path.name!);
@@ -45,8 +46,14 @@ export class FederatedPods {
     const name = path.name ?? (verb === 'watch' ? selectedName(query.get('fieldSelector')) : undefined);
     const found = name === undefined ? undefined : await this.#find(call, name, 'partial');
     if (found) return this.proxy.pass(found.member, request, user);
+    if (isPodCreation(call)) return this.proxy.pass(await memberForNewPod(call, this.deps), request, user);
+    // An informer, such as the one with which Helm waits for a hook, then lists again. An empty watch would stall it.
     if (verb === 'watch' && name === undefined)
-      warnings.push('the pods of a federated namespace can be watched only by name, or below /clusters/NAME');
+      throw new StatusError(
+        405,
+        'MethodNotAllowed',
+        'the pods of a federated namespace can be watched only by name, or below /clusters/NAME',
+      );
     return own.run(call);
   }
 

@@ -32,10 +32,19 @@ export interface MemberAnswer {
   readonly body: MemberPods;
 }
 
-function targetOf({ path, query }: ResourceCall, name: string | undefined): string {
-  const parameters = PASSED_PARAMETERS.flatMap((key) =>
-    query.get(key) ? `${key}=${encodeURIComponent(query.get(key))}` : [],
-  );
+/** A Job has another UID in its member, so `kubectl logs job/NAME` finds its pods only by the Job's name. */
+async function selectorOf({ path, query }: ResourceCall, { caches }: HubDependencies): Promise<string> {
+  const selector = query.get('labelSelector');
+  const [, uid] = /^(?:batch\.kubernetes\.io\/)?controller-uid=([-\w]+)$/.exec(selector) ?? [];
+  const job = uid && (await caches.of('jobs.batch')).list(path.namespace).find((entry) => entry.uid === uid);
+  return job ? `batch.kubernetes.io/job-name=${job.name}` : selector;
+}
+
+function targetOf({ path, query }: ResourceCall, name: string | undefined, selector: string): string {
+  const parameters = PASSED_PARAMETERS.flatMap((key) => {
+    const value = key === 'labelSelector' ? selector : query.get(key);
+    return value ? `${key}=${encodeURIComponent(value)}` : [];
+  });
   const collection = `/api/v1/namespaces/${encodeURIComponent(path.namespace!)}/pods`;
   return `${collection}${name === undefined ? '' : `/${encodeURIComponent(name)}`}?${parameters.join('&')}`;
 }
@@ -59,7 +68,7 @@ export async function queryMembers(
   deps: HubDependencies,
 ): Promise<MemberAnswer[]> {
   const namespace = call.path.namespace!;
-  const [members, target] = [await membersOf(namespace, deps), targetOf(call, name)];
+  const [members, target] = [await membersOf(namespace, deps), targetOf(call, name, await selectorOf(call, deps))];
   const concurrency = Math.min(CONCURRENCY, members.length);
   const responseBytesMax = Math.min(MEMBER_BYTES_MAX, Math.floor(RECEIVING_BYTES_MAX / concurrency));
   const endMs = deps.clock.monotonic() + TOTAL_MS;

@@ -54,6 +54,10 @@ export class HttpMemberApi implements MemberApi {
     return (await listCollection(this.requests, await this.#collectionOf(selection))).items;
   }
 
+  read(path: string): Promise<unknown> {
+    return this.requests.json('GET', path);
+  }
+
   async apply(manifest: Manifest, { dryRun = false } = {}): Promise<KubeObject> {
     const query = `fieldManager=${FIELD_MANAGER}&force=true&fieldValidation=Strict${dryRun ? '&dryRun=All' : ''}`;
     const call = { body: manifest, contentType: 'application/apply-patch+yaml' };

@@ -1,6 +1,7 @@
 /** Derives the kind definitions of a custom resource from its CustomResourceDefinition. */
 import { customKinds } from '../../schemas/custom/custom-kinds.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
+import { podTemplatePathOf } from '../../schemas/custom/pod-template-path.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 
 /** A custom resource type, as its CRD currently defines it. */
@@ -25,7 +26,7 @@ export interface CustomType {
 export function deriveCustomType(definition: CustomResourceDefinition, before?: CustomType): CustomType {
   const { metadata, spec, status } = definition;
   const names = status?.acceptedNames?.kind ? status.acceptedNames : spec.names;
-  const fingerprint = JSON.stringify([metadata.uid, metadata.generation, names]);
+  const fingerprint = JSON.stringify([metadata.uid, metadata.generation, names, podTemplatePathOf(definition)]);
   const versions = before?.fingerprint === fingerprint ? before.versions : customKinds(definition);
   const isTerminating = metadata.deletionTimestamp !== undefined;
   const served = isEstablished(status) ? versions.filter((kind) => isServed(definition, kind.version)) : [];

@@ -11,6 +11,7 @@ import { CustomTypeRules } from './custom-type-rules.js';
 import type { CustomResourceDefinition, DefinitionNames, DefinitionVersion, JsonSchema } from './definition.js';
 import { finalizerWarnings } from './finalizer-warnings.js';
 import { documentedSchema } from './open-api.js';
+import { podTemplatePathOf } from './pod-template-path.js';
 import { resourceValues } from './resource-values.js';
 import { selectableFieldsOf } from './selectable-fields.js';
 import { preparationsOf } from './status-rules.js';
@@ -33,12 +34,14 @@ export function customKinds(definition: CustomResourceDefinition): readonly Kind
 }
 
 function kindOfVersion(
-  { spec: { group, scope, versions } }: CustomResourceDefinition,
+  definition: CustomResourceDefinition,
   names: DefinitionNames,
   version: DefinitionVersion,
   stored: DefinitionVersion,
 ): KindDefinition {
+  const { group, scope, versions } = definition.spec;
   const { name, subresources = {}, selectableFields } = version;
+  const elsewhere = replicasElsewhere(group, versions, subresources.scale);
   const {
     kind,
     plural,
@@ -75,7 +78,7 @@ function kindOfVersion(
     shortNames,
     categories,
     namespaced,
-    subresources: subresourcesOf(subresources, kind, replicasElsewhere(group, versions, subresources.scale)),
+    subresources: subresourcesOf(subresources, kind, elsewhere, podTemplatePathOf(definition)),
     schema: `${group.split('.').reverse().join('.')}.${name}.${kind}`,
     custom: structureOf(rules, () => documentedSchema(schema, selectableFields)),
     ...(version.deprecated
@@ -136,9 +139,11 @@ function subresourcesOf(
   { status, scale }: NonNullable<DefinitionVersion['subresources']>,
   kind: string,
   elsewhere: ScalePaths['elsewhere'],
+  podTemplatePath: string | undefined,
 ): readonly Subresource[] {
   const all: Subresource[] = [];
   if (status) all.push({ name: 'status', kind, verbs: STATUS_VERBS });
-  if (scale) all.push({ ...scaleSubresource, paths: elsewhere ? { ...scale, elsewhere } : scale });
+  const more = { ...(elsewhere && { elsewhere }), ...(podTemplatePath && { podTemplatePath }) };
+  if (scale) all.push({ ...scaleSubresource, paths: { ...scale, ...more } });
   return all;
 }

@@ -11,6 +11,7 @@ import { caBundleOf, findCaBundleError } from './ca-bundle.js';
 import { checkConversion } from './conversion-rules.js';
 import type { CustomResourceDefinition, DefinitionVersion } from './definition.js';
 import { checkNames, checkRequiredNames } from './name-rules.js';
+import { podTemplatePathErrors } from './pod-template-path.js';
 import { checkCommonParts, checkVersions } from './version-list-rules.js';
 
 type Spec = CustomResourceDefinition['spec'];
@@ -27,7 +28,7 @@ export function validateNewDefinition(definition: CustomResourceDefinition): Fie
   const errors = validateObjectMeta(metadata, { namespaced: false, nameRule, anyFinalizer: true });
   checkSpec(errors, spec);
   checkStatus(errors, definition);
-  return [...errors, ...approvalErrors(definition)];
+  return [...errors, ...approvalErrors(definition), ...podTemplatePathErrors(definition)];
 }
 
 /**
@@ -53,7 +54,7 @@ export function validateDefinitionUpdate(
   check(SPEC.child('group'), next.spec.group, previous.spec.group);
   check(NAMES.child('plural'), next.spec.names.plural, previous.spec.names.plural);
   checkStatus(errors, next);
-  return [...errors, ...approvalErrors(next, previous)];
+  return [...errors, ...approvalErrors(next, previous), ...podTemplatePathErrors(next)];
 }
 
 function checkSpec(errors: Errors, spec: Spec): void {

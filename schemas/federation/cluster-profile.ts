@@ -18,6 +18,9 @@ export const ACCEPT_RESTORE_ANNOTATION = 'troupe.dev/accept-restore';
 /** Set to `true` by an operator who has made sure that the member's workloads have stopped. */
 export const FENCED_ANNOTATION = 'troupe.dev/fenced';
 
+/** The reason of `ControlPlaneHealthy` for a member that was in contact until the hub's store was restarted or restored. */
+export const SILENT_SINCE_RESTART = 'AgentSilentSinceRestart';
+
 const WORK_NAMESPACE_PREFIX = 'troupe-member-';
 /** The name must fit into the name of the member's namespace. */
 export const MEMBER_NAME_LENGTH_MAX = 63 - WORK_NAMESPACE_PREFIX.length;

@@ -5,7 +5,7 @@ import type { Labels } from '../meta/label-selector.js';
 export const FEDERATED_LABEL = 'troupe.dev/federated';
 /** On a federated Namespace, a label selector that limits the members that its Placements can select. */
 export const PERMITTED_CLUSTERS_ANNOTATION = 'troupe.dev/permitted-clusters';
-/** With the value `true`, an object stays at the hub. */
+/** An object stays at the hub. The value `false` instead sends one that has a controlling owner. */
 export const HUB_ONLY_ANNOTATION = 'troupe.dev/hub-only';
 /** With the value `true`, an object takes over the one of the same name that a member already has. */
 export const ADOPT_ANNOTATION = 'troupe.dev/adopt';

@@ -1,5 +1,6 @@
 /** Validates an override against its kind's schema, and against the objects that it targets. Pure. */
 import { type FieldError, StatusError } from '../errors.js';
+import { valueAtPath } from '../kinds/custom-scale.js';
 import type { KindDefinition } from '../kinds/kind.js';
 import { cloneJson } from '../meta/clone.js';
 import { forbidden, invalidTogether } from '../meta/field-errors.js';
@@ -8,7 +9,7 @@ import { normalizeObject } from '../openapi/structural.js';
 import { isJsonObject } from '../patch/json-value.js';
 import { applyOverride } from './apply-override.js';
 import type { Override, PlacementSpec } from './placement.js';
-import { workloadClassOf } from './propagated-types.js';
+import { replicasPathOf, workloadClassOfKind } from './propagated-types.js';
 
 const FIXED_FIELDS = ['apiVersion', 'kind', 'status'];
 
@@ -19,7 +20,7 @@ export function checkPatchedFields(
   { replicas }: PlacementSpec,
   path: string,
 ): FieldError[] {
-  const { metadata = {}, spec } = patch;
+  const { metadata = {} } = patch;
   const fixed = [
     ...Object.keys(patch).filter((name) => FIXED_FIELDS.includes(name) || name.startsWith('$')),
     ...(isJsonObject(metadata)
@@ -29,8 +30,9 @@ export function checkPatchedFields(
       : ['metadata']),
   ];
   const errors = fixed.map((name) => forbidden(`${path}.${name}`, 'may not be overridden'));
-  if (replicas === 'Divide' && workloadClassOf(kind.type) === 'divisible' && isJsonObject(spec) && 'replicas' in spec)
-    errors.push(forbidden(`${path}.spec.replicas`, 'may not be overridden when spec.replicas is Divide'));
+  const isDivided = replicas === 'Divide' && workloadClassOfKind(kind) === 'divisible';
+  if (isDivided && valueAtPath(patch, replicasPathOf(kind)) !== undefined)
+    errors.push(forbidden(path + replicasPathOf(kind), 'may not be overridden when spec.replicas is Divide'));
   return errors;
 }
 

@@ -11,6 +11,9 @@ export const MANAGED_LABEL = 'troupe.dev/federated-object';
 /** Names the Work that manages an object in a member. */
 export const WORK_ANNOTATION = 'troupe.dev/work';
 
+export const WITHHELD = 'Withheld';
+export const REPLICAS_PATH = '.spec.replicas';
+
 export interface Manifest {
   readonly apiVersion: string;
   readonly kind: string;
@@ -30,10 +33,17 @@ export interface WorkSpec {
   readonly tombstone?: 'Delete' | 'Orphan';
   /** Takes over objects that exist in the member without belonging to this Work. */
   readonly adopt?: boolean;
-  /** `spec.replicas` is only the initial value, because an autoscaler in the member owns it. */
+  /** The field with the number of replicas, if it is not REPLICAS_PATH. */
+  readonly replicasPath?: string;
+  /** The number of replicas is only the initial value, because an autoscaler in the member owns it. */
   readonly memberOwnsReplicas?: boolean;
   /** Never creates the objects again once they have existed, as for a Job that its member has cleaned up. */
   readonly runOnce?: boolean;
+  /**
+   * The objects must not run in two members. If a restored hub overrules a member that no longer has this Work, they
+   * may have moved, so the agent reports the reason WITHHELD instead of creating them.
+   */
+  readonly singleton?: boolean;
 }
 
 export interface ManifestCondition {
@@ -51,7 +61,7 @@ export interface ManifestCondition {
 /** A Work's first object in the member. If `Applied` is True, it is no older than that apply. */
 export interface MemberObject {
   readonly generation?: number;
-  /** Its `spec.replicas`. */
+  /** The number of replicas that it specifies. */
   readonly replicas?: number;
   /** Absent if it has none, or it is too large. */
   readonly status?: Readonly<Record<string, unknown>>;

@@ -6,12 +6,12 @@ import type { KindDefinition, ScalePaths } from './kind.js';
 import { applyScale, type Scale, scaleMetadata, scaleOf } from './scale.js';
 
 /** Returns undefined for built-in kinds, which all use the same paths. */
-const pathsOf = ({ subresources }: KindDefinition): ScalePaths | undefined =>
+export const scalePathsOf = ({ subresources }: KindDefinition): ScalePaths | undefined =>
   subresources.find(({ name }) => name === 'scale')?.paths;
 
 /** Throws InternalError if the object has no replicas field. */
 export function scaleOfKind(object: KubeObject, definition: KindDefinition): KubeObject {
-  const paths = pathsOf(definition);
+  const paths = scalePathsOf(definition);
   if (!paths) return scaleOf(object);
   const { specReplicasPath, statusReplicasPath, labelSelectorPath } = paths;
   const replicas = valueAtPath(object, specReplicasPath);
@@ -32,13 +32,13 @@ export function scaleOfKind(object: KubeObject, definition: KindDefinition): Kub
  * InvalidError or BadRequestError.
  */
 export function applyScaleOfKind(object: KubeObject, scale: Scale, definition: KindDefinition): KubeObject {
-  const paths = pathsOf(definition);
+  const paths = scalePathsOf(definition);
   if (!paths) return applyScale(object, scale);
   // Validation of the Scale is the same for all kinds.
   const { spec } = applyScale({ ...object, spec: {} }, scale);
   const replicas = (spec as { replicas?: number }).replicas ?? 0;
   if (valueAtPath(object, paths.specReplicasPath) === replicas) return object;
-  return withValueAtPath(object, stepsOf(paths.specReplicasPath), replicas) as KubeObject;
+  return withValueAtPath(object, paths.specReplicasPath, replicas);
 }
 
 /**
@@ -52,21 +52,26 @@ export function scaleAsApplied(
 ): KubeObject {
   const named = { apiVersion, kind, metadata: { name: metadata.name } } as unknown as KubeObject;
   if (scale['spec']?.replicas === undefined) return named;
-  return applyScaleOfKind(pathsOf(definition) ? named : { ...named, spec: {} }, scale, definition);
+  return applyScaleOfKind(scalePathsOf(definition) ? named : { ...named, spec: {} }, scale, definition);
 }
 
 const stepsOf = (path: string): string[] => path.replace(/^\./, '').split('.');
 
-function valueAtPath(object: KubeObject, path: string): unknown {
+/** `path` is a simple path, such as `.spec.replicas`. */
+export function valueAtPath(object: unknown, path: string): unknown {
   let value: unknown = object;
   for (const step of stepsOf(path)) value = isJsonObject(value) ? valueAt(value, step) : undefined;
   return value;
 }
 
-function withValueAtPath(object: JsonObject, [step = '', ...rest]: readonly string[], value: unknown): JsonObject {
+/** Shares all other fields. Throws BadRequestError if the path leads through a value that is not an object. */
+export const withValueAtPath = <T extends object>(object: T, path: string, value: unknown): T =>
+  withValueAtSteps(object as JsonObject, stepsOf(path), value) as T;
+
+function withValueAtSteps(object: JsonObject, [step = '', ...rest]: readonly string[], value: unknown): JsonObject {
   const next = { ...object };
   const inner = valueAt(object, step) ?? {};
   if (rest.length > 0 && !isJsonObject(inner)) throw new BadRequestError(`${step} is not an object`);
-  setOwn(next, step, rest.length > 0 ? withValueAtPath(inner as JsonObject, rest, value) : value);
+  setOwn(next, step, rest.length > 0 ? withValueAtSteps(inner as JsonObject, rest, value) : value);
   return next;
 }

@@ -22,6 +22,8 @@ export interface ScalePaths {
   readonly specReplicasPath: string;
   readonly statusReplicasPath: string;
   readonly labelSelectorPath?: string;
+  /** From an annotation of the CRD, which lets a federation divide the replicas. */
+  readonly podTemplatePath?: string;
   /** Other versions' `specReplicasPath` by apiVersion, if any differs. */
   readonly elsewhere?: Readonly<Record<string, string>>;
 }

@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { CallForClusterBids, ClusterAward, ClusterBid } from '../federation/bid.js';
+import type { MemberMetrics, MetricsRequest } from '../federation/member-metrics.js';
 import type { WorkSpec, WorkStatus } from '../federation/work.js';
 import type { FeedDifference, FeedName, FeedSnapshot } from './node-link-feeds.js';
 
@@ -98,6 +99,7 @@ export interface MemberDownProtocol {
   works(message: { readonly updates: readonly WorkUpdate[] }): Promise<void>;
   bid(call: CallForClusterBids): Promise<ClusterBid>;
   award(award: ClusterAward): Promise<void>;
+  measure(request: MetricsRequest): Promise<MemberMetrics>;
 }
 
 export interface MemberLinkProtocol {

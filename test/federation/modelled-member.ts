@@ -4,6 +4,7 @@ import { StatusError } from '../../schemas/errors.js';
 import { AGENT_NAMESPACE } from '../../schemas/federation/membership.js';
 import type { Manifest } from '../../schemas/federation/work.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import { compileLabelSelector } from '../../schemas/meta/label-selector.js';
 import { keyOfObject, type KubeObject } from '../../schemas/meta/object.js';
 
 const idOf = (ref: ObjectRef) => `${ref.kind} ${ref.metadata.namespace ?? ''}/${ref.metadata.name}`;
@@ -19,6 +20,8 @@ export class ModelledMember implements MemberApi {
   intercept: (verb: string, ref?: ObjectRef) => void | Promise<void> = () => {};
   /** Called after each change. `object` is undefined if `before` was removed. */
   onChange: (object: KubeObject | undefined, before: KubeObject | undefined) => void = () => {};
+  /** Returns a pod's PodMetrics. */
+  metricsOf: (pod: KubeObject) => object | undefined = () => undefined;
 
   constructor() {
     this.put({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: AGENT_NAMESPACE } });
@@ -64,6 +67,16 @@ export class ModelledMember implements MemberApi {
   async list(selection: Selection): Promise<KubeObject[]> {
     await this.intercept('list');
     return this.all(selection.kind).filter((object) => selects(selection, object));
+  }
+
+  /** Serves the pods of a selector, and their resource metrics. */
+  async read(path: string): Promise<unknown> {
+    await this.intercept('read');
+    const [, api, namespace, selector] = /^(.*)\/namespaces\/(.*)\/pods\?labelSelector=(.*)$/.exec(path) ?? [];
+    if (api === undefined) throw new StatusError(404, 'NotFound', 'the server could not find the requested resource');
+    const matches = compileLabelSelector(decodeURIComponent(selector!));
+    const pods = this.all('Pod').filter(({ metadata }) => metadata.namespace === namespace && matches(metadata.labels));
+    return { items: api === '/api/v1' ? pods : pods.flatMap((pod) => this.metricsOf(pod) ?? []) };
   }
 
   /** Unlike a real apply, it also removes the fields of other managers, except for the status. */

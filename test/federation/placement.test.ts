@@ -10,7 +10,9 @@ import { removeTroupe, runTroupe, startTroupe, type TroupeProcess } from '../har
 
 const [kubectl, [helm]] = [findKubectl(), findHelms()];
 const missing = kubectl.binary === undefined ? kubectl.why : helm ? undefined : 'Helm is not installed';
-const test = (missing ? (title: string) => ava.skip(`${title} (${missing})`, () => {}) : ava.serial) as typeof ava.serial;
+const test = (
+  missing ? (title: string) => ava.skip(`${title} (${missing})`, () => {}) : ava.serial
+) as typeof ava.serial;
 
 let hub: TroupeProcess;
 let eu: TroupeProcess;
@@ -34,6 +36,9 @@ const templateOf = (app: string, more = {}) => ({
   spec: { containers: [{ name: app, image: `${app}:1` }], ...more },
 });
 
+const finishing = (app: string) =>
+  templateOf(app, { restartPolicy: 'Never', containers: [{ name: app, image: `${app}:1`, command: ['true'] }] });
+
 const workload = (kind: string, name: string, spec = {}) => ({
   apiVersion: 'apps/v1',
   kind,
@@ -48,7 +53,11 @@ const placement = {
   spec: {
     rollout: { stagesBy: 'region' },
     overrides: [
-      { clusters: { matchLabels: { region: 'eu' } }, target: { kind: 'ConfigMap' }, patch: { data: { currency: 'EUR' } } },
+      {
+        clusters: { matchLabels: { region: 'eu' } },
+        target: { kind: 'ConfigMap' },
+        patch: { data: { currency: 'EUR' } },
+      },
     ],
   },
 };
@@ -70,12 +79,19 @@ const chartObjects = [
     apiVersion: 'batch/v1',
     kind: 'Job',
     metadata: { name: 'migrate', annotations: { 'helm.sh/hook': 'post-install' } },
-    spec: {
-      template: templateOf('migrate', {
-        restartPolicy: 'Never',
-        containers: [{ name: 'migrate', image: 'migrate:1', command: ['true'] }],
-      }),
-    },
+    spec: { template: finishing('migrate') },
+  },
+  {
+    apiVersion: 'batch/v1',
+    kind: 'CronJob',
+    metadata: { name: 'report' },
+    spec: { schedule: '0 0 1 1 *', suspend: true, jobTemplate: { spec: { template: finishing('report') } } },
+  },
+  {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'check', annotations: { 'helm.sh/hook': 'test' } },
+    spec: finishing('check').spec,
   },
 ];
 
@@ -92,7 +108,9 @@ function writeChart(): string {
 const images = (app: string) =>
   Promise.all(
     [eu, us].map(({ kubectl: k }) =>
-      k.ok(`get pods -n shop -l app=${app} --field-selector status.phase=Running -o jsonpath={..spec.containers[0].image}`),
+      k.ok(
+        `get pods -n shop -l app=${app} --field-selector status.phase=Running -o jsonpath={..spec.containers[0].image}`,
+      ),
     ),
   );
 const rolledOut = (what: string) => hub.kubectl.ok(`rollout status -n shop ${what} --timeout=60s`);
@@ -106,8 +124,24 @@ test('helm install --wait returns when an unchanged chart runs in the members', 
   t.deepEqual((await images('db')).sort(), ['', 'db:1 db:1']);
   for (const what of ['deployment/web', 'statefulset/db', 'daemonset/logs']) await rolledOut(what);
   await hub.kubectl.ok('wait -n shop --for condition=Ready placement/default --timeout=60s');
-  t.regex(await troupe(hub, 'explain-placement configmap/settings -n shop --cluster eu'), /currency: EUR/);
+  t.regex(await troupe(hub, 'explain-placement cm/settings -n shop --cluster eu'), /currency: EUR/);
   t.is(await eu.kubectl.ok('get secrets -n shop -o name'), '', "Helm's release record stays at the hub");
+});
+
+test('helm test, kubectl run and a Job from a CronJob each run in one member', async (t) => {
+  const shop = hub.kubectl.in('shop');
+  t.regex(await runHelm(helm!, shop, ['test', 'shop', `--timeout=${deadlineFor(60_000)}ms`]), /Phase: +Succeeded/);
+  await shop.ok('run debug --image debug:1 --annotations troupe.dev/cluster=us');
+  t.is(await us.kubectl.ok('get -n shop pod/debug -o name'), 'pod/debug');
+  t.regex(await shop.fails('run debug --image debug:1'), /already exists/);
+  t.regex(
+    await shop.fails('run other --image debug:1 --annotations troupe.dev/cluster=mars'),
+    /no member named "mars"/,
+  );
+  await shop.ok('create job now --from cronjob/report');
+  await shop.ok('wait --for condition=Complete job/now --timeout=60s');
+  const uid = await shop.ok('get job/now -o jsonpath={.metadata.uid}');
+  t.regex(await shop.ok(`get pods -l batch.kubernetes.io/controller-uid=${uid} -o name`), /^pod\/now-\w+$/);
 });
 
 test('a bad image halts at the first stage, and kubectl rollout undo recovers', async (t) => {
@@ -134,8 +168,28 @@ test("explain-placement shows each cluster's bid for divided replicas", async (t
   t.regex(explained, /CLUSTER +FIT +WON +REASON\n +\w\w +\d+ +\d *\n +\w\w +\d+ +\d/);
 });
 
+test("an autoscaler scales divided replicas at the hub, by the members' metrics", async (t) => {
+  const shop = hub.kubectl.in('shop');
+  const target = { type: 'AverageValue', averageValue: '1' };
+  const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
+  const spec = {
+    scaleTargetRef,
+    maxReplicas: 8,
+    metrics: [{ type: 'Resource', resource: { name: 'memory', target } }],
+  };
+  await shop.apply({ apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler', metadata: { name: 'web' }, spec });
+  await shop.ok('wait --for jsonpath={.status.availableReplicas}=8 deployment/web --timeout=90s');
+  for (const { kubectl: k } of [eu, us]) t.is(await k.ok('get hpa -n shop -o name'), '');
+});
+
 test('helm uninstall removes the chart from the members, although it deletes the Placement too', async (t) => {
   await runHelm(helm!, hub.kubectl.in('shop'), ['uninstall', 'shop']);
   for (const { kubectl: k } of [eu, us])
-    t.is(await until(() => k.ok('get deploy,sts,ds,svc,pdb -n shop -o name'), (names) => names === ''), '');
+    t.is(
+      await until(
+        () => k.ok('get deploy,sts,ds,svc,pdb -n shop -o name'),
+        (names) => names === '',
+      ),
+      '',
+    );
 });

@@ -6,8 +6,15 @@ import { declareSimulationTests } from './simulation-suite.js';
 declareSimulationTests(test, {
   kind: 'federation',
   first: 1,
-  count: sized({ short: scriptedCases.length + 6, long: 200 }),
+  count: sized({ short: scriptedCases.length + 2, long: 200 }),
   promise: 'delete nothing without a tombstone, sell no capacity twice, and run nothing twice without a fence',
-  expected: [...scriptedCases.map(([rule]) => rule), 'link cut', 'agent crash', 'hub crash', 'hub restored'],
+  expected: [
+    ...scriptedCases.map(([rule]) => rule),
+    'link cut',
+    'agent crash',
+    'hub crash',
+    'hub restored',
+    'member overruled',
+  ],
   timesMin: 1,
 });

@@ -10,7 +10,7 @@ import { milliOf } from '../../../schemas/meta/quantity.js';
 import { messageOf } from '../write-errors.js';
 import type { AdapterResponse } from './adapter-outcome.js';
 import type { BuiltInMetricsDependencies, MetricTarget } from './built-in/built-in-metrics.js';
-import { type QueryTarget, type MetricQuery, buildMetricQuery } from './metric-query.js';
+import { type QueryTarget, type MetricQuery, buildMetricQuery, resourceOfKind } from './metric-query.js';
 
 const USER = controllerUser('horizontal-pod-autoscaler');
 
@@ -38,7 +38,7 @@ export class MetricAdapters {
     const api = metric.external ? 'external' : 'custom';
     try {
       if (this.builtIn && !(await this.#adapterOf(api))) return await queryBuiltIn(this.builtIn, metric, target);
-      const resourceOf: QueryTarget['resourceOf'] = (apiVersion, kind) => this.#resourceOf(apiVersion, kind);
+      const resourceOf: QueryTarget['resourceOf'] = (apiVersion, kind) => resourceOfKind(this.kinds, apiVersion, kind);
       const question = buildMetricQuery(metric, { ...target, resourceOf });
       const { items = [] } = question ? await this.#request(question) : {};
       if (metric.object && items.length !== 1)
@@ -48,14 +48,6 @@ export class MetricAdapters {
     } catch (error) {
       return { reason: `unable to fetch metrics from ${api} metrics API: ${messageOf(error)}` };
     }
-  }
-
-  #resourceOf(apiVersion: string, kind: string): string {
-    const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
-    const definition = this.kinds.byGroupAndKind(group, kind);
-    if (definition) return group ? `${definition.plural}.${group}` : definition.plural;
-    const reason = `no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`;
-    throw new Error(`unable to map kind ${group ? `${kind}.${group}` : kind} to resource: ${reason}`);
   }
 
   async #request({ api, path, subject }: MetricQuery): Promise<MetricValueList> {

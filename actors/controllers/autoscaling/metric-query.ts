@@ -1,5 +1,6 @@
 /** Builds requests for the custom and external metrics APIs (https://github.com/kubernetes/metrics). Pure. */
 import type { IMetricIdentifier, IMetricSpec } from 'kubernetes-models/autoscaling/v2';
+import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { selectorText } from '../../../schemas/meta/label-selector.js';
 
 export interface MetricQuery {
@@ -18,6 +19,15 @@ export interface QueryTarget {
   readonly podSelector: string;
   /** Maps a kind to its resource name in URLs, such as `ingresses.networking.k8s.io`. Throws if it is unknown. */
   readonly resourceOf: (apiVersion: string, kind: string) => string;
+}
+
+/** Implements `resourceOf`. */
+export function resourceOfKind(kinds: KindCatalog, apiVersion: string, kind: string): string {
+  const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
+  const definition = kinds.byGroupAndKind(group, kind);
+  if (definition) return group ? `${definition.plural}.${group}` : definition.plural;
+  const reason = `no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`;
+  throw new Error(`unable to map kind ${group ? `${kind}.${group}` : kind} to resource: ${reason}`);
 }
 
 /** `segments` begins with the namespace. */

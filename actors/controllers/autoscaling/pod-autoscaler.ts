@@ -8,14 +8,18 @@ import {
   done,
   type Outcome,
 } from '../../../runtime/reconcile/controller.js';
+import type { MemberBids } from '../../../runtime/reconcile/member-bids.js';
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { UsageReader } from '../../../runtime/usage/usage-reader.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { StatusError } from '../../../schemas/errors.js';
+import type { Share } from '../../../schemas/federation/allocation.js';
+import { isFederated } from '../../../schemas/federation/federated-namespace.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
-import type { HorizontalPodAutoscaler, KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
+import type { HorizontalPodAutoscaler, KubeObject, Namespace, ObjectKey } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
+import { namespacesView } from '../namespaces/namespace-view.js';
 import { isRoutine, messageOf } from '../write-errors.js';
 import { withFailedRescale, withSuccessfulRescale, withUnchangedScale, withoutTarget } from './able-to-scale.js';
 import {
@@ -65,6 +69,11 @@ function permanentErrorMessage(error: unknown): string {
   return messageOf(error);
 }
 
+/** `shares` is set if a federation divides the replicas among its members. */
+type Target = ScaleTarget & { readonly shares: readonly Share[] | undefined };
+
+const loadDivided = () => import('./divided-metrics.js');
+
 /** In-memory state of an autoscaler. */
 interface AutoscalerState {
   readonly uid: string;
@@ -84,6 +93,7 @@ export class PodAutoscaler implements Controller {
   #startedMs = 0;
   #context!: ControllerContext;
   #autoscalers!: View<HorizontalPodAutoscaler>;
+  #namespaces: View<Namespace> | undefined;
   #usages!: RecentUsages;
   #warnings!: RepeatedWarnings;
   #pods: Promise<View<MeteredPod>> | undefined;
@@ -92,12 +102,15 @@ export class PodAutoscaler implements Controller {
     private readonly kinds: KindCatalog,
     private readonly reader: Pick<UsageReader, 'of'>,
     private readonly adapters: Pick<MetricAdapters, 'query'>,
+    /** Without it, federated namespaces are treated like any other. */
+    private readonly members?: Pick<MemberBids, 'measure'>,
   ) {}
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
     this.#usages = new RecentUsages(this.reader, context.clock);
     this.#warnings = new RepeatedWarnings(context.events, context.clock);
+    this.#namespaces = this.members && (await context.views.of(namespacesView));
     this.#autoscalers = await context.views.of(autoscalersView);
     context.watchChanges(this.#autoscalers, ({ key, before, after }) =>
       before && after && deepEqual(before.spec, after.spec) ? [] : [key],
@@ -118,12 +131,18 @@ export class PodAutoscaler implements Controller {
       this.#forget(key);
       return done;
     }
+    const isOfHub = await this.#isFederated(autoscaler.metadata.namespace!);
+    const shares = isOfHub ? await (await loadDivided()).readShares(autoscaler, this.kinds, client) : undefined;
+    if (isOfHub && !shares) {
+      this.#forget(key);
+      return again(this.#isNew(autoscaler) ? STARTUP_RETRY_MS : SYNC_PERIOD_MS);
+    }
     const target = await targetOf(autoscaler, this.kinds, client).catch(permanentErrorMessage);
     const current = typeof target === 'string' ? (autoscaler.status?.currentReplicas ?? 0) : target.replicas;
     const decision =
       typeof target === 'string'
         ? withoutTarget(current, target)
-        : await this.#applyDecision(key, autoscaler, target, client);
+        : await this.#applyDecision(key, autoscaler, { ...target, shares }, client);
     const isEarly = this.#context.clock.monotonic() - this.#startedMs < RECONNECT_MS;
     if (decision.isFailed && isEarly && this.#resuming.has(key)) return again(STARTUP_RETRY_MS);
     this.#resuming.delete(key);
@@ -131,6 +150,12 @@ export class PodAutoscaler implements Controller {
     await this.#writeStatus(key, autoscaler, current, decision, client);
     const pauseMs = decision.isFailed && this.#isNew(autoscaler) ? STARTUP_RETRY_MS : SYNC_PERIOD_MS;
     return again(alignToSecond(pauseMs, this.#context.clock.monotonic()));
+  }
+
+  /** The view of namespaces may be behind that of autoscalers. */
+  async #isFederated(namespace: string): Promise<boolean> {
+    if (!this.#namespaces?.get(namespace)) await this.#namespaces?.fresh();
+    return isFederated(this.#namespaces?.get(namespace)?.metadata);
   }
 
   #forget(key: ObjectKey): void {
@@ -143,9 +168,9 @@ export class PodAutoscaler implements Controller {
     return this.#context.clock.now() - parseTime(metadata.creationTimestamp) < STARTUP_PERIOD_MS;
   }
 
-  async #decide(key: ObjectKey, autoscaler: HorizontalPodAutoscaler, target: ScaleTarget): Promise<Decision> {
+  async #decide(key: ObjectKey, autoscaler: HorizontalPodAutoscaler, target: Target): Promise<Decision> {
     const { spec, metadata } = autoscaler;
-    const { replicas, present, selector } = target;
+    const { replicas, present, selector, shares } = target;
     const { namespace = '' } = metadata;
     const state = this.#stateOf(key, autoscaler, replicas);
     const simple = decideWithoutMetrics(spec!, replicas);
@@ -154,16 +179,20 @@ export class PodAutoscaler implements Controller {
       const message = "the HPA target's scale is missing a selector";
       return decideWithoutPods(replicas, 'InvalidSelector', message, ['SelectorRequired', 'selector is required']);
     }
-    const pods = this.#selectors.select(key, namespace, selector, await this.#podsView());
+    const metrics = spec!.metrics ?? [];
+    const divided =
+      shares &&
+      (await (await loadDivided()).measureDivided(this.members!, this.kinds, { namespace, selector, metrics, shares }));
+    if (divided?.warning) this.#warnings.record(autoscaler, 'FailedGetMemberMetrics', divided.warning);
+    const pods = divided?.pods ?? this.#selectors.select(key, namespace, selector, await this.#podsView());
     if (typeof pods === 'string') return decideWithoutPods(replicas, 'InvalidSelector', pods);
     const autoscalers = this.#selectors.autoscalersOf(pods);
     if (autoscalers.size > 1) {
       const message = `pods by selector ${selector} are controlled by multiple HPAs: [${[...autoscalers].sort().join(' ')}]`;
       return decideWithoutPods(replicas, 'AmbiguousSelector', message);
     }
-    const metrics = spec!.metrics ?? [];
     const isMeasured = metrics.some(({ resource, containerResource }) => resource ?? containerResource);
-    const usages = await this.#usages.of(isMeasured ? pods : []);
+    const usages = divided?.usages ?? (await this.#usages.of(isMeasured ? pods : []));
     const nowMs = this.#context.clock.now();
     const measured = { namespace, pods, usages, replicas, present, tolerance: toleranceOf(spec!), nowMs };
     const outcomes = await Promise.all(
@@ -173,7 +202,8 @@ export class PodAutoscaler implements Controller {
         return adapterOutcome(
           metric,
           measured,
-          await this.adapters.query(metric, { namespace, podSelector: selector, pods, views: this.#context.views }),
+          divided?.responses.get(metric) ??
+            (await this.adapters.query(metric, { namespace, podSelector: selector, pods, views: this.#context.views })),
         );
       }),
     );
@@ -207,7 +237,7 @@ export class PodAutoscaler implements Controller {
   async #applyDecision(
     key: ObjectKey,
     autoscaler: HorizontalPodAutoscaler,
-    target: ScaleTarget,
+    target: Target,
     client: ResourceClient,
   ): Promise<Decision> {
     const decision = await this.#decide(key, autoscaler, target);

@@ -1,13 +1,20 @@
 /** Sends an object other than a workload to all selected members. */
+import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
-import { type Allocation, allocationNameOf } from '../../../schemas/federation/allocation.js';
+import { allocationNameOf } from '../../../schemas/federation/allocation.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { keyOf } from '../../../schemas/meta/object.js';
 import { inBatches } from '../in-batches.js';
-import { apportion } from './allocation/division.js';
 import { AUTOSCALER_TYPE, type HubViews } from './hub-views.js';
-import { deliveryProblems, type ObjectResult, type ObjectState, renderFor, workWritesOf } from './object-plan.js';
-import { renderedOf, withSpec } from './objects/renderer.js';
+import {
+  deliveryProblems,
+  type ObjectResult,
+  type ObjectState,
+  renderFor,
+  retryNoteOf,
+  workWritesOf,
+} from './object-plan.js';
+import { idOf } from './objects/object-id.js';
 import type { Source } from './objects/sources.js';
 import type { WorkItem } from './objects/work-view.js';
 import type { Target } from './objects/work-writes.js';
@@ -19,7 +26,10 @@ export class DependencyReconciler {
   /** The last status written to each custom resource. It is not repaired, because an operator at the hub may own it. */
   readonly #customStatuses = new Map<string, unknown>();
 
-  constructor(private readonly views: HubViews) {}
+  constructor(
+    private readonly views: HubViews,
+    private readonly kinds: KindCatalog,
+  ) {}
 
   forget(id: string): void {
     this.#customStatuses.delete(id);
@@ -27,10 +37,11 @@ export class DependencyReconciler {
 
   async reconcile(state: ObjectState, client: ResourceClient): Promise<ObjectResult> {
     const { source, scope, works } = state;
-    const division = this.#divisionOf(source);
-    const targets = this.#targetsOf(state, division);
+    const scaling = this.#scalingOf(source);
+    const isSent = (name: string) => !scaling || (!scaling.isAtHub && (scaling.members.has(name) || works.has(name)));
+    const targets = this.#targetsOf(state, isSent);
     await inBatches(
-      workWritesOf(state, targets, (work) => this.#isKept(state, work, division)),
+      workWritesOf(state, targets, (work) => !scaling?.isAtHub && this.#isKept(state, work)),
       (write) => write(client),
     );
     const members = Array.from(targets.keys(), (name) => scope.members.get(name)!);
@@ -40,54 +51,40 @@ export class DependencyReconciler {
       return !work?.isApplied || work.revision !== targets.get(name)!.rendered?.revision;
     });
     const reported = active.flatMap((name) => works.get(name) ?? []);
-    const status = objectStatusOf(source, reported, behind.length === 0);
+    // An autoscaler reports a failure in a member that its target has left.
+    const counted = scaling?.members.size ? reported.filter(({ member }) => scaling.members.has(member)) : reported;
+    const status = objectStatusOf(source, counted, behind.length === 0);
     const problems = deliveryProblems(state, members);
     if (status && !(source.kind.custom && deepEqual(this.#customStatuses.get(source.id), status))) {
       problems.push(...(await writeStatus(client, source.kind, source.object, { ...source.object, status })));
       if (source.kind.custom) this.#customStatuses.set(source.id, status);
     }
     if (members.length > 0 && active.length === 0) return { problems, progress: 'no member is reachable' };
-    return { problems, progress: behind.length > 0 ? `waiting for ${listNames(behind)}` : undefined };
+    const progress = behind.length > 0 ? `waiting for ${listNames(behind)}${retryNoteOf(reported)}` : undefined;
+    return { problems, progress };
   }
 
-  /** The Allocation of an autoscaler's target, if its replicas are divided. */
-  #divisionOf({ type, key }: Source): Allocation | undefined {
+  /** For an autoscaler, whether it runs at the hub, and the members that leave its target's replicas to it. */
+  #scalingOf({ type, key }: Source): { readonly isAtHub: boolean; readonly members: ReadonlySet<string> } | undefined {
     const autoscaler = type === AUTOSCALER_TYPE ? this.views.get('autoscalers', key) : undefined;
-    if (!autoscaler) return undefined;
+    if (!autoscaler) return type === AUTOSCALER_TYPE ? { isAtHub: false, members: new Set() } : undefined;
     const { namespace, target } = autoscaler;
     const allocation = this.views.get('allocations', keyOf(namespace, allocationNameOf(target.kind, target.name)));
-    return allocation?.spec.mode === 'Divide' ? allocation : undefined;
+    const id = idOf(this.kinds.byGroupAndKind(target.group, target.kind)?.type ?? '', keyOf(namespace, target.name));
+    const owners = this.views.by('works', 'source', id).filter((work) => work.memberOwnsReplicas && !work.isTombstone);
+    return { isAtHub: allocation?.spec.mode === 'Divide', members: new Set(owners.map(({ member }) => member)) };
   }
 
-  #targetsOf({ source, scope, renderer }: ObjectState, division: Allocation | undefined): Map<string, Target> {
+  #targetsOf({ source, scope, renderer }: ObjectState, isSent: (member: string) => boolean): Map<string, Target> {
     const memberOwnsReplicas = this.views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
     const targets = new Map<string, Target>();
     for (const [name, member] of scope.members)
-      targets.set(name, { rendered: renderFor(renderer, member), memberOwnsReplicas });
-    return division ? this.#divideBounds(source, targets, division) : targets;
-  }
-
-  /** Each member with a share runs the autoscaler, with its part of the bounds. It goes on while the hub is down. */
-  #divideBounds({ key }: Source, targets: ReadonlyMap<string, Target>, { spec }: Allocation): Map<string, Target> {
-    const { min, max } = this.views.get('autoscalers', key)!;
-    const shares = new Map(spec.clusters.filter(({ replicas }) => replicas > 0).map((one) => [one.name, one.replicas]));
-    const [mins, maxes] = [apportion(min, shares), apportion(max, shares)];
-    const divided = new Map<string, Target>();
-    for (const [name, minReplicas] of mins) {
-      const { rendered } = targets.get(name) ?? {};
-      const bounds = { minReplicas, maxReplicas: Math.max(minReplicas, maxes.get(name)!) };
-      if (targets.has(name))
-        divided.set(name, {
-          rendered: rendered && renderedOf(withSpec(rendered.manifest, bounds)),
-          memberOwnsReplicas: false,
-        });
-    }
-    return divided;
+      if (isSent(name)) targets.set(name, { rendered: renderFor(renderer, member), memberOwnsReplicas });
+    return targets;
   }
 
   /** A member that is no longer selected keeps what its remaining workloads may need, and the data of its claims. */
-  #isKept({ source, scope }: ObjectState, { member, namespace }: WorkItem, division: Allocation | undefined): boolean {
-    if (division) return division.spec.clusters.some(({ name }) => name === member);
+  #isKept({ source, scope }: ObjectState, { member, namespace }: WorkItem): boolean {
     if (!source.namespace) return source.type === 'namespaces' && scope.members.size === 0;
     if (scope.members.size === 0 || source.type === 'persistentvolumeclaims') return true;
     return this.views.has('works', 'workloads', `${member}/${namespace}`);

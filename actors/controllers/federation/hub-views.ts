@@ -25,14 +25,12 @@ export interface Autoscaler {
   readonly key: ObjectKey;
   readonly namespace: string;
   readonly target: { readonly group: string; readonly kind: string; readonly name: string };
-  readonly min: number;
-  readonly max: number;
 }
 
 function autoscalerOf({ metadata, spec }: HorizontalPodAutoscaler, key: ObjectKey): Autoscaler {
   const { apiVersion = '', kind, name } = spec!.scaleTargetRef;
   const target = { group: apiVersion.includes('/') ? apiVersion.split('/')[0]! : '', kind, name };
-  return { key, namespace: metadata.namespace ?? '', target, min: spec!.minReplicas ?? 1, max: spec!.maxReplicas };
+  return { key, namespace: metadata.namespace ?? '', target };
 }
 
 const autoscalers: ViewSpec<Autoscaler> = {

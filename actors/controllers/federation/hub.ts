@@ -4,7 +4,7 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import { CLUSTER_PROFILE_TYPE, profileKeyOf } from '../../../schemas/federation/cluster-profile.js';
 import { isFederated } from '../../../schemas/federation/federated-namespace.js';
 import { PLACEMENT_TYPE } from '../../../schemas/federation/placement.js';
-import { workloadClassOf } from '../../../schemas/federation/propagated-types.js';
+import { workloadClassOfKind } from '../../../schemas/federation/propagated-types.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { keyOf, type ObjectKey } from '../../../schemas/meta/object.js';
@@ -59,7 +59,7 @@ export class Hub {
     const { pending } = this.#reporter;
     this.#triggers = new Triggers({ context, kinds, views, sources, timers, reports, sizes, pending });
     this.#workloads = new WorkloadReconciler({ views, auctions, timers, clock, storeGenerationOf });
-    this.#dependencies = new DependencyReconciler(views);
+    this.#dependencies = new DependencyReconciler(views, kinds);
   }
 
   /** Resolves when the views of all defined types are open. A reconcile without one could take it for empty. */
@@ -80,12 +80,14 @@ export class Hub {
     const { named, types } = await this.#views.open();
     for (const name of named) this.#triggers.follow(name);
     for (const type of types) this.#triggers.followObjects(type);
+    this.#triggers.noticeKinds();
     if (!named.includes('allocations')) return;
     for (const { metadata, spec } of this.#views.all('allocations')) {
       const id = idOf(spec.type, keyOf(metadata.namespace, metadata.ownerReferences?.[0]?.name ?? ''));
       const works = new Map(this.#views.by('works', 'source', id).map((work) => [work.member, work]));
       for (const share of spec.clusters)
-        if (!hasCreatedPods(spec.type, works.get(share.name), sizeOf(share))) this.#auctions.expect(id, share.name);
+        if (sizeOf(share) > 0 && !hasCreatedPods(spec.type, works.get(share.name), sizeOf(share)))
+          this.#auctions.expect(id, share.name);
     }
   }
 
@@ -102,7 +104,8 @@ export class Hub {
     const state: ObjectState = { source, scope, renderer: this.#rendererOf(source, scope), works, allWorks };
     this.#sizes.set(id, allWorks.length);
     try {
-      const result = await (workloadClassOf(type) ? this.#workloads : this.#dependencies).reconcile(state, client);
+      const reconciler = workloadClassOfKind(source.kind) ? this.#workloads : this.#dependencies;
+      const result = await reconciler.reconcile(state, client);
       this.#reporter.report(state, result);
       return (result.recheckMs ?? Infinity) < Infinity ? again(result.recheckMs!) : done;
     } catch (error) {

@@ -3,10 +3,12 @@ import type { ViewSpec } from '../../../runtime/views/view.js';
 import {
   CLUSTER_PROFILE_TYPE,
   type ClusterProfile,
+  conditionOf,
   isFenced,
   isHeld,
   isMember,
   isReachable,
+  SILENT_SINCE_RESTART,
 } from '../../../schemas/federation/cluster-profile.js';
 import { PERMITTED_CLUSTERS_ANNOTATION } from '../../../schemas/federation/federated-namespace.js';
 import type { Placement } from '../../../schemas/federation/placement.js';
@@ -25,6 +27,8 @@ export interface Member {
   readonly isActive: boolean;
   /** It is out of contact, and may still run its workloads. */
   readonly isSilent: boolean;
+  /** It has never connected, or it fell silent without a restart of the hub's store since its last report. */
+  readonly wasOffline?: boolean;
   readonly isFenced: boolean;
   readonly isHeld: boolean;
   /** The store generation of Works in which it last reported. */
@@ -37,6 +41,7 @@ function memberOf(profile: ClusterProfile): Member {
     labels: Object.setPrototypeOf({ ...profile.metadata.labels }, null), // `constructor` is a valid label.
     isActive: isReachable(profile) && !isHeld(profile) && !isFenced(profile),
     isSilent: !isReachable(profile) && !isFenced(profile),
+    wasOffline: !isReachable(profile) && conditionOf(profile, 'ControlPlaneHealthy')?.reason !== SILENT_SINCE_RESTART,
     isFenced: isFenced(profile),
     isHeld: isHeld(profile),
     storeGeneration: profile.status?.storeGeneration,

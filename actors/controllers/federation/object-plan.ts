@@ -5,7 +5,7 @@ import type { Rendered, Renderer } from './objects/renderer.js';
 import type { Source } from './objects/sources.js';
 import type { WorkItem } from './objects/work-view.js';
 import { removalWrite, type Target, targetWrite, type WorkWrite } from './objects/work-writes.js';
-import { problemOf, problemWithCause, UNREACHABLE } from './problems.js';
+import { problemOf, problemWithCause, quote, UNREACHABLE } from './problems.js';
 import type { Scope } from './scope.js';
 
 /** The inputs that all kinds of object share. */
@@ -74,6 +74,12 @@ export function deliveryProblems(
     ...problemWithCause('InvalidOverride', renderErrors, 'an override does not apply for'),
     ...problemWithCause('ApplyFailed', rejections, 'rejected by'),
   ];
+}
+
+/** Continues a description of progress with an error that a member retries. Most pass at once, so it is no problem. */
+export function retryNoteOf(works: readonly WorkItem[]): string {
+  const work = works.find(({ error }) => error);
+  return work ? `; ${work.member} is retrying after an error: ${quote(work.error)}` : '';
 }
 
 export const unreachableProblems = (members: readonly Member[], areSites = false): PlacementProblem[] =>

@@ -15,11 +15,12 @@ import {
   type ObjectResult,
   type ObjectState,
   renderFor,
+  retryNoteOf,
   unreachableProblems,
 } from './object-plan.js';
-import type { Source } from './objects/sources.js';
-import { replicasIn } from './objects/work-view.js';
+import { desiredOf, type Source } from './objects/sources.js';
 import { problemWithCause } from './problems.js';
+import { customWorkloadStatusOf } from './status/custom-workload-status.js';
 import { progressDeadlineMs } from './status/deployment-conditions.js';
 import { type Progress, progressOf } from './status/member-progress.js';
 import { combineCounts, describeRollout } from './status/replica-counts.js';
@@ -32,8 +33,6 @@ interface ReportContext {
   readonly memory: WorkloadMemory;
   readonly clock: Clock;
   readonly client: ResourceClient;
-  /** The replicas that were divided. */
-  readonly desired: number;
   readonly problems: readonly PlacementProblem[];
   readonly stage?: string | undefined;
 }
@@ -42,7 +41,7 @@ interface ReportContext {
 function progressByMember({ source, renderer, works }: ObjectState, assignment: Assignment): Map<string, Progress> {
   const { mode, shares, members } = assignment;
   const shareOf = (member: Member) =>
-    mode === 'Divide' ? (shares.get(member.name)?.replicas ?? 0) : replicasIn(renderFor(renderer, member)?.manifest);
+    mode === 'Divide' ? (shares.get(member.name)?.replicas ?? 0) : renderFor(renderer, member)?.replicas;
   const counted = members.filter((member) => member.isActive || (mode !== 'Duplicate' && shareOf(member) !== 0));
   return new Map(
     counted.map((member) => {
@@ -67,8 +66,9 @@ function reportOf(state: ObjectState, assignment: Assignment, context: ReportCon
   const progress = progressByMember(state, assignment);
   const counted = [...progress.values()];
   const ownerWork = mode === 'Whole' ? works.get(members[0]?.name ?? '') : undefined;
-  const unplaced = mode === 'Divide' ? Math.max(0, context.desired - totalOf(shares)) : 0;
-  const isPlaced = counted.length > 0 || (mode === 'Divide' && context.desired === 0);
+  const desired = desiredOf(source);
+  const unplaced = mode === 'Divide' ? Math.max(0, desired - totalOf(shares)) : 0;
+  const isPlaced = counted.length > 0 || (mode === 'Divide' && desired === 0);
   const isFinished = hasFinished(source, ownerWork);
   const timeouts = [...progress].flatMap(([name, { timeout }]) =>
     timeout === undefined ? [] : [[name, timeout] as const],
@@ -83,7 +83,7 @@ function reportOf(state: ObjectState, assignment: Assignment, context: ReportCon
     ...unreachableProblems(members, isInSites),
   ];
   return {
-    desired: source.object['spec'].replicas ?? 0,
+    desired,
     members: counted,
     unplaced,
     isDuplicated: mode !== 'Divide',
@@ -104,20 +104,25 @@ export async function reportWorkload(
   const { type, kind, object } = state.source;
   const { views, memory, client, stage } = context;
   const report = reportOf(state, assignment, context);
-  const status = workloadStatusOf(type, object, report);
+  const active = assignment.members.flatMap(({ name, isActive }) => (isActive && state.works.get(name)) || []);
+  const status = kind.custom
+    ? customWorkloadStatusOf(state.source, active, report)
+    : workloadStatusOf(type, object, report);
   const owned = type === 'deployments.apps' && views.by('replicaSets', 'owner', object.metadata.uid);
   const sets = owned ? new RevisionSets(object as Deployment, owned) : undefined;
-  const invalid = await writeStatus(client, kind, object, {
-    ...object,
-    metadata: sets?.metadata ?? object.metadata,
-    status,
-  });
+  const next = { ...object, metadata: sets?.metadata ?? object.metadata, status };
+  const invalid = status ? await writeStatus(client, kind, object, next) : [];
   if (sets) {
     await sets.write(client, combineCounts(report));
-    const deadlineMs = progressDeadlineMs(object as Deployment, status['conditions'] as DeploymentCondition[]);
+    const deadlineMs = progressDeadlineMs(
+      object as Deployment,
+      (status as { conditions: DeploymentCondition[] }).conditions,
+    );
     if (deadlineMs !== undefined) memory.recheckAfter(deadlineMs - report.nowMs + 1_000);
   }
   const described = type.endsWith('.batch') ? 'waiting for its member' : describeRollout(report);
-  const progress = report.isComplete ? undefined : `${stage === undefined ? '' : `stage ${stage}: `}${described}`;
+  const progress = report.isComplete
+    ? undefined
+    : `${stage === undefined ? '' : `stage ${stage}: `}${described}${retryNoteOf(active)}`;
   return { problems: [...report.problems, ...invalid], progress, recheckMs: memory.recheckMs };
 }

@@ -1,7 +1,7 @@
 /** Finds the Placements that apply to an object, and the members that they select. */
 import { targetsObject } from '../../../schemas/federation/apply-override.js';
 import { type Override, type Placement, resolveKind } from '../../../schemas/federation/placement.js';
-import { workloadClassOf } from '../../../schemas/federation/propagated-types.js';
+import { workloadClassOfKind } from '../../../schemas/federation/propagated-types.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { type LabelSelector, matchesSelector } from '../../../schemas/meta/label-selector.js';
 import type { HubViews } from './hub-views.js';
@@ -33,14 +33,14 @@ function matchingPlacements(source: Source, views: HubViews, kinds: readonly Kin
         spec.clusterResources!.some((one) => one.name === name && resolveKind(kinds, one)?.type === type),
       );
   const all = views.by('placements', 'namespace', namespace);
-  if (!workloadClassOf(type)) return all;
+  if (!workloadClassOfKind(kind)) return all;
   return all.filter(({ spec }) => !spec.workloads || matchesSelector(spec.workloads, object.metadata.labels));
 }
 
 /** An object other than a workload goes to the members of all Placements, so that no workload ever waits for it. */
 export function scopeOf(source: Source, views: HubViews, kinds: readonly KindDefinition[]): Scope {
   const placements = matchingPlacements(source, views, kinds).sort(byAge);
-  const overruled = workloadClassOf(source.type) ? placements.splice(1) : [];
+  const overruled = workloadClassOfKind(source.kind) ? placements.splice(1) : [];
   const names = placements.flatMap((placement) => [...views.selectedBy(placement)]);
   if (placements.length > 1) names.sort();
   const overrides = placements.flatMap(({ spec }) =>

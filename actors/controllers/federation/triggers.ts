@@ -5,6 +5,7 @@ import type { ViewChange } from '../../../runtime/views/view.js';
 import type { Allocation } from '../../../schemas/federation/allocation.js';
 import { isFederated } from '../../../schemas/federation/federated-namespace.js';
 import { type Placement, PLACEMENT_TYPE, resolveKind } from '../../../schemas/federation/placement.js';
+import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import {
   controllerOf,
@@ -18,7 +19,7 @@ import { batchingDelayMs } from '../batching-delay.js';
 import type { FailoverTimers } from './allocation/failover-timers.js';
 import { AUTOSCALER_TYPE, type HubViews, type ItemOf, type ViewName } from './hub-views.js';
 import { type Member, permittedClustersOf, selectionOf } from './members.js';
-import { idOf } from './objects/object-id.js';
+import { addressOf, idOf } from './objects/object-id.js';
 import type { Sources } from './objects/sources.js';
 import type { WorkItem } from './objects/work-view.js';
 import type { PlacementReports } from './status/placement-reports.js';
@@ -63,6 +64,8 @@ export class Triggers {
     },
   };
 
+  #kinds = new Map<string, KindDefinition>();
+
   constructor(private readonly deps: Dependencies) {}
 
   /** Treats the view's items as new, and follows their changes. */
@@ -74,16 +77,28 @@ export class Triggers {
   }
 
   followObjects(type: string): void {
-    const { context, views, kinds, sources } = this.deps;
-    const kind = kinds.byType(type)?.kind;
-    context.watch(views.objects.get(type)!, ({ namespace }, key) => {
-      sources.invalidate(idOf(type, key));
-      const isSent =
-        namespace || type === 'namespaces'
-          ? this.#isFederated(namespace ?? key)
-          : views.has('placements', 'resource', `${kind}/${key}`);
-      return isSent || views.has('works', 'source', idOf(type, key)) ? [idOf(type, key)] : [];
-    });
+    const { context, views } = this.deps;
+    context.watch(views.objects.get(type)!, ({ namespace }, key) => this.#objectChanged(type, namespace, key));
+  }
+
+  /** Call when CRDs may have changed, which can turn their objects into workloads. */
+  noticeKinds(): void {
+    const { context, views, kinds } = this.deps;
+    const before = this.#kinds;
+    this.#kinds = new Map(kinds.stored.map((kind) => [kind.type, kind]));
+    for (const [type, kind] of before)
+      for (const [key, { namespace }] of (this.#kinds.get(type) !== kind && views.objects.get(type)?.all()) || [])
+        for (const id of this.#objectChanged(type, namespace, key)) context.enqueue(id);
+  }
+
+  #objectChanged(type: string, namespace: string | undefined, key: ObjectKey): string[] {
+    const { views, kinds, sources } = this.deps;
+    sources.invalidate(idOf(type, key));
+    const isSent =
+      namespace || type === 'namespaces'
+        ? this.#isFederated(namespace ?? key)
+        : views.has('placements', 'resource', `${kinds.byType(type)?.kind}/${key}`);
+    return isSent || views.has('works', 'source', idOf(type, key)) ? [idOf(type, key)] : [];
   }
 
   enqueuePlacements(namespace: string): void {
@@ -158,9 +173,13 @@ export class Triggers {
   }
 
   #workChanged({ before, after }: Change<WorkItem>): void {
-    const { views, context } = this.deps;
+    const { views, context, kinds } = this.deps;
     const { id, member, namespace, isWorkload } = (after ?? before)!;
     this.#enqueueBatched(id);
+    if (Boolean(before?.memberOwnsReplicas) !== Boolean(after?.memberOwnsReplicas)) {
+      const { type, key } = addressOf(id);
+      this.#enqueueAutoscalers(kinds.byType(type)?.kind, key);
+    }
     if (after || !isWorkload || views.has('works', 'workloads', `${member}/${namespace}`)) return;
     for (const work of views.by('works', 'dependencies', `${member}/${namespace}`)) context.enqueue(work.id, BATCH_MS);
   }
@@ -169,6 +188,10 @@ export class Triggers {
     const { kind = '', name = '', apiVersion = '' } = metadata.ownerReferences?.[0] ?? {};
     const key = keyOf(metadata.namespace, name);
     this.#enqueue(this.deps.kinds.byGroupAndKind(apiVersion.split('/').at(-2) ?? '', kind)?.type, key);
+    this.#enqueueAutoscalers(kind, key);
+  }
+
+  #enqueueAutoscalers(kind: string | undefined, key: ObjectKey): void {
     for (const autoscaler of this.deps.views.by('autoscalers', 'target', `${kind}/${key}`))
       this.#enqueue(AUTOSCALER_TYPE, autoscaler.key);
   }

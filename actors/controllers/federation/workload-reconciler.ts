@@ -8,10 +8,12 @@ import { inBatches } from '../in-batches.js';
 import { allocationOf, commitAllocation, modeOf, startingShares } from './allocation/allocation-record.js';
 import { type Assignment, assignmentOf, awaitsReplacement } from './allocation/assignment.js';
 import type { Auctions } from './allocation/auctions.js';
+import { recordClaimHomes } from './allocation/claim-homes.js';
 import type { FailoverTimers } from './allocation/failover-timers.js';
 import { mayRun, placeWhole } from './allocation/place-whole.js';
 import { ReplicaDivision } from './allocation/replica-division.js';
-import { sizeOf, storedShares } from './allocation/shares.js';
+import { Reservations } from './allocation/reservations.js';
+import { storedShares } from './allocation/shares.js';
 import { WorkloadMemory } from './allocation/workload-memory.js';
 import type { Decision, WorkloadState } from './allocation/workload-state.js';
 import type { FederationPorts } from './federation-controller.js';
@@ -19,9 +21,9 @@ import type { HubViews } from './hub-views.js';
 import type { Member } from './members.js';
 import { type ObjectResult, type ObjectState, renderFor, workWritesOf } from './object-plan.js';
 import { Renderer } from './objects/renderer.js';
-import type { Source } from './objects/sources.js';
+import { desiredOf, type Source } from './objects/sources.js';
+import { deleteWork } from './objects/work-writes.js';
 import { reportWorkload } from './report-workload.js';
-import { hasCreatedPods } from './status/member-progress.js';
 import { rolloutStepOf, targetsOf } from './workload-targets.js';
 
 interface Dependencies extends Pick<FederationPorts, 'storeGenerationOf'> {
@@ -34,8 +36,11 @@ interface Dependencies extends Pick<FederationPorts, 'storeGenerationOf'> {
 export class WorkloadReconciler {
   readonly #memories = new Map<string, WorkloadMemory>();
   readonly #approved = new WeakMap<object, Renderer>();
+  readonly #reservations: Reservations;
 
-  constructor(private readonly deps: Dependencies) {}
+  constructor(private readonly deps: Dependencies) {
+    this.#reservations = new Reservations(deps.auctions, deps.views);
+  }
 
   forget(id: string): void {
     this.#memories.delete(id);
@@ -43,21 +48,24 @@ export class WorkloadReconciler {
   }
 
   async reconcile(state: ObjectState, client: ResourceClient): Promise<ObjectResult> {
-    const { views, auctions, timers, clock } = this.deps;
+    const [{ views, auctions, timers, clock }, reservations] = [this.deps, this.#reservations];
     const { source, scope, works, renderer } = state;
+    const withheld = [...works.values()].filter(({ isWithheld }) => isWithheld);
+    if (withheld.length > 0) {
+      await inBatches(withheld, (work) => deleteWork(work)(client));
+      return { problems: [], progress: 'looking for its member after a restore of the hub' };
+    }
     const memory = this.#memories.get(source.id) ?? new WorkloadMemory(clock);
     this.#memories.set(source.id, memory);
     memory.recheckMs = Infinity;
     const [allocation, [placement]] = [allocationOf(views, source), scope.placements];
     const mode = placement ? modeOf(source, placement) : (allocation?.spec.mode ?? 'Duplicate');
     const shares = startingShares(allocation, mode, works);
-    auctions.settle(
-      source.id,
-      (name) => !shares.has(name) || hasCreatedPods(source.type, works.get(name), sizeOf(shares.get(name))),
-    );
-    const report = { views, memory, clock, client, desired: this.#desiredOf(source) };
+    reservations.settle(state, shares);
+    const report = { views, memory, clock, client };
     // Without a Placement, the members keep what they have.
     if (!placement) {
+      reservations.hold(state, shares, new Map());
       await inBatches(
         workWritesOf(state, new Map(), () => true),
         (write) => write(client),
@@ -84,7 +92,11 @@ export class WorkloadReconciler {
       memory,
       manifestFor,
     };
-    const decision = await this.#decide(workload, mode, allocation, report.desired);
+    const decision = await this.#decide(workload, mode, allocation);
+    const [owner] = mode === 'Whole' ? decision.shares.keys() : [];
+    const hasMoved = owner !== undefined && decision.shares !== shares;
+    // At once, while the claims' records are still those that the decision has seen.
+    if (owner) await recordClaimHomes(client, workload, owner, hasMoved);
     const assignment = assignmentOf(workload, mode, decision);
     const recorded = allocation?.spec.failures ?? [];
     const step = approved && rolloutStepOf(state, assignment, { approved, policy, recorded });
@@ -94,27 +106,21 @@ export class WorkloadReconciler {
       placement: placement.metadata.name,
       mode,
       clusters: storedShares(decision.shares),
-      storeGeneration:
-        decision.shares === shares || mode !== 'Whole'
-          ? generationOf(source, allocation)
-          : await this.deps.storeGenerationOf(source.type),
+      storeGeneration: hasMoved ? await this.deps.storeGenerationOf(source.type) : generationOf(source, allocation),
       ...(approved && { approved: (step?.isApproved ? renderer : approved).version }),
       ...(step?.failures.length && { failures: step.failures }),
     };
     await commitAllocation(client, views, source, spec, decision.auction);
     const targets = targetsOf(state, assignment, step && { approved: approved!, step });
     if (mode === 'Whole') for (const name of targets.keys()) if (!mayRun(workload, name)) targets.delete(name);
+    reservations.hold(state, decision.shares, targets);
     const isKept = awaitsReplacement(workload, assignment);
-    await inBatches(workWritesOf(state, targets, () => isKept), (write) => write(client));
+    await inBatches(
+      workWritesOf(state, targets, () => isKept),
+      (write) => write(client),
+    );
     const problems = [...(step?.problems ?? []), ...decision.problems];
     return reportWorkload(state, assignment, { ...report, problems, stage: step?.stage });
-  }
-
-  /** The replicas to divide. With an autoscaler, they are only where each member's starts from. */
-  #desiredOf({ kind, key, object }: Source): number {
-    const [autoscaler] = this.deps.views.by('autoscalers', 'target', `${kind.kind}/${key}`);
-    const replicas: number = object['spec'].replicas ?? 0;
-    return autoscaler && replicas > 0 ? Math.min(autoscaler.max, Math.max(autoscaler.min, replicas)) : replicas;
   }
 
   /** The first version is approved at once, because no member has an earlier one to keep. */
@@ -126,15 +132,10 @@ export class WorkloadReconciler {
     return approved;
   }
 
-  async #decide(
-    state: WorkloadState,
-    mode: Assignment['mode'],
-    allocation: Allocation | undefined,
-    desired: number,
-  ): Promise<Decision> {
+  async #decide(state: WorkloadState, mode: Assignment['mode'], allocation: Allocation | undefined): Promise<Decision> {
     const { source, shares, selected } = state;
     if (mode === 'Duplicate' || selected.size === 0) return { shares, problems: [] };
-    if (mode === 'Divide') return new ReplicaDivision(state, desired).decide();
+    if (mode === 'Divide') return new ReplicaDivision(state, desiredOf(source)).decide();
     const { storeGenerationOf } = this.deps;
     const isFromEarlierGeneration = generationOf(source, allocation) < (await storeGenerationOf(source.type));
     return placeWhole(state, { isFromEarlierGeneration, worksGeneration: await storeGenerationOf(WORK_TYPE) });

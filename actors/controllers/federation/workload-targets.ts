@@ -6,7 +6,6 @@ import { sizeOf } from './allocation/shares.js';
 import type { Member } from './members.js';
 import { type ObjectState, renderFor } from './object-plan.js';
 import type { Renderer } from './objects/renderer.js';
-import { replicasIn } from './objects/work-view.js';
 import type { Target } from './objects/work-writes.js';
 import { quote } from './problems.js';
 import { type Candidate, nextRolloutStep, type RolloutStep } from './rollout-stages.js';
@@ -55,10 +54,11 @@ export function targetsOf(
   return new Map(
     members.map((member) => {
       const share = shares.get(member.name);
-      const replicas = mode === 'Divide' ? sizeOf(share) : replicasIn(renderFor(renderer, member)?.manifest);
+      const replicas = mode === 'Divide' ? sizeOf(share) : renderFor(renderer, member)?.replicas;
       // A member that is no longer selected receives no new version while its replicas move.
       const rendered = scope.members.has(member.name) ? versionFor(member) : undefined;
-      return [member.name, { rendered, replicas, memberOwnsReplicas: isAutoscaled && replicas !== 0 }];
+      const memberOwnsReplicas = isAutoscaled && replicas !== 0;
+      return [member.name, { rendered, replicas, memberOwnsReplicas, isSingleton: mode === 'Whole' }];
     }),
   );
 }

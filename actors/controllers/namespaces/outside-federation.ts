@@ -27,10 +27,14 @@ export class OutsideFederation implements Controller {
   #views!: Views;
   #originals: View<true> | undefined;
 
-  /** `copiedType` is the type of the controller's keys, if sites get copies of it. */
+  /**
+   * `copiedType` is the type of the controller's keys, if sites get copies of it. A controller that `handlesMembers`
+   * decides for itself what to do in a federated namespace.
+   */
   constructor(
     private readonly controller: Controller,
     private readonly copiedType?: string,
+    private readonly handlesMembers = false,
   ) {
     this.name = controller.name;
     this.component = controller.component;
@@ -53,7 +57,7 @@ export class OutsideFederation implements Controller {
     if (slash < 0) return this.controller.reconcile(key, client);
     const name = key.slice(0, slash);
     const run = () => {
-      if (isFederated(this.#namespaces.get(name)?.metadata)) return Promise.resolve(done);
+      if (!this.handlesMembers && isFederated(this.#namespaces.get(name)?.metadata)) return Promise.resolve(done);
       return this.copiedType && isForSites(this.#namespaces.get(name)?.metadata)
         ? this.#reconcileUnlessCopied(this.copiedType, key, client)
         : this.controller.reconcile(key, client);

@@ -105,7 +105,10 @@ export class MemberLink implements MemberUpProtocol {
     // While this host is cut off, the silence says nothing about the member.
     if (!this.self.bus.isConnected()) return this.#expectHeartbeat(MEMBER_SILENCE_MS);
     const timer = this.#silence;
-    await this.#updateStatus((status, now) => (timer === this.#silence ? silentStatus(status, now) : status));
+    const { storeGeneration } = (await this.objects.load().catch(() => undefined)) ?? {};
+    await this.#updateStatus((status, now) =>
+      timer === this.#silence ? silentStatus(status, storeGeneration, now) : status,
+    );
     // Checked again, because the write may have failed or been lost, and the member may be created again.
     if (timer === this.#silence && this.objects.profile(this.self.name)) this.#expectHeartbeat(2 * MEMBER_HEARTBEAT_MS);
   }

@@ -1,7 +1,7 @@
 /** Computes a ClusterProfile's status from its agent's heartbeats. It changes only on transitions. Pure. */
-import type { ClusterProfileStatus } from '../../../schemas/federation/cluster-profile.js';
+import { type ClusterProfileStatus, SILENT_SINCE_RESTART } from '../../../schemas/federation/cluster-profile.js';
 import { type HubMark, MEMBER_SILENCE_MS, type MemberHeartbeat } from '../../../schemas/messages/member-link.js';
-import { setCondition } from '../../../schemas/meta/conditions.js';
+import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
 import type { Condition } from '../../../schemas/meta/object.js';
 
 const HEALTHY = 'ControlPlaneHealthy';
@@ -20,9 +20,19 @@ const withCondition = (status: ClusterProfileStatus, next: Condition, now: strin
   conditions: setCondition(status.conditions, next, now),
 });
 
-export function silentStatus(status: ClusterProfileStatus, now: string): ClusterProfileStatus {
+export function silentStatus(
+  status: ClusterProfileStatus,
+  storeGeneration: number | undefined,
+  now: string,
+): ClusterProfileStatus {
+  if (conditionOf(status.conditions, HEALTHY)?.status === 'Unknown') return status;
+  const isKnown = (status.storeGeneration ?? storeGeneration) === storeGeneration;
   const message = `The agent has sent no heartbeat for ${MEMBER_SILENCE_MS / 1_000} s.`;
-  return withCondition(status, condition(HEALTHY, 'Unknown', 'AgentSilent', message), now);
+  return withCondition(
+    status,
+    condition(HEALTHY, 'Unknown', isKnown ? 'AgentSilent' : SILENT_SINCE_RESTART, message),
+    now,
+  );
 }
 
 /** `storeGeneration` is the hub's. A member becomes healthy only when it has reported its Works for that generation. */

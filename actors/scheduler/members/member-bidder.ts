@@ -1,6 +1,6 @@
 /**
  * Bids for a whole cluster in its hub's auctions. A bid reserves capacity until its pods are bound, so that no other
- * auction sells it. Reservations are kept in memory: after a restart, the hub's calls name those that are missing.
+ * auction sells it. Reservations are kept in memory: after a restart, the hub's calls restore those that are missing.
  */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Random } from '../../../runtime/process/random.js';
@@ -13,7 +13,7 @@ import {
 import { defaultPod } from '../../../schemas/kinds/pod/pod-defaults.js';
 import { cloneJson } from '../../../schemas/meta/clone.js';
 import { type LabelSelector, matchesSelector } from '../../../schemas/meta/label-selector.js';
-import type { Pod } from '../../../schemas/meta/object.js';
+import type { Pod, PodTemplateSpec } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import { podRequestOf } from '../facts/pod-request.js';
 import { MemberCapacity, type MemberState } from './member-capacity.js';
@@ -45,10 +45,12 @@ export class MemberBidder {
   /** Synchronous, so that no two bids count the same capacity. The caller adds `exists` and makes the dry run. */
   bid(call: CallForClusterBids, state: MemberState): ClusterBid {
     const { auction, workload, selector, current, count, countMin = 1 } = call;
-    const refusal = this.#renew(call);
-    if (refusal) return { fits: 0, reason: refusal };
+    const lost = this.#renew(call);
+    if (lost.length > 0) return { fits: 0, reason: 'waiting for the pods of an earlier award', lost };
+    if (this.#reservations.size >= RESERVATIONS_MAX) return { fits: 0, reason: 'too many reservations' };
     const expiresAtMs = this.clock.monotonic() + RESERVATION_TTL_MS;
-    const own = { auction, pod: podOf(call), selector, current, total: current, isFilled: false, expiresAtMs };
+    const pod = podOf(call.manifest.metadata.namespace, call.template);
+    const own = { auction, pod, selector, current, total: current, isFilled: false, expiresAtMs };
     this.#reservations.set(workload, own);
     const { fits, reason } = this.#remaining(state).capacityFor(own.pod, Math.max(count, FITS_COUNTED));
     own.total += fits < countMin ? 0 : Math.min(fits, count);
@@ -63,20 +65,20 @@ export class MemberBidder {
     reservation.total = Math.min(reservation.total, reservation.current + won);
   }
 
-  /** Returns why the member cannot bid. */
-  #renew({ outstanding }: CallForClusterBids): string | undefined {
+  /** Returns the outstanding workloads that have no reservation. */
+  #renew({ outstanding, restored = [] }: CallForClusterBids): string[] {
     const nowMs = this.clock.monotonic();
+    // The pods that filled a reservation may have been those of an earlier spec, which the member has yet to remove.
+    const renewed = { expiresAtMs: nowMs + RESERVATION_TTL_MS, isFilled: false };
     for (const [workload, { expiresAtMs }] of this.#reservations)
       if (expiresAtMs <= nowMs) this.#reservations.delete(workload);
-    let lost: string | undefined;
-    for (const workload of outstanding) {
-      const reservation = this.#reservations.get(workload);
-      // The pods that filled it may have been those of an earlier spec, which the member has yet to remove.
-      if (reservation) Object.assign(reservation, { expiresAtMs: nowMs + RESERVATION_TTL_MS, isFilled: false });
-      else lost = workload;
+    for (const { workload, namespace, template, selector, total } of restored) {
+      if (this.#reservations.has(workload) || this.#reservations.size >= RESERVATIONS_MAX) continue;
+      const pod = podOf(namespace, template);
+      this.#reservations.set(workload, { auction: '', pod, selector, current: total, total, ...renewed });
     }
-    if (lost) return 'waiting for the pods of an earlier award';
-    return this.#reservations.size < RESERVATIONS_MAX ? undefined : 'too many reservations';
+    for (const workload of outstanding) Object.assign(this.#reservations.get(workload) ?? {}, renewed);
+    return outstanding.filter((workload) => !this.#reservations.has(workload));
   }
 
   /** The capacity that neither reservations nor other pending pods will take. */
@@ -102,9 +104,10 @@ export class MemberBidder {
   }
 }
 
-function podOf({ manifest: { metadata }, template }: CallForClusterBids): Pod {
-  const { name, namespace } = metadata;
-  const pod = cloneJson({ metadata: { ...template.metadata, name, namespace, uid: '' }, spec: template.spec }) as Pod;
+/** Throws if the template is malformed, so that it is never stored and cannot spoil other bids. */
+function podOf(namespace: string | undefined, { metadata, spec }: PodTemplateSpec): Pod {
+  const pod = cloneJson({ metadata: { ...metadata, name: 'reserved', namespace, uid: '' }, spec }) as Pod;
   defaultPod(pod as Parameters<typeof defaultPod>[0]);
+  podRequestOf(pod);
   return pod;
 }

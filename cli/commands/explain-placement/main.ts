@@ -5,8 +5,9 @@
 import type { PlacementExplanation } from '../../../schemas/messages/placement.js';
 import type { DaemonSet, KubeObject, Node, Pod } from '../../../schemas/meta/object.js';
 import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import { ResourceTypes } from '../../../client/resource-types.js';
 import { yamlText } from '../../../schemas/openapi/yaml-text.js';
-import { readClusterPlacement, readMemberManifest, workloadOf } from './cluster-placement.js';
+import { readClusterPlacement, readMemberManifest } from './cluster-placement.js';
 import { clusterLines } from './cluster-view.js';
 import { daemonPlacement } from './daemon-placement.js';
 import { daemonLines } from './daemon-view.js';
@@ -35,15 +36,17 @@ export async function explainPlacement(what: string, options: ExplainOptions): P
 
 const PODS = ['pod', 'pods', 'po'];
 
-/** Parses `web`, `pod/web` or `deployment/web`. With `isAnyKind`, the kind need not be a workload's. */
-function targetOf(text: string, isAnyKind: boolean): { readonly type: string; readonly name: string } {
+/** Parses `web`, `pod/web` or `deployment/web`. */
+function targetOf(text: string, needsKind: boolean): { readonly type: string; readonly name: string } {
   const [type = '', name, ...more] = text.split('/');
-  if (name === undefined && isAnyKind) throw new Error('--cluster needs KIND/NAME, such as configmap/settings');
+  if (name === undefined && needsKind) throw new Error('--cluster needs KIND/NAME, such as configmap/settings');
   if (name === undefined) return { type: 'pod', name: text };
   const isSingle = name !== '' && more.length === 0;
   if (isSingle && PODS.includes(type)) return { type: 'pod', name };
-  if (isSingle && (isAnyKind || workloadOf(type))) return { type, name };
-  throw new Error(`${JSON.stringify(text)} is not a pod name: use NAME, daemonset/NAME or deployment/NAME, and -n for the namespace`);
+  if (isSingle && type !== '') return { type, name };
+  throw new Error(
+    `${JSON.stringify(text)} is not a pod name: use NAME, daemonset/NAME or deployment/NAME, and -n for the namespace`,
+  );
 }
 
 async function explain(
@@ -52,15 +55,18 @@ async function explain(
   cluster: string | undefined,
 ): Promise<ExplainResult> {
   const { type, name, namespace } = target;
+  if (type === 'pod' && cluster === undefined) return explainPod(client, name, namespace);
+  const object = { type: (await ResourceTypes.of(client)).named(type), name, namespace };
   if (cluster !== undefined) {
-    const explained = await readMemberManifest(client, cluster, target);
+    const explained = await readMemberManifest(client, cluster, object);
     return { explained, lines: [yamlText(explained).trimEnd()] };
   }
-  if (type === 'pod') return explainPod(client, name, namespace);
-  const explained = await readClusterPlacement(client, type, name, namespace);
+  const explained = await readClusterPlacement(client, object);
   if (explained) return { explained, lines: clusterLines(explained) };
-  if (workloadOf(type)?.[0] === 'daemonset') return explainDaemonSet(client, name, namespace);
-  throw new Error(`no Placement applies to ${type}/${name}; to explain a choice of node, name one of its pods`);
+  if (object.type.kind === 'DaemonSet') return explainDaemonSet(client, name, namespace);
+  throw new Error(
+    `no auction among clusters has placed ${type}/${name}: name a pod, or use --cluster to see what a member receives`,
+  );
 }
 
 interface ExplainResult {

@@ -31,6 +31,7 @@ const binding = (metadata: Manifest['metadata'], role: string, subjects: readonl
 export function clusterObjects(clusterRole: string | false): Manifest[] {
   const rules = [
     { apiGroups: [''], resources: ['nodes', 'pods', 'resourcequotas'], verbs: ['get', 'list', 'watch'] },
+    { apiGroups: ['metrics.k8s.io', 'custom.metrics.k8s.io'], resources: ['*'], verbs: ['get', 'list'] },
     { apiGroups: [''], resources: ['users', 'groups'], verbs: ['impersonate'] },
   ];
   return [

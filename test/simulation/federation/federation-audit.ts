@@ -1,10 +1,18 @@
-/** The invariants of a federation, checked at each commit of the hub and each change in a member. */
+/**
+ * The invariants of a federation, checked at each commit of the hub and each change in a member. They are judged by the
+ * stored objects and the members' pods alone, never by the state or the functions of the controller or the agent.
+ */
 import { CLUSTER_PROFILE_TYPE, memberOfNamespace } from '../../../schemas/federation/cluster-profile.js';
-import { type Work, WORK_TYPE } from '../../../schemas/federation/work.js';
+import { type Manifest, type Work, WORK_TYPE } from '../../../schemas/federation/work.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { BAD_IMAGE, imageOf, isRunning } from './member-workloads.js';
 import type { SimHub } from './sim-hub.js';
 import type { SimMember } from './sim-member.js';
+
+/** An annotation that differs for each object that a user creates, so that one deletion excuses no later one. */
+export const INCARNATION = 'simulation/incarnation';
+
+const idOf = ({ kind, metadata }: Manifest) => `${kind}/${metadata.name}#${metadata.annotations?.[INCARNATION]}`;
 
 /** The rule of `kubectl rollout status`. */
 export function isRolledOut({ metadata, spec, status = {} }: KubeObject): boolean {
@@ -15,71 +23,71 @@ export function isRolledOut({ metadata, spec, status = {} }: KubeObject): boolea
 }
 
 export class FederationAudit {
-  /** An operator has let a restored hub overrule a member, which is as much their decision as a fence. */
+  /**
+   * An operator has let a restored hub overrule a member. What the hub has never known then takes capacity, and an old
+   * tombstone or Work applies to a later object of the same name. Nothing may run twice even then.
+   */
   isOverruled = false;
-  /** The members that an operator has ever deselected, or whose share may shrink to nothing under an autoscaler. */
+  /** The members that an operator has ever deselected, and the kinds that a change of the Placement recalls. */
   readonly mayLoseObjects = new Set<string>();
-  /** How often each Job has been started, by name. */
-  readonly jobStarts = new Map<string, number>();
   readonly #members: SimMember[] = [];
   readonly #fenced = new Set<string>();
-  /** As `Kind/name`. */
   readonly #deletedAtHub = new Set<string>();
-  /** As `member/Kind/name`. */
+  /** As `member/id`. */
   readonly #tombstones = new Set<string>();
+  /** The member in which each Job was last started. */
+  readonly #jobs = new Map<string, string>();
 
   constructor(private readonly hub: SimHub) {
     hub.onCommit.push((type, object, before) => {
-      if (before && (!object || object.metadata.deletionTimestamp))
-        this.#deletedAtHub.add(`${before.kind}/${before.metadata.name}`);
+      if (before && (!object || object.metadata.deletionTimestamp)) this.#deletedAtHub.add(idOf(before));
       if (!object) return;
       if (type === WORK_TYPE) this.#checkWork(object as Work);
       if (type === 'pods') this.#broken('the hub runs nothing of a federated namespace', object.metadata.name);
       if (type === CLUSTER_PROFILE_TYPE && object.metadata.annotations?.['troupe.dev/fenced'])
         this.#fenced.add(object.metadata.name);
-      if (
-        type === 'deployments.apps' &&
-        imageOf(object) === BAD_IMAGE &&
-        object['spec'].replicas > 0 &&
-        isRolledOut(object)
-      )
+      const isBroken = type === 'deployments.apps' && imageOf(object) === BAD_IMAGE && object['spec'].replicas > 0;
+      if (isBroken && isRolledOut(object))
         this.#broken('a broken image is never reported as rolled out', JSON.stringify(object['status']));
     });
   }
 
   follow(member: SimMember): void {
     this.#members.push(member);
-    member.onDelete = (kind, name) => {
-      const id = `${member.name}/${kind}/${name}`;
-      if (!this.#tombstones.has(id)) this.#broken('nothing is deleted without a tombstone', id);
+    member.onDelete = (object) => {
+      const id = `${member.name}/${idOf(object)}`;
+      const isSameName = (other: string) => other.split('#')[0] === id.split('#')[0];
+      if (!this.#tombstones.has(id) && !(this.isOverruled && [...this.#tombstones].some(isSameName)))
+        this.#broken('nothing is deleted without a tombstone', id);
     };
     member.workloads.onUnschedulable = ({ metadata }) => {
       if (!this.isOverruled) this.#broken('no capacity is sold twice', `${metadata.name} in ${member.name}`);
     };
     member.onChange.push((object, before) => {
-      if (object?.kind === 'Job' && !before)
-        this.jobStarts.set(object.metadata.name, (this.jobStarts.get(object.metadata.name) ?? 0) + 1);
+      if (object?.kind === 'Job' && !before) this.#checkJob(member, object);
       if (object?.kind === 'Pod' && isRunning(object)) this.#checkPod(member, object);
     });
   }
 
   #checkWork({ metadata, spec }: Work): void {
     if (spec.tombstone !== 'Delete') return;
-    const [
-      member,
-      {
-        kind,
-        metadata: { name },
-      },
-    ] = [memberOfNamespace(metadata.namespace)!, spec.workload.manifests[0]!];
-    this.#tombstones.add(`${member}/${kind}/${name}`);
-    if (!this.#deletedAtHub.has(`${kind}/${name}`) && !this.mayLoseObjects.has(member) && !this.#fenced.has(member))
-      this.#broken("a tombstone follows only from a user's decision", `${kind} ${name} in ${member}`);
+    const [member, manifest] = [memberOfNamespace(metadata.namespace)!, spec.workload.manifests[0]!];
+    this.#tombstones.add(`${member}/${idOf(manifest)}`);
+    const mayLose = this.mayLoseObjects.has(member) || this.mayLoseObjects.has(manifest.kind);
+    if (!this.#deletedAtHub.has(idOf(manifest)) && !mayLose && !this.#fenced.has(member))
+      this.#broken("a tombstone follows only from a user's decision", `${idOf(manifest)} in ${member}`);
+  }
+
+  #checkJob({ name }: SimMember, job: KubeObject): void {
+    const earlier = this.#jobs.get(idOf(job));
+    if (earlier && !this.isOverruled && !this.#fenced.has(earlier) && !this.#fenced.has(name))
+      this.#broken('no Job starts again without a fence', `${idOf(job)} in ${earlier}, then in ${name}`);
+    if (!earlier || !this.#fenced.has(name)) this.#jobs.set(idOf(job), name);
   }
 
   #checkPod(member: SimMember, { metadata }: KubeObject): void {
     const { kind, name } = metadata.ownerReferences![0]!;
-    if (kind === 'Deployment' || this.isOverruled || this.#fenced.has(member.name)) return;
+    if ((kind !== 'Job' && kind !== 'StatefulSet') || this.#fenced.has(member.name)) return;
     const other = this.#members.find((one) => one !== member && !this.#fenced.has(one.name) && one.running(name) > 0);
     if (other)
       this.#broken(

@@ -4,6 +4,7 @@ import {
   CLUSTER_PROFILE_TYPE,
   type ClusterProfile,
   FEDERATION_NAMESPACE,
+  isHeld,
   isReachable,
   MULTICLUSTER_VERSION,
   profileKeyOf,
@@ -17,8 +18,8 @@ import { requestOf } from '../api-client.js';
 import { responseObject } from '../response-object.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
-import { FederationAudit, isRolledOut } from './federation-audit.js';
-import { SimHub } from './sim-hub.js';
+import { FederationAudit, INCARNATION, isRolledOut } from './federation-audit.js';
+import { type HubBackup, SimHub } from './sim-hub.js';
 import { NAMESPACE, SimMember } from './sim-member.js';
 
 const PROFILES = `/apis/${MULTICLUSTER_VERSION}/namespaces/${FEDERATION_NAMESPACE}/clusterprofiles`;
@@ -33,6 +34,7 @@ const KINDS = {
   Service: ['v1', 'services'],
   PersistentVolumeClaim: ['v1', 'persistentvolumeclaims'],
   HorizontalPodAutoscaler: ['autoscaling/v2', 'horizontalpodautoscalers.autoscaling'],
+  Pool: ['example.com/v1', 'pools.example.com'],
   Placement: ['troupe.dev/v1', 'placements.troupe.dev'],
 } as const;
 
@@ -51,6 +53,7 @@ export class FederationStory {
   readonly random: SeededRandom;
   readonly members: SimMember[] = [];
   readonly faults = new Map<string, number>();
+  #created = 0;
 
   constructor(readonly world: World) {
     this.hub = new SimHub(world);
@@ -118,7 +121,7 @@ export class FederationStory {
     return this.request('POST', pathOf(kind), {
       apiVersion: KINDS[kind][0],
       kind,
-      metadata: { name, labels: { app: name } },
+      metadata: { name, labels: { app: name }, annotations: { [INCARNATION]: String(++this.#created) } },
       ...content,
     });
   }
@@ -135,12 +138,21 @@ export class FederationStory {
     return this.create('Placement', name, { spec });
   }
 
-  /** Each pod needs one CPU, unless `cpu` is false. */
-  run(kind: 'Deployment' | 'StatefulSet' | 'Job', name: string, replicas = 1, cpu = true): Promise<void> {
+  /** Each pod needs one CPU, unless `cpu` is false. `more` is added to the spec, and its `volumes` to the pods'. */
+  run(
+    kind: 'Deployment' | 'StatefulSet' | 'Job',
+    name: string,
+    replicas = 1,
+    cpu = true,
+    { volumes, ...more }: Record<string, unknown> = {},
+  ): Promise<void> {
     const [labels, containers] = [{ app: name }, containersOf('v1', cpu)];
-    const template = { metadata: { labels }, spec: { containers, ...(kind === 'Job' && { restartPolicy: 'Never' }) } };
+    const template = {
+      metadata: { labels },
+      spec: { containers, volumes, ...(kind === 'Job' && { restartPolicy: 'Never' }) },
+    };
     return this.create(kind, name, {
-      spec: { template, ...(kind !== 'Job' && { replicas, selector: { matchLabels: labels } }) },
+      spec: { template, ...more, ...(kind !== 'Job' && { replicas, selector: { matchLabels: labels } }) },
     });
   }
 
@@ -150,6 +162,23 @@ export class FederationStory {
 
   annotate({ name }: SimMember, annotations: object): Promise<void> {
     return this.request('PATCH', `${PROFILES}/${name}`, { metadata: { annotations } });
+  }
+
+  /** Lets the restored hub overrule each member that is held. */
+  async resume(): Promise<void> {
+    for (const member of this.members.filter((one) => isHeld(this.profile(one)))) {
+      this.count('member overruled');
+      this.audit.isOverruled = true;
+      await this.annotate(member, { 'troupe.dev/accept-restore': this.profile(member).status!.heldAt });
+    }
+  }
+
+  /** A restore takes more than a minute, which gives the store a new generation. */
+  async restore(backup: HubBackup): Promise<void> {
+    await this.until('the hub restarts', () => this.hub.serving);
+    this.count('hub restored');
+    this.hub.crash(70_000, backup);
+    await this.until('the hub restarts', () => this.hub.serving);
   }
 
   get(kind: Kind, name: string): KubeObject | undefined {

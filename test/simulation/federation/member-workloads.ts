@@ -8,7 +8,7 @@ import type { SeededRandom } from '../world/seeded-random.js';
 export const BAD_IMAGE = 'bad';
 const JOB_MS = 20_000;
 const DEADLINE_MS = 30_000;
-const KINDS = ['Deployment', 'StatefulSet', 'Job'];
+const KINDS = ['Deployment', 'StatefulSet', 'Job', 'Pool'];
 
 export const imageOf = ({ spec }: KubeObject): string => (spec.template?.spec ?? spec).containers[0].image;
 export const isRunning = ({ status }: KubeObject): boolean => status?.phase === 'Running';
@@ -19,6 +19,8 @@ export class MemberWorkloads {
   startMs = 1_000;
   /** Whether the scheduler rejects all pods, for a reason that a bid cannot see. */
   isUnschedulable = false;
+  /** Whether the controllers do nothing. */
+  isPaused = false;
   onUnschedulable: (pod: KubeObject) => void = () => {};
   #cpus = 0;
   #isScheduled = false;
@@ -44,6 +46,7 @@ export class MemberWorkloads {
     this.#isScheduled = true;
     this.clock.after(afterMs, () => {
       this.#isScheduled = false;
+      if (this.isPaused) return;
       for (const owner of KINDS.flatMap((kind) => this.api.all(kind))) this.#reconcile(owner);
       for (const pod of this.api.all('Pod')) this.#run(pod);
     });
@@ -55,7 +58,7 @@ export class MemberWorkloads {
     if (metadata.deletionTimestamp) return this.api.remove(pods[0] ?? owner);
     if (kind === 'Job') return this.#reconcileJob(owner, pods[0]);
     const [updated, old] = [true, false].map((is) => pods.filter((pod) => (imageOf(pod) === imageOf(owner)) === is));
-    const [ready, excess] = [pods.filter(isRunning).length, pods.length - spec.replicas];
+    const [ready, excess] = [pods.filter(isRunning).length, pods.length - (spec.replicas ?? spec.size)];
     const victims = [...pods.filter((pod) => !isRunning(pod)), ...old!, ...updated!];
     for (const pod of [...new Set(victims)].slice(0, Math.max(0, excess))) this.api.remove(pod);
     for (let i = excess; i < 0; i++) this.#create(owner);

@@ -1,5 +1,5 @@
 /** Users change workloads while the hub crashes and is restored, links are cut, and members fail. Then all must settle. */
-import { isHeld, isReachable } from '../../../schemas/federation/cluster-profile.js';
+import { isReachable } from '../../../schemas/federation/cluster-profile.js';
 import { isRolledOut } from './federation-audit.js';
 import type { FederationStory } from './federation-story.js';
 import type { HubBackup } from './sim-hub.js';
@@ -7,19 +7,25 @@ import { type Case, DIVIDE, FENCE } from './trap-cases.js';
 
 const ROUNDS = 40;
 const DEPLOYMENTS = ['web', 'api'];
-/** Together they sometimes exceed the members' capacity. */
+/** Together they often exceed the members' capacity. */
 const REPLICAS_MAX = 9;
 
 function actionsOf(s: FederationStory): Readonly<Record<string, () => unknown>> {
   const { random, hub, members } = s;
   const [deployment, member] = [() => random.pick(DEPLOYMENTS), () => random.pick(members)];
   let versions = 1;
+  const scale = (name: string, replicas: number) => s.patch('Deployment', name, { spec: { replicas } });
   const recreate = async (kind: 'StatefulSet' | 'Job', name: string) => {
     await s.remove(kind, name);
     await s.run(kind, name, 2);
   };
   return {
-    scale: () => s.patch('Deployment', deployment(), { spec: { replicas: random.between(0, REPLICAS_MAX) } }),
+    scale: () => scale(deployment(), random.between(0, REPLICAS_MAX)),
+    'concurrent auctions': async () => {
+      await Promise.all(DEPLOYMENTS.map((name) => scale(name, 0)));
+      await s.sleep(random.between(1, 5_000));
+      await Promise.all(DEPLOYMENTS.map((name) => scale(name, REPLICAS_MAX)));
+    },
     update: () => s.setImage(deployment(), `v${++versions}`),
     'StatefulSet recreated': () => recreate('StatefulSet', 'db'),
     'Job recreated': () => recreate('Job', 'batch'),
@@ -37,7 +43,7 @@ function actionsOf(s: FederationStory): Readonly<Record<string, () => unknown>> 
 
 export const randomFaults: Case = async (s) => {
   const { random, hub } = s;
-  const [a] = await s.join(5, { ring: '1' }, { ring: '2' }, { ring: '2' }, {});
+  const [a] = await s.join(random.between(3, 5), { ring: '1' }, { ring: '2' }, { ring: '2' }, {});
   const failover = { after: '10s', failback: random.chance(0.5), maxClusters: random.between(1, 2) };
   await s.place({ ...DIVIDE, failover, ...(random.chance(0.5) && { rollout: { stagesBy: 'ring' } }) });
   await s.create('ConfigMap', 'settings', {});
@@ -48,6 +54,8 @@ export const randomFaults: Case = async (s) => {
   ]);
   const actions = Object.entries(actionsOf(s));
   const [backupAt, fenceAt] = [random.between(0, ROUNDS - 1), random.between(0, 2 * ROUNDS)];
+  const restoreAt = random.chance(0.6) ? random.between(backupAt, ROUNDS - 1) : undefined;
+  const resumeAt = restoreAt && random.between(restoreAt, 2 * ROUNDS);
   let backup: HubBackup | undefined;
   hub.faults.isStorm = true;
   for (let round = 0; round < ROUNDS; round++) {
@@ -56,22 +64,16 @@ export const randomFaults: Case = async (s) => {
       s.count('fence');
       await s.annotate(a, FENCE);
     }
+    if (round === resumeAt) await s.resume();
     const [name, act] = random.pick(actions);
+    if (name === 'hub crash') await s.until('the hub restarts', () => hub.serving);
     s.count(name);
     await act();
     await s.sleep(random.between(1, random.pick([50, 2_000, 40_000])));
+    if (round === restoreAt) await s.restore(backup!);
   }
-  if (random.chance(0.5)) await restore(s, backup!);
   await settle(s);
 };
-
-/** A restore takes more than a minute, which gives the store a new generation. */
-async function restore(s: FederationStory, backup: HubBackup): Promise<void> {
-  await s.until('the hub restarts', () => s.hub.serving);
-  s.count('hub restored');
-  s.hub.crash(70_000, backup);
-  await s.sleep(150_000);
-}
 
 async function settle(s: FederationStory): Promise<void> {
   const { hub, members } = s;
@@ -80,10 +82,7 @@ async function settle(s: FederationStory): Promise<void> {
   for (const member of members) Object.assign(member, { isCut: false, failRequest: () => undefined });
   await s.sleep(90_000);
   await s.until('members return', () => members.every((member) => isReachable(s.profile(member))));
-  for (const member of members.filter((one) => isHeld(s.profile(one)))) {
-    s.audit.isOverruled = true;
-    await s.annotate(member, { 'troupe.dev/accept-restore': s.profile(member).status!.heldAt });
-  }
+  await s.resume();
   for (const member of members) {
     member.workloads.setCpus(100);
     await s.annotate(member, { 'troupe.dev/fenced': null });

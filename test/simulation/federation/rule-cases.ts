@@ -23,6 +23,15 @@ export const ruleCases: Readonly<Record<string, Case>> = {
     await s.holdsFor(40_000, rule, () => a.api.all('Pod').length === 6);
     await s.remove('Deployment', 'one');
     await s.until(rule, () => s.total('three') + s.total('four') === 4);
+    // An award that the member cannot carry out holds its own capacity, and no more.
+    a.workloads.setCpus(9);
+    a.failRequest = (verb, kind) => (verb === 'apply' && kind === 'Job' ? new Error('connection reset') : undefined);
+    await s.run('Job', 'stuck');
+    await s.until(rule, () => s.condition('Placement', 'default', 'Ready')?.message?.includes('connection reset'));
+    a.restartAgent();
+    await s.run('Deployment', 'five', 3);
+    await s.until('a lost reservation is restored', () => s.total('five') === 2);
+    await s.holdsFor(40_000, rule, () => s.total('five') === 2);
   },
 
   async 'a StatefulSet moves only after a fence'(s, rule) {
@@ -48,26 +57,6 @@ export const ruleCases: Readonly<Record<string, Case>> = {
     s.expect(rule, s.condition('StatefulSet', 'db', 'Propagated')?.reason, 'WaitingForFence');
     second.isCut = false;
     await s.until(rule, () => s.get('StatefulSet', 'db')!['status'].readyReplicas === 2 && s.total('db') === 2);
-  },
-
-  async 'a restored hub does not place a StatefulSet again'(s, rule) {
-    const [a, b] = await s.join(0, {}, {});
-    await s.place({});
-    await s.run('StatefulSet', 'db');
-    await s.until(rule, () => s.condition('StatefulSet', 'db', 'Propagated')?.reason === 'Unschedulable');
-    const backup = s.hub.backup();
-    a.workloads.setCpus(2);
-    await s.untilRunning(rule, 'db', [1, 0]);
-    a.isCut = true;
-    b.workloads.setCpus(10);
-    s.count('hub restored');
-    s.hub.crash(70_000, backup);
-    await s.holdsFor(150_000, rule, () => !b.find('StatefulSet', 'db'));
-    a.isCut = false;
-    await s.until(rule, () => s.profile(a).status!.heldAt);
-    await s.annotate(a, { 'troupe.dev/accept-restore': s.profile(a).status!.heldAt });
-    await s.until(rule, () => s.get('StatefulSet', 'db')!['status'].readyReplicas === 1);
-    s.expect(rule, s.running('db'), [1, 0]);
   },
 
   async 'failover is bounded'(s, rule) {
@@ -122,6 +111,7 @@ export const ruleCases: Readonly<Record<string, Case>> = {
     await s.until(rule, () => s.condition('Placement', 'younger', 'Conflict')?.status === 'True');
     await s.untilRunning(rule, 'web', [2, 2, 0]);
     await s.sleep(5_000);
+    s.expect(rule, s.condition('Placement', 'default', 'UnusedSettings')?.status, 'False');
     const written = new Set<string | undefined>();
     s.hub.onCommit.push((type, object) => void (type === WORK_TYPE && written.add(object?.metadata.namespace)));
     const { commits } = s.hub;
@@ -134,6 +124,10 @@ export const ruleCases: Readonly<Record<string, Case>> = {
       ['CHF', 'USD', undefined],
     );
     s.expect(rule, [...written], ['troupe-member-a']);
+    const misspelled = [{ ...override('CHF')[0], target: { kind: 'ConfigMap', name: 'setings' } }];
+    await s.patch('Placement', 'default', { spec: { overrides: misspelled, rollout: { stagesBy: 'rnig' } } });
+    const unused = () => s.condition('Placement', 'default', 'UnusedSettings')?.message ?? '';
+    await s.until('a setting that matches nothing is reported', () => /stagesBy.*overrides\[0\].target/.test(unused()));
     await s.request('DELETE', '/api/v1/namespaces/shop');
     await s.until(
       rule,

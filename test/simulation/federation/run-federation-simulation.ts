@@ -1,5 +1,6 @@
 /** Simulates a hub and its members. Consecutive seeds run each scripted case in turn, and then random faults. */
 // The product imports these on first use, which would take real time in the middle of a run.
+import '../../../actors/controllers/autoscaling/divided-metrics.js';
 import '../../../actors/controllers/federation/hub.js';
 import '../../../actors/node-links/members/member-link.js';
 import '../../../schemas/federation/validate-placement.js';
@@ -7,10 +8,17 @@ import type { SeedReport } from '../simulation-kinds.js';
 import { World } from '../world/world.js';
 import { FederationStory } from './federation-story.js';
 import { randomFaults } from './random-faults.js';
+import { restoreCases } from './restore-cases.js';
 import { ruleCases } from './rule-cases.js';
 import { type Case, trapCases } from './trap-cases.js';
+import { workloadCases } from './workload-cases.js';
 
-export const scriptedCases: readonly (readonly [string, Case])[] = Object.entries({ ...trapCases, ...ruleCases });
+export const scriptedCases: readonly (readonly [string, Case])[] = Object.entries({
+  ...trapCases,
+  ...ruleCases,
+  ...restoreCases,
+  ...workloadCases,
+});
 
 /** The scripted cases repeat, with other timing, after this many seeds. */
 const CYCLE = 100;

@@ -24,7 +24,7 @@ export class SimMember {
   applyMs = 0;
   /** Called after each change. `object` is undefined if `before` was removed. */
   readonly onChange: ModelledMember['onChange'][] = [];
-  onDelete: (kind: string, name: string) => void = () => {};
+  onDelete: (object: KubeObject) => void = () => {};
   readonly #bus: SimBus;
   #agent: { readonly life: SimProcess; readonly agent: MemberAgent } | undefined;
   #lives = 0;
@@ -50,7 +50,9 @@ export class SimMember {
       await sleep(clock, random.next() * 5 + (verb === 'apply' && ref?.kind === 'Deployment' ? this.applyMs : 0));
       const error = this.failRequest(verb, ref?.kind);
       if (error) throw error;
-      if (verb === 'delete' && ref?.metadata.namespace === NAMESPACE) this.onDelete(ref.kind, ref.metadata.name);
+      const isDeleting = verb === 'delete' && ref?.metadata.namespace === NAMESPACE;
+      const deleted = isDeleting && this.find(ref.kind, ref.metadata.name);
+      if (deleted) this.onDelete(deleted);
     };
     const relay = ({ life }: SimControlPlane) =>
       void relayMember(name, this.#bus.of(life), hub.bus.of(life), () => life.clock.monotonic());

@@ -41,11 +41,9 @@ export const trapCases: Readonly<Record<string, Case>> = {
     const backup = s.hub.backup();
     await s.run('Deployment', 'web', 2);
     await s.rolledOut('web');
-    s.count('hub restored');
-    s.hub.crash(70_000, backup);
-    await s.until(rule, () => isHeld(s.profile(a)));
-    for (const member of s.members)
-      await s.annotate(member, { 'troupe.dev/accept-restore': s.profile(a).status!.heldAt });
+    await s.restore(backup);
+    await s.until(rule, () => s.members.every((member) => isHeld(s.profile(member))));
+    await s.resume();
     await s.remove('Placement', 'default');
     await s.holdsFor(60_000, rule, () => s.total('web') === 4 && a.find('ConfigMap', 'old'));
     await s.remove('ConfigMap', 'old');
@@ -102,8 +100,10 @@ export const trapCases: Readonly<Record<string, Case>> = {
     await s.run('Job', 'migrate');
     await s.until(rule, () => s.condition('Job', 'migrate', 'Complete'));
     const owner = s.members.find((member) => member.find('Job', 'migrate'))!;
-    const hasRunOnce = () =>
-      s.audit.jobStarts.get('migrate') === 1 && s.get('Job', 'migrate')!['status'].succeeded === 1;
+    let hasStartedAgain = false;
+    for (const { onChange } of s.members)
+      onChange.push((object, before) => void (hasStartedAgain ||= object?.kind === 'Job' && !before));
+    const hasRunOnce = () => !hasStartedAgain && s.get('Job', 'migrate')!['status'].succeeded === 1;
     for (const kind of ['Pod', 'Job']) owner.api.remove(owner.api.all(kind)[0]!);
     owner.restartAgent();
     await s.holdsFor(20_000, rule, hasRunOnce);
@@ -127,11 +127,10 @@ export const trapCases: Readonly<Record<string, Case>> = {
     await s.setImage('web', 'v2');
     await s.rolledOut('web');
     s.expect(rule, s.running('web', 'v2'), [5, 2]);
+    s.audit.mayLoseObjects.add('HorizontalPodAutoscaler');
     await s.patch('Placement', 'default', { spec: DIVIDE });
-    const boundsOf = (member: typeof a, { spec } = member.find('HorizontalPodAutoscaler', 'web')!) =>
-      `${spec.minReplicas}-${spec.maxReplicas}`;
-    await s.until(rule, () => boundsOf(a) === '1-5' && boundsOf(b) === '1-5');
-    await s.holdsFor(30_000, rule, () => a.running('web') === 5 && s.get('Deployment', 'web')!['spec'].replicas === 2);
+    await s.until(rule, () => [a, b].every((member) => !member.find('HorizontalPodAutoscaler', 'web')));
+    await s.untilRunning(rule, 'web', [1, 1]);
   },
 
   async 'the summed status is exact'(s, rule) {

@@ -80,6 +80,47 @@ test('only a user with the verb federate creates a federated namespace, widens i
   t.is((await place({})).status, 201);
 });
 
+test('only a user with the verb federate writes an Allocation', async (t) => {
+  const { api, denied } = await aHub(t);
+  const spec = { type: 'deployments.apps', uid: '', placement: 'all', mode: 'Duplicate', clusters: [] };
+  const allocation = { apiVersion: 'troupe.dev/v1', kind: 'Allocation', metadata: { name: 'deployment-web' }, spec };
+  const create = () => api.request('POST', '/apis/troupe.dev/v1/namespaces/shop/allocations?dryRun=All', allocation);
+  t.is((await create()).status, 201);
+  denied.add('federate namespaces');
+  t.is((await create()).status, 403);
+});
+
+test('a federated workload cannot be deleted without its pods', async (t) => {
+  const { api } = await aHub(t);
+  const web = { metadata: { name: 'web' }, spec: { selector: { matchLabels: { app: 'web' } }, template } };
+  const remove = async (namespace: string, propagationPolicy: string) =>
+    (await api.request('DELETE', `/apis/apps/v1/namespaces/${namespace}/statefulsets/web`, { propagationPolicy }))
+      .status;
+  for (const namespace of ['shop', 'default'])
+    await api.ok('POST', `/apis/apps/v1/namespaces/${namespace}/statefulsets`, web);
+  t.deepEqual(
+    [await remove('shop', 'Orphan'), await remove('default', 'Orphan'), await remove('shop', 'Background')],
+    [403, 200, 200],
+  );
+});
+
+test('a CRD can name a pod template only with a simple path and a scale subresource', async (t) => {
+  const { api } = await aHub(t);
+  const define = async (path: string, subresources: object) => {
+    const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+    const versions = [{ name: 'v1', served: true, storage: true, schema, subresources }];
+    const { body } = await api.request('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions?dryRun=All', {
+      metadata: { name: 'pools.example.com', annotations: { 'troupe.dev/pod-template-path': path } },
+      spec: { group: 'example.com', scope: 'Namespaced', names: { kind: 'Pool', plural: 'pools' }, versions },
+    });
+    return body.message ?? 'accepted';
+  };
+  const scale = { specReplicasPath: '.spec.size', statusReplicasPath: '.status.size' };
+  t.is(await define('.spec.template', { scale }), 'accepted');
+  t.regex(await define('spec.template', { scale }), /must be a simple path/);
+  t.regex(await define('.spec.template', {}), /scale subresource/);
+});
+
 test('an override needs the permission to patch its target', async (t) => {
   const { denied, place } = await aHub(t);
   denied.add('patch secrets');

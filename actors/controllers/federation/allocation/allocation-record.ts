@@ -8,13 +8,14 @@ import {
   type RecordedAuction,
 } from '../../../../schemas/federation/allocation.js';
 import type { Placement } from '../../../../schemas/federation/placement.js';
-import { workloadClassOf } from '../../../../schemas/federation/propagated-types.js';
+import { workloadClassOfKind } from '../../../../schemas/federation/propagated-types.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
-import { controllerRef, keyOf, type PodSpec } from '../../../../schemas/meta/object.js';
+import { controllerRef, keyOf } from '../../../../schemas/meta/object.js';
 import { unlessGone } from '../../write-errors.js';
 import type { HubViews } from '../hub-views.js';
 import type { Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
+import { sharedClaimsOf } from '../objects/workload-pods.js';
 import { REPLICAS_PER_STEP, type Shares } from './shares.js';
 
 const keyOfAllocation = ({ namespace, kind, name }: Source) => keyOf(namespace, allocationNameOf(kind.kind, name));
@@ -25,12 +26,11 @@ export function allocationOf(views: HubViews, source: Source): Allocation | unde
 }
 
 /** Replicas that share a claim are not divided, because each member would give them another volume. */
-export function modeOf({ type, object }: Source, { spec }: Placement): AllocationSpec['mode'] {
-  const workloadClass = workloadClassOf(type);
+export function modeOf({ kind, manifest }: Source, { spec }: Placement): AllocationSpec['mode'] {
+  const workloadClass = workloadClassOfKind(kind);
   if (workloadClass === 'whole') return 'Whole';
   if (workloadClass === 'daemon' || spec.replicas !== 'Divide') return 'Duplicate';
-  const { volumes = [] } = object['spec'].template.spec as PodSpec;
-  return volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim) ? 'Whole' : 'Divide';
+  return sharedClaimsOf(kind, manifest).length > 0 ? 'Whole' : 'Divide';
 }
 
 /** The Allocation's shares or, if it is missing or of another mode, what the members run now. */

@@ -9,14 +9,15 @@ export interface Assignment {
   readonly mode: AllocationSpec['mode'];
   readonly shares: Shares;
   readonly members: readonly Member[];
+  /** An autoscaler in each member owns the replicas. That of divided replicas runs at the hub instead. */
   readonly isAutoscaled: boolean;
 }
 
 export function assignmentOf(state: WorkloadState, mode: Assignment['mode'], { shares }: Decision): Assignment {
   const { source, selected, works, views } = state;
-  const isAutoscaled = views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
-  // A member whose share has shrunk to nothing keeps an empty workload, unless it owns the replicas.
-  const isEmptied = (name: string) => mode === 'Divide' && !isAutoscaled && selected.get(name)?.isFenced === false;
+  const isAutoscaled = mode !== 'Divide' && views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
+  // A member whose share has shrunk to nothing keeps an empty workload.
+  const isEmptied = (name: string) => mode === 'Divide' && selected.get(name)?.isFenced === false;
   const holders = [...shares.keys()].filter((name) => sizeOf(shares.get(name)) > 0);
   const names =
     mode === 'Duplicate' ? selected.keys() : new Set([...holders, ...[...works.keys()].filter(isEmptied)].sort());

@@ -56,18 +56,3 @@ function change({ seats, workload, count, minGroups = 0 }: Division, sign: 1 | -
   }
   return new Map(entries.filter(({ moved }) => moved > 0).map(({ seat, moved }) => [seat.name, moved]));
 }
-
-/** Splits `total` in proportion to the weights, with at least one for each. The parts may then exceed it. */
-export function apportion(total: number, weights: ReadonlyMap<string, number>): Map<string, number> {
-  const rest = Math.max(0, total - weights.size);
-  const sum = [...weights.values()].reduce((a, b) => a + b, 0);
-  let [weightSoFar, given] = [0, 0];
-  const parts = new Map<string, number>();
-  for (const [name, weight] of weights) {
-    weightSoFar += weight;
-    const part = Math.round((rest * weightSoFar) / sum) - given;
-    given += part;
-    parts.set(name, 1 + part);
-  }
-  return parts;
-}

@@ -4,10 +4,11 @@
  */
 import type { PlacementProblem } from '../../../../schemas/federation/placement.js';
 import type { Member } from '../members.js';
-import type { Source } from '../objects/sources.js';
+import { desiredOf, type Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
 import { problemOf } from '../problems.js';
 import { conditionIn } from '../status/member-progress.js';
+import { claimHomesOf, claimProblem } from './claim-homes.js';
 import { tieBreakOf } from './division.js';
 import { REPLICAS_PER_STEP } from './shares.js';
 import { biddersOf, type Decision, type WorkloadState } from './workload-state.js';
@@ -17,6 +18,9 @@ export interface StoreHistory {
   readonly isFromEarlierGeneration: boolean;
   readonly worksGeneration: number;
 }
+
+/** Nothing reports that a claim's record was deleted. */
+const CLAIM_RECHECK_MS = 30_000;
 
 /** The last two decide the result before the Job's pods have stopped. */
 const JOB_RESULTS = ['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget'];
@@ -42,9 +46,12 @@ export function mayRun(state: WorkloadState, owner: string): boolean {
 }
 
 /** A Job makes progress with one pod at a time, and a CronJob has no pods yet. */
-function sizeOf({ type, object: { spec } }: Source): { count: number; countMin: number; pods: number } {
+function sizeOf(source: Source): { count: number; countMin: number; pods: number } {
+  const [{ type }, { spec }] = [source, source.object];
   const job = spec.jobTemplate?.spec ?? spec;
-  const wanted = type.endsWith('.batch') ? Math.min(job.parallelism ?? 1, job.completions ?? Infinity) : spec.replicas;
+  const wanted = type.endsWith('.batch')
+    ? Math.min(job.parallelism ?? 1, job.completions ?? Infinity)
+    : desiredOf(source);
   const count = Math.min(REPLICAS_PER_STEP, Math.max(1, wanted));
   const pods = type === 'cronjobs.batch' || spec.suspend ? 0 : Math.min(count, wanted);
   return { count, countMin: type.endsWith('.batch') ? 1 : count, pods };
@@ -57,6 +64,9 @@ export async function placeWhole(state: WorkloadState, history: StoreHistory): P
   const { source, shares, views, selected, works, memory } = state;
   const [owner] = shares.keys();
   if (hasFinished(source, works.get(owner ?? ''))) return { shares, problems: [] };
+  // A restored hub may have lost that the owner once had the Work, and that it has moved on since.
+  if (owner !== undefined && history.isFromEarlierGeneration && views.member(owner) && !works.has(owner))
+    return placeWhole({ ...state, shares: new Map() }, history);
   if (owner !== undefined && !views.member(owner)?.isFenced) {
     memory.resetBackOff();
     return { shares, problems: ownerProblems(state, owner) };
@@ -66,7 +76,9 @@ export async function placeWhole(state: WorkloadState, history: StoreHistory): P
   const unfenced = [...selected.values()].filter(({ isFenced }) => !isFenced);
   const mayBeRestored = history.isFromEarlierGeneration || unfenced.some(({ isHeld }) => isHeld);
   const isUnknown = ({ isHeld, storeGeneration }: Member) => isHeld || storeGeneration !== history.worksGeneration;
-  const unknown = mayBeRestored ? unfenced.filter(isUnknown).map(({ name }) => name) : [];
+  // For a new workload, a member that was offline before the restart is skipped, or it would hold up every Job.
+  const isSuspect = (member: Member) => isUnknown(member) && (mayBeRestored || !member.wasOffline);
+  const unknown = unfenced.filter(isSuspect).map(({ name }) => name);
   const problems = waitFor(unknown, 'may run a copy that the hub lost when its store was restarted or restored');
   return problems.length > 0 ? { shares, problems } : auctionWhole(state, mayBeRestored);
 }
@@ -81,7 +93,10 @@ function ownerProblems(state: WorkloadState, owner: string): PlacementProblem[] 
     const message = `it stays unchanged in ${owner}, which is no longer selected; fence the member or recreate the workload`;
     return [{ reason: 'WaitingForFence', message }];
   }
-  return works.has(owner) ? [] : waitFor(predecessorsOf(state, owner), 'may still run an earlier copy');
+  if (!works.has(owner)) return waitFor(predecessorsOf(state, owner), 'may still run an earlier copy');
+  const elsewhere = claimHomesOf(state).filter(({ member }) => member !== owner);
+  if (elsewhere.length > 0) state.memory.recheckAfter(CLAIM_RECHECK_MS);
+  return elsewhere.map((home) => claimProblem(home, `but the workload runs in ${owner}`));
 }
 
 async function auctionWhole(state: WorkloadState, needsAllBids: boolean): Promise<Decision> {
@@ -89,14 +104,19 @@ async function auctionWhole(state: WorkloadState, needsAllBids: boolean): Promis
   const { count, countMin, pods } = sizeOf(source);
   const offer = biddersOf(state, new Map());
   const message = `no member has room for ${countMin === 1 ? 'a pod' : `all ${count} pods`}; run troupe explain-placement`;
-  const unplaced = { shares, problems: [{ reason: 'Unschedulable', message }] };
+  const [home] = claimHomesOf(state);
+  const problem = home
+    ? claimProblem(home, 'which is unreachable or has no room')
+    : { reason: 'Unschedulable', message };
+  const unplaced = { shares, problems: [problem] };
   const inputs = [source.object.metadata.generation, ...offer.bidders.map(({ name }) => name)].join();
   if (!memory.mayHoldAuction(inputs)) return unplaced;
   const auction = await auctions.hold(source.id, { ...offer, count, countMin, isWhole: true });
   const tieBreak = (name: string) => tieBreakOf(source.object.metadata.uid, name);
+  const homes = claimHomesOf(state); // Another workload may have recorded one meanwhile.
   // A member that already has the object wins, so that no second copy starts beside it.
   const [best] = [...auction.bids]
-    .filter(([, { fits, exists }]) => exists || fits >= countMin)
+    .filter(([name, { fits, exists }]) => exists || (fits >= countMin && homes.every(({ member }) => member === name)))
     .sort(([a, x], [b, y]) => Number(y.exists) - Number(x.exists) || y.fits - x.fits || tieBreak(b) - tieBreak(a));
   if (!best || (needsAllBids && auction.bids.size < offer.bidders.length))
     return { ...unplaced, auction: auction.close(new Map()) };

@@ -21,6 +21,10 @@ import { biddersOf, type Decision, type WorkloadState } from './workload-state.j
 /** How often a failover that is paused or over its limit is reconsidered. */
 const BLOCKED_RECHECK_MS = 5_000;
 
+/** A workload's first auction is repeated this often while a smaller part of the members has responded. */
+const QUORUM_RETRIES = 2;
+const QUORUM = 0.9;
+
 export class ReplicaDivision implements ShareContext {
   readonly workload: string;
   readonly #problems: PlacementProblem[] = [];
@@ -133,6 +137,9 @@ export class ReplicaDivision implements ShareContext {
     const inputs = [source.object.metadata.generation, wanted, ...offer.bidders.map(({ name }) => name)].join();
     if (!memory.mayHoldAuction(inputs)) return { shares, problems: unplaced(wanted) };
     const auction = await auctions.hold(source.id, { ...offer, count, isWhole: false });
+    // Running replicas never move, so a member that misses the first auction would stay empty. Its first bid is slow.
+    const isPremature = auction.bids.size < offer.bidders.length * QUORUM && memory.retries < QUORUM_RETRIES;
+    if (isPremature && shares.size === 0) return { shares, auction: auction.close(new Map()), problems: [] };
     const seats = [...new Set([...shares.keys(), ...auction.bids.keys()])].map((name) => {
       const [share, bid] = [shares.get(name) ?? { name, replicas: 0, weight: 0 }, auction.bids.get(name)];
       const replicas = share.replicas - (moves.find(({ from }) => from === name)?.count ?? 0);

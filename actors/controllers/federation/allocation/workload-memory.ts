@@ -32,6 +32,11 @@ export class WorkloadMemory {
     return isDue;
   }
 
+  /** How often the latest auction has been repeated with the same inputs. */
+  get retries(): number {
+    return this.#auction.retries;
+  }
+
   /** Call when no auction is needed, so that the next one starts at once. */
   resetBackOff(): void {
     this.#auction = { inputs: '', retries: 0, notBeforeMs: 0 };

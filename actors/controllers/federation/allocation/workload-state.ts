@@ -6,7 +6,8 @@ import type { HubViews } from '../hub-views.js';
 import type { Member } from '../members.js';
 import type { Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
-import type { Auctions, Offer } from './auctions.js';
+import { podsOf, templatePathOf } from '../objects/workload-pods.js';
+import type { Auctions, Bidder, Offer } from './auctions.js';
 import type { FailoverTimers } from './failover-timers.js';
 import { type Shares, sizeOf } from './shares.js';
 import type { WorkloadMemory } from './workload-memory.js';
@@ -40,14 +41,15 @@ export function biddersOf(
   shares: Shares,
   exclusionOf: (member: Member) => string | undefined = () => undefined,
 ): Pick<Offer, 'bidders' | 'excluded'> {
-  const bidders: Offer['bidders'][number][] = [];
-  const excluded = new Map<string, string>();
+  const bidders: Bidder[] = [];
+  const [excluded, { kind }] = [new Map<string, string>(), state.source];
   for (const member of state.selected.values()) {
     const { name } = member;
     const manifest = state.manifestFor(member);
     const reason = inactivityOf(member) ?? (manifest ? exclusionOf(member) : 'an override does not apply');
-    if (reason) excluded.set(name, reason);
-    else bidders.push({ name, manifest: manifest!, current: sizeOf(shares.get(name)) });
+    const pods = reason ? undefined : podsOf(kind, manifest!);
+    if (pods) bidders.push({ name, manifest: manifest!, ...pods, current: sizeOf(shares.get(name)) });
+    else excluded.set(name, reason ?? `the object has no valid pod template at ${templatePathOf(kind)}`);
   }
   return { bidders, excluded };
 }

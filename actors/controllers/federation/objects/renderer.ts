@@ -3,7 +3,9 @@ import { createHash } from 'node:crypto';
 import { StatusError } from '../../../../schemas/errors.js';
 import type { ApprovedVersion } from '../../../../schemas/federation/allocation.js';
 import { applyOverride } from '../../../../schemas/federation/apply-override.js';
+import { replicasPathOf } from '../../../../schemas/federation/propagated-types.js';
 import type { Manifest } from '../../../../schemas/federation/work.js';
+import { withValueAtPath } from '../../../../schemas/kinds/custom-scale.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
 import { type Labels, matchesSelector } from '../../../../schemas/meta/label-selector.js';
 import { isJsonObject } from '../../../../schemas/patch/json-value.js';
@@ -11,7 +13,8 @@ import { replicasIn } from './work-view.js';
 
 export interface Rendered {
   readonly manifest: Manifest;
-  /** Ignores `spec.replicas`, so that scaling is not a rollout. */
+  readonly replicas?: number | undefined;
+  /** Ignores the replicas, so that scaling is not a rollout. */
   readonly revision: string;
 }
 
@@ -20,18 +23,15 @@ export interface RenderFailure {
   readonly error: string;
 }
 
-export const withSpec = (manifest: Manifest, fields: object): Manifest => ({
-  ...manifest,
-  spec: { ...(manifest['spec'] as object), ...fields },
-});
-
 const sortKeys = (_: string, value: unknown): unknown =>
   isJsonObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
 
-export function renderedOf(manifest: Manifest): Rendered {
-  const hashed = replicasIn(manifest) === undefined ? manifest : withSpec(manifest, { replicas: undefined });
+function renderedOf(manifest: Manifest, replicasPath: string): Rendered {
+  const replicas = replicasIn(manifest, replicasPath);
+  const hashed = replicas === undefined ? manifest : withValueAtPath(manifest, replicasPath, undefined);
   return {
     manifest,
+    replicas,
     revision: createHash('sha256').update(JSON.stringify(hashed, sortKeys)).digest('hex').slice(0, 16),
   };
 }
@@ -55,6 +55,7 @@ export class Renderer {
     try {
       variant = renderedOf(
         indexes.reduce((next, index) => applyOverride(this.kind, next, overrides[index]!), manifest),
+        replicasPathOf(this.kind),
       );
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;

@@ -7,12 +7,13 @@ import type { ResourceClient } from '../../../../runtime/writes/resource-client.
 import { customResourceDefinition } from '../../../../schemas/custom/custom-resource-definition.js';
 import { ServiceUnavailableError } from '../../../../schemas/errors.js';
 import { isFederated } from '../../../../schemas/federation/federated-namespace.js';
-import { isPropagatedObject } from '../../../../schemas/federation/propagated-types.js';
+import { isPropagatedObject, replicasPathOf } from '../../../../schemas/federation/propagated-types.js';
 import type { Manifest } from '../../../../schemas/federation/work.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { memberManifestOf } from './member-manifest.js';
 import { addressOf, type ObjectAddress } from './object-id.js';
+import { replicasIn } from './work-view.js';
 
 export interface Source extends ObjectAddress {
   readonly id: string;
@@ -21,6 +22,10 @@ export interface Source extends ObjectAddress {
   /** Before overrides. */
   readonly manifest: Manifest;
 }
+
+/** The replicas that a workload specifies at the hub. A custom resource may leave them to its operator's default. */
+export const desiredOf = ({ kind, manifest }: Source): number =>
+  Math.max(0, replicasIn(manifest, replicasPathOf(kind)) ?? (kind.custom ? 1 : 0));
 
 export class Sources {
   readonly #cached = new Map<string, Promise<Source | undefined>>();

@@ -2,12 +2,20 @@
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { conditionOf, memberOfNamespace } from '../../../../schemas/federation/cluster-profile.js';
 import { workloadClassOf } from '../../../../schemas/federation/propagated-types.js';
-import { type Manifest, type MemberObject, type Work, WORK_TYPE } from '../../../../schemas/federation/work.js';
+import {
+  type Manifest,
+  type MemberObject,
+  REPLICAS_PATH,
+  WITHHELD,
+  type Work,
+  WORK_TYPE,
+} from '../../../../schemas/federation/work.js';
+import { valueAtPath } from '../../../../schemas/kinds/custom-scale.js';
 import { type ObjectKey, splitKey } from '../../../../schemas/meta/object.js';
 import { idOf } from './object-id.js';
 
 /** `spec.source` of a Work. `revision` is a hash of the manifest without its replicas. */
-export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>>;
+export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> & Pick<WorkItem, 'countPaths'>;
 
 export interface WorkItem {
   readonly key: ObjectKey;
@@ -18,9 +26,14 @@ export interface WorkItem {
   readonly namespace: string;
   readonly sourceUid: string;
   readonly isWorkload: boolean;
+  /** For a custom workload, the result of `countPathsOf`. */
+  readonly countPaths?: readonly string[] | undefined;
   readonly revision: string;
   readonly replicas: number | undefined;
   readonly memberOwnsReplicas: boolean;
+  readonly isSingleton?: boolean;
+  /** The member will not create this singleton, because the Work is from before a restore of the hub. */
+  readonly isWithheld?: boolean;
   readonly isTombstone: boolean;
   /** The member has carried out the tombstone. */
   readonly isDeleted: boolean;
@@ -28,13 +41,15 @@ export interface WorkItem {
   readonly isApplied: boolean;
   /** Why the member rejects the current spec. An unknown outcome is not a rejection. */
   readonly rejection: string | undefined;
+  /** Why the outcome is unknown, as for a missing CRD or a failing webhook. */
+  readonly error?: string | undefined;
   /** May describe an earlier spec, unless `isApplied`. */
   readonly object: MemberObject | undefined;
   readonly unschedulable: number;
 }
 
-export function replicasIn(manifest: Manifest | undefined): number | undefined {
-  const { replicas } = (manifest?.['spec'] ?? {}) as { replicas?: unknown };
+export function replicasIn(manifest: Manifest | undefined, path = REPLICAS_PATH): number | undefined {
+  const replicas = valueAtPath(manifest, path);
   return typeof replicas === 'number' ? replicas : undefined;
 }
 
@@ -52,14 +67,18 @@ function workItemOf(work: Work, key: ObjectKey): WorkItem | undefined {
     id: idOf(source.type, source.key),
     namespace: splitKey(source.key).namespace ?? '',
     sourceUid: source.uid,
-    isWorkload: workloadClassOf(source.type) !== undefined,
+    isWorkload: (workloadClassOf(source.type) ?? source.countPaths) !== undefined,
+    countPaths: source.countPaths,
     revision: source.revision,
-    replicas: replicasIn(spec.workload?.manifests?.[0]),
+    replicas: replicasIn(spec.workload?.manifests?.[0], spec.replicasPath),
     memberOwnsReplicas: spec.memberOwnsReplicas === true,
+    isSingleton: spec.singleton === true,
+    isWithheld: !isTombstone && applied?.reason === WITHHELD,
     isTombstone,
     isDeleted: isTombstone && current('Deleted')?.status === 'True',
     isApplied: !isTombstone && applied?.status === 'True',
     rejection: !isTombstone && applied?.status === 'False' ? (applied.message ?? 'rejected') : undefined,
+    error: !isTombstone && applied?.status === 'Unknown' ? applied.message : undefined,
     object: status?.object,
     unschedulable: status?.unschedulable ?? 0,
   };

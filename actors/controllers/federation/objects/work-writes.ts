@@ -3,11 +3,15 @@ import type { ResourceClient } from '../../../../runtime/writes/resource-client.
 import { workNameOf } from '../../../../schemas/federation/allocation.js';
 import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../../schemas/federation/cluster-profile.js';
 import { ADOPT_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
-import { WORK_TYPE, type WorkSpec } from '../../../../schemas/federation/work.js';
+import { replicasPathOf } from '../../../../schemas/federation/propagated-types.js';
+import { REPLICAS_PATH, WORK_TYPE, type WorkSpec } from '../../../../schemas/federation/work.js';
+import { withValueAtPath } from '../../../../schemas/kinds/custom-scale.js';
+import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
+import { countPathsOf } from './custom-workload.js';
 import { addressOf } from './object-id.js';
-import { type Rendered, withSpec } from './renderer.js';
+import type { Rendered } from './renderer.js';
 import type { Source } from './sources.js';
-import { replicasIn, type WorkItem, type WorkSource } from './work-view.js';
+import type { WorkItem, WorkSource } from './work-view.js';
 
 /** What one member should have. Without `rendered`, it keeps its version and only scales. */
 export interface Target {
@@ -15,6 +19,7 @@ export interface Target {
   /** Replaces the manifest's. */
   readonly replicas?: number | undefined;
   readonly memberOwnsReplicas: boolean;
+  readonly isSingleton?: boolean;
 }
 
 export type WorkWrite = (client: ResourceClient) => Promise<unknown>;
@@ -25,16 +30,19 @@ function isShared(id: string): boolean {
   return type === 'namespaces' || (type === 'serviceaccounts' && name === 'default');
 }
 
-function specOf({ id, type, key, object }: Source, rendered: Rendered, target: Target): WorkSpec {
+function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, target: Target): WorkSpec {
   const { manifest, revision } = rendered;
   const { replicas, memberOwnsReplicas } = target;
-  const source: WorkSource = { type, key, uid: object.metadata.uid, revision };
+  const [replicasPath, countPaths] = [replicasPathOf(kind), countPathsOf(kind)];
+  const source: WorkSource = { type, key, uid: object.metadata.uid, revision, ...(countPaths && { countPaths }) };
   const isAdopting = isShared(id) || manifest.metadata.annotations?.[ADOPT_ANNOTATION] === 'true';
   return {
-    workload: { manifests: [replicas === undefined ? manifest : withSpec(manifest, { replicas })] },
+    workload: { manifests: [replicas === undefined ? manifest : withValueAtPath(manifest, replicasPath, replicas)] },
     source,
+    ...(replicasPath !== REPLICAS_PATH && { replicasPath }),
     ...(isAdopting && { adopt: true }),
     ...(memberOwnsReplicas && { memberOwnsReplicas }),
+    ...(target.isSingleton && { singleton: true }),
     ...(type === 'jobs.batch' && { runOnce: true }),
   };
 }
@@ -67,14 +75,19 @@ export function targetWrite(
     return (client) => client.create(WORK_TYPE, draft, { isBrief: true });
   }
   if (!work) return undefined;
-  if (rendered && (work.isTombstone || work.revision !== rendered.revision))
+  const replicas = target.replicas ?? rendered?.replicas ?? work.replicas;
+  const isReshaped =
+    work.isSingleton !== Boolean(target.isSingleton) ||
+    !deepEqual(work.countPaths, countPathsOf(source.kind)) ||
+    (work.replicas === undefined && replicas !== undefined);
+  if (rendered && (work.isTombstone || work.revision !== rendered.revision || isReshaped))
     return patchWork(work, { '/spec': specOf(source, rendered, target) });
-  const replicas = target.replicas ?? replicasIn(rendered?.manifest) ?? work.replicas;
   if (work.isTombstone || (replicas === work.replicas && memberOwnsReplicas === work.memberOwnsReplicas))
     return undefined;
+  const pointer = `/spec/workload/manifests/0${replicasPathOf(source.kind).replaceAll('.', '/')}`;
   return patchWork(work, {
     '/spec/memberOwnsReplicas': memberOwnsReplicas,
-    ...(replicas !== undefined && { '/spec/workload/manifests/0/spec/replicas': replicas }),
+    ...(replicas !== undefined && { [pointer]: replicas }),
   });
 }
 

@@ -66,7 +66,7 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
   if (after.allWorks.some(({ member, rejection }) => rejection !== before.works.get(member)?.rejection))
     memory.recheckAfter(0);
   if (source.type.endsWith('.batch')) return { ...(await reportBatch(after, client)), recheckMs: memory.recheckMs };
-  const report = { views, memory, clock, client, desired: 0, problems: step?.problems ?? [], stage: step?.stage };
+  const report = { views, memory, clock, client, problems: step?.problems ?? [], stage: step?.stage };
   return reportWorkload(after, assignment, report);
 }
 

@@ -1,4 +1,5 @@
 /** How far one member has come with a workload, from the status that it reports. The status is untrusted. Pure. */
+import { valueAtPath } from '../../../../schemas/kinds/custom-scale.js';
 import type { Condition } from '../../../../schemas/meta/object.js';
 import type { WorkItem } from '../objects/work-view.js';
 
@@ -37,6 +38,12 @@ const fieldsByType: Readonly<Record<string, readonly string[]>> = {
   replicationcontrollers: SET_FIELDS,
 };
 
+/** If the kind does not count its ready replicas, the condition Ready decides for all. */
+function customCountsOf(status: Status, paths: readonly string[]): number[] {
+  const isUnready = paths[2] === paths[0] && (conditionIn(status, 'Ready')?.status ?? 'True') !== 'True';
+  return paths.map((path, index) => (isUnready && index >= 2 ? 0 : countOf(valueAtPath({ status }, path))));
+}
+
 /** `share` is the number of replicas that count for the member, if its Work may specify more. */
 export function progressOf(
   type: string,
@@ -47,10 +54,12 @@ export function progressOf(
   const { generation = 0, replicas: specified, status = {} } = work?.object ?? {};
   const isDelivered = work !== undefined && work.isApplied && work.revision === revision && work.object !== undefined;
   const isBatch = type.endsWith('.batch');
-  const isObserved = isDelivered && (isBatch || Number(status['observedGeneration'] ?? -1) >= generation);
-  const [replicas = 0, current = 0, ready = 0, available = 0] = (fieldsByType[type] ?? FIELDS).map((field) =>
-    countOf(status[field]),
-  );
+  // Not every operator reports the generation that it has seen.
+  const seen = status['observedGeneration'] ?? (work?.countPaths && work.object?.status ? generation : -1);
+  const isObserved = isDelivered && (isBatch || Number(seen) >= generation);
+  const [replicas = 0, current = 0, ready = 0, available = 0] = work?.countPaths
+    ? customCountsOf(status, work.countPaths)
+    : (fieldsByType[type] ?? FIELDS).map((field) => countOf(status[field]));
   const owned = work?.memberOwnsReplicas && share !== 0 ? specified : undefined;
   const desired = countOf(
     type === 'daemonsets.apps' ? status['desiredNumberScheduled'] : (owned ?? share ?? work?.replicas),
@@ -72,14 +81,13 @@ export function progressOf(
 /** Whether the member has created the pods of its Work, or is not going to, so that it needs no reservation. */
 export function hasCreatedPods(type: string, work: WorkItem | undefined, size: number): boolean {
   if (!work || work.rejection !== undefined) return work !== undefined;
-  const { isObserved, replicas, timeout } = progressOf(type, work, work.revision);
+  const { isObserved, updated, timeout } = progressOf(type, work, work.revision);
   const status = work.object?.status;
   if (!isObserved) return false;
   if (type === 'jobs.batch')
     return status?.['startTime'] !== undefined || conditionIn(status, 'Suspended') !== undefined;
   const isStalled =
     conditionIn(status, 'ReplicaFailure') ?? conditionIn(status, 'Progressing')?.reason === 'DeploymentPaused';
-  const isAutoscaled = work.memberOwnsReplicas;
-  const isOrdered = type === 'statefulsets.apps' || type === 'cronjobs.batch';
-  return replicas >= size || timeout !== undefined || Boolean(isStalled) || isAutoscaled || isOrdered;
+  const isUnknown = work.memberOwnsReplicas || type === 'cronjobs.batch';
+  return updated >= Math.min(size, work.replicas ?? size) || timeout !== undefined || Boolean(isStalled) || isUnknown;
 }

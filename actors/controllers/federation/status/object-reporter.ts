@@ -1,6 +1,6 @@
 /** Reports the result of an object's reconcile to its Placements, and a new problem as an Event. */
 import type { ControllerEvents } from '../../../../runtime/reconcile/controller-events.js';
-import { workloadClassOf } from '../../../../schemas/federation/propagated-types.js';
+import { workloadClassOfKind } from '../../../../schemas/federation/propagated-types.js';
 import type { ObjectResult, ObjectState } from '../object-plan.js';
 import { UNREACHABLE } from '../problems.js';
 import type { Scope } from '../scope.js';
@@ -26,7 +26,7 @@ export class ObjectReporter {
       problem ?? (progress === undefined ? undefined : (problems[0] ?? { reason: 'Progressing', message: progress }));
     if (pending) this.pending.add(id);
     else this.pending.delete(id);
-    const isWorthWarning = problem && (scope.placements.length > 0 || workloadClassOf(kind.type));
+    const isWorthWarning = problem && (scope.placements.length > 0 || workloadClassOfKind(kind));
     if (isWorthWarning && this.#warnings.get(id) !== problem.message)
       this.events.record(object, 'Warning', problem.reason, problem.message);
     if (problem) this.#warnings.set(id, problem.message);

@@ -57,17 +57,19 @@ function addressesOf(statuses: readonly Status[]): object {
 }
 
 /** Copies the status of a member that is not ready, if there is one, with the hub's generation in place of its own. */
-function customStatusOf(works: readonly WorkItem[], generation: number): Status | undefined {
+export function customStatusOf(works: readonly WorkItem[], generation: number): Status | undefined {
   const isReady = ({ object: { generation: own, status } = {} }: WorkItem) =>
     status !== undefined &&
-    (status['observedGeneration'] ?? own) === own &&
+    Number(status['observedGeneration'] ?? own) === own &&
     (conditionIn(status, 'Ready')?.status ?? 'True') === 'True';
-  const { generation: own, status } = (works.find((work) => !isReady(work)) ?? works[0]!).object ?? {};
+  const { generation: own, status } = (works.find((work) => !isReady(work)) ?? works[0])?.object ?? {};
   if (!status) return undefined;
-  const translate = (part: unknown): unknown =>
-    isJsonObject(part) && 'observedGeneration' in part
-      ? { ...part, observedGeneration: part['observedGeneration'] === own ? generation : generation - 1 }
-      : part;
+  const translate = (part: unknown): unknown => {
+    if (!isJsonObject(part) || !('observedGeneration' in part)) return part;
+    const seen = Number(part['observedGeneration']) === own ? generation : generation - 1;
+    // Argo Rollouts reports it as a string.
+    return { ...part, observedGeneration: typeof part['observedGeneration'] === 'string' ? String(seen) : seen };
+  };
   const { conditions } = status;
   return {
     ...(translate(status) as Status),

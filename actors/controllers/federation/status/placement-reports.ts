@@ -5,6 +5,7 @@ import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { Condition } from '../../../../schemas/meta/object.js';
 import type { Member } from '../members.js';
 import { listNames } from '../problems.js';
+import { unusedSettingsOf } from './unused-settings.js';
 
 const PENDING_MAX = 20;
 
@@ -62,10 +63,18 @@ export class PlacementReports {
       .sort((a, b) => Number(a.reason === 'Progressing') - Number(b.reason === 'Progressing'));
     const lost = all.filter(({ overruled }) => overruled.includes(metadata.name));
     const inactive = members.filter(({ isActive }) => !isActive).map(({ name }) => name);
+    const unused = listNames(
+      unusedSettingsOf(
+        spec,
+        members,
+        own.map(({ object }) => object),
+      ),
+    );
     const next = [
-      members.length > 0 ? readyCondition(own.length, pending[0]) : noneSelected(spec),
+      members.length > 0 ? readyCondition(own.length, pending[0], unused) : noneSelected(spec),
       condition('ClustersReachable', inactive.length === 0, ['Reachable', 'ClustersUnreachable'], listNames(inactive)),
       condition('Conflict', lost.length > 0, ['OlderPlacement', 'NoConflict'], conflictMessage(lost)),
+      condition('UnusedSettings', unused !== '', ['NoMatch', 'AllMatch'], unused),
     ];
     const observedGeneration = metadata.generation;
     return {
@@ -95,8 +104,10 @@ function noneSelected({ sites }: Placement['spec']): Condition {
   return condition('Ready', false, ['', 'NoClusters'], message);
 }
 
-function readyCondition(objects: number, first: (PlacementProblem & { object: string }) | undefined) {
-  const message = first ? `${first.object}: ${first.message}` : `all ${objects} objects are ready`;
+function readyCondition(objects: number, first: (PlacementProblem & { object: string }) | undefined, unused: string) {
+  const message = first
+    ? `${first.object}: ${first.message}`
+    : `all ${objects} objects are ready${unused && `, but ${unused}`}`;
   return condition('Ready', !first, ['Ready', first?.reason ?? ''], message);
 }
 

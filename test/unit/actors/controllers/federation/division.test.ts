@@ -1,7 +1,6 @@
 import test from 'ava';
 import {
   addReplicas,
-  apportion,
   removeReplicas,
   type Seat,
 } from '../../../../../actors/controllers/federation/allocation/division.js';
@@ -59,10 +58,4 @@ test('one replica is withheld for each group that is missing', (t) => {
   const seats = [seat('a', { group: 'eu' }), seat('b', { group: 'us', limit: 0 })];
   t.deepEqual(add(seats, 4, 2), { a: 3 });
   t.deepEqual(add(seats, 1, 2), { a: 1 });
-});
-
-test("an autoscaler's bounds add up to the hub's, with at least one for each member", (t) => {
-  const shares = new Map(Object.entries({ a: 3, b: 1, c: 1 }));
-  t.deepEqual([...apportion(13, shares).values()], [7, 3, 3]);
-  t.deepEqual([...apportion(2, shares).values()], [1, 1, 1]);
 });
