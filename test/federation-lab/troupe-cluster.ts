@@ -34,6 +34,6 @@ export class TroupeCluster extends LabCluster {
   }
 
   logFiles(): readonly string[] {
-    return globSync(this.machine.fileIn('var/lib/cluster/*.log'));
+    return globSync(this.machine.fileIn('var/lib/cluster/{troupe,up}.log'));
   }
 }

@@ -135,6 +135,6 @@ export class KubernetesCluster extends LabCluster {
   /** ctr waits only ten seconds for containerd to start. */
   async #import(file: string): Promise<void> {
     await waitFor(() => existsSync(`/proc/${this.machine.pid}/root${RUNTIME_SOCKET}`), 'containerd');
-    await this.shell(`${CTR} images import '${file}'; rm '${file}'`);
+    await this.shell(`${CTR} images import - < '${file}'; rm '${file}'`);
   }
 }

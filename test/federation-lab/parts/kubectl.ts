@@ -18,7 +18,7 @@ async function usePod({ kubectl }: Shop, federation: Federation, pod: string): P
     const forward = kubectl.start(`port-forward ${pod} :80`, { env });
     try {
       const [, address] = await forward.prints(/Forwarding from (127\S+)/);
-      assert.equal(await federation.shell(`busybox wget -Y off -T 60 -qO- http://${address}`), `v1 USD ${pod}\n`);
+      assert.equal(await federation.shell(`timeout 60 busybox wget -Y off -qO- http://${address}`), `v1 USD ${pod}\n`);
     } finally {
       await forward.stop();
     }
