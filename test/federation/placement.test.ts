@@ -132,7 +132,7 @@ test('helm test, kubectl run and a Job from a CronJob each run in one member', a
   const shop = hub.kubectl.in('shop');
   t.regex(await runHelm(helm!, shop, ['test', 'shop', `--timeout=${deadlineFor(60_000)}ms`]), /Phase: +Succeeded/);
   await shop.ok('run debug --image debug:1 --annotations troupe.dev/cluster=us');
-  t.is(await us.kubectl.ok('get -n shop pod/debug -o name'), 'pod/debug');
+  t.is(await us.kubectl.ok('get -n shop pod/debug -o name'), 'pod/debug\n');
   t.regex(await shop.fails('run debug --image debug:1'), /already exists/);
   t.regex(
     await shop.fails('run other --image debug:1 --annotations troupe.dev/cluster=mars'),
@@ -141,7 +141,7 @@ test('helm test, kubectl run and a Job from a CronJob each run in one member', a
   await shop.ok('create job now --from cronjob/report');
   await shop.ok('wait --for condition=Complete job/now --timeout=60s');
   const uid = await shop.ok('get job/now -o jsonpath={.metadata.uid}');
-  t.regex(await shop.ok(`get pods -l batch.kubernetes.io/controller-uid=${uid} -o name`), /^pod\/now-\w+$/);
+  t.regex(await shop.ok(`get pods -l batch.kubernetes.io/controller-uid=${uid} -o name`), /^pod\/now-\w+\n$/);
 });
 
 test('a bad image halts at the first stage, and kubectl rollout undo recovers', async (t) => {

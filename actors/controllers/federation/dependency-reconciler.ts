@@ -15,12 +15,20 @@ import {
   workWritesOf,
 } from './object-plan.js';
 import { idOf } from './objects/object-id.js';
-import type { Source } from './objects/sources.js';
+import { isMemberScaled, type Source } from './objects/sources.js';
 import type { WorkItem } from './objects/work-view.js';
 import type { Target } from './objects/work-writes.js';
 import { listNames } from './problems.js';
 import { objectStatusOf } from './status/object-status.js';
 import { writeStatus } from './status/write-status.js';
+
+interface Scaling {
+  /** The target's replicas are divided, so no member gets the autoscaler. */
+  readonly isAtHub: boolean;
+  readonly hasTarget: boolean;
+  /** The members in which the hub leaves the target's replicas to the autoscaler. */
+  readonly members: ReadonlySet<string>;
+}
 
 export class DependencyReconciler {
   /** The last status written to each custom resource. It is not repaired, because an operator at the hub may own it. */
@@ -59,24 +67,33 @@ export class DependencyReconciler {
       problems.push(...(await writeStatus(client, source.kind, source.object, { ...source.object, status })));
       if (source.kind.custom) this.#customStatuses.set(source.id, status);
     }
+    if (scaling && !scaling.isAtHub && !scaling.hasTarget)
+      return { problems, progress: 'its target runs in no member' };
     if (members.length > 0 && active.length === 0) return { problems, progress: 'no member is reachable' };
     const progress = behind.length > 0 ? `waiting for ${listNames(behind)}${retryNoteOf(reported)}` : undefined;
     return { problems, progress };
   }
 
-  /** For an autoscaler, whether it runs at the hub, and the members that leave its target's replicas to it. */
-  #scalingOf({ type, key }: Source): { readonly isAtHub: boolean; readonly members: ReadonlySet<string> } | undefined {
+  /** Undefined unless the object is an autoscaler. */
+  #scalingOf({ type, key }: Source): Scaling | undefined {
     const autoscaler = type === AUTOSCALER_TYPE ? this.views.get('autoscalers', key) : undefined;
-    if (!autoscaler) return type === AUTOSCALER_TYPE ? { isAtHub: false, members: new Set() } : undefined;
+    if (!autoscaler)
+      return type === AUTOSCALER_TYPE ? { isAtHub: false, hasTarget: false, members: new Set() } : undefined;
     const { namespace, target } = autoscaler;
     const allocation = this.views.get('allocations', keyOf(namespace, allocationNameOf(target.kind, target.name)));
     const id = idOf(this.kinds.byGroupAndKind(target.group, target.kind)?.type ?? '', keyOf(namespace, target.name));
-    const owners = this.views.by('works', 'source', id).filter((work) => work.memberOwnsReplicas && !work.isTombstone);
-    return { isAtHub: allocation?.spec.mode === 'Divide', members: new Set(owners.map(({ member }) => member)) };
+    const works = this.views.by('works', 'source', id).filter(({ isTombstone }) => !isTombstone);
+    const owners = works.filter(({ memberOwnsReplicas }) => memberOwnsReplicas);
+    return {
+      isAtHub: allocation?.spec.mode === 'Divide',
+      hasTarget: works.length > 0,
+      members: new Set(owners.map(({ member }) => member)),
+    };
   }
 
   #targetsOf({ source, scope, renderer }: ObjectState, isSent: (member: string) => boolean): Map<string, Target> {
-    const memberOwnsReplicas = this.views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
+    const memberOwnsReplicas =
+      isMemberScaled(source) || this.views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
     const targets = new Map<string, Target>();
     for (const [name, member] of scope.members)
       if (isSent(name)) targets.set(name, { rendered: renderFor(renderer, member), memberOwnsReplicas });

@@ -176,7 +176,7 @@ export class Triggers {
     const { views, context, kinds } = this.deps;
     const { id, member, namespace, isWorkload } = (after ?? before)!;
     this.#enqueueBatched(id);
-    if (Boolean(before?.memberOwnsReplicas) !== Boolean(after?.memberOwnsReplicas)) {
+    if (before?.memberOwnsReplicas !== after?.memberOwnsReplicas) {
       const { type, key } = addressOf(id);
       this.#enqueueAutoscalers(kinds.byType(type)?.kind, key);
     }

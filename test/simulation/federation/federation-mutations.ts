@@ -114,6 +114,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'scalePathsOf(kind)?.podTemplatePath',
     'false',
   ],
+  ['a CronJob leaves while its Job runs', WHOLE, "!works.get(owner)?.object?.status?.['active']", 'true'],
   ['failover does not pause', TIMERS, 'this.#silentSinceMs.size > this.#unfenced.size / 2', 'false'],
   ["failover's timers run during a pause", TIMERS, 'wasPaused && !this.isPaused', 'false'],
   ['failover is unbounded', TIMERS, 'placement.spec.failover.maxClusters', 'Infinity'],

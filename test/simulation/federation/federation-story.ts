@@ -30,6 +30,7 @@ const KINDS = {
   Deployment: ['apps/v1', 'deployments.apps'],
   StatefulSet: ['apps/v1', 'statefulsets.apps'],
   Job: ['batch/v1', 'jobs.batch'],
+  CronJob: ['batch/v1', 'cronjobs.batch'],
   ConfigMap: ['v1', 'configmaps'],
   Service: ['v1', 'services'],
   PersistentVolumeClaim: ['v1', 'persistentvolumeclaims'],

@@ -6,6 +6,7 @@ import '../../../actors/node-links/members/member-link.js';
 import '../../../schemas/federation/validate-placement.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import { World } from '../world/world.js';
+import { changeCases } from './change-cases.js';
 import { FederationStory } from './federation-story.js';
 import { randomFaults } from './random-faults.js';
 import { restoreCases } from './restore-cases.js';
@@ -18,6 +19,7 @@ export const scriptedCases: readonly (readonly [string, Case])[] = Object.entrie
   ...ruleCases,
   ...restoreCases,
   ...workloadCases,
+  ...changeCases,
 });
 
 /** The scripted cases repeat, with other timing, after this many seeds. */

@@ -1,6 +1,7 @@
 /** The members that should have a workload, given its shares. */
 import type { AllocationSpec } from '../../../../schemas/federation/allocation.js';
 import type { Member } from '../members.js';
+import { isMemberScaled } from '../objects/sources.js';
 import { progressOf } from '../status/member-progress.js';
 import { type Shares, sizeOf } from './shares.js';
 import type { Decision, WorkloadState } from './workload-state.js';
@@ -15,7 +16,9 @@ export interface Assignment {
 
 export function assignmentOf(state: WorkloadState, mode: Assignment['mode'], { shares }: Decision): Assignment {
   const { source, selected, works, views } = state;
-  const isAutoscaled = mode !== 'Divide' && views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
+  const isAutoscaled =
+    mode !== 'Divide' &&
+    (isMemberScaled(source) || views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`));
   // A member whose share has shrunk to nothing keeps an empty workload.
   const isEmptied = (name: string) => mode === 'Divide' && selected.get(name)?.isFenced === false;
   const holders = [...shares.keys()].filter((name) => sizeOf(shares.get(name)) > 0);

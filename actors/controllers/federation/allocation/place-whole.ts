@@ -6,6 +6,7 @@ import type { PlacementProblem } from '../../../../schemas/federation/placement.
 import type { Member } from '../members.js';
 import { desiredOf, type Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
+import { sharedClaimsOf } from '../objects/workload-pods.js';
 import { problemOf } from '../problems.js';
 import { conditionIn } from '../status/member-progress.js';
 import { claimHomesOf, claimProblem } from './claim-homes.js';
@@ -57,6 +58,12 @@ function sizeOf(source: Source): { count: number; countMin: number; pods: number
   return { count, countMin: type.endsWith('.batch') ? 1 : count, pods };
 }
 
+/** Between its Jobs, a CronJob without claims has nothing to lose. Its next member waits until this one has deleted it. */
+function mayLeave({ source: { type, kind, manifest }, selected, views, works }: WorkloadState, owner: string): boolean {
+  if (type !== 'cronjobs.batch' || selected.has(owner) || !views.member(owner)?.isActive) return false;
+  return sharedClaimsOf(kind, manifest).length === 0 && !works.get(owner)?.object?.status?.['active'];
+}
+
 const waitFor = (members: readonly string[], what: string): PlacementProblem[] =>
   problemOf('WaitingForFence', members, (names) => `${names} ${what}; wait for the member, or fence it`);
 
@@ -67,7 +74,7 @@ export async function placeWhole(state: WorkloadState, history: StoreHistory): P
   // A restored hub may have lost that the owner once had the Work, and that it has moved on since.
   if (owner !== undefined && history.isFromEarlierGeneration && views.member(owner) && !works.has(owner))
     return placeWhole({ ...state, shares: new Map() }, history);
-  if (owner !== undefined && !views.member(owner)?.isFenced) {
+  if (owner !== undefined && !views.member(owner)?.isFenced && !mayLeave(state, owner)) {
     memory.resetBackOff();
     return { shares, problems: ownerProblems(state, owner) };
   }

@@ -1,6 +1,8 @@
 /** Decides the shares of a divided workload. Running replicas stay, and none is removed before its replacement runs. */
+import { MEMBER_SCALED_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
 import type { PlacementProblem } from '../../../../schemas/federation/placement.js';
 import type { Member } from '../members.js';
+import { isMemberScaled } from '../objects/sources.js';
 import { problemOf } from '../problems.js';
 import { progressOf } from '../status/member-progress.js';
 import { addReplicas } from './division.js';
@@ -43,6 +45,10 @@ export class ReplicaDivision implements ShareContext {
 
   async decide(): Promise<Decision> {
     const { views, placement, memory } = this.state;
+    if (isMemberScaled(this.state.source)) {
+      const message = `the annotation ${MEMBER_SCALED_ANNOTATION} has no effect on divided replicas; use Duplicate, or a HorizontalPodAutoscaler`;
+      this.#problems.push({ reason: 'InvalidAnnotation', message });
+    }
     const isLeaving = (name: string) => !this.#isEligible(name);
     let shares: Shares = new Map([...this.state.shares].filter(([name]) => views.member(name)));
     if (totalOf(shares) > this.desired) shares = scaleDown(shares, totalOf(shares) - this.desired, this, isLeaving);

@@ -6,7 +6,7 @@ import type { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { customResourceDefinition } from '../../../../schemas/custom/custom-resource-definition.js';
 import { ServiceUnavailableError } from '../../../../schemas/errors.js';
-import { isFederated } from '../../../../schemas/federation/federated-namespace.js';
+import { isFederated, MEMBER_SCALED_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
 import { isPropagatedObject, replicasPathOf } from '../../../../schemas/federation/propagated-types.js';
 import type { Manifest } from '../../../../schemas/federation/work.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
@@ -26,6 +26,9 @@ export interface Source extends ObjectAddress {
 /** The replicas that a workload specifies at the hub. A custom resource may leave them to its operator's default. */
 export const desiredOf = ({ kind, manifest }: Source): number =>
   Math.max(0, replicasIn(manifest, replicasPathOf(kind)) ?? (kind.custom ? 1 : 0));
+
+export const isMemberScaled = ({ object }: Source): boolean =>
+  object.metadata.annotations?.[MEMBER_SCALED_ANNOTATION] === 'true';
 
 export class Sources {
   readonly #cached = new Map<string, Promise<Source | undefined>>();
