@@ -3,7 +3,9 @@ import { StatusError } from '../schemas/errors.js';
 import { type Manifest, type MemberObject, REPLICAS_PATH, type WorkStatus } from '../schemas/federation/work.js';
 import { valueAtPath } from '../schemas/kinds/custom-scale.js';
 import { memberLimits, type WorkItem } from '../schemas/messages/member-link.js';
+import { isShallow } from '../schemas/messages/message-checks.js';
 import type { Condition, KubeObject } from '../schemas/meta/object.js';
+import { isJsonObject } from '../schemas/patch/json-value.js';
 import type { ObjectOutcome } from './managed-object.js';
 
 /** Invalid or forbidden manifests. Other errors, such as a missing namespace or a failing webhook, tend to pass. */
@@ -55,7 +57,8 @@ const isCount = (value: unknown): value is number => Number.isSafeInteger(value)
 
 export function summarize(object: KubeObject, replicasPath = REPLICAS_PATH): MemberObject {
   const [{ generation }, { status }, replicas] = [object.metadata, object, valueAtPath(object, replicasPath)];
-  const text = status && typeof status === 'object' && !Array.isArray(status) ? JSON.stringify(status) : undefined;
+  const isReported = isJsonObject(status) && isShallow(status, memberLimits.statusDepthMax);
+  const text = isReported ? JSON.stringify(status) : undefined;
   return {
     ...(isCount(generation) && { generation }),
     ...(isCount(replicas) && { replicas }),

@@ -109,7 +109,8 @@ export class Link {
 
   #dispatch(message: Message): void {
     const [kind, id, value] = message;
-    if (message[0] === 'call') return void this.#answer(id, message[3], value ?? undefined);
+    // It rejects if even the error is too large to send.
+    if (message[0] === 'call') return void this.#answer(id, message[3], value ?? undefined).catch(() => this.close());
     const pending = this.#pending.get(id);
     if (kind === 'error') pending?.reject(decodeError(value));
     else pending?.resolve(value);

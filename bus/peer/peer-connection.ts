@@ -87,7 +87,7 @@ export class PeerConnection implements Connection {
 
   publish(wire: string, bytes: Uint8Array, reply = ''): boolean {
     const { socket, link } = this.#current ?? {};
-    if (!link || socket!.destroyed || !isSubject(wire)) {
+    if (!link || socket!.destroyed || !isSubject(wire) || bytes.length > this.payloadBytesMax) {
       this.#dropped++;
       return false;
     }

@@ -3,6 +3,7 @@
  * namespace and name that they receive, so a member that lied about these could make them delete the hub's objects. Pure.
  */
 import { NAME_LABEL } from '../../schemas/federation/cluster-profile.js';
+import { isShallow } from '../../schemas/messages/message-checks.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
 
 export type Json = Readonly<Record<string, unknown>>;
@@ -38,11 +39,6 @@ const LIST_KINDS: readonly unknown[] = ['PodList', 'PartialObjectMetadataList'];
 function check(holds: unknown, what: string): asserts holds {
   if (!holds) throw new Error(`its response has ${what}`);
 }
-
-const isShallow = (value: unknown, depth: number): boolean =>
-  typeof value !== 'object' ||
-  value === null ||
-  (depth > 0 && Object.values(value).every((inner) => isShallow(inner, depth - 1)));
 
 function objectsIn(list: unknown, max: number): readonly Json[] {
   const items = list ?? [];

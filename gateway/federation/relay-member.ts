@@ -2,10 +2,12 @@
  * Joins a member's own connection to the hub's bus. The subjects on the hub's side come only from the authenticated
  * name, so nothing that a member sends can reach, or subscribe to, any others.
  */
-import type { Ask, Bus, Subscription } from '../../bus/bus.js';
+import { AnswerLostError, type Ask, type Bus, type Subscription } from '../../bus/bus.js';
 import type { BusStream } from '../../bus/stream.js';
 import { memberAskSubject, memberHelloSubject, memberStreamSubject, memberUpSubject } from '../../bus/subjects.js';
-import { TooManyRequestsError } from '../../schemas/errors.js';
+import { BadRequestError, TooManyRequestsError } from '../../schemas/errors.js';
+import { memberLimits } from '../../schemas/messages/member-link.js';
+import { isShallow } from '../../schemas/messages/message-checks.js';
 import { streamChannel } from '../../schemas/messages/node-link.js';
 
 /** An agent has one heartbeat and one report in flight, and may retry both. */
@@ -21,12 +23,18 @@ export function relayMember(name: string, member: Bus, hub: Bus, now: () => numb
   let greetedMs = Number.NEGATIVE_INFINITY;
   const askHub = async ({ method, message, budgetMs }: Ask) => {
     if (requests >= REQUESTS_MAX) throw new TooManyRequestsError('too many requests of this member are in progress');
+    // Encoding it for the hub's bus would overflow the stack.
+    if (!isShallow(message, 2 * memberLimits.statusDepthMax))
+      throw new BadRequestError('the message is nested too deeply');
     const ask = { id: '', address: `member-link/${name}`, method, message, from: 'system' } as const;
     requests++;
     return hub
       .ask(memberUpSubject(name), { ...ask, budgetMs: Math.min(budgetMs, BUDGET_MAX_MS) })
       .finally(() => requests--);
   };
+  // The bus would blame NATS.
+  const explain = (error: Error | undefined) =>
+    error && !member.isConnected() ? new AnswerLostError(`the member ${name} has disconnected`) : error;
   const subscriptions: Subscription[] = [
     member.serve(memberUpSubject(name), askHub),
     member.subscribe(memberHelloSubject(name), () => {
@@ -34,14 +42,16 @@ export function relayMember(name: string, member: Bus, hub: Bus, now: () => numb
       greetedMs = now();
       hub.publish(memberHelloSubject(name), {});
     }),
-    hub.serve(memberAskSubject(name), (ask) => member.ask(memberAskSubject(name), ask)),
+    hub.serve(memberAskSubject(name), (ask) =>
+      member.ask(memberAskSubject(name), ask).catch((error: Error) => Promise.reject(explain(error))),
+    ),
     hub.serveStreams(memberStreamSubject(name), (open, near) => {
       if (streams >= STREAMS_MAX) return near.close(new Error(`${STREAMS_MAX} requests to ${name} are in progress`));
       streams++;
       void near.closed.then(() => streams--);
       member.openStream(memberStreamSubject(name), open).then(
-        (far) => Promise.all([copyFrames(near, far), copyFrames(far, near)]),
-        (error: Error) => near.close(error),
+        (far) => Promise.all([copyFrames(near, far), copyFrames(far, near, explain)]),
+        (error: Error) => near.close(explain(error)),
       );
     }),
   ];
@@ -51,7 +61,7 @@ export function relayMember(name: string, member: Bus, hub: Bus, now: () => numb
 }
 
 /** Never rejects. */
-async function copyFrames(from: BusStream, to: BusStream): Promise<void> {
+async function copyFrames(from: BusStream, to: BusStream, explain = (error?: Error) => error): Promise<void> {
   let hasEnded = false;
   try {
     for await (const { channel, data } of from.frames) {
@@ -60,7 +70,7 @@ async function copyFrames(from: BusStream, to: BusStream): Promise<void> {
       if (hasEnded) to.end(channel);
       else await to.write(channel, data);
     }
-    to.close(await from.closed);
+    to.close(explain(await from.closed));
   } catch {
     // `to` is closed. The other direction passes on its remaining frames, and then closes `from`.
   }

@@ -21,6 +21,8 @@ export const memberLimits = {
   reportsChars: 256 * 1_024,
   /** A larger status of an object is not reported. */
   statusCharsMax: 32 * 1_024,
+  /** Nor is a deeper one. A whole message may be twice as deep. */
+  statusDepthMax: 64,
   messageCharsMax: 1_024,
   differingWorksMax: 20,
 } as const;

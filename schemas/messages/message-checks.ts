@@ -61,6 +61,13 @@ export const amount: Check = (value, path) => {
   return value;
 };
 
+/** Whether objects and arrays are nested at most `depth` deep, so that code can recurse into the value. */
+export const isShallow = (value: unknown, depth: number): boolean =>
+  typeof value !== 'object' ||
+  value === null ||
+  ArrayBuffer.isView(value) ||
+  (depth > 0 && Object.values(value).every((inner) => isShallow(inner, depth - 1)));
+
 /** Whether JSON.parse could have produced the value. Throws RangeError if it is cyclic or nested too deeply. */
 export function isPlain(value: unknown): boolean {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return true;

@@ -83,6 +83,8 @@ test("a message above the gateway's limit is dropped, and the next one is served
 const misbehaviours: Record<string, (socket: Socket) => void> = {
   'announces an oversized message': (socket) => socket.write(Buffer.from('00100000', 'hex')),
   'sends bytes that are no message': (socket) => socket.write(Buffer.from('00000001c1', 'hex')),
+  'calls a method whose name fills a message': (socket) =>
+    void new Link(socket).call('€'.repeat(24_570)).catch(() => {}),
   'sends a message without a subject': (socket) => new Link(socket).notify('m', [7, '', NOTHING]),
 };
 

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import ava from 'ava';
 import { findKubectl } from '../harness/kubectl.js';
 import { until } from '../harness/kubectl-session.js';
+import { rawApi } from '../harness/raw-api.js';
 import {
   removeTroupe,
   runTroupe,
@@ -172,6 +173,41 @@ test("a hub user needs a permission at the hub and in the member, and never gets
     ({ code }) => code === 0,
   );
   t.regex(await hub.kubectl.fails(jane('get --raw /api/v1/namespaces/shop/pods')), /member eu: .*cannot list/);
+});
+
+test("a namespace's administrator at the hub reaches nothing outside it in a member", async (t) => {
+  await hub.kubectl.apply({
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'Role',
+    metadata: { name: 'all', namespace: 'shop' },
+    rules: [{ apiGroups: ['*'], resources: ['*'], verbs: ['*'] }],
+  });
+  await hub.kubectl.ok('-n shop create rolebinding owner --role all --user owner');
+  const asOwner = (method: string, path: string, body: object) =>
+    rawApi(hub.kubeconfig)(method, path, JSON.stringify(body), { headers: { 'impersonate-user': 'owner' } });
+  const planted = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'planted', namespace: 'kube-system' } };
+  const work = {
+    apiVersion: 'multicluster.x-k8s.io/v1alpha1',
+    kind: 'Work',
+    metadata: { name: 'planted' },
+    spec: { workload: { manifests: [planted] } },
+  };
+  const works = (namespace: string) => `/apis/${work.apiVersion}/namespaces/${namespace}/works`;
+  t.is((await asOwner('POST', works('troupe-member-eu'), work)).status, 403);
+  t.is((await asOwner('POST', works('shop'), work)).status, 201);
+  const place = async (spec: object) => {
+    const placement = { apiVersion: 'troupe.dev/v1', kind: 'Placement', metadata: { name: 'wide' }, spec };
+    return (await asOwner('POST', '/apis/troupe.dev/v1/namespaces/shop/placements', placement)).body.message;
+  };
+  const moved = { target: { kind: 'ConfigMap' }, patch: { metadata: { namespace: 'kube-system' } } };
+  t.regex(await place({ overrides: [moved] }), /metadata.namespace: Forbidden/);
+  t.regex(await place({ clusterResources: [{ kind: 'ClusterRoleBinding', name: 'any' }] }), /"federate"/);
+  await hub.kubectl.ok('-n shop create configmap later');
+  await until(
+    () => eu.kubectl.run('-n shop get configmap later'),
+    ({ code }) => code === 0,
+  );
+  t.regex(await eu.kubectl.fails('-n kube-system get configmap planted'), /NotFound/);
 });
 
 test('drift is repaired while the hub is down, and changes follow when it is back', async (t) => {

@@ -1,4 +1,5 @@
 import test from 'ava';
+import { memberUpSubject } from '../../bus/subjects.js';
 import { memberBidsOn } from '../../runtime/reconcile/ask-member.js';
 import { InternalError, StatusError } from '../../schemas/errors.js';
 import type { CallForClusterBids } from '../../schemas/federation/bid.js';
@@ -218,4 +219,28 @@ test('a bid counts the nodes, reserves, and fails rather than guesses if the mem
   t.like(await bid('c'), { fits: 0, reason: 'policy' });
   eu.api.intercept = (verb) => (verb === 'dryRun' ? Promise.reject(new InternalError('webhook')) : undefined);
   await t.throwsAsync(bid('c'), { message: /webhook/ });
+});
+
+test('a member whose health flaps causes few commits, and a deeply nested message is refused', async (t) => {
+  const hub = await HubStage.start(t);
+  const eu = await hub.join('eu');
+  eu.stopAgent();
+  const heartbeat = async (message: object) => {
+    let outcome: unknown;
+    const ask = { id: '', address: '', method: 'heartbeat', message, budgetMs: 10_000, from: 'system' } as const;
+    eu.bus.ask(memberUpSubject('eu'), ask).then(
+      () => (outcome = 'accepted'),
+      (error: Error) => (outcome = error.message),
+    );
+    await hub.until(() => outcome);
+    return outcome;
+  };
+  const versions = new Set<string>();
+  for (let i = 0; i < 60; i++) {
+    t.is(await heartbeat({ apiError: `error ${i}` }), 'accepted');
+    versions.add(hub.commits());
+  }
+  t.true(versions.size > 10 && versions.size < 30, `${versions.size} commits`);
+  const nested: unknown = JSON.parse(`${'['.repeat(200)}${']'.repeat(200)}`);
+  t.is(await heartbeat({ nested }), 'the message is nested too deeply');
 });

@@ -93,7 +93,8 @@ async function setUp(clusters: DemoClusters, progress: Progress): Promise<void> 
   };
   await progress.step('Joining them to the hub', () => Promise.all(REGIONS.map(join)));
   await progress.step('Dividing a Deployment among them', () => withCluster(hub, deploy));
-  const status = statusLines((await withCluster(hub, readReport))!, Date.now());
+  const { report, url } = await withCluster(hub, async (api, url) => ({ report: await readReport(api), url }));
+  const status = statusLines(report!, Date.now());
   const { pid } = clusters.processes.get(REGIONS[0]!)!;
   process.stdout.write(`
 ${status.join('\n')}
@@ -103,8 +104,15 @@ Try it in another terminal:
   export KUBECONFIG=${shellWord(hub.kubeconfig)}
   ${commandLine('k', ['get', 'pods', '-n', 'shop'])}
   ${commandLine('k', ['scale', 'deployment/web', '--replicas', '12', '-n', 'shop'])}
-  kill -STOP ${pid}   # loses ${REGIONS[0]}, whose replicas fail over; kill -CONT ${pid} brings it back
+  ${commandLine('explain-placement', ['deployment/web', '-n', 'shop'])}
+  ${commandLine('dashboard')}
+  kubectl --server ${url}/clusters/${REGIONS[1]} get nodes
+
+Lose ${REGIONS[0]}. Its replicas fail over after a minute, and return with it:
+
+  kill -STOP ${pid}
   ${commandLine('federation', ['status'])}
+  kill -CONT ${pid}
 
 Ctrl-C stops the demo and deletes its data.
 `);
