@@ -7,6 +7,7 @@ import { MANAGED_LABEL, type Manifest, REPLICAS_PATH, WORK_ANNOTATION } from '..
 import { valueAtPath, withValueAtPath } from '../schemas/kinds/custom-scale.js';
 import type { WorkItem } from '../schemas/messages/member-link.js';
 import type { KubeObject } from '../schemas/meta/object.js';
+import { type InheritedTimeout, inheritedTimeoutOf, withoutInheritedTimeout } from './inherited-timeout.js';
 import type { MemberApi } from './member-api.js';
 
 /** A write without a response may still take effect until the API server's request timeout. */
@@ -42,6 +43,7 @@ function fingerprintOf({ status: _, metadata, ...rest }: KubeObject): string {
 
 export class ManagedObject {
   #applied: { readonly digest: string; readonly uid: string; readonly fingerprint: string } | undefined;
+  #timeout: InheritedTimeout | undefined;
   #repairs = 0;
   #repairedMs = Number.NEGATIVE_INFINITY;
   #uncertainUntilMs = Number.NEGATIVE_INFINITY;
@@ -64,7 +66,8 @@ export class ManagedObject {
     const own = found && this.#owns(found) ? found : undefined;
     const isRepair = this.#applied?.digest === digest;
     const fingerprint = found && fingerprintOf(found);
-    if (isRepair && fingerprint === this.#applied?.fingerprint) return { object: found };
+    if (isRepair && found && fingerprint === this.#applied?.fingerprint)
+      return withoutInheritedTimeout(found, this.#timeout, clock.monotonic());
     const waitMs = isRepair ? this.#repairDelayMs() : 0;
     if (waitMs > 0) return { object: own, againMs: waitMs };
     try {
@@ -74,7 +77,8 @@ export class ManagedObject {
         this.#repairs++;
         this.#repairedMs = clock.monotonic();
       }
-      return { object };
+      this.#timeout = (found && inheritedTimeoutOf(found, object, clock.monotonic())) ?? this.#timeout;
+      return withoutInheritedTimeout(object, this.#timeout, clock.monotonic());
     } catch (error) {
       const isRejected = error instanceof StatusError && error.code < 500;
       if (!isRejected) this.#uncertainUntilMs = clock.monotonic() + IN_FLIGHT_MS;

@@ -66,6 +66,25 @@ test("an object's status, replicas and unschedulable pods are reported", async (
   t.deepEqual(eu.work('web')!.status!.object, { generation: 1, replicas: 2, status: { readyReplicas: 1 } });
 });
 
+test("a failed version's timeout is not reported for the next version, until that has had its own deadline", async (t) => {
+  const hub = await HubStage.start(t);
+  const eu = await hub.join('eu');
+  const conditions = [{ type: 'Progressing', status: 'False', reason: 'ProgressDeadlineExceeded' }];
+  const change = async (spec: object) => {
+    await eu.put('web', workload('Deployment', { progressDeadlineSeconds: 60, ...spec }));
+    await eu.reported('web', 'Applied');
+  };
+  const reported = () => eu.work('web')!.status!.object!.status!['conditions'];
+  await change({ template: { ...template, spec: { containers: [{ name: 'c', image: 'bad' }] } } });
+  eu.api.put({ ...eu.api.find('Deployment', 'shop', 'web')!, status: { conditions } });
+  await change({ template: eu.api.find('Deployment', 'shop', 'web')!.spec.template, replicas: 2 });
+  t.deepEqual(reported(), conditions, 'scaling is not a new version');
+  await change({ template });
+  t.deepEqual(reported(), []);
+  await hub.wait(61_000);
+  t.deepEqual(reported(), conditions);
+});
+
 test('drift is repaired without the hub, also by a restarted agent', async (t) => {
   const hub = await HubStage.start(t);
   const eu = await hub.join('eu');
