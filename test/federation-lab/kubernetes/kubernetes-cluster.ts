@@ -25,8 +25,8 @@ import {
 import { buildTroupeImage } from './troupe-image.js';
 
 export interface KubernetesParts {
-  /** The directory with etcd and Kubernetes' programs. */
-  readonly programs: string;
+  /** The directories with etcd and Kubernetes' programs, in the format of PATH. */
+  readonly path: string;
   readonly cniPlugins: string;
   readonly progress: Progress;
 }
@@ -110,7 +110,7 @@ export class KubernetesCluster extends LabCluster {
     const lines = Object.entries(flags).map(
       ([name, line]) => `${name} ${line.replaceAll('\n', ' ')} < /dev/null >> ${DIRECTORY}/${name}.log 2>&1 &`,
     );
-    await this.shell([`PATH='${this.parts.programs}':$PATH`, ...lines].join('\n'));
+    await this.shell([`PATH='${this.parts.path}':$PATH`, ...lines].join('\n'));
   }
 
   async #startNode(): Promise<void> {

@@ -27,7 +27,7 @@ export function parseSource(text: string | undefined): Source | undefined {
 }
 
 async function installFromConda(progress: Progress): Promise<string> {
-  const packages = [`kubernetes-server=${CONDA_VERSION}`, `kubernetes-node=${CONDA_VERSION}`, 'etcd'];
+  const packages = [`kubernetes-server=${CONDA_VERSION}`, `kubernetes-node=${CONDA_VERSION}`];
   const directory = await cachedDirectory(`kubernetes-${CONDA_VERSION}`, async (into) => {
     const args = ['create', '-y', '-q', '-p', path.join(into, 'env'), '-c', 'conda-forge', ...packages];
     await progress.step(`Installing Kubernetes ${CONDA_VERSION} from conda-forge`, () =>
@@ -45,17 +45,21 @@ async function buildWithGo(progress: Progress): Promise<string> {
     ([name, value]) => `-X k8s.io/component-base/version.${name}=${value}`,
   );
   const flags = ['-buildvcs=false', `-ldflags=-s -w ${stamps.join(' ')}`];
-  const sources = [
-    ['etcd', 'go.etcd.io/etcd/server/v3'],
-    ...COMMANDS.map((name) => [name, `k8s.io/kubernetes/cmd/${name}`]),
-  ];
   progress.print(`Building Kubernetes ${version} with Go. The first time takes about half an hour on two cores.`);
-  for (const [name, source] of sources)
+  for (const name of COMMANDS)
     await progress.step(`Building ${name}`, async () => {
-      if (!goProgram(`kubernetes/${name}`, MODULE, source, flags)) throw new Error('go is not on the PATH');
+      if (!goProgram(`kubernetes/${name}`, MODULE, `k8s.io/kubernetes/cmd/${name}`, flags))
+        throw new Error('go is not on the PATH');
     });
   return path.join(root, 'build', 'kubernetes');
 }
+
+const unpack = (name: string, suite: string, progress: Progress): Promise<string> =>
+  cachedDirectory(`${suite}-${name}`, (into) =>
+    progress.step(`Fetching ${name} from Debian ${suite}`, () =>
+      unpackPackage(into, { name, suite, withDependencies: false }),
+    ),
+  );
 
 /** Returns undefined, and prints why, if the programs cannot be had. Without `wanted`, it takes the quickest source. */
 export async function findKubernetes(
@@ -66,14 +70,13 @@ export async function findKubernetes(
   const source = wanted ?? (runs('micromamba', '--version') ? 'conda-forge' : runs('go', 'version') ? 'go' : 'none');
   if (source === 'none' || suite === undefined) {
     const noSource = wanted ? '--kubernetes is none' : 'neither micromamba nor Go is installed';
-    const reason = source === 'none' ? noSource : "its CNI plugins and Troupe's image need Debian's packages";
+    const reason = source === 'none' ? noSource : "its etcd, its CNI plugins and Troupe's image need Debian's packages";
     progress.print(`Skipping the member that runs Kubernetes, because ${reason}. A Troupe cluster takes its place.`);
     return undefined;
   }
   const programs = await (source === 'go' ? buildWithGo : installFromConda)(progress);
-  const name = 'containernetworking-plugins';
-  const plugins = await cachedDirectory(`${suite}-${name}`, (into) =>
-    progress.step(`Fetching ${name}`, () => unpackPackage(into, { name, suite, withDependencies: false })),
-  );
-  return { programs, cniPlugins: path.join(plugins, 'usr/lib/cni'), progress };
+  const plugins = await unpack('containernetworking-plugins', suite, progress);
+  // Older versions, such as conda-forge's, cannot keep kube-apiserver's watch cache current.
+  const etcd = await unpack('etcd-server', 'trixie', progress);
+  return { path: `${etcd}/usr/bin:${programs}`, cniPlugins: `${plugins}/usr/lib/cni`, progress };
 }

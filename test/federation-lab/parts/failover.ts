@@ -9,7 +9,7 @@ export const part: Part = {
     const { members, progress } = federation;
     const [eu, lost, asia] = members;
     const survivors = [eu!, asia!];
-    const placement = { replicas: 'Divide', spread: { by: 'region' }, failover: { after: '2s' } };
+    const placement = { replicas: 'Divide', spread: { by: 'region' }, failover: { after: '10s' } };
     const shop = await Shop.deploy(federation, 'failover', placement, 6);
     assert.deepEqual(await shop.countContainers(), { eu: 2, us: 2, asia: 2 });
     const before = await Promise.all(survivors.map((member) => shop.serves(member, 'v1 USD', 2)));

@@ -17,7 +17,7 @@ export const part: Part = {
   async run(federation) {
     const { hub, members, progress } = federation;
     const asia = members.at(-1)!;
-    const placement = { replicas: 'Divide', spread: { by: 'region' }, failover: { after: '2s' } };
+    const placement = { replicas: 'Divide', spread: { by: 'region' }, failover: { after: '10s' } };
     const shop = await Shop.deploy(federation, 'hub-outage', placement, 3);
     const before = await shop.servesEverywhere('v1 USD');
 

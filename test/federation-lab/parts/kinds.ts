@@ -37,6 +37,9 @@ const OBJECTS = [
   object('v1', 'LimitRange', 'app', { spec: { limits: [{ type: 'Container', defaultRequest: { cpu: '10m' } }] } }),
   object('v1', 'ResourceQuota', 'app', { spec: { hard: { pods: '20' } } }),
   object('v1', 'Service', 'db', { spec: { clusterIP: 'None', selector: { app: 'db' }, ports: [{ port: 80 }] } }),
+  object('v1', 'Service', 'api', {
+    spec: { type: 'LoadBalancer', externalTrafficPolicy: 'Local', ports: [{ port: 80 }] },
+  }),
   object('v1', 'PersistentVolumeClaim', 'spare', { spec: claim }),
   object('rbac.authorization.k8s.io/v1', 'Role', 'app', {
     rules: [{ apiGroups: [''], resources: ['pods'], verbs: ['get'] }],
@@ -51,15 +54,18 @@ const OBJECTS = [
   }),
   workload('Deployment', 'api'),
   workload('StatefulSet', 'db', { serviceName: 'db' }),
+  workload('StatefulSet', 'archive', {
+    replicas: 0,
+    volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
+  }),
   workload('DaemonSet', 'logs'),
   object('batch/v1', 'Job', 'migrate', { spec: job('migrate') }),
   object('batch/v1', 'CronJob', 'report', {
     spec: { schedule: '@daily', suspend: true, jobTemplate: { spec: job('report') } },
   }),
 ];
-const KINDS = OBJECTS.map(({ kind }) => kind)
-  .filter((kind) => kind !== 'ServiceAccount')
-  .join();
+/** Without ServiceAccount, because a member keeps its `default` one. */
+const KINDS = [...new Set(OBJECTS.slice(1).map(({ kind }) => kind))].join();
 
 export const part: Part = {
   members: MEMBERS,
@@ -76,7 +82,8 @@ export const part: Part = {
     await member.ok('wait deployment/api --for jsonpath={.status.availableReplicas}=2 --timeout=60s');
     await hub.ok('rollout status deployment/api statefulset/db daemonset/logs --timeout=60s');
     assert.equal(await asia.countContainers('kinds', 'main'), 4);
-    const list = async () => (await member.ok(`get ${KINDS} -o name`)).match(/.+/g) ?? [];
+    const list = async (...flags: string[]) =>
+      (await member.ok(['get', KINDS, '-o', 'name', ...flags])).match(/.+/g) ?? [];
     assert.equal((await list()).length, OBJECTS.length - 1);
     assert.doesNotMatch(await federation.status(), /Problems/);
 
@@ -85,6 +92,15 @@ export const part: Part = {
     await hub.ok('rollout status deployment/api statefulset/db daemonset/logs --timeout=60s');
     assert.equal(await hub.ok(['exec', 'db-0', '--', 'sh', '-c', 'echo $VERSION']), '2\n');
     assert.equal((await member.get('deployment/api')).status.updatedReplicas, 2);
+
+    // An update must not conflict with what the member has generated or allocated, such as a Job's selector.
+    await hub.ok('patch service/api -p {"spec":{"type":"ClusterIP"}}');
+    await hub.ok(`label ${KINDS} --all updated=yes`);
+    await until(
+      () => list('--selector=updated'),
+      (names) => names.length === OBJECTS.length - 1,
+    );
+    assert.doesNotMatch(await federation.status(), /Problems/);
 
     await hub.ok('delete namespace kinds --wait=false');
     await until(list, (names) => names.length === 0);

@@ -59,6 +59,8 @@ async function haltOnBadImage(shop: Shop, federation: Federation, [canary, ...ot
   await shop.rolledOut();
   assert.deepEqual(await shop.servesEverywhere('v2 USD'), pods);
   for (const member of others) assert.deepEqual(await imagesOf(shop, member), ['shop:1', 'shop:2'], member.name);
+  const halts = await shop.kubectl.ok('get events --field-selector reason=RolloutHalted -o jsonpath={..count}');
+  assert.equal(halts, '1', 'the restored version has not failed');
 }
 
 export const part: Part = {
