@@ -72,6 +72,8 @@ export class HttpProxy implements RequestProxy {
     socket.write(headOf(response));
     if (first.length > 0) socket.write(first);
     if (head.length > 0) backend.write(head);
+    // The two pipelines add so many listeners to each end that Node would warn of a leak.
+    for (const end of [socket, backend]) end.setMaxListeners(2 * end.getMaxListeners());
     await Promise.race([pipeline(socket, backend), pipeline(backend, socket)]).catch(ignore);
     socket.destroy();
   }
