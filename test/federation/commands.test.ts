@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import ava from 'ava';
+import { waitFor } from '../harness/deadlines.js';
 import { findKubectl } from '../harness/kubectl.js';
 import { until } from '../harness/kubectl-session.js';
 import { rawApi } from '../harness/raw-api.js';
@@ -240,7 +241,7 @@ test('leaving keeps the workloads, and the used token does not admit the cluster
   t.is(await imageInMember(), 'web:2');
 });
 
-test('a cluster joins again under its name, with the agent as a process, until it is removed', async (t) => {
+test('a cluster joins again under its name, with one agent process after another, until it is removed', async (t) => {
   await until(
     () => hub.kubectl.run('get namespace troupe-member-eu'),
     ({ code }) => code !== 0,
@@ -249,18 +250,30 @@ test('a cluster joins again under its name, with the agent as a process, until i
     (await federation(eu, 'join', await newToken('--name', 'eu'), '--external-agent')).stderr,
     /Now start its agent/,
   );
-  const agent = spawn(process.execPath, [troupeEntryPoint, 'federation', 'agent', '--kubeconfig', eu.kubeconfig]);
-  t.teardown(() => agent.kill('SIGKILL'));
-  let log = '';
-  agent.stderr.on('data', (chunk) => (log += chunk));
-  await hub.kubectl.apply(web('web:3'));
-  await until(imageInMember, (image) => image === 'web:3');
+  const startAgent = () => {
+    const child = spawn(process.execPath, [troupeEntryPoint, 'federation', 'agent', '--kubeconfig', eu.kubeconfig]);
+    t.teardown(() => child.kill('SIGKILL'));
+    let log = '';
+    child.stderr.on('data', (chunk) => (log += chunk));
+    return { child, logs: (text: string) => waitFor(() => log.includes(text), text) };
+  };
+  const rollOut = async (image: string) => {
+    await hub.kubectl.apply(web(image));
+    await until(imageInMember, (current) => current === image);
+    return (await eu.kubectl.get('-n shop deployment/web')).metadata.generation;
+  };
+  const frozen = startAgent();
+  await rollOut('web:3');
+  frozen.child.kill('SIGSTOP');
+  const agent = startAgent();
+  const generation = await rollOut('web:4');
+  frozen.child.kill('SIGCONT');
+  await frozen.logs('another agent has taken over');
+  frozen.child.kill('SIGKILL');
+  t.is((await eu.kubectl.get('-n shop deployment/web')).metadata.generation, generation, 'it has undone nothing');
   await federation(hub, 'remove', 'eu');
-  await until(
-    async () => log,
-    (text) => text.includes('not a member of this federation'),
-  );
-  t.is(await imageInMember(), 'web:3');
-  agent.kill();
-  t.deepEqual(await once(agent, 'exit'), [0, null]);
+  await agent.logs('not a member of this federation');
+  t.is(await imageInMember(), 'web:4');
+  agent.child.kill();
+  t.deepEqual(await once(agent.child, 'exit'), [0, null]);
 });
